@@ -1,6 +1,6 @@
 //! Tests of whole clusters, with scenarios that a user could also try on the page.
 //!
-//! The tests in `crates/raft/tests/core` cover a single node in detail. Comments such as "known mistake 19"
+//! The tests in `crates/raftarium-core/tests/core` cover a single node in detail. Comments such as "known mistake 19"
 //! refer to the numbered table in their `main.rs`.
 
 mod bad_input;

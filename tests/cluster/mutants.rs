@@ -7,7 +7,7 @@
 //! | a reply waits for the disk (figure 2) | `reply_sent_before_its_write_...` | Leader Completeness |
 //!
 //! The rule that a leader counts replicas only for entries of its own term (§5.4.2) is tested with figure 8
-//! in `crates/raft/tests/core`.
+//! in `crates/raftarium-core/tests/core`.
 
 use raft_sim::{Action, DiskSettings, Micros, NodeId, Rules};
 use raftarium_tests::Play;

@@ -105,7 +105,7 @@ impl Exception {
 
 /// Scripts that cannot be compared completely, because a new configuration takes effect in etcd when it is
 /// applied, but in our core when it is appended. For each script, a test in
-/// `crates/raft/tests/core/etcd_membership.rs` makes the same changes. Each element contains a description of
+/// `crates/raftarium-core/tests/core/etcd_membership.rs` makes the same changes. Each element contains a description of
 /// the script and the name of this test.
 pub const PORTED: &[(&str, &str)] = &[
     (
@@ -136,7 +136,7 @@ mod tests {
 
     #[test]
     fn every_ported_script_has_a_test() {
-        let tests = include_str!("../../raft/tests/core/etcd_membership.rs");
+        let tests = include_str!("../../raftarium-core/tests/core/etcd_membership.rs");
         for (_, test) in PORTED {
             assert!(tests.contains(&format!("fn {test}()")), "{test}");
         }

@@ -28,7 +28,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
         println!("Running {}", root::shown(program));
         let mut command = shell::command(&program.to_string_lossy());
         command
-            .current_dir(root::root().join("crates/raft"))
+            .current_dir(root::root().join("crates/raftarium-core"))
             .env("LLVM_PROFILE_FILE", profiles.join("%p-%m.profraw"))
             .arg("--quiet");
         shell::both_outputs(command)?;
@@ -45,7 +45,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
         export.arg("--object").arg(program);
     }
     let said = shell::both_outputs(export)?;
-    let files = lines_of(&said, &root::root().join("crates/raft/src"));
+    let files = lines_of(&said, &root::root().join("crates/raftarium-core/src"));
     report(&files, shows_lines)
 }
 
@@ -83,11 +83,11 @@ fn build(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
             "--lib",
             "--tests",
             "--package",
-            "raft",
+            "raftarium-core",
             "--package",
             "raft-sim",
         ])
-        .args(["--features", "raft/mutants,raft/serde"]);
+        .args(["--features", "raftarium-core/mutants,raftarium-core/serde"]);
     println!("Building the tests with coverage counters ...");
     let said = shell::both_outputs(command)?;
     let lines = said
@@ -155,7 +155,7 @@ fn report(files: &Files, shows_lines: bool) -> Result<(), Failure> {
         }
     }
     println!(
-        "  {reached:>5} of {all:>5}  {:>5}  all lines of crates/raft",
+        "  {reached:>5} of {all:>5}  {:>5}  all lines of crates/raftarium-core",
         percent(reached, all)
     );
     if all > 0 && reached * 100 >= ENOUGH * all {

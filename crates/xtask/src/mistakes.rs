@@ -29,7 +29,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
 /// Checks the mistakes whose names begin with a word in `only`, or all mistakes if `only` is empty. Returns
 /// the number of checked mistakes.
 pub(crate) fn check(only: &[String]) -> Result<u64, Failure> {
-    let core = root::root().join("crates/raft");
+    let core = root::root().join("crates/raftarium-core");
     let mistakes = read_all(&core)?;
     check_table(&core, &mistakes)?;
     let copy = Copy::make(&core)?;
@@ -106,7 +106,7 @@ fn check_table(core: &Path, mistakes: &[Mistake]) -> Result<(), Failure> {
     let path = core.join("tests/core/main.rs");
     let text = fs::read_to_string(&path).map_err(Failure::file("reading", &path))?;
     let wrong = |what: String| {
-        let remedy = "The table of known mistakes is in crates/raft/tests/core/main.rs. Its last column has the `broken` lines.";
+        let remedy = "The table of known mistakes is in crates/raftarium-core/tests/core/main.rs. Its last column has the `broken` lines.";
         Failure::wrong(what, remedy)
     };
     for mistake in mistakes {
@@ -147,7 +147,7 @@ impl Copy {
     fn make(core: &Path) -> Result<Self, Failure> {
         let folder = root::target().join("mistakes");
         let _lock = lock(&folder)?;
-        let copy = folder.join("crates/raft");
+        let copy = folder.join("crates/raftarium-core");
         if copy.exists() {
             fs::remove_dir_all(&copy).map_err(Failure::file("removing", &copy))?;
         }
@@ -156,7 +156,7 @@ impl Copy {
         let text = fs::read_to_string(&manifest).map_err(Failure::file("reading", &manifest))?;
         let alone = text.lines().map(|line| {
             if line.starts_with("members") {
-                "members = [\"crates/raft\"]"
+                "members = [\"crates/raftarium-core\"]"
             } else {
                 line
             }
@@ -176,10 +176,17 @@ impl Copy {
             .current_dir(&self.folder)
             .env("CARGO_TARGET_DIR", self.folder.join("target"))
             .env("RUSTFLAGS", "-Awarnings")
-            .args(["test", "--package", "raft", "--features", "mutants", "--no-run"])
+            .args([
+                "test",
+                "--package",
+                "raftarium-core",
+                "--features",
+                "mutants",
+                "--no-run",
+            ])
             .args(["--lib", "--test", "core"])
             // Without optimisation, because compiling takes longer than the tests.
-            .args(["--config", "profile.dev.package.raft.opt-level=0"]);
+            .args(["--config", "profile.dev.package.raftarium-core.opt-level=0"]);
         let said = shell::both_outputs(command)?;
         let executable = |of: &str| {
             let line = said
@@ -207,7 +214,7 @@ impl Copy {
     ) -> Result<T, Failure> {
         let mut before = Vec::new();
         let made = mistake.changes.iter().try_for_each(|change| {
-            let path = self.folder.join("crates/raft").join(&change.file);
+            let path = self.folder.join("crates/raftarium-core").join(&change.file);
             let text = fs::read_to_string(&path).map_err(Failure::file("reading", &path))?;
             let changed = make(mistake, change, &text)?;
             before.push((path.clone(), text));

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Finding, Source};
 
-const SOURCES: &str = "crates/raft/src/";
+const SOURCES: &str = "crates/raftarium-core/src/";
 
 /// Modules that any other module may import.
 const SHARED: [&str; 2] = ["node", "role::state"];

@@ -102,11 +102,11 @@ pub(super) fn core_events_are_explained(sources: &[Source]) -> Vec<Finding> {
     let mut findings = Vec::new();
     for name in EXPLAINED {
         let Some((source, variants)) = sources.iter().find_map(|source| {
-            let of_the_core = source.name.starts_with("crates/raft/src");
+            let of_the_core = source.name.starts_with("crates/raftarium-core/src");
             Some((source, variants(&source.text, name).filter(|_| of_the_core)?))
         }) else {
             findings.push(Finding {
-                file: "crates/raft/src".to_owned(),
+                file: "crates/raftarium-core/src".to_owned(),
                 line: None,
                 said: format!("there is no enum {name}: correct the list in house/vocabulary.rs"),
             });
@@ -185,7 +185,7 @@ mod tests {
             text: text.into(),
         };
         let core = source(
-            "crates/raft/src/reason.rs",
+            "crates/raftarium-core/src/reason.rs",
             "pub enum HaltReason {\n    /// A doc.\n    Stopped,\n    LogLost {\n        /// Where.\n        last: Index,\n    },\n}\n",
         );
         let story = source("crates/raft-sim/src/story/reasons.rs", "HaltReason::Stopped => ");

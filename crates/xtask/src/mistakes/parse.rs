@@ -1,4 +1,4 @@
-//! Reads the files in `crates/raft/tests/mistakes`: lines of the core to change, and the tests that must then
+//! Reads the files in `crates/raftarium-core/tests/mistakes`: lines of the core to change, and the tests that must then
 //! fail.
 //!
 //! ```text
@@ -10,7 +10,7 @@
 //! + if false {
 //! ```
 //!
-//! `trap` is the row in the table of known mistakes (`crates/raft/tests/core/main.rs`), or `none`. A unit
+//! `trap` is the row in the table of known mistakes (`crates/raftarium-core/tests/core/main.rs`), or `none`. A unit
 //! test has the form `test: lib quorum::tests::...`.
 
 use std::path::Path;
@@ -32,7 +32,7 @@ pub(crate) struct Target {
 }
 
 pub(crate) struct Change {
-    /// Path relative to `crates/raft`.
+    /// Path relative to `crates/raftarium-core`.
     pub(crate) file: String,
     pub(crate) old: Vec<String>,
     pub(crate) new: Vec<String>,

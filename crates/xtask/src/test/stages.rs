@@ -169,7 +169,7 @@ fn licences(run: &mut Run) -> Result<(), Failure> {
 /// The stages that run tests in a browser also check these tests with clippy.
 fn clippy(run: &mut Run) -> Result<(), Failure> {
     run.cargo("clippy --workspace --all-targets -- -D warnings")?;
-    run.cargo("clippy --package raft --all-targets -- -D warnings")?;
+    run.cargo("clippy --package raftarium-core --all-targets -- -D warnings")?;
     install_target(WASM)?;
     run.cargo(&format!(
         "clippy --package raftarium-web --package raft-sim --target {WASM} -- -D warnings"
@@ -189,22 +189,22 @@ fn unit(run: &mut Run) -> Result<(), Failure> {
 /// and checks each feature separately.
 fn core(run: &mut Run) -> Result<(), Failure> {
     run.cargo_tests(&format!(
-        "test --config {QUICK_CORE} --package raft --lib --tests --quiet"
+        "test --config {QUICK_CORE} --package raftarium-core --lib --tests --quiet"
     ))?;
     for feature in ["codec", "mutants", "serde", "digest"] {
         run.cargo(&format!(
-            "check --package raft --lib --tests --quiet --features {feature}"
+            "check --package raftarium-core --lib --tests --quiet --features {feature}"
         ))?;
     }
     // The page compiles the core for WebAssembly.
     install_target(BARE_ARM)?;
-    let build = format!("build --config {QUICK_CORE} --package raft --target {BARE_ARM}");
+    let build = format!("build --config {QUICK_CORE} --package raftarium-core --target {BARE_ARM}");
     run.cargo(&format!("{build} --no-default-features"))?;
     run.cargo(&format!("{build} --all-features"))
 }
 
 /// Without optimisation, the core compiles in half the time, and its own tests are as fast.
-const QUICK_CORE: &str = "profile.dev.package.raft.opt-level=0";
+const QUICK_CORE: &str = "profile.dev.package.raftarium-core.opt-level=0";
 
 fn docs(run: &mut Run) -> Result<(), Failure> {
     let mut doc = shell::command("cargo");
