@@ -1,4 +1,4 @@
-//! Tests the scripts in docs/cluster.md, with fake versions of `srun` and `kubectl`.
+//! Tests the scripts in docs/sharding.md, with fake versions of `srun` and `kubectl`.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -22,12 +22,12 @@ fn bash(name: &str, program: &str, script: &str) -> std::io::Result<Command> {
     Ok(bash)
 }
 
-/// Runs `docs/cluster/array.sh` as one task of a Slurm array job. `submission` contains the number of
+/// Runs `docs/sharding/array.sh` as one task of a Slurm array job. `submission` contains the number of
 /// submitted tasks, and the ids of the first and the last one. A fake srun prints its arguments to the
 /// output.
 fn task(name: &str, id: u32, submission: [u32; 3], shards: Option<u32>) -> std::io::Result<Output> {
     let mut bash = bash(name, "srun", "echo \"$@\"")?;
-    bash.arg(root::root().join("docs/cluster/array.sh"))
+    bash.arg(root::root().join("docs/sharding/array.sh"))
         .env("SLURM_ARRAY_TASK_ID", id.to_string())
         .env("SLURM_CPUS_PER_TASK", "2")
         .env_remove("SHARDS")
@@ -69,7 +69,7 @@ fn resubmitted_slurm_task_runs_the_same_shard() -> std::io::Result<()> {
 
 #[test]
 fn wait_loop_in_docs_ends_when_kubernetes_job_completes_or_fails() -> std::io::Result<()> {
-    let guide = fs::read_to_string(root::root().join("docs/cluster.md"))?;
+    let guide = fs::read_to_string(root::root().join("docs/sharding.md"))?;
     let waits = guide
         .lines()
         .find(|line| line.starts_with("until kubectl"))
@@ -92,7 +92,7 @@ fn wait_loop_in_docs_ends_when_kubernetes_job_completes_or_fails() -> std::io::R
 /// ignores evictions must come before the rule for exit codes.
 #[test]
 fn evicted_pods_do_not_count_as_failures() -> std::io::Result<()> {
-    let job = fs::read_to_string(root::root().join("docs/cluster/job.yaml"))?;
+    let job = fs::read_to_string(root::root().join("docs/sharding/job.yaml"))?;
     let (ignored, failed) = (job.find("type: DisruptionTarget"), job.find("action: FailIndex"));
     assert!(ignored.is_some() && ignored < failed);
     Ok(())

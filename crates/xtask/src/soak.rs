@@ -2,7 +2,7 @@
 //! `raftarium simulate`.
 //!
 //! `--shard 1/4` runs the second of four parts, so that several machines can share the work: see
-//! docs/cluster.md.
+//! docs/sharding.md.
 
 use crate::args::Args;
 use crate::failure::Failure;

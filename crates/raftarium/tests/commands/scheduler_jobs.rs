@@ -1,4 +1,4 @@
-//! Tests that the example jobs in `docs/cluster` are valid for their schedulers, and that `raftarium` accepts
+//! Tests that the example jobs in `docs/sharding` are valid for their schedulers, and that `raftarium` accepts
 //! their arguments.
 
 use super::{Ran, command, folder};
@@ -8,7 +8,7 @@ use std::process::Command;
 use yaml_rust2::{Yaml, YamlLoader};
 
 fn docs() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/cluster")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/sharding")
 }
 
 /// Returns the arguments of the job's container, with `index` as the number of the shard.

@@ -225,7 +225,7 @@ fn release(run: &mut Run) -> Result<(), Failure> {
 fn scripts(run: &mut Run) -> Result<(), Failure> {
     tools::shellcheck()?;
     let mut shellcheck = shell::command("shellcheck");
-    shellcheck.arg("docs/cluster/array.sh");
+    shellcheck.arg("docs/sharding/array.sh");
     run.run(shellcheck)
 }
 

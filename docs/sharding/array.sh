@@ -1,5 +1,5 @@
 #!/bin/bash
-# Simulates a million clusters in 64 shards. Merge the results with `raftarium merge results/part-*.json`: see docs/cluster.md.
+# Simulates a million clusters in 64 shards. Merge the results with `raftarium merge results/part-*.json`: see docs/sharding.md.
 #SBATCH --job-name=raftarium
 #SBATCH --array=0-63
 #SBATCH --cpus-per-task=2

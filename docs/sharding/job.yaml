@@ -1,4 +1,4 @@
-# Simulates a million clusters in 64 shards, 16 at a time. Merge the results with `raftarium merge`: see docs/cluster.md.
+# Simulates a million clusters in 64 shards, 16 at a time. Merge the results with `raftarium merge`: see docs/sharding.md.
 # Needs Kubernetes 1.29 or later, for backoffLimitPerIndex.
 apiVersion: batch/v1
 kind: Job
