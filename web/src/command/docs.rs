@@ -1,11 +1,11 @@
-//! Generates docs/keys.md from the command table. A test checks that the file is up to date. If
+//! Generates docs/keyboard.md from the command table. A test checks that the file is up to date. If
 //! `RAFTARIUM_WRITE` is set, the test updates the file.
 
 use crate::command::{Group, TABLE, key_name};
 use crate::i18n::{Language, Text};
 use std::fmt::Write;
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/keys.md");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/keyboard.md");
 
 fn page() -> String {
     let english = |text: Text| text.of(Language::English);
@@ -50,6 +50,6 @@ fn documented_commands_and_keys_match_the_command_table() {
     }
     assert!(
         std::fs::read_to_string(FILE).unwrap_or_default() == page,
-        "docs/keys.md is not what the table says: RAFTARIUM_WRITE=1 cargo test -p raftarium-web --lib docs"
+        "docs/keyboard.md is not what the table says: RAFTARIUM_WRITE=1 cargo test -p raftarium-web --lib docs"
     );
 }
