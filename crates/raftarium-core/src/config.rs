@@ -68,9 +68,9 @@ pub struct Config {
     /// `lease_reads`, it must be less than the shortest election timeout. Default: 15 ms.
     pub clock_drift_max: Micros,
     /// The minimum time after a restart during which the node does not vote. Usually zero. If you turn
-    /// `lease_reads` off or shorten [`Config::election_timeout_min`] at a restart, set this to the old
-    /// `election_timeout_min`, because a promise that the node gave with the old settings may still forbid it
-    /// to vote. Default: zero.
+    /// `lease_reads` off or shorten [`Config::election_timeout_min`] at a restart, or less than the old
+    /// `election_timeout_min` before one, set this to that old value, because a promise that the node gave
+    /// with the old settings may still forbid it to vote. Default: zero.
     pub earlier_promise_max: Micros,
     /// The maximum size of uncommitted entries on a leader, in bytes. The leader refuses a command that would
     /// exceed it, unless all earlier entries are committed. At least 1. Default: 64 MiB.

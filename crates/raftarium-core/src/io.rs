@@ -55,7 +55,10 @@ pub enum Input {
     PersistFailed,
     /// Forget the leader, so that this node may vote for another node at once.
     ForgetLeader,
-    /// Change the settings, except the node's id, cluster and seed.
+    /// Change the settings, except the node's id, cluster and seed. They apply at once, also to running
+    /// timers, but a promise for a lease lasts as long as it was given for.
+    ///
+    /// To shorten the timeouts of a cluster, start with the leader. To lengthen them, end with it.
     Reconfigure(Box<Config>),
     /// Ignore messages, timers and requests until [`Input::Resume`].
     Pause,
@@ -64,7 +67,8 @@ pub enum Input {
     /// Halt permanently. Open reads are answered with [`Outcome::ReadFailed`], and all other open requests
     /// with [`Outcome::Unknown`].
     Stop,
-    /// Start an election now, without waiting for the election timeout.
+    /// Start an election now, without waiting for the election timeout. Refused while a leader's lease may
+    /// depend on this node ([`crate::InputError::LeasePromised`]).
     Campaign,
     /// The answer to [`Output::LoadEntries`].
     EntriesLoaded {

@@ -148,6 +148,7 @@ pub(super) fn timer(language: Language, why: TimerReason) -> String {
         TimerReason::Started => language.choose("it has started", "er ist gestartet"),
         TimerReason::Campaigns => language.choose("it asks for votes", "er bittet um Stimmen"),
         TimerReason::Resumed => language.choose("its suspension ended", "er nimmt wieder teil"),
+        TimerReason::Reconfigured => language.choose("it has new timeouts", "er hat neue Timeouts"),
         TimerReason::DiskStalled => language.choose(
             "its disk has stalled, so it does not start an election",
             "seine Platte hängt, also startet er keine Wahl",

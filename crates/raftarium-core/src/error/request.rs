@@ -66,7 +66,7 @@ pub enum InputError {
     AlreadyLeader,
     /// With [`crate::Config::lease_reads`], the node promises its leader not to vote for another node. So it
     /// always refuses [`crate::Input::ForgetLeader`], and refuses [`crate::Input::Campaign`] until the
-    /// promise ends.
+    /// promise ends, even if leases have been turned off since.
     LeasePromised,
     /// Only voters can campaign.
     NotAVoter {

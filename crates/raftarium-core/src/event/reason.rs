@@ -155,6 +155,8 @@ pub enum TimerReason {
     DiskStalled,
     /// The node has stepped down, or its campaign has failed.
     BecameFollower,
+    /// The node has new settings, and its election timeout was outside their range.
+    Reconfigured,
 }
 
 /// The source of appended entries.

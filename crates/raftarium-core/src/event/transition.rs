@@ -83,10 +83,16 @@ impl Transitions {
         if most == 0 {
             return;
         }
-        let kept = Arc::make_mut(&mut self.kept);
-        kept.push_back(record);
-        let excess = kept.len().saturating_sub(most as usize);
-        kept.drain(..excess);
+        Arc::make_mut(&mut self.kept).push_back(record);
+        self.truncate(most);
+    }
+
+    /// Drops all records except the latest `most`.
+    pub(crate) fn truncate(&mut self, most: u32) {
+        let excess = self.kept.len().saturating_sub(most as usize);
+        if excess > 0 {
+            Arc::make_mut(&mut self.kept).drain(..excess);
+        }
     }
 }
 

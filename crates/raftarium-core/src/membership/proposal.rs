@@ -14,7 +14,8 @@ impl Node {
     /// Add a new node as a learner first ([`Step::AddLearner`]), and promote it to a voter when it has
     /// received the log. The change is refused if this leader cannot reach a majority of the voters in the
     /// new configuration ([`ChangeError::NoMajorityAnswers`]): in a small cluster, one unreachable voter can
-    /// block every commit, even its own removal.
+    /// block every commit, even its own removal. A voter counts if it has answered this leader in this term,
+    /// within the longest election timeout. So right after an election, retry a refused change.
     ///
     /// # Errors
     /// The change is invalid, or not possible right now. See [`ChangeError`].
@@ -137,7 +138,8 @@ impl Node {
                 || leader.peer(voter).is_some_and(|peer| {
                     let is_new = !self.configuration.is_voter(voter);
                     let holds_entries = peer.progress.matched > Index::ZERO;
-                    now.since(peer.progress.heard) < timeout && (holds_entries || !is_new)
+                    let has_answered = peer.has_answered() || !self.config.rules.change_counts_only_answers();
+                    has_answered && now.since(peer.progress.heard) < timeout && (holds_entries || !is_new)
                 })
         };
         for voters in [changed.voters(), changed.outgoing()] {

@@ -3,6 +3,7 @@
 mod inspect;
 mod lifecycle;
 mod outbox;
+mod reconfigure;
 pub(crate) mod recovery;
 #[cfg(feature = "serde")]
 mod serialize;
@@ -18,9 +19,9 @@ use crate::role::lease::Promises;
 use crate::role::state::RoleState;
 use crate::snapshot::Installing;
 use crate::{
-    AppendSource, Causes, Config, ConfigError, Configuration, Envelope, HaltReason, HardState, Index, Input,
-    InputError, InputId, Instant, Log, LogId, Micros, NodeId, Output, Payload, ProposeError, Role,
-    RoleReason, Snapshot, Term, Ticket, WriteId,
+    AppendSource, Causes, Config, Configuration, Envelope, HaltReason, HardState, Index, Input, InputError,
+    InputId, Instant, Log, LogId, Micros, NodeId, Output, Payload, ProposeError, Role, RoleReason, Snapshot,
+    Term, Ticket, WriteId,
 };
 use alloc::collections::VecDeque;
 use core::mem;
@@ -138,7 +139,7 @@ impl Node {
             Input::Unreachable { peer } => self.on_unreachable(peer),
             Input::PersistFailed => self.halt(HaltReason::DiskFailed),
             Input::ForgetLeader => self.forget_leader(),
-            Input::Reconfigure(config) => self.config = *config,
+            Input::Reconfigure(config) => self.reconfigure(*config),
             Input::Pause => self.pause(),
             Input::Resume => self.resume(),
             Input::Stop => self.halt(HaltReason::Stopped),
@@ -281,9 +282,7 @@ impl Node {
             Input::Campaign if self.role() == Role::Leader => Err(InputError::AlreadyLeader),
             Input::Campaign if !self.may_campaign() => Err(InputError::NotAVoter { node }),
             // A candidate votes for itself, which would break its promise to the leader.
-            Input::Campaign if self.config.lease_reads && self.loyal_at(node, now).is_some() => {
-                Err(InputError::LeasePromised)
-            }
+            Input::Campaign if self.lease_forbids_campaign(now) => Err(InputError::LeasePromised),
             Input::Message(_)
             | Input::Persisted { .. }
             | Input::Applied { .. }
@@ -298,18 +297,6 @@ impl Node {
             | Input::Campaign => Ok(()),
             Input::Reconfigure(config) => self.check_config(config).map_err(InputError::Config),
         }
-    }
-
-    fn check_config(&self, config: &Config) -> Result<(), ConfigError> {
-        let fixed = [
-            ("id", config.id == self.config.id),
-            ("cluster", config.cluster == self.config.cluster),
-            ("seed", config.seed == self.config.seed),
-        ];
-        if let Some((setting, _)) = fixed.into_iter().find(|(_, same)| !same) {
-            return Err(ConfigError::Fixed { setting });
-        }
-        config.validate()
     }
 
     /// Called before this node handles an input that may cause a write or messages to followers.

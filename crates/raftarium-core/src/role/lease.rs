@@ -118,6 +118,16 @@ impl Node {
         until.is_some_and(|until| self.now.plus(drift) < until)
     }
 
+    /// Returns `true` if a leader's lease may depend on this node, so that it must not vote for itself.
+    pub(crate) fn lease_forbids_campaign(&self, now: Instant) -> bool {
+        let (own, now) = (self.config.id, self.now.max(now));
+        if self.config.lease_reads {
+            return self.loyal_at(own, now).is_some();
+        }
+        self.config.rules.promise_outlasts_lease_setting()
+            && (self.promise_after_restart(now).is_some() || self.promise_against(own, now).is_some())
+    }
+
     /// Returns a refusal while this node may still be bound by a promise from before its start. Promises are
     /// not saved, but a leader may rely on them.
     pub(crate) fn promise_after_restart(&self, now: Instant) -> Option<VoteRefusal> {

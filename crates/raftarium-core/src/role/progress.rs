@@ -63,7 +63,8 @@ pub(crate) struct Progress {
     /// The next entry to send (figure 2: nextIndex). Always greater than `matched`.
     pub(crate) next: Index,
     pub(crate) pace: Pace,
-    /// When the follower's last message of this term arrived.
+    /// When the follower's last message of this term arrived. Before the first one: when this progress was
+    /// created, which gives the follower one election timeout to answer before check-quorum misses it.
     pub(crate) heard: Instant,
     /// The highest commit index that was sent with an append. The leader lowers it if that append may be
     /// lost.

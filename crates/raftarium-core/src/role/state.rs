@@ -118,6 +118,14 @@ pub(crate) struct Peer {
     pub(crate) promised: Option<Instant>,
 }
 
+impl Peer {
+    /// Returns `true` if this member has accepted an append or answered a heartbeat of this leader. Until
+    /// then, `progress.heard` may only be the time of the election, or of the change that added the member.
+    pub(crate) fn has_answered(&self) -> bool {
+        self.progress.matched > Index::ZERO || self.answered > Round::ZERO
+    }
+}
+
 impl Leader {
     // A linear search is fast enough for a handful of peers.
     pub(crate) fn position_of(&self, id: NodeId) -> Option<usize> {

@@ -67,6 +67,7 @@ rules_of_the_core! {
     vote_requests_wait_for_disk: "figure 2", "a candidate asks for votes only after its term and log are on disk";
     leader_waits_for_own_vote: "figure 2", "a candidate becomes leader only after its own vote is on disk";
     timeouts_are_random: "§5.2", "election timeouts are random";
+    new_timeouts_apply_at_once: "§5.6", "new timeouts also apply to the timers that are already running";
 
     // Terms and leaders.
     leader_yields_to_later_term: "§5.1", "a leader that learns of a newer term steps down";
@@ -118,6 +119,7 @@ rules_of_the_core! {
     lease_void_in_transfer: "dissertation §6.4.1", "a lease ends when the leader transfers leadership";
     lease_promise_kept_after_restart: "dissertation §6.4.1", "a node that promised a leader not to vote for others keeps the promise even after a restart";
     promise_outlasts_everything: "dissertation §6.4.1", "a node that promised a leader not to vote for others keeps the promise until it expires";
+    promise_outlasts_lease_setting: "dissertation §6.4.1", "a node that turns leases off refuses to start an election until its last promise expires";
     lease_ends_with_handover: "dissertation §6.4.1", "a leader that asked another node to take over has no lease for the rest of its term";
 
     // Loyalty, pre-votes and transfers.
@@ -131,6 +133,7 @@ rules_of_the_core! {
     change_reverted_on_truncation: "§6", "if a membership change is removed from the log, the old members count again";
     change_waits_for_own_term: "raft-dev, 2015", "a leader changes members only after an entry of its own term is committed";
     one_change_at_a_time: "dissertation §4.1", "a leader changes members only after the last change is committed";
+    change_counts_only_answers: "dissertation §4.2.1", "before a membership change, a leader counts a voter as reachable only if it has answered in this term";
     voters_change_jointly: "§6", "several voters can change at once only through a joint configuration";
     joint_needs_both_majorities: "§6", "a joint configuration needs a majority of the old voters and a majority of the new voters";
     learners_do_not_count: "dissertation §4.2.1", "learners do not count towards a majority";

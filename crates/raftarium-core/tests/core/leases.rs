@@ -333,3 +333,39 @@ fn follower_refuses_to_campaign_while_leaders_lease_lasts() {
     without_leases.elect(N1);
     assert_eq!(without_leases.input(N2, Input::Campaign), Ok(()));
 }
+
+#[test]
+fn follower_refuses_to_campaign_until_its_promise_ends_after_leases_are_turned_off() {
+    let mut cluster = cluster_with_lease();
+    change_settings(&mut cluster, N2, |config| config.lease_reads = false);
+    cluster.advance_clock(149);
+    assert_eq!(cluster.input(N2, Input::Campaign), Err(InputError::LeasePromised));
+    cluster.advance_clock(1);
+    assert_eq!(cluster.input(N2, Input::Campaign), Ok(()));
+}
+
+#[test]
+fn node_restarted_without_leases_refuses_to_campaign_until_earlier_promises_end() {
+    let mut cluster = Cluster::with_config(3, |config| config.earlier_promise_max = Micros::from_millis(150));
+    cluster.advance_clock(149);
+    assert_eq!(cluster.input(N2, Input::Campaign), Err(InputError::LeasePromised));
+    cluster.advance_clock(1);
+    assert_eq!(cluster.input(N2, Input::Campaign), Ok(()));
+}
+
+/// The promises that the leader holds were counted with the old allowance.
+#[test]
+fn leader_needs_new_promises_after_its_allowance_for_drift_shrinks() {
+    let answers_alone = |cluster: &mut Cluster| {
+        let ticket = cluster.read(N1).unwrap();
+        cluster.answer(ticket).is_some()
+    };
+    let mut cluster = cluster_with_lease();
+    assert!(answers_alone(&mut cluster));
+    change_settings(&mut cluster, N1, |config| {
+        config.clock_drift_max = Micros::from_millis(1)
+    });
+    assert!(!answers_alone(&mut cluster));
+    cluster.deliver_all();
+    assert!(answers_alone(&mut cluster));
+}

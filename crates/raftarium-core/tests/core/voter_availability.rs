@@ -103,3 +103,24 @@ fn forced_change_skips_availability_check() {
         Ok(log_id(1, 2))
     );
 }
+
+/// Otherwise, retiring N2 right after a transfer would leave N1 with a dead N3, and no leader could be elected.
+#[test]
+fn new_leader_does_not_count_a_voter_that_has_not_answered() {
+    let mut cluster = Cluster::of(3);
+    cluster.campaign(N1);
+    cluster.deliver_only_among(&[N1, N2]);
+    assert_eq!(change_by_n1(&mut cluster, Step::Remove(N2)), too_few_voters(1, 2));
+    cluster.run_heartbeats(N1, 1);
+    assert!(change_by_n1(&mut cluster, Step::Remove(N2)).is_ok());
+}
+
+#[test]
+fn leader_does_not_count_a_voter_that_it_has_just_added() {
+    let mut cluster = cluster_with_leader_n1(2);
+    cluster
+        .change_members(N1, &Change::one(Step::AddVoter(N3)))
+        .unwrap();
+    cluster.deliver_only_among(&[N1, N2]);
+    assert_eq!(change_by_n1(&mut cluster, Step::Remove(N2)), too_few_voters(1, 2));
+}

@@ -141,6 +141,7 @@ fn votes() -> Vec<Event> {
         TimerReason::Resumed,
         TimerReason::DiskStalled,
         TimerReason::BecameFollower,
+        TimerReason::Reconfigured,
     ];
     let deadline = Instant(1_234_500);
     events.extend(timers.map(|why| Event::ElectionTimerReset { deadline, why }));
