@@ -49,7 +49,11 @@ pub(crate) fn assemble(from: &Path, to: &Path, options: &Options) -> Result<()> 
     for file in list(from)? {
         write(&to.join(name_of(&file)), read(&file)?)?;
     }
+    in_place(to, options)
+}
 
+/// Turns Trunk's output in the directory `to` into the page.
+pub(crate) fn in_place(to: &Path, options: &Options) -> Result<()> {
     let mut page = Program::find(to, PAGE)?;
     let mut later = Vec::new();
     if let (Some(parts), Some(map)) = (options.parts, options.map) {
@@ -59,6 +63,9 @@ pub(crate) fn assemble(from: &Path, to: &Path, options: &Options) -> Result<()> 
             let name = format!("{name}-{}.wasm", short_name(&bytes));
             later.push(File::write(to, &name, bytes)?);
         }
+    } else {
+        // Trunk named the module before wasm-opt changed it.
+        page.replace(page.wasm.bytes.clone())?;
     }
     let boot = boot_script(to, &page, &later, options.offline)?;
 

@@ -7,7 +7,9 @@ use anyhow::{Context, Result};
 
 /// Returns the path of a file in this checkout.
 pub(crate) fn source(name: &str) -> PathBuf {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")).join(name)
+    // `cargo run` sets the variable, which stays right if the checkout has moved since the build.
+    let here = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+    Path::new(&here).join("../..").join(name)
 }
 
 pub(crate) fn read(path: &Path) -> Result<Vec<u8>> {

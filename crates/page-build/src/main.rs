@@ -1,5 +1,4 @@
-//! `page-build` turns Trunk's output into the published page. `cargo xtask run` and `cargo xtask dist` call
-//! it.
+//! `page-build` turns Trunk's output into a working page. Trunk's hook and `cargo xtask dist` call it.
 
 mod assemble;
 mod digest;
@@ -8,9 +7,11 @@ mod offline;
 mod program;
 mod publish;
 mod sizes;
+mod sources;
 mod split;
 mod styles;
 mod texts;
+mod trunk_hook;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -19,6 +20,10 @@ use anyhow::{Result, bail};
 use assemble::Options;
 
 const USAGE: &str = "usage:
+  page-build trunk-hook
+      assemble the page in Trunk's staging directory
+  page-build sources
+      print the hash of the page's sources
   page-build assemble FROM TO [--offline] [--address=URL] [--parts=FILE --map=FILE]
       write the page into TO, from Trunk's output in FROM
       --offline       browsers keep the page for use without a network
@@ -49,6 +54,8 @@ fn run(words: &[String]) -> Result<()> {
         .map(String::as_str)
         .partition(|word| word.starts_with("--"));
     match names[..] {
+        ["trunk-hook"] if flags.is_empty() => trunk_hook::run(),
+        ["sources"] if flags.is_empty() => sources::hash(&files::source("")).map(|hash| println!("{hash}")),
         ["assemble", from, to] => {
             let mut options = Options::default();
             for flag in flags {

@@ -1,4 +1,4 @@
-// `cargo xtask run` serves this script as offline.js. If an earlier visit has stored a page for this address, browsers
+// `trunk serve` serves this script as offline.js. If an earlier visit has stored a page for this address, browsers
 // would continue to show it. This script deletes it and reloads its tabs.
 const leave = async () => {
   for (const name of await caches.keys()) if (name.startsWith(`raftarium ${registration.scope} `)) await caches.delete(name);

@@ -1,12 +1,12 @@
 //! `cargo xtask dist`: builds the page as a folder of static files.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::args::Args;
 use crate::failure::Failure;
 use crate::package;
-use crate::page::{self, Flavour};
+use crate::page;
 use crate::preview;
 use crate::root;
 use crate::run;
@@ -37,12 +37,30 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Returns `dist/`, unless it is missing or Trunk alone has written it.
+pub(crate) fn published() -> Result<PathBuf, Failure> {
+    let is_part = |file: fs::DirEntry| file.file_name().to_string_lossy().starts_with("rest-");
+    if fs::read_dir(root::dist())
+        .into_iter()
+        .flatten()
+        .flatten()
+        .any(is_part)
+    {
+        return Ok(root::dist());
+    }
+    Err(Failure::missing(
+        "dist/ does not contain the published page, which is split into parts",
+        "`cargo xtask dist` builds it.",
+    ))
+}
+
 /// Builds `dist/`, prints the sizes of its files, and fails if they are too large.
 pub(crate) fn build(address: Option<&str>) -> Result<(), Failure> {
     run::install(None)?;
     tools::wasm_opt()?;
     let folder = root::dist();
-    page::build(Flavour::Published, &folder)?;
+    page::build_unassembled()?;
+    page::assemble(&folder, &[])?;
     let parts = root::target().join("parts-of-functions");
     record_calls(&folder, &parts)?;
     let mut options = vec![

@@ -44,7 +44,7 @@ const COMMANDS: &[Command] = &[
     Command {
         name: "run",
         takes: "[--release] [--port N]",
-        help: "build the page, serve it on this machine, print its address",
+        help: "install what `trunk serve` needs, and run it",
         call: run::run,
     },
     Command {
@@ -67,8 +67,8 @@ const COMMANDS: &[Command] = &[
     },
     Command {
         name: "page-archive",
-        takes: "",
-        help: "write the page that `dist` has built to crates/raftarium/page.bin, for `cargo install`",
+        takes: "[--check]",
+        help: "refresh the page inside `raftarium` (page.bin) if it is stale; --check fails instead",
         call: page_archive::run,
     },
     Command {

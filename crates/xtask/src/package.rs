@@ -23,7 +23,7 @@ const STYLES: [&str; 7] = [
     "web/element/js/element.css",
 ];
 
-/// Options for wasm-opt: those in index.html, and the WebAssembly features that rustc's output uses. Do not
+/// Options for wasm-opt: those of crates/page-build, and the WebAssembly features that rustc's output uses. Do not
 /// enable newer features, because older browsers could not run the program.
 const WASM_OPT: [&str; 10] = [
     "-O1",

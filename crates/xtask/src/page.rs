@@ -1,4 +1,4 @@
-//! Builds the page with Trunk and `crates/page-build`.
+//! Commands that build the page: Trunk and `crates/page-build`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -6,63 +6,40 @@ use std::process::Command;
 use crate::failure::Failure;
 use crate::root;
 use crate::shell;
-use crate::tools::{Job, WASM, WASM_BINDGEN_VERSION, WASM_OPT_VERSION, log_of};
+use crate::tools::{Job, WASM, log_of};
 
-/// The programs that Trunk builds: the page, and the worker that searches for runs.
-const PROGRAMS: [&str; 2] = ["raftarium-web", "raftarium-finder"];
+/// The Cargo profile of `trunk build --release`, as named in index.html.
+const RELEASE_PROFILE: &str = "page";
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Flavour {
-    /// For development: builds quickly, and checks assertions.
-    Quick,
-    /// Optimised only by rustc, for machines without wasm-opt.
-    Optimised,
-    /// Optimised by rustc and wasm-opt.
-    Published,
-}
-
-impl Flavour {
-    /// Returns the Cargo profile. index.html contains the same profiles for Trunk.
-    fn profile(self) -> &'static str {
-        match self {
-            Self::Quick => "dev",
-            Self::Optimised | Self::Published => "page",
-        }
-    }
-}
-
-/// Returns the command that compiles the page as Trunk does. It also downloads the crates, so that Trunk can
-/// then work offline.
-fn compile(flavour: Flavour) -> Command {
+/// Returns the command that compiles the page and its worker as Trunk does.
+fn compile(release: bool) -> Command {
     let mut cargo = shell::command("cargo");
     cargo.args(["build", "--manifest-path", "web/Cargo.toml"]);
-    for program in PROGRAMS {
-        cargo.args(["--bin", program]);
-    }
-    cargo
-        .arg(format!("--target={WASM}"))
-        .args(["--profile", flavour.profile()]);
+    cargo.args(["--bin", "raftarium-web", "--bin", "raftarium-finder"]);
+    cargo.arg(format!("--target={WASM}"));
+    cargo.args(["--profile", if release { RELEASE_PROFILE } else { "dev" }]);
     cargo
 }
 
 /// Returns a job that compiles the page while other jobs install tools.
-pub(crate) fn compile_job(flavour: Flavour) -> Job {
-    Job::new("the page", 60, compile(flavour))
+pub(crate) fn compile_job(release: bool) -> Job {
+    Job::new("the page", 60, compile(release))
 }
 
 /// Compiles the published page in parallel with other test stages, because linking takes a minute and uses
 /// only one processor core.
 pub(crate) fn compile_early() {
     // Ignores errors, because the later build reports them.
-    let _ = shell::run_logged(compile(Flavour::Published), &log_of("page"));
+    let _ = shell::run_logged(compile(true), &log_of("page"));
 }
 
-/// Builds the page into `folder`. Browsers do not store this page for offline use, so that a reload always
-/// shows the latest build.
-pub(crate) fn build(flavour: Flavour, folder: &Path) -> Result<(), Failure> {
-    shell::run(compile(flavour))?;
-    shell::run(trunk(flavour))?;
-    assemble(folder, &[])
+/// Builds the page for release into [`trunk_output`], where [`assemble`] takes it from.
+pub(crate) fn build_unassembled() -> Result<(), Failure> {
+    let mut build = trunk("build", &trunk_output());
+    build
+        .args(["--release", "--quiet"])
+        .env("RAFTARIUM_ASSEMBLE_LATER", "1");
+    shell::run(build)
 }
 
 /// Writes the page into `folder`, using Trunk's output.
@@ -76,7 +53,7 @@ pub(crate) fn assemble(folder: &Path, options: &[String]) -> Result<(), Failure>
     shell::run(command)
 }
 
-/// Returns a command that runs `crates/page-build`. That is a separate program, so that this crate has no
+/// Returns a command that runs `crates/page-build`. That is a separate binary, so that this crate has no
 /// dependencies.
 pub(crate) fn page_build(words: &[&str]) -> Command {
     let mut cargo = shell::command("cargo");
@@ -91,30 +68,28 @@ pub(crate) fn trunk_output() -> PathBuf {
 
 /// Returns the path of the linker's map file for the published page. web/build.rs makes the linker write it.
 pub(crate) fn link_map() -> PathBuf {
-    let folder = root::target().join(WASM).join(Flavour::Published.profile());
-    folder.join("raftarium-web.map")
+    root::target()
+        .join(WASM)
+        .join(RELEASE_PROFILE)
+        .join("raftarium-web.map")
 }
 
-fn trunk(flavour: Flavour) -> Command {
+/// Returns `trunk serve` on `port`. It leaves the published page in `dist/` alone.
+pub(crate) fn trunk_serve(port: u16) -> Command {
+    let mut serve = trunk("serve", &root::target().join("site"));
+    serve.args(["--port", &port.to_string()]);
+    serve
+}
+
+/// Returns the Trunk command `subcommand`, which writes the page to `dist`.
+pub(crate) fn trunk(subcommand: &str, dist: &Path) -> Command {
     let mut trunk = shell::command("trunk");
     trunk
-        .args(["build", "--quiet", "--offline", "--skip-version-check", "--dist"])
-        .arg(trunk_output());
-    match flavour {
-        // Trunk runs wasm-opt only with `--release`. The profile decides how rustc optimises.
-        Flavour::Quick => {}
-        Flavour::Optimised => {
-            trunk.args(["--cargo-profile", flavour.profile()]);
-        }
-        Flavour::Published => {
-            trunk.arg("--release");
-        }
-    }
+        .args([subcommand, "--skip-version-check", "--dist"])
+        .arg(dist);
     // Trunk's backtrace would hide the errors of rustc and wasm-bindgen. Trunk also rejects most values of
     // NO_COLOR.
     trunk
-        .env("TRUNK_TOOLS_WASM_BINDGEN", WASM_BINDGEN_VERSION)
-        .env("TRUNK_TOOLS_WASM_OPT", format!("version_{WASM_OPT_VERSION}"))
         .env("RUST_BACKTRACE", "0")
         .env_remove("NO_COLOR")
         .env_remove("RUST_LOG");

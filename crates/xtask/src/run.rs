@@ -1,12 +1,10 @@
-//! `cargo xtask run`: installs the tools, builds the page and serves it.
-
-use std::time::Instant;
+//! `cargo xtask run`: installs what `trunk serve` needs, and runs it.
 
 use crate::args::Args;
 use crate::failure::Failure;
-use crate::page::{self, Flavour};
-use crate::root;
-use crate::serve::{self, Site};
+use crate::page;
+use crate::serve;
+use crate::shell;
 use crate::tools::{self, Job, TRUNK, WASM, WASM_BINDGEN};
 
 const PORT: u16 = 8080;
@@ -16,50 +14,27 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let port = args.port()?.unwrap_or(PORT);
     args.finish()?;
 
-    // Opens the port before the build, so that a port in use is reported immediately.
-    let listener = serve::listen(port)?;
-    let started = Instant::now();
-    let flavour = if release {
-        release_flavour()?
-    } else {
-        Flavour::Quick
-    };
-    install(Some(flavour))?;
-
-    println!("Building the page ...");
-    let folder = root::target().join("site");
-    page::build(flavour, &folder)?;
-
-    println!(
-        "\nRaftarium is at http://127.0.0.1:{}/",
-        serve::port_of(&listener)
-    );
-    println!("  ready after {} s; Ctrl-C stops it", started.elapsed().as_secs());
-    Site::new(folder, "/").serve(&listener);
-    Ok(())
-}
-
-/// Returns the flavour for `--release`. wasm-opt comes from npm. Without npm, the page is built without
-/// wasm-opt, and is a third larger.
-fn release_flavour() -> Result<Flavour, Failure> {
-    if tools::version_of("wasm-opt").is_none() && !tools::is_npm_usable() {
-        println!(
-            "Building without wasm-opt, which would make the page a third smaller: it needs npm with node 20 or later.\n"
-        );
-        return Ok(Flavour::Optimised);
+    // Trunk would report a port in use only after the build.
+    let port = serve::port_of(&serve::listen(port)?);
+    if release && tools::is_npm_usable() {
+        tools::wasm_opt()?;
     }
-    tools::wasm_opt()?;
-    Ok(Flavour::Published)
+    install(Some(release))?;
+
+    let mut trunk = page::trunk_serve(port);
+    trunk.args(release.then_some("--release"));
+    println!("Building the page. It will be at http://127.0.0.1:{port}/ and reload after each edit.");
+    shell::hand_over(trunk)
 }
 
-/// Installs the missing tools for building the page. If at least one tool is missing and `then_compile` is
-/// set, also compiles the page in parallel.
-pub(crate) fn install(then_compile: Option<Flavour>) -> Result<(), Failure> {
+/// Installs the missing tools for building the page. If one is missing and `compile_release` is set, also
+/// compiles the page in parallel, for release or not.
+pub(crate) fn install(compile_release: Option<bool>) -> Result<(), Failure> {
     let (trunk, mut other) = lanes()?;
     // Compile the page here only if tools are installed at the same time. Otherwise, the caller compiles it,
     // with visible progress.
-    if let Some(flavour) = then_compile.filter(|_| !trunk.is_empty() || !other.is_empty()) {
-        other.push(page::compile_job(flavour));
+    if let Some(release) = compile_release.filter(|_| !trunk.is_empty() || !other.is_empty()) {
+        other.push(page::compile_job(release));
     }
     tools::run_lanes(vec![trunk, other])
 }

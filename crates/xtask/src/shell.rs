@@ -77,6 +77,18 @@ pub(crate) fn run(mut command: Command) -> Result<(), Failure> {
     })
 }
 
+/// Replaces this process with the command where the system can, so that a signal to us ends the command.
+pub(crate) fn hand_over(command: Command) -> Result<(), Failure> {
+    #[cfg(unix)]
+    {
+        let mut command = command;
+        let error = std::os::unix::process::CommandExt::exec(&mut command);
+        Err(not_started(&command, &error))
+    }
+    #[cfg(not(unix))]
+    run(command)
+}
+
 /// Runs the command with its output in `log`. The error contains the end of the log.
 pub(crate) fn run_logged(mut command: Command, log: &Path) -> Result<(), Failure> {
     if let Some(folder) = log.parent() {

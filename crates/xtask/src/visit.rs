@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::dist;
 use crate::failure::Failure;
 use crate::root;
 use crate::serve::{self, Site};
@@ -18,13 +19,7 @@ pub(crate) struct Visit {
 impl Visit {
     /// Serves the page in `dist/`.
     pub(crate) fn of_published() -> Result<Self, Failure> {
-        if !root::dist().join("index.html").is_file() {
-            return Err(Failure::missing(
-                "there is no page in dist",
-                "`cargo xtask dist` builds one.",
-            ));
-        }
-        Self::of(&root::dist())
+        Self::of(&dist::published()?)
     }
 
     pub(crate) fn of(folder: &Path) -> Result<Self, Failure> {

@@ -340,7 +340,7 @@ fn webkit(run: &mut Run) -> Result<(), Failure> {
 fn with_page(program: &str, words: &[&str], browser: &Path) -> Result<Command, Failure> {
     let listener = serve::listen(0)?;
     let url = format!("http://127.0.0.1:{}/some/where/", serve::port_of(&listener));
-    Site::new(root::dist(), "/some/where/").serve_in_background(listener);
+    Site::new(dist::published()?, "/some/where/").serve_in_background(listener);
     let mut command = shell::command(program);
     command.args(words).current_dir(root::e2e());
     command

@@ -1,0 +1,103 @@
+//! Hashes the sources of the page, so that a built page can be recognised as stale.
+
+use std::path::Path;
+use std::string::FromUtf8Error;
+
+use anyhow::{Context, Result};
+
+use crate::digest::sha256;
+use crate::files::{list, name_of, read, read_text};
+
+/// Returns the hash of the paths that Trunk watches in the checkout at `root`.
+pub(crate) fn hash(root: &Path) -> Result<String> {
+    let mut listing = String::new();
+    for name in watched(&read_text(&root.join("Trunk.toml"))?)? {
+        add(root, name, &mut listing)?;
+    }
+    Ok(sha256(listing.as_bytes()))
+}
+
+/// Returns the list `watch` of Trunk.toml.
+fn watched(config: &str) -> Result<Vec<&str>> {
+    let list = config
+        .split_once("\nwatch = [")
+        .and_then(|(_, rest)| rest.split_once(']'));
+    let (list, _) = list.context("Trunk.toml has no list `watch`")?;
+    Ok(list.split('"').skip(1).step_by(2).collect())
+}
+
+/// Adds a line with hash and name for each source file at or below `name`.
+fn add(root: &Path, name: &str, listing: &mut String) -> Result<()> {
+    let path = root.join(name);
+    if !path.is_dir() {
+        // Git may check text out with either line ending.
+        let content = String::from_utf8(read(&path)?).map_or_else(
+            FromUtf8Error::into_bytes,
+            |text| text.replace("\r\n", "\n").into_bytes(),
+        );
+        listing.push_str(&format!("{}  {name}\n", sha256(&content)));
+        return Ok(());
+    }
+    for entry in list(&path)?.iter().map(|entry| name_of(entry)) {
+        let is_unused = ["tests", "tests.rs", "examples", "node_modules", "target"].contains(&&entry[..]);
+        if !is_unused && !entry.starts_with('.') && !entry.ends_with(".md") {
+            add(root, &format!("{name}/{entry}"), listing)?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::process::Command;
+
+    use super::*;
+    use crate::files::source;
+
+    #[test]
+    fn hash_changes_with_sources_but_not_with_tests_or_line_endings() {
+        let root = std::env::temp_dir().join(format!("page-sources-{}", std::process::id()));
+        fs::create_dir_all(root.join("web/tests")).unwrap();
+        let hash_after = |name: &str, text: &str| {
+            fs::write(root.join(name), text).unwrap();
+            hash(&root).unwrap()
+        };
+        let empty = hash_after("Trunk.toml", "[watch]\nwatch = [\"web\"]\n");
+        let first = hash_after("web/a.css", "a\n");
+        assert_ne!(first, empty);
+        assert_eq!(hash_after("web/a.css", "a\r\n"), first);
+        assert_eq!(hash_after("web/tests/a.rs", "a"), first);
+        assert_eq!(hash_after("unwatched.rs", "a"), first);
+        assert_ne!(hash_after("web/a.css", "b\n"), first);
+        fs::remove_dir_all(&root).unwrap();
+    }
+
+    #[test]
+    fn trunk_watches_every_crate_that_the_page_is_built_from() {
+        let root = source("").canonicalize().unwrap();
+        let arguments =
+            "tree --package raftarium-web --package page-build --edges normal,build --prefix none";
+        let tree = Command::new(env!("CARGO"))
+            .args(arguments.split(' '))
+            .current_dir(&root)
+            .output()
+            .unwrap();
+        let tree = String::from_utf8(tree.stdout).unwrap();
+        // A crate of the workspace is listed as `name version (directory)`.
+        let directories = tree.lines().filter_map(|line| line.split(['(', ')']).nth(1));
+        let ours = directories.filter_map(|directory| Path::new(directory).canonicalize().ok());
+        let mut ours: Vec<_> = ours.collect();
+        ours.sort();
+        ours.dedup();
+        let config = read_text(&root.join("Trunk.toml")).unwrap();
+        let mut watched: Vec<_> = watched(&config)
+            .unwrap()
+            .iter()
+            .map(|name| root.join(name))
+            .collect();
+        watched.retain(|path| path.is_dir());
+        watched.sort();
+        assert_eq!(ours, watched);
+    }
+}

@@ -1,0 +1,89 @@
+//! Trunk's `post_build` hook, which turns the staging directory into a working page.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+
+use crate::assemble::{self, Options};
+use crate::files::{list, name_of, read_text, write};
+
+/// If this variable is set, the caller assembles the page itself: `cargo xtask dist` splits it first.
+const ASSEMBLE_LATER: &str = "RAFTARIUM_ASSEMBLE_LATER";
+/// A placeholder in the reload script, which only `trunk serve` adds to index.html.
+const RELOAD_SCRIPT: &str = "__TRUNK_ADDRESS__";
+
+pub(crate) fn run() -> Result<()> {
+    let staging = env::var_os("TRUNK_STAGING_DIR").context("only Trunk runs `trunk-hook`: see Trunk.toml")?;
+    let staging = PathBuf::from(staging);
+    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    if is_release && let Err(error) = optimise(&staging) {
+        eprintln!(
+            "warning: {error:#}. The page works, but is a third larger. `npm install -g binaryen` installs a \
+             current wasm-opt."
+        );
+    }
+    if env::var_os(ASSEMBLE_LATER).is_some() {
+        return Ok(());
+    }
+    let index = staging.join("index.html");
+    let html = read_text(&index)?;
+    let is_served = html.contains(RELOAD_SCRIPT);
+    if is_served {
+        write(&index, allow_reload_script(&html)?)?;
+    }
+    let options = Options {
+        // A service worker would keep showing the page as it was before an edit.
+        offline: is_release && !is_served,
+        ..Options::default()
+    };
+    assemble::in_place(&staging, &options)
+}
+
+/// Runs wasm-opt on each module. Trunk could do this, but its build fails if wasm-opt is too old (as Debian's
+/// is), or is missing and cannot be downloaded.
+fn optimise(staging: &Path) -> Result<()> {
+    // npm installs a batch file on Windows, which `Command` finds only by its full name.
+    let has_batch_file = cfg!(windows) && Command::new("wasm-opt.cmd").arg("--version").output().is_ok();
+    let wasm_opt = if has_batch_file {
+        "wasm-opt.cmd"
+    } else {
+        "wasm-opt"
+    };
+    for module in list(staging)?
+        .iter()
+        .filter(|path| name_of(path).ends_with(".wasm"))
+    {
+        // Functions sorted by name compress best. -Oz gives a smaller file that is 14 KB larger compressed.
+        let output = Command::new(wasm_opt)
+            .args(["-O1", "--dae-optimizing", "--reorder-functions-by-name"])
+            .arg(module)
+            .arg("--output")
+            .arg(module)
+            .output()
+            .context("cannot run wasm-opt")?;
+        let errors = String::from_utf8_lossy(&output.stderr);
+        let first_error = errors.lines().next().unwrap_or_default();
+        ensure!(output.status.success(), "wasm-opt failed: {first_error}");
+    }
+    Ok(())
+}
+
+/// Relaxes the content security policy for Trunk's reload script. It is inline, the server changes its text
+/// with each request, and it shows build errors with `innerHTML`.
+fn allow_reload_script(html: &str) -> Result<String> {
+    let changes = [
+        ("script-src 'self'", "script-src 'self' 'unsafe-inline'"),
+        ("require-trusted-types-for 'script';", ""),
+    ];
+    changes
+        .iter()
+        .try_fold(html.to_owned(), |html, (strict, relaxed)| {
+            ensure!(
+                html.contains(strict),
+                "the policy in index.html has no `{strict}`"
+            );
+            Ok(html.replacen(strict, relaxed, 1))
+        })
+}
