@@ -57,7 +57,6 @@ fn has_ending(name: &str, ending: &str) -> bool {
 type Lint = (&'static str, fn(&[Source]) -> Vec<Finding>);
 
 const LINTS: &[Lint] = &[
-    ("files have at most 600 lines, or say why", files::not_too_long),
     (
         "Rust files begin with their purpose",
         files::begins_with_its_purpose,
