@@ -14,6 +14,7 @@ pub(crate) mod members;
 pub(crate) mod merge;
 pub(crate) mod mutants;
 pub(crate) mod node;
+pub(crate) mod open;
 pub(crate) mod pause;
 pub(crate) mod replay;
 pub(crate) mod search;

@@ -20,7 +20,7 @@ pub(crate) enum Error {
     #[error("no browser could be started: open the printed link yourself")]
     Browser,
     #[error(
-        "no page is served at {0}: start it with `cargo xtask run`, or choose another address with --page"
+        "no page is served at {0}: without --page and RAFTARIUM_PAGE, `raftarium open` serves the page itself"
     )]
     Page(String),
     /// A file is damaged, or does not have the format that the command expects.

@@ -41,6 +41,13 @@ impl Stop {
         self.0.load(Ordering::Relaxed)
     }
 
+    /// Blocks until Ctrl-C or SIGTERM.
+    pub(crate) fn wait(&self) {
+        while !self.is_set() {
+            std::thread::sleep(CHECK_EVERY);
+        }
+    }
+
     /// Runs work that cannot check [`Stop::is_set`], such as a read, a write or a connection. Returns `None`
     /// if the work is still not finished shortly after an interrupt. Its thread then continues until the
     /// program ends.

@@ -15,7 +15,7 @@ mod recording;
 use clap::{Parser, Subcommand, ValueEnum};
 use commands::{
     backup, certs, cluster, completions, exhaust, export, incident, link, log, measure, members, merge,
-    mutants, node, pause, replay, search, settings, shell, shrink, simulate, snapshot, transfer, watch,
+    mutants, node, open, pause, replay, search, settings, shell, shrink, simulate, snapshot, transfer, watch,
 };
 use error::Error;
 use interrupt::Stop;
@@ -33,6 +33,8 @@ const VERSION: &str = env!("RAFTARIUM_VERSION");
 
 const EXAMPLES: &str = "\
 Examples:
+  Watch a simulated cluster in the browser, and break it:
+    raftarium open
   Start three real nodes with a page that shows them, and write a key:
     raftarium cluster up
     raftarium shell set x 5
@@ -72,7 +74,7 @@ struct Common {
     /// Print one JSON document, with times in microseconds of simulated time.
     #[arg(long, global = true, help_heading = "Global options")]
     json: bool,
-    /// Address of the Raftarium page, for links.
+    /// Address of the page that links point to. `raftarium open` serves the default address.
     #[arg(
         long,
         global = true,
@@ -87,6 +89,8 @@ struct Common {
 
 #[derive(Subcommand, Debug)]
 enum Command {
+    /// Open the page in the browser, with a new simulated cluster or a recording.
+    Open(open::Args),
     /// Run a cluster of real nodes on this machine.
     Cluster(cluster::Args),
     /// Watch a running cluster in the browser.
@@ -134,8 +138,6 @@ enum Command {
     Measure(measure::Args),
     /// Print a link that opens a recording in the page.
     Link(link::Args),
-    /// Open a recording in the browser.
-    Open(link::Args),
     /// Convert a recording to JSON, a link, packed bytes or a Rust test.
     Export(export::Args),
     /// Print a completion script for your shell.
@@ -248,8 +250,8 @@ fn main() -> ExitCode {
         Command::Replay(args) => replay::run(&args, &common, &stop),
         Command::Mutants(args) => mutants::run(&args, &common, &stop),
         Command::Measure(args) => measure::run(&args, &common, &stop),
-        Command::Link(args) => link::print(&args, &common, &stop),
-        Command::Open(args) => link::open(&args, &common, &stop),
+        Command::Link(args) => link::run(&args, &common, &stop),
+        Command::Open(args) => open::run(&args, &common, &stop),
         Command::Export(args) => export::run(&args, &common, &stop),
         Command::Completions(args) => Ok(completions::run(&args)),
     });

@@ -2,13 +2,60 @@
 
 use crate::error::Error;
 use crate::interrupt::Stop;
+use crate::output::terminal::note;
+use std::io::Read;
 use std::net::{IpAddr, TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
-/// The address at which `cargo xtask run` serves the page.
+/// The default port of `raftarium open`. `cargo xtask run` uses it, too.
+pub(crate) const PORT: u16 = 8080;
+/// The address of the page on [`PORT`].
 pub(crate) const LOCAL: &str = "http://127.0.0.1:8080/";
 /// Time limit for connecting to a server on this machine.
 const TIMEOUT: Duration = Duration::from_secs(1);
+/// Time limit for a server on this machine to send its front page.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// Distinguishes the page's `index.html` from other sites.
+const TITLE: &str = "<title>Raftarium:";
+
+/// Returns the address of a page on a port of this machine.
+pub(crate) fn on_port(port: u16) -> String {
+    format!("http://127.0.0.1:{port}/")
+}
+
+/// Starts the browser with an address.
+pub(crate) fn browse(address: &str) -> Result<(), Error> {
+    open::that_detached(address).map_err(|_| Error::Browser)
+}
+
+/// Says how to make a link work if it points to the default address, where nothing may be running.
+pub(crate) fn note_if_local(page: &str) {
+    if page == LOCAL {
+        note("the link works while `raftarium open` serves the page; --page chooses a published page");
+    }
+}
+
+/// Returns whether the server on a port of this machine serves the Raftarium page.
+pub(crate) fn is_served_on(port: u16, stop: &Stop) -> Result<bool, Error> {
+    let ask = move || {
+        let config = ureq::Agent::config_builder()
+            .proxy(None)
+            .max_redirects(0)
+            .timeout_global(Some(ANSWER_TIMEOUT));
+        let Ok(response) = config.build().new_agent().get(on_port(port)).call() else {
+            return false;
+        };
+        let mut head = Vec::new();
+        // What arrived before an error is enough if it has the title.
+        let _ = response
+            .into_body()
+            .into_reader()
+            .take(64 << 10)
+            .read_to_end(&mut head);
+        String::from_utf8_lossy(&head).contains(TITLE)
+    };
+    stop.wait_for(ask).ok_or(Error::Interrupted)
+}
 
 /// Parses an address. The scheme is optional: `127.0.0.1:8080` means `http://127.0.0.1:8080`. An empty
 /// address, for example from an empty environment variable, means the local page.
@@ -72,7 +119,7 @@ mod tests {
             address("https://example.org/lab/").unwrap(),
             "https://example.org/lab/"
         );
-        assert_eq!(address("").unwrap(), LOCAL);
+        assert_eq!(address("").unwrap(), on_port(PORT));
         assert!(address("my page").is_err());
     }
 

@@ -7,7 +7,7 @@ use crate::output::file::Destination;
 use crate::output::terminal;
 use crate::recording::load::{Loaded, RECORDING, load};
 use crate::recording::play::play;
-use crate::{Common, Outcome};
+use crate::{Common, Outcome, page};
 use raft_sim::goal::Goal;
 use raft_sim::link::Link;
 use std::io::IsTerminal;
@@ -82,6 +82,8 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     destination.write(bytes, stop)?;
     if common.json {
         terminal::json(&serde_json::json!({ "command": "export", "file": args.out, "bytes": length }));
+    } else if args.form == Form::Link {
+        page::note_if_local(&common.page);
     }
     Ok(Outcome::Success)
 }

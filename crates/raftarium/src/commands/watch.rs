@@ -5,11 +5,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::{LiveCluster, Server};
 use crate::output::terminal::{self, BOLD, DIM, note, say};
-use crate::{Common, Outcome};
-use std::thread::sleep;
-use std::time::Duration;
-
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+use crate::{Common, Outcome, page};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -32,11 +28,11 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         say!("Watch it: {BOLD}{address}{BOLD:#}");
         say!("{DIM}Ctrl-C ends the page. The cluster keeps running.{DIM:#}");
     }
-    if args.open && open::that_detached(address).is_err() {
-        note(&Error::Browser.to_string());
+    if args.open
+        && let Err(error) = page::browse(address)
+    {
+        note(&error.to_string());
     }
-    while !stop.is_set() {
-        sleep(CHECK_EVERY);
-    }
+    stop.wait();
     Ok(Outcome::Success)
 }

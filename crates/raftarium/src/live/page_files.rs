@@ -1,8 +1,9 @@
 //! The files of the Raftarium page, which the build script stores in this program.
 
+use crate::error::Error;
 use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, VARY};
 use axum::http::{HeaderMap, StatusCode, Uri};
-use axum::response::{Html, IntoResponse, Response};
+use axum::response::{IntoResponse, Response};
 
 struct PageFile {
     name: &'static str,
@@ -12,18 +13,19 @@ struct PageFile {
 
 static FILES: &[PageFile] = include!(concat!(env!("OUT_DIR"), "/page_files.rs"));
 
-const MISSING: &str = "<!doctype html><html lang=en><meta charset=utf-8><title>Raftarium</title><h1>This program has no page</h1>\
-    <p>It was built without one. In a checkout of Raftarium, <code>cargo xtask dist</code> builds the page, and \
-    <code>cargo build --release -p raftarium</code> puts it into the program.";
+const MISSING: &str = "this binary was built without the page: build it from sources that include page.bin";
 
-/// Returns `true` if this program was built without the page.
-pub(super) const fn are_missing() -> bool {
-    FILES.is_empty()
+/// Fails if this binary was built without the page.
+pub(super) fn check_present() -> Result<(), Error> {
+    if FILES.is_empty() {
+        return Err(Error::Node(MISSING.to_owned()));
+    }
+    Ok(())
 }
 
 pub(super) async fn serve(uri: Uri, headers: HeaderMap) -> Response {
     let name = match uri.path() {
-        "/" if FILES.is_empty() => return Html(MISSING).into_response(),
+        "/" if FILES.is_empty() => return MISSING.into_response(),
         "/" => "index.html",
         path => path.trim_start_matches('/'),
     };

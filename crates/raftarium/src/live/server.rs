@@ -1,5 +1,5 @@
-//! The web server of the live page. Only programs on this machine can reach it, and only those that know the
-//! token in its address can watch or change the cluster.
+//! The web server of the page. Only programs on this machine can reach it, and only those that know the token
+//! in its address can watch or change a real cluster.
 
 use crate::error::{Error, reason};
 use crate::live::action::Action;
@@ -51,13 +51,14 @@ impl Server {
 
     /// Starts a server on a free port. Its page shows the incident file with the content `file`.
     pub(crate) fn of_incident(file: Vec<u8>) -> Result<Self, Error> {
-        if page_files::are_missing() {
-            return Err(Error::Node(
-                "this program was built without the page: use one that `cargo xtask dist` and then `cargo build` have built"
-                    .to_owned(),
-            ));
-        }
+        page_files::check_present()?;
         Self::show(0, Shown::Incident(file.into()))
+    }
+
+    /// Starts a server with only the page's files. It has no cluster to protect, so it needs no token.
+    pub(crate) fn of_lab(port: u16) -> Result<Self, Error> {
+        page_files::check_present()?;
+        Self::serve(port, "", page())
     }
 
     fn show(port: u16, shown: Shown) -> Result<Self, Error> {
@@ -173,9 +174,10 @@ fn text(headers: &HeaderMap, name: impl axum::http::header::AsHeaderName) -> Opt
 /// name to this machine, and its scripts could use this server.
 async fn check_host(State(port): State<u16>, request: Request, next: Next) -> Response {
     let host = text(request.headers(), HOST).unwrap_or_default();
+    // Browsers leave out the default port of HTTP.
     let is_known = ["127.0.0.1", "localhost"]
         .iter()
-        .any(|name| host == format!("{name}:{port}"));
+        .any(|name| host == format!("{name}:{port}") || (port == 80 && host == *name));
     let mut response = if is_known {
         next.run(request).await
     } else {

@@ -124,6 +124,7 @@ impl SavedRun {
         if let (Some(file), Some(replay)) = (&self.file, &self.replay) {
             say!("  file     {}", file.display());
             say!("  replay   {replay}");
+            say!("  watch    raftarium open {}", quoted(file));
         }
         match (&self.link, &self.file) {
             (Some(link), _) => say!("  link     {DIM}{link}{DIM:#}"),

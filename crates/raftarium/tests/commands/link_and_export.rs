@@ -1,11 +1,8 @@
-//! Tests the links of `raftarium link`, the browser that `raftarium open` starts, and the formats of
-//! `raftarium export`.
+//! Tests the links of `raftarium link` and the formats of `raftarium export`.
 
-use super::{Ran, broken, command, folder, raftarium, written};
+use super::{broken, raftarium, written};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Recording, generate};
-use std::net::TcpListener;
-use std::os::unix::fs::PermissionsExt;
 
 #[test]
 fn link_contains_the_run_and_its_first_violation() {
@@ -92,89 +89,18 @@ fn link_to_event_after_end_of_run_is_refused() {
     assert_eq!(link.event, Some(EventId(last.parse().expect("a number"))));
 }
 
-/// Returns a local address at which no server listens.
-fn dead_address() -> String {
-    let listener = TcpListener::bind("127.77.7.7:0").expect("a port");
-    listener.local_addr().expect("an address").to_string()
-}
-
 #[test]
-fn open_command_fails_if_no_page_is_served() {
-    let path = written("dead", &generate::recording(3));
-    let page = dead_address();
-    let ran = raftarium(&format!("open {} --page {page}", path.display()));
-    assert_eq!(ran.status, Some(2), "{}", ran.out);
-    assert!(ran.err.contains(&format!("http://{page}")), "{}", ran.err);
-    assert!(ran.err.contains("cargo xtask run"), "{}", ran.err);
-}
-
-#[cfg(target_os = "linux")]
-#[test]
-fn open_command_without_a_browser_prints_the_link_and_an_error() {
-    let page = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let folder = folder("no-browser");
-    // This script is the only program in `PATH` that could open a browser, and it always fails.
-    let opener = folder.join("xdg-open");
-    std::fs::write(&opener, "#!/bin/sh\nexit 3\n").expect("written");
-    std::fs::set_permissions(&opener, std::fs::Permissions::from_mode(0o755)).expect("made executable");
-    let path = written("unopened", &generate::recording(3));
-    let arguments = format!(
-        "open {} --page {}",
-        path.display(),
-        page.local_addr().expect("an address")
-    );
-    for json in ["", " --json"] {
-        let ran: Ran = command(&format!("{arguments}{json}"))
-            .env("PATH", &folder)
-            .output()
-            .expect("it starts")
-            .into();
-        assert_eq!(ran.status, Some(2), "{}", ran.err);
-        assert!(ran.out.contains("#run="), "{}", ran.out);
-        assert!(
-            ran.err.contains("no browser") && !ran.err.contains("ExitStatus"),
-            "{}",
-            ran.err
+fn link_to_the_default_address_says_how_to_serve_the_page() {
+    let path = written("advice", &generate::recording(3)).display().to_string();
+    for arguments in [format!("link {path}"), format!("export {path} --as link")] {
+        let local = raftarium(&arguments);
+        assert!(local.err.contains("`raftarium open`"), "{}", local.err);
+        assert_eq!(local.out.lines().count(), 1, "{}", local.out);
+        assert_eq!(
+            raftarium(&format!("{arguments} --page https://example.org/")).err,
+            ""
         );
-        if !json.is_empty() {
-            assert!(ran.json()["error"].is_string(), "{}", ran.out);
-        }
     }
-}
-
-#[cfg(target_os = "linux")]
-#[test]
-fn open_command_starts_the_browser_with_the_printed_link() {
-    let folder = folder("browser");
-    let (opener, seen) = (folder.join("xdg-open"), folder.join("seen"));
-    std::fs::write(
-        &opener,
-        format!(
-            "#!/bin/sh\nprintf %s \"$1\" > {}.part && mv {0}.part {0}\n",
-            seen.display()
-        ),
-    )
-    .expect("written");
-    std::fs::set_permissions(&opener, std::fs::Permissions::from_mode(0o755)).expect("made executable");
-    let path = written("opened", &generate::recording(3));
-    let search = format!("{}:/usr/bin:/bin", folder.display());
-    let page = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let page = page
-        .local_addr()
-        .map(|address| (page, address))
-        .expect("an address");
-    let ran: Ran = command(&format!("open {} --page {}", path.display(), page.1))
-        .env("PATH", search)
-        .output()
-        .expect("it starts")
-        .into();
-    assert_eq!(ran.status, Some(0), "{}", ran.err);
-    let begun = std::time::Instant::now();
-    while !seen.exists() && begun.elapsed().as_secs() < 10 {
-        std::thread::sleep(std::time::Duration::from_millis(20));
-    }
-    let seen = std::fs::read_to_string(&seen).expect("the browser was started");
-    assert_eq!(seen, ran.out.trim());
 }
 
 #[test]

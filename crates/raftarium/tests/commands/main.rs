@@ -6,6 +6,7 @@ mod interrupt;
 mod link_and_export;
 mod measure;
 mod merge;
+mod open;
 mod output;
 mod replay;
 mod scheduler_jobs;

@@ -45,6 +45,8 @@ fn violation_can_be_reproduced_with_printed_command_and_link() {
         assert_eq!(broken[what], finding[what], "{what}");
     }
 
+    assert_eq!(printed("watch"), printed("replay").replacen("replay", "open", 1));
+
     // The link opens the event of the violation.
     let link = printed("link");
     assert!(link.starts_with("http://127.0.0.1:8080/#run="), "{link}");

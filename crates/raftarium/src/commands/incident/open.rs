@@ -6,13 +6,9 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::Server;
 use crate::output::terminal::{self, BOLD, DIM, note, say};
-use crate::{Common, Outcome};
+use crate::{Common, Outcome, page};
 use raft_tape::Incident;
 use std::path::PathBuf;
-use std::thread::sleep;
-use std::time::Duration;
-
-const CHECK_EVERY: Duration = Duration::from_millis(50);
 
 #[derive(clap::Args, Debug)]
 pub(super) struct Args {
@@ -34,11 +30,9 @@ pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         say!("It shows {}.", args.file.display());
         say!("{DIM}Ctrl-C ends the page.{DIM:#}");
     }
-    if open::that_detached(address).is_err() {
-        note(&Error::Browser.to_string());
+    if let Err(error) = page::browse(address) {
+        note(&error.to_string());
     }
-    while !stop.is_set() {
-        sleep(CHECK_EVERY);
-    }
+    stop.wait();
     Ok(Outcome::Success)
 }

@@ -1,0 +1,136 @@
+//! `raftarium open`: shows the page in the browser, with or without a recording.
+
+use crate::arguments::values::number;
+use crate::commands::link;
+use crate::error::Error;
+use crate::interrupt::Stop;
+use crate::live::Server;
+use crate::output::terminal::{self, DIM, note, say, stderr_line};
+use crate::recording::load::RECORDING;
+use crate::{Common, Outcome, page};
+use raft_sim::link::{Link, LinkError};
+use serde_json::{Value, json};
+
+const EXAMPLES: &str = "\
+Examples:
+  Start the page with a new simulated cluster:
+    raftarium open
+  Show a recording at its first violation:
+    raftarium open run.json
+  Show it in a page that is published elsewhere:
+    raftarium open run.json --page https://example.org/raftarium/
+
+The page is built into this binary. It is served on 127.0.0.1 until Ctrl-C. If the port already has a Raftarium page, or --page names another address, the command uses that page and exits at once.";
+
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
+    /// Recording: a file, a link, or `-` for standard input.
+    #[arg(value_name = RECORDING)]
+    recording: Option<String>,
+    /// Event that the page shows first [default: the first violation, or the last event].
+    #[arg(long, value_name = "N", value_parser = number(0..=u64::MAX), requires = "recording")]
+    event: Option<u64>,
+    /// Port on which to serve the page. If it is 0 or in use, a free port is chosen. Overrides --page
+    /// [default: 8080].
+    #[arg(long, value_name = "PORT", value_parser = number(0..=u16::MAX))]
+    port: Option<u16>,
+    /// Print the address, but do not start a browser.
+    #[arg(long)]
+    no_browser: bool,
+}
+
+pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+    // Load the recording first, so that a bad file starts neither a server nor a browser.
+    let run = args.recording.as_deref();
+    let run = run
+        .map(|source| link::load_link(source, args.event, stop))
+        .transpose()?;
+
+    if args.port.is_none() && common.page != page::LOCAL {
+        let link = match run {
+            Some(run) => run.with_page(&common.page)?,
+            None => common.page.clone(),
+        };
+        page::check_served(&common.page, stop)?;
+        return Ok(args.show_and_exit(&link, common));
+    }
+
+    let port = args.port.unwrap_or(page::PORT);
+    let server = match Server::of_lab(port) {
+        Ok(server) => server,
+        Err(_) if port != 0 && page::is_served_on(port, stop)? => {
+            let address = page::on_port(port);
+            note(&format!("the page is already served at {address}"));
+            return Ok(args.show_and_exit(&args.link(run, &address)?, common));
+        }
+        Err(error) => {
+            let server = Server::of_lab(0)?;
+            note(&format!("{error}; serving it at {} instead", server.address()));
+            server
+        }
+    };
+    let link = args.link(run, server.address())?;
+    if common.json {
+        let mut document = document(&link);
+        document["address"] = server.address().into();
+        terminal::json(&document);
+    } else {
+        say!("{link}");
+        stderr_line(format_args!("{DIM}Serving the page until Ctrl-C.{DIM:#}"));
+    }
+    if let Err(error) = args.browse(&link) {
+        note(&error.to_string());
+    }
+    stop.wait();
+    Ok(Outcome::Success)
+}
+
+fn document(link: &str) -> Value {
+    json!({ "command": "open", "link": link })
+}
+
+impl Args {
+    /// Returns the link to the run in the page at `address`. For a run that does not fit into a link, returns
+    /// the address alone, because the page opens such a run as a file.
+    fn link(&self, run: Option<Link>, address: &str) -> Result<String, Error> {
+        match run.map(|run| run.with_page(address)) {
+            None => Ok(address.to_owned()),
+            Some(Err(LinkError::TooLong { .. })) => {
+                note(&match self.recording.as_deref() {
+                    Some("-") | None => {
+                        "the run is too long for a link: save it to a file, and drop the file on the page"
+                            .to_owned()
+                    }
+                    Some(file) => format!("the run is too long for a link: drop the file {file} on the page"),
+                });
+                Ok(address.to_owned())
+            }
+            Some(link) => Ok(link?),
+        }
+    }
+
+    fn browse(&self, link: &str) -> Result<(), Error> {
+        if self.no_browser {
+            Ok(())
+        } else {
+            page::browse(link)
+        }
+    }
+
+    /// Opens a page that another process serves. Starting the browser is then the command's only job, so it
+    /// is an error if that fails.
+    fn show_and_exit(&self, link: &str, common: &Common) -> Outcome {
+        let error = self.browse(link).err().map(|error| error.to_string());
+        if common.json {
+            let mut document = document(link);
+            if let Some(error) = &error {
+                document["error"] = error.as_str().into();
+            }
+            terminal::json(&document);
+        } else {
+            say!("{link}");
+        }
+        terminal::outcome(Outcome::Success, error.as_ref())
+    }
+}

@@ -1,0 +1,295 @@
+//! Tests `raftarium open`. Every test chooses its port, so that none depends on what runs on port 8080.
+#![cfg(unix)]
+
+use super::{Ran, broken, command, folder, raftarium, written};
+use raft_sim::link::Link;
+use raft_sim::{Action, NodeId, Recording, generate};
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::Value;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpListener;
+use std::os::unix::fs::PermissionsExt;
+use std::process::{Child, ChildStdout, Command, Stdio};
+
+/// A running `raftarium open`. It is killed on drop, so that a failed test leaves no server behind.
+struct Serving {
+    child: Child,
+    out: BufReader<ChildStdout>,
+}
+
+impl Serving {
+    fn start(command: &mut Command) -> Self {
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+        let mut child = child.expect("it starts");
+        let out = BufReader::new(child.stdout.take().expect("a pipe"));
+        Self { child, out }
+    }
+
+    fn without_browser(arguments: &str) -> Self {
+        Self::start(command(arguments).arg("--no-browser"))
+    }
+
+    fn link(&mut self) -> String {
+        let mut line = String::new();
+        self.out.read_line(&mut line).expect("text");
+        assert!(
+            line.starts_with("http://127.0.0.1:"),
+            "{line}{}",
+            self.interrupt()
+        );
+        line.trim_end().to_owned()
+    }
+
+    fn json(&mut self) -> Value {
+        let mut documents = serde_json::Deserializer::from_reader(&mut self.out).into_iter();
+        documents.next().expect("a document").expect("JSON")
+    }
+
+    /// Presses Ctrl-C, checks the exit status, and returns standard error.
+    fn interrupt(&mut self) -> String {
+        kill_process(Pid::from_child(&self.child), Signal::INT).expect("a signal");
+        let mut err = String::new();
+        let pipe = self.child.stderr.as_mut().expect("a pipe");
+        pipe.read_to_string(&mut err).expect("text");
+        assert_eq!(self.child.wait().expect("it ends").code(), Some(0), "{err}");
+        err
+    }
+}
+
+impl Drop for Serving {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+fn get(address: &str) -> String {
+    let agent = ureq::Agent::config_builder().proxy(None).build().new_agent();
+    let response = agent.get(address).call();
+    let mut response = response.unwrap_or_else(|error| panic!("{address}: {error}"));
+    response.body_mut().read_to_string().expect("text")
+}
+
+/// Checks that the link leads to the page, and that the page's scripts can be loaded.
+#[track_caller]
+fn assert_serves_page(link: &str) {
+    let address = link.split('#').next().expect("an address");
+    let page = get(address);
+    assert!(page.contains("<title>Raftarium"), "{page}");
+    let sources = page.split("src=\"").skip(1);
+    let scripts: Vec<_> = sources.filter_map(|rest| rest.split('"').next()).collect();
+    assert!(!scripts.is_empty(), "{page}");
+    for script in scripts {
+        let script = script.trim_start_matches(['.', '/']);
+        assert!(!get(&format!("{address}{script}")).is_empty(), "{script}");
+    }
+}
+
+fn port(link: &str) -> &str {
+    let after_host = link.strip_prefix("http://127.0.0.1:").expect("a local link");
+    after_host.split('/').next().expect("a port")
+}
+
+/// Returns a directory for `PATH`, in which the only program that opens a browser is this script.
+#[cfg(target_os = "linux")]
+fn browser(test: &str, script: &str) -> std::path::PathBuf {
+    let directory = folder(test);
+    let opener = directory.join("xdg-open");
+    std::fs::write(&opener, format!("#!/bin/sh\n{script}\n")).expect("written");
+    std::fs::set_permissions(&opener, std::fs::Permissions::from_mode(0o755)).expect("made executable");
+    directory
+}
+
+fn too_long_for_a_link() -> Recording {
+    let mut run = generate::recording(3);
+    let mut submit = run.actions[0].clone();
+    let mut number = 1_u64;
+    let submits = (0..1_000).map(|_| {
+        // Random digits, because links are compressed.
+        number = number.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        submit.action = Action::Submit {
+            node: NodeId(1),
+            command: format!("set x {number}"),
+        };
+        submit.clone()
+    });
+    run.actions = submits.collect();
+    run
+}
+
+#[test]
+fn open_without_a_recording_serves_the_page_until_ctrl_c() {
+    let mut serving = Serving::without_browser("open --port 0");
+    let link = serving.link();
+    assert_eq!(link, format!("http://127.0.0.1:{}/", port(&link)));
+    assert_serves_page(&link);
+    assert!(serving.interrupt().contains("Ctrl-C"));
+}
+
+#[test]
+fn open_serves_the_page_and_links_to_the_chosen_event_of_the_recording() {
+    let run = broken();
+    let path = written("served", &run);
+    let arguments = format!("open {} --port 0 --event 7 --json --no-browser", path.display());
+    let mut serving = Serving::start(command(&arguments).env("RAFTARIUM_PAGE", "file:///overridden"));
+    let json = serving.json();
+    assert_eq!(json["command"], "open");
+    let text = |field: &str| json[field].as_str().expect("text");
+    assert!(
+        text("link").starts_with(&format!("{}#run=", text("address"))),
+        "{json}"
+    );
+    let link = Link::from_address(text("link")).expect("a link");
+    assert_eq!((link.recording, link.event.map(|event| event.0)), (run, Some(7)));
+    assert_serves_page(text("link"));
+    serving.interrupt();
+}
+
+#[test]
+fn open_takes_a_free_port_if_another_site_has_the_chosen_one() {
+    let other = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let taken = other.local_addr().expect("an address").port().to_string();
+    std::thread::spawn(move || {
+        for mut connection in other.incoming().flatten() {
+            let _ = connection.read(&mut [0; 1024]);
+            let _ = connection.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 7\r\n\r\n<title>");
+        }
+    });
+    let mut serving = Serving::without_browser(&format!("open --port {taken}"));
+    let link = serving.link();
+    assert_ne!(port(&link), taken);
+    assert_serves_page(&link);
+    let err = serving.interrupt();
+    assert!(
+        err.contains(&format!("port {taken}: address already in use")),
+        "{err}"
+    );
+}
+
+#[test]
+fn second_open_uses_the_running_page_and_exits() {
+    let mut first = Serving::without_browser("open --port 0");
+    let address = first.link();
+    let path = written("second", &generate::recording(3));
+    let mut second = Serving::without_browser(&format!("open {} --port {}", path.display(), port(&address)));
+    assert!(second.link().starts_with(&format!("{address}#run=")));
+    assert_eq!(second.child.wait().expect("it ends").code(), Some(0));
+    first.interrupt();
+}
+
+#[test]
+fn run_that_is_too_long_for_a_link_gets_the_page_and_advice() {
+    let path = written("long", &too_long_for_a_link());
+    let mut serving = Serving::without_browser(&format!("open {} --port 0", path.display()));
+    let link = serving.link();
+    assert!(!link.contains('#'), "{link}");
+    assert_serves_page(&link);
+    let err = serving.interrupt();
+    assert!(
+        err.contains(&format!("drop the file {} on the page", path.display())),
+        "{err}"
+    );
+}
+
+#[test]
+fn missing_or_damaged_recording_is_a_one_line_error() {
+    let directory = folder("unreadable");
+    std::fs::write(directory.join("damaged.json"), "{\"format\": 1, \"se").expect("written");
+    for name in ["missing.json", "damaged.json"] {
+        let ran = raftarium(&format!(
+            "open {} --port 0 --no-browser",
+            directory.join(name).display()
+        ));
+        assert_eq!((ran.status, &ran.out[..]), (Some(2), ""), "{}", ran.err);
+        assert!(
+            ran.err.contains(name) && ran.err.lines().count() == 1,
+            "{}",
+            ran.err
+        );
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn open_keeps_serving_without_a_browser() {
+    let mut serving = Serving::start(command("open --port 0").env("PATH", folder("headless")));
+    assert_serves_page(&serving.link());
+    let err = serving.interrupt();
+    assert!(err.contains("note: no browser"), "{err}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn browser_gets_the_printed_link_of_an_own_or_another_page() {
+    let directory = browser("browser", "printf '%s\\n' \"$1\" > \"$0.seen\"");
+    let seen = directory.join("xdg-open.seen");
+    let take_seen = || {
+        let begun = std::time::Instant::now();
+        loop {
+            let text = std::fs::read_to_string(&seen).unwrap_or_default();
+            if let Some(link) = text.strip_suffix('\n') {
+                std::fs::remove_file(&seen).expect("removed");
+                return link.to_owned();
+            }
+            assert!(begun.elapsed().as_secs() < 60, "the browser was not started");
+            std::thread::sleep(std::time::Duration::from_millis(20));
+        }
+    };
+    let open = format!("open {}", written("opened", &generate::recording(3)).display());
+
+    let mut serving = Serving::start(command(&format!("{open} --port 0")).env("PATH", &directory));
+    let link = serving.link();
+    assert_eq!(take_seen(), link);
+
+    let page = format!("127.0.0.1:{}/?lang=de", port(&link));
+    let mut elsewhere = command(&open);
+    elsewhere.env("RAFTARIUM_PAGE", &page).env("PATH", &directory);
+    let ran: Ran = elsewhere.output().expect("it starts").into();
+    assert_eq!(ran.status, Some(0), "{}", ran.err);
+    assert!(ran.out.starts_with(&format!("http://{page}#run=")), "{}", ran.out);
+    assert_eq!(take_seen(), ran.out.trim());
+    serving.interrupt();
+}
+
+#[test]
+fn open_fails_if_nothing_answers_at_the_chosen_page() {
+    let path = written("dead", &generate::recording(3));
+    // No other test listens on this host, so the port stays closed.
+    let listener = TcpListener::bind("127.77.7.7:0").expect("a port");
+    let page = listener.local_addr().expect("an address");
+    drop(listener);
+    let ran = raftarium(&format!("open {} --page {page}", path.display()));
+    assert_eq!(ran.status, Some(2), "{}", ran.out);
+    assert!(ran.err.contains(&format!("http://{page}")), "{}", ran.err);
+    assert!(ran.err.contains("`raftarium open` serves"), "{}", ran.err);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn open_of_another_page_without_a_browser_prints_the_link_and_an_error() {
+    let page = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let directory = browser("no-browser", "exit 3");
+    let path = written("unopened", &generate::recording(3));
+    let arguments = format!(
+        "open {} --page {}",
+        path.display(),
+        page.local_addr().expect("an address")
+    );
+    for json in ["", " --json"] {
+        let ran: Ran = command(&format!("{arguments}{json}"))
+            .env("PATH", &directory)
+            .output()
+            .expect("it starts")
+            .into();
+        assert_eq!(ran.status, Some(2), "{}", ran.err);
+        assert!(ran.out.contains("#run="), "{}", ran.out);
+        assert!(
+            ran.err.contains("no browser") && !ran.err.contains("ExitStatus"),
+            "{}",
+            ran.err
+        );
+        if !json.is_empty() {
+            assert!(ran.json()["error"].is_string(), "{}", ran.out);
+        }
+    }
+}
