@@ -4,6 +4,7 @@ mod clients;
 mod connection_commands;
 mod feed;
 mod http;
+mod pipeline;
 mod redis;
 mod requests;
 mod resp;

@@ -3,6 +3,7 @@
 use crate::kv::{COMMANDS, Reply, Request, Watched, find};
 use crate::server::clients::{Clients, FOR_HTTP};
 use crate::server::connection_commands::CONNECTION_COMMANDS;
+use crate::server::pipeline::Pipeline;
 use crate::server::requests::Requests;
 use crate::server::resp::{read_command, rest, write_map, write_reply};
 use crate::server::{Settings, close, same_password};
@@ -66,6 +67,7 @@ struct Connection {
     /// Submitted writes that are not answered yet, each with its encoded request. A client may send many
     /// before it reads the first answer.
     open: Vec<(Vec<u8>, Coming<Vec<u8>>)>,
+    pipeline: Pipeline,
     ends: bool,
 }
 
@@ -74,6 +76,7 @@ impl Connection {
         Self {
             requests,
             is_known: settings.needed_password().is_none(),
+            pipeline: Pipeline::new(settings.limit),
             settings,
             id: CONNECTIONS.fetch_add(1, Ordering::Relaxed),
             name: Bytes::new(),
@@ -101,6 +104,7 @@ impl Connection {
                 }
             }
             self.answer_writes(&mut out).await;
+            self.pipeline.resume(&stream, &self.requests).await;
             if let Err(wrong) = next {
                 write_reply(&Reply::Error(wrong.to_owned()), self.version, &mut out);
                 self.ends = true;
@@ -155,7 +159,8 @@ impl Connection {
         if let Some(spec) = spec.filter(|spec| spec.writes()) {
             let checked = spec.check(words.len() - 1);
             let request = Request::Run(words);
-            if checked.is_ok() && !(is_last && self.open.is_empty()) {
+            let is_alone = is_last && self.open.is_empty();
+            if checked.is_ok() && !is_alone && !self.pipeline.has_timed_out() {
                 // `answer_writes` adds the answers later, in order.
                 let bytes = request.encode();
                 let answer = self.requests.node().submit(&bytes).into_future();
@@ -163,7 +168,7 @@ impl Connection {
             }
             self.answer_writes(out).await;
             let reply = match checked {
-                Ok(()) => answer(self.requests.submit(&request).await),
+                Ok(()) => self.submit(&request).await,
                 Err(wrong) => wrong.into(),
             };
             return write_reply(&reply, self.version, out);
@@ -175,17 +180,20 @@ impl Connection {
                 let words: Vec<_> = command.iter().map(|word| &word[..]).collect();
                 store.query(&words, clock.now_ms()).unwrap_or(Reply::Nothing)
             });
-            return write_reply(&answer(read.await), self.version, out);
+            return write_reply(&answer(self.pipeline.run(read).await), self.version, out);
         }
         self.handle_own(&name, &words, command, out).await;
+    }
+
+    async fn submit(&mut self, request: &Request<'_>) -> Reply {
+        answer(self.pipeline.run(self.requests.submit(request)).await)
     }
 
     /// Waits for the answers to the open writes, and adds them to `out`.
     async fn answer_writes(&mut self, out: &mut BytesMut) {
         let mut answers = Vec::with_capacity(self.open.len());
         for (bytes, coming) in self.open.drain(..) {
-            let limit = tokio::time::timeout(self.settings.limit, coming);
-            answers.push((bytes, limit.await.unwrap_or(Err(RequestError::Unknown))));
+            answers.push((bytes, self.pipeline.wait(coming).await));
         }
         // Writes must keep their order. So a write is retried only if no later write was applied or may have
         // been applied.
@@ -197,7 +205,7 @@ impl Connection {
             .rposition(|answer| !failed(answer))
             .map_or(0, |place| place + 1);
         for (bytes, answer) in &mut answers[first..] {
-            *answer = self.requests.submit_bytes(bytes).await;
+            *answer = self.pipeline.run(self.requests.submit_bytes(bytes)).await;
         }
         for (_, done) in answers {
             write_reply(
@@ -267,7 +275,7 @@ impl Connection {
             },
             ("ONCE", [id, inner @ ..]) if !inner.is_empty() => {
                 let request = Box::new(Request::Run(inner.to_vec()));
-                answer(self.requests.submit(&Request::Once { id, request }).await)
+                self.submit(&Request::Once { id, request }).await
             }
             (known, _) if is_for_connections(known) => Reply::Error(format!(
                 "ERR wrong number of arguments for '{}' command",
@@ -399,7 +407,7 @@ impl Connection {
             let keys = keys.iter().map(|key| (key.clone(), store.version(key)));
             keys.collect::<Vec<_>>()
         });
-        match versions.await {
+        match self.pipeline.run(versions).await {
             Ok(versions) => {
                 // If a key is watched twice, keep the version from the first `WATCH`.
                 let new = versions
@@ -433,7 +441,7 @@ impl Connection {
                     watched: watched.collect(),
                     commands: runs.collect(),
                 };
-                let ran = answer(self.requests.submit(&request).await);
+                let ran = self.submit(&request).await;
                 let Reply::List(replies) = ran else { return ran };
                 let mut replies = replies.into_iter();
                 let all = commands.into_iter().map(|command| match command {

@@ -3,14 +3,14 @@
 use crate::kv::{KeyValue, Reply, Request};
 use crate::{Node, RequestError};
 use std::time::Duration;
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep, timeout};
 
 /// The pause before the first retry. Each further pause is twice as long as the previous one, up to
 /// `PAUSE_MAX`.
 const PAUSE: Duration = Duration::from_millis(5);
 const PAUSE_MAX: Duration = Duration::from_millis(80);
-/// Time to wait for an answer before a request is sent again, if running it twice does no harm. Each further
-/// wait is twice as long.
+/// Time to wait for an answer before a request is sent again, if running it twice does no harm. It doubles
+/// each time that it passes without an answer.
 const PATIENCE: Duration = Duration::from_millis(500);
 /// Interval between two checks for expired keys.
 const EXPIRE: Duration = Duration::from_millis(100);
@@ -63,7 +63,7 @@ impl Requests {
 
     /// Checks that the store can be read at once.
     pub(super) async fn is_ready(&self) -> Result<(), RequestError> {
-        let read = tokio::time::timeout(READY, self.node.read(|_| ()).into_future());
+        let read = timeout(READY, self.node.read(|_| ()).into_future());
         match read.await {
             Ok(Err(RequestError::NoLeader)) if !self.is_member().await => Err(RequestError::NotAMember),
             Ok(answer) => answer,
@@ -77,14 +77,17 @@ impl Requests {
     where
         F: Future<Output = Result<T, RequestError>>,
     {
-        let until = Instant::now() + self.limit;
+        let started = Instant::now();
+        let time_left = || self.limit.saturating_sub(started.elapsed());
         let (mut pause, mut patience) = (PAUSE, if is_harmless { PATIENCE } else { self.limit });
         let mut may_have_run = false;
         loop {
             // Limit the wait, because the leader may have crashed before it answered.
-            let answer = timeout_at(until.min(Instant::now() + patience), ask())
-                .await
-                .unwrap_or(Err(RequestError::Unknown));
+            let answer = timeout(patience.min(time_left()), ask()).await;
+            let answer = answer.unwrap_or_else(|_| {
+                patience = patience.saturating_mul(2);
+                Err(RequestError::Unknown)
+            });
             let mut error = match answer {
                 Err(error) if error.is_safe_to_repeat() || error == RequestError::Unknown => error,
                 answer => return answer,
@@ -96,17 +99,26 @@ impl Requests {
             // Do not retry if an operator has paused or removed this node: the client should ask another
             // node.
             let ends = matches!(error, RequestError::Paused | RequestError::NotAMember);
-            if ends || Instant::now() + pause >= until || may_have_run && !is_harmless {
+            let retries = !ends && (is_harmless || !may_have_run);
+            if retries {
+                sleep(pause.min(time_left())).await;
+            }
+            if !retries || time_left().is_zero() {
                 return Err(if may_have_run {
                     RequestError::Unknown
                 } else {
                     error
                 });
             }
-            sleep(pause).await;
-            pause = (pause * 2).min(PAUSE_MAX);
-            patience *= 2;
+            pause = pause.saturating_mul(2).min(PAUSE_MAX);
         }
+    }
+
+    pub(super) async fn knows_leader(&self) -> bool {
+        self.node
+            .status()
+            .await
+            .is_ok_and(|status| status.leader.is_some())
     }
 
     /// Returns whether this node is a member of the cluster in the latest configuration that it knows.

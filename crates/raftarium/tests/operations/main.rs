@@ -6,6 +6,7 @@ mod clients;
 mod many_clients;
 mod mistakes;
 mod operators;
+mod outage;
 mod shell;
 #[cfg(target_os = "linux")]
 mod terminal;

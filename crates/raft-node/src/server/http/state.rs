@@ -105,7 +105,7 @@ pub(super) async fn metrics(State(served): State<Served>) -> Result<Response, Fa
     write(
         "data_differs",
         "gauge",
-        "Whether this node has other data than another one.",
+        "Whether this node's data differs from another node's.",
         served.feed.difference().is_some().into(),
     );
     write(
@@ -135,7 +135,7 @@ pub(super) async fn metrics(State(served): State<Served>) -> Result<Response, Fa
     write(
         "writes_total",
         "counter",
-        "Writes that were made safe.",
+        "Log writes synced to disk.",
         metrics.writes.load(Ordering::Relaxed),
     );
     write(
@@ -150,7 +150,7 @@ pub(super) async fn metrics(State(served): State<Served>) -> Result<Response, Fa
         "Snapshots that were taken.",
         metrics.snapshots.load(Ordering::Relaxed),
     );
-    text += "# HELP raft_sync_seconds How long the disk took to make writes safe.\n# TYPE raft_sync_seconds histogram\n";
+    text += "# HELP raft_sync_seconds Duration of disk syncs.\n# TYPE raft_sync_seconds histogram\n";
     for (upto, count) in metrics.sync.cumulative() {
         let upto = if upto.is_finite() {
             upto.to_string()

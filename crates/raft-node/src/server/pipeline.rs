@@ -1,0 +1,80 @@
+//! The time limit of the commands that a Redis client sends without waiting for their answers.
+//!
+//! Commands run in order. If each one could wait for a leader for five seconds, a pipeline of 1,000 commands
+//! would get its errors after 83 minutes. So once a command has timed out, the commands behind it are rejected.
+
+use crate::server::requests::Requests;
+use crate::{Coming, RequestError};
+use socket2::SockRef;
+use std::mem::MaybeUninit;
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+use tokio::net::TcpStream;
+use tokio::time::{Instant, timeout};
+
+pub(super) struct Pipeline {
+    limit: Duration,
+    /// The error for the remaining commands, after one has timed out.
+    rejection: Option<RequestError>,
+}
+
+impl Pipeline {
+    pub(super) const fn new(limit: Duration) -> Self {
+        Self {
+            limit,
+            rejection: None,
+        }
+    }
+
+    pub(super) const fn has_timed_out(&self) -> bool {
+        self.rejection.is_some()
+    }
+
+    /// Runs a request, unless an earlier one has timed out. `request` must do nothing until it is polled.
+    pub(super) async fn run<T>(
+        &mut self,
+        request: impl Future<Output = Result<T, RequestError>>,
+    ) -> Result<T, RequestError> {
+        if let Some(error) = &self.rejection {
+            return Err(error.clone());
+        }
+        let started = Instant::now();
+        let answer = request.await;
+        if let Err(error) = &answer
+            && started.elapsed() >= self.limit
+        {
+            // A rejected command certainly has no effect, even if the outcome of this one is unknown.
+            let safe = Some(error.clone()).filter(RequestError::is_safe_to_repeat);
+            self.rejection = Some(safe.unwrap_or(RequestError::NoLeader));
+        }
+        answer
+    }
+
+    /// Waits for the answer to a write that is already submitted. After a timeout, only checks whether it has
+    /// arrived.
+    pub(super) async fn wait<T>(&mut self, answer: Coming<T>) -> Result<T, RequestError> {
+        if self.has_timed_out() {
+            return match pin!(answer).poll(&mut Context::from_waker(Waker::noop())) {
+                Poll::Ready(answer) => answer,
+                Poll::Pending => Err(RequestError::Unknown),
+            };
+        }
+        timeout(self.limit, answer).await.unwrap_or_else(|_| {
+            self.rejection = Some(RequestError::NoLeader);
+            Err(RequestError::Unknown)
+        })
+    }
+
+    /// Ends the rejections, unless the client has sent further commands and there is still no leader. Call it
+    /// before the answers are sent: what arrives after them may be a retry, which must be able to wait.
+    pub(super) async fn resume(&mut self, stream: &TcpStream, requests: &Requests) {
+        if !self.has_timed_out() {
+            return;
+        }
+        let unread = SockRef::from(stream).peek(&mut [MaybeUninit::uninit()]);
+        if !matches!(unread, Ok(1)) || requests.knows_leader().await {
+            self.rejection = None;
+        }
+    }
+}
