@@ -3,6 +3,8 @@
 
 mod arguments;
 mod commands;
+#[cfg(test)]
+mod docs;
 mod error;
 mod fault_runs;
 mod interrupt;
@@ -52,7 +54,7 @@ Examples:
   Measure election times and commit latency:
     raftarium measure --nodes 3
 
-A run number or a recording gives exactly the same run on every machine.
+A run is one simulation of a cluster, and a recording is a file or link that replays it. A run number (seed) or a recording gives exactly the same run on every machine.
 
 Exit status: 0 success, 1 an invariant was violated or nothing was found, 2 error, 3 inconclusive, 4 a node's disk failed, 130 interrupted.";
 
@@ -71,7 +73,7 @@ struct Args {
 /// The options of all commands.
 #[derive(clap::Args, Clone, Debug)]
 struct Common {
-    /// Print one JSON document, with times in microseconds of simulated time.
+    /// Print the result as one JSON document. Simulated times are in microseconds.
     #[arg(long, global = true, help_heading = "Global options")]
     json: bool,
     /// Address of the page that links point to. `raftarium open` serves the default address.
@@ -95,7 +97,7 @@ enum Command {
     Cluster(cluster::Args),
     /// Watch a running cluster in the browser.
     Watch(watch::Args),
-    /// Run one node of a cluster, with a disk and a network.
+    /// Run one real node of a cluster.
     Node(node::Args),
     /// Read and write keys of a running cluster, at a prompt or from a script.
     Shell(shell::Args),
@@ -103,38 +105,38 @@ enum Command {
     Members(members::Args),
     /// Make another node the leader.
     Transfer(transfer::Args),
-    /// Pause a node: it ignores all messages and requests.
+    /// Pause a node, so that it ignores all messages and requests, or resume it.
     Pause(pause::Args),
     /// Save a snapshot of a node's state, so that its log can shrink.
     Snapshot(snapshot::Args),
     /// Save all keys of a running cluster to a file.
     Backup(backup::BackupArgs),
-    /// Start a new cluster from a backup.
+    /// Prepare the data directories of a new cluster from a backup.
     Restore(backup::RestoreArgs),
-    /// Make certificates, with which the nodes of a cluster encrypt what they send each other.
+    /// Create TLS certificates for the connections between nodes.
     Certs(certs::Args),
-    /// Save what the nodes of a running cluster have done lately, and find out what went wrong.
+    /// Save the recent history of a running cluster to a file, and examine it.
     Incident(incident::Args),
     /// Print the terms, votes and entries in a node's log.
     Log(log::Args),
-    /// Run clusters with random faults, and check every invariant after every event.
+    /// Simulate clusters with random faults, and check every invariant after every event.
     Simulate(simulate::Args),
     /// Merge the results of several `simulate --out` files.
     Merge(merge::Args),
     /// List the settings for random faults, such as how often nodes crash.
     #[command(alias = "dials")]
     Settings,
-    /// Run clusters with random faults until something happens, such as a split vote.
+    /// Simulate clusters with random faults until something happens, such as a split vote.
     Search(search::Args),
     /// Reduce a recording to the few actions that matter.
     Shrink(shrink::Args),
-    /// Explore every interleaving of a small cluster.
+    /// Model-check a small cluster: try every order of messages, timeouts and crashes.
     Exhaust(exhaust::Args),
     /// Replay a recording, and print what happens.
     Replay(replay::Args),
     /// Switch off each rule of Raft, and measure how soon an invariant is violated.
     Mutants(mutants::Args),
-    /// Measure election times, latency, and the number of messages per commit.
+    /// Measure election times, latency and messages per commit in simulated clusters.
     Measure(measure::Args),
     /// Print a link that opens a recording in the page.
     Link(link::Args),

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 /// The file that describes a cluster.
 #[derive(clap::Args, Debug)]
 pub(crate) struct ClusterFile {
-    /// File that describes the cluster.
+    /// Config file of the cluster.
     #[arg(
         short = 'c',
         long = "cluster",

@@ -24,7 +24,7 @@ const MARK: [u8; 8] = *b"raftbak\x01";
 pub(crate) struct BackupArgs {
     #[command(flatten)]
     cluster: ClusterFile,
-    /// File for the backup.
+    /// File to write the backup to.
     #[arg(value_name = "FILE")]
     file: PathBuf,
 }
@@ -33,10 +33,10 @@ pub(crate) struct BackupArgs {
 pub(crate) struct RestoreArgs {
     #[command(flatten)]
     cluster: ClusterFile,
-    /// File with the backup.
+    /// File written by `raftarium backup`.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Only prepare this node, for a cluster whose nodes are on several machines.
+    /// Restore only this node. If the nodes are on several machines, run the command on each one.
     #[arg(long, value_name = "N")]
     node: Option<u32>,
 }

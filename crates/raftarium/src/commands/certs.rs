@@ -29,7 +29,7 @@ const AUTHORITY_DAYS: u64 = 3_650;
 pub(crate) struct Args {
     #[command(flatten)]
     cluster: ClusterFile,
-    /// Days for which the new certificates of the nodes are valid.
+    /// Validity of the nodes' certificates, in days.
     #[arg(long, value_name = "N", default_value_t = DAYS, value_parser = number(1..=AUTHORITY_DAYS))]
     days: u64,
 }

@@ -31,14 +31,14 @@ struct Up {
     /// Number of nodes of a new cluster.
     #[arg(long, value_name = "N", default_value_t = 3_u32, value_parser = number(1..=9_u32))]
     nodes: u32,
-    /// Folder for the cluster's data and its description.
+    /// Directory for the cluster's data and its config file.
     #[arg(long, value_name = "DIR", default_value = "raftarium-cluster")]
     data: PathBuf,
-    /// Ports of a new cluster: PORT for the page, and for node 1 PORT+1 for Redis, PORT+1001 for HTTP and
-    /// PORT+2001 for the other nodes.
+    /// First port of a new cluster. The page uses PORT. Node N uses PORT+N for Redis, PORT+1000+N for HTTP,
+    /// and PORT+2000+N for Raft.
     #[arg(long, value_name = "PORT", default_value_t = 7_000)]
     port: u16,
-    /// Make certificates for a new cluster, so that its nodes encrypt what they send each other.
+    /// Use TLS between the nodes of a new cluster, and create the certificates.
     #[arg(long)]
     tls: bool,
 }

@@ -34,12 +34,12 @@ Examples:
 
 Messages may be lost, delayed, reordered and duplicated without limit. A crash loses any number of the latest unfinished writes.
 
-Exit status: 0 passed, 1 an invariant was violated, 2 error, 3 inconclusive (states are left), 130 interrupted.";
+Exit status: 0 passed, 1 an invariant was violated, 2 error, 3 inconclusive (not all states were explored), 130 interrupted.";
 
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Number of nodes.
+    /// Number of nodes, at most 3.
     #[arg(long, default_value_t = 3, value_parser = number(1..=3_u32))]
     nodes: u32,
     /// Highest term in which a node starts an election.

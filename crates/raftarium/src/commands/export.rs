@@ -27,7 +27,7 @@ pub(crate) struct Args {
     #[arg(value_name = RECORDING)]
     recording: String,
     /// Output format.
-    #[arg(long = "as", value_enum, value_name = "FORM")]
+    #[arg(long = "as", value_enum, value_name = "FORMAT")]
     form: Form,
     /// Output file [default: standard output, also written as `-`].
     #[arg(long, short, value_name = "FILE")]

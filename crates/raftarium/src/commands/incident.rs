@@ -42,7 +42,7 @@ pub(crate) struct Args {
 
 #[derive(clap::Subcommand, Debug)]
 enum Subcommand {
-    /// Save what the nodes have done lately. Zeros replace the commands of clients.
+    /// Save the recent history of all nodes as an incident file. Client commands are replaced by zeros.
     Save(save::Args),
     /// Replay an incident: print its elections, and check every invariant. The exit status is 1 if one was
     /// violated.
@@ -55,7 +55,7 @@ enum Subcommand {
 
 #[derive(clap::Args, Debug)]
 struct Check {
-    /// File with the incident.
+    /// File written by `raftarium incident save`.
     #[arg(value_name = "FILE")]
     file: PathBuf,
 }

@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// Data folder of a node, such as raftarium-cluster/node-1. The node may be running.
+    /// Data directory of a node, such as raftarium-cluster/node-1. The node may be running.
     #[arg(value_name = "DIR")]
     folder: PathBuf,
-    /// Leave out the entries before this one.
+    /// Index of the first entry to print.
     #[arg(long, value_name = "ENTRY", default_value_t = 1)]
     from: u64,
 }

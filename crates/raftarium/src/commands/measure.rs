@@ -43,7 +43,7 @@ In each run, clients send writes at a steady rate. The leader crashes from time 
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Range of seeds, excluding B.
+    /// Range of run numbers, excluding B.
     #[arg(long, value_name = "A..B", value_parser = range, default_value = "0..100")]
     seeds: Range<u64>,
     /// Simulated length of each run.
@@ -67,11 +67,11 @@ pub(crate) struct Args {
     /// Time between two crashes of the leader; 0s for no crashes.
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "10s")]
     crash_every: Micros,
-    /// Number of threads [default: one per processor].
+    /// Number of threads [default: one per CPU].
     #[arg(long, short, value_name = "N", value_parser = threads)]
     jobs: Option<NonZero<usize>>,
     /// Write the distributions in this format.
-    #[arg(long = "as", value_enum, value_name = "FORM")]
+    #[arg(long = "as", value_enum, value_name = "FORMAT")]
     form: Option<Form>,
     /// Output file of `--as` [default: standard output, also written as `-`].
     #[arg(long, short, value_name = "FILE", requires = "form")]

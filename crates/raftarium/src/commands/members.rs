@@ -34,9 +34,10 @@ pub(crate) struct Args {
 enum Change {
     /// Add a running node. It becomes a voter once it has received the log.
     Add {
+        /// Number of the node.
         #[arg(value_name = "N", value_parser = number(1..=u32::MAX))]
         node: u32,
-        /// Address at which the other nodes reach the new one [default: as in the cluster's description].
+        /// Address at which the other nodes reach the new one [default: from the config file].
         #[arg(long, value_name = "HOST:PORT")]
         address: Option<String>,
         /// Keep the node as a learner, without a vote.
@@ -45,6 +46,7 @@ enum Change {
     },
     /// Remove a node.
     Remove {
+        /// Number of the node.
         #[arg(value_name = "N", value_parser = number(1..=u32::MAX))]
         node: u32,
     },
@@ -52,8 +54,8 @@ enum Change {
     History,
     /// Print each new leader and each change of the members, and run a program for it.
     Watch {
-        /// Program with its arguments. It finds the leader in RAFTARIUM_LEADER, the members in RAFTARIUM_MEMBERS,
-        /// and the output of `members --json` on its standard input.
+        /// Program to run, with its arguments. It gets the environment variables RAFTARIUM_LEADER and
+        /// RAFTARIUM_MEMBERS, and the output of `members --json` on its standard input.
         #[arg(value_name = "PROGRAM", trailing_var_arg = true, allow_hyphen_values = true)]
         program: Vec<OsString>,
     },

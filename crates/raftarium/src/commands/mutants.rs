@@ -44,16 +44,16 @@ pub(crate) struct Args {
     /// Only list the rules.
     #[arg(long)]
     list: bool,
-    /// Most events to simulate for each rule.
+    /// Maximum number of events to simulate for each rule.
     #[arg(long, value_name = "N", value_parser = count, default_value = "5M")]
     budget_events: u64,
     /// Number of times to catch each rule, if the budget allows.
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = number(1..=u64::MAX))]
     catches: u64,
-    /// Save the smallest run that catches each rule in this folder.
-    #[arg(long, value_name = "FOLDER")]
+    /// Save the smallest run that catches each rule in this directory.
+    #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
-    /// Number of threads [default: one per processor].
+    /// Number of threads [default: one per CPU].
     #[arg(long, short, value_name = "N", value_parser = threads)]
     jobs: Option<NonZero<usize>>,
     #[command(flatten)]

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// File that describes the cluster: `cluster.toml`, or an old `raft.ini`.
+    /// Config file of the cluster: `cluster.toml`, or a legacy `raft.ini`.
     #[arg(short, long = "cluster", value_name = "FILE")]
     cluster: PathBuf,
     /// Number of the node in that file.

@@ -15,7 +15,7 @@ pub(crate) struct Args {
     /// Node to pause.
     #[arg(value_name = "N", value_parser = number(1..=u32::MAX))]
     node: u32,
-    /// End the pause.
+    /// Resume the node.
     #[arg(long)]
     end: bool,
 }

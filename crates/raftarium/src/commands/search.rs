@@ -38,16 +38,16 @@ Exit status: 0 found, 1 not found, 2 error, 130 interrupted.";
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Goal to search for. The name of an invariant means a violation of it.
+    /// What to search for: a situation, or the name of an invariant to find a violation of it.
     #[arg(value_name = "GOAL", value_parser = GOALS)]
     goal: Goal,
     /// Range of run numbers to search, excluding B.
     #[arg(long, value_name = "A..B", value_parser = range, default_value = "0..100000")]
     seeds: Range<u64>,
-    /// Number of threads [default: one per processor].
+    /// Number of threads [default: one per CPU].
     #[arg(long, short, value_name = "N", value_parser = threads)]
     jobs: Option<NonZero<usize>>,
-    /// Save the recording to this file [default: a file in a temporary folder]; `-` is standard output.
+    /// Save the recording to this file [default: a temporary file]; `-` is standard output.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]

@@ -22,8 +22,10 @@ Examples:
     raftarium shell
   Run one command. The exit status is 1 if there is no value:
     raftarium shell get x
-  Run the commands in a file. Each answer is one line, with line breaks, tabs and backslashes as \\n, \\t and \\\\:
+  Run the commands in a file, and print one line for each answer:
     raftarium shell < commands.txt
+
+With commands from a file, line breaks, tabs and backslashes in an answer are printed as `\\n`, `\\t` and `\\\\`.
 
 If the node stops, the shell continues with another one. Each write runs once, even if the shell had to send it again.";
 

@@ -34,10 +34,10 @@ pub(crate) struct Args {
     /// Recording: a file, a link, or `-` for standard input.
     #[arg(value_name = RECORDING)]
     recording: String,
-    /// Goal that the small run must still meet. The name of an invariant means a violation of it.
+    /// What the small run must still show: a situation, or a violation of the named invariant.
     #[arg(long, value_name = "GOAL", value_parser = GOALS, default_value = "any-law")]
     goal: Goal,
-    /// Save the small run to this file [default: a file in a temporary folder]; `-` is standard output.
+    /// Save the small run to this file [default: a temporary file]; `-` is standard output.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
     /// Stop after this many simulated events [default: 30M].

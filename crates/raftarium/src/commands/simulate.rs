@@ -46,7 +46,7 @@ pub(crate) struct Args {
     /// Range of run numbers, excluding B. A number always gives the same run.
     #[arg(long, value_name = "A..B", value_parser = range, conflicts_with_all = ["from", "count"])]
     seeds: Option<Range<u64>>,
-    /// Number of the first run.
+    /// Number of the first run. With --count, an alternative to --seeds.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = number(0..=u64::MAX))]
     from: u64,
     /// Number of runs.
@@ -59,7 +59,7 @@ pub(crate) struct Args {
     /// Run only shard I of N, counted from 0.
     #[arg(long, value_name = "I/N", value_parser = Shard::parse)]
     shard: Option<Shard>,
-    /// Number of threads [default: one per processor].
+    /// Number of threads [default: one per CPU].
     #[arg(long, short, value_name = "N", value_parser = threads)]
     jobs: Option<NonZero<usize>>,
     /// Start no more runs after this many events, for example 20M or 1G.
@@ -68,8 +68,8 @@ pub(crate) struct Args {
     /// Write the results to a file for `raftarium merge`; `-` is standard output.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Save recordings of the first violations in this folder [default: a temporary folder].
-    #[arg(long, value_name = "FOLDER")]
+    /// Save recordings of the first violations in this directory [default: a temporary one].
+    #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
     #[command(flatten)]
     plan: PlanArgs,

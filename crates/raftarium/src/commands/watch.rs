@@ -11,7 +11,7 @@ use crate::{Common, Outcome, page};
 pub(crate) struct Args {
     #[command(flatten)]
     cluster: ClusterFile,
-    /// Port of the page on this machine [default: a free one].
+    /// Port on which to serve the page [default: a free one].
     #[arg(long, value_name = "PORT", default_value_t = 0, hide_default_value = true)]
     port: u16,
     /// Open the page in the browser.

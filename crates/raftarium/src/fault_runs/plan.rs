@@ -50,7 +50,7 @@ pub(crate) struct PlanArgs {
     /// Simulated length of each run.
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "10s")]
     time: Micros,
-    /// Set of faults, and their frequency.
+    /// Which faults occur, and how often.
     #[arg(long, alias = "weather", value_enum, default_value_t = Profile::Swarm)]
     profile: Profile,
     /// Change a setting in every run, for example crash=500. `raftarium settings` lists them.

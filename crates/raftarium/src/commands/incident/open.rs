@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]
 pub(super) struct Args {
-    /// File with the incident.
+    /// File written by `raftarium incident save`.
     #[arg(value_name = "FILE")]
     file: PathBuf,
 }

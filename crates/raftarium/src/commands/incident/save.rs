@@ -24,7 +24,7 @@ const ANSWERS: Duration = Duration::from_secs(2);
 pub(super) struct Args {
     #[command(flatten)]
     cluster: ClusterFile,
-    /// File for the incident.
+    /// File to write the incident to.
     #[arg(value_name = "FILE")]
     file: PathBuf,
 }

@@ -18,10 +18,10 @@ const STORY_LINES: usize = 60;
 
 #[derive(clap::Args, Debug)]
 pub(super) struct Args {
-    /// File with the incident.
+    /// File written by `raftarium incident save`.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Folder for the test and its copy of the incident.
+    /// Directory for the test and its copy of the incident.
     #[arg(long, short, value_name = "DIR")]
     out: PathBuf,
 }
