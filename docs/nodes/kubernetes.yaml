@@ -1,5 +1,5 @@
-# Three nodes on Kubernetes. A rolling restart waits until each node is ready, so a majority always runs.
-# Put a password into the Secret, and an image with the program `raftarium` into the StatefulSet.
+# Three nodes on Kubernetes. A rolling restart keeps a majority if all three are ready when it begins.
+# Put a password into the Secret, and an image with the binary `raftarium` into the StatefulSet.
 apiVersion: v1
 kind: Secret
 metadata:

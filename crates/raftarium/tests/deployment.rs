@@ -1,5 +1,7 @@
-//! Tests that the deployment examples in docs/nodes are valid, and that `raftarium` accepts their arguments
-//! and cluster files.
+//! Tests that the guides for operators are true: `raftarium` accepts the deployment examples in docs/nodes,
+//! and a node has the metrics of docs/monitoring.md.
+
+mod page;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -133,4 +135,29 @@ fn systemd_service_can_read_and_write_the_documented_folders() {
     let data = format!("data = \"/var/lib/{}\"", setting("StateDirectory").unwrap());
     let guide = std::fs::read_to_string(docs().join("../nodes.md")).unwrap();
     assert!(unit.contains(&data) && guide.contains(&data), "{data} is missing");
+}
+
+#[test]
+fn monitoring_guide_lists_exactly_the_metrics_of_a_node() {
+    let folder = page::Folder::new("metrics");
+    let _cluster = page::Page::of_cluster(&folder);
+    let response = page::agent()
+        .get(format!("http://{}/metrics", folder.http[0]))
+        .call();
+    let text = response.unwrap().body_mut().read_to_string().unwrap();
+    let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE "));
+    let mut served: Vec<_> = types.filter_map(|line| line.split_once(' ')).collect();
+    assert!(!served.is_empty(), "{text}");
+
+    let guide = std::fs::read_to_string(docs().join("../monitoring.md")).unwrap();
+    let (_, section) = guide.split_once("\n## Metrics\n").unwrap();
+    let rows = section
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `")?.split_once("` | "));
+    let mut listed: Vec<_> = rows
+        .map(|(name, rest)| (name, rest.split(' ').next().unwrap()))
+        .collect();
+    served.sort_unstable();
+    listed.sort_unstable();
+    assert_eq!(listed, served, "update the table in docs/monitoring.md");
 }
