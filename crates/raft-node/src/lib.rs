@@ -90,3 +90,8 @@ pub use session::Session;
 pub use state_machine::{Command, Frozen, StateMachine};
 pub use storage::Storage;
 pub use transport::Transport;
+
+/// Compiles the example in the README.
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+mod readme {}
