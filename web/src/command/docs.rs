@@ -11,11 +11,13 @@ fn page() -> String {
     let english = |text: Text| text.of(Language::English);
     let mut page = String::from(
         "# Commands and keys\n\n\
-         Every command of the page. \"All commands\" in the menu lists them, the palette (Ctrl+K, or Command+K) finds them by their\n\
-         words, in the language of the page. Digits select nodes: 1 is A, 2 is B. Tab goes to the nodes, then to the links and the\n\
-         messages; arrows go from one to the next; Enter selects a node, cuts or mends a link.\n\n\
-         Single letters and signs can be switched off, in the settings.\n\n\
-         This page is made from `web/src/command/table.rs`: `RAFTARIUM_WRITE=1 cargo test -p raftarium-web --lib docs` updates it.\n",
+         Every command of the page. \"All commands\" in the menu lists them, and the palette (Ctrl+K, or Command+K)\n\
+         finds them by name, in the language of the page.\n\n\
+         Digits select nodes: 1 is A, 2 is B. Tab goes to the nodes, then to the links and the messages, and the\n\
+         arrow keys go from one to the next. Enter selects a node, or cuts or restores a link. Shortcuts that are\n\
+         a single character can be switched off in the settings.\n\n\
+         This page is generated from `web/src/command/table.rs`. To update it, run\n\
+         `RAFTARIUM_WRITE=1 cargo test -p raftarium-web --lib docs`.\n",
     );
     for group in Group::ALL {
         let _ = write!(
