@@ -1,4 +1,4 @@
-//! Controls that many panels share: command buttons, switches and sliders.
+//! Controls that many panels share: command buttons, switches, sliders and text fields.
 
 use crate::command::{Command, Facts, key_name};
 use crate::ui::format::with_unit;
@@ -105,25 +105,90 @@ pub struct DialProps {
 /// causes one action.
 #[component]
 pub fn Dial(props: &DialProps) -> Html {
-    // The value that is shown while the slider moves.
-    let turned = use_state(|| props.value);
-    {
-        let turned = turned.clone();
-        use_effect_with(props.value, move |value| turned.set(*value));
-    }
-    let oninput = {
-        let turned = turned.clone();
-        Callback::from(move |event: InputEvent| turned.set(number(&event)))
-    };
-    let onchange = props.onchange.reform(|event: Event| number(&event));
-    let text = with_unit(f64::from(*turned), props.unit);
+    let onchange = props
+        .onchange
+        .reform(|text: String| text.parse().unwrap_or_default());
+    let draft = use_draft(props.value.to_string(), onchange);
+    let text = with_unit(f64::from(draft.shown.parse().unwrap_or(props.value)), props.unit);
+    // A drag that is cancelled, or that ends where it began, fires no `change`.
+    let release = draft.commit.reform(|_: PointerEvent| ());
     html! {
         <label class="dial">
             <span class="dial-label">{ &props.label }</span>
             <output class="dial-value">{ text.clone() }</output>
-            <input type="range" min={props.least.to_string()} max={props.most.to_string()} value={props.value.to_string()}
-                   data-command={props.name} aria-valuetext={text} {oninput} {onchange} />
+            <input type="range" min={props.least.to_string()} max={props.most.to_string()} value={draft.shown}
+                   data-command={props.name} aria-valuetext={text} oninput={draft.oninput}
+                   onchange={draft.commit.reform(|_: Event| ())} onpointerup={release.clone()} onpointercancel={release} />
         </label>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct TextFieldProps {
+    /// The value of the field's attribute `data-field`.
+    pub name: &'static str,
+    pub value: String,
+    /// The accessible name, for a field that is not inside a `<label>`.
+    #[prop_or_default]
+    pub label: Option<AttrValue>,
+    #[prop_or_default]
+    pub placeholder: Option<AttrValue>,
+    #[prop_or_default]
+    pub max_length: Option<usize>,
+    /// Called when the user presses Enter or leaves the field.
+    pub onchange: Callback<String>,
+}
+
+/// Field that edits a text of the page.
+#[component]
+pub fn TextField(props: &TextFieldProps) -> Html {
+    let draft = use_draft(props.value.clone(), props.onchange.clone());
+    html! {
+        <input class="field" type="text" data-field={props.name} value={draft.shown} aria-label={props.label.clone()}
+               placeholder={props.placeholder.clone()} maxlength={props.max_length.map(|max| max.to_string())}
+               oninput={draft.oninput} onchange={draft.commit.reform(|_: Event| ())} />
+    }
+}
+
+/// The state of an input whose value takes effect only when the user has finished editing.
+struct Draft {
+    /// The input's `value`: the edit in progress, or else the value in effect.
+    shown: String,
+    oninput: Callback<InputEvent>,
+    /// Reports the edit in progress, if there is one, and ends it.
+    commit: Callback<()>,
+}
+
+/// Keeps an edit in progress across renders. yew writes `value` to the element on every render, which would
+/// undo the edit and suppress its `change` event. After `commit` the input shows the value in effect again,
+/// so an edit that was rejected or adjusted does not stay on screen.
+#[hook]
+fn use_draft(value: String, onchange: Callback<String>) -> Draft {
+    // Not `use_state`: several events can end one edit before the next render, and only the first may report it.
+    let edit = use_mut_ref(|| None::<String>);
+    let render = use_force_update();
+    let shown = edit.borrow().clone().unwrap_or_else(|| value.clone());
+    let oninput = {
+        let (edit, render) = (edit.clone(), render.clone());
+        Callback::from(move |event: InputEvent| {
+            edit.replace(
+                input(&event)
+                    .map(|input| input.value())
+                    .filter(|edited| *edited != value),
+            );
+            render.force_update();
+        })
+    };
+    let commit = Callback::from(move |()| {
+        if let Some(edited) = edit.take() {
+            onchange.emit(edited);
+            render.force_update();
+        }
+    });
+    Draft {
+        shown,
+        oninput,
+        commit,
     }
 }
 
@@ -135,12 +200,6 @@ pub fn input(event: &Event) -> Option<HtmlInputElement> {
 
 fn checked(event: &Event) -> bool {
     input(event).is_some_and(|input| input.checked())
-}
-
-fn number(event: &Event) -> u32 {
-    input(event)
-        .and_then(|input| input.value().parse().ok())
-        .unwrap_or_default()
 }
 
 /// Returns the button that was the target of an event, or that contains the target, such as an icon.

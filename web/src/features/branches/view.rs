@@ -5,7 +5,7 @@ use crate::features::branches::content::BranchRow;
 use crate::i18n;
 use crate::lab::branches::{BranchId, NAME_MAX};
 use crate::ui::dialogs::Dialog;
-use crate::ui::widgets::{CommandButton, input};
+use crate::ui::widgets::{CommandButton, TextField};
 use yew::prelude::*;
 
 /// An action on a branch in the list.
@@ -52,15 +52,12 @@ fn branch(row: &BranchRow, alone: bool, onwish: &Callback<(BranchId, Wish)>) -> 
             <button type="button" class="button" data-command={name} aria-label={label} {disabled} {onclick}>{ does }</button>
         }
     };
-    let onchange = onwish.reform(move |event: Event| {
-        let name = input(&event).map(|field| field.value()).unwrap_or_default();
-        (id, Wish::Rename(name))
-    });
+    let onchange = onwish.reform(move |name| (id, Wish::Rename(name)));
     html! {
         <li class="branch" key={id.0} data-branch={id.0.to_string()} data-here={if row.here { "true" } else { "false" }}>
             <div class="branch-head">
-                <input class="field" data-field="branch-name" value={row.name.clone()} maxlength={NAME_MAX.to_string()}
-                       aria-label={i18n::branch_name_field(&row.name)} {onchange} />
+                <TextField name="branch-name" value={row.name.clone()} max_length={NAME_MAX}
+                           label={AttrValue::from(i18n::branch_name_field(&row.name))} {onchange} />
                 if row.here { <b class="branch-here">{ i18n::BRANCH_HERE }</b> }
             </div>
             <p>{ &row.span }</p>

@@ -8,7 +8,7 @@ use crate::features::share::texts as words;
 use crate::i18n;
 use crate::ui::format::seconds;
 use crate::ui::icons::Icon;
-use crate::ui::widgets::input;
+use crate::ui::widgets::TextField;
 use raft_lessons::LessonLink;
 use raft_sim::link::Link;
 use yew::prelude::*;
@@ -88,26 +88,23 @@ impl App {
         let say =
             |remark: Remark| link.callback(move |_: MouseEvent| Msg::Take(TakeMsg::Remark(remark.clone())));
         let written = |make: fn(usize, String) -> Remark, number: usize| {
-            link.batch_callback(move |event: Event| {
-                let text = input(&event)?.value();
-                Some(Msg::Take(TakeMsg::Remark(make(number, text))))
-            })
+            link.callback(move |text| Msg::Take(TakeMsg::Remark(make(number, text))))
         };
         let moments = self.lab.moments();
         html! {
             <>
                 <h3>{ words::FOR_OTHERS }</h3>
                 <label class="note-field"><span>{ words::NOTE }</span>
-                    <input class="field" type="text" data-field="note" maxlength={Link::NOTE_MAX.to_string()} value={self.lab.note().to_owned()}
-                           placeholder={words::NOTE_EXAMPLE} onchange={written(|_, text| Remark::Note(text), 0)} /></label>
+                    <TextField name="note" max_length={Link::NOTE_MAX} value={self.lab.note().to_owned()}
+                               placeholder={words::NOTE_EXAMPLE} onchange={written(|_, text| Remark::Note(text), 0)} /></label>
                 <p class="quiet">{ words::MOMENTS_HELP }</p>
                 if !moments.is_empty() {
                     <ol class="moments" data-moments={moments.len().to_string()}>
                         { for moments.iter().enumerate().map(|(number, moment)| html! {
                             <li key={moment.event.0}>
                                 <span>{ seconds(moment.at) }</span>
-                                <input class="field" type="text" data-field="moment" aria-label={words::said_at(&seconds(moment.at))}
-                                       value={moment.says.clone()} onchange={written(Remark::Say, number)} />
+                                <TextField name="moment" label={AttrValue::from(words::said_at(&seconds(moment.at)))}
+                                           value={moment.says.clone()} onchange={written(Remark::Say, number)} />
                                 <button type="button" class="button bare" data-command="drop-moment" aria-label={words::DROP_MOMENT}
                                         onclick={say(Remark::Say(number, String::new()))}>{ Icon::Close.html() }</button>
                             </li>

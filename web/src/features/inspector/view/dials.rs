@@ -14,6 +14,9 @@ use yew::prelude::*;
 const FLUSH_MOST: u32 = 200;
 /// Longest election timeout that can be set, in milliseconds.
 const TIMEOUT_MOST: u32 = 4_000;
+/// Shortest election timeout and heartbeat interval that can be set, in milliseconds. The heartbeat interval is
+/// at most half the election timeout, and intervals below 1 ms are rejected.
+const TIMING_LEAST: u32 = 2;
 /// Amounts by which a clock can be set forward.
 const JUMPS: [Micros; 2] = [Micros::from_millis(50), Micros::from_millis(500)];
 
@@ -67,21 +70,19 @@ pub struct TimingDialsProps {
 pub fn TimingDialsForm(props: &TimingDialsProps) -> Html {
     let timing = props.timing;
     let turn = |change: fn(Timing, Micros) -> Timing| {
-        // At least 2 ms: the heartbeat interval is at most half the election timeout, and intervals below
-        // 1 ms are rejected.
         props
             .onchange
-            .reform(move |value: u32| change(timing, span_of(value.max(2))))
+            .reform(move |value: u32| change(timing, span_of(value)))
     };
     let [shortest, longest, heartbeat] = props.names;
     html! {
         <div class="dials">
             <Dial name={shortest} label={texts::TIMEOUT_MIN} unit="ms" value={millis(timing.election_timeout_min)}
-                  most={TIMEOUT_MOST} onchange={turn(with_shortest)} />
+                  least={TIMING_LEAST} most={TIMEOUT_MOST} onchange={turn(with_shortest)} />
             <Dial name={longest} label={texts::TIMEOUT_MAX} unit="ms" value={millis(timing.election_timeout_max)}
-                  most={TIMEOUT_MOST} onchange={turn(with_longest)} />
+                  least={TIMING_LEAST} most={TIMEOUT_MOST} onchange={turn(with_longest)} />
             <Dial name={heartbeat} label={words::HEARTBEAT_INTERVAL} unit="ms" value={millis(timing.heartbeat_interval)}
-                  most={500} onchange={turn(with_heartbeat)} />
+                  least={TIMING_LEAST} most={500} onchange={turn(with_heartbeat)} />
         </div>
     }
 }
