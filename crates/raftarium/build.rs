@@ -1,9 +1,7 @@
-//! Adds the commit of the source code and the files of the page to the program. The commit comes from the
-//! environment variable `RAFTARIUM_COMMIT`, or else from git.
+//! Adds the commit of the source code and the files of the page to the binary.
 //!
-//! The page comes from the folder in the environment variable `RAFTARIUM_PAGE_FILES`. If this variable is not
-//! set, the page comes from `dist/`, which `cargo xtask dist` builds, or else from `page.bin`, which is in
-//! the repository. If none of them exists, the program has no page.
+//! The commit comes from the environment variable `RAFTARIUM_COMMIT`, or else from git. The page comes from
+//! the directory in `RAFTARIUM_PAGE_FILES`, or else from `page.bin`, which `cargo xtask page-archive` writes.
 
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use std::env;
@@ -44,6 +42,10 @@ fn store_commit() {
 }
 
 fn git(arguments: &[&str]) -> Option<String> {
+    // An unpacked package may lie inside somebody else's repository.
+    if Path::new("Cargo.toml.orig").exists() {
+        return None;
+    }
     let output = Command::new("git").args(arguments).output().ok()?;
     let text = String::from_utf8(output.stdout).ok()?;
     (output.status.success() && !text.trim().is_empty()).then(|| text.trim().to_owned())
@@ -76,25 +78,23 @@ fn store_page() -> io::Result<()> {
     fs::write(out.join("page_files.rs"), list)
 }
 
-/// Returns the names and contents of the page's files. The list is empty if there is no page.
+/// Returns the names and contents of the page's files.
 fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
-    // Watch only files that exist: Cargo runs this script at every build if a watched file is missing.
-    let watch = |file: &Path| println!("cargo::rerun-if-changed={}", file.display());
-    let given = env::var_os("RAFTARIUM_PAGE_FILES").filter(|folder| !folder.is_empty());
-    let folder = given
-        .as_ref()
-        .map_or_else(|| PathBuf::from("../../dist"), PathBuf::from);
-    let (index, archive) = (folder.join("index.html"), Path::new("page.bin"));
-    if given.is_some() || index.exists() {
-        watch(&index);
-        return in_folder(&folder);
+    if let Some(directory) = env::var_os("RAFTARIUM_PAGE_FILES").filter(|directory| !directory.is_empty()) {
+        let directory = Path::new(&directory);
+        println!(
+            "cargo::rerun-if-changed={}",
+            directory.join("index.html").display()
+        );
+        return in_folder(directory);
     }
-    if archive.exists() {
-        watch(archive);
-        let damaged = || io::Error::other("page.bin is damaged: `cargo xtask page-archive` writes a new one");
-        return in_archive(&fs::read(archive)?).ok_or_else(damaged);
-    }
-    Ok(Vec::new())
+    println!("cargo::rerun-if-changed=page.bin");
+    let files = fs::read("page.bin").ok().and_then(|archive| in_archive(&archive));
+    let mut files = files.ok_or_else(|| {
+        io::Error::other("page.bin is missing or damaged: delete it and run `cargo xtask page-archive`")
+    })?;
+    files.retain(|(name, _)| name != ".sources");
+    Ok(files)
 }
 
 /// Files of the published site that the page itself does not use.

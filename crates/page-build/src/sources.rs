@@ -31,10 +31,9 @@ fn add(root: &Path, name: &str, listing: &mut String) -> Result<()> {
     let path = root.join(name);
     if !path.is_dir() {
         // Git may check text out with either line ending.
-        let content = String::from_utf8(read(&path)?).map_or_else(
-            FromUtf8Error::into_bytes,
-            |text| text.replace("\r\n", "\n").into_bytes(),
-        );
+        let content = String::from_utf8(read(&path)?).map_or_else(FromUtf8Error::into_bytes, |text| {
+            text.replace("\r\n", "\n").into_bytes()
+        });
         listing.push_str(&format!("{}  {name}\n", sha256(&content)));
         return Ok(());
     }
