@@ -71,6 +71,9 @@ spec:
         app: raftarium
     spec:
       terminationGracePeriodSeconds: 30
+      # The group of the user in the Dockerfile, so that the node can write to its volume.
+      securityContext:
+        fsGroup: 10001
       containers:
         - name: node
           image: example.org/raftarium:latest

@@ -1,0 +1,113 @@
+# A tag such as v0.1.0 releases binaries for Linux, macOS and Windows, and publishes the page on GitHub Pages.
+# The repository needs Pages with the source "GitHub Actions", and its environment `github-pages` must allow
+# tags that match `v*`.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+env:
+  RUSTUP_TOOLCHAIN: "1.95.0"
+  CARGO_INCREMENTAL: "0"
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile default
+      - name: The tag names the version
+        run: test "$GITHUB_REF_NAME" = "v$(cargo pkgid raftarium | sed 's/.*[#@]//')"
+      - name: The page inside the binary is current
+        run: cargo xtask page-archive --check
+      - run: cargo xtask test
+      - run: cargo xtask test --only install
+
+  binary:
+    needs: check
+    strategy:
+      matrix:
+        include:
+          # The oldest Ubuntu, so that the binary runs with an older glibc.
+          - { os: ubuntu-22.04, target: x86_64-unknown-linux-gnu }
+          - { os: ubuntu-22.04-arm, target: aarch64-unknown-linux-gnu }
+          - { os: macos-latest, target: aarch64-apple-darwin }
+          - { os: macos-latest, target: x86_64-apple-darwin }
+          - { os: windows-latest, target: x86_64-pc-windows-msvc }
+    runs-on: ${{ matrix.os }}
+    env:
+      TARGET: ${{ matrix.target }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target "$TARGET"
+      - run: cargo build --release --locked --package raftarium --target "$TARGET"
+      - name: Pack
+        run: |
+          name="raftarium-$GITHUB_REF_NAME-$TARGET"
+          mkdir "$name" archives
+          cp README.md CHANGELOG.md LICENSE-* "$name"
+          if [ "$RUNNER_OS" = Windows ]; then
+            cp "target/$TARGET/release/raftarium.exe" "$name"
+            7z a "archives/$name.zip" "$name"
+          else
+            cp "target/$TARGET/release/raftarium" "$name"
+            tar -czf "archives/$name.tar.gz" "$name"
+          fi
+      - uses: actions/upload-artifact@v4
+        with:
+          name: binary-${{ matrix.target }}
+          path: archives
+
+  release:
+    needs: binary
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: binary-*
+          merge-multiple: true
+      - run: sha256sum raftarium-* > SHA256SUMS
+      - name: Publish the binaries
+        run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes raftarium-* SHA256SUMS
+        env:
+          GH_TOKEN: ${{ github.token }}
+
+  page:
+    needs: release
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: cargo xtask dist --address "$ADDRESS"
+        env:
+          ADDRESS: ${{ steps.pages.outputs.base_url }}
+      - uses: actions/upload-pages-artifact@v3
+        with:
+          path: dist
+      - id: deploy
+        uses: actions/deploy-pages@v4

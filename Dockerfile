@@ -1,0 +1,21 @@
+# The binary `raftarium`, with the page inside. docs/nodes/kubernetes.yaml runs three nodes from this image.
+#
+#     docker build --tag raftarium .
+#     docker run --rm --network host raftarium cluster up
+
+FROM rust:1.95-bookworm AS build
+WORKDIR /src
+COPY . .
+# Shown by `raftarium --version`.
+ARG RAFTARIUM_COMMIT
+RUN cargo build --release --locked --package raftarium
+
+FROM debian:bookworm-slim
+COPY --from=build /src/target/release/raftarium /usr/local/bin/raftarium
+RUN useradd --uid 10001 --user-group --no-create-home --no-log-init raftarium \
+    && install --directory --owner raftarium --group raftarium /data
+USER 10001:10001
+WORKDIR /data
+VOLUME /data
+ENTRYPOINT ["raftarium"]
+CMD ["--help"]
