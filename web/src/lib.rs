@@ -4,6 +4,9 @@
 //! cluster, and `features` contains the other parts of the page, such as the timeline. `ui` has shared
 //! widgets, `i18n` the texts, and `browser` the calls to browser APIs.
 
+// The unit tests run natively. `wasm-pack test` would compile them, and then run none of them.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 pub mod app;
 pub mod browser;
 pub mod command;

@@ -1,5 +1,5 @@
-//! Replay tests for native runs: debug and release builds must compute the same fingerprints. `browser.rs`
-//! tests wasm.
+//! Replay tests for native runs: debug and release builds must compute the same fingerprints.
+//! web/tests/page/simulator.rs checks them in WebAssembly.
 #![cfg(not(target_arch = "wasm32"))]
 
 use raft_sim::generate::{KEPT, kept};

@@ -3,7 +3,7 @@
 
 use crate::args::Args;
 use crate::failure::Failure;
-use crate::tools::{self, BARE_ARM, CARGO_DENY, CARGO_TOOLS, Need, TYPOS, WASM, WASM_OPT_VERSION};
+use crate::tools::{self, BARE_ARM, CARGO_DENY, CARGO_TOOLS, Need, TYPOS, WASM, WASM_OPT_VERSION, WASM_PACK};
 
 struct Row {
     tool: String,
@@ -82,9 +82,14 @@ fn rows() -> Vec<Row> {
             |_| true,
         ));
     }
-    for tool in CARGO_TOOLS.iter().copied().chain([&TYPOS, &CARGO_DENY]) {
+    for tool in CARGO_TOOLS
+        .iter()
+        .copied()
+        .chain([&WASM_PACK, &TYPOS, &CARGO_DENY])
+    {
         let (used_by, remedy) = match tool.program {
             "typos" | "cargo-deny" => ("test", "cargo xtask test --only spelling"),
+            "wasm-pack" => ("test", "cargo xtask test --only tools"),
             _ => ("run, dist, test", "cargo xtask run"),
         };
         rows.push(row(

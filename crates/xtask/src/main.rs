@@ -141,7 +141,7 @@ const COMMANDS: &[Command] = &[
     Command {
         name: "preview",
         takes: "",
-        help: "take a new preview picture for links to the page",
+        help: "film the page in dist/ for the README, and take the preview picture for links",
         call: preview::run,
     },
     Command {

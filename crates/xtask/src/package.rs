@@ -3,7 +3,8 @@
 //! npm runs this command, too, when it packs the checkout or installs it from a git address.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use crate::args::Args;
 use crate::failure::Failure;
@@ -46,43 +47,54 @@ pub(crate) fn run(args: Args) -> Result<(), Failure> {
 }
 
 pub(crate) fn build() -> Result<(), Failure> {
-    run::install_for_package()?;
     tools::wasm_opt()?;
-    let tsc = tools::typescript()?;
-
-    let mut cargo = shell::command("cargo");
-    cargo.args(["build", "--package", "raftarium-element", "--lib"]);
-    cargo.args(["--profile", "page", "--target", WASM]);
-    shell::run(cargo)?;
-
-    let (sources, folder) = (root::target().join("package"), root::root().join("package"));
-    for folder in [&sources, &folder] {
-        let _ = fs::remove_dir_all(folder);
-        fs::create_dir_all(folder.join("program")).map_err(Failure::file("making the folder", folder))?;
-    }
-    write_program(&sources.join("program"))?;
-    write_sources(&sources)?;
-
-    let mut check = shell::command("node");
-    check.arg(tsc).arg("--project").arg(&sources);
-    check.arg("--rootDir").arg(&sources).arg("--outDir").arg(&folder);
-    shell::run(check)?;
-    copy(&sources.join("program"), &folder.join("program"))
+    let folder = root::root().join("package");
+    let mut tsc = prepare("page", "page")?;
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(folder.join("program")).map_err(Failure::file("making the folder", &folder))?;
+    tsc.arg("--rootDir").arg(sources()).arg("--outDir").arg(&folder);
+    shell::run(tsc)?;
+    copy(&sources().join("program"), &folder.join("program"))?;
+    let module = folder.join("program/raftarium_bg.wasm");
+    let mut wasm_opt = shell::command("wasm-opt");
+    wasm_opt.args(WASM_OPT).arg(&module).arg("-o").arg(&module);
+    shell::run(wasm_opt)
 }
 
-/// Writes the program and its JavaScript functions into `folder`.
-fn write_program(folder: &Path) -> Result<(), Failure> {
-    let built = root::target().join(WASM).join("page/raftarium_element.wasm");
+/// Returns the command that checks the types of the element's TypeScript, against a quick build of its Rust.
+pub(crate) fn type_check() -> Result<Command, Failure> {
+    let mut tsc = prepare("dev", "debug")?;
+    tsc.arg("--noEmit");
+    Ok(tsc)
+}
+
+/// Returns the directory of the TypeScript project.
+fn sources() -> PathBuf {
+    root::target().join("element")
+}
+
+/// Builds the element with a Cargo profile, whose output is in `profile_directory`, and writes the TypeScript
+/// project around it. Returns the TypeScript compiler for that project.
+fn prepare(profile: &str, profile_directory: &str) -> Result<Command, Failure> {
+    run::install_for_package()?;
+    let mut cargo = shell::command("cargo");
+    cargo.args(["build", "--package", "raftarium-element", "--lib"]);
+    cargo.args(["--profile", profile, "--target", WASM]);
+    shell::run(cargo)?;
+
+    let _ = fs::remove_dir_all(sources());
+    let built = root::target().join(WASM).join(profile_directory);
     let mut bindgen = shell::command("wasm-bindgen");
     bindgen.args(["--target", "web", "--out-name", "raftarium", "--out-dir"]);
-    shell::run({
-        bindgen.arg(folder).arg(built);
-        bindgen
-    })?;
-    let program = folder.join("raftarium_bg.wasm");
-    let mut smaller = shell::command("wasm-opt");
-    smaller.args(WASM_OPT).arg(&program).arg("-o").arg(&program);
-    shell::run(smaller)
+    bindgen
+        .arg(sources().join("program"))
+        .arg(built.join("raftarium_element.wasm"));
+    shell::run(bindgen)?;
+    write_sources(&sources())?;
+
+    let mut tsc = shell::command("node");
+    tsc.arg(tools::typescript()?).arg("--project").arg(sources());
+    Ok(tsc)
 }
 
 /// Copies the TypeScript sources, and writes the stylesheets as a module, because the element needs them as text.

@@ -1,13 +1,16 @@
-//! `cargo xtask preview`: takes the picture that other sites show for a link to the page.
+//! `cargo xtask preview`: makes the picture that other sites show for a link to the page, and the README's
+//! animation.
 
 use crate::args::Args;
 use crate::failure::Failure;
 use crate::root;
 use crate::shell;
+use crate::tools;
 use crate::visit::Visit;
 
 /// The file name of the picture in `web` and in the published page.
 const NAME: &str = "preview.png";
+const ANIMATION: &str = "docs/page.gif";
 
 pub(crate) fn run(args: Args) -> Result<(), Failure> {
     args.finish()?;
@@ -16,7 +19,14 @@ pub(crate) fn run(args: Args) -> Result<(), Failure> {
     let mut shot = visit.script(&["preview.mjs"]);
     shot.env("RAFTARIUM_PREVIEW", &file);
     shell::run(shot)?;
-    println!("The picture is in {}.", root::shown(&file));
+    tools::ffmpeg()?;
+    let mut film = visit.script(&["animation.mjs"]);
+    film.env("RAFTARIUM_ANIMATION", root::root().join(ANIMATION));
+    shell::run(film)?;
+    println!(
+        "The picture is in {}, the animation in {ANIMATION}.",
+        root::shown(&file)
+    );
     Ok(())
 }
 
@@ -38,7 +48,7 @@ pub(crate) fn address(given: &str) -> Result<String, Failure> {
 
 #[cfg(test)]
 mod tests {
-    use super::{NAME, address};
+    use super::{ANIMATION, NAME, address};
     use crate::root;
     use std::fs;
 
@@ -65,6 +75,14 @@ mod tests {
         }
         assert_eq!((width, height), (1200, 630));
         assert!(html.contains(&format!("rel=\"copy-file\" href=\"web/{NAME}\"")));
+    }
+
+    #[test]
+    fn readme_shows_an_animation_of_less_than_a_megabyte() {
+        let readme = fs::read_to_string(root::root().join("README.md")).unwrap();
+        assert!(readme.contains(ANIMATION));
+        let bytes = fs::metadata(root::root().join(ANIMATION)).unwrap().len();
+        assert!(bytes < 1_000_000, "{bytes} bytes");
     }
 
     #[test]

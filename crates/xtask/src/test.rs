@@ -44,6 +44,8 @@ impl Stage {
 #[derive(Default)]
 struct Run {
     count: Count,
+    /// Names of the failed tests, or the failed command if its output names none.
+    failures: Vec<String>,
 }
 
 impl Run {
@@ -57,6 +59,12 @@ impl Run {
         if succeeded {
             return Ok(());
         }
+        let names = count::failed_tests(&text);
+        self.failures.extend(if names.is_empty() {
+            vec![line.clone()]
+        } else {
+            names
+        });
         if !has_failures {
             self.count.failed += 1;
         }
@@ -107,13 +115,14 @@ struct Done {
     stage: &'static Stage,
     outcome: Outcome,
     count: Count,
+    failures: Vec<String>,
     took: Duration,
 }
 
 pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let list = args.flag("--list");
-    let only = args.values("--only")?;
-    let from = args.value("--from")?;
+    let only: Vec<String> = args.values("--only")?.into_iter().map(current_name).collect();
+    let from = args.value("--from")?.map(current_name);
     // `--all-browsers` is an alias of `--all`, for compatibility with existing scripts.
     let all = args.flag("--all") | args.flag("--all-browsers");
     args.finish()?;
@@ -137,6 +146,14 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
         early.extend(waiting.filter_map(|waiting| Some((waiting.name, thread::spawn(waiting.early?)))));
     }
     conclude(&done, started.elapsed())
+}
+
+/// Translates former names of stages, for existing scripts.
+fn current_name(stage: String) -> String {
+    match &stage[..] {
+        "wasm-sim" | "wasm-web" => String::from("wasm"),
+        _ => stage,
+    }
 }
 
 fn stage_list() -> String {
@@ -179,6 +196,7 @@ fn run_stage(stage: &'static Stage, before: &[Done]) -> Done {
             stage,
             outcome: Outcome::Skipped(needs),
             count: Count::default(),
+            failures: Vec::new(),
             took: Duration::ZERO,
         };
     }
@@ -198,6 +216,10 @@ fn run_stage(stage: &'static Stage, before: &[Done]) -> Done {
         Ok(()) => (Outcome::Passed, "passed"),
         Err(failure) => {
             eprintln!("{failure}");
+            if run.failures.is_empty() {
+                run.failures
+                    .extend(failure.to_string().lines().next().map(str::to_owned));
+            }
             (Outcome::Failed, "FAILED")
         }
     };
@@ -206,6 +228,7 @@ fn run_stage(stage: &'static Stage, before: &[Done]) -> Done {
         stage,
         outcome,
         count: run.count,
+        failures: run.failures,
         took,
     }
 }
@@ -222,6 +245,7 @@ fn conclude(done: &[Done], took: Duration) -> Result<(), Failure> {
         outcome,
         count,
         took,
+        ..
     } in done
     {
         let note = match outcome {
@@ -250,6 +274,11 @@ fn conclude(done: &[Done], took: Duration) -> Result<(), Failure> {
     let count = |is: fn(&Outcome) -> bool| done.iter().filter(|done| is(&done.outcome)).count();
     let failed = count(|outcome| matches!(outcome, Outcome::Failed));
     let skipped = count(|outcome| matches!(outcome, Outcome::Skipped(_)));
+    for Done { stage, failures, .. } in done {
+        for failure in failures {
+            println!("FAILED {}: {failure}", stage.name);
+        }
+    }
     println!("{} passed, {} failed", sum.passed, sum.failed);
     match failed {
         0 => Ok(()),
@@ -281,11 +310,11 @@ mod tests {
 
     #[test]
     fn test_command_with_all_option_also_runs_long_stages() {
-        assert_eq!(names(&[], Some("e2e"), false), Some(vec!["e2e"]));
+        assert_eq!(names(&[], Some("wasm"), false), Some(vec!["wasm"]));
         let all = [
-            "e2e", "wasm-sim", "wasm-web", "stops", "measure", "firefox", "webkit", "mistakes",
+            "wasm", "stops", "measure", "firefox", "webkit", "install", "mistakes",
         ];
-        assert_eq!(names(&[], Some("e2e"), true), Some(all.to_vec()));
+        assert_eq!(names(&[], Some("wasm"), true), Some(all.to_vec()));
         assert_eq!(
             names(&[], None, true).map(|names| names.len()),
             Some(STAGES.len())

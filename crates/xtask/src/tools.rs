@@ -13,14 +13,14 @@ mod system;
 
 use std::path::{Path, PathBuf};
 
-pub(crate) use cargo_tools::{CARGO_FUZZ, CARGO_TOOLS, TRUNK, WASM_BINDGEN};
-pub(crate) use checkers::{CARGO_DENY, TYPOS, checkers};
+pub(crate) use cargo_tools::{CARGO_FUZZ, CARGO_TOOLS, TRUNK, WASM_BINDGEN, WASM_PACK};
+pub(crate) use checkers::{CARGO_DENY, TYPOS, checkers, wasm_pack};
 pub(crate) use conda::install_compiled;
 pub(crate) use lanes::{Job, run_lanes};
 pub(crate) use packages::{Need, remedy};
 pub(crate) use system::{
-    browser, compared_servers, driver, e2e_packages, find_browser, firefox, headless_browser, is_node_usable,
-    is_npm_usable, lighthouse, shellcheck, typescript, valgrind, wasm_opt, webkit,
+    browser, compared_servers, driver, e2e_packages, ffmpeg, find_browser, firefox, headless_browser,
+    is_node_usable, is_npm_usable, lighthouse, shellcheck, typescript, valgrind, wasm_opt, webkit,
 };
 
 use crate::failure::Failure;
@@ -36,7 +36,6 @@ pub(crate) const BARE_ARM: &str = "thumbv7em-none-eabi";
 /// Cargo.toml.
 pub(crate) const WASM_BINDGEN_VERSION: &str = "0.2.130";
 pub(crate) const WASM_OPT_VERSION: &str = "132";
-/// Only `package` needs TypeScript.
 pub(crate) const TYPESCRIPT_VERSION: &str = "7.1.2";
 /// Only `measure-page` needs Lighthouse.
 pub(crate) const LIGHTHOUSE_VERSION: &str = "12.8.2";

@@ -1,6 +1,7 @@
-//! Browser tests of the page: it draws the cluster, reacts to clicks, and requests no frames while paused.
+//! The tests of `wasm-pack test --headless --chrome web`: the page, mounted in a browser.
 #![cfg(target_arch = "wasm32")]
 
+mod simulator;
 mod tour;
 
 use js_sys::Promise;
@@ -8,10 +9,10 @@ use raftarium_web::app::App;
 use raftarium_web::browser::frames::Frames;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlElement, HtmlInputElement};
 
 wasm_bindgen_test_configure!(run_in_browser);
 
@@ -22,13 +23,24 @@ struct Page {
 }
 
 /// Number of attempts, 50 ms apart, before a test gives up.
-const PATIENCE: u32 = 100;
+const ATTEMPTS: u32 = 1_200;
 
 impl Page {
     async fn open() -> Self {
-        let document = web_sys::window()
-            .and_then(|window| window.document())
-            .expect("a page");
+        Self::open_with("?").await
+    }
+
+    /// Opens the page as a returning visitor without a saved run.
+    async fn open_with(query: &str) -> Self {
+        let window = web_sys::window().expect("a window");
+        let storage = window.local_storage().ok().flatten().expect("a storage");
+        storage.clear().expect("cleared");
+        storage.set_item("raftarium.newcomer", "no").expect("stored");
+        let history = window.history().expect("a history");
+        history
+            .replace_state_with_url(&JsValue::NULL, "", Some(query))
+            .expect("an address");
+        let document = window.document().expect("a page");
         let root = document.create_element("div").expect("an element");
         document
             .body()
@@ -42,14 +54,31 @@ impl Page {
         page
     }
 
-    /// Waits until an element matches the selector, or until the attempts run out.
+    /// Waits until an element matches the selector. Fails when the attempts run out.
     async fn wait_for(&self, selector: &str) {
-        for _ in 0..PATIENCE {
-            if self.all(selector) > 0 {
-                break;
-            }
-            rest(50).await;
-        }
+        until(selector, || self.all(selector) > 0).await;
+    }
+
+    /// Waits for a running leader, and returns its name.
+    async fn leader(&self) -> String {
+        let leader = "[data-node][data-role=leader][data-state=running]";
+        self.wait_for(leader).await;
+        self.value(leader, "data-node")
+    }
+
+    /// Sends a command to the leader.
+    async fn submit(&self, command: &str) {
+        let field = self.one("[data-field=command]");
+        field.unchecked_ref::<HtmlInputElement>().set_value(command);
+        self.click("[data-command=submit]").await;
+    }
+
+    /// Returns whether the table of logs shows a committed entry with this text in the node's row.
+    fn has_committed(&self, node: &str, text: &str) -> bool {
+        let selector = format!("[data-log={node}] [data-index][data-committed=true]");
+        let entries = self.root.query_selector_all(&selector).expect("a selector");
+        let mut texts = (0..entries.length()).filter_map(|at| entries.get(at)?.text_content());
+        texts.any(|entry| entry.contains(text))
     }
 
     fn all(&self, selector: &str) -> u32 {
@@ -87,17 +116,8 @@ impl Page {
     /// Waits until an attribute has the expected value, because the browser draws some time after a click.
     /// Fails when the attempts run out.
     async fn becomes(&self, selector: &str, attribute: &str, expected: &str) {
-        for _ in 0..PATIENCE {
-            if self.value(selector, attribute) == expected {
-                return;
-            }
-            rest(50).await;
-        }
-        assert_eq!(
-            self.value(selector, attribute),
-            expected,
-            "{attribute} of {selector}"
-        );
+        let what = format!("{attribute}={expected} at {selector}");
+        until(&what, || self.value(selector, attribute) == expected).await;
     }
 
     fn text(&self, selector: &str) -> String {
@@ -112,6 +132,16 @@ impl Drop for Page {
         }
         self.root.remove();
     }
+}
+
+async fn until(what: &str, condition: impl Fn() -> bool) {
+    for _ in 0..ATTEMPTS {
+        if condition() {
+            return;
+        }
+        rest(50).await;
+    }
+    panic!("waited in vain for {what}");
 }
 
 async fn rest(millis: i32) {
@@ -132,6 +162,50 @@ async fn five_nodes_and_their_ten_links_are_drawn() {
     assert_eq!(page.all("[data-link-end]"), 20);
     assert_eq!(page.all(".label .log-end"), 5);
     page.becomes("[data-node=A]", "data-state", "running").await;
+}
+
+#[wasm_bindgen_test]
+async fn elected_leader_replicates_a_command_to_every_node() {
+    let page = Page::open_with("?seed=2a&speed=1").await;
+    page.leader().await;
+    page.submit("set x 57").await;
+    page.click("[data-command=tab-logs]").await;
+    for node in ["A", "B", "C", "D", "E"] {
+        until(&format!("x=57 at {node}"), || page.has_committed(node, "57")).await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn another_node_is_elected_when_the_leader_is_stopped() {
+    let page = Page::open_with("?seed=2a&speed=1").await;
+    let first = page.leader().await;
+    let node = format!("[data-node={first}]");
+    page.click(&node).await;
+    page.click("[data-command=stop]").await;
+    page.becomes(&node, "data-state", "stopped").await;
+    assert_ne!(page.leader().await, first);
+}
+
+#[wasm_bindgen_test]
+async fn command_reaches_a_follower_only_after_its_cut_link_heals() {
+    let page = Page::open_with("?seed=2a&speed=1").await;
+    let leader = page.leader().await;
+    let (follower, other) = if leader == "A" {
+        ("B", "C")
+    } else {
+        ("A", &leader[..])
+    };
+    let link = format!("[data-link='A-{}']", follower.max(&leader));
+    page.click(&link).await;
+    page.becomes(&link, "data-cut", "both").await;
+    page.submit("set x 57").await;
+    page.click("[data-command=tab-logs]").await;
+    until("the commit", || page.has_committed(other, "57")).await;
+    rest(500).await;
+    assert!(!page.has_committed(follower, "57"));
+    page.click("[data-command=mend-all]").await;
+    page.click("[data-command=tab-logs]").await;
+    until("the follower to catch up", || page.has_committed(follower, "57")).await;
 }
 
 #[wasm_bindgen_test]
@@ -166,13 +240,7 @@ async fn clock_stops_while_the_run_is_paused() {
     rest(200).await;
     assert_eq!(page.text("[data-clock]"), clock);
     page.click("[data-command=play]").await;
-    for _ in 0..PATIENCE {
-        if page.text("[data-clock]") != clock {
-            return;
-        }
-        rest(50).await;
-    }
-    panic!("time still stands at {clock}");
+    until("the clock to run", || page.text("[data-clock]") != clock).await;
 }
 
 #[wasm_bindgen_test]
@@ -185,13 +253,7 @@ async fn stopped_frame_loop_draws_nothing() {
     rest(60).await;
     assert_eq!(drawn.get(), 0, "before it is started");
     frames.run(true);
-    for _ in 0..PATIENCE {
-        if drawn.get() > 0 {
-            break;
-        }
-        rest(50).await;
-    }
-    assert!(drawn.get() > 0, "while it runs");
+    until("a frame", || drawn.get() > 0).await;
     frames.run(false);
     let before = drawn.get();
     rest(200).await;

@@ -27,6 +27,35 @@ impl Count {
     }
 }
 
+/// Returns the names of the failed tests in `text`.
+pub(super) fn failed_tests(text: &str) -> Vec<String> {
+    let mut names: Vec<String> = text.lines().filter_map(failed_test).map(str::to_owned).collect();
+    names.sort();
+    names.dedup();
+    names
+}
+
+fn failed_test(line: &str) -> Option<&str> {
+    let line = line.trim();
+    let (first, rest) = line.split_once(' ')?;
+    match first {
+        // cargo and wasm-bindgen: `---- NAME stdout ----`
+        "----" => rest
+            .strip_suffix(" stdout ----")
+            .or_else(|| rest.strip_suffix(" output ----")),
+        // nextest: `FAIL [ 0.1s] (3/7) BINARY NAME`, or a signal instead of FAIL
+        _ if first == "FAIL" || first == "TIMEOUT" || first.starts_with("SIG") => {
+            let name = rest.strip_prefix('[')?.split_once("] ")?.1;
+            Some(name.split_once(") ").map_or(name, |(_, name)| name))
+        }
+        // Playwright: `1) FILE › TITLE ─────`
+        _ => {
+            first.strip_suffix(')')?.parse::<u32>().ok()?;
+            rest.contains(" › ").then(|| rest.trim_end_matches(['─', ' ']))
+        }
+    }
+}
+
 /// Returns true if the line is from Playwright's test summary, such as `12 passed (8.3s)` or `1 failed`.
 fn is_playwrights(line: &str) -> bool {
     let mut words = line.split(' ');
@@ -53,7 +82,28 @@ fn before(line: &str, word: &str) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::Count;
+    use super::{Count, failed_tests};
+
+    #[test]
+    fn failed_tests_are_named_for_every_test_runner() {
+        let text = "---- a::native stdout ----\n\
+                    ---- b::wasm output ----\n\
+                    test c::good ... ok\n\
+                    FAIL [   0.010s] ( 3/17) d::core fails\n\
+                    FAIL [   0.010s] ( 3/17) d::core fails\n\
+                    SIGABRT [   1.000s] e::core aborts\n\
+                    PASS [   0.010s] f::core passes\n\
+                    1) g.spec.ts:3:1 › a title ─────\n\
+                    2) a list in some output\n";
+        let expected = [
+            "a::native",
+            "b::wasm",
+            "d::core fails",
+            "e::core aborts",
+            "g.spec.ts:3:1 › a title",
+        ];
+        assert_eq!(failed_tests(text), expected);
+    }
 
     #[test]
     fn test_counts_are_read_from_the_output_of_every_test_runner() {

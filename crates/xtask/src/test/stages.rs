@@ -66,7 +66,7 @@ pub(super) const STAGES: &[Stage] = &[
         "scripts",
         DAILY,
         scripts,
-        "shellcheck finds nothing in the scripts of the documentation",
+        "shellcheck finds nothing in the shell scripts",
     ),
     stage(
         "dist",
@@ -83,14 +83,25 @@ pub(super) const STAGES: &[Stage] = &[
         "the published page in Chromium, under a sub-path",
     )
     .after("dist"),
-    // The next two stages run only with `--all`, because `e2e` finds most of the same errors: its tests
-    // replay recordings in the published page.
-    stage("wasm-sim", !DAILY, wasm_sim, "tests of the simulator in Chromium").after("tools"),
     stage(
-        "wasm-web",
-        !DAILY,
-        wasm_web,
-        "tests of the page's modules in Chromium",
+        "trunk",
+        DAILY,
+        trunk,
+        "`trunk serve` and `trunk build --release` give a working page",
+    )
+    .after("tools"),
+    stage(
+        "types",
+        DAILY,
+        types,
+        "the TypeScript checker accepts the element",
+    )
+    .after("tools"),
+    stage(
+        "wasm",
+        DAILY,
+        wasm,
+        "`wasm-pack test`: the page, the simulator and the core in Chromium",
     )
     .after("tools"),
     stage(
@@ -122,6 +133,12 @@ pub(super) const STAGES: &[Stage] = &[
     )
     .after("dist"),
     stage(
+        "install",
+        !DAILY,
+        install,
+        "the last commit installs from its packages and from a git URL, and runs",
+    ),
+    stage(
         "mistakes",
         !DAILY,
         mistakes,
@@ -145,8 +162,17 @@ const fn stage(
     }
 }
 
+/// Crates with dependencies that the main workspace should not have.
+const OTHER_WORKSPACES: [&str; 3] = ["crates/bench", "crates/fuzz", "crates/node-bench"];
+
 fn format(run: &mut Run) -> Result<(), Failure> {
-    run.cargo("fmt --all --check -- --files-with-diff")
+    run.cargo("fmt --all --check -- --files-with-diff")?;
+    for directory in OTHER_WORKSPACES {
+        run.cargo(&format!(
+            "fmt --manifest-path {directory}/Cargo.toml --check -- --files-with-diff"
+        ))?;
+    }
+    Ok(())
 }
 
 fn house(run: &mut Run) -> Result<(), Failure> {
@@ -166,13 +192,12 @@ fn licences(run: &mut Run) -> Result<(), Failure> {
     run.cargo("deny check --show-stats licenses bans sources")
 }
 
-/// The stages that run tests in a browser also check these tests with clippy.
 fn clippy(run: &mut Run) -> Result<(), Failure> {
     run.cargo("clippy --workspace --all-targets -- -D warnings")?;
     run.cargo("clippy --package raftarium-core --all-targets -- -D warnings")?;
     install_target(WASM)?;
     run.cargo(&format!(
-        "clippy --package raftarium-web --package raft-sim --target {WASM} -- -D warnings"
+        "clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM} -- -D warnings"
     ))
 }
 
@@ -225,7 +250,7 @@ fn release(run: &mut Run) -> Result<(), Failure> {
 fn scripts(run: &mut Run) -> Result<(), Failure> {
     tools::shellcheck()?;
     let mut shellcheck = shell::command("shellcheck");
-    shellcheck.arg("docs/sharding/array.sh");
+    shellcheck.args(["docs/sharding/array.sh", "tests/install.sh", ".ci/run"]);
     run.run(shellcheck)
 }
 
@@ -253,30 +278,33 @@ fn install_target(target: &'static str) -> Result<(), Failure> {
     tools::run_lanes(vec![tools::target_job(target)?.into_iter().collect()])
 }
 
-fn wasm_sim(run: &mut Run) -> Result<(), Failure> {
-    in_browser(run, "raft-sim", "browser")
-}
-
-fn wasm_web(run: &mut Run) -> Result<(), Failure> {
-    in_browser(run, "raftarium-web", "page")
-}
-
-/// Runs a test program in Chromium.
-fn in_browser(run: &mut Run, package: &str, program: &str) -> Result<(), Failure> {
-    run.cargo(&format!(
-        "clippy --package {package} --test {program} --target {WASM} -- -D warnings"
-    ))?;
-    let mut cargo = shell::command("cargo");
-    cargo.args(["test", "--target", WASM, "--package", package, "--test", program]);
-    cargo
-        .env(
-            "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER",
-            "wasm-bindgen-test-runner",
-        )
-        .env("CHROMEDRIVER", tools::driver()?);
+fn wasm(run: &mut Run) -> Result<(), Failure> {
+    tools::wasm_pack()?;
+    tools::driver()?;
+    let mut wasm_pack = shell::command("wasm-pack");
+    wasm_pack.args(["test", "--headless", "--chrome", "web"]);
     // The backtrace would only show code of the test runner.
-    cargo.env("RUST_BACKTRACE", "0");
-    run.tests(cargo)
+    wasm_pack.env("RUST_BACKTRACE", "0");
+    run.tests(wasm_pack)
+}
+
+fn types(run: &mut Run) -> Result<(), Failure> {
+    run.run(package::type_check()?)
+}
+
+/// tests/e2e/trunk.config.ts starts Trunk.
+fn trunk(run: &mut Run) -> Result<(), Failure> {
+    let browser = tools::headless_browser(tools::browser()?);
+    let built = root::target().join("unsplit");
+    let words = [PLAYWRIGHT, "test", "--config", "trunk.config.ts"];
+    let mut playwright = with_site(&built, "node", &words, &browser)?;
+    playwright
+        .env(
+            "RAFTARIUM_TRUNK_PORT",
+            serve::port_of(&serve::listen(0)?).to_string(),
+        )
+        .env("RAFTARIUM_TRUNK_BUILD", built);
+    run.tests(playwright)
 }
 
 fn build_dist(_: &mut Run) -> Result<(), Failure> {
@@ -306,6 +334,7 @@ fn measure(run: &mut Run) -> Result<(), Failure> {
     playwright(run, "measure", CHROMIUM, &browser)
 }
 
+const PLAYWRIGHT: &str = "node_modules/@playwright/test/cli.js";
 const CHROMIUM: &str = "chromium";
 const FIREFOX: &str = "firefox";
 
@@ -320,7 +349,7 @@ fn parallel_then_alone(run: &mut Run, engine: &str, parallel: &Path, alone: &Pat
 /// Runs a group of browser tests. `tests/e2e/playwright.config.ts` defines the groups.
 fn playwright(run: &mut Run, group: &str, engine: &str, browser: &Path) -> Result<(), Failure> {
     tools::e2e_packages()?;
-    let mut playwright = with_page("node", &["node_modules/@playwright/test/cli.js", "test"], browser)?;
+    let mut playwright = with_page("node", &[PLAYWRIGHT, "test"], browser)?;
     playwright
         .env("RAFTARIUM_PART", group)
         .env("RAFTARIUM_ENGINE", engine);
@@ -335,19 +364,29 @@ fn webkit(run: &mut Run) -> Result<(), Failure> {
     run.tests(smoke)
 }
 
-/// Serves the published page in a subfolder, so that the tests detect links that work only if the page is in
-/// the top folder of a site. Returns a command that passes the page's address to `program`.
 fn with_page(program: &str, words: &[&str], browser: &Path) -> Result<Command, Failure> {
+    with_site(&dist::published()?, program, words, browser)
+}
+
+/// Serves `site` in a subfolder, so that the tests detect links that work only if the page is in
+/// the top folder of a site. Returns a command that passes the page's address to `program`.
+fn with_site(site: &Path, program: &str, words: &[&str], browser: &Path) -> Result<Command, Failure> {
     let listener = serve::listen(0)?;
     let url = format!("http://127.0.0.1:{}/some/where/", serve::port_of(&listener));
-    Site::new(dist::published()?, "/some/where/").serve_in_background(listener);
+    Site::new(site.to_path_buf(), "/some/where/").serve_in_background(listener);
     let mut command = shell::command(program);
     command.args(words).current_dir(root::e2e());
     command
         .env("RAFTARIUM_URL", url)
         .env("RAFTARIUM_BROWSER", browser)
-        .env("RAFTARIUM_FOLDER", format!("file://{}/", root::dist().display()));
+        .env("RAFTARIUM_FOLDER", format!("file://{}/", site.display()));
     Ok(command)
+}
+
+fn install(run: &mut Run) -> Result<(), Failure> {
+    let mut script = shell::command("bash");
+    script.arg("tests/install.sh");
+    run.run(script)
 }
 
 fn mistakes(run: &mut Run) -> Result<(), Failure> {

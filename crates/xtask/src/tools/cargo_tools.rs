@@ -39,6 +39,16 @@ pub(crate) const TRUNK: CargoTool = CargoTool {
     cpu_seconds: 165,
 };
 
+/// Only the tests need it. conda.rs installs this version from conda-forge, so it must be available there.
+pub(crate) const WASM_PACK: CargoTool = CargoTool {
+    package: "wasm-pack",
+    program: "wasm-pack",
+    version: "0.14.0",
+    features: &[],
+    optimised: &[],
+    cpu_seconds: 120,
+};
+
 /// Only `cargo xtask fuzz` needs it.
 pub(crate) const CARGO_FUZZ: CargoTool = CargoTool {
     package: "cargo-fuzz",

@@ -1,6 +1,6 @@
-//! Installs the programs that check spelling and dependencies.
+//! Installs the tools that only the tests need.
 
-use super::cargo_tools::CargoTool;
+use super::cargo_tools::{CargoTool, WASM_PACK};
 use super::{install_compiled, run_lanes};
 use crate::failure::Failure;
 
@@ -26,7 +26,14 @@ pub(crate) const CARGO_DENY: CargoTool = CargoTool {
 
 /// Installs `typos` and `cargo-deny`.
 pub(crate) fn checkers() -> Result<(), Failure> {
-    let tools = [TYPOS, CARGO_DENY];
-    install_compiled(&tools)?;
+    install(&[TYPOS, CARGO_DENY])
+}
+
+pub(crate) fn wasm_pack() -> Result<(), Failure> {
+    install(&[WASM_PACK])
+}
+
+fn install(tools: &[CargoTool]) -> Result<(), Failure> {
+    install_compiled(tools)?;
     run_lanes(vec![tools.iter().filter_map(CargoTool::job).collect()])
 }

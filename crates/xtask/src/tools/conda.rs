@@ -1,6 +1,6 @@
 //! Installs tools from conda-forge, which has them in compiled form. This takes seconds instead of minutes.
 
-use super::cargo_tools::{CargoTool, TRUNK};
+use super::cargo_tools::{CargoTool, TRUNK, WASM_PACK};
 use super::checkers::{CARGO_DENY, TYPOS};
 use super::{Job, find, run_lanes};
 use crate::failure::Failure;
@@ -8,7 +8,7 @@ use crate::root;
 use crate::shell;
 
 /// The tools that are installed from conda-forge. They share a folder, so all of them are installed together.
-const TOOLS: [&CargoTool; 3] = [&TYPOS, &CARGO_DENY, &TRUNK];
+const TOOLS: [&CargoTool; 4] = [&TYPOS, &CARGO_DENY, &TRUNK, &WASM_PACK];
 
 /// Installs compiled tools if one of `wanted` is missing and micromamba is on PATH. Tools that are still
 /// missing afterwards have to be compiled.

@@ -140,7 +140,7 @@ pub(crate) fn browser() -> Result<PathBuf, Failure> {
     )
 }
 
-/// Finds or installs chromedriver, which only the stages `wasm-sim` and `wasm-web` need.
+/// Finds or installs chromedriver, which only `wasm-pack test` needs.
 pub(crate) fn driver() -> Result<PathBuf, Failure> {
     find_or_apt(
         || find("chromedriver"),
@@ -238,7 +238,14 @@ pub(crate) fn valgrind() -> Result<(), Failure> {
     apt(&["valgrind"], "valgrind is needed to count instructions")
 }
 
-/// Installs shellcheck, which checks the scripts in the documentation.
+pub(crate) fn ffmpeg() -> Result<(), Failure> {
+    if find("ffmpeg").is_some() {
+        return Ok(());
+    }
+    apt(&["ffmpeg"], "ffmpeg is needed to make the animation")
+}
+
+/// Installs shellcheck, which checks the shell scripts.
 pub(crate) fn shellcheck() -> Result<(), Failure> {
     if find("shellcheck").is_some() {
         return Ok(());

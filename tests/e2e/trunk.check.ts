@@ -1,0 +1,63 @@
+// The page as Trunk alone builds it. trunk.config.ts runs these tests.
+import { execFileSync } from "node:child_process";
+import { appendFile, readdir, readFile, writeFile } from "node:fs/promises";
+import { delimiter, join } from "node:path";
+import { expect, type Lab, test } from "./lab.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+const SERVED = `http://127.0.0.1:${process.env.RAFTARIUM_TRUNK_PORT}/`;
+
+const policyIn = (html: string) => /content="(default-src[^"]*)"/.exec(html)?.[1];
+
+/** Sees an election and a commit, cuts a link and stops the leader, all with the mouse. */
+async function tryThePage(lab: Lab, address: string): Promise<void> {
+  const { page } = lab;
+  await page.goto(`${address}?seed=2a&speed=1`);
+  const leader = await lab.leader(60_000);
+  await lab.submit("set x 57");
+  await expect(page.locator("[data-feed]")).toContainText("x=57 is committed");
+
+  // No message covers a link between two followers.
+  await lab.pause();
+  const pair = ["A-B", "C-D"].find((pair) => !pair.includes(leader)) ?? "";
+  const [one, other] = await Promise.all(pair.split("-").map((name) => lab.node(name).locator("[data-disc]").boundingBox()));
+  if (!one || !other) throw new Error("the nodes are not drawn");
+  await page.mouse.click((one.x + other.x + one.width) / 2, (one.y + other.y + one.height) / 2);
+  await expect(lab.link(pair)).toHaveAttribute("data-cut", "both");
+
+  await lab.tell(leader, "stop");
+  await expect(lab.node(leader)).toHaveAttribute("data-state", "stopped");
+  await lab.command("play").click();
+  expect(await lab.leader(60_000)).not.toBe(leader);
+}
+
+test("trunk serve shows a working page", ({ lab }) => tryThePage(lab, SERVED));
+
+test("trunk serve reloads the page after an edit", async ({ lab, page, complaints }) => {
+  // A reload cancels requests.
+  complaints.expected = true;
+  await page.goto(SERVED);
+  await expect(lab.nodes().first()).toBeVisible();
+  const file = join(ROOT, "web/styles/base.css");
+  const edit = ":root { --edited: yes; }\n";
+  await appendFile(file, edit);
+  try {
+    await expect(page.locator("html")).toHaveCSS("--edited", "yes", { timeout: 300_000 });
+    await expect(lab.nodes().first()).toBeVisible();
+  } finally {
+    await writeFile(file, (await readFile(file, "utf8")).replace(edit, ""));
+  }
+});
+
+test("trunk build --release gives a working, unsplit page with the strict policy", async ({ lab }) => {
+  const built = process.env.RAFTARIUM_TRUNK_BUILD ?? "";
+  // Without the project's wasm-opt, which takes a minute, and which the stage `dist` has tested.
+  const PATH = process.env.PATH?.split(delimiter).filter((directory) => !directory.includes("node_modules")).join(delimiter);
+  execFileSync("trunk", ["build", "--release", "--dist", built], { cwd: ROOT, env: { ...process.env, PATH, NO_COLOR: "true" } });
+
+  expect((await readdir(built)).filter((name) => /^(watch|rest)-/.test(name))).toEqual([]);
+  const policy = policyIn(await readFile(join(built, "index.html"), "utf8"));
+  expect(policy).toContain("require-trusted-types-for");
+  expect(policy).toBe(policyIn(await readFile(join(ROOT, "index.html"), "utf8")));
+  await tryThePage(lab, "./");
+});
