@@ -14,7 +14,8 @@ pub enum Exception {
     RefusedChange,
     /// A request from an old term gets a reply, like any other request.
     StaleRequestAnswered,
-    /// A vote request waits until the candidate's vote is on disk.
+    /// A vote request waits until the candidate's term and vote are on disk. So does the reply to a heartbeat
+    /// of a new term, until that term is on disk.
     VoteRequestWaits,
     /// A forwarded proposal gets a reply.
     ForwardedIsAnswered,
@@ -64,8 +65,9 @@ const TABLE: &[(Exception, &str, &str)] = &[
     ),
     (
         Exception::VoteRequestWaits,
-        "a candidate sends MsgVote only after its term and vote are on disk",
-        "otherwise a candidate could ask for votes, crash, forget its term, and win the same term again",
+        "MsgVote and MsgHeartbeatResp are sent only after the sender's term and vote are on disk",
+        "figure 2 requires it of every reply, and a candidate that did not wait could ask for votes, crash, forget its term, and \
+         win the same term again",
     ),
     (
         Exception::ForwardedIsAnswered,

@@ -12,7 +12,9 @@
 //! The scripts need a few adaptations. Ticks become deadlines, and the scripts decide when writes finish and
 //! entries are applied. Printed terms are one lower than ours, because our nodes start in the term of the
 //! first snapshot. As in etcd, followers reply to commit notifications, and an unanswered append counts as
-//! lost as soon as the follower answers a later heartbeat.
+//! lost as soon as the follower answers a later heartbeat. A heartbeat reply that waits for the disk is
+//! counted as an intended difference, and then sent when etcd sends it, so that the rest of the script can be
+//! compared exactly.
 //!
 //! ```
 //! let report = etcd_conformance::replay("example".into(), "vote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteWon\n");

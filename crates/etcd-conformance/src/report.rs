@@ -163,7 +163,7 @@ impl fmt::Display for Report {
         if self.exceptions().contains_key(&Exception::MembershipOnAppend) {
             writeln!(
                 f,
-                "\nScripts in which a configuration takes effect when it is applied, with their tests in crates/raft:"
+                "\nScripts in which a configuration takes effect when it is applied, with their tests in raftarium-core:"
             )?;
             for (story, test) in PORTED {
                 writeln!(f, "       {story}: etcd_membership::{test}")?;

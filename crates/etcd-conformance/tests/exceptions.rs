@@ -135,3 +135,78 @@ Messages:
     let (_, excepted) = replayed(script);
     assert!(excepted.contains(&Exception::RefusedChange), "{excepted:?}");
 }
+
+/// Node 3 misses the election, and learns the term from a heartbeat.
+const HEARTBEAT_OF_NEW_TERM: &str = r"
+log-level none
+add-nodes 3 voters=(1,2,3) index=5 async-storage-writes=true
+campaign 1
+stabilize 1 2
+deliver-msgs drop=3
+tick-heartbeat 1
+process-ready 1
+deliver-msgs 3
+----
+ok
+
+log-level debug
+process-ready 3
+----
+Ready MustSync=true:
+Lead:1 State:StateFollower
+HardState Term:1 Commit:5
+Messages:
+3->1 MsgHeartbeatResp Term:1 Log:0/0
+3->AppendThread MsgStorageAppend Term:1 Log:0/0 Commit:5
+
+deliver-msgs 1
+----
+3->1 MsgHeartbeatResp Term:1 Log:0/0
+
+process-append-thread 3
+----
+Processing:
+3->AppendThread MsgStorageAppend Term:1 Log:0/0 Commit:5
+Responses:
+";
+
+#[test]
+fn delayed_reply_to_heartbeat_of_new_term_is_an_intended_difference() {
+    assert_eq!(
+        replayed(HEARTBEAT_OF_NEW_TERM),
+        (1, vec![Exception::VoteRequestWaits])
+    );
+}
+
+#[test]
+fn delayed_reply_to_heartbeat_is_still_compared() {
+    let wrong = HEARTBEAT_OF_NEW_TERM.replace("MsgHeartbeatResp Term:1", "MsgHeartbeatResp Term:2");
+    assert!(!etcd_conformance::replay("script.txt".into(), &wrong).is_sound());
+}
+
+#[test]
+fn delivery_of_only_a_notice_from_etcds_append_thread_is_no_difference() {
+    let script = |delivered: &str| {
+        format!(
+            "log-level none
+add-nodes 1 voters=(1) index=5 async-storage-writes=true
+campaign 1
+stabilize
+propose 1 x
+process-ready 1
+process-append-thread 1
+----
+ok
+
+log-level debug
+deliver-msgs 1
+----
+{delivered}
+"
+        )
+    };
+    let notice = "AppendThread->1 MsgStorageAppendResp Term:1 Log:1/7";
+    assert_eq!(replayed(&script(notice)).1, []);
+    let with_message = script(&format!("{notice}\n2->1 MsgAppResp Term:1 Log:0/7"));
+    assert!(!etcd_conformance::replay("script.txt".into(), &with_message).is_sound());
+}

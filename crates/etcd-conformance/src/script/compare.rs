@@ -50,7 +50,10 @@ impl Script {
         // A difference that lasts for several cases is reported only in the first.
         differences.retain(|found| !self.told.contains(found));
         self.judge.see(&mut self.cluster, &printed, &got);
-        let (failed, reasons) = self.judged(&differences);
+        let (failed, mut reasons) = self.judged(&differences);
+        if got.replied_early && !reasons.contains(&Exception::VoteRequestWaits) {
+            reasons.push(Exception::VoteRequestWaits);
+        }
         let still = self.known.differences(&self.cluster);
         self.told.retain(|found| still.contains(found));
         self.excused.clone_from(&differences);
@@ -109,10 +112,11 @@ impl Script {
             let what = what.clone();
             found.push(Difference::Happened { side, what });
         });
-        let nothing_came = |shown: &Shown| shown.received.is_empty() && shown.dropped.is_empty();
+        let nothing_came =
+            |shown: &Shown| shown.received.is_empty() && shown.dropped.is_empty() && !shown.local_message;
         unmatched(&printed.said, &got.said, |side, text| {
-            // Skips the line `no messages` if the other side had messages, because those are already
-            // reported.
+            // Skips the line `no messages` if the other side had messages: those between nodes are already
+            // reported, and only etcd has local ones.
             if text != "no messages" || nothing_came(printed) && nothing_came(got) {
                 let text = text.clone();
                 found.push(Difference::Said { side, text });

@@ -155,6 +155,11 @@ pub(crate) struct Shown {
     pub(crate) said: Vec<String>,
     /// True if etcd prints that it has refused a membership change.
     pub(crate) refused_change: bool,
+    /// True if etcd delivers or drops a message from a node or one of its threads to the node itself. Our
+    /// nodes have no such messages.
+    pub(crate) local_message: bool,
+    /// True if `sent` contains a heartbeat reply that our node still withholds.
+    pub(crate) replied_early: bool,
 }
 
 impl Shown {
@@ -177,6 +182,7 @@ impl Shown {
         self.standing.append(&mut other.standing);
         self.log = other.log.or(self.log.take());
         self.said.append(&mut other.said);
+        self.replied_early |= other.replied_early;
     }
 
     pub(crate) fn is_empty(&self) -> bool {

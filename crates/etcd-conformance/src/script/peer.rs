@@ -9,8 +9,8 @@ use super::facts::{Entry, Happened, Hard, Shown, Soft};
 use super::ours;
 use crate::members;
 use raft::{
-    Change, Configuration, DropReason, Entries, Envelope, Event, Index, Input, InputError, Instant, Node,
-    Output, Payload, Role, VoteRefusal, Write,
+    Change, Configuration, DropReason, Entries, Envelope, Event, Index, Input, InputError, Instant,
+    MessageKind, Node, Output, Payload, Role, VoteRefusal, Write, WriteId,
 };
 use std::collections::{BTreeMap, VecDeque};
 
@@ -78,6 +78,8 @@ pub(crate) struct Peer {
     /// Messages that our node would already send, with the numbers of their Readys. etcd sends them later,
     /// when all writes of the same Ready have finished.
     pub(super) early: Vec<(u64, Envelope)>,
+    /// Heartbeat replies that were sent when etcd sends them, although our node still withholds them.
+    pub(super) replied_early: Vec<Envelope>,
     /// The number of Readys so far.
     pub(super) number: u64,
     /// A candidate's vote for itself. etcd counts it in the next Ready. With asynchronous writes, etcd counts
@@ -118,6 +120,7 @@ impl Peer {
             apply_work: VecDeque::new(),
             withheld: VecDeque::new(),
             early: Vec::new(),
+            replied_early: Vec::new(),
             number: 0,
             own_vote: None,
             raised: None,
@@ -162,6 +165,7 @@ impl Peer {
 
     /// Collects the node's outputs. The first `released` messages go into `out`, and the others into `sends`.
     pub(super) fn poll_with(&mut self, shown: &mut Shown, mut released: usize, out: &mut Vec<Envelope>) {
+        let mut reply_waits_for = None;
         while let Some((output, _)) = self.node.poll_output() {
             match output {
                 Output::Persist(write) => {
@@ -187,12 +191,43 @@ impl Peer {
                     self.to_apply.push_back(read_page(&page));
                     self.applied_at_once(last);
                 }
-                Output::Event(event) => self.event(&event, shown),
+                Output::Event(event) => {
+                    if let Event::Withheld {
+                        kind: MessageKind::HeartbeatReply,
+                        to,
+                        until,
+                    } = event
+                        && self.asynchronous
+                        && self.node.leader() == Some(to)
+                    {
+                        reply_waits_for = Some(until);
+                    }
+                    self.event(&event, shown);
+                }
                 _ => {}
             }
         }
+        if let Some(write) = reply_waits_for {
+            self.reply_early(write);
+        }
         if let Some(raised) = self.raised.take() {
             shown.happened.push(raised);
+        }
+    }
+
+    /// Sends the latest heartbeat reply that waits for `write`, as etcd does. A copy of the node, whose write
+    /// has finished, shows what the reply is.
+    fn reply_early(&mut self, write: WriteId) {
+        let mut copy = self.node.clone();
+        // This cannot fail, because the core has issued the write.
+        let _ = copy.handle(self.now, Input::Persisted { upto: write });
+        let replies = std::iter::from_fn(|| copy.poll_output()).filter_map(|(output, _)| match output {
+            Output::Send(sent) if sent.message.kind() == MessageKind::HeartbeatReply => Some(sent),
+            _ => None,
+        });
+        if let Some(reply) = replies.last() {
+            self.sends.push(reply.clone());
+            self.replied_early.push(reply);
         }
     }
 

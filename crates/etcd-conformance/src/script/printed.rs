@@ -137,7 +137,9 @@ impl Reader {
             return Some(());
         }
         if let Some(dropped) = line.strip_prefix("dropped: ") {
-            self.shown.dropped.extend(scan::message(dropped)?);
+            let message = scan::message(dropped)?;
+            self.shown.local_message |= message.is_none();
+            self.shown.dropped.extend(message);
             return Some(());
         }
         if let Some(message) = scan::message(line) {
@@ -149,7 +151,10 @@ impl Reader {
     fn message(&mut self, message: Option<Message>) -> Option<()> {
         match self.part {
             Part::Sent => self.shown.sent.extend(message),
-            Part::Received => self.shown.received.extend(message),
+            Part::Received => {
+                self.shown.local_message |= message.is_none();
+                self.shown.received.extend(message);
+            }
             Part::Work => {}
             _ => return None,
         }

@@ -46,6 +46,7 @@ impl Peer {
             }
             let (replies, others): (Vec<_>, Vec<_>) = out.into_iter().partition(ours::waits_at_etcd);
             out = others;
+            shown.replied_early |= out.iter().any(|sent| self.replied_early.contains(sent));
             if has_work || !replies.is_empty() {
                 self.append_work.push_back(AppendWork {
                     number: self.number,
@@ -131,8 +132,12 @@ impl Peer {
             // Our core sends a reply as soon as the write that it needs has finished. etcd waits for all
             // writes of the Ready that contains the reply.
             let tags: Vec<_> = self.withheld.drain(..released.min(self.withheld.len())).collect();
-            let released = out.split_off(from);
-            self.early.extend(tags.into_iter().zip(released));
+            for (number, envelope) in tags.into_iter().zip(out.split_off(from)) {
+                match self.replied_early.iter().position(|sent| *sent == envelope) {
+                    Some(position) => drop(self.replied_early.remove(position)),
+                    None => self.early.push((number, envelope)),
+                }
+            }
         } else {
             self.withheld.clear();
         }
