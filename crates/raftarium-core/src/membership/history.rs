@@ -4,6 +4,7 @@
 //! previous one takes effect again.
 
 use crate::event::transition::Transitioned;
+use crate::role::state::RoleState;
 use crate::{Configuration, Entries, Event, Index, Node, NodeId, Payload, Role, RoleReason};
 use alloc::vec::Vec;
 
@@ -155,10 +156,21 @@ impl Node {
                 configuration: configuration.into(),
             });
         }
-        // Any leader may leave a committed joint configuration, not only the one that created it. A new
-        // leader waits until an entry of its own term is committed.
-        let may_leave = self.role() == Role::Leader
-            && self.configuration.leaves_by_itself()
+        self.leave_joint_if_committed();
+    }
+
+    /// Any leader may leave a committed joint configuration, not only the one that created it. A new leader
+    /// waits until an entry of its own term is committed.
+    ///
+    /// A leader that has told its successor to campaign appends nothing, because nodes with the new entry
+    /// would refuse to vote for the successor.
+    pub(crate) fn leave_joint_if_committed(&mut self) {
+        let RoleState::Leader(leader) = &self.state else {
+            return;
+        };
+        let commit = self.commit;
+        let may_leave = self.configuration.leaves_by_itself()
+            && !leader.transfer.is_some_and(|transfer| transfer.sent)
             && self.membership.index() <= commit
             && self.log.term_at(commit) == Some(self.term);
         if may_leave && let Ok(left) = self.configuration.left() {

@@ -70,6 +70,7 @@ impl Node {
         {
             leader.transfer = None;
             self.emit(|| Event::TransferGivenUp { to: transfer.to });
+            self.leave_joint_if_committed();
         }
     }
 

@@ -1,7 +1,10 @@
 //! Leadership transfer: a leader hands over to a follower of its choice (dissertation §3.10).
 
 use crate::support::*;
-use raftarium_core::{DropReason, Event, Message, ProposeError, Role, RoleReason, TransferError};
+use raftarium_core::{
+    Change, DropReason, Event, Message, MessageKind, ProposeError, Role, RoleReason, Step, TransferError,
+    Transition,
+};
 
 /// With pre-vote and check-quorum, followers that hear from their leader normally refuse to vote for another
 /// node.
@@ -128,4 +131,46 @@ fn transfer_target_does_not_enter_largest_possible_term() {
     cluster.inject(N1, N2, term, Message::TimeoutNow);
     assert_eq!((cluster.role(N2), cluster.term(N2)), (Role::Follower, term));
     assert_eq!(cluster.drop_reason(N2), Some(DropReason::Absurd));
+}
+
+/// Returns five nodes whose leader N1 has started to remove N4 and N5, and then told N2 to take over. The
+/// joint configuration is committed while that message is in flight.
+fn transfer_after_joint_change() -> Cluster {
+    let mut cluster = Cluster::of(5);
+    cluster.elect(N1);
+    let change = Change::Steps {
+        steps: vec![Step::Remove(N4), Step::Remove(N5)],
+        transition: Transition::Auto,
+    };
+    let joint = cluster.change_members(N1, &change).unwrap();
+    cluster.transfer_leadership(N1, N2).unwrap();
+    assert!(cluster.deliver_one(sent_to(N2)));
+    cluster.deliver(not(sent_to(N2)));
+    assert!(cluster.messages_to(N2).contains(&&Message::TimeoutNow));
+    assert!(cluster.commit_index(N1) >= joint.index.0);
+    cluster
+}
+
+#[test]
+fn transfer_directly_after_joint_change_succeeds_and_successor_completes_the_change() {
+    let mut cluster = transfer_after_joint_change();
+    // N2 campaigns before it receives any later append.
+    cluster.deliver_one(of_kind(MessageKind::TimeoutNow));
+    cluster.deliver_all();
+    assert_eq!(cluster.role(N2), Role::Leader);
+    assert!(!cluster.members(N2).is_joint());
+    assert_eq!(cluster.members(N2).voters(), [N1, N2, N3]);
+}
+
+#[test]
+fn leader_leaves_joint_configuration_when_it_gives_up_transfer() {
+    let mut cluster = transfer_after_joint_change();
+    cluster.messages.clear();
+    cluster.run_timers(N1, 149);
+    assert!(
+        cluster.members(N1).is_joint(),
+        "the successor should keep the latest log"
+    );
+    cluster.run_timers(N1, 1);
+    assert!(!cluster.members(N1).is_joint());
 }
