@@ -31,10 +31,21 @@ impl Node {
                 self.reset_election_timer(TimerReason::DiskStalled);
                 return;
             }
+            if self.lacks_only_own_vote() {
+                // Another campaign would need another write. On a slow disk, none would ever finish.
+                self.reset_election_timer(TimerReason::Campaigns);
+                return;
+            }
             self.campaign(RoleReason::ElectionTimeout {
                 timeout: self.election_timeout,
             });
         }
+    }
+
+    /// Returns `true` if this node is the only voter, and becomes leader as soon as its vote is on disk.
+    fn lacks_only_own_vote(&self) -> bool {
+        matches!(&self.state, RoleState::Candidate(campaign) if campaign.own_vote.is_some())
+            && self.other_voters().is_empty()
     }
 
     /// Starts an election, with a pre-vote if that is enabled.

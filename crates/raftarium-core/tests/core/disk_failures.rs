@@ -1,7 +1,9 @@
 //! Disk failures: a node whose disk stalls, fails or loses data must not disturb the cluster.
 
 use crate::support::*;
-use raftarium_core::{HaltReason, Index, Input, InputError, MessageKind, Outcome, Role, RoleReason, Ticket};
+use raftarium_core::{
+    Config, HaltReason, Index, Input, InputError, MessageKind, Outcome, Role, RoleReason, Ticket,
+};
 
 /// The node has lost entries that it had acknowledged, so its vote could elect a leader without them. It
 /// notices the loss when a heartbeat contains a commit index beyond its log.
@@ -95,4 +97,18 @@ fn status_shows_that_host_has_stopped_node() {
     let mut cluster = Cluster::of(3);
     cluster.input(N2, Input::Stop).unwrap();
     assert_eq!(cluster.status(N2).halted, Some(HaltReason::Stopped));
+}
+
+/// Another campaign would need another write, which would take as long.
+#[test]
+fn only_voter_waits_for_its_vote_if_writes_take_longer_than_election_timeout() {
+    let settings: [fn(&mut Config); 2] = [|_| {}, |config| config.pre_vote = true];
+    for configure in settings {
+        let mut cluster = Cluster::with_config(1, configure);
+        cluster.disks_are_instant = false;
+        cluster.campaign(N1);
+        cluster.run_timers(N1, 900);
+        cluster.flush_writes(N1, 1);
+        assert_eq!((cluster.role(N1), cluster.term(N1)), (Role::Leader, 1));
+    }
 }
