@@ -19,10 +19,19 @@ pub struct Config {
     /// other's messages. With equal ids, they could elect two leaders that commit different entries. Default:
     /// 1.
     pub cluster: ClusterId,
-    /// The seed for random numbers. Nodes with equal seeds still get different timeouts. Use a new seed after
-    /// a restart, or the node repeats its timeouts.
+    /// The seed for random numbers. Nodes with equal seeds still get different timeouts.
+    ///
+    /// **Safety requires a new seed at every start**, for example a random number or a saved count of starts.
+    /// A follower names the reads and proposals that it forwards after its seed and the time of its start. If
+    /// both repeat, as with a clock that starts at 0, a late reply to a request from before the restart can
+    /// answer a new one: a read is then stale, or a command is reported with the outcome of another.
     pub seed: u64,
     /// The shortest election timeout (§5.2). At least twice the heartbeat interval. Default: 150 ms.
+    ///
+    /// An election takes a round trip and two disk writes, one after the other: the candidate's vote, then
+    /// those of the others. Choose a timeout well above their sum (§5.6). If the sum exceeds
+    /// `election_timeout_max`, no election finishes: with the defaults, that is at writes of 150 ms. Only a
+    /// single voter waits for its disk.
     pub election_timeout_min: Micros,
     /// The longest election timeout. Must be more than the shortest. If it is only slightly more, votes split
     /// often ([`Config::warnings`]). Default: 300 ms.
@@ -75,16 +84,20 @@ pub struct Config {
     /// The maximum size of uncommitted entries on a leader, in bytes. The leader refuses a command that would
     /// exceed it, unless all earlier entries are committed. At least 1. Default: 64 MiB.
     pub uncommitted_bytes_max: u64,
-    /// The longest acceptable time for a disk write. If a write takes longer, a leader steps down, and a
-    /// follower does not campaign. More than zero. Default: 1 s.
+    /// The time after which a pending write means that the disk has stalled. A leader then steps down. A
+    /// follower does not campaign, and fails the reads that wait for its disk. After 20 times
+    /// `election_timeout_max`, it also answers the proposals that wait for its disk with
+    /// [`crate::Outcome::Unknown`]. More than zero. Default: 1 s.
+    ///
+    /// Elections need much faster writes than this: see [`Config::election_timeout_min`].
     pub disk_stall_max: Micros,
     /// The maximum number of committed entries that a learner may lack when it is promoted to a voter.
     /// Default: 100.
     pub promotion_lag_max: u64,
     /// The maximum length of a command in bytes. At most 1 GiB. Default: 16 MiB.
     pub command_bytes_max: u32,
-    /// A follower forwards proposals to its leader ([`crate::Node::propose_or_forward`]), and a leader accepts
-    /// forwarded ones. Default: off.
+    /// A follower forwards proposals to its leader ([`crate::Node::propose_or_forward`]), and a leader
+    /// accepts forwarded ones. Default: off.
     pub forward_proposals: bool,
     /// The approximate size of applied entries to keep in memory, in bytes. Each entry counts as its command
     /// plus [`Config::ENTRY_BYTES`]. If the node needs an applied entry that is not in memory, it asks the
@@ -106,6 +119,11 @@ pub struct Config {
 impl Config {
     /// The maximum of [`Config::command_bytes_max`].
     pub const COMMAND_BYTES_LIMIT: u32 = 1 << 30;
+
+    /// The maximum number of unanswered reads on a follower, which refuses further ones
+    /// ([`crate::ReadError::TooManyForwarded`]). A leader keeps at most this many forwarded reads times the
+    /// number of its followers.
+    pub const FORWARDED_READS_MAX: u32 = 65_536;
 
     /// The overhead of an entry in bytes, which is added to the size of its command for
     /// [`Config::entry_cache_bytes_max`] and [`Config::entries_within`].

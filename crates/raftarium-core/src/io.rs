@@ -174,8 +174,8 @@ pub enum Outcome {
     /// The state machine of this node may serve the read. It has applied everything that was committed when
     /// the read arrived: all entries up to this index.
     Readable(Index),
-    /// The node has lost its leader, or the leader could not confirm that it is still leader. Try the read
-    /// again.
+    /// The node has lost its leader, the leader could not confirm that it is still leader, or the node's disk
+    /// has stalled ([`Config::disk_stall_max`]). Try the read again, if possible at another node.
     ReadFailed,
     /// The entry may or may not be committed: this node cannot find out. For example, a follower has forwarded
     /// the command, and then received its entry in a snapshot.

@@ -23,6 +23,17 @@ pub const fn mix(seed: u64, number: u64) -> u64 {
     scramble(seed.wrapping_add(GOLDEN.wrapping_mul(number.wrapping_add(1))))
 }
 
+/// Returns the `number` for which [`mix`] returns `draw`. It undoes each step in reverse order; the factors
+/// are the inverses modulo 2^64 of those in [`scramble`] and of [`GOLDEN`].
+pub(crate) const fn unmix(seed: u64, draw: u64) -> u64 {
+    let mut bits = (draw ^ (draw >> 31) ^ (draw >> 62)).wrapping_mul(0x3196_42b2_d24d_8ec3);
+    bits = (bits ^ (bits >> 27) ^ (bits >> 54)).wrapping_mul(0x96de_1b17_3f11_9089);
+    bits = bits ^ (bits >> 30) ^ (bits >> 60);
+    bits.wrapping_sub(seed)
+        .wrapping_mul(0xf1de_83e1_9937_733d)
+        .wrapping_sub(1)
+}
+
 /// Maps a random number to `low..=high`. Returns `low` if the range is empty.
 ///
 /// The bias is below one in 2^32 for the durations that the core uses.
@@ -67,6 +78,13 @@ mod tests {
         assert_eq!(seen, [true; 4]);
         assert_eq!(within(u64::MAX, 5, 5), 5);
         assert_eq!(within(u64::MAX, 0, u64::MAX), u64::MAX);
+    }
+
+    #[test]
+    fn unmix_returns_the_number_that_was_mixed() {
+        for number in (0..100).map(|count| mix(3, count)).chain([0, 1, u64::MAX]) {
+            assert_eq!(unmix(7, mix(7, number)), number);
+        }
     }
 
     #[test]

@@ -423,6 +423,10 @@ pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: 
             "er kennt schon einen anderen Leader dieses Terms",
         ),
         DropReason::Paused => language.choose("it is suspended", "er setzt aus"),
+        DropReason::TooManyReads => language.choose(
+            "too many reads are already waiting",
+            "es warten schon zu viele Leseanfragen",
+        ),
         DropReason::Absurd => language.choose(
             "the message contains impossible numbers",
             "die Nachricht enthält unmögliche Zahlen",

@@ -1,12 +1,7 @@
 //! Applying entries: committed entries go to the state machine, and clients get their answers (§5.3).
 
-use crate::{
-    Causes, CommitReason, Event, Index, Instant, LogId, Micros, Node, Outcome, Output, Role, Ticket,
-};
+use crate::{Causes, CommitReason, Event, Index, LogId, Node, Outcome, Output, Ticket};
 use alloc::vec::Vec;
-
-/// If a node has had no leader for this number of election timeouts, it gives up on its open requests.
-const SILENT_TIMEOUTS: u64 = 20;
 
 impl Node {
     /// Raises the commit index. `why` is `None` if events are off.
@@ -111,34 +106,6 @@ impl Node {
         }
         for ticket in tickets.into_iter().rev() {
             self.output(Output::Reply(ticket, Outcome::Unknown), self.causes.clone());
-        }
-    }
-
-    /// Returns when to give up on open requests if there is no leader. Without this limit, requests on a
-    /// removed node could wait forever, because it may never hear from a leader again.
-    pub(crate) fn answers_deadline(&self) -> Option<Instant> {
-        let undecided = self
-            .proposals
-            .last()
-            .is_some_and(|proposed| proposed.index > self.commit);
-        let waits = undecided
-            || self
-                .reads
-                .confirmed
-                .iter()
-                .any(|(index, ..)| *index > self.commit);
-        let patience = self.config.election_timeout_max.0.saturating_mul(SILENT_TIMEOUTS);
-        waits.then(|| self.leader_seen.plus(Micros(patience)))
-    }
-
-    pub(crate) fn give_up_answers(&mut self) {
-        let is_due = self.role() != Role::Leader
-            && self
-                .answers_deadline()
-                .is_some_and(|deadline| deadline <= self.now);
-        if is_due {
-            self.answer_unknown_from(self.commit.next());
-            self.fail_confirmed_reads(self.commit.next());
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod apply;
 pub(crate) mod forwarding;
+mod give_up;
 pub(crate) mod proposals;
 pub(crate) mod reads;
 pub mod sessions;

@@ -5,13 +5,13 @@
 //! has answered, which proves that it is still leader. With a lease this round is unnecessary, but leases
 //! depend on clocks.
 
-use crate::random::mix;
+use crate::random::{mix, unmix};
 use crate::role::state::RoleState;
 use crate::{
-    Causes, DropReason, Index, Instant, Message, MessageKind, Node, NodeId, Outcome, Output, ReadError, Role,
-    Round, Ticket,
+    Causes, Config, DropReason, Index, Instant, Message, MessageKind, Node, NodeId, Outcome, Output,
+    ReadError, Role, Round, Ticket,
 };
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeSet, VecDeque};
 
 /// The client or follower that requested a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +53,9 @@ pub(crate) struct LeaderReads {
     pub(crate) waiting: VecDeque<PendingRead>,
     /// `true` if the leader must send a round of heartbeats with its next messages.
     pub(crate) round_wanted: bool,
+    /// The followers' reads in `waiting`, to recognize repeated requests.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) forwarded: BTreeSet<(NodeId, u64)>,
 }
 
 /// Client reads that this node has forwarded to its leader, and confirmed reads that it has not answered yet.
@@ -61,13 +64,35 @@ pub(crate) struct LeaderReads {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(crate) struct Reads {
+    /// In the order of their numbers.
     pub(crate) forwarded: VecDeque<ForwardedRead>,
+    /// The number of the next forwarded read. Its name is computed from this number.
     pub(crate) ids_drawn: u64,
     /// Confirmed reads that wait until this node has applied enough entries.
     pub(crate) confirmed: VecDeque<(Index, Ticket, Causes)>,
+    /// No read in `forwarded` was last sent before this time, so most heartbeats need not search them.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) oldest_sent: Instant,
+    /// The highest index in `confirmed`, or 0 if it is empty.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) highest: Index,
 }
 
 impl Reads {
+    /// The first number depends on the time, so that names differ after a restart even if the host has kept
+    /// the seed. It is below 2^62, so counting cannot overflow.
+    pub(crate) fn starting_at(now: Instant) -> Self {
+        Self {
+            ids_drawn: mix(READ_ID, now.0) >> 2,
+            ..Self::default()
+        }
+    }
+
+    fn wait_for_apply(&mut self, index: Index, ticket: Ticket, causes: Causes) {
+        self.highest = self.highest.max(index);
+        self.confirmed.push_back((index, ticket, causes));
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.forwarded.len() + self.confirmed.len()
     }
@@ -91,8 +116,12 @@ impl Node {
     /// Requests a linearizable read. The answer arrives as [`Output::Reply`] with `ticket`:
     /// [`Outcome::Readable`] when this node's state machine may serve the read, or [`Outcome::ReadFailed`].
     ///
+    /// A follower forwards the read to its leader. This is linearizable only if the follower gets a new
+    /// [`Config::seed`] at every start.
+    ///
     /// # Errors
-    /// This node knows no leader, is paused or has halted. See [`ReadError`].
+    /// This node knows no leader, is paused, has halted, or is a follower with too many unanswered reads. See
+    /// [`ReadError`].
     pub fn read(&mut self, now: Instant, ticket: Ticket) -> Result<(), ReadError> {
         self.check_alive().map_err(|why| ReadError::Halted { why })?;
         if self.paused {
@@ -108,12 +137,15 @@ impl Node {
             ),
             RoleState::PreCandidate(_) | RoleState::Candidate(_) => return Err(ReadError::NoLeader),
         };
+        let most = Config::FORWARDED_READS_MAX;
+        if leader.is_some() && self.reads.len() >= most as usize {
+            return Err(ReadError::TooManyForwarded { most });
+        }
         self.begin_input(now);
         if leader.is_some() && !self.config.rules.followers_ask_leader_for_reads() {
             self.confirm(Requester::Client(ticket), self.commit, self.causes.clone());
         } else if let Some(leader) = leader {
-            let family = mix(mix(self.config.seed, READ_ID), u64::from(self.config.id.0));
-            let name = mix(family, self.reads.ids_drawn);
+            let name = mix(self.read_seed(), self.reads.ids_drawn);
             self.reads.ids_drawn += 1;
             let (at, deadline) = (self.now, self.now.plus(self.config.election_timeout_max));
             self.reads.forwarded.push_back(ForwardedRead {
@@ -127,6 +159,24 @@ impl Node {
             self.start_read(Requester::Client(ticket));
         }
         Ok(())
+    }
+
+    fn read_seed(&self) -> u64 {
+        mix(mix(self.config.seed, READ_ID), u64::from(self.config.id.0))
+    }
+
+    /// Computes the fields that are not serialized.
+    #[cfg(feature = "serde")]
+    pub(crate) fn index_reads(&mut self) {
+        let indexes = self.reads.confirmed.iter().map(|(index, ..)| *index);
+        self.reads.highest = indexes.max().unwrap_or_default();
+        if let RoleState::Leader(leader) = &mut self.state {
+            for read in &leader.reads.waiting {
+                if let Requester::Follower { node, name } = read.requester {
+                    leader.reads.forwarded.insert((node, name));
+                }
+            }
+        }
     }
 
     pub(crate) fn on_read_index(&mut self, node: NodeId, name: u64) {
@@ -151,15 +201,18 @@ impl Node {
         let RoleState::Leader(leader) = &mut self.state else {
             return;
         };
-        // The follower has repeated a request that is still waiting for its answer, so do not add it twice.
-        if matches!(requester, Requester::Follower { .. })
-            && leader
-                .reads
-                .waiting
-                .iter()
-                .any(|read| read.requester == requester)
-        {
-            return;
+        if let Requester::Follower { node, name } = requester {
+            // A follower gives up after an election timeout and can then forward new reads, so its own limit
+            // does not protect a leader that cannot confirm any.
+            let most = (Config::FORWARDED_READS_MAX as usize).saturating_mul(leader.peers.len().max(1));
+            if leader.reads.forwarded.len() >= most {
+                self.drop_message(MessageKind::ReadIndex, node, DropReason::TooManyReads);
+                return;
+            }
+            // The follower has repeated a request that is still waiting for its answer.
+            if !leader.reads.forwarded.insert((node, name)) {
+                return;
+            }
         }
         // §8: only heartbeats sent after the read arrived prove that this node is still leader.
         let round = if self.config.rules.reads_count_own_round() {
@@ -189,12 +242,8 @@ impl Node {
             return;
         };
         let round = leader.round().next();
-        for read in leader
-            .reads
-            .waiting
-            .iter_mut()
-            .filter(|read| read.confirmation.is_none())
-        {
+        let latest_first = leader.reads.waiting.iter_mut().rev();
+        for read in latest_first.take_while(|read| read.confirmation.is_none()) {
             read.confirmation = Some((commit, round));
             leader.reads.round_wanted = true;
         }
@@ -248,6 +297,9 @@ impl Node {
             else {
                 return;
             };
+            if let Requester::Follower { node, name } = requester {
+                leader.reads.forwarded.remove(&(node, name));
+            }
             self.confirm(requester, index, causes);
         }
     }
@@ -255,10 +307,7 @@ impl Node {
     fn confirm(&mut self, requester: Requester, index: Index, causes: Causes) {
         let causes = self.and_current_input(causes);
         match requester {
-            Requester::Client(ticket) => {
-                self.reads.confirmed.push_back((index, ticket, causes));
-                self.answer_reads();
-            }
+            Requester::Client(ticket) => self.answer_when_applied(index, ticket, causes),
             Requester::Follower { node, name } => {
                 self.send_with_causes(node, self.term, Message::ReadIndexReply { name, index }, causes);
             }
@@ -266,26 +315,29 @@ impl Node {
     }
 
     pub(crate) fn on_read_index_reply(&mut self, from: NodeId, name: u64, index: Index) {
-        let position = self.reads.forwarded.iter().position(|asked| asked.name == name);
+        let (seed, forwarded) = (self.read_seed(), &mut self.reads.forwarded);
+        let position = forwarded.binary_search_by_key(&unmix(seed, name), |asked| unmix(seed, asked.name));
         let Some(ForwardedRead { ticket, .. }) =
-            position.and_then(|position| self.reads.forwarded.remove(position))
+            position.ok().and_then(|position| forwarded.remove(position))
         else {
             self.drop_message(MessageKind::ReadIndexReply, from, DropReason::Overtaken);
             return;
         };
-        self.reads
-            .confirmed
-            .push_back((index, ticket, self.causes.clone()));
-        self.answer_reads();
+        self.answer_when_applied(index, ticket, self.causes.clone());
     }
 
     /// Repeats read requests that may have been lost, at most once per heartbeat interval. Without this
     /// limit, read requests and heartbeats would trigger each other endlessly.
     pub(crate) fn repeat_reads(&mut self, leader: NodeId) {
         let (now, interval) = (self.now, self.config.heartbeat_interval);
+        if now.since(self.reads.oldest_sent) < interval {
+            return;
+        }
+        self.reads.oldest_sent = now;
         for position in 0..self.reads.forwarded.len() {
             let asked = &mut self.reads.forwarded[position];
             if now.since(asked.at) < interval {
+                self.reads.oldest_sent = self.reads.oldest_sent.min(asked.at);
                 continue;
             }
             asked.at = now;
@@ -304,29 +356,35 @@ impl Node {
         }
     }
 
+    /// Answers a confirmed read, or keeps it until the state machine has applied the entry at `index`.
+    fn answer_when_applied(&mut self, index: Index, ticket: Ticket, causes: Causes) {
+        if index > self.applied && self.config.rules.reads_wait_for_apply() {
+            self.reads.wait_for_apply(index, ticket, causes);
+        } else {
+            let causes = self.and_current_input(causes);
+            self.output(Output::Reply(ticket, Outcome::Readable(index)), causes);
+        }
+    }
+
     /// Answers the confirmed reads that this node's state machine may serve.
     pub(crate) fn answer_reads(&mut self) {
-        let applied = self.applied;
-        let mut position = 0;
-        while position < self.reads.confirmed.len() {
-            if self.reads.confirmed[position].0 > applied && self.config.rules.reads_wait_for_apply() {
-                position += 1;
-            } else if let Some((index, ticket, causes)) = self.reads.confirmed.remove(position) {
-                let causes = self.and_current_input(causes);
-                self.output(Output::Reply(ticket, Outcome::Readable(index)), causes);
+        self.reads.highest = Index::ZERO;
+        for _ in 0..self.reads.confirmed.len() {
+            if let Some((index, ticket, causes)) = self.reads.confirmed.pop_front() {
+                self.answer_when_applied(index, ticket, causes);
             }
         }
     }
 
     /// Fails the confirmed reads that need the entry at `first` or a later one.
     pub(crate) fn fail_confirmed_reads(&mut self, first: Index) {
-        let waiting = core::mem::take(&mut self.reads.confirmed);
-        for (index, ticket, causes) in waiting {
+        self.reads.highest = Index::ZERO;
+        for (index, ticket, causes) in core::mem::take(&mut self.reads.confirmed) {
             if index >= first {
                 let causes = self.and_current_input(causes);
                 self.output(Output::Reply(ticket, Outcome::ReadFailed), causes);
             } else {
-                self.reads.confirmed.push_back((index, ticket, causes));
+                self.reads.wait_for_apply(index, ticket, causes);
             }
         }
     }
@@ -336,7 +394,7 @@ impl Node {
         self.fail_forwarded();
         let mut failed = VecDeque::new();
         if let RoleState::Leader(leader) = &mut self.state {
-            let waiting = core::mem::take(&mut leader.reads.waiting);
+            let waiting = core::mem::take(&mut leader.reads).waiting;
             failed.extend(waiting.into_iter().filter_map(|read| match read.requester {
                 Requester::Client(ticket) => Some(ticket),
                 Requester::Follower { .. } => None,

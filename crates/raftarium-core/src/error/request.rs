@@ -389,6 +389,11 @@ pub enum ReadError {
     },
     /// The node is paused. Try again after [`crate::Input::Resume`].
     Paused,
+    /// This follower has too many unanswered reads ([`crate::Config::FORWARDED_READS_MAX`]).
+    TooManyForwarded {
+        /// The limit.
+        most: u32,
+    },
 }
 
 impl fmt::Display for ReadError {
@@ -397,6 +402,10 @@ impl fmt::Display for ReadError {
             Self::NoLeader => f.write_str("this node knows of no leader: try again, or ask another node"),
             Self::Halted { why } => write!(f, "the node has halted, so it accepts no requests: {why}"),
             Self::Paused => f.write_str("the node is paused: try again when it is resumed"),
+            Self::TooManyForwarded { most } => write!(
+                f,
+                "this node already has {most} unanswered reads: try again later, or ask the leader"
+            ),
         }
     }
 }

@@ -238,6 +238,11 @@ pub enum RecoverError {
     },
     /// The saved entries exceed 4 GiB in total.
     TooLong,
+    /// The log ends with an index of 2^63 or more, which no log ever reaches.
+    IndexTooHigh {
+        /// The last entry.
+        entry: LogId,
+    },
 }
 
 impl fmt::Display for RecoverError {
@@ -278,6 +283,10 @@ impl fmt::Display for RecoverError {
                 f,
                 "entry {index} is named out of place among the entries that are not loaded: name each term and each \
                  configuration once, ascending, within them"
+            ),
+            Self::IndexTooHigh { entry } => write!(
+                f,
+                "the saved log ends with {entry}, which no log ever reaches: the saved state is damaged"
             ),
             Self::TooLong => f.write_str(
                 "the saved log has more than 4 GiB of commands: load only its end, and start with Node::recover_partly",

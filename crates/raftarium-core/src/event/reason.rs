@@ -233,6 +233,9 @@ pub enum DropReason {
         /// This node's commit index.
         commit: Index,
     },
+    /// The leader has too many unconfirmed reads from its followers
+    /// ([`crate::Config::FORWARDED_READS_MAX`]). The follower repeats its request after the next heartbeat.
+    TooManyReads,
 }
 
 impl DropReason {
@@ -247,6 +250,7 @@ impl DropReason {
                 "§5.3"
             }
             Self::AgainstCommitted { .. } => "§5.4",
+            Self::TooManyReads => "§8",
         }
     }
 }

@@ -75,6 +75,8 @@ impl Node {
             forwarded: _,
             ids_drawn: _,
             confirmed: _,
+            oldest_sent: _,
+            highest: _,
         } = reads;
         let ForwardedProposals {
             waiting: _,

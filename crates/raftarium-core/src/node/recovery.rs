@@ -10,8 +10,8 @@ use crate::membership::history::Membership;
 use crate::role::lease::Promises;
 use crate::role::state::{Follower, RoleState};
 use crate::{
-    Causes, Config, Configuration, Entries, Event, HardState, InputId, Instant, Log, LogId, Micros, Node,
-    NodeId, Payload, RecoverError, Recovered, Role, RoleReason, Term, TimerReason, Unloaded,
+    Causes, Config, Configuration, Entries, Event, HardState, Index, InputId, Instant, Log, LogId, Micros,
+    Node, NodeId, Payload, RecoverError, Recovered, Role, RoleReason, Term, TimerReason, Unloaded,
 };
 use alloc::collections::VecDeque;
 
@@ -48,6 +48,9 @@ impl Node {
         let base = snapshot.as_ref().map_or(LogId::ZERO, |snapshot| snapshot.last);
         let last = check_entries(check_unloaded(base, &unloaded)?, &entries)?;
         check_hard_state(hard_state, last)?;
+        if last.index > Index::LAST {
+            return Err(RecoverError::IndexTooHigh { entry: last });
+        }
         let mut log = Log::dropped_upto(base, &unloaded.terms, unloaded.upto);
         let configuration = snapshot
             .as_ref()
@@ -83,7 +86,7 @@ impl Node {
             timeouts_drawn: 0,
             proposals: Proposals::default(),
             loads: Loads::default(),
-            reads: Reads::default(),
+            reads: Reads::starting_at(now),
             forwarded: ForwardedProposals::default(),
             started: now,
             leader_seen: now,

@@ -81,7 +81,8 @@ impl Serialize for Node {
 
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let node = Written::deserialize(deserializer)?;
+        let mut node = Written::deserialize(deserializer)?;
+        node.index_reads();
         node.config.validate().map_err(de::Error::custom)?;
         check_hard_state(node.hard_state(), node.log.last()).map_err(de::Error::custom)?;
         node.check_invariants().map_err(de::Error::custom)?;

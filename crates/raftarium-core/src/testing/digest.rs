@@ -409,6 +409,7 @@ impl Digest<'_> {
         let LeaderReads {
             waiting,
             round_wanted,
+            forwarded: _,
         } = reads;
         self.each(
             waiting.iter(),
@@ -534,6 +535,8 @@ impl Digest<'_> {
             forwarded,
             ids_drawn,
             confirmed,
+            oldest_sent: _,
+            highest: _,
         } = reads;
         self.each(forwarded.iter(), |digest, asked| {
             digest.word(asked.name);

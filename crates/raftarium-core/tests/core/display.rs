@@ -233,6 +233,10 @@ fn request_errors_have_helpful_text() {
         &R::NoLeader,
         "this node knows of no leader: try again, or ask another node",
     );
+    assert_text(
+        &R::TooManyForwarded { most: 4 },
+        "this node already has 4 unanswered reads: try again later, or ask the leader",
+    );
     use TransferError as T;
     assert_text(&T::NotLeader { hint }, "this node does not lead: ask node 2");
     assert_text(

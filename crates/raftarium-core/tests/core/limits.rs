@@ -1,8 +1,10 @@
-//! Size limits: each limit in bytes also limits the number of entries, so that empty commands cannot bypass
-//! it.
+//! Limits on what a node keeps in memory. Each limit in bytes also limits the number of entries, so that
+//! empty commands cannot bypass it.
 
 use crate::support::*;
-use raftarium_core::{Config, EntriesBuilder, Index, Input, Message, Output, ProposeError, Ticket};
+use raftarium_core::{
+    Config, DropReason, EntriesBuilder, Index, Input, Message, Output, ProposeError, ReadError, Ticket,
+};
 
 /// Proposes `count` commands to the leader N1 before it can send the first one.
 fn propose_together(cluster: &mut Cluster, count: u64, command: &[u8]) {
@@ -98,4 +100,37 @@ fn each_load_from_disk_requests_limited_number_of_entries() {
 #[test]
 fn entries_builder_has_room_for_one_gigabyte() {
     assert!(EntriesBuilder::starting_at(Index(1)).has_room_for(1 << 30));
+}
+
+#[test]
+fn follower_refuses_reads_while_too_many_are_unanswered() {
+    let mut cluster = Cluster::with_config(3, |config| config.events = false);
+    cluster.elect(N1);
+    let most = Config::FORWARDED_READS_MAX;
+    for _ in 0..most {
+        cluster.read(N2).unwrap();
+    }
+    assert_eq!(cluster.read(N2), Err(ReadError::TooManyForwarded { most }));
+    cluster.messages.truncate(1);
+    cluster.deliver_all();
+    assert!(cluster.read(N2).is_ok());
+}
+
+/// Without check-quorum, this leader never steps down, and its follower can give up and ask again forever.
+#[test]
+fn leader_ignores_forwarded_reads_while_too_many_are_unconfirmed() {
+    let mut cluster = Cluster::of(2);
+    cluster.elect(N1);
+    let most = Config::FORWARDED_READS_MAX;
+    for name in 0..=u64::from(most) {
+        cluster.inject(N2, N1, 1, Message::ReadIndex { name });
+    }
+    assert_eq!(cluster.drop_reason(N1), Some(DropReason::TooManyReads));
+    assert_eq!(cluster.status(N1).reads, most);
+    cluster.read(N1).unwrap();
+    assert_eq!(
+        cluster.status(N1).reads,
+        most + 1,
+        "own clients should not be affected"
+    );
 }

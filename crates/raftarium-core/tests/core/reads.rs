@@ -2,7 +2,7 @@
 //! entry to the log (§8, dissertation §6.4).
 
 use crate::support::*;
-use raftarium_core::{Change, Index, MessageKind, Outcome, ReadError, Role, Step, Ticket};
+use raftarium_core::{Change, DropReason, Index, MessageKind, Outcome, ReadError, Role, Step, Ticket};
 
 /// §8: "a leader must check whether it has been deposed before processing a read-only request".
 #[test]
@@ -236,4 +236,50 @@ fn read_at_learner_fails_if_leader_is_lost() {
         Some(Outcome::ReadFailed),
         "the read should fail only once"
     );
+}
+
+/// The harness gives a node the same seed at every start.
+#[test]
+fn confirmation_from_before_a_restart_does_not_confirm_new_read() {
+    let mut cluster = Cluster::of(3);
+    cluster.elect(N1);
+    cluster.read(N3).unwrap();
+    cluster.deliver(not(of_kind(MessageKind::ReadIndexReply)));
+    let late = cluster.intercept(of_kind(MessageKind::ReadIndexReply));
+    cluster.advance_clock(1);
+    cluster.restart(N3);
+    cluster.run_heartbeats(N1, 1);
+    cluster.propose(N1, "a").unwrap();
+    cluster.deliver_only_among(&[N1, N2]);
+    let read = cluster.read(N3).unwrap();
+    cluster.receive(late);
+    assert_eq!(cluster.answer(read), None, "N3 lacks the committed command");
+}
+
+#[test]
+fn each_confirmation_answers_its_own_read_in_any_order_and_only_once() {
+    let mut cluster = Cluster::of(3);
+    cluster.elect(N1);
+    let reads: Vec<_> = (0..7).map(|_| cluster.read(N2).unwrap()).collect();
+    cluster.deliver(not(of_kind(MessageKind::ReadIndexReply)));
+    let confirmations: Vec<_> = cluster.messages.drain(..).collect();
+    let order = [3, 6, 0, 4, 1, 5, 2];
+    for position in order {
+        cluster.receive(confirmations[position].clone());
+        cluster.receive(confirmations[position].clone());
+        assert_eq!(cluster.drop_reason(N2), Some(DropReason::Overtaken));
+    }
+    let expected = order.map(|position| (reads[position], Outcome::Readable(Index(1))));
+    assert_eq!(cluster.replies, expected);
+}
+
+#[test]
+fn leader_confirms_read_again_if_its_confirmation_was_lost() {
+    let mut cluster = Cluster::of(3);
+    cluster.elect(N1);
+    let read = cluster.read(N2).unwrap();
+    cluster.deliver(not(of_kind(MessageKind::ReadIndexReply)));
+    cluster.messages.clear();
+    cluster.run_heartbeats(N1, 1);
+    assert_eq!(cluster.answer(read), Some(Outcome::Readable(Index(1))));
 }

@@ -326,6 +326,7 @@ fn others() -> Vec<Event> {
         DropReason::Paused,
         DropReason::Absurd,
         DropReason::AgainstCommitted { commit: upto },
+        DropReason::TooManyReads,
     ];
     for kind in KINDS {
         events.push(Event::Withheld {
