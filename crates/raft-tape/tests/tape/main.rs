@@ -4,7 +4,7 @@ mod cluster;
 mod files;
 
 use cluster::{Cluster, SECRET};
-use raft::{Instant, Node, NodeId};
+use raft::{Input, Instant, Node, NodeId};
 use raft_tape::{Piece, Place, Step, Tape};
 
 const SEEDS: std::ops::Range<u64> = 0..4;
@@ -185,4 +185,28 @@ fn tape_counts_as_incomplete_until_all_outputs_are_polled() {
     assert_eq!(host.tape.complete_until(Instant(50)), Instant(10));
     while host.node.poll_output().is_some() {}
     assert_eq!(host.tape.complete_until(Instant(50)), Instant(50));
+}
+
+/// Places and pieces come from other processes and from files, so they can contain any number.
+#[test]
+fn largest_times_places_and_limits_do_not_overflow() {
+    let (mut cluster, end) = (Cluster::start(1, usize::MAX), Instant(u64::MAX));
+    cluster.run(1);
+    let host = cluster.host(1);
+    host.node.handle(end, Input::Timeout).unwrap();
+    while host.node.poll_output().is_some() {}
+    let pieces = read_since(&host.tape, Instant::ZERO);
+    assert!(written(&replay(&pieces, false)) == written(&host.node));
+
+    let (part, byte) = (u64::MAX, u64::MAX);
+    let next = pieces[0].next;
+    assert!(host.tape.read(Place { byte, ..next }).state.is_none());
+    assert!(host.tape.read(Place { part, ..next }).state.is_some());
+
+    let late = Piece {
+        since: end,
+        ..pieces[0].clone()
+    };
+    let steps = late.without_commands().unwrap().steps().unwrap();
+    assert!(!steps.is_empty() && steps.iter().all(|(at, _)| *at == end));
 }

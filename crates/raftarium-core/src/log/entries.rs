@@ -108,7 +108,11 @@ impl Segment {
     /// Returns `true` if an entry with this many bytes still fits. The limit is 4 GiB, because offsets have
     /// 32 bits.
     pub(crate) fn has_room_for(&self, bytes: usize) -> bool {
-        u32::try_from(self.bytes.len() + bytes).is_ok() && u32::try_from(self.heads.len() + 1).is_ok()
+        let fits = |used: usize, more| {
+            used.checked_add(more)
+                .is_some_and(|sum| u32::try_from(sum).is_ok())
+        };
+        fits(self.bytes.len(), bytes) && fits(self.heads.len(), 1)
     }
 
     /// Appends an entry. The caller must check `has_room_for` first.

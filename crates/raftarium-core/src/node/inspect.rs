@@ -96,8 +96,8 @@ impl Node {
         self.paused
     }
 
-    /// The number of commands and the number of reads that this node has not answered yet. A leader also counts the
-    /// reads that other nodes forwarded to it.
+    /// The number of commands and the number of reads that this node has not answered yet. A leader also
+    /// counts the reads that other nodes forwarded to it.
     #[must_use]
     pub fn open_requests(&self) -> (u32, u32) {
         let forwarded = match &self.state {
@@ -105,8 +105,8 @@ impl Node {
             RoleState::Follower(_) | RoleState::PreCandidate(_) | RoleState::Candidate(_) => 0,
         };
         (
-            count(self.proposals.len()) + count(self.forwarded.len()),
-            count(self.reads.len()) + count(forwarded),
+            count(self.proposals.len() + self.forwarded.len()),
+            count(self.reads.len() + forwarded),
         )
     }
 
@@ -175,7 +175,7 @@ impl Node {
     }
 
     fn leader_status(&self, leader: &Leader, status: &mut Status) {
-        status.reads += count(leader.reads.len());
+        status.reads = status.reads.saturating_add(count(leader.reads.len()));
         status.transfer = leader.transfer.map(|transfer| transfer.to);
         status.transfer_deadline = leader.transfer.map(|transfer| transfer.deadline);
         status.quorum_deadline = self.config.check_quorum.then_some(leader.quorum_deadline);

@@ -216,6 +216,9 @@ impl Node {
 
     /// Returns when to call [`Node::handle`] with [`Input::Timeout`], unless another input comes first.
     /// Returns `None` if no timer is running.
+    ///
+    /// The deadline may have passed already. With very long timeouts it is as late as `Instant(u64::MAX)`, so
+    /// use checked arithmetic to convert it to the host's clock.
     #[must_use]
     pub fn deadline(&self) -> Option<Instant> {
         if self.halted.is_some() || self.paused {

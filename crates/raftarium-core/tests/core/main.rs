@@ -90,6 +90,7 @@ mod membership;
 #[cfg(feature = "serde")]
 mod node_copies;
 mod open_requests;
+mod overflow;
 mod pauses;
 mod persistence;
 mod pre_vote;
