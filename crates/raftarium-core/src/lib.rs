@@ -13,7 +13,9 @@
 //!    first.
 //!
 //! ```
-//! use raftarium_core::{Config, Configuration, Input, Instant, Node, NodeId, Output, Recovered, Role, Ticket};
+//! use raftarium_core::{
+//!     Config, Configuration, Input, Instant, Node, NodeId, Output, Recovered, Role, Ticket,
+//! };
 //!
 //! let id = NodeId(1);
 //! let configuration = Configuration::of([id])?;
@@ -77,16 +79,18 @@
 //! With the feature `codec`, writes and messages have `encode` and `decode`, and `Recovered::from_writes`
 //! restores the node's state from the saved writes.
 //!
-//! Give the node a new [`Config::seed`] at every start. If its disk is lost, give it a new id as well: with
-//! the old one, it could vote twice.
+//! Give the node a new [`Config::seed`] at every start: with the old one, it could serve a stale read. If its
+//! disk is lost, give it a new id as well: with the old one, it could vote twice.
 //!
 //! # Saving a snapshot
 //!
-//! Snapshots keep the log short. With the feature `codec`, use `Node::checkpoint`: it returns the snapshot as a
-//! write that replaces all earlier ones. Without it, save one in these steps, at any time:
+//! Snapshots keep the log short. With the feature `codec`, use `Node::checkpoint`: it returns the snapshot as
+//! a write that replaces all earlier ones. Without it, save one in these steps, at any time:
 //!
 //! ```
-//! # use raftarium_core::{Config, Configuration, Index, Input, Instant, Node, NodeId, Output, Recovered, Snapshot};
+//! # use raftarium_core::{
+//! #     Config, Configuration, Index, Input, Instant, Node, NodeId, Output, Recovered, Snapshot,
+//! # };
 //! # struct Disk { snapshot: Option<(Snapshot, Vec<u8>)>, first_entry: Index }
 //! # impl Disk {
 //! #     fn replace_snapshot(&mut self, snapshot: Snapshot, data: &[u8]) { self.snapshot = Some((snapshot, data.to_vec())); }
@@ -128,7 +132,6 @@
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//!
 //! # Frequently asked questions
 //!
 //! | question | answer |
@@ -144,7 +147,8 @@
 //! | What if an input is invalid? | [`Node::handle`] returns an [`InputError`], and the node does not change. No input makes it panic. |
 //! | Why did something happen? | With [`Config::events`], the node reports each [`Event`] with the reason, the numbers and the section of the paper. |
 //!
-//! `use raftarium_core::*` hides the `Instant` and `Write` of the standard library. Import those under other names.
+//! `use raftarium_core::*` hides the `Instant` and `Write` of the standard library. Import those under other
+//! names.
 //!
 //! # From the paper to the code
 //!
