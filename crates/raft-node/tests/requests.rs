@@ -131,7 +131,13 @@ fn panic_in_transport(on_own_thread: bool, send: impl FnOnce(&Node<Empty>, &Inbo
     let transport = Broken { on_own_thread, inbox };
     let node = start(&[ID, NodeId(2)], transport.clone(), Empty::default());
     send(&node, transport.inbox.get().unwrap());
-    assert_eq!(node.submit(b"").wait_for(LIMIT), Err(RequestError::Stopped));
+    // A request that is handled before the message is sent finds a running node without a leader.
+    let mut answer = node.submit(b"").wait_for(LIMIT);
+    let started = Instant::now();
+    while answer == Err(RequestError::NoLeader) && started.elapsed() < LIMIT {
+        answer = node.submit(b"").wait_for(LIMIT);
+    }
+    assert_eq!(answer, Err(RequestError::Stopped));
     let ended = reason_of_end(&node);
     assert!(matches!(ended, Ended::Halted(_)), "{ended:?}");
 }
