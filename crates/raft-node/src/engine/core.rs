@@ -170,10 +170,14 @@ impl Core {
 
     fn next_deadline(&self) -> Clock {
         let deadline = self.node.deadline();
-        deadline.map_or_else(
-            || Clock::now() + IDLE,
-            |deadline| self.started + Duration::from_micros(deadline.0),
-        )
+        #[allow(
+            clippy::arithmetic_side_effects,
+            reason = "adds a constant to the current time"
+        )]
+        let idle = || Clock::now() + IDLE;
+        deadline
+            .and_then(|deadline| self.started.checked_add(Duration::from_micros(deadline.0)))
+            .unwrap_or_else(idle)
     }
 
     fn input(&mut self, input: Input) {
