@@ -43,6 +43,10 @@ impl LogClock {
 }
 
 impl Latest {
+    #[allow(
+        clippy::arithmetic_side_effects,
+        reason = "subtracts a fraction of `passed` from itself"
+    )]
     fn now(&self) -> Duration {
         let passed = self.applied.elapsed();
         self.time.saturating_add(passed - passed / SLOWED)

@@ -57,6 +57,9 @@
 //! waking another thread would take longer. So calls of [`Storage`] and [`Transport`] come from several threads, but
 //! writes never at the same time. Only its own thread uses the state machine.
 
+// Arithmetic on times panics on overflow, in release builds too. clippy.toml exempts numbers.
+#![cfg_attr(not(test), warn(clippy::arithmetic_side_effects))]
+
 mod answer;
 mod clock;
 mod describe;

@@ -32,7 +32,10 @@ impl Histogram {
         let micros = u64::try_from(duration.as_micros()).unwrap_or(u64::MAX);
         let bucket = (0..Self::BUCKETS - 1).find(|bucket| micros <= Self::FIRST << bucket);
         self.buckets[bucket.unwrap_or(Self::BUCKETS - 1)].fetch_add(1, Ordering::Relaxed);
-        self.micros.fetch_add(micros, Ordering::Relaxed);
+        let add = |sum: u64| Some(sum.saturating_add(micros));
+        let _ = self
+            .micros
+            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, add);
     }
 
     /// Returns the limit of each bucket in seconds, and the number of durations up to that limit. The last

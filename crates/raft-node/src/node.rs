@@ -450,9 +450,9 @@ impl<M: StateMachine> Node<M> {
     /// # Errors
     /// [`StartError::NoLeader`] after `limit`.
     pub fn wait_for_leader(&self, limit: Duration) -> Result<NodeId, StartError> {
-        let (notices, until) = (self.watch(), Clock::now() + limit);
+        let (notices, started) = (self.watch(), Clock::now());
         loop {
-            match notices.recv_timeout(until.saturating_duration_since(Clock::now())) {
+            match notices.recv_timeout(limit.saturating_sub(started.elapsed())) {
                 Ok(Notice {
                     leader: Some(leader), ..
                 }) => return Ok(leader),
@@ -495,8 +495,8 @@ impl<M: StateMachine> Node<M> {
             && let Some(next) = successor(&status)
             && self.transfer_leadership(next).wait_for(HAND_OVER).is_ok()
         {
-            let (notices, until) = (self.watch(), Clock::now() + HAND_OVER);
-            while let Ok(notice) = notices.recv_timeout(until.saturating_duration_since(Clock::now())) {
+            let (notices, started) = (self.watch(), Clock::now());
+            while let Ok(notice) = notices.recv_timeout(HAND_OVER.saturating_sub(started.elapsed())) {
                 if notice.role != Role::Leader {
                     break;
                 }

@@ -136,7 +136,7 @@ commands! {
     1 "STRLEN" 2 "key" Read |store, args, _| Ok(count(store.get(args[0]).map_or(0, |value| value.bytes.len())));
     1 "TTL" 2 "key" Read |store, args, time_ms| {
         let left = time_left(store, args[0], time_ms);
-        Ok(Reply::Number(if left < 0 { left } else { (left + 500) / 1_000 }))
+        Ok(Reply::Number(if left < 0 { left } else { left / 1_000 + i64::from(left % 1_000 >= 500) }))
     };
     1 "TYPE" 2 "key" Read |store, args, _| Ok(Reply::Word(if store.get(args[0]).is_some() { "string" } else { "none" }));
     1 "VERSION" 2 "key" Read |store, args, _| {

@@ -308,7 +308,7 @@ impl KeyValue {
         while let Some((at, id)) = self
             .answered_at
             .get_min()
-            .filter(|(at, _)| at + ONCE_MS <= now.time_ms)
+            .filter(|(at, _)| now.time_ms.saturating_sub(*at) >= ONCE_MS)
             .cloned()
         {
             self.answered.remove(&id);

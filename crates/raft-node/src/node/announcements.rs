@@ -8,9 +8,12 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
-/// How long a node waits for a leader before it tries again to announce itself to the cluster. The other
-/// timeouts of the announcement are multiples or fractions of this time.
+/// How long a node waits for a leader before it tries again to announce itself to the cluster.
 const INTRODUCE: Duration = Duration::from_millis(500);
+/// How long a node waits for the answer to an announcement.
+const ANSWER: Duration = Duration::from_secs(2);
+/// Pause between two attempts to announce.
+const PAUSE: Duration = Duration::from_millis(100);
 /// Interval at which a node announces the last command that it has applied. It announces nothing if there are
 /// no new commands.
 const PROGRESS: Duration = Duration::from_secs(2);
@@ -25,9 +28,7 @@ impl<M: StateMachine> Node<M> {
             status.is_ok_and(|status| status.role == Role::Leader)
         };
         if version > self.cluster_version() && is_leader() {
-            let _ = self
-                .request(Body::Raise(&version.to_le_bytes()))
-                .wait_for(INTRODUCE * 4);
+            let _ = self.request(Body::Raise(&version.to_le_bytes())).wait_for(ANSWER);
         }
     }
 
@@ -82,9 +83,9 @@ impl<M: StateMachine> Node<M> {
                     return;
                 }
                 if let Some(asked) = asked {
-                    let _ = asked.wait_for(INTRODUCE * 4);
+                    let _ = asked.wait_for(ANSWER);
                 }
-                thread::sleep(INTRODUCE / 5);
+                thread::sleep(PAUSE);
             }
         };
         let _ = thread::Builder::new()

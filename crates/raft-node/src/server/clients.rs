@@ -18,6 +18,7 @@ pub(super) const FOR_HTTP: usize = 32;
 const REFUSED_MAX: usize = 32;
 /// After this time without traffic, TCP checks whether a client still exists.
 const IDLE: Duration = Duration::from_secs(60);
+const PROBE_EVERY: Duration = Duration::from_secs(15);
 
 /// The client connections of a server.
 pub(super) struct Clients {
@@ -57,7 +58,7 @@ impl Clients {
             // A client that vanishes would otherwise keep its place for ever.
             let keepalive = TcpKeepalive::new()
                 .with_time(IDLE)
-                .with_interval(IDLE / 4)
+                .with_interval(PROBE_EVERY)
                 .with_retries(4);
             if let Err(error) = socket.set_tcp_keepalive(&keepalive) {
                 log::debug!("cannot check whether a client still exists: {error}");

@@ -11,7 +11,12 @@ use raft_node::{Node, NodeId, Options};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
+
+fn patient(config: &mut Config) {
+    config.election_timeout_min = Micros::from_millis(60_000);
+    config.election_timeout_max = Micros::from_millis(120_000);
+}
 
 #[test]
 fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
@@ -40,10 +45,6 @@ fn replaced_leader_never_returns_stale_data() {
     let [old, other, _] = cluster.leader_and_others();
     // With these long timeouts, the old leader does not step down during the test. It can find out that it
     // was replaced only by asking a majority before each read.
-    let patient = |config: &mut Config| {
-        config.election_timeout_min = Micros::from_millis(60_000);
-        config.election_timeout_max = Micros::from_millis(120_000);
-    };
     cluster.nodes[old].reconfigure(patient).wait().unwrap();
     let (mut client, mut writer) = (cluster.redis(old), cluster.redis(other));
     assert_eq!(client.ask("SET x old"), "+OK");
@@ -175,4 +176,55 @@ fn watch_warns_about_lost_changes_after_restart_from_snapshot() {
         missed.is_some() && missed < change && !text.contains(r#""value":"2""#),
         "{text}"
     );
+}
+
+#[test]
+fn requests_without_a_time_limit_wait_until_there_is_a_leader() {
+    let cluster = Cluster::start(|settings| settings.limit = Duration::MAX);
+    let [_, cut, _] = cluster.leader_and_others();
+    cluster.cut_off(cut, true, true);
+    wait_until(|| cluster.nodes[cut].status().wait().unwrap().leader.is_none());
+    let mut client = cluster.redis(cut);
+    client.send_all(&["SET x 1", "GET x"]);
+    cluster.cut_off(cut, true, false);
+    assert_eq!([client.answer(), client.answer()], ["+OK", "1"]);
+}
+
+/// The writes are all submitted before the first one times out.
+#[test]
+fn pipelined_writes_with_an_unknown_outcome_share_one_time_limit() {
+    let cluster = Cluster::start(|settings| settings.limit = Duration::from_secs(1));
+    let [leader, ..] = cluster.leader_and_others();
+    let mut client = cluster.redis(leader);
+    wait_until(|| client.ask("SET x 0") == "+OK");
+    // The leader does not step down, which would fail the writes that it has not appended yet.
+    cluster.nodes[leader].reconfigure(patient).wait().unwrap();
+    cluster.cut_off(leader, true, true);
+    // One limit for each write would exceed the client's read timeout.
+    client.send_all(&["INCR x"; 100]);
+    for _ in 0..100 {
+        let answer = client.answer();
+        assert!(
+            answer.starts_with("-UNKNOWN") || answer.starts_with("-TRYAGAIN"),
+            "{answer}"
+        );
+    }
+}
+
+#[test]
+fn pipeline_longer_than_the_read_buffer_waits_for_a_leader_only_once() {
+    let cluster = Cluster::start(|settings| settings.limit = Duration::from_secs(1));
+    let [_, cut, _] = cluster.leader_and_others();
+    cluster.cut_off(cut, true, true);
+    wait_until(|| cluster.nodes[cut].status().wait().unwrap().leader.is_none());
+    let mut client = cluster.redis(cut);
+    let (started, get) = (Instant::now(), format!("GET {}", "x".repeat(8_000)));
+    client.send_all(&[get.as_str(); 250]);
+    for answered in 0..250 {
+        assert!(client.answer().starts_with("-TRYAGAIN no leader is known"));
+        assert!(
+            started.elapsed() < LIMIT,
+            "only {answered} commands were answered"
+        );
+    }
 }

@@ -78,7 +78,10 @@ impl Identity {
 
     /// Counts this start, and saves the identity.
     pub(super) fn start_again(mut self, folder: &dyn Folder) -> Result<Self, StorageError> {
-        self.runs += 1;
+        self.runs = self
+            .runs
+            .checked_add(1)
+            .ok_or_else(|| damaged(folder.path(NAME)))?;
         let Self {
             node,
             cluster,

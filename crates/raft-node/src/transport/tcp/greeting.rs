@@ -36,10 +36,13 @@ impl Lane {
     /// limit. The limit also applies if the receiver is connected but does not read.
     #[cfg(target_os = "linux")]
     pub(super) fn unacknowledged_max(self, election_timeout: Duration) -> Option<Duration> {
+        // Linux rejects a longer limit, and the connection would then never be used.
+        const LONGEST: Duration = Duration::from_millis(i32::MAX as u64);
+        let limit = election_timeout.saturating_mul(2).min(LONGEST);
         match self {
-            Self::Urgent | Self::Datagrams => Some(election_timeout * 2),
+            Self::Urgent | Self::Datagrams => Some(limit),
             // A busy receiver may take longer to read entries.
-            Self::Log => Some((election_timeout * 2).max(Duration::from_secs(2))),
+            Self::Log => Some(limit.max(Duration::from_secs(2))),
             // The receiver may have a slow disk, and a snapshot can be large, so there is no limit.
             Self::Snapshot => None,
         }

@@ -24,7 +24,7 @@ const MESSAGE_BYTES: u64 = 128;
 const PAUSE: Duration = Duration::from_millis(40);
 /// After this many failed attempts, the node checks whether it receives messages from the other node. If so,
 /// only one direction is blocked.
-const ONE_WAY: u32 = 10;
+const ONE_WAY: u64 = 10;
 /// The pause after a refusal, which is unlikely to change soon.
 const REFUSED: Duration = Duration::from_secs(1);
 
@@ -191,11 +191,12 @@ impl Sending {
 
     fn run(&self, to: NodeId, lane: Lane, inbox: &Inbox, shared: &Shared) {
         let mut stream: Option<Box<dyn Stream>> = None;
-        let (mut next_attempt, mut reported, mut failures) = (Instant::now(), None, 0);
+        let (mut reported, mut failures) = (None, 0);
+        let (mut failed_at, mut pause) = (Instant::now(), Duration::ZERO);
         let mut buffer = Vec::new();
         while let Some(work) = self.take(stream.take()) {
             stream = work.stream;
-            if stream.is_none() && Instant::now() >= next_attempt {
+            if stream.is_none() && failed_at.elapsed() >= pause {
                 match call(&*shared.connect, to, lane, inbox) {
                     Ok(connected) => {
                         (stream, reported, failures) = (Some(connected), None, 0);
@@ -220,7 +221,7 @@ impl Sending {
                                 "node {to} can call this node, but cannot be called ({error}): check its address and its firewall"
                             ));
                         }
-                        next_attempt = Instant::now() + if refused { REFUSED } else { PAUSE };
+                        (failed_at, pause) = (Instant::now(), if refused { REFUSED } else { PAUSE });
                     }
                 }
             }
@@ -236,7 +237,7 @@ impl Sending {
             if let Err(error) = open.write_all(&buffer).and_then(|()| open.flush()) {
                 log::debug!("the connection to node {to} is lost: {error}");
                 stream = None;
-                next_attempt = Instant::now();
+                pause = Duration::ZERO;
                 inbox.unreachable(to);
             }
             // Shrink the buffer after a large message: heartbeats need far less memory.

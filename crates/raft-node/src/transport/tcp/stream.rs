@@ -16,6 +16,7 @@ pub(in crate::transport) const STUCK: Duration = Duration::from_secs(10);
 const REFUSED: Duration = Duration::from_millis(500);
 /// After this time without traffic, TCP checks whether the other side still exists.
 const IDLE: Duration = Duration::from_secs(10);
+const PROBE_EVERY: Duration = Duration::from_millis(2_500);
 
 pub(in crate::transport) trait Stream: Read + Write + Send {
     fn socket(&self) -> &TcpStream;
@@ -115,6 +116,7 @@ pub(in crate::transport) fn call(
     // Each attempt is limited, because an unreachable node may never answer. All attempts together take at
     // most half an election timeout. With a longer limit, a node that is reachable again could start an
     // election before it hears from the leader.
+    #[allow(clippy::arithmetic_side_effects, reason = "the divisor is not zero")]
     let limit = inbox.election_timeout() / if addresses.len() > 1 { 4 } else { 2 };
     let mut failure = io::Error::new(
         io::ErrorKind::NotFound,
@@ -189,7 +191,7 @@ pub(super) fn prepare(stream: &TcpStream) -> io::Result<()> {
     SockRef::from(stream).set_tcp_keepalive(
         &TcpKeepalive::new()
             .with_time(IDLE)
-            .with_interval(IDLE / 4)
+            .with_interval(PROBE_EVERY)
             .with_retries(4),
     )?;
     stream.set_read_timeout(Some(STUCK))?;

@@ -51,7 +51,8 @@ pub fn certificate_end(path: &Path) -> Result<SystemTime, TransportError> {
     let distant = UnixTime::since_unix_epoch(Duration::from_secs(u64::MAX));
     match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], distant, &[]) {
         Err(Error::InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) => {
-            Ok(UNIX_EPOCH + Duration::from_secs(not_after.as_secs()))
+            let end = UNIX_EPOCH.checked_add(Duration::from_secs(not_after.as_secs()));
+            end.ok_or_else(|| wrong(&"its end is later than this system can represent"))
         }
         _ => Err(wrong(&"its end cannot be read")),
     }

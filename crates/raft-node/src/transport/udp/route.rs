@@ -90,7 +90,7 @@ impl Route {
         stopped: &AtomicBool,
     ) -> io::Result<()> {
         let mut stream = call(connect, to, Lane::Datagrams, inbox)?;
-        stream.socket().set_read_timeout(Some(REPORT * 4))?;
+        stream.socket().set_read_timeout(Some(REPORT.saturating_mul(4)))?;
         let secret = Secret::draw()?;
         stream.write_all(&secret.to_bytes())?;
         stream.flush()?;
