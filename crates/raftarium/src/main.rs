@@ -1,6 +1,9 @@
 //! `raftarium`: runs Raft clusters, real and simulated. This file has the list of commands, the options that
 //! every command accepts, and the exit statuses.
 
+// Arithmetic on times panics on overflow, in release builds too. clippy.toml exempts numbers.
+#![cfg_attr(not(test), warn(clippy::arithmetic_side_effects))]
+
 mod arguments;
 mod commands;
 #[cfg(test)]

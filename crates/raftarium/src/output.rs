@@ -1,5 +1,6 @@
 //! Output to the terminal and to files.
 
+pub(crate) mod date;
 pub(crate) mod file;
 pub(crate) mod format;
 pub(crate) mod platform;

@@ -79,7 +79,7 @@ pub(crate) struct Scene<'a> {
 /// The cluster could not be started.
 pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<Report, String> {
     let failed = |error: std::io::Error| format!("cannot use {}: {error}", plan.folder.display());
-    let until = Instant::now() + plan.length;
+    let begun = Instant::now();
     let mut random = Rng::with_seed(plan.seed);
     let nodes = if random.u32(..4) == 0 { 5 } else { 3 };
     let transport = if random.u32(..3) == 0 { "udp" } else { "tcp" };
@@ -103,7 +103,7 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
     };
     scene.update_clients();
     let mut report = Report::default();
-    while Instant::now() < until && !stop.load(Ordering::Relaxed) && report.failure.is_none() {
+    while begun.elapsed() < plan.length && !stop.load(Ordering::Relaxed) && report.failure.is_none() {
         // In a third of the rounds, a second fault happens before the cluster has recovered from the first
         // one.
         let count = if scene.random.u32(..3) == 0 { 2 } else { 1 };

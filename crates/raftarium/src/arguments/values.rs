@@ -4,14 +4,28 @@ use raft_sim::Micros;
 use std::fmt;
 use std::num::NonZero;
 use std::ops::{Range, RangeInclusive};
+use std::time::Duration;
 
 /// Parses a duration: `90s`, `10m`, `1h 30m`, `500ms`.
 pub(crate) fn duration(text: &str) -> Result<Micros, String> {
+    let micros = |duration: Duration| {
+        let micros = u64::try_from(duration.as_micros());
+        micros
+            .map(Micros)
+            .map_err(|_| "the duration is too long".to_owned())
+    };
+    // humantime panics if the parts add up to 2^64 seconds, so first check each number with its unit.
+    let mut rest = text;
+    while let Some(unit) = rest.find(char::is_alphabetic) {
+        let after = rest[unit..].trim_start_matches(char::is_alphabetic);
+        if let Ok(part) = humantime::parse_duration(&rest[..rest.len() - after.len()]) {
+            micros(part)?;
+        }
+        rest = after;
+    }
     let duration = humantime::parse_duration(text)
         .map_err(|error| format!("{error}: write a number and its unit, as in 90s, 10m or 500ms"))?;
-    u64::try_from(duration.as_micros())
-        .map(Micros)
-        .map_err(|_| "the duration is too long".to_owned())
+    micros(duration)
 }
 
 /// Parses a range of numbers, which excludes its end: `0..5000` or `..5000`.
@@ -82,7 +96,19 @@ mod tests {
         assert_eq!(duration("1m 30s"), Ok(Micros(90_000_000)));
         assert_eq!(duration("500ms"), Ok(Micros(500_000)));
         assert!(duration("90").unwrap_err().contains("unit"));
-        assert!(duration("600000y").is_err());
+    }
+
+    #[test]
+    fn duration_argument_that_overflows_is_rejected() {
+        assert_eq!(duration("18446744073709s 551615us"), Ok(Micros(u64::MAX)));
+        for text in [
+            "600000y",
+            "300000y 300000y",
+            "18446744073709551615s 1000ms",
+            "500ms18446744073709551615.5s",
+        ] {
+            assert_eq!(duration(text).unwrap_err(), "the duration is too long", "{text}");
+        }
     }
 
     #[test]

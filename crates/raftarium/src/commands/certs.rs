@@ -6,6 +6,7 @@ use crate::arguments::values::number;
 use crate::error::{Error, reason};
 use crate::nodes::certificate_files::{Files, expires_soon};
 use crate::nodes::description::Description;
+use crate::output::date::Date;
 use crate::output::terminal::{note, say};
 use raft_node::NodeId;
 use raft_node::transport::certificate_name;
@@ -16,7 +17,7 @@ use rcgen::{
 use std::fs::{self, OpenOptions};
 use std::io::Write;
 use std::path::Path;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime};
 
 /// The folder for the certificates if the cluster's description names none. It is next to the description.
 pub(crate) const FOLDER: &str = "certs";
@@ -88,7 +89,7 @@ pub(crate) fn make(description: &Description, folder: &Path, days: u64) -> Resul
         let name = certificate_name(NodeId(node));
         let signed = CertificateParams::new([name.clone()]).and_then(|mut params| {
             params.distinguished_name = named(&name);
-            params.not_after = date_time_ymd(1970, 1, 1) + in_days(days);
+            expire_in(&mut params, days);
             params.extended_key_usages = vec![
                 ExtendedKeyUsagePurpose::ServerAuth,
                 ExtendedKeyUsagePurpose::ClientAuth,
@@ -110,7 +111,7 @@ fn read_authority(folder: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
     let files = Files::of_authority(folder);
     let mut params = CertificateParams::default();
     params.distinguished_name = named("raftarium");
-    params.not_after = date_time_ymd(1970, 1, 1) + in_days(AUTHORITY_DAYS);
+    expire_in(&mut params, AUTHORITY_DAYS);
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
     let wrong = |error: rcgen::Error| failed(&files.certificate, &error.to_string());
@@ -140,10 +141,14 @@ fn read_authority(folder: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
     Ok(Issuer::new(params, key))
 }
 
-/// Returns the time that is this many days from now, as a duration since 1970.
-fn in_days(days: u64) -> Duration {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    now + Duration::from_secs(days * 24 * 3_600)
+#[allow(
+    clippy::arithmetic_side_effects,
+    reason = "a `Date` ends in the same year as rcgen's dates"
+)]
+fn expire_in(params: &mut CertificateParams, days: u64) {
+    let now = Date::of(SystemTime::now()).since_1970();
+    let end = Date::after_1970(now.saturating_add(Duration::from_secs(days * 24 * 3_600)));
+    params.not_after = date_time_ymd(1970, 1, 1) + end.since_1970();
 }
 
 fn named(name: &str) -> DistinguishedName {

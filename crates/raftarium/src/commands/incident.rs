@@ -7,6 +7,7 @@ mod test;
 use crate::commands::replay::story;
 use crate::error::Error;
 use crate::interrupt::Stop;
+use crate::output::date::Date;
 use crate::output::format::{invariant_title, many, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, note, say};
@@ -16,7 +17,7 @@ use raft_sim::{Action, Cluster, EventId, EventKind, Observed, Record, Tapes, Vio
 use raft_tape::{Incident, Piece};
 use serde_json::json;
 use std::path::{Path, PathBuf};
-use std::time::{self, Duration, UNIX_EPOCH};
+use std::time::{self, Duration};
 
 /// Number of events to replay before checking for an interrupt and updating the progress line.
 const EVENTS: u64 = 10_000;
@@ -293,5 +294,5 @@ fn span(pieces: &[Piece]) -> String {
 
 /// Formats a time, given in microseconds since 1970, such as "2026-01-31T12:00:00Z".
 fn date(micros: u64) -> String {
-    humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_micros(micros)).to_string()
+    Date::after_1970(Duration::from_micros(micros)).with_seconds()
 }

@@ -145,7 +145,7 @@ fn check_runs(node: u32, address: &str, description: &Path) -> Result<(), Error>
 
 /// Makes a learner a voter as soon as it has received the log. Fails if that takes longer than `CATCH_UP`.
 fn promote(client: &Client<'_>, node: u32, stop: &Stop) -> Result<(), Error> {
-    let until = Instant::now() + CATCH_UP;
+    let started = Instant::now();
     let mut reported = Instant::now();
     loop {
         let problem = match client.send(None, "/v1/members", &object!({ "promote": node })) {
@@ -157,7 +157,7 @@ fn promote(client: &Client<'_>, node: u32, stop: &Stop) -> Result<(), Error> {
         if stop.is_set() {
             return Err(Error::Interrupted);
         }
-        if Instant::now() > until {
+        if started.elapsed() > CATCH_UP {
             return Err(Error::Node(problem));
         }
         if reported.elapsed() > REPORT {

@@ -113,5 +113,6 @@ fn read(path: &Path, stop: &Stop) -> Result<Results, Error> {
         )));
     }
     results.plan.check()?;
+    results.check_counts().map_err(invalid)?;
     Ok(results)
 }

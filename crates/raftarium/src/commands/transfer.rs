@@ -27,14 +27,14 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     let description = args.cluster.read()?;
     let client = Client::new(&description);
     client.post(None, "/v1/transfer", &object!({ "to": args.node }))?;
-    let until = Instant::now() + TRANSFERS;
+    let started = Instant::now();
     loop {
         let leader = Client::latest(&client.states()?)["leader"].as_u64();
         if leader == Some(args.node.into()) {
             say!("Node {} is leader.", args.node);
             return Ok(Outcome::Success);
         }
-        if Instant::now() > until {
+        if started.elapsed() > TRANSFERS {
             let node = args.node;
             return Err(Error::Node(match leader {
                 Some(leader) => format!(

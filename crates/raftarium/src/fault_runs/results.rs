@@ -8,7 +8,7 @@ use crate::fault_runs::shard::{MissingRuns, NumberRange, ShardedRange, gaps};
 use crate::interrupt::Stop;
 use crate::recording::save::RunFolder;
 use raft_sim::Recording;
-use raft_sim::faults::{self, FaultRun, FaultRunOutcome};
+use raft_sim::faults::{self, CoverageMark, FaultRun, FaultRunOutcome};
 use raft_sim::metrics::Distribution;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -135,6 +135,28 @@ impl Results {
         }
     }
 
+    /// Checks that the counts leave room for what is computed from them: sums with other results that have
+    /// passed this check, and shares in thousandths. Only a damaged or edited file fails.
+    pub(crate) fn check_counts(&self) -> Result<(), String> {
+        const SUM_MAX: u64 = u64::MAX / 2;
+        const COUNT_MAX: u64 = SUM_MAX / 1_000;
+        let runs = &self.storms;
+        let marks = CoverageMark::ALL.map(|mark| runs.times.of(mark).max(runs.storms_with.of(mark)));
+        let recoveries = self.recoveries.iter().map(|(_, count)| count);
+        let recoveries = recoveries.fold(0, u64::saturating_add);
+        let counts = [runs.storms, runs.broken, runs.void, recoveries];
+        let mut counts = counts.iter().chain(&marks).chain(self.broken.values());
+        let fits = counts.all(|count| *count <= COUNT_MAX)
+            && runs.events.max(runs.simulated) <= SUM_MAX
+            // The mean limits the distribution's sum, which is private.
+            && (self.recoveries.mean().is_some() || self.recoveries == Distribution::default());
+        if fits {
+            Ok(())
+        } else {
+            Err("has counts that are too large to add: run `raftarium simulate --out` again".to_owned())
+        }
+    }
+
     /// Adds results of other runs with the same plan, core and commit. The caller puts the file's name before
     /// the error message.
     pub(crate) fn merge(&mut self, other: Self) -> Result<(), String> {
@@ -174,7 +196,7 @@ impl Results {
         self.findings.extend(other.findings);
         self.recordings.extend(other.recordings);
         self.drop_later_findings();
-        Ok(())
+        self.check_counts()
     }
 
     /// Saves the recordings of the first findings. A finding from a file has no recording, so its run is

@@ -173,7 +173,7 @@ impl LiveCluster {
         let of = |reading: &Reading| (reading.is_silent, reading.answers_in, reading.waited_at);
         let (was_silent, answers_in, waited_at) = self.readings().get(&node).map(of).unwrap_or_default();
         let start = after.map_or(Start::LastMinute, Start::After);
-        let quick = (QUICK + 4 * answers_in).min(DISTANT);
+        let quick = QUICK.saturating_add(answers_in.saturating_mul(4)).min(DISTANT);
         if after.is_some() && !was_silent {
             return self.tapes.read(node, start, quick);
         }
@@ -249,14 +249,14 @@ impl LiveCluster {
     fn start(&self, node: u32) -> Result<(), Error> {
         let processes = self.processes()?;
         processes.start(node)?;
-        let until = Instant::now() + STARTS;
+        let started = Instant::now();
         while self.tapes.check(node, QUICK).is_err() {
             if processes.state(node) == Some(State::Ended) {
                 return Err(Error::Node(format!(
                     "node {node} could not start: the terminal of `raftarium cluster up` shows why"
                 )));
             }
-            if Instant::now() > until {
+            if started.elapsed() > STARTS {
                 return Err(Error::Node(format!(
                     "node {node} was started, but does not answer"
                 )));

@@ -224,9 +224,9 @@ impl Processes {
             if !signal(&child, Signal::Stop) {
                 let _ = child.kill();
             }
-            let until = Instant::now() + STOPS;
+            let started = Instant::now();
             while matches!(child.try_wait(), Ok(None)) {
-                if Instant::now() > until {
+                if started.elapsed() > STOPS {
                     note(&format!("node {node} does not stop: it is killed"));
                     let _ = child.kill();
                     let _ = child.wait();

@@ -2,6 +2,7 @@
 
 use crate::error::Error;
 use crate::nodes::description::Description;
+use crate::output::date::Date;
 use raft_node::transport::{Tls, certificate_end};
 use std::path::{Path, PathBuf};
 use std::thread;
@@ -40,12 +41,12 @@ pub(crate) fn expires_soon(certificate: &Path) -> bool {
 }
 
 fn is_soon(end: SystemTime) -> bool {
-    end < SystemTime::now() + EARLY
+    end.duration_since(SystemTime::now()).unwrap_or_default() < EARLY
 }
 
 /// Logs a warning every day, starting [`EARLY`] before a certificate expires.
 fn remind(certificate: &Path, end: SystemTime) {
-    let date = humantime::format_rfc3339_seconds(end).to_string();
+    let date = Date::of(end).with_seconds();
     let text = format!(
         "{} is valid until {}: run `raftarium certs` again, copy the new files to this folder, and restart this node",
         certificate.display(),

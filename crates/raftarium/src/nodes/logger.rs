@@ -1,6 +1,7 @@
 //! Logger of a node: writes lines to standard error, with the time and the node, in a different colour for
 //! each node.
 
+use crate::output::date::Date;
 use crate::output::terminal::stderr_line;
 use anstyle::{AnsiColor, Style};
 use log::{Level, LevelFilter, Log, Metadata, Record};
@@ -42,7 +43,7 @@ impl Log for Logger {
         if !self.enabled(record.metadata()) {
             return;
         }
-        let time = humantime::format_rfc3339_millis(SystemTime::now()).to_string();
+        let time = Date::of(SystemTime::now()).with_millis();
         let time = time.get(11..23).unwrap_or_default();
         let Self { node, color } = self;
         let word = match record.level() {

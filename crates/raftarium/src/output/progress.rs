@@ -98,7 +98,7 @@ impl Progress {
             message = format!("{} {}, {message}", brief(left), self.left);
         }
         if let Some(logged) = self.logged.filter(|logged| logged.elapsed() >= LOG_EVERY) {
-            self.logged = Some(logged + LOG_EVERY);
+            self.logged = logged.checked_add(LOG_EVERY);
             stderr_line(format_args!(
                 "{:>6.0} s  {done} {}  {message}",
                 self.elapsed_seconds(),

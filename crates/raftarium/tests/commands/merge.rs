@@ -2,7 +2,7 @@
 
 use super::{folder, raftarium};
 use raft_sim::faults::CoverageMark;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::Path;
 
 /// Runs one of three shards, each with three runs, and returns the path of its results. The results are
@@ -77,5 +77,39 @@ fn merge_accepts_results_in_utf_16_or_markdown_code_block() {
         std::fs::write(&path, saved).expect("written");
         let ran = raftarium(&format!("merge {path} --json"));
         assert_eq!(ran.out, expected, "{}", ran.err);
+    }
+}
+
+#[test]
+fn merge_rejects_counts_whose_sum_would_overflow() {
+    let folder = folder("overflow");
+    let paths = [0, 1].map(|index| shard(&folder, index));
+    let texts = paths
+        .each_ref()
+        .map(|path| std::fs::read_to_string(path).expect("written"));
+    let mark = CoverageMark::ALL[0].name();
+    for (pointer, value) in [
+        ("/storms/storms".to_owned(), json!(u64::MAX / 4)),
+        ("/storms/broken".to_owned(), json!(u64::MAX)),
+        ("/storms/void".to_owned(), json!(u64::MAX / 4)),
+        ("/storms/events".to_owned(), json!(u64::MAX)),
+        ("/storms/simulated".to_owned(), json!(u64::MAX)),
+        (format!("/storms/times/{mark}"), json!(u64::MAX)),
+        (format!("/storms/storms_with/{mark}"), json!(u64::MAX / 4)),
+        ("/broken".to_owned(), json!({ "election_safety": u64::MAX })),
+        ("/recoveries/counts".to_owned(), json!([[1, u64::MAX], [2, 1]])),
+    ] {
+        for (path, text) in paths.iter().zip(&texts) {
+            let mut result: Value = serde_json::from_str(text).expect("JSON");
+            *result.pointer_mut(&pointer).expect("a field") = value.clone();
+            std::fs::write(path, result.to_string()).expect("written");
+        }
+        let ran = raftarium(&format!("merge {}", paths.join(" ")));
+        assert_eq!(ran.status, Some(2), "{pointer}: {}", ran.err);
+        assert!(
+            ran.err.contains("counts that are too large"),
+            "{pointer}: {}",
+            ran.err
+        );
     }
 }

@@ -3,8 +3,9 @@
 use crate::Common;
 use crate::error::Error;
 use crate::nodes::client::{Client, json};
+use crate::output::date::Date;
 use crate::output::terminal::{self, DIM, say};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 /// Prints the latest changes of leaders and members that the nodes remember, oldest first.
 pub(super) fn print(client: &Client<'_>, common: &Common) -> Result<(), Error> {
@@ -30,11 +31,11 @@ pub(super) fn print(client: &Client<'_>, common: &Common) -> Result<(), Error> {
         return Ok(());
     }
     for change in changes {
-        let at = UNIX_EPOCH + Duration::from_millis(change["at"].as_u64().unwrap_or_default());
+        let at = Date::after_1970(Duration::from_millis(change["at"].as_u64().unwrap_or_default()));
         let text = change["change"].as_str().unwrap_or_default();
         say!(
             "{DIM}{} term {:<4}{DIM:#} node {} {text}",
-            humantime::format_rfc3339_millis(at),
+            at.with_millis(),
             change["term"],
             change["node"]
         );
