@@ -363,7 +363,7 @@ fn leader_needs_new_promises_after_its_allowance_for_drift_shrinks() {
     let mut cluster = cluster_with_lease();
     assert!(answers_alone(&mut cluster));
     change_settings(&mut cluster, N1, |config| {
-        config.clock_drift_max = Micros::from_millis(1)
+        config.clock_drift_max = Micros::from_millis(1);
     });
     assert!(!answers_alone(&mut cluster));
     cluster.deliver_all();

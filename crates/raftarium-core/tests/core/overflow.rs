@@ -45,12 +45,9 @@ fn run_without_timeouts(cluster: &mut Cluster) {
 
 #[test]
 fn cluster_works_with_largest_settings_and_at_the_end_of_its_clock() {
-    let cases: [(fn(&mut Config), u64); 3] = [
-        (largest_settings, 1_000),
-        (largest_settings, u64::MAX / 2 + 1_000),
-        (forwarding, u64::MAX - 1),
-    ];
-    for (configure, now) in cases {
+    let settings: [fn(&mut Config); 3] = [largest_settings, largest_settings, forwarding];
+    let starts = [1_000, u64::MAX / 2 + 1_000, u64::MAX - 1];
+    for (configure, now) in settings.into_iter().zip(starts) {
         let mut cluster = Cluster::with_config(3, configure);
         cluster.now = Instant(now);
         for node in [N1, N2, N3] {

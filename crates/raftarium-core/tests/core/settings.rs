@@ -113,7 +113,7 @@ fn election_timer_keeps_running_if_its_timeout_fits_the_new_settings() {
     let before = cluster.nodes[&N2].deadline();
     cluster.advance_clock(100);
     reconfigure(&mut cluster, N2, |config| {
-        config.election_timeout_max = Micros::from_millis(900)
+        config.election_timeout_max = Micros::from_millis(900);
     });
     assert_eq!(cluster.nodes[&N2].deadline(), before);
 }
