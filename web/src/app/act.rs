@@ -279,11 +279,7 @@ impl App {
             | Command::UsualTimers
             | Command::WhatIf(_) => self.acts(|app| app.control_command(command)),
             Command::Scene(scene) => self.play_scene(scene),
-            Command::Write => {
-                if let Some(field) = self.field.cast::<HtmlElement>() {
-                    let _ = field.focus();
-                }
-            }
+            Command::Write => self.focus_command_field(),
             Command::NewSeed => match browser::new_seed() {
                 Some(seed) => {
                     let settings = self.lab.cluster().settings().clone();
@@ -370,6 +366,21 @@ impl App {
                 }
                 self.select(None);
             }
+        }
+    }
+
+    fn focus_command_field(&self) {
+        let field = self.field.clone();
+        let focus = move || {
+            if let Some(field) = field.cast::<HtmlElement>() {
+                let _ = field.focus();
+            }
+        };
+        // Until the next render, the menu or the palette still holds the focus, and the introduction has no field.
+        if browser::has_dialog() || self.field.get().is_none() {
+            browser::later(0, focus);
+        } else {
+            focus();
         }
     }
 
