@@ -510,8 +510,12 @@ impl Stage {
         }
     }
 
+    /// Focuses a node and makes it the one that Tab returns to.
     pub fn focus_node(&self, node: NodeId) {
         if let Some(art) = self.nodes.get(&node) {
+            for (other, art) in &self.nodes {
+                set(art.element(), "tabindex", if *other == node { "0" } else { "-1" });
+            }
             focus(art.element());
         }
     }
