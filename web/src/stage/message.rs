@@ -12,7 +12,7 @@ use crate::stage::geometry::{Point, push_decimal};
 use crate::stage::layout::Layout;
 use crate::stage::scene::{Chip, MessageMark, Scene, Shape};
 use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number};
-use raft_sim::{Endpoint, LossReason, MessageName};
+use raft_sim::{Endpoint, LossReason, MessageName, ParcelKind};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
@@ -53,6 +53,9 @@ pub(crate) struct Messages {
     stop: Option<MessageName>,
 }
 
+/// What the label of a message depends on. Its name is not enough: in another run, another message has that name.
+type Described = (MessageName, ParcelKind, bool, u64, Option<LossReason>);
+
 struct MessageArt {
     group: Element,
     trail: Element,
@@ -64,7 +67,7 @@ struct MessageArt {
     chip: Option<Chip>,
     at: Drawn<(i64, i64, Near)>,
     strength: Drawn<u32>,
-    said: Drawn<(MessageName, bool)>,
+    said: Drawn<Described>,
     round: u64,
 }
 
@@ -335,7 +338,8 @@ impl MessageArt {
         if self.strength.changes_to(strength) {
             set_number(&self.group, "opacity", f64::from(strength) / f64::from(STRONGEST));
         }
-        if self.said.changes_to((mark.name, mark.lost.is_some())) {
+        let described = (mark.name, mark.kind, mark.refusal, mark.entries, mark.lost);
+        if self.said.changes_to(described) {
             let said = i18n::message(mark.kind, mark.name, mark.refusal, mark.entries);
             let said = mark
                 .lost
