@@ -1,6 +1,6 @@
 // Actions on messages, links, disks, clocks and timers, and replaying a run under other rules.
 import { download } from "./download.ts";
-import { expect, findings, long, tap, test, type Lab } from "./lab.ts";
+import { dragSlider, expect, findings, long, tap, test, type Lab } from "./lab.ts";
 
 const PHONE = { width: 390, height: 844 };
 
@@ -156,18 +156,13 @@ test.describe("by touch", () => {
   });
 });
 
-/** Sets a slider to a value. */
-async function turn(lab: Lab, name: string, value: number): Promise<void> {
-  const dial = lab.command(name);
-  await dial.focus();
-  await dial.fill(String(value));
-}
+const turn = (lab: Lab, name: string, value: number) => dragSlider(lab.command(name), value);
 
 test("link settings and cuts can apply to one or both directions", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
   await lab.pause();
-  await lab.link("A-B").dispatchEvent("click");
+  await lab.clickLink("A-B");
   await lab.command("tab-inspector").click();
   await lab.command("mend").click();
   await turn(lab, "link-latency", 70);

@@ -159,7 +159,7 @@ test("Escape closes a dialog that was requested but is not rendered yet", async 
 
 test("German header does not overlap, and the tab of a link shows its full name", async ({ lab, page }) => {
   await german(lab);
-  await lab.link("A-C").dispatchEvent("click");
+  await lab.clickLink("A-C");
   await lab.command("tab-inspector").click();
   expect(await whole(lab, '[data-command="tab-inspector"]')).toBe(true);
   const top = await page.locator(".top > :not(.unseen)").evaluateAll((parts) => parts.map((part) => part.getBoundingClientRect()).map(({ left, right }) => [left, right]));

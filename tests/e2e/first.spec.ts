@@ -81,7 +81,8 @@ test("all controls appear on request or after the first action, and stay", async
   await page.evaluate(() => localStorage.clear());
   await comeTo(page, "./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
-  await lab.link("A-C").dispatchEvent("click");
+  await page.keyboard.press(" ");
+  await lab.clickLink("A-C");
   await expect(app(lab)).not.toHaveAttribute("data-newcomer");
 });
 
@@ -109,7 +110,10 @@ test("the page submits no command if the address names a run or the visitor has 
   await page.keyboard.press("Escape");
   await page.evaluate(() => localStorage.clear());
   await comeTo(page, "./");
-  await lab.link("A-C").dispatchEvent("click");
+  await expect(lab.nodes().first()).toBeVisible();
+  await page.keyboard.press(" ");
+  await lab.clickLink("A-C");
+  await page.keyboard.press(" ");
   await lab.faster(4);
   await lab.leader();
   await lab.pause();
@@ -123,7 +127,7 @@ test("a newcomer on a phone can tap a node and stop it", async ({ lab, page }) =
   await expect(lab.nodes().first()).toBeVisible();
   await lab.faster(2);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
-  await lab.node("A").dispatchEvent("click");
+  await lab.node("A").click();
   await lab.command("stop").click();
   await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
 });

@@ -3,7 +3,7 @@
 // Thread time, not wall time: on a noisy machine it repeats within a tenth, and frame intervals do not.
 import { readFile } from "node:fs/promises";
 import { countFrames, frameCost, frames } from "./frames.ts";
-import { drop, expect, longAlone, test, threadTime, type Lab } from "./lab.ts";
+import { dragSlider, drop, expect, longAlone, test, threadTime, type Lab } from "./lab.ts";
 
 /** Taking two samples through the debugger costs a millisecond or two. */
 const IDLE_MS_MAX = 5;
@@ -57,7 +57,7 @@ for (const { nodes, speed, stop, most } of cases) {
     await countFrames(page);
     await lab.open({ nodes, speed: "10" });
     await lab.leader();
-    await page.locator('[data-command="speed"]').fill(stop);
+    await dragSlider(lab.command("speed"), Number(stop));
     await expect(page.locator("[data-speed]")).toHaveText(speed);
     await page.waitForTimeout(1_000);
     expect(await frameCost(page, `${nodes} nodes at ${speed}`)).toBeLessThan(most);

@@ -44,12 +44,12 @@ test("a stopped node can be restarted", long, async ({ lab }) => {
 });
 
 test("clicking a link cuts it, and clicking it again mends it", async ({ lab }) => {
-  await lab.open();
+  await lab.open({ speed: "1/1000" });
   const link = lab.link("A-B");
   await expect(link).toHaveAttribute("data-cut", "none");
-  await link.dispatchEvent("click");
+  await lab.clickLink("A-B");
   await expect(link).toHaveAttribute("data-cut", "both");
-  await link.dispatchEvent("click");
+  await lab.clickLink("A-B");
   await expect(link).toHaveAttribute("data-cut", "none");
 });
 
@@ -98,8 +98,8 @@ test("a wall dragged across the stage cuts the links between its two sides", asy
 });
 
 test("clicking the end of a link cuts one direction", async ({ lab, page }) => {
-  await lab.open();
-  await page.locator('[data-link-end="A-B"]').dispatchEvent("click");
+  await lab.open({ speed: "1/1000" });
+  await page.locator('[data-link-end="A-B"] .end-hit').click();
   await expect(lab.link("A-B")).toHaveAttribute("data-cut", /^(A-B|B-A)$/);
 });
 

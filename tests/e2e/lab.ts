@@ -107,9 +107,26 @@ export class Lab {
 
   async submit(text: string, node?: string): Promise<void> {
     const form = this.page.locator('[data-form="submit"]:visible').first();
-    if (node) await form.locator('[data-field="node"]').selectOption(node);
+    if (node) await chooseOption(form.locator('[data-field="node"]'), node);
     await form.locator('[data-field="command"]').fill(text);
     await form.locator('[data-field="command"]').press("Enter");
+  }
+
+  /** Clicks a link where nothing covers it, as far from messages as possible: a click near a message selects the message. */
+  async clickLink(pair: string): Promise<void> {
+    const point = await this.link(pair).evaluate((link) => {
+      const root = link.getRootNode() as Document | ShadowRoot;
+      const line = link.querySelector<SVGLineElement>(".hit")!;
+      const messages = [...root.querySelectorAll<SVGGElement>(".message[data-message]")].map((one) => new DOMPoint().matrixTransform(one.getScreenCTM()!));
+      const clearance = ({ x, y }: DOMPoint) => Math.min(60, ...messages.map((at) => Math.hypot(at.x - x, at.y - y)));
+      return [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8]
+        .map((part) => DOMPoint.fromPoint(line.getPointAtLength(line.getTotalLength() * part)).matrixTransform(line.getScreenCTM()!))
+        .filter(({ x, y }) => link.contains(root.elementFromPoint(x, y)))
+        .sort((a, b) => clearance(b) - clearance(a))
+        .map(({ x, y }) => ({ x, y }))[0];
+    });
+    if (!point) throw new Error(`link ${pair} is covered`);
+    await this.page.mouse.click(point.x, point.y);
   }
 
   /** The committed entries in a node's row of the log. */
@@ -183,6 +200,45 @@ export class Lab {
   async faster(presses: number): Promise<void> {
     for (let press = 0; press < presses; press++) await this.page.keyboard.press("+");
   }
+}
+
+/** The point of a slider at which its thumb has this value. */
+export async function pointOfSlider(slider: Locator, value?: number): Promise<{ x: number; y: number }> {
+  return slider.evaluate((input: HTMLInputElement, value) => {
+    const thumb = 18;
+    const { left, top, width, height } = input.getBoundingClientRect();
+    const part = ((value ?? input.valueAsNumber) - Number(input.min)) / (Number(input.max) - Number(input.min));
+    return { x: left + thumb / 2 + (width - thumb) * part, y: top + height / 2 };
+  }, value);
+}
+
+/** Drags a slider's thumb to a value, to within a pixel. `beforeRelease` runs while the button is still down. */
+export async function dragSlider(slider: Locator, value: number, beforeRelease?: () => Promise<void>): Promise<void> {
+  const { mouse } = slider.page();
+  await slider.scrollIntoViewIfNeeded();
+  const [from, to] = [await pointOfSlider(slider), await pointOfSlider(slider, value)];
+  await mouse.move(from.x, from.y);
+  await mouse.down();
+  await mouse.move(to.x, to.y, { steps: 2 });
+  await beforeRelease?.();
+  await mouse.up();
+}
+
+/** Presses arrow keys until the focused select, or its open list, is at the option with this value. */
+export async function arrowToOption(select: Locator, value: string): Promise<void> {
+  const [from, to] = await select.evaluate(
+    ({ options, selectedIndex }: HTMLSelectElement, value) => [selectedIndex, [...options].findIndex((option) => option.value === value)] as const,
+    value,
+  );
+  if (to < 0) throw new Error(`there is no option ${value}`);
+  for (let left = Math.abs(to - from); left > 0; left--) await select.page().keyboard.press(to > from ? "ArrowDown" : "ArrowUp");
+}
+
+/** Chooses an option with the keyboard. The list of a select is a window of the browser, which Playwright's mouse cannot reach. */
+export async function chooseOption(select: Locator, value: string): Promise<void> {
+  await select.focus();
+  await arrowToOption(select, value);
+  await expect(select).toHaveValue(value);
 }
 
 /** Options of a test that exists for several sizes, languages or themes. Those that are not daily run only with `--all`. */

@@ -143,7 +143,7 @@ test("paused node is marked, and cut links can be mended", async ({ lab, cluster
   const leader = await watch(lab, cluster);
   const [follower, other] = await lab.inRole("follower");
   if (!follower || !other) throw new Error("there are two followers");
-  await lab.command("act").click();
+  await lab.command("act").press("Enter");
   await lab.tell(follower, "pause-node");
   await expect(lab.node(follower)).toHaveAttribute("data-absent", "true");
   await expect(page.locator("#stage")).toContainText(/silent for \d+ s/);
@@ -154,6 +154,8 @@ test("paused node is marked, and cut links can be mended", async ({ lab, cluster
   await expect(lab.link(pair)).toHaveAttribute("data-cut", "both");
   await lab.command("mend-all").click();
   await expect(lab.link(pair)).not.toHaveAttribute("data-cut", "both");
+  await lab.command("watch").press("Enter");
+  await expect(page.locator("[data-strip]")).not.toHaveAttribute("data-acts");
 });
 
 test("incident open shows the incident at once, also after a reload", async ({ lab, cluster, strip, page }) => {
@@ -170,6 +172,13 @@ test("incident open shows the incident at once, also after a reload", async ({ l
     expect(await lab.leader()).toBe(leader);
     await page.reload();
     await expect(strip).toHaveAttribute("data-strip", "incident");
+    const back = lab.command("to-incident");
+    for (const goBack of [() => back.click(), () => back.press("Enter")]) {
+      await lab.tell(leader, "stop");
+      await expect(lab.node(leader)).toHaveAttribute("data-state", "stopped");
+      await goBack();
+      await expect(lab.node(leader)).toHaveAttribute("data-state", "running");
+    }
   } finally {
     opened.process.kill("SIGINT");
     await once(opened.process, "exit");

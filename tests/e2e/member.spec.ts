@@ -1,7 +1,7 @@
 // Membership, leadership transfer, snapshots, reads and the log table, used as a person would.
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign } from "./boxes.ts";
-import { daily, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
+import { chooseOption, daily, dragSlider, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 /** Scroll steps in each measured round. */
@@ -359,7 +359,7 @@ test("the page says why a read was allowed: at the leader, at a follower, and by
   await expect(last).toContainText("committed: x = 7");
   const read = async (whom: string) => {
     await form.locator('[data-field="command"]').focus();
-    await form.locator('[data-field="kind"]').selectOption("read");
+    await chooseOption(form.locator('[data-field="kind"]'), "read");
     await lab.submit("x", whom);
     await expect(last).toContainText("x = 7");
     await expect(last).toContainText("read after entry");
@@ -381,7 +381,7 @@ test("the page says why a read was allowed: at the leader, at a follower, and by
   await page.keyboard.press("Escape");
   await lab.leader();
   await form.locator('[data-field="command"]').focus();
-  await form.locator('[data-field="kind"]').selectOption("write");
+  await chooseOption(form.locator('[data-field="kind"]'), "write");
   await lab.submit("set x 7", "leader");
   await expect(last).toContainText("committed: x = 7");
   await read("leader");
@@ -392,9 +392,8 @@ test("automatic snapshots keep the logs short", long, async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
   await page.locator("body").press("o");
-  const dial = (name: string) => page.locator(`[data-command="${name}"]`);
-  await dial("snapshot-every").fill("3");
-  await dial("snapshot-keep").fill("0");
+  await dragSlider(lab.command("snapshot-every"), 3);
+  await dragSlider(lab.command("snapshot-keep"), 0);
   await page.keyboard.press("Escape");
   const leader = await lab.leader();
   for (const value of [1, 2, 3, 4]) await lab.submit(`set x ${value}`, leader);

@@ -119,7 +119,7 @@ test("a tab keeps its version while another tab switches to the new one", async 
   await other.page.locator('[data-place="gallery"]').click();
   await expect(other.page.locator("[data-card]").first()).toBeVisible();
   await other.page.keyboard.press("Escape");
-  await Promise.all([other.page.waitForEvent("load"), other.page.locator(offer).click()]);
+  await Promise.all([other.page.waitForEvent("load"), other.page.locator(offer).press("Enter")]);
   await expect(other.nodes()).toHaveCount(5);
 
   // The old version is deleted once only one tab is open.

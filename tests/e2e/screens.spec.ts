@@ -48,7 +48,7 @@ for (const nodes of [3, 5, 7, 9, 11]) {
       await lab.node("B").click();
       await look(lab, name("selected"), nodes);
       await lab.command("stop").click();
-      await lab.link("A-C").dispatchEvent("click");
+      await lab.clickLink("A-C");
       await page.keyboard.press("Escape");
       await look(lab, name("broken"), nodes);
       await lab.timeline().focus();

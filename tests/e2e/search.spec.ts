@@ -1,6 +1,6 @@
 // The search for a run in a worker: it opens what it finds, stops immediately when cancelled, and does not delay frames.
 import { countFrames, frameTime } from "./frames.ts";
-import { expect, longAlone, test, type Lab } from "./lab.ts";
+import { chooseOption, expect, longAlone, test, type Lab } from "./lab.ts";
 
 const dialog = (lab: Lab) => lab.page.locator('[data-dialog="find"]');
 const state = (lab: Lab) => dialog(lab).locator("[data-find]");
@@ -8,8 +8,8 @@ const state = (lab: Lab) => dialog(lab).locator("[data-find]");
 async function seek(lab: Lab, goal: string, rule = ""): Promise<void> {
   await lab.page.locator("body").press("/");
   await expect(dialog(lab)).toBeVisible();
-  if (rule) await dialog(lab).locator('[data-field="rule"]').selectOption(rule);
-  await dialog(lab).locator('[data-field="goal"]').selectOption(goal);
+  if (rule) await chooseOption(dialog(lab).locator('[data-field="rule"]'), rule);
+  await chooseOption(dialog(lab).locator('[data-field="goal"]'), goal);
   await lab.command("find-begin").click();
 }
 
@@ -148,7 +148,7 @@ test("a running search does not make frames slower @measure", async ({ lab, page
   await lab.open({ speed: "1/50" });
   await lab.leader();
   await page.locator("body").press("/");
-  await dialog(lab).locator('[data-field="goal"]').selectOption("election-safety");
+  await chooseOption(dialog(lab).locator('[data-field="goal"]'), "election-safety");
   const without = [await frameTime(page), await frameTime(page)];
   await lab.command("find-begin").click();
   await expect.poll(() => tried(lab), { timeout: 20_000 }).toBeGreaterThan(0);

@@ -1,5 +1,5 @@
 // Moving through time: steps by event and by message, jumps, and the timeline, which can be dragged and zoomed.
-import { expect, long, test, type Lab } from "./lab.ts";
+import { chooseOption, expect, long, test, type Lab } from "./lab.ts";
 
 /** A run with a leader, a committed command and a stopped node, paused at its end. */
 async function eventful(lab: Lab): Promise<void> {
@@ -36,14 +36,10 @@ test("stepping by event and by message works in both directions", long, async ({
 test("jump buttons go to the previous and the next election, commit and action", async ({ lab, page }) => {
   await eventful(lab);
   const jump = page.locator('[data-field="jump"]');
-  for (const [place, name] of [
-    [0, "election"],
-    [1, "commit"],
-    [2, "action"],
-  ] as const) {
+  for (const name of ["election", "commit", "action"]) {
     await lab.command("live").or(lab.command("go-live")).first().isVisible();
     await page.locator("body").press("End");
-    await jump.selectOption({ index: place });
+    await chooseOption(jump, name);
     const end = await clock(lab);
     await lab.command(`${name}-back`).click();
     await lab.command(`${name}-back`).click();
@@ -54,7 +50,7 @@ test("jump buttons go to the previous and the next election, commit and action",
     await lab.command(`${name}-back`).click();
     expect(await clock(lab), name).toBe(earlier);
   }
-  await jump.selectOption({ index: 3 });
+  await chooseOption(jump, "broken law");
   await lab.command("broken-back").click();
   await expect(page.getByText("There is no earlier broken law.")).toBeVisible();
 });

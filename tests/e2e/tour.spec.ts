@@ -334,7 +334,10 @@ test("a challenge refuses actions that it does not allow, and names the allowed 
   await expect(page.locator('[data-form="submit"]')).toHaveCount(0);
   await lab.node("A").click();
   await expect(lab.command("stop")).toHaveAttribute("title", "Not part of this challenge. Allowed: cut and mend links.");
-  await lab.command("stop").click({ force: true });
+  // Playwright would wait for `aria-disabled` to go away. The mouse still clicks the button.
+  await lab.command("stop").hover();
+  await page.mouse.down();
+  await page.mouse.up();
   await expect(notice).toContainText("Allowed: cut and mend links.");
   expect(await findings(lab)).toEqual([]);
   // Closing the notice must not move the caption. The next allowed action closes the notice too.

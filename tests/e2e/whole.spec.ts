@@ -168,7 +168,8 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
     await expect(page.locator("dialog[open]"), name).toHaveCount(0);
   }
   // Space must not activate the link that was just clicked: that would mend it.
-  await lab.link("A-B").locator(".hit").click({ force: true });
+  await lab.pause();
+  await lab.clickLink("A-B");
   await expect(lab.link("A-B")).toHaveAttribute("data-cut", "both");
   const before = await playing();
   await page.keyboard.press(" ");
