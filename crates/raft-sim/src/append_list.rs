@@ -51,7 +51,8 @@ impl<T> AppendList<T> {
     /// Position that the next item will have.
     #[must_use]
     pub(crate) fn end(&self) -> u64 {
-        self.start + (self.full() * CHUNK + self.tail.len()) as u64
+        self.start
+            .saturating_add((self.full() * CHUNK + self.tail.len()) as u64)
     }
 
     #[must_use]
@@ -165,7 +166,7 @@ impl<T> AppendList<T> {
     /// Drops the oldest chunks while at least `keep` items remain.
     pub(crate) fn drop_oldest(&mut self, keep: u64) {
         while self.len() >= keep.saturating_add(CHUNK as u64) && self.drop_chunk() {
-            self.start += CHUNK as u64;
+            self.start = self.start.saturating_add(CHUNK as u64);
         }
     }
 

@@ -59,7 +59,7 @@ impl Language {
             return self.number(&Micros((micros + 500) / 1_000 * 1_000));
         }
         // `Micros` formats only as milliseconds, so format a thousandth of the duration and replace the unit.
-        let seconds = Micros((micros + 5_000) / 10_000 * 10).to_string();
+        let seconds = Micros(micros.saturating_add(5_000) / 10_000 * 10).to_string();
         self.number(&seconds.replace(" ms", " s"))
     }
 

@@ -42,8 +42,8 @@ pub struct Figures {
 impl Figures {
     /// Adds the metrics of other runs.
     pub fn merge(&mut self, other: &Self) {
-        self.runs += other.runs;
-        self.committed += other.committed;
+        self.runs = self.runs.saturating_add(other.runs);
+        self.committed = self.committed.saturating_add(other.committed);
         self.elections.merge(&other.elections);
         self.commits.merge(&other.commits);
         self.answers.merge(&other.answers);

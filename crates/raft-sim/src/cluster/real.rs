@@ -214,14 +214,14 @@ impl Cluster {
         server.take_over(state.clone());
         server.applied_hash = server.disk.hash_at(state.applied_index()).unwrap_or_default();
         if let Some(restarts) = started {
-            server.incarnation = restarts + 1;
+            server.incarnation = restarts.saturating_add(1);
             let (term, last) = (state.term(), state.log().last());
             let what = EventKind::Started { restarts, term, last };
             let event = self.record(Some(node), what, Causes::NONE);
             self.drain(node, event);
         } else if let Some(server) = self.server_mut(node) {
             server.seen = server.state();
-            server.revision += 1;
+            server.revision = server.revision.saturating_add(1);
         }
     }
 

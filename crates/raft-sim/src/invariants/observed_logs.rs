@@ -207,7 +207,7 @@ impl LogHashes {
     }
 
     pub(crate) fn insert(&mut self, index: Index, term: Term, hash: u64) {
-        if self.first.end() + 1 == index.0 {
+        if self.first.end().checked_add(1) == Some(index.0) {
             self.first.push((term, hash));
         } else {
             self.others.insert((index, term), hash);

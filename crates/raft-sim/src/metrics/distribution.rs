@@ -22,22 +22,27 @@ pub struct Distribution {
 impl Distribution {
     /// Adds one value.
     pub fn add(&mut self, number: u64) {
-        *self.counts.get_or_insert_with(rounded(number), Default::default) += 1;
-        self.sum += u128::from(number);
+        self.count(rounded(number), 1);
+        self.sum = self.sum.saturating_add(u128::from(number));
+    }
+
+    fn count(&mut self, number: u64, times: u64) {
+        let count = self.counts.get_or_insert_with(number, Default::default);
+        *count = count.saturating_add(times);
     }
 
     /// Adds all values of another distribution.
     pub fn merge(&mut self, other: &Self) {
         for (number, count) in other.counts.iter() {
-            *self.counts.get_or_insert_with(*number, Default::default) += count;
+            self.count(*number, *count);
         }
-        self.sum += other.sum;
+        self.sum = self.sum.saturating_add(other.sum);
     }
 
     /// Number of values.
     #[must_use]
     pub fn len(&self) -> u64 {
-        self.counts.values().sum()
+        self.counts.values().copied().fold(0, u64::saturating_add)
     }
 
     /// Returns `true` if there are no values.
@@ -54,9 +59,9 @@ impl Distribution {
         let wanted = (self.len().saturating_mul(part.min(1_000)))
             .div_ceil(1_000)
             .max(1);
-        let mut seen = 0;
+        let mut seen = 0_u64;
         self.counts.iter().find_map(|(number, count)| {
-            seen += count;
+            seen = seen.saturating_add(*count);
             (seen >= wanted).then_some(*number)
         })
     }

@@ -169,7 +169,11 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
             first,
             entries: count,
         } => {
-            let which = entries(language, first.0, (first.0 + count).saturating_sub(1));
+            let which = entries(
+                language,
+                first.0,
+                first.0.saturating_add(*count).saturating_sub(1),
+            );
             telling(
                 who,
                 told!(

@@ -188,7 +188,7 @@ pub(super) fn role(
             language,
             "starts a pre-vote for term {}",
             "startet eine Vorabstimmung für Term {}",
-            term + 1
+            term.saturating_add(1)
         ),
         (Role::Leader, Role::Follower) => language.choose("steps down", "tritt zurück").into(),
         (Role::Candidate, Role::Follower) => language

@@ -180,12 +180,12 @@ impl CoverageMarks {
     /// Adds the counts of another run.
     pub fn add(&mut self, other: &Self) {
         for (count, more) in self.0.iter_mut().zip(other.0) {
-            *count += more;
+            *count = count.saturating_add(more);
         }
     }
 
     pub(super) const fn mark(&mut self, mark: CoverageMark) {
-        self.0[mark as usize] += 1;
+        self.0[mark as usize] = self.0[mark as usize].saturating_add(1);
     }
 }
 

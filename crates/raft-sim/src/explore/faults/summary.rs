@@ -30,14 +30,14 @@ impl FaultRunSummary {
 
     /// Adds a finished run.
     pub fn count(&mut self, run: &FaultRun) {
-        self.storms += 1;
+        self.storms = self.storms.saturating_add(1);
         match run.outcome() {
             FaultRunOutcome::Held => {}
-            FaultRunOutcome::Broken => self.broken += 1,
-            FaultRunOutcome::Void => self.void += 1,
+            FaultRunOutcome::Broken => self.broken = self.broken.saturating_add(1),
+            FaultRunOutcome::Void => self.void = self.void.saturating_add(1),
         }
-        self.events += run.events();
-        self.simulated += run.cluster().now().0;
+        self.events = self.events.saturating_add(run.events());
+        self.simulated = self.simulated.saturating_add(run.cluster().now().0);
         self.times.add(run.marks());
         for mark in CoverageMark::ALL
             .into_iter()
@@ -49,11 +49,11 @@ impl FaultRunSummary {
 
     /// Adds the numbers of another summary, for example from another machine.
     pub fn add(&mut self, other: &Self) {
-        self.storms += other.storms;
-        self.broken += other.broken;
-        self.void += other.void;
-        self.events += other.events;
-        self.simulated += other.simulated;
+        self.storms = self.storms.saturating_add(other.storms);
+        self.broken = self.broken.saturating_add(other.broken);
+        self.void = self.void.saturating_add(other.void);
+        self.events = self.events.saturating_add(other.events);
+        self.simulated = self.simulated.saturating_add(other.simulated);
         self.times.add(&other.times);
         self.storms_with.add(&other.storms_with);
     }
@@ -61,8 +61,10 @@ impl FaultRunSummary {
     /// Returns the marks that too few runs have reached. Marks for extreme profiles count only if there were
     /// runs with such profiles.
     pub fn missed(&self) -> impl Iterator<Item = CoverageMark> {
-        let reached =
-            |mark: &CoverageMark| self.storms_with.of(*mark) * 1_000 >= self.storms * Self::REACHED_PER_MILLE;
+        let reached = |mark: &CoverageMark| {
+            u128::from(self.storms_with.of(*mark)) * 1_000
+                >= u128::from(self.storms) * u128::from(Self::REACHED_PER_MILLE)
+        };
         let corners = self.storms_with.of(CoverageMark::OrderLate) > 0;
         let counts = move |mark: &CoverageMark| corners || !CoverageMark::OF_CORNERS.contains(mark);
         CoverageMark::ALL
@@ -76,7 +78,7 @@ impl FaultRunSummary {
     pub fn outcome(&self) -> FaultRunOutcome {
         if self.broken > 0 {
             FaultRunOutcome::Broken
-        } else if self.storms == 0 || self.missed().next().is_some() || self.void * 10 > self.storms {
+        } else if self.storms == 0 || self.missed().next().is_some() || self.void > self.storms / 10 {
             FaultRunOutcome::Void
         } else {
             FaultRunOutcome::Held
@@ -128,6 +130,21 @@ mod tests {
         assert_eq!(tally.outcome(), FaultRunOutcome::Held);
         tally.storms_with.mark(CoverageMark::OrderLate);
         assert!(tally.missed().eq([CoverageMark::OrderLate]));
+    }
+
+    #[test]
+    fn summaries_from_files_with_huge_numbers_saturate() {
+        let most = u64::MAX;
+        let marks = format!(r#"{{"a crash":{most}}}"#);
+        let text = format!(
+            r#"{{"storms":{most},"broken":0,"void":{most},"events":{most},"simulated":{most},"times":{marks},"storms_with":{marks}}}"#
+        );
+        let part: FaultRunSummary = serde_json::from_str(&text).unwrap();
+        let mut sum = part.clone();
+        sum.add(&part);
+        assert_eq!(sum, part);
+        assert!(!sum.missed().any(|mark| mark == CoverageMark::Crash));
+        assert_eq!(sum.outcome(), FaultRunOutcome::Void);
     }
 
     #[test]

@@ -295,7 +295,7 @@ impl Pass {
                 *one = Some(one.map_or(0, |at| at + 1));
             }
             Self::Seeds { seed } => {
-                *seed = if accepted { best.seed } else { *seed + 1 };
+                *seed = if accepted { best.seed } else { seed.wrapping_add(1) };
             }
         }
     }
@@ -315,7 +315,7 @@ fn sooner(actions: &[Stamped], from: usize, part: u64) -> Option<Vec<Stamped>> {
     let gap = at
         .since(previous.map_or(Instant::ZERO, |previous| previous.stamp.at))
         .0;
-    let less = gap - gap * part / PARTS;
+    let less = gap - gap.saturating_mul(part) / PARTS;
     // Shorten by a multiple of 100, 10 or 1 ms if possible, so that times that are round numbers stay round.
     let grain = [100_000, 10_000, 1_000]
         .into_iter()
