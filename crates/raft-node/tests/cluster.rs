@@ -267,10 +267,14 @@ fn added_node_votes_and_removed_node_does_not() {
     }
     let second = &cluster.nodes[&NodeId(2)];
     submit(second, 8);
-    second
+    // The new leader refuses until node 3 has answered it.
+    while let Err(error) = second
         .change_members(Change::one(Step::Remove(first)))
         .wait_for(LIMIT)
-        .unwrap();
+    {
+        assert!(Instant::now() < until, "{error}");
+        thread::sleep(Duration::from_millis(20));
+    }
     cluster.kill(first);
     assert_eq!(read(&cluster.nodes[&NodeId(3)]), [7, 8]);
     let members = cluster.nodes[&NodeId(3)].status().wait().unwrap().configuration;

@@ -19,6 +19,8 @@ use std::time::{Duration, Instant};
 
 /// The time limit for a new member to receive the log.
 const CATCH_UP: Duration = Duration::from_secs(600);
+/// The time limit for a new leader to hear from the other voters.
+const NEW_LEADER: Duration = Duration::from_secs(2);
 /// Interval between two reports about a member that cannot vote yet.
 const REPORT: Duration = Duration::from_secs(5);
 
@@ -83,7 +85,7 @@ fn list_or_change(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
                     "node {node} is not a member: `raftarium members` lists them"
                 )));
             }
-            client.post(None, "/v1/members", &object!({ "remove": node }))?;
+            remove(&client, *node)?;
             say!("Node {node} is no longer a member: stop it and keep its number unused.");
         }
         Some(Change::Add {
@@ -140,6 +142,18 @@ fn check_runs(node: u32, address: &str, description: &Path) -> Result<(), Error>
             description.display()
         ))),
         _ => Ok(()),
+    }
+}
+
+/// Removes a member. A leader that has just been elected refuses until the other voters have answered it.
+fn remove(client: &Client<'_>, node: u32) -> Result<(), Error> {
+    let until = Instant::now() + NEW_LEADER;
+    loop {
+        let response = client.send(None, "/v1/members", &object!({ "remove": node }))?;
+        if response.status().as_u16() != 503 || Instant::now() > until {
+            return check(response).map(drop);
+        }
+        std::thread::sleep(Duration::from_millis(100));
     }
 }
 
