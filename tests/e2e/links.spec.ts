@@ -297,7 +297,7 @@ test("stored links open the state they were made from, and incompatible ones are
     await expect(lab.nodes().first()).toBeVisible();
     return said;
   };
-  for (const name of ["core-1-members", "core-1-figure-8", "core-1-storm", "core-2-large"]) {
+  for (const name of ["core-1-members", "core-1-figure-8", "core-1-storm", "core-2-storm", "core-3-large"]) {
     const { there } = await open(name);
     await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
     await page.locator("body").press("o");

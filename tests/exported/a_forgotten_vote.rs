@@ -22,7 +22,7 @@ fn a_forgotten_vote() {
 #[rustfmt::skip]
 const RUN: &str = r#"{
   "format": 1,
-  "core": 2,
+  "core": 3,
   "settings": {
     "nodes": 2,
     "election_timeout_min": 150000,

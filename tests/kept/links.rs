@@ -73,7 +73,7 @@ fn assert_plays_as_of_another_core(name: &str, recording: &Recording) {
 }
 
 /// Links whose runs differ in this version, because it fixes a bug that occurs in them.
-const CORRECTED: [&str; 1] = ["core-1-large"];
+const CORRECTED: [&str; 2] = ["core-1-large", "core-2-large"];
 
 #[test]
 fn replayed_web_links_have_their_stored_fingerprints() {
@@ -109,6 +109,16 @@ fn replayed_web_links_have_their_stored_fingerprints() {
         );
     }
     assert_eq!(corrected, CORRECTED);
+}
+
+/// Shows that the corrected bug is the only reason why the run differs.
+#[test]
+fn corrected_link_has_its_stored_fingerprint_if_the_fix_is_switched_off() {
+    let (link, lines) = &stored()["core-2-large"];
+    let off = |settings: &mut Settings| settings.rules.new_timeouts_apply_at_once = false;
+    let mut replay = raft_sim::Replay::of(&link.recording, off).expect("valid settings");
+    assert!(replay.finish(Recording::EVENTS_MAX));
+    assert_eq!(replay.cluster().fingerprint().to_string(), lines["end"]);
 }
 
 /// All kinds of actions in the published schema.
@@ -366,6 +376,23 @@ fn reads() -> Recording {
     })
 }
 
+fn settings() -> Recording {
+    played(Settings::default(), 5, |then| {
+        let leader = then(1_000, vec![]).leader().expect("a leader");
+        let other = if leader == A { B } else { A };
+        let (setting, value) = (raft_sim::NodeSetting::ForwardProposals, 1);
+        then(
+            100,
+            [leader, other]
+                .map(|node| Action::Configure { node, setting, value })
+                .to_vec(),
+        );
+        then(400, submit_all(other, &["set x 5"]));
+        let change = Change::one(Step::Remove(other));
+        then(400, vec![Action::ChangeMembersChecked { node: leader, change }]);
+    })
+}
+
 /// Returns the longest run with random faults that fits into a link.
 fn large() -> Recording {
     let fits = |recording: &Recording| {
@@ -417,6 +444,12 @@ fn new_links() -> Vec<NewLink> {
             "reads",
             "reads by lease, and commands that a follower passes on",
             reads(),
+            None,
+        ),
+        (
+            "settings",
+            "two nodes get a new setting, and one of them is removed",
+            settings(),
             None,
         ),
         (

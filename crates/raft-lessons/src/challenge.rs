@@ -103,7 +103,10 @@ impl Kind {
             | Action::Unsuspend { .. } => Self::Pause,
             Action::TimeOut { .. } | Action::ForgetLeader { .. } => Self::TimeOut,
             Action::Submit { .. } => Self::Submit,
-            Action::AddNode | Action::ChangeMembers { .. } | Action::Transfer { .. } => Self::Members,
+            Action::AddNode
+            | Action::ChangeMembers { .. }
+            | Action::ChangeMembersChecked { .. }
+            | Action::Transfer { .. } => Self::Members,
             Action::TakeSnapshot { .. } | Action::Compact { .. } => Self::Snapshot,
             Action::DropMessage { .. }
             | Action::DeliverMessage { .. }
@@ -113,6 +116,7 @@ impl Kind {
             | Action::SetAllLinks { .. }
             | Action::SetDisk { .. }
             | Action::SetTiming { .. }
+            | Action::Configure { .. }
             | Action::SetClock { .. }
             | Action::JumpClock { .. }
             | Action::StallDisk { .. }

@@ -9,7 +9,7 @@ mod serialized;
 
 use crate::id::{MessageName, letter};
 use crate::kv::CommandError;
-use crate::settings::{ClockSettings, DiskSettings, LinkSettings, SettingsError, Timing};
+use crate::settings::{ClockSettings, DiskSettings, LinkSettings, NodeSetting, SettingsError, Timing};
 use raft::{Change, ChangeError, InputError, Micros, NodeId, TransferError};
 use serde::{Deserialize, Serialize};
 use serialized::SerializedAction;
@@ -127,7 +127,7 @@ pub enum Action {
     /// Add a node with the next free number and an empty disk. It becomes a member only through a membership
     /// change.
     AddNode,
-    /// Ask the leader for a membership change (§6).
+    /// Ask the leader for a membership change (§6), even if it leaves no majority that answers.
     ChangeMembers {
         /// The node to ask, which must be the leader.
         node: NodeId,
@@ -228,6 +228,23 @@ pub enum Action {
     TearWrite {
         /// The node to crash.
         node: NodeId,
+    },
+    /// Change one setting of a node's Raft core. The new value also applies after a restart.
+    Configure {
+        /// The node whose setting changes. It may be stopped.
+        node: NodeId,
+        /// The setting to change.
+        setting: NodeSetting,
+        /// The new value: 0 or 1 for a switch, microseconds for a duration.
+        value: u64,
+    },
+    /// Like [`Action::ChangeMembers`], but the leader refuses the change unless a majority of the new voters
+    /// answers, as a real node does.
+    ChangeMembersChecked {
+        /// The node to ask, which must be the leader.
+        node: NodeId,
+        /// The nodes to add, promote, demote or remove.
+        change: Change,
     },
 }
 
@@ -395,6 +412,7 @@ pub(crate) fn one_of_each() -> Vec<Action> {
         "timing": {"election_timeout_min": 150_000, "election_timeout_max": 300_000, "heartbeat_interval": 50_000},
         "clock": {"per_million": 1_100_000},
         "within": 1_500_000, "by": 5_000,
+        "setting": "lease_reads", "value": 1,
     });
     let example = |deed: String| {
         let mut written = serde_json::json!({ "do": deed });

@@ -54,7 +54,7 @@ pub(crate) enum ScheduledEvent {
     /// Log entries that a node had dropped from memory have been read from its disk.
     Load(NodeId, LoadId),
     /// The deadline for recovery passes. The field is the event of the
-    /// [`AwaitLife`](crate::Action::AwaitLife) action that set it.
+    /// [`AwaitLife`](crate::Action::AwaitLife) or membership change that set it.
     RecoveryDue(EventId),
 }
 
@@ -80,6 +80,8 @@ pub struct Cluster {
     violations: Vec<(EventId, Violation)>,
     /// Pending recovery deadlines, keyed by the event of the action that set them.
     awaited: SortedMap<EventId, invariant_checks::liveness::Awaited>,
+    /// `true` once a leader has accepted a checked change although no majority of the new voters answered.
+    has_accepted_unsafe_change: bool,
     fingerprint: Fingerprint,
     /// Set if the cluster began as a replay of a real one.
     real: Option<Box<real::RealCluster>>,
@@ -111,6 +113,7 @@ impl Cluster {
             checker: InvariantChecker::new(settings.nodes, settings.client.sessions),
             violations: Vec::new(),
             awaited: SortedMap::new(),
+            has_accepted_unsafe_change: false,
             fingerprint: Fingerprint::START,
             real: None,
             settings,

@@ -174,7 +174,7 @@ pub(crate) enum Slot<'a> {
 }
 
 impl Slot<'_> {
-    fn get(&self) -> u64 {
+    pub(crate) fn get(&self) -> u64 {
         match self {
             Self::Long(value) => **value,
             Self::Short(value) => u64::from(**value),

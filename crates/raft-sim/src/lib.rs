@@ -60,8 +60,8 @@ pub use run::recording::{
 pub use run::replay::Replay;
 pub use run::timeline::{Direction, JumpTo, Milestone, Place, Reign, Stride, Timeline};
 pub use settings::{
-    ClientSettings, ClockSettings, DiskSettings, HostRules, Limits, LinkSettings, OPENING_SEED, ReadSettings,
-    Settings, SettingsError, SnapshotSettings, Timing,
+    ClientSettings, ClockSettings, DiskSettings, HostRules, Limits, LinkSettings, NodeSetting, OPENING_SEED,
+    ReadSettings, Settings, SettingsError, SnapshotSettings, Timing,
 };
 pub use story::export;
 

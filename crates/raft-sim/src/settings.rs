@@ -7,11 +7,14 @@ mod bytes;
 mod environment;
 mod features;
 mod host_rules;
+mod node;
 
 pub use environment::{ClientSettings, DiskSettings, LinkSettings};
 pub(crate) use features::check_count;
 pub use features::{ClockSettings, Limits, ReadSettings, SnapshotSettings, Timing};
 pub use host_rules::HostRules;
+pub use node::NodeSetting;
+pub(crate) use node::ValueKind;
 
 pub(crate) use bytes::Row;
 pub(crate) use environment::check_span;

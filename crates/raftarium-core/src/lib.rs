@@ -183,7 +183,7 @@ extern crate std;
 
 /// The version of the node's behaviour. It is increased when a change to the code makes the same inputs lead
 /// to different outputs. So a recording of inputs should contain this version.
-pub const VERSION: u32 = 2;
+pub const VERSION: u32 = 3;
 
 mod causes;
 mod client;

@@ -6,11 +6,11 @@ use super::serialized::{ActionKind, SerializedAction};
 use crate::encoding::{PackError, Packer, Unpacker};
 use crate::id::{Endpoint, MessageName};
 use crate::kv::COMMAND_BYTES_MAX;
-use crate::settings::{Row, Settings};
+use crate::settings::{NodeSetting, Row, Settings};
 use raft::{Change, Micros, NodeId, Step, Transition};
 
 /// Number of optional fields in a [`SerializedAction`].
-const PARTS: u32 = 13;
+const PARTS: u32 = 15;
 
 impl Action {
     /// Largest number of groups in a partition, and of nodes in a group.
@@ -25,7 +25,9 @@ impl Action {
                 groups.len() <= Self::GROUPS_MAX && groups.iter().all(|group| group.len() <= Self::GROUPS_MAX)
             }
             Self::Submit { command, .. } => command.len() <= COMMAND_BYTES_MAX as usize,
-            Self::ChangeMembers { change, .. } => change.steps().len() <= Self::STEPS_MAX,
+            Self::ChangeMembers { change, .. } | Self::ChangeMembersChecked { change, .. } => {
+                change.steps().len() <= Self::STEPS_MAX
+            }
             Self::Stop { .. }
             | Self::Restart { .. }
             | Self::Pause { .. }
@@ -58,7 +60,8 @@ impl Action {
             | Self::AwaitLife { .. }
             | Self::JumpClock { .. }
             | Self::DelayMessage { .. }
-            | Self::TearWrite { .. } => true,
+            | Self::TearWrite { .. }
+            | Self::Configure { .. } => true,
         }
     }
 
@@ -78,6 +81,8 @@ impl Action {
             clock,
             within,
             by,
+            setting,
+            value,
         } = self.clone().into();
         packer.number(deed as u64);
         let parts: [bool; PARTS as usize] = [
@@ -94,6 +99,8 @@ impl Action {
             clock.is_some(),
             within.is_some(),
             by.is_some(),
+            setting.is_some(),
+            value.is_some(),
         ];
         packer.number(
             (0..)
@@ -138,6 +145,12 @@ impl Action {
         for span in [within, by].into_iter().flatten() {
             packer.number(span.0);
         }
+        for number in [setting.map(|setting| setting as u64), value]
+            .into_iter()
+            .flatten()
+        {
+            packer.number(number);
+        }
     }
 
     pub(crate) fn unpack(from: &mut Unpacker<'_>) -> Result<Self, PackError> {
@@ -166,6 +179,8 @@ impl Action {
             clock: has(10).then(|| Row::unpack(from)).transpose()?,
             within: has(11).then(|| from.number().map(Micros)).transpose()?,
             by: has(12).then(|| from.number().map(Micros)).transpose()?,
+            setting: has(13).then(|| unpack_setting(from)).transpose()?,
+            value: has(14).then(|| from.number()).transpose()?,
         };
         written
             .try_into()
@@ -193,6 +208,12 @@ fn unpack_message(from: &mut Unpacker<'_>) -> Result<MessageName, PackError> {
         to: unpack_endpoint(from)?,
         count: from.number()?,
     })
+}
+
+fn unpack_setting(from: &mut Unpacker<'_>) -> Result<NodeSetting, PackError> {
+    let place = usize::try_from(from.number()?).ok();
+    let setting = place.and_then(|place| NodeSetting::ALL.get(place));
+    setting.copied().ok_or(PackError::Unknown("a setting of a node"))
 }
 
 fn unpack_command(from: &mut Unpacker<'_>) -> Result<String, PackError> {

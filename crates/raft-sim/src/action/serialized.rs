@@ -3,7 +3,7 @@
 
 use super::Action;
 use crate::id::{Endpoint, MessageName};
-use crate::settings::{ClockSettings, DiskSettings, LinkSettings, Timing};
+use crate::settings::{ClockSettings, DiskSettings, LinkSettings, NodeSetting, Timing};
 use raft::{Change, Micros, NodeId, Step};
 use serde::{Deserialize, Serialize};
 
@@ -60,6 +60,8 @@ action_kinds! {
     JumpClock,
     DelayMessage,
     TearWrite,
+    Configure,
+    ChangeMembersChecked,
 }
 
 /// An action as it is serialized. Only the fields that its kind needs are set.
@@ -94,6 +96,10 @@ pub(super) struct SerializedAction {
     pub(super) within: Option<Micros>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) by: Option<Micros>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) setting: Option<NodeSetting>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) value: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -121,6 +127,8 @@ impl SerializedAction {
             clock: None,
             within: None,
             by: None,
+            setting: None,
+            value: None,
         }
     }
 
@@ -222,6 +230,15 @@ impl From<Action> for SerializedAction {
                 ..Self::about(ActionKind::DelayMessage, name)
             },
             Action::TearWrite { node } => Self::at(ActionKind::TearWrite, node),
+            Action::Configure { node, setting, value } => Self {
+                setting: Some(setting),
+                value: Some(value),
+                ..Self::at(ActionKind::Configure, node)
+            },
+            Action::ChangeMembersChecked { node, change } => Self {
+                change: Some(change),
+                ..Self::at(ActionKind::ChangeMembersChecked, node)
+            },
         }
     }
 }
@@ -383,5 +400,14 @@ fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError>
             by: need(&mut written.by, "by")?,
         },
         ActionKind::TearWrite => Action::TearWrite { node: node(written)? },
+        ActionKind::Configure => Action::Configure {
+            node: node(written)?,
+            setting: need(&mut written.setting, "setting")?,
+            value: need(&mut written.value, "value")?,
+        },
+        ActionKind::ChangeMembersChecked => Action::ChangeMembersChecked {
+            node: node(written)?,
+            change: need(&mut written.change, "change")?,
+        },
     })
 }

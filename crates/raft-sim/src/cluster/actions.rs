@@ -77,7 +77,9 @@ impl Cluster {
             }
             Action::DelayMessage { name, by } => self.delay(name, by),
             Action::AddNode => self.add_node(event),
-            Action::ChangeMembers { node, change } => self.change_members(node, &change, event),
+            Action::ChangeMembers { node, change } => self.change_members(node, &change, false, event),
+            Action::ChangeMembersChecked { node, change } => self.change_members(node, &change, true, event),
+            Action::Configure { node, setting, value } => self.configure(node, setting, value, event),
             Action::Transfer { node, to } => self.transfer(node, to, event),
             Action::TakeSnapshot { node } => self.take_snapshot(node, causes),
             Action::Compact { node } => {

@@ -48,7 +48,7 @@ impl Cluster {
     /// connected, because the cluster cannot recover then. Called whenever a node sends a message or stops.
     pub(super) fn check_majority(&mut self) {
         if !self.awaited.is_empty() && !self.has_connected_majority() {
-            self.awaited.clear();
+            self.awaited.retain(|_, awaited| awaited.is_unconditional);
         }
     }
 

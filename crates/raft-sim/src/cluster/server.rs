@@ -13,7 +13,7 @@ use crate::action::Running;
 use crate::append_list::AppendList;
 use crate::id::{EventId, SubmissionId};
 use crate::kv::{ApplyOutcome, Replica};
-use crate::settings::{Settings, Timing};
+use crate::settings::{NodeSetting, Settings, Timing};
 use crate::sorted::SortedMap;
 use clock::NodeClock;
 use raft::{Index, InputId, Instant, LoadId, Micros, Node, NodeId, Term, Ticket};
@@ -86,9 +86,14 @@ pub(crate) struct Server {
     pub(crate) tickets: SortedMap<Ticket, PendingRequest>,
     /// Timeouts that the user set for this node, if any.
     pub(crate) timing: Option<Timing>,
+    /// The other settings in which this node differs from the run.
+    pub(crate) overrides: SortedMap<NodeSetting, u64>,
     /// Longest time for which this node may have promised a leader not to vote for another node. Includes
-    /// promises from before a restart. It is the largest `election_timeout_min` that the node has had.
+    /// promises from before a restart. It is the largest `election_timeout_min` that the node has had with
+    /// leases on.
     pub(crate) promise_max: Micros,
+    /// When the last Raft message from each node arrived, on this node's clock. Indexed by node number.
+    pub(crate) heard: [Option<Instant>; Settings::NODES_MAX as usize + 1],
     /// The node's own snapshot while it is being written.
     pub(crate) taking: Option<SnapshotWrite>,
     /// Entries that are being read from disk.
@@ -142,7 +147,13 @@ impl Server {
             waiting: VecDeque::new(),
             tickets: SortedMap::new(),
             timing: None,
-            promise_max: settings.election_timeout_min,
+            overrides: SortedMap::new(),
+            promise_max: if settings.reads.lease {
+                settings.election_timeout_min
+            } else {
+                Micros::ZERO
+            },
+            heard: [None; Settings::NODES_MAX as usize + 1],
             taking: None,
             loading: SortedMap::new(),
             received: None,
@@ -177,7 +188,7 @@ impl Server {
     pub(crate) fn note_input(&mut self, event: EventId) {
         let Some(node) = &self.node else { return };
         let InputId(last) = node.last_input();
-        while self.events.end() <= last {
+        for _ in self.events.end()..=last {
             self.events.push(event);
         }
         self.events.drop_oldest(INPUTS_MAX);
@@ -201,7 +212,7 @@ impl Server {
 
     /// Replaces the Raft core with that of a real node.
     pub(crate) fn take_over(&mut self, node: Node) {
-        self.events = AppendList::starting_at(node.last_input().0 + 1);
+        self.events = AppendList::starting_at(node.last_input().0.saturating_add(1));
         self.node = Some(node);
     }
 
@@ -230,7 +241,7 @@ impl Server {
         self.events = AppendList::starting_at(1);
         self.applying.clear();
         self.applied_hash = 0;
-        self.revision += 1;
+        self.revision = self.revision.saturating_add(1);
         self.revision_before = self.revision;
     }
 

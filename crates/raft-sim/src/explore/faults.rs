@@ -30,6 +30,7 @@ mod draws;
 mod extreme_profiles;
 mod failure;
 mod leases;
+mod operator;
 mod profile;
 mod random_faults;
 mod random_profiles;
@@ -87,6 +88,7 @@ pub struct FaultRun {
     /// write has begun.
     awaited_write: Option<(bool, u64)>,
     scenario: RunningScenario,
+    rollout: Option<operator::Rollout>,
     /// Nodes that stay broken until the end of the run.
     lost: Vec<NodeId>,
     workload: Workload,
@@ -183,6 +185,7 @@ impl FaultRun {
             planned: 0,
             awaited_write: None,
             scenario: RunningScenario::default(),
+            rollout: None,
             lost: Vec::new(),
             workload: Workload::default(),
             observer: CoverageObserver::default(),
@@ -283,7 +286,7 @@ impl FaultRun {
             self.mark(CoverageMark::IdleStretch);
         }
         let until = self.until(2_000, 6_000);
-        let end = Instant(self.length.0.max(self.cluster.now().0 + 500_000));
+        let end = Instant(self.length.0.max(self.cluster.now().0.saturating_add(500_000)));
         self.phase = Phase::Faults(until.min(end));
         self.next_drawn(5, 300);
     }

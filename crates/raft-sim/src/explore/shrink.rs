@@ -294,8 +294,7 @@ impl Shrink {
         let violation = violation_at(cluster, event).map(|(violation, _)| violation);
         // Without a connected majority, no cluster can recover. Such a run would violate Liveness for a
         // trivial reason, not for the reason in the given run.
-        let hopeless = || !cluster.has_connected_majority();
-        if matches!(violation, Some(Violation::NotAlive { .. })) && hopeless() {
+        if matches!(violation, Some(Violation::NotAlive { .. })) && cluster.is_excused_from_recovery() {
             return None;
         }
         let kind = violation.map(|violation| discriminant(&violation));

@@ -1,6 +1,7 @@
 //! Liveness (§5.2 and §9.3): after all faults are repaired, the cluster elects a leader, the leader commits
 //! an entry of its own term (§8), and clients are answered. The checker cannot know when all faults are
 //! repaired, so an action starts this check: [`Action::AwaitLife`](crate::Action::AwaitLife).
+//! It also starts when a leader accepts a membership change although no majority of the new voters answers.
 
 use super::Violation;
 use crate::id::SubmissionId;

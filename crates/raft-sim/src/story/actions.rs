@@ -5,8 +5,8 @@ use super::messages::message;
 use super::{Importance, Language, Telling, and, command, telling};
 use crate::action::Action;
 use crate::id::letter;
-use crate::settings::{LinkSettings, Timing};
-use raft::{Change, NodeId, Step};
+use crate::settings::{LinkSettings, NodeSetting, Timing, ValueKind};
+use raft::{Change, Micros, NodeId, Step};
 
 /// Describes an action.
 #[must_use]
@@ -83,7 +83,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
             (message(language, *name), says)
         }
         Action::AddNode => (say("a node", "ein Knoten"), say("is added", "kommt hinzu")),
-        Action::ChangeMembers { node, change } => {
+        Action::ChangeMembers { node, change } | Action::ChangeMembersChecked { node, change } => {
             let changes = changes(language, change);
             (
                 name(node),
@@ -144,6 +144,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
             ),
         ),
         Action::SetTiming { node, timing } => (name(node), patience(language, timing)),
+        Action::Configure { node, setting, value } => (name(node), new_setting(language, *setting, *value)),
         Action::SetClock { node, dial } => {
             let percent = percent(language, dial.per_million);
             let says = told!(
@@ -199,13 +200,92 @@ fn link_dials(language: Language, dials: &LinkSettings) -> String {
     says
 }
 
-/// Describes new timeouts. The text says "will use", because a timer that is already running does not change.
+const fn setting_name(language: Language, setting: NodeSetting) -> &'static str {
+    let (english, german) = match setting {
+        NodeSetting::PreVote => ("pre-vote", "Vorabstimmungen"),
+        NodeSetting::CheckQuorum => ("check-quorum", "die Quorum-Prüfung"),
+        NodeSetting::InflightMessagesMax => (
+            "its limit of unanswered appends",
+            "sein Limit für unbeantwortete Append-Nachrichten",
+        ),
+        NodeSetting::InflightBytesMax => (
+            "its limit of bytes in unanswered appends",
+            "sein Limit für Bytes in unbeantworteten Append-Nachrichten",
+        ),
+        NodeSetting::AppendPatience => (
+            "the number of heartbeats before it resends an append",
+            "die Zahl der Heartbeats bis zum erneuten Senden",
+        ),
+        NodeSetting::AnswerCommitNotices => ("replies to commit notices", "Antworten auf Commit-Meldungen"),
+        NodeSetting::CombineCommitNotices => (
+            "the batching of commit notices",
+            "das Bündeln von Commit-Meldungen",
+        ),
+        NodeSetting::AppendBytesMax => (
+            "its limit of bytes per append",
+            "sein Limit für Bytes pro Append-Nachricht",
+        ),
+        NodeSetting::ApplyBytesMax => (
+            "its limit of bytes applied at once",
+            "sein Limit für auf einmal angewendete Bytes",
+        ),
+        NodeSetting::LeaseReads => ("leases", "Leases"),
+        NodeSetting::ClockDriftMax => ("the allowed clock drift", "die erlaubte Abweichung der Uhren"),
+        NodeSetting::EarlierPromiseMax => (
+            "the time without votes after a restart",
+            "die Zeit ohne Stimmabgabe nach einem Neustart",
+        ),
+        NodeSetting::UncommittedBytesMax => (
+            "its limit of uncommitted bytes",
+            "sein Limit für nicht committete Bytes",
+        ),
+        NodeSetting::DiskStallMax => (
+            "its time limit for disk writes",
+            "sein Zeitlimit für Schreibvorgänge",
+        ),
+        NodeSetting::PromotionLagMax => (
+            "the allowed lag of a promoted learner",
+            "den erlaubten Rückstand bei einer Beförderung",
+        ),
+        NodeSetting::CommandBytesMax => (
+            "its limit of bytes per command",
+            "sein Limit für Bytes pro Befehl",
+        ),
+        NodeSetting::ForwardProposals => ("the forwarding of commands", "das Weiterleiten von Befehlen"),
+        NodeSetting::EntryCacheBytesMax => (
+            "its limit of bytes in the entry cache",
+            "sein Limit für Bytes im Cache der Einträge",
+        ),
+        NodeSetting::ForwardsMax => (
+            "its limit of forwarded commands",
+            "sein Limit für weitergeleitete Befehle",
+        ),
+        NodeSetting::Events => ("event reports", "das Melden von Ereignissen"),
+        NodeSetting::TransitionsMax => (
+            "the length of its role history",
+            "die Länge seiner Rollen-Historie",
+        ),
+    };
+    language.choose(english, german)
+}
+
+fn new_setting(language: Language, setting: NodeSetting, value: u64) -> String {
+    let name = setting_name(language, setting);
+    let value = match setting.kind() {
+        ValueKind::Flag if value == 0 => return told!(language, "turns {name} off", "schaltet {name} aus"),
+        ValueKind::Flag => return told!(language, "turns {name} on", "schaltet {name} ein"),
+        ValueKind::Duration => language.number(&Micros(value)),
+        ValueKind::Number { .. } => language.number(&value),
+    };
+    told!(language, "sets {name} to {value}", "setzt {name} auf {value}")
+}
+
 fn patience(language: Language, timing: &Timing) -> String {
     let (min, max) = (timing.election_timeout_min, timing.election_timeout_max);
     let [shortest, longest, every] = [min, max, timing.heartbeat_interval].map(|time| language.number(&time));
     // The core requires the maximum to be greater than the minimum, so a difference of 1 means a fixed
     // timeout.
-    if max.0 <= min.0 + 1 {
+    if max.0 <= min.0.saturating_add(1) {
         told!(
             language,
             "will use an election timeout of {shortest} and heartbeats every {every}",

@@ -5,6 +5,7 @@
 mod causes;
 mod client;
 mod elections;
+mod extreme_values;
 mod fault_runs;
 mod former_names;
 #[path = "../host/mod.rs"]
@@ -13,6 +14,7 @@ mod invariants;
 mod linearizability;
 mod links;
 mod mutants;
+mod operator;
 mod pauses;
 mod real_cluster;
 mod real_order;

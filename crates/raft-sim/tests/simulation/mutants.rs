@@ -8,17 +8,16 @@ use raft_sim::mutants::Mutant;
 const LENGTH: Micros = Micros::from_millis(30_000);
 const STORMS: u64 = 100;
 
-/// Mutants that change none of the fault runs in this test. The core's tests cover the first and third; the
-/// others change fault runs 201 and 215.
-const DIRECTED: [&str; 4] = [
+/// Mutants that change none of the fault runs in this test. The core's tests cover the first, and the
+/// others have a run in `tests/kills`.
+const DIRECTED: [&str; 3] = [
     "leader_waits_for_own_vote",
-    "stale_append_replies_ignored",
     "late_write_vouches_for_its_own",
     "snapshot_keeps_matching_tail",
 ];
 
 #[test]
-fn fault_run_fingerprints_detect_all_mutants_except_four() {
+fn fault_run_fingerprints_detect_all_mutants_except_three() {
     let fingerprint = |number, mutant: Option<&'static Mutant>| {
         let begun = FaultRun::begin(number, LENGTH, FaultProfile::swarm(number), |settings| {
             if let Some(mutant) = mutant {
@@ -29,7 +28,13 @@ fn fault_run_fingerprints_detect_all_mutants_except_four() {
         while !storm.advance(100_000) {}
         storm.cluster().fingerprint()
     };
-    let numbers = || (0..STORMS).chain(FaultProfile::CORNER_STORMS..FaultProfile::CORNER_STORMS + 20);
+    // In corner run 41, a new leader is asked to remove a node while another one is down.
+    let corners = || {
+        (0..20)
+            .chain([41])
+            .map(|corner| FaultProfile::CORNER_STORMS + corner)
+    };
+    let numbers = || (0..STORMS).chain(corners());
     let sound: Vec<_> = numbers().map(|number| fingerprint(number, None)).collect();
     let alike = |mutant: &&'static Mutant| {
         let mut numbers = numbers().zip(&sound);

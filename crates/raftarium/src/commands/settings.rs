@@ -104,7 +104,9 @@ fn meaning(setting: &str) -> Option<&'static str> {
         "deposed_read" => "corner case: clients read at a replaced leader",
         "broken_promise" => "corner case: followers forget their leader, restart, or time out early",
         "one_link" => "corner case: a single link is unreliable",
-        "lease_patience" => "corner case: timeouts change during a lease",
+        "lease_patience" => {
+            "corner case: an operator changes any setting, even during a lease, or retires a node"
+        }
         "last_request" => "corner case: a request arrives right before its node leaves",
         _ => return None,
     })

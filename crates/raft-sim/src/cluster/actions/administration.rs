@@ -1,4 +1,4 @@
-//! Actions on members, leadership, timeouts, clocks and disks.
+//! Actions on members, leadership, settings, clocks and disks.
 
 use crate::action::Running;
 use crate::cluster::journal::{Causes, EventKind};
@@ -6,8 +6,23 @@ use crate::cluster::server::clock::NodeClock;
 use crate::cluster::server::{PendingRequest, Server};
 use crate::cluster::{Cluster, ScheduledEvent};
 use crate::id::EventId;
-use crate::settings::{DiskSettings, Timing};
-use raft::{Change, Input, Instant, NodeId, Ticket};
+use crate::settings::{DiskSettings, NodeSetting, Timing};
+use raft::{Change, ChangeError, Config, Input, Instant, LogId, Node, NodeId, Ticket};
+
+/// Unless `is_checked`, this also allows changes that leave no responsive majority, so users can see the effect.
+pub(super) fn propose_change(
+    core: &mut Node,
+    now: Instant,
+    ticket: Ticket,
+    change: &Change,
+    is_checked: bool,
+) -> Result<LogId, ChangeError> {
+    if is_checked {
+        core.change_membership(now, ticket, change)
+    } else {
+        core.force_membership(now, ticket, change)
+    }
+}
 
 impl Cluster {
     pub(super) fn transfer(&mut self, node: NodeId, to: NodeId, event: EventId) {
@@ -36,7 +51,7 @@ impl Cluster {
         self.start(node, Causes::one(event));
     }
 
-    pub(super) fn change_members(&mut self, node: NodeId, change: &Change, event: EventId) {
+    pub(super) fn change_members(&mut self, node: NodeId, change: &Change, is_checked: bool, event: EventId) {
         self.tickets += 1;
         let (now, ticket) = (self.now, Ticket(self.tickets));
         let Some(server) = self.server_mut(node) else {
@@ -44,12 +59,14 @@ impl Cluster {
         };
         let local = server.clock.local(now);
         if let Some(core) = &mut server.node
-            // `force_membership` also allows changes that leave no responsive majority, so users can see the
-            // effect.
-            && core.force_membership(local, ticket, change).is_ok()
+            && propose_change(core, local, ticket, change, is_checked).is_ok()
         {
             server.note_input(event);
             server.tickets.insert(ticket, PendingRequest::Change);
+            // Leaving a joint configuration needs no voter that was not needed before.
+            if is_checked && *change != Change::LeaveJoint {
+                self.check_accepted_change(node, event);
+            }
         }
         self.drain(node, event);
     }
@@ -59,12 +76,55 @@ impl Cluster {
             return;
         };
         server.timing = Some(timing);
-        server.promise_max = server.promise_max.max(timing.election_timeout_min);
-        let seed = self.node_seed(node);
-        let config = self.settings.config_with(node, seed, timing);
-        if self.core(node).is_some() {
-            self.input(node, Input::Reconfigure(Box::new(config)), event);
+        self.reconfigure(node, event);
+    }
+
+    pub(super) fn configure(&mut self, node: NodeId, setting: NodeSetting, value: u64, event: EventId) {
+        let initial = setting.get(&self.settings.config(node, 0));
+        let Some(server) = self.server_mut(node) else {
+            return;
+        };
+        if value == initial {
+            server.overrides.remove(&setting);
+        } else {
+            server.overrides.insert(setting, value);
         }
+        self.reconfigure(node, event);
+    }
+
+    /// Passes a node its current settings, unless it is stopped.
+    fn reconfigure(&mut self, node: NodeId, event: EventId) {
+        let (config, is_real) = (self.config_of(node), self.is_real());
+        // A real node restarts with its own settings, which may have leases.
+        if let Some(server) = self.server_mut(node)
+            && (config.lease_reads || is_real)
+        {
+            server.promise_max = server.promise_max.max(config.election_timeout_min);
+        }
+        self.input(node, Input::Reconfigure(Box::new(config)), event);
+    }
+
+    /// The settings of the run, with the changes that were made for this node.
+    pub(crate) fn config_of(&self, node: NodeId) -> Config {
+        self.config_with(node, self.timing_of(node))
+    }
+
+    /// Like [`Cluster::config_of`], but with other timeouts.
+    pub(super) fn config_with(&self, node: NodeId, timing: Timing) -> Config {
+        let mut config = self.settings.config_with(node, self.node_seed(node), timing);
+        if let Some(server) = self.server(node) {
+            for (setting, value) in server.overrides.iter() {
+                setting.set(&mut config, *value);
+            }
+        }
+        config
+    }
+
+    /// Returns `true` if [`Action::Configure`](crate::Action::Configure) has made a setting of this node differ
+    /// from that of the run.
+    pub(crate) fn has_overrides(&self, node: NodeId) -> bool {
+        self.server(node)
+            .is_some_and(|server| !server.overrides.is_empty())
     }
 
     /// Shuts a node down cleanly: it answers open requests and finishes pending writes before it stops.
@@ -186,7 +246,7 @@ impl Cluster {
     }
 
     pub(crate) fn is_suspended(&self, node: NodeId) -> bool {
-        self.core(node).is_some_and(raft::Node::is_paused)
+        self.core(node).is_some_and(Node::is_paused)
     }
 
     /// Returns `true` if a node is running and its core has not halted.

@@ -1,11 +1,12 @@
 //! Checks whether an action is currently possible, without changing the cluster.
 
+use super::administration::propose_change;
 use crate::action::{ActError, Action, Lacking, Refusal, Running};
 use crate::cluster::Cluster;
 use crate::id::MessageName;
 use crate::kv::ClientRequest;
-use crate::settings::{Settings, SettingsError, check_span};
-use raft::{Index, Input, InputError, Micros, NodeId, Ticket};
+use crate::settings::{NodeSetting, Settings, SettingsError, check_span};
+use raft::{Change, Index, Input, InputError, Micros, NodeId, Ticket};
 
 /// Checks the length of a delay or clock jump.
 fn check_by(by: Micros) -> Result<(), SettingsError> {
@@ -77,15 +78,9 @@ impl Cluster {
                 Err(ActError::TooManyNodes { nodes: self.nodes() })
             }
             Action::AddNode | Action::MendAll => Ok(()),
-            Action::ChangeMembers { node, change } => {
-                self.check_running(*node, "a change of the members", "running", running)?;
-                for step in change.nodes() {
-                    self.check_node(step)?;
-                }
-                self.attempt(*node, |core, now| {
-                    Ok(core.force_membership(now, Ticket(0), change).map(|_| ())?)
-                })
-            }
+            Action::ChangeMembers { node, change } => self.check_change(*node, change, false),
+            Action::ChangeMembersChecked { node, change } => self.check_change(*node, change, true),
+            Action::Configure { node, setting, value } => self.check_setting(*node, *setting, *value),
             Action::Transfer { node, to } => {
                 self.check_running(*node, "a transfer of leadership", "running", running)?;
                 self.check_node(*to)?;
@@ -109,7 +104,7 @@ impl Cluster {
             Action::SetTiming { node, timing } => {
                 self.check_node(*node)?;
                 timing.validate()?;
-                let config = self.settings.config_with(*node, 0, *timing);
+                let config = self.config_with(*node, *timing);
                 config.validate().map_err(SettingsError::from)?;
                 Ok(())
             }
@@ -135,6 +130,26 @@ impl Cluster {
                 self.attempt(*node, |core, now| Ok(core.handle(now, Input::PersistFailed)?))
             }
         }
+    }
+
+    fn check_change(&self, node: NodeId, change: &Change, is_checked: bool) -> Result<(), ActError> {
+        self.check_running(node, "a change of the members", "running", |state| {
+            state == Running::Running
+        })?;
+        for step in change.nodes() {
+            self.check_node(step)?;
+        }
+        self.attempt(node, |core, now| {
+            Ok(propose_change(core, now, Ticket(0), change, is_checked).map(|_| ())?)
+        })
+    }
+
+    fn check_setting(&self, node: NodeId, setting: NodeSetting, value: u64) -> Result<(), ActError> {
+        self.check_node(node)?;
+        setting.check(value)?;
+        let mut config = self.config_of(node);
+        setting.set(&mut config, value);
+        Ok(config.validate().map_err(SettingsError::from)?)
     }
 
     fn check_snapshot(&self, node: NodeId) -> Result<(), ActError> {

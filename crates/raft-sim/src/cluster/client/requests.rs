@@ -49,7 +49,7 @@ impl Cluster {
         let Some(asked) = self.client.get_mut(submission) else {
             return;
         };
-        asked.attempts += 1;
+        asked.attempts = asked.attempts.saturating_add(1);
         asked.node = node;
         asked.state = SubmissionState::Travelling;
         asked.open.insert(asked.attempts);
@@ -180,6 +180,7 @@ impl Cluster {
     }
 
     /// Answers a request once the core reports its outcome.
+    #[deny(clippy::wildcard_enum_match_arm)]
     pub(crate) fn reply(&mut self, node: NodeId, ticket: Ticket, outcome: Outcome, causes: Causes) {
         let Some(server) = self.server_mut(node) else {
             return;
@@ -202,7 +203,11 @@ impl Cluster {
                     Outcome::Superseded { proposed, by } => {
                         RequestOutcome::Superseded { entry: proposed, by }
                     }
-                    _ => RequestOutcome::Unknown,
+                    Outcome::Unknown => RequestOutcome::Unknown,
+                    Outcome::Readable(_) | Outcome::ReadFailed => {
+                        unreachable!("{outcome:?} answers a command")
+                    }
+                    _ => unreachable!("the simulator does not handle {outcome:?}"),
                 };
                 (submission, attempt, outcome)
             }
@@ -226,7 +231,12 @@ impl Cluster {
                         }
                         RequestOutcome::Read { upto, answer }
                     }
-                    _ => RequestOutcome::SentAway { hint: None },
+                    Outcome::ReadFailed => RequestOutcome::SentAway { hint: None },
+                    Outcome::Applied(_)
+                    | Outcome::Superseded { .. }
+                    | Outcome::Unknown
+                    | Outcome::NotTaken { .. } => unreachable!("{outcome:?} answers a read"),
+                    _ => unreachable!("the simulator does not handle {outcome:?}"),
                 };
                 (submission, attempt, outcome)
             }

@@ -7,7 +7,11 @@ use crate::cluster::view::Observed;
 use crate::cluster::{Cluster, ScheduledEvent};
 use crate::id::{EventId, SubmissionId};
 use crate::invariants::liveness;
-use raft::{Instant, LogId, Micros};
+use raft::{Instant, LogId, Micros, NodeId};
+
+/// Time that a cluster gets after its leader has accepted a change without a majority, in election timeouts. With
+/// check-quorum, the leader has stepped down by then.
+const TIMEOUTS_AFTER_CHANGE: u64 = 2;
 
 /// Recovery that the cluster must complete before a deadline.
 #[derive(Clone, Debug)]
@@ -15,6 +19,8 @@ pub(crate) struct Awaited {
     since: Instant,
     /// Client requests that must be answered before the deadline.
     open: Vec<SubmissionId>,
+    /// `true` if the lack of a majority is no excuse, because the leader has caused it.
+    pub(super) is_unconditional: bool,
 }
 
 impl Cluster {
@@ -29,13 +35,63 @@ impl Cluster {
             .filter(|view| !view.state.is_settled() && (asks_again || view.since == since))
             .map(|view| view.id)
             .collect();
-        self.awaited.insert(event, Awaited { since, open });
-        self.schedule(since.plus(within), ScheduledEvent::RecoveryDue(event));
+        self.set_deadline(
+            Awaited {
+                since,
+                open,
+                is_unconditional: false,
+            },
+            within,
+            event,
+        );
+    }
+
+    /// Called when a leader has accepted a change that it must refuse unless a majority of the new voters
+    /// answers. If the network has delivered no recent message from such a majority, the leader is to blame
+    /// for an outage that follows, so the cluster must stay available although voters are down.
+    pub(crate) fn check_accepted_change(&mut self, leader: NodeId, event: EventId) {
+        // The messages of a real cluster did not pass through the simulated network.
+        let server = self.server(leader).filter(|_| !self.is_real());
+        let Some((server, core)) = server.zip(self.core(leader)) else {
+            return;
+        };
+        let (now, timeout) = (server.clock.local(self.now), core.config().election_timeout_max);
+        let answers = |voter: &&NodeId| {
+            let heard = server.heard.get(voter.0 as usize).copied().flatten();
+            **voter == leader || heard.is_some_and(|heard| now.since(heard) <= timeout)
+        };
+        let has_majority =
+            |voters: &[NodeId]| voters.is_empty() || voters.iter().filter(answers).count() > voters.len() / 2;
+        let members = core.configuration();
+        if has_majority(members.voters()) && has_majority(members.outgoing()) {
+            return;
+        }
+        self.has_accepted_unsafe_change = true;
+        let awaited = Awaited {
+            since: self.now,
+            open: Vec::new(),
+            is_unconditional: true,
+        };
+        self.set_deadline(
+            awaited,
+            Micros(timeout.0.saturating_mul(TIMEOUTS_AFTER_CHANGE)),
+            event,
+        );
+    }
+
+    /// Returns `true` if the cluster cannot recover, and only faults are to blame.
+    pub(crate) fn is_excused_from_recovery(&self) -> bool {
+        !self.has_accepted_unsafe_change && !self.has_connected_majority()
+    }
+
+    fn set_deadline(&mut self, awaited: Awaited, within: Micros, event: EventId) {
+        self.schedule(awaited.since.plus(within), ScheduledEvent::RecoveryDue(event));
+        self.awaited.insert(event, awaited);
     }
 
     /// Checks at the deadline that the cluster has recovered.
     pub(crate) fn recovery_due(&mut self, event: EventId) {
-        let Some(Awaited { since, open }) = self.awaited.remove(&event) else {
+        let Some(Awaited { since, open, .. }) = self.awaited.remove(&event) else {
             return;
         };
         let leader = self.leader().and_then(|node| self.core(node)).map(|core| {

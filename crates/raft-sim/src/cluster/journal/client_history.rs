@@ -24,7 +24,43 @@ impl History {
                 submission, answer, ..
             } => self.returned(*submission, answer.clone()),
             EventKind::Superseded { submission, .. } => self.never(*submission),
-            _ => {}
+            // A request whose answer is missing counts as open, which would hide a wrong answer. So there is no
+            // wildcard.
+            EventKind::Acted(..)
+            | EventKind::Node(..)
+            | EventKind::Sent(..)
+            | EventKind::Delivered(..)
+            | EventKind::Waits(..)
+            | EventKind::Lost(..)
+            | EventKind::Duplicated { .. }
+            | EventKind::TimerFired
+            | EventKind::Flushed { .. }
+            | EventKind::Applied { .. }
+            | EventKind::Started { .. }
+            | EventKind::Stopped { .. }
+            | EventKind::Paused
+            | EventKind::Resumed { .. }
+            | EventKind::Accepted { .. }
+            | EventKind::SentAway { .. }
+            | EventKind::Unknown { .. }
+            | EventKind::Broken(..)
+            | EventKind::CannotStart { .. }
+            | EventKind::PassedOn { .. }
+            | EventKind::ReadBegun { .. }
+            | EventKind::Read { .. }
+            | EventKind::Registered { .. }
+            | EventKind::SessionExpired { .. }
+            | EventKind::ChangeDecided { .. }
+            | EventKind::SnapshotSaved { .. }
+            | EventKind::Installed { .. }
+            | EventKind::SnapshotGivenUp { .. }
+            | EventKind::DiskFailed
+            | EventKind::Loaded { .. }
+            | EventKind::TornWrite
+            | EventKind::Requested { .. }
+            | EventKind::Unobserved
+            | EventKind::Unreachable { .. }
+            | EventKind::CommandDecided { .. } => {}
         }
     }
 }

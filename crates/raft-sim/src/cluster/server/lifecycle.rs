@@ -27,10 +27,12 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        server.incarnation += 1;
+        server.incarnation = server.incarnation.saturating_add(1);
         let seed = self.node_seed(node);
         let real = self.real_config(node, seed);
         let members = real.is_some().then(|| self.configuration());
+        let may_have_promised = real.as_ref().is_none_or(|config| config.lease_reads);
+        let mut config = real.unwrap_or_else(|| self.config_of(node));
         let (now, settings) = (self.now, &self.settings);
         let Some(server) = self.servers.get_mut(node.0 as usize - 1) else {
             return;
@@ -40,10 +42,9 @@ impl Cluster {
         }
         let torn = server.disk.recover(settings.host_rules.torn_record_is_dropped);
         let (hard_state, entries) = (server.disk.hard_state, server.disk.entries());
-        let mut config = real
-            .unwrap_or_else(|| settings.config_with(node, seed, server.timing.unwrap_or(settings.timing())));
-        if config.lease_reads {
-            config.earlier_promise_max = server.promise_max;
+        // Do what the documentation of `earlier_promise_max` asks of an operator.
+        if may_have_promised {
+            config.earlier_promise_max = config.earlier_promise_max.max(server.promise_max);
         }
         let saved = server.disk.snapshot.clone();
         let snapshot = saved.as_ref().map(|saved| saved.snapshot.last.index);
@@ -72,7 +73,7 @@ impl Cluster {
         };
         server.node = Some(core);
         server.running = Running::Running;
-        server.revision += 1;
+        server.revision = server.revision.saturating_add(1);
         self.fingerprint.row(
             Tag::Start,
             [now.0, u64::from(node.0), restarts, hard_state.term.0],

@@ -45,6 +45,11 @@ impl Cluster {
             return false;
         };
         let local = server.clock.local(now);
+        if let Input::Message(envelope) = &input
+            && let Some(heard) = server.heard.get_mut(envelope.from.0 as usize)
+        {
+            *heard = Some(local);
+        }
         let taken = server
             .node
             .as_mut()
@@ -83,36 +88,45 @@ impl Cluster {
                 }
                 output => output,
             };
-            match output {
-                Output::Persist(write) => self.persist(node, write, causes),
-                Output::Send(envelope) => self.send_raft(envelope, causes),
-                Output::SendSnapshot(envelope) => self.send_snapshot(envelope, causes),
-                Output::InstallSnapshot(snapshot) => self.install_snapshot(node, &snapshot, causes),
-                Output::Apply(entries) => self.apply(node, &entries, causes),
-                Output::LoadEntries {
-                    id,
-                    from,
-                    upto,
-                    bytes_max,
-                } => self.load(node, id, (from, upto, bytes_max), causes),
-                Output::Reply(ticket, outcome) => self.reply(node, ticket, outcome, causes),
-                Output::Event(what) => {
-                    self.record(Some(node), EventKind::Node(what), causes);
-                }
-                _ => {}
-            }
+            self.carry_out(node, output, causes);
         }
         self.set_timer(node, event);
         if let Some(server) = self.server_mut(node) {
             server.forget_answers();
             let revision = server.node.as_ref().map_or(0, |core| {
-                core.log().revision() + core.commit_index().0 + core.applied_index().0
+                let indexes = core.commit_index().0.saturating_add(core.applied_index().0);
+                core.log().revision().saturating_add(indexes)
             });
             // A restart after a crash makes this sum smaller, but the revision must never decrease.
-            server.revision = server.revision.max(server.revision_before + revision);
+            server.revision = server
+                .revision
+                .max(server.revision_before.saturating_add(revision));
         }
         self.take_snapshot_if_due(node, event);
         self.settle(node, event);
+    }
+
+    /// `Output` is non-exhaustive, so the compiler cannot report a variant that is missing here, but clippy can.
+    #[deny(clippy::wildcard_enum_match_arm)]
+    fn carry_out(&mut self, node: NodeId, output: Output, causes: Causes) {
+        match output {
+            Output::Persist(write) => self.persist(node, write, causes),
+            Output::Send(envelope) => self.send_raft(envelope, causes),
+            Output::SendSnapshot(envelope) => self.send_snapshot(envelope, causes),
+            Output::InstallSnapshot(snapshot) => self.install_snapshot(node, &snapshot, causes),
+            Output::Apply(entries) => self.apply(node, &entries, causes),
+            Output::LoadEntries {
+                id,
+                from,
+                upto,
+                bytes_max,
+            } => self.load(node, id, (from, upto, bytes_max), causes),
+            Output::Reply(ticket, outcome) => self.reply(node, ticket, outcome, causes),
+            Output::Event(what) => {
+                self.record(Some(node), EventKind::Node(what), causes);
+            }
+            _ => unreachable!("the simulator does not handle {output:?}"),
+        }
     }
 
     /// Schedules the node's timer for its deadline. If the deadline has changed, `event` is recorded as the

@@ -237,6 +237,7 @@ impl Machine {
     }
 
     /// Executes the outputs of the node.
+    #[deny(clippy::wildcard_enum_match_arm)]
     fn drain(&mut self, writes_wait: bool, sends: &mut Vec<Envelope>, sight: &mut Observation) {
         while let Some((output, _)) = self.node.poll_output() {
             match output {
@@ -264,7 +265,11 @@ impl Machine {
                         sight.read.push((number, self.node.applied_index()));
                     }
                 }
-                _ => {}
+                Output::Reply(..) | Output::Event(_) => {}
+                Output::SendSnapshot(_) | Output::InstallSnapshot(_) | Output::LoadEntries { .. } => {
+                    unreachable!("the search neither compacts logs nor drops entries, but got {output:?}")
+                }
+                _ => unreachable!("the search does not handle {output:?}"),
             }
         }
     }

@@ -12,7 +12,7 @@ impl FaultRun {
     pub(super) fn change_something(&mut self) {
         let profile = &self.profile;
         let changes: [Weighted; 11] = [
-            (profile.members, Self::change_members),
+            (profile.members, |run| run.change_members(false)),
             (profile.add_node, Self::add_node),
             (profile.transfer, Self::transfer),
             (profile.snapshot, Self::take_a_snapshot),
@@ -25,6 +25,7 @@ impl FaultRun {
             (profile.lease_patience, Self::change_timeouts_under_lease),
         ];
         self.one_of(&changes);
+        self.operate();
     }
 
     fn add_node(&mut self) {
@@ -125,7 +126,7 @@ impl FaultRun {
     }
 
     /// Lets the leader change one member, or several at once.
-    fn change_members(&mut self) {
+    pub(super) fn change_members(&mut self, is_checked: bool) {
         let Some(node) = self.cluster.leader() else {
             return;
         };
@@ -137,14 +138,16 @@ impl FaultRun {
         } else {
             self.drawn_change(&before)
         };
-        let begun = self.act(Action::ChangeMembers {
-            node,
-            change: change.clone(),
-        });
-        if begun {
+        let steps = change.steps().to_vec();
+        let action = if is_checked {
+            Action::ChangeMembersChecked { node, change }
+        } else {
+            Action::ChangeMembers { node, change }
+        };
+        if self.act(action) {
             self.mark(CoverageMark::ChangeBegun);
-            for step in change.steps() {
-                match *step {
+            for step in steps {
+                match step {
                     Step::AddVoter(node) if before.is_learner(node) => {
                         self.mark(CoverageMark::LearnerPromoted);
                     }
@@ -156,10 +159,14 @@ impl FaultRun {
         }
     }
 
+    /// Without check quorum, a removed node that does not know of its removal disturbs the others forever
+    /// (dissertation §4.2.3).
+    pub(super) fn may_remove_from(&self, members: &Configuration) -> bool {
+        self.cluster.settings().check_quorum && members.voters().len() > 2
+    }
+
     fn drawn_change(&mut self, before: &Configuration) -> Change {
-        // Without check quorum, a removed node that does not know of its removal disturbs the others
-        // forever (dissertation §4.2.3).
-        let may_remove = self.cluster.settings().check_quorum && before.voters().len() > 2;
+        let may_remove = self.may_remove_from(before);
         let count = if self.draws.one_in(3) {
             2 + self.draws.up_to(1)
         } else {

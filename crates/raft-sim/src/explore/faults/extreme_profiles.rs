@@ -34,15 +34,21 @@ impl FaultProfile {
         if !draws.one_in(6) {
             self.lease = Self::MAX;
         }
-        self.transfer = self.transfer.max(1_000);
+        // Constant transfers leave a leader no time to build up a lease. A third of the profiles have a busy
+        // operator instead.
+        if corner % 3 == 2 {
+            self.make_operator_busy(&mut Draws::new(mix(number, CORNER)));
+        } else {
+            self.transfer = Self::MAX;
+            self.late_order = 700;
+            self.lease_patience = 30;
+        }
         self.snapshot_crash = self.snapshot_crash.max(250);
-        self.late_order = 700;
         self.slow_target = 500;
         self.unaware_leader = 1_000;
         self.deposed_read = 1_000;
         self.broken_promise = 40;
         self.one_link = 60;
-        self.lease_patience = 30;
         self.last_request = 500;
         let mut names: Vec<_> = Self::NAMES.iter().filter(|name| **name != "nodes").collect();
         for _ in 0..EXTREMES {
@@ -50,6 +56,28 @@ impl FaultProfile {
             let extreme = if draws.one_in(2) { Self::MAX } else { Self::MAX / 2 };
             let _ = self.set(names.swap_remove(place), extreme);
         }
+    }
+
+    /// Also turns off most kinds of faults: in a cluster that is broken all the time, an operator's changes make
+    /// no difference.
+    fn make_operator_busy(&mut self, draws: &mut Draws) {
+        let parameters = Self::NAMES.iter().zip(self.all_mut());
+        // The parameters of faults come before those of clients.
+        for (name, value) in parameters.take_while(|(name, _)| **name != "load") {
+            if *name != "recover" && !draws.one_in(4) {
+                *value = 0;
+            }
+        }
+        self.lease_patience = 800;
+        // Retirements soon leave only two voters, so most runs have none.
+        self.members = if draws.one_in(3) {
+            Self::default().members
+        } else {
+            0
+        };
+        self.nodes = self.nodes.max(3);
+        // With long timeouts, most promises outlast a round of faults.
+        self.by_hand = 0;
     }
 }
 

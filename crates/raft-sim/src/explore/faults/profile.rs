@@ -208,7 +208,8 @@ dials! {
     broken_promise = 0,
     /// A single link loses messages or is slow, in one direction or both.
     one_link = 0,
-    /// The timeouts of a node change although leases depend on them.
+    /// The timeouts of a node change although leases depend on them. Also, an operator changes any setting or,
+    /// unless `members` is 0, retires a node (`operator.rs`).
     lease_patience = 0,
     /// Clients send requests to a node just before it is removed, shuts down, or loses its disk.
     last_request = 0,

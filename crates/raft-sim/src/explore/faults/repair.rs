@@ -42,6 +42,7 @@ impl FaultRun {
         self.later.clear();
         self.scenario = RunningScenario::default();
         self.awaited_write = None;
+        self.rollout = None;
         self.act(Action::SetAllLinks { dials: fair_links() });
         self.act(Action::MendAll);
     }
@@ -62,6 +63,8 @@ impl FaultRun {
             self.repair_node(node);
         }
         for node in others.iter().copied() {
+            // Without pre-vote or check quorum, a broken node could disturb the others.
+            self.restore_settings(node);
             self.break_permanently(node);
         }
         self.lost = others;
@@ -132,9 +135,8 @@ impl FaultRun {
         }
     }
 
-    /// Restarts a node if necessary, and restores the normal settings of its disk, clock and timeouts.
+    /// Restarts a node if necessary, and restores the normal settings of its disk, clock and Raft core.
     fn repair_node(&mut self, node: NodeId) {
-        let timing = self.cluster.settings().timing();
         self.act(Action::Resume { node });
         let halted = self.cluster.running(node) == Some(Running::Running) && !self.cluster.is_at_work(node);
         if halted {
@@ -155,12 +157,18 @@ impl FaultRun {
         if self.cluster.disk_settings(node) != Some(dials) {
             self.act(Action::SetDisk { node, dials });
         }
-        if self.cluster.timing_of(node) != timing {
-            self.act(Action::SetTiming { node, timing });
-        }
+        self.restore_timeouts(node);
+        self.restore_settings(node);
         self.act(Action::Restart { node });
         if view.is_some_and(|view| view.status.paused) {
             self.act(Action::Unsuspend { node });
+        }
+    }
+
+    pub(super) fn restore_timeouts(&mut self, node: NodeId) {
+        let timing = self.cluster.settings().timing();
+        if self.cluster.timing_of(node) != timing {
+            self.act(Action::SetTiming { node, timing });
         }
     }
 

@@ -197,6 +197,7 @@ impl FaultRun {
         if self.profile.late_order > 0 && !self.draws.one_in(4) {
             self.hand_over_soon(leader);
         }
+        self.retire_node_after_election(leader);
         if self.chance(self.profile.deposed_read) {
             self.read_at_deposed_leader(leader);
         }

@@ -146,6 +146,10 @@ fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
             .into_iter()
             .map(|change| Action::ChangeMembers { node: *node, change })
             .collect(),
+        Action::ChangeMembersChecked { node, change } => plainer_changes(change)
+            .into_iter()
+            .map(|change| Action::ChangeMembersChecked { node: *node, change })
+            .collect(),
         Action::ShutDown { node } => vec![Action::Stop { node: *node }],
         Action::Stop { .. }
         | Action::Restart { .. }
@@ -173,7 +177,8 @@ fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
         | Action::AwaitLife { .. }
         | Action::JumpClock { .. }
         | Action::DelayMessage { .. }
-        | Action::TearWrite { .. } => Vec::new(),
+        | Action::TearWrite { .. }
+        | Action::Configure { .. } => Vec::new(),
     }
 }
 

@@ -25,8 +25,8 @@ pub(super) enum Fault {
     Disk(NodeId),
     /// The clock of a node runs too fast or too slowly.
     Clock(NodeId),
-    /// The timeouts of a node differ from the settings.
-    Timing(NodeId),
+    /// The timeouts or other settings of a node differ from those of the run.
+    Settings(NodeId),
 }
 
 /// Messages and writes that take longer than this count as slow.
@@ -56,8 +56,8 @@ pub(super) fn faults(cluster: &Cluster) -> SortedSet<Fault> {
         if view.clock != ClockSettings::TRUE {
             faults.insert(Fault::Clock(node));
         }
-        if cluster.has_other_timeouts(node) {
-            faults.insert(Fault::Timing(node));
+        if cluster.has_other_timeouts(node) || cluster.has_overrides(node) {
+            faults.insert(Fault::Settings(node));
         }
     }
     faults

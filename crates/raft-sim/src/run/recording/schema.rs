@@ -68,6 +68,17 @@ fn schema_lists_the_fields_of_each_action() {
 }
 
 #[test]
+fn schema_lists_each_setting_of_a_node() {
+    let all = crate::NodeSetting::ALL;
+    let names: Vec<_> = all.iter().map(|setting| setting.name()).collect();
+    assert_eq!(words(&serde_json::to_value(all).expect("names")), names);
+    assert_eq!(
+        words(&schema()["$defs"]["action"]["properties"]["setting"]["enum"]),
+        names
+    );
+}
+
+#[test]
 fn schema_lists_each_rule() {
     let rules: Vec<_> = Rules::RULES.iter().map(|rule| rule.name).collect();
     assert_eq!(words(&schema()["$defs"]["rules"]["propertyNames"]["enum"]), rules);

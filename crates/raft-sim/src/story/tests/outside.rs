@@ -91,6 +91,30 @@ fn actions() -> Vec<Action> {
             by: Micros(2_000),
         },
         Action::TearWrite { node },
+        Action::Configure {
+            node,
+            setting: crate::NodeSetting::LeaseReads,
+            value: 0,
+        },
+        Action::Configure {
+            node,
+            setting: crate::NodeSetting::PreVote,
+            value: 1,
+        },
+        Action::Configure {
+            node,
+            setting: crate::NodeSetting::DiskStallMax,
+            value: 1_500,
+        },
+        Action::Configure {
+            node,
+            setting: crate::NodeSetting::ForwardsMax,
+            value: 3,
+        },
+        Action::ChangeMembersChecked {
+            node,
+            change: Change::one(Step::Remove(B)),
+        },
     ]
 }
 

@@ -103,6 +103,7 @@ fn instructed(action: &Action, count: usize) -> (String, String) {
             return (says, String::new());
         }
         Action::ChangeMembers { node, .. }
+        | Action::ChangeMembersChecked { node, .. }
         | Action::Transfer { node, .. }
         | Action::TakeSnapshot { node }
         | Action::Compact { node }

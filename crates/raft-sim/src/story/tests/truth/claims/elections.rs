@@ -287,6 +287,15 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("it voted for {}", |scene, said| {
         Some(scene.after()?.vote()? == said.node(0)?)
     }),
+    ("it has new timeouts", |scene, _| {
+        let range = |core: &raft::Node| {
+            (
+                core.config().election_timeout_min,
+                core.config().election_timeout_max,
+            )
+        };
+        Some(range(scene.before()?) != range(scene.after()?))
+    }),
     ("it has started", |scene, _| Some(scene.before().is_none())),
     ("it asks for votes", |scene, _| {
         Some(scene.after()?.role() != Role::Follower)
