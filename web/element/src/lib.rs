@@ -151,7 +151,7 @@ impl Cluster {
 
     /// Plays the run for this simulated time, in milliseconds.
     pub fn advance(&mut self, millis: f64) {
-        let to = self.lab.now().0 + micros(millis.min(ADVANCE_MAX));
+        let to = self.lab.now().0.saturating_add(micros(millis.min(ADVANCE_MAX)));
         self.lab.advance_to(Instant(to));
         self.lab.follow();
     }

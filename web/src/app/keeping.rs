@@ -152,7 +152,7 @@ impl App {
     pub(crate) fn begun(&mut self) {
         let own = self.keeping.own.unwrap_or(self.keeping.begun);
         self.keeping.own = self.lab.visits().then_some(own);
-        self.keeping.begun = kept::clock().max(self.keeping.begun + 1);
+        self.keeping.begun = kept::clock().max(self.keeping.begun.saturating_add(1));
         self.first.another_run(false);
     }
 

@@ -379,7 +379,7 @@ impl Lab {
             // Reports arrive only every quarter of a second, so the delay varies. Ignore small changes, so
             // that the displayed number of seconds does not flicker.
             let behind = news.now().since(now).0;
-            if behind.abs_diff(live.seconds_ago * 1_000_000 + 500_000) > 800_000 {
+            if behind.abs_diff((live.seconds_ago * 1_000_000).saturating_add(500_000)) > 800_000 {
                 live.seconds_ago = behind / 1_000_000;
             }
         }
@@ -389,7 +389,7 @@ impl Lab {
     #[must_use]
     pub fn moment(&self) -> Option<Moment> {
         let replays = self.cluster().follows_tapes();
-        let second = |origin: u64| (origin + self.now().0) / 1_000_000 * 1_000;
+        let second = |origin: u64| origin.saturating_add(self.now().0) / 1_000_000 * 1_000;
         match &self.real.live {
             Some(live) => Some(match &live.news {
                 None => Moment::Opening,

@@ -41,8 +41,7 @@ impl Part {
         let Some(mut span) = self.0 else { return whole };
         let width = span.to.0 - span.from.0;
         if runs && (now < span.from || now.0 > span.from.0 + width / 10 * 9) {
-            span.from = Instant(now.0.saturating_sub(width / 4 * 3));
-            span.to = Instant(span.from.0 + width);
+            span = Span::starting_at(now.0.saturating_sub(width / 4 * 3), width);
         }
         self.0 = (width < whole.to.0).then(|| span.within(whole));
         self.0.unwrap_or(whole)
@@ -50,9 +49,7 @@ impl Part {
 
     /// Shows one minute of the run: 45 s before `end`, and 15 s after it.
     pub(crate) fn show_last_minute(&mut self, end: Instant) {
-        let from = Instant(end.0.saturating_sub(MINUTE / 4 * 3));
-        let to = Instant(from.0 + MINUTE);
-        self.0 = Some(Span { from, to });
+        self.0 = Some(Span::starting_at(end.0.saturating_sub(MINUTE / 4 * 3), MINUTE));
     }
 
     #[allow(
@@ -73,11 +70,7 @@ impl Part {
             Zoom::Pan(parts) => (span.from.0 as f64 + parts * width, width),
             Zoom::At(part) => (whole.to.0 as f64 * part - width / 2.0, width),
         };
-        let from = Instant(from.max(0.0) as u64);
-        let fresh = Span {
-            from,
-            to: Instant(from.0 + width.min(whole.to.0 as f64) as u64),
-        };
+        let fresh = Span::starting_at(from.max(0.0) as u64, width.min(whole.to.0 as f64) as u64);
         self.0 = ((fresh.to.0 - fresh.from.0) < whole.to.0).then(|| fresh.within(whole));
     }
 }
@@ -145,6 +138,28 @@ mod tests {
     use crate::features::timeline::content::length;
 
     const END: Instant = Instant(10_000_000);
+
+    #[test]
+    fn timeline_reaches_the_end_of_a_run_that_ends_at_the_last_instant() {
+        // A recording can end at any time if all its nodes are stopped.
+        let end = Instant(u64::MAX);
+        let mut part = Part::default();
+        assert_eq!(part.shown(end, end, false).to, end);
+        let (place, times) = (1.0, 0.3);
+        for zoom in [Zoom::About { place, times }, Zoom::Pan(1.0), Zoom::At(1.0)] {
+            part.zoom(zoom, end);
+            let shown = part.shown(end, end, true);
+            assert!(
+                shown.place(end) > 0.99 && shown.moment(1.0) > shown.from,
+                "{zoom:?}"
+            );
+        }
+        part.show_last_minute(end);
+        assert_eq!(
+            part.shown(end, end, true),
+            Span::starting_at(end.0 - MINUTE, MINUTE)
+        );
+    }
 
     #[test]
     fn zoom_keeps_the_instant_under_the_pointer_in_place() {

@@ -4,7 +4,7 @@
 use crate::features::timeline::texts;
 use crate::i18n;
 use crate::ui::format::seconds;
-use raft_sim::{Action, EventId, Instant, Law, Reign, Stamped, Term, Timeline, letter};
+use raft_sim::{Action, EventId, Instant, Law, Micros, Reign, Stamped, Term, Timeline, letter};
 
 /// The possible lengths of the timeline, in simulated milliseconds. While the run plays, the timeline grows
 /// from one length to the next. If it grew continuously, its marks would move in every frame.
@@ -65,15 +65,21 @@ impl Span {
         }
     }
 
-    /// Returns this range, moved back if necessary so that it does not end after `whole`.
+    /// Returns a range of `width` microseconds. It starts earlier than `from` if its end would overflow.
     #[must_use]
-    pub fn within(self, whole: Self) -> Self {
-        let width = self.to.0 - self.from.0;
-        let from = self.from.0.min(whole.to.0.saturating_sub(width));
+    pub fn starting_at(from: u64, width: u64) -> Self {
+        let from = from.min(u64::MAX - width);
         Self {
             from: Instant(from),
             to: Instant(from + width),
         }
+    }
+
+    /// Returns this range, moved back if necessary so that it does not end after `whole`.
+    #[must_use]
+    pub fn within(self, whole: Self) -> Self {
+        let width = self.to.0 - self.from.0;
+        Self::starting_at(self.from.0.min(whole.to.0.saturating_sub(width)), width)
     }
 
     /// Returns the position of a moment: below 0 or above 1 if the moment is outside the range.
@@ -93,7 +99,7 @@ impl Span {
     )]
     pub fn moment(self, place: f64) -> Instant {
         let width = (self.to.0 - self.from.0) as f64;
-        Instant(self.from.0 + (place.clamp(0.0, 1.0) * width) as u64)
+        self.from.plus(Micros((place.clamp(0.0, 1.0) * width) as u64))
     }
 
     /// Returns the indices of the items to draw. `things` must be sorted by time. If too many items are
@@ -192,7 +198,8 @@ pub struct Flag {
 pub fn length(end: Instant) -> Instant {
     let millis = end.0.div_ceil(1_000);
     let fitting = LENGTHS_MS.into_iter().find(|length| *length >= millis);
-    Instant(fitting.unwrap_or(millis.next_multiple_of(3_600_000)) * 1_000)
+    let millis = fitting.unwrap_or(millis.next_multiple_of(3_600_000));
+    Instant(millis.saturating_mul(1_000))
 }
 
 impl RibbonView {
@@ -318,7 +325,7 @@ fn forks(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<Fork
     for reign in reigns {
         if let Some(earlier) = longest {
             let to = until(earlier).min(until(reign));
-            if to.0 >= reign.from.0 + FORK_MIN {
+            if to.since(reign.from).0 >= FORK_MIN {
                 let open = earlier.to.is_none() && reign.to.is_none();
                 let to = if open { Instant(u64::MAX) } else { to };
                 let from = begins(reign.term).map_or(reign.from, |at| at.min(reign.from));

@@ -112,7 +112,7 @@ fn raft(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     let name_or = |none: Text, node: Option<NodeId>| {
         node.map_or_else(|| none.to_owned(), |node| letter(node).to_string())
     };
-    let until = |at: Instant| span(Micros(at.since(now).0.div_ceil(1_000) * 1_000));
+    let until = |at: Instant| span(Micros(at.since(now).0.div_ceil(1_000).saturating_mul(1_000)));
     let left = |at: Instant| i18n::timer(&until(at));
     let mut rows = vec![
         Row::new(i18n::TERM, status.term.to_string()).asked(Question::Term(id)),

@@ -65,7 +65,7 @@ fn wanted(what: &EventKind) -> Option<(Term, bool, RoleReason)> {
             term,
             why,
             ..
-        }) => Some((Term(term.0 + 1), false, *why)),
+        }) => Some((Term(term.0.saturating_add(1)), false, *why)),
         EventKind::Node(Event::RoleChanged {
             to: Role::Candidate,
             term,
