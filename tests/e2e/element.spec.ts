@@ -1,7 +1,7 @@
 // The element <raft-cluster> in an ordinary page. `cargo xtask package` builds it.
 import { existsSync, readFileSync } from "node:fs";
-import { type Page, expect, test } from "@playwright/test";
-import { long } from "./lab.ts";
+import { type Locator, type Page, expect, test } from "@playwright/test";
+import { Lab, long } from "./lab.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 const TYPES: Record<string, string> = { html: "text/html", js: "text/javascript", css: "text/css", wasm: "application/wasm" };
@@ -127,9 +127,10 @@ test("a cluster outside the window draws no frames", long, async ({ page }) => {
   expect(await millis()).toBe(before);
 });
 
-test("a lesson shows its own text, has its own speed, and waits at a question", long, async ({ page }) => {
-  await open(page, "article.html");
-  const lesson = `chapter: mine
+for (const device of ["mouse", "keyboard"])
+  test(`a lesson shows its own text, has its own speed, and waits at a question for the ${device}`, long, async ({ page }) => {
+    await open(page, "article.html");
+    const lesson = `chapter: mine
 title: Mine
 summary: Mine.
 nodes: 3
@@ -143,22 +144,22 @@ answer: Another node | not A leads
 wait: is elected
 done: There is a leader.
 `;
-  await page.route("**/mine.txt", (route) => route.fulfill({ body: lesson }));
-  const speed = await page.evaluate(async () => {
-    const cluster = document.createElement("raft-cluster");
-    cluster.setAttribute("lesson", "mine.txt");
-    document.body.prepend(cluster);
-    await cluster.ready;
-    return cluster.state!.speed;
+    await page.route("**/mine.txt", (route) => route.fulfill({ body: lesson }));
+    const speed = await page.evaluate(async () => {
+      const cluster = document.createElement("raft-cluster");
+      cluster.setAttribute("lesson", "mine.txt");
+      document.body.prepend(cluster);
+      await cluster.ready;
+      return cluster.state!.speed;
+    });
+    expect(speed).toBe("1/100");
+    const first = page.locator("raft-cluster").first();
+    await expect(first.locator(".says")).toHaveText("Three nodes elect a leader.");
+    await expect(first.locator(".why")).toHaveText("Who wins?");
+    await expect(first.locator(".play")).toHaveText("Play");
+    await (device === "mouse" ? first.locator(".next").click() : first.locator(".next").press("Enter"));
+    await expect(first.locator(".says")).toHaveText("There is a leader.");
   });
-  expect(speed).toBe("1/100");
-  const first = page.locator("raft-cluster").first();
-  await expect(first.locator(".says")).toHaveText("Three nodes elect a leader.");
-  await expect(first.locator(".why")).toHaveText("Who wins?");
-  await expect(first.locator(".play")).toHaveText("Play");
-  await first.locator(".next").click();
-  await expect(first.locator(".says")).toHaveText("There is a leader.");
-});
 
 test("the number of nodes can be set as a property, as React and Vue do", long, async ({ page }) => {
   await open(page, "article.html");
@@ -202,3 +203,29 @@ test("arrow keys lead to every node", long, async ({ page }) => {
   await page.keyboard.press("Enter");
   await expect(first.locator("[data-node=B]")).toHaveAttribute("data-state", "stopped");
 });
+
+for (const device of ["mouse", "keyboard"])
+  test(`buttons, nodes and links act on the cluster with the ${device}`, long, async ({ page }) => {
+    await open(page, "article.html");
+    const press = async (control: Locator) => {
+      if (device === "mouse") return control.click();
+      for (let tabs = 0; tabs < 60 && !(await control.evaluate((element) => element.matches(":focus"))); tabs++) await page.keyboard.press("Tab");
+      await page.keyboard.press("Enter");
+    };
+    const first = page.locator("raft-cluster").first();
+    const state = () => first.evaluate((cluster) => (cluster as HTMLElementTagNameMap["raft-cluster"]).state!);
+    await expect(first.locator("[data-node]")).toHaveCount(5);
+    await press(first.locator("button.play"));
+    await expect.poll(async () => (await state()).playing).toBe(false);
+    await press(first.locator("[data-node=A]"));
+    await expect(first.locator("[data-node=A]")).toHaveAttribute("data-state", "stopped");
+    await press(first.locator("[data-node=A]"));
+    if (device === "mouse") await new Lab(page).clickLink("A-B");
+    else await press(first.locator("[data-link=A-B]"));
+    await expect(first.locator("[data-link=A-B]")).toHaveAttribute("data-cut", "both");
+    await first.evaluate((cluster) => cluster.setAttribute("speed", "1"));
+    await press(first.locator("button.play"));
+    await expect(first.locator("[data-node][data-role=leader]")).toHaveCount(1);
+    await press(first.locator("button.send"));
+    await expect(first.locator(".stage")).toContainText("x=6");
+  });

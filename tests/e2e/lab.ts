@@ -114,7 +114,7 @@ export class Lab {
 
   /** Clicks a link where nothing covers it, as far from messages as possible: a click near a message selects the message. */
   async clickLink(pair: string): Promise<void> {
-    const point = await this.link(pair).evaluate((link) => {
+    const point = await this.link(pair).first().evaluate((link) => {
       const root = link.getRootNode() as Document | ShadowRoot;
       const line = link.querySelector<SVGLineElement>(".hit")!;
       const messages = [...root.querySelectorAll<SVGGElement>(".message[data-message]")].map((one) => new DOMPoint().matrixTransform(one.getScreenCTM()!));
