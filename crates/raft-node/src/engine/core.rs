@@ -487,6 +487,9 @@ fn read_error(error: ReadError) -> RequestError {
     match error {
         ReadError::NoLeader => RequestError::NoLeader,
         ReadError::Paused => RequestError::Paused,
+        ReadError::TooManyForwarded { most } => RequestError::Busy {
+            waiting: most as usize,
+        },
         _ => RequestError::Stopped,
     }
 }
