@@ -20,7 +20,7 @@ pub(crate) use lanes::{Job, run_lanes};
 pub(crate) use packages::{Need, remedy};
 pub(crate) use system::{
     browser, compared_servers, driver, e2e_packages, ffmpeg, find_browser, firefox, headless_browser,
-    is_node_usable, is_npm_usable, lighthouse, shellcheck, typescript, valgrind, wasm_opt, webkit,
+    is_node_usable, is_npm_usable, lighthouse, protoc, shellcheck, typescript, valgrind, wasm_opt, webkit,
 };
 
 use crate::failure::Failure;

@@ -37,6 +37,12 @@ pub(super) const STAGES: &[Stage] = &[
         clippy,
         "clippy finds nothing, natively and for the browser",
     ),
+    stage(
+        "benches",
+        DAILY,
+        benches,
+        "clippy finds nothing in the benchmarks and fuzz targets",
+    ),
     stage("unit", DAILY, unit, "unit tests and tests of whole clusters"),
     stage(
         "core",
@@ -199,6 +205,20 @@ fn clippy(run: &mut Run) -> Result<(), Failure> {
     run.cargo(&format!(
         "clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM} -- -D warnings"
     ))
+}
+
+fn benches(run: &mut Run) -> Result<(), Failure> {
+    tools::protoc()?;
+    for directory in OTHER_WORKSPACES {
+        let mut clippy = shell::command("cargo");
+        clippy
+            .args(["clippy", "--locked", "--all-targets", "--manifest-path"])
+            .arg(format!("{directory}/Cargo.toml"))
+            .args(["--", "-D", "warnings"])
+            .env("CARGO_TARGET_DIR", root::target());
+        run.run(clippy)?;
+    }
+    Ok(())
 }
 
 /// Uses nextest if it is installed, because it runs the tests of all crates in parallel.

@@ -253,14 +253,26 @@ pub(crate) fn shellcheck() -> Result<(), Failure> {
     apt(&["shellcheck"], "shellcheck is needed to check the scripts")
 }
 
-/// Installs what the comparison of nodes needs: etcd and Redis, and the program that compiles the messages of
-/// etcd's client.
+/// Installs protoc and the standard `.proto` files, which compile etcd's client in crates/node-bench.
+pub(crate) fn protoc() -> Result<(), Failure> {
+    // Debian has the `.proto` files in a separate package.
+    let lacks_includes = |protoc: PathBuf| {
+        protoc.starts_with("/usr/bin")
+            && !PathBuf::from("/usr/include/google/protobuf/descriptor.proto").exists()
+    };
+    if find("protoc").is_none_or(lacks_includes) {
+        apt(
+            &["protobuf-compiler", "libprotobuf-dev"],
+            "protoc is needed to compile etcd's client",
+        )?;
+    }
+    Ok(())
+}
+
+/// Installs what the comparison of nodes needs: etcd, Redis and protoc.
 pub(crate) fn compared_servers() -> Result<(), Failure> {
-    let needed = [
-        ("protoc", "protobuf-compiler"),
-        ("redis-server", "redis-server"),
-        ("etcd", "etcd-server"),
-    ];
+    protoc()?;
+    let needed = [("redis-server", "redis-server"), ("etcd", "etcd-server")];
     let missing = needed.iter().filter(|(program, _)| find(program).is_none());
     let packages: Vec<_> = missing.map(|(_, package)| *package).collect();
     if packages.is_empty() {
