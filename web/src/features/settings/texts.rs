@@ -167,23 +167,18 @@ pub fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> Stri
     };
     let [old, new] = timeouts.map(|[min, max]| format!("{}\u{a0}\u{2013} {}", span(min), span(max)));
     say!(
-        "{name} conditions apply to all links, disks and timeouts. Timeouts: {new}, previously {old}. {KEEPS_TIMEOUT}",
-        "{name}: Die Bedingungen gelten für alle Verbindungen, Platten und Timeouts. Timeouts: {new}, vorher {old}. {KEEPS_TIMEOUT}"
+        "{name} conditions apply to all links, disks and timeouts. Timeouts: {new}, previously {old}.",
+        "{name}: Die Bedingungen gelten für alle Verbindungen, Platten und Timeouts. Timeouts: {new}, vorher {old}."
     )
 }
 
 // ---- timers -----------------------------------------------------------------------------------------------
 
-pub const KEEPS_TIMEOUT: Text = Text::new(
-    "A node uses a new timeout only after it starts an election, steps down or restarts.",
-    "Ein Knoten verwendet ein neues Timeout erst, wenn er eine Wahl startet, zurücktritt oder neu startet.",
-);
-
 #[must_use]
 pub fn timers_spread() -> String {
     say!(
-        "Each node gets a different election timeout, so that one starts an election alone. {KEEPS_TIMEOUT}",
-        "Jeder Knoten bekommt ein anderes Wahl-Timeout, damit einer allein eine Wahl startet. {KEEPS_TIMEOUT}"
+        "Each node gets a different election timeout, so that one starts an election alone.",
+        "Jeder Knoten bekommt ein anderes Wahl-Timeout, damit einer allein eine Wahl startet."
     )
 }
 
@@ -195,8 +190,8 @@ pub fn timers_aligned(leader: Option<NodeId>) -> String {
             "Alle Knoten haben dasselbe Wahl-Timeout, und es ist gerade für alle abgelaufen."
         ),
         Some(_) => say!(
-            "All nodes get the same election timeout, so that several start an election at once. {KEEPS_TIMEOUT}",
-            "Alle Knoten bekommen dasselbe Wahl-Timeout, damit mehrere zugleich eine Wahl starten. {KEEPS_TIMEOUT}"
+            "All nodes get the same election timeout, so that several start an election at once.",
+            "Alle Knoten bekommen dasselbe Wahl-Timeout, damit mehrere zugleich eine Wahl starten."
         ),
     }
 }
@@ -204,8 +199,8 @@ pub fn timers_aligned(leader: Option<NodeId>) -> String {
 #[must_use]
 pub fn timers_usual() -> String {
     say!(
-        "All nodes get random election timeouts again. {KEEPS_TIMEOUT}",
-        "Alle Knoten bekommen wieder zufällige Wahl-Timeouts. {KEEPS_TIMEOUT}"
+        "All nodes get random election timeouts again.",
+        "Alle Knoten bekommen wieder zufällige Wahl-Timeouts."
     )
 }
 

@@ -140,7 +140,6 @@ fn behaviour(props: &SettingsProps) -> Html {
                 <h3>{ words::ALL_NODES }</h3>
                 <TimingDialsForm names={["timeout-min", "timeout-max", "heartbeat"]} timing={props.timing}
                                  onchange={props.ontimings.clone()} />
-                <p class="quiet">{ words::KEEPS_TIMEOUT }</p>
             </section>
         </>
     }

@@ -51,10 +51,8 @@ fn next_election_after_spreading_timers_has_one_candidate() {
     assert_eq!(lab.cluster().core(next).unwrap().status().term.0, term.0 + 1);
 }
 
-/// A node chooses a new random timeout only when it starts an election, steps down or restarts. The notice
-/// about a chosen preset tells the user so.
 #[test]
-fn new_timeouts_apply_only_after_a_node_starts_an_election() {
+fn new_timeouts_are_announced_and_apply_at_once() {
     let mut lab = after(1_000);
     let length = |lab: &Lab, node| {
         let status = lab.cluster().core(node).unwrap().status();
@@ -64,15 +62,10 @@ fn new_timeouts_apply_only_after_a_node_starts_an_election() {
     };
     let leader = lab.cluster().leader().unwrap();
     let follower = lab.cluster().node_ids().find(|node| *node != leader).unwrap();
-    let before = length(&lab, follower);
     lab.choose_preset(Preset::Wan);
     let said = lab.notice().unwrap().text.clone();
-    for told in [
-        "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms",
-        "uses a new timeout only after",
-    ] {
-        assert!(said.contains(told), "{said}");
-    }
+    let told = "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms";
+    assert!(said.contains(told), "{said}");
     lab.choose_preset(Preset::Flaky);
     let said = lab.notice().unwrap().text.clone();
     assert!(
@@ -89,8 +82,6 @@ fn new_timeouts_apply_only_after_a_node_starts_an_election() {
     });
     lab.run.advance_to(Instant(1_400_000));
     assert_eq!(lab.cluster().leader(), Some(leader));
-    assert_eq!(length(&lab, follower), before, "through some heartbeats");
-    lab.act(Action::TimeOut { node: follower });
     assert!(length(&lab, follower) >= Some(Micros::from_millis(1_000)));
 }
 

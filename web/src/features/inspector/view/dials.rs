@@ -143,7 +143,6 @@ pub fn NodeDialsForm(props: &NodeDialsProps) -> Html {
             </div>
             <h3 class="part">{ words::TIMEOUTS }</h3>
             <TimingDialsForm names={["node-timeout-min", "node-timeout-max", "node-heartbeat"]} {timing} onchange={ontiming} />
-            <p class="quiet">{ texts::KEEPS_TIMEOUT }</p>
         </details>
     }
 }
