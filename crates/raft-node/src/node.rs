@@ -290,6 +290,7 @@ impl<M: StateMachine> Node<M> {
         answer
     }
 
+    #[cfg(feature = "server")]
     pub(crate) fn clock(&self) -> &LogClock {
         &self.0.clock
     }

@@ -147,10 +147,10 @@ fn check_runs(node: u32, address: &str, description: &Path) -> Result<(), Error>
 
 /// Removes a member. A leader that has just been elected refuses until the other voters have answered it.
 fn remove(client: &Client<'_>, node: u32) -> Result<(), Error> {
-    let until = Instant::now() + NEW_LEADER;
+    let started = Instant::now();
     loop {
         let response = client.send(None, "/v1/members", &object!({ "remove": node }))?;
-        if response.status().as_u16() != 503 || Instant::now() > until {
+        if response.status().as_u16() != 503 || started.elapsed() > NEW_LEADER {
             return check(response).map(drop);
         }
         std::thread::sleep(Duration::from_millis(100));
