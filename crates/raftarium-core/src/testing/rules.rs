@@ -16,7 +16,7 @@ macro_rules! rules_of_the_core {
         #[cfg(feature = "mutants")]
         crate::switchable_rules! {
             /// The rules of Raft that a node follows. With the feature `mutants`, a simulator can switch each
-            /// of them off.
+            /// of them off. Start from [`Rules::ALL`], because later versions may have more switches.
             Rules { $($name: $section, $says;)+ }
         }
 
