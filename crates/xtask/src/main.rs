@@ -48,6 +48,12 @@ const COMMANDS: &[Command] = &[
         call: run::run,
     },
     Command {
+        name: "check",
+        takes: "",
+        help: "run the checks that are quick enough for every edit",
+        call: test::check,
+    },
+    Command {
         name: "test",
         takes: "[--all] [--only STAGE]... [--from STAGE] [--list]",
         help: "run the checks and tests, fast ones first; --all adds the long ones",

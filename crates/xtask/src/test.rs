@@ -13,7 +13,7 @@ use crate::failure::Failure;
 use crate::shell;
 
 use count::Count;
-use stages::STAGES;
+use stages::{QUICK_STAGES, STAGES};
 
 struct Stage {
     name: &'static str,
@@ -130,7 +130,16 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
         print!("{}", stage_list());
         return Ok(());
     }
-    let chosen = choose(&only, from.as_deref(), all)?;
+    run_stages(&choose(&only, from.as_deref(), all)?)
+}
+
+/// `cargo xtask check`: the part of the stages that is quick enough to run after each edit.
+pub(crate) fn check(args: Args) -> Result<(), Failure> {
+    args.finish()?;
+    run_stages(&QUICK_STAGES.iter().collect::<Vec<_>>())
+}
+
+fn run_stages(chosen: &[&'static Stage]) -> Result<(), Failure> {
     let started = Instant::now();
     let mut done: Vec<Done> = Vec::new();
     let mut early: Vec<(&str, JoinHandle<()>)> = Vec::new();

@@ -16,6 +16,8 @@ impl Count {
     /// Returns the sum of the counts in all summary lines of `text`.
     pub(super) fn read(text: &str) -> Self {
         let mut sum = Self::default();
+        // nextest repeats the output of each failed test, with a summary line of its own.
+        let text = text.rfind("Summary [").map_or(text, |start| &text[start..]);
         for line in text.lines() {
             let line = line.trim();
             if line.starts_with("test result:") || line.starts_with("Summary [") || is_playwrights(line) {
@@ -121,6 +123,11 @@ mod tests {
             ),
             (
                 "     Summary [   0.010s] 2 tests run: 1 passed, 1 timed out, 0 skipped",
+                1,
+                1,
+            ),
+            (
+                "test result: FAILED. 0 passed; 1 failed\n Summary [1s] 2 tests run: 1 passed, 1 failed",
                 1,
                 1,
             ),

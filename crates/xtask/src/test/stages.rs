@@ -152,6 +152,19 @@ pub(super) const STAGES: &[Stage] = &[
     ),
 ];
 
+/// Each of these does a part of the stage of the same name, with the same build.
+pub(super) const QUICK_STAGES: &[Stage] = &[
+    stage("format", DAILY, format, "rustfmt would change nothing"),
+    stage("house", DAILY, house, "this project's own lints"),
+    stage("clippy", DAILY, native_clippy, "clippy finds nothing"),
+    stage(
+        "unit",
+        DAILY,
+        quick_tests,
+        "unit tests, the core's tests and the stored recordings",
+    ),
+];
+
 const fn stage(
     name: &'static str,
     daily: bool,
@@ -198,8 +211,12 @@ fn licences(run: &mut Run) -> Result<(), Failure> {
     run.cargo("deny check --show-stats licenses bans sources")
 }
 
+fn native_clippy(run: &mut Run) -> Result<(), Failure> {
+    run.cargo("clippy --workspace --all-targets -- -D warnings")
+}
+
 fn clippy(run: &mut Run) -> Result<(), Failure> {
-    run.cargo("clippy --workspace --all-targets -- -D warnings")?;
+    native_clippy(run)?;
     run.cargo("clippy --package raftarium-core --all-targets -- -D warnings")?;
     install_target(WASM)?;
     run.cargo(&format!(
@@ -221,13 +238,21 @@ fn benches(run: &mut Run) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Uses nextest if it is installed, because it runs the tests of all crates in parallel.
 fn unit(run: &mut Run) -> Result<(), Failure> {
-    if tools::find("cargo-nextest").is_some() {
-        run.cargo_tests("nextest run --workspace --no-fail-fast --status-level=fail")
-    } else {
-        run.cargo_tests("test --workspace --lib --bins --tests --quiet --no-fail-fast")
-    }
+    native_tests(run, "--tests")
+}
+
+fn quick_tests(run: &mut Run) -> Result<(), Failure> {
+    native_tests(run, "--lib --bins --test core --test kept")
+}
+
+/// Uses nextest if it is installed, because it runs the tests of all crates in parallel.
+fn native_tests(run: &mut Run, targets: &str) -> Result<(), Failure> {
+    let runner = match tools::find("cargo-nextest") {
+        Some(_) => "nextest run --status-level=fail",
+        None => "test --quiet",
+    };
+    run.cargo_tests(&format!("{runner} --workspace --no-fail-fast {targets}"))
 }
 
 /// `unit` builds the core with all features, including mutants. This stage tests the core without mutants,
