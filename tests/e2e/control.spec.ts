@@ -195,6 +195,14 @@ test("disk, clock and election timeout of a node can be set in its inspector", l
   expect(await deeds(lab)).toEqual(["set_disk", "stall_disk", "unstall_disk", "set_clock", "jump_clock", "set_timing"]);
 });
 
+test("every slider in the settings has a name for screen readers", async ({ lab, page }) => {
+  await lab.open();
+  await page.keyboard.press("o");
+  const settings = page.locator('[data-dialog="settings"]');
+  await expect(settings.getByRole("slider", { name: "Latency" })).toBeVisible();
+  await expect(settings.getByRole("slider", { name: /./ })).toHaveCount(await settings.getByRole("slider").count());
+});
+
 test("network preset sets all links and disks, and the cluster still elects a leader", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "10" });
   await lab.pause();

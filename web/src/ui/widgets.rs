@@ -112,12 +112,13 @@ pub fn Dial(props: &DialProps) -> Html {
     let text = with_unit(f64::from(draft.shown.parse().unwrap_or(props.value)), props.unit);
     // A drag that is cancelled, or that ends where it began, fires no `change`.
     let release = draft.commit.reform(|_: PointerEvent| ());
+    // The slider needs `aria-label`, because a `<label>` names only its first control, here the `<output>`.
     html! {
         <label class="dial">
             <span class="dial-label">{ &props.label }</span>
             <output class="dial-value">{ text.clone() }</output>
             <input type="range" min={props.least.to_string()} max={props.most.to_string()} value={draft.shown}
-                   data-command={props.name} aria-valuetext={text} oninput={draft.oninput}
+                   data-command={props.name} aria-label={props.label.clone()} aria-valuetext={text} oninput={draft.oninput}
                    onchange={draft.commit.reform(|_: Event| ())} onpointerup={release.clone()} onpointercancel={release} />
         </label>
     }
