@@ -83,6 +83,9 @@ impl<M: StateMachine> Announcer<M> {
             leader.map(|_| node.request(Body::Introduce(&own.encode())))
         } else if version > members.version() {
             (leader == Some(node.id())).then(|| node.request(Body::Raise(&version.to_le_bytes())))
+        } else if self.member.version > members.version() {
+            // The announcement of the last member may arrive at any moment.
+            None
         } else {
             return Next::At(self.progress_due);
         };

@@ -57,9 +57,14 @@ impl Requests {
     }
 
     /// A new cluster uses command version 1 until all members have announced theirs. Waits for that, once, so
-    /// that the first requests do not get the old behaviour. Does not wait during an upgrade.
+    /// that the first requests do not get the old behaviour. Waits again when the last member has announced it,
+    /// until the leader has raised the version.
     async fn wait_for_version(&self, started: Instant) {
-        while self.node.cluster_version() < VERSION && !self.has_waited_for_version.load(Ordering::Relaxed) {
+        while self.node.cluster_version() < VERSION {
+            let is_due = self.node.members().common_version() >= VERSION;
+            if !is_due && self.has_waited_for_version.load(Ordering::Relaxed) {
+                return;
+            }
             let Ok(status) = self.node.status().await else {
                 return;
             };
