@@ -1,8 +1,10 @@
 //! Follows the steps of docs/recovery.md. tests/encryption.rs has those for an expired certificate.
 
 use crate::mistakes::content;
-use crate::{Cluster, assert_done, assert_refused};
+use crate::{Cluster, LIMIT, assert_done, assert_refused};
 use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpStream;
 
 /// Starts three nodes, and waits until each has applied a write.
 fn with_data(name: &str) -> Cluster {
@@ -23,6 +25,15 @@ fn wait_for_value(cluster: &Cluster, node: usize, value: &str) {
 fn lose_disk(cluster: &mut Cluster, node: usize) {
     cluster.kill(node);
     fs::remove_dir_all(cluster.folder.join(format!("node-{node}"))).unwrap();
+}
+
+/// Sends an HTTP request without a body to node 1. Returns the first line of the response that begins with `start`.
+fn http_line(cluster: &Cluster, request: &str, header: &str, start: &str) -> String {
+    let mut stream = TcpStream::connect(("127.0.0.1", cluster.ports[0][2])).unwrap();
+    stream.set_read_timeout(Some(LIMIT)).unwrap();
+    write!(stream, "{request} HTTP/1.0\r\n{header}\r\n\r\n").unwrap();
+    let mut lines = BufReader::new(stream).lines().map(Result::unwrap);
+    lines.find(|line| line.starts_with(start)).unwrap_or_default()
 }
 
 /// Follows "Everything is lost but a backup", with the addresses of the old cluster.
@@ -98,6 +109,28 @@ fn cluster_that_lost_all_disks_is_rebuilt_from_a_backup() {
     assert_done(&cluster.run("backup keys.raft"));
     (1..=3).for_each(|node| lose_disk(&mut cluster, node));
     restore(&mut cluster);
+}
+
+#[test]
+fn etags_and_event_ids_from_before_a_restore_match_nothing() {
+    let mut cluster = with_data("old-versions");
+    let version = |cluster: &Cluster| cluster.run("shell version x").out.trim().to_owned();
+    let saved = version(&cluster);
+    assert_done(&cluster.run("backup keys.raft"));
+    assert_done(&cluster.run("shell set x lost"));
+    let lost = version(&cluster);
+    (1..=3).for_each(|node| lose_disk(&mut cluster, node));
+    restore(&mut cluster);
+    for old in [saved, lost] {
+        assert!(version(&cluster).parse::<u64>().unwrap() > old.parse::<u64>().unwrap() + 1_000_000);
+        let (condition, id) = (format!("If-Match: \"{old}\""), format!("Last-Event-ID: {old}"));
+        let status = http_line(&cluster, "DELETE /v1/keys/x", &condition, "HTTP/");
+        assert!(status.contains(" 412 "), "{status}");
+        assert_eq!(
+            http_line(&cluster, "GET /v1/watch", &id, "event:"),
+            "event: missed"
+        );
+    }
 }
 
 #[cfg(unix)]
@@ -204,5 +237,18 @@ mod clocks {
         assert!((80_000..90_000).contains(&left), "{left}");
         expect(&cluster, "set brief 1 px 50", "OK");
         expect(&cluster, "exists brief", "0");
+        let metric = "raft_log_ahead_seconds ";
+        let line = http_line(&cluster, "GET /metrics", "Accept: */*", metric);
+        let days = line[metric.len()..].parse::<u64>().unwrap() / 86_400;
+        assert!((364..=365).contains(&days), "{line}");
+
+        assert_done(&cluster.run("backup keys.raft"));
+        cluster.kill(1);
+        cluster.edit_config(|text| format!("data = \"new\"\n{text}"));
+        assert_done(&cluster.run("restore keys.raft"));
+        cluster.start_node(1);
+        expect(&cluster, "exists session", "1");
+        let left: i64 = cluster.run("shell ttl session").out.trim().parse().unwrap();
+        assert!((80_000..90_000).contains(&left), "after a restore: {left}");
     }
 }

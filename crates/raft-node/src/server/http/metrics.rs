@@ -25,6 +25,7 @@ pub(super) async fn metrics(State(served): State<Served>) -> Result<Response, Fa
         ("raft_commit_index", "The last entry known to be committed.", status.commit.0),
         ("raft_applied_index", "The last entry that was applied.", status.applied.0),
         ("raft_log_entries", "Entries in the log.", status.last.index.since(status.base.index)),
+        ("raft_log_ahead_seconds", "How far the time of the log is ahead of the clocks.", node.clock().log_ahead().as_secs()),
         ("raft_waiting_requests", "Requests that wait for an answer.", node.waiting() as u64),
         ("raft_keys", "Keys in this node's store.", count(&store.keys)),
         ("raft_store_bytes", "Size of this node's store, as the quota counts it.", count(&store.bytes)),
