@@ -139,7 +139,7 @@ fn systemd_service_starts_a_node_with_valid_options() {
         unit.contains("RestartPreventExitStatus=4"),
         "the status of a failed disk"
     );
-    // SIGHUP ends a node with status 0, after which `on-failure` would leave it down.
+    // SIGTERM ends a node with status 0, after which `on-failure` would leave it down.
     assert!(unit.contains("\nRestart=always\n"), "{unit}");
     // By default, systemd gives up after five starts in ten seconds, for example while a port is busy.
     let (before, _) = unit.split_once("[Service]").unwrap();
@@ -150,7 +150,7 @@ fn systemd_service_starts_a_node_with_valid_options() {
 fn guide_installs_the_program_before_its_first_command() {
     let guide = std::fs::read_to_string(docs().join("../nodes.md")).unwrap();
     let place = |text: &str| guide.find(text).unwrap_or_else(|| panic!("{text:?} is missing"));
-    assert!(place("\ncargo install --path crates/raftarium") < place("\nraftarium "));
+    assert!(place("\ncargo install --path crates/raftarium --locked") < place("\nraftarium "));
 }
 
 #[test]

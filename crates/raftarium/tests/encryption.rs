@@ -245,6 +245,11 @@ fn expired_certificate_is_reported_and_replaced() {
     assert!(printed.contains("for node 1, node 2, node 3."), "{printed}");
     cluster.start(3, "cluster.toml");
     cluster.expect(3, "GET x", "$1\r\n5");
+    for node in 1..=2 {
+        cluster.kill(node);
+        cluster.start(node, "cluster.toml");
+        cluster.expect(node, "GET x", "$1\r\n5");
+    }
 }
 
 #[test]

@@ -93,10 +93,16 @@ fn redis_benchmark_runs_without_errors() {
     }
     let cluster = Cluster::start("redis-benchmark", 3);
     let port = cluster.ports[1][1].to_string();
-    let arguments = "-n 500 -c 20 -P 5 -r 100 -t ping_mbulk,set,get,incr,mset --csv";
+    let arguments = "-n 500 -c 20 -P 5 -r 100 -t ping_inline,ping_mbulk,set,get,incr,mset --csv";
     let arguments: Vec<_> = ["-p", &port].into_iter().chain(arguments.split(' ')).collect();
     let report = output("redis-benchmark", &arguments, None);
-    for test in ["\"SET\"", "\"GET\"", "\"INCR\"", "\"MSET (10 keys)\""] {
+    for test in [
+        "\"PING_INLINE\"",
+        "\"SET\"",
+        "\"GET\"",
+        "\"INCR\"",
+        "\"MSET (10 keys)\"",
+    ] {
         assert!(report.contains(test), "{report}");
     }
     assert!(!report.to_lowercase().contains("error"), "{report}");

@@ -4,6 +4,7 @@
 mod backup;
 mod client_tls;
 mod clients;
+mod log_lines;
 mod many_clients;
 mod mistakes;
 mod operators;

@@ -226,3 +226,16 @@ fn damaged_log_is_refused_and_kept() {
     let error = refused_with_status(4, &cluster, 1);
     assert_has(&error, &["is damaged", "Remove the node", "a new number"]);
 }
+
+#[test]
+fn data_directory_that_lost_a_file_is_refused_and_the_file_is_named() {
+    let cluster = used("lost-file");
+    let aside = cluster.folder.join("aside");
+    for name in ["identity", "log-00000000000000000001"] {
+        let path = cluster.folder.join("node-1").join(name);
+        fs::rename(&path, &aside).unwrap();
+        let error = refused_with_status(4, &cluster, 1);
+        assert_has(&error, &[&format!("{name} is missing"), "Put the file back"]);
+        fs::rename(&aside, &path).unwrap();
+    }
+}
