@@ -2,6 +2,7 @@
 //! clients received.
 //!
 //! The seed determines the faults and their order, but not their exact times, which depend on the machine.
+#![cfg(unix)]
 
 mod clients;
 mod cluster;
