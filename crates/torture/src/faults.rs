@@ -1,26 +1,22 @@
 //! The faults that a test run can cause. Each fault has a function that tries to cause it, and returns true
 //! if the fault happened.
 
+mod clocks;
 mod disks;
+mod outages;
 
-use crate::cluster::{LIMIT, Launch};
+use crate::cluster::LIMIT;
 use crate::links::Cut;
 use crate::scene::Scene;
+use clocks::{boot_clock, clock, faketime};
 use disks::{
     damage, failed, full_disk, kill_at_sync, old_copy, power_cut, slow_sync, sync_error, torn_tail, wipe,
 };
+use outages::{long_cut, outage};
 use rustix::process::Signal;
-use std::fs;
-use std::path::Path;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
-
-/// Paths of the library in Debian's package `faketime`.
-const FAKETIME: [&str; 2] = [
-    "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
-    "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
-];
 
 #[derive(Debug)]
 pub struct Fault {
@@ -38,7 +34,7 @@ pub enum Needs {
     Strace,
     /// Separate networks and mounts, which `unshare` creates.
     Namespaces,
-    /// Debian's package `faketime`.
+    /// Debian's package `libfaketime`.
     Faketime,
 }
 
@@ -52,6 +48,7 @@ faults! {
     "kill" kill Nothing "kill some of the nodes"
     "kill-all" kill_all Nothing "kill all nodes at once"
     "pause" pause Nothing "stop a node for a while, mostly the leader"
+    "outage" outage Nothing "kill or pause a majority for 12 to 40 s: the others must keep running"
     "torn-tail" torn_tail Nothing "leave an incomplete write at the end of a log"
     "damage" damage Nothing "damage a log in the middle: the node must refuse to start"
     "wipe" wipe Nothing "start a node with an empty disk: the others must refuse it"
@@ -62,9 +59,11 @@ faults! {
     "sync-error" sync_error Strace "let one sync fail, and all later ones succeed"
     "slow-sync" slow_sync Strace "make each sync of a node slow"
     "partition" partition Namespaces "separate some nodes from the others"
+    "long-cut" long_cut Namespaces "cut some or all links for 12 to 40 s: all nodes must keep running"
     "one-way" one_way Namespaces "lose what a node sends, or what it should receive"
     "full-disk" full_disk Namespaces "fill the disk of a node"
-    "clock" clock Faketime "let the clock of a node jump by hours"
+    "clock" clock Faketime "let the clock of a running node jump by an hour or a year"
+    "boot-clock" boot_clock Faketime "start a node with a clock that is wrong by an hour or a year"
 }
 
 impl Needs {
@@ -84,13 +83,9 @@ impl Needs {
             Self::Namespaces => {
                 (!separate).then_some("the program unshare, with permission to create namespaces")
             }
-            Self::Faketime => faketime().is_none().then_some("Debian's package faketime"),
+            Self::Faketime => faketime().is_none().then_some("Debian's package libfaketime"),
         }
     }
-}
-
-fn faketime() -> Option<&'static str> {
-    FAKETIME.into_iter().find(|path| Path::new(path).exists())
 }
 
 fn kill(scene: &mut Scene<'_>) -> Result<bool, String> {
@@ -191,13 +186,17 @@ fn some(scene: &mut Scene<'_>) -> Vec<u32> {
     members
 }
 
-fn cut(scene: &mut Scene<'_>, sends: bool, receives: bool) {
-    let side = some(scene);
-    let how = if scene.random.bool() {
+fn how_to_cut(scene: &mut Scene<'_>) -> Cut {
+    if scene.random.bool() {
         Cut::Silent
     } else {
         Cut::Closing
-    };
+    }
+}
+
+fn cut(scene: &mut Scene<'_>, sends: bool, receives: bool) {
+    let side = some(scene);
+    let how = how_to_cut(scene);
     for inside in &side {
         for outside in scene.members.iter().filter(|node| !side.contains(node)) {
             if sends {
@@ -225,35 +224,5 @@ fn one_way(scene: &mut Scene<'_>) -> Result<bool, String> {
     cut(scene, sends, !sends);
     scene.wait(300..3_000);
     scene.cluster.links().mend();
-    Ok(true)
-}
-
-fn clock(scene: &mut Scene<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    let offset = scene.cluster.folder().join(format!("clock-{victim}"));
-    let set = |hours: i32| fs::write(&offset, format!("{hours:+}h\n")).map_err(failed);
-    set(0)?;
-    let library = faketime().unwrap_or_default();
-    let variables = vec![
-        ("LD_PRELOAD", library.into()),
-        ("FAKETIME_TIMESTAMP_FILE", offset.as_os_str().to_owned()),
-        ("FAKETIME_NO_CACHE", "1".into()),
-        ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
-    ];
-    scene.restart_with(
-        victim,
-        &Launch {
-            through: Vec::new(),
-            variables,
-        },
-    )?;
-    scene.wait(500..1_000);
-    for _ in 0..3 {
-        // Change the clock by less than a day. After a day, the nodes forget requests with `ONCE`, and would
-        // run a repeated request again.
-        set(scene.random.i32(-10..=10))?;
-        scene.wait(200..1_000);
-    }
-    scene.restart_with(victim, &Launch::default())?;
     Ok(true)
 }

@@ -253,7 +253,8 @@ impl Scene<'_> {
         Ok(())
     }
 
-    fn check_runs(&mut self, node: u32) -> Result<(), String> {
+    /// Checks that a node has neither ended nor panicked.
+    pub(crate) fn check_runs(&mut self, node: u32) -> Result<(), String> {
         let ended = self.cluster.ended(node);
         let report = self.cluster.report(node);
         if let Some(status) = ended {
