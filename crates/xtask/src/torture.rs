@@ -5,7 +5,7 @@
 
 use crate::args::Args;
 use crate::failure::Failure;
-use crate::{root, shell};
+use crate::{root, shell, tools};
 
 pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let mut given = Vec::new();
@@ -14,6 +14,10 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
         given.extend(values.into_iter().map(|value| format!("{flag}={value}")));
     }
     args.finish()?;
+    // The other faults are still worth a run, and `torture` names those that it leaves out.
+    if let Err(failure) = tools::fault_tools() {
+        eprintln!("warning: {failure}");
+    }
     let mut cargo = shell::command("cargo");
     cargo.args([
         "build",

@@ -281,6 +281,22 @@ pub(crate) fn compared_servers() -> Result<(), Failure> {
     apt(&packages, "the nodes are compared with etcd and Redis")
 }
 
+/// Installs what `torture` needs for its faults of disks, networks and clocks.
+pub(crate) fn fault_tools() -> Result<(), Failure> {
+    let library = format!("/usr/lib/{}-linux-gnu/faketime", std::env::consts::ARCH);
+    let needed = [
+        ("strace", find("strace").is_some()),
+        ("iproute2", find("ip").is_some()),
+        ("libfaketime", PathBuf::from(library).is_dir()),
+    ];
+    let missing = needed.iter().filter(|(_, is_installed)| !is_installed);
+    let packages: Vec<_> = missing.map(|(package, _)| *package).collect();
+    if packages.is_empty() {
+        return Ok(());
+    }
+    apt(&packages, "some faults need more tools")
+}
+
 /// Installs Debian packages, as root or through a `sudo` that does not ask for a password.
 fn apt(packages: &[&str], why: &str) -> Result<(), Failure> {
     let by_hand = format!("Run as root: apt-get install {}", packages.join(" "));
