@@ -425,7 +425,10 @@ fn keys_that_expire_together_vanish_at_once_and_are_deleted_in_steps() {
     let (watched, full) = (log.store.version(b"z2"), log.store.bytes());
     log.time_ms = 6;
     assert_eq!(log.run("DBSIZE"), Reply::Number(0));
-    assert!((full * 9 / 10..full).contains(&log.store.bytes()));
+    let deleted = |log: &Log| (full - log.store.bytes()) / 512;
+    assert_eq!(deleted(&log), 10);
+    log.submit(&Request::Tick);
+    assert!((1_010..1_030).contains(&deleted(&log)));
     let missing = log.store.version(b"z2");
     log.restart();
     assert!(log.store.keys(b"", b"", 10).is_empty());
@@ -489,15 +492,33 @@ fn append_stops_at_16_mib_and_listeners_do_not_get_every_copy() {
 }
 
 #[test]
-fn transaction_stops_when_it_has_done_too_much_work() {
+fn transaction_that_could_do_too_much_work_is_rejected_whole() {
     let mut log = Log::default();
-    log.run(&format!("SET v {}", "x".repeat(8 << 20)));
-    let Reply::List(replies) = log.exec(&[], &["EXPIRE v 9"; 130]) else {
-        panic!()
+    let set = format!("SET v {}", "x".repeat(8 << 20));
+    let rewrites = |first, count| [vec![first], vec!["PERSIST v"; count]].concat();
+    assert_error(&log.exec(&[], &rewrites(&set[..], 129)), "EXECABORT");
+    assert_eq!(log.run("DBSIZE"), Reply::Number(0));
+    log.run(&set);
+    assert_error(&log.exec(&[], &rewrites("INCR n", 129)), "EXECABORT");
+    assert!(matches!(log.exec(&[], &rewrites("INCR n", 128)), Reply::List(_)));
+    assert_eq!(log.run("GET n"), bytes("1"));
+
+    let pairs: Vec<_> = (0..5_000).map(|key| format!("{key} x")).collect();
+    log.run(&format!("MSET {}", pairs.join(" ")));
+    assert_error(&log.exec(&[], &vec!["KEYS a"; 4_000]), "EXECABORT");
+    assert_error(&log.exec(&[], &vec!["SCAN 0 count 9999"; 4_000]), "EXECABORT");
+    assert!(matches!(log.exec(&[], &vec!["SCAN 0"; 4_000]), Reply::List(_)));
+}
+
+#[test]
+fn transaction_of_version_1_has_no_limit_on_its_work() {
+    let mut log = Log {
+        version: 1,
+        ..Log::default()
     };
-    assert_eq!(replies[128], Reply::Number(1));
-    assert_error(&replies[129], "ERR the command did not run");
-    assert_eq!(log.run("DEL v"), Reply::Number(1));
+    log.run(&format!("SET v {}", "x".repeat(8 << 20)));
+    log.exec(&[], &[vec!["PERSIST v"; 129], vec!["DEL v"]].concat());
+    assert_eq!(log.run("DBSIZE"), Reply::Number(0));
 }
 
 #[test]

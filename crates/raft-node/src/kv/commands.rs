@@ -1,7 +1,7 @@
 //! The commands of the key-value store: a table with the name, the arguments and the function of each
 //! command.
 
-use crate::kv::limits::{REPLY_BYTES_MAX, VALUE_BYTES_MAX, WORK_BYTES_MAX};
+use crate::kv::limits::{REPLY_BYTES_MAX, SCAN_COUNT, VALUE_BYTES_MAX};
 use crate::kv::reply::Reply;
 use crate::kv::store::{Bytes, Value};
 use crate::kv::{KeyValue, Now};
@@ -56,7 +56,6 @@ pub(crate) enum Wrong {
     Arity(&'static str),
     ValueTooLong,
     ReplyTooLong,
-    TooMuchWork,
 }
 
 impl From<Wrong> for Reply {
@@ -78,10 +77,6 @@ impl From<Wrong> for Reply {
             Wrong::ReplyTooLong => format!(
                 "ERR the command ran, but the reply would exceed {} MiB: read less at once",
                 REPLY_BYTES_MAX >> 20
-            ),
-            Wrong::TooMuchWork => format!(
-                "ERR the command did not run, because the transaction has processed {} GiB: split it",
-                WORK_BYTES_MAX >> 30
             ),
             Wrong::Arity(name) => format!(
                 "ERR wrong number of arguments for '{}' command",
@@ -124,7 +119,6 @@ commands! {
     1 "INCRBY" 3 "key increment" Write |store, args, now| add(store, args[0], integer(args[1])?, now);
     1 "KEYS" 2 "pattern" Read |store, args, _| {
         let all = store.data.keys_from(&[]);
-        store.count_search(store.data.len());
         keys(store, all.filter(|key| matches(args[0], key)))
     };
     1 "MGET" -2 "key [key ...]" Read |store, args, _| args.iter().map(|key| store.value(key)).collect::<Result<_, _>>().map(Reply::List);
@@ -387,7 +381,7 @@ fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, Wrong> {
         .ok()
         .and_then(|text| text.parse().ok());
     let cursor = cursor.ok_or(Wrong::Cursor)?;
-    let (mut pattern, mut most, mut shows) = (&b"*"[..], 10, true);
+    let (mut pattern, mut most, mut shows) = (&b"*"[..], SCAN_COUNT, true);
     for option in args[1..].chunks(2) {
         let [name, value] = option else {
             return Err(Wrong::Syntax);
@@ -405,7 +399,6 @@ fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, Wrong> {
         }
     }
     let (found, next) = store.data.scan(cursor, most);
-    store.count_search(found.len());
     let found = found.iter().filter(|key| shows && matches(pattern, key));
     Ok(Reply::List(vec![
         Reply::Bytes(next.to_string().into_bytes()),

@@ -1,7 +1,9 @@
 //! The limits of the store. `docs/limits.md` lists them. Changing one that affects the data needs a new
 //! [`VERSION`](super::VERSION).
 
+use crate::kv::store::Store;
 use crate::kv::{Reply, Request};
+use std::collections::BTreeMap;
 
 /// The quota until the log sets another one: see [`KeyValue::bytes`](super::KeyValue::bytes).
 pub const DEFAULT_QUOTA_BYTES: u64 = 8 << 30;
@@ -11,10 +13,16 @@ pub(super) const OVERHEAD_BYTES: u64 = 512;
 pub(super) const VALUE_BYTES_MAX: usize = 16 << 20;
 /// The size of all keys and values in the replies of one entry or one read.
 pub(super) const REPLY_BYTES_MAX: usize = 32 << 20;
-/// The bytes that one transaction may write or search. A short `APPEND` rewrites its whole value.
+/// The bytes that one transaction may rewrite or search. A short `APPEND` rewrites its whole value.
 pub(super) const WORK_BYTES_MAX: u64 = 1 << 30;
-/// The number of expired keys, and of expired request ids, that one entry deletes.
-pub(super) const EXPIRED_MAX: usize = 1_000;
+/// The work for each key that a search looks at.
+const SEARCH_BYTES: u64 = 64;
+/// The number of keys that `SCAN` looks at without `COUNT`.
+pub(super) const SCAN_COUNT: usize = 10;
+/// The number of expired keys, and of expired request ids, that a [`Request::Tick`] deletes.
+pub(super) const EXPIRED_PER_TICK: usize = 1_000;
+/// The same for other entries. A pipeline commits a thousand of them at once, and all clients wait for them.
+pub(super) const EXPIRED_PER_ENTRY: usize = 10;
 
 /// The name of the command that sets the quota. Only the server sends it, so it is not in the command table.
 pub(crate) const SET_QUOTA: &[u8] = b"SET-QUOTA";
@@ -36,6 +44,11 @@ pub(super) fn growth(request: &Request<'_>) -> u64 {
 }
 
 fn command_growth(words: &[&[u8]]) -> u64 {
+    written(words).map(|(key, value)| size(key, value)).sum()
+}
+
+/// Returns the keys that a command can create, each with the bytes that it writes.
+fn written<'a>(words: &[&'a [u8]]) -> impl Iterator<Item = (&'a [u8], &'a [u8])> {
     let adds = [
         "SET", "SETNX", "GETSET", "APPEND", "INCR", "INCRBY", "DECR", "DECRBY",
     ];
@@ -45,9 +58,45 @@ fn command_growth(words: &[&[u8]]) -> u64 {
         _ => &[],
     };
     let pairs = pairs.chunks(2);
-    pairs
-        .map(|pair| size(pair[0], pair.get(1).unwrap_or(&&[][..])))
-        .sum()
+    pairs.map(|pair| (pair[0], pair.get(1).copied().unwrap_or_default()))
+}
+
+/// Returns an upper bound for the bytes that a transaction rewrites or searches. It is computed in advance,
+/// because a transaction that has begun cannot be undone.
+pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
+    let commands = match request {
+        Request::Transaction { commands, .. } => commands,
+        Request::Once { request, .. } => return work(request, store),
+        _ => return 0,
+    };
+    let stored = |key: &[u8]| store.get(key).map_or(0, |value| value.bytes.len());
+    // The greatest length that each written key can have reached.
+    let mut lengths = BTreeMap::new();
+    let mut work = 0;
+    for words in commands {
+        for (key, value) in written(words) {
+            let length = lengths.entry(key).or_insert_with(|| stored(key));
+            *length = if is_one_of(words, &["APPEND"]) {
+                *length + value.len()
+            } else {
+                value.len().max(*length)
+            };
+        }
+        let keys = (store.len() + lengths.len()) as u64;
+        work += match words[..] {
+            [_, key, ..] if is_one_of(words, &["APPEND", "EXPIRE", "GETEX", "PERSIST", "PEXPIRE"]) => {
+                lengths.get(key).copied().unwrap_or_else(|| stored(key)) as u64
+            }
+            [_, _, ref options @ ..] if is_one_of(words, &["SCAN"]) => {
+                let counts = options.chunks_exact(2).filter(|pair| is_one_of(pair, &["COUNT"]));
+                let counts = counts.filter_map(|pair| str::from_utf8(pair[1]).ok()?.parse().ok());
+                keys.min(counts.max().unwrap_or(SCAN_COUNT as u64)) * SEARCH_BYTES
+            }
+            _ if is_one_of(words, &["KEYS"]) => keys * SEARCH_BYTES,
+            _ => 0,
+        };
+    }
+    work
 }
 
 fn only_deletes(request: &Request<'_>) -> bool {
@@ -59,9 +108,16 @@ fn only_deletes(request: &Request<'_>) -> bool {
     }
 }
 
-fn is_one_of(words: &[&[u8]], names: &[&str]) -> bool {
+pub(super) fn is_one_of(words: &[&[u8]], names: &[&str]) -> bool {
     let is_name = |name: &&str| words[0].eq_ignore_ascii_case(name.as_bytes());
     !words.is_empty() && names.iter().any(is_name)
+}
+
+pub(super) fn work_error() -> Reply {
+    Reply::Error(format!(
+        "EXECABORT Transaction discarded because it could rewrite or search more than {} GiB: split it",
+        WORK_BYTES_MAX >> 30
+    ))
 }
 
 /// Redis clients know `OOM` as the error of a server that has reached `maxmemory`.

@@ -40,7 +40,7 @@ pub use store::Bytes;
 pub(crate) use votes::Votes;
 
 use crate::kv::commands::{Run, Wrong};
-use crate::kv::limits::{EXPIRED_MAX, OVERHEAD_BYTES, REPLY_BYTES_MAX, WORK_BYTES_MAX};
+use crate::kv::limits::{EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, REPLY_BYTES_MAX, WORK_BYTES_MAX};
 use crate::kv::once::{Answered, Replies};
 use crate::kv::removals::Removals;
 use crate::kv::store::{Store, Value};
@@ -137,8 +137,6 @@ pub struct KeyValue {
 #[derive(Default)]
 struct Usage {
     reply_bytes: Cell<usize>,
-    /// Bytes written or searched.
-    work_bytes: Cell<u64>,
     /// The size of the values that the entry has written since its changes were last merged.
     changed_bytes: usize,
     /// The earliest expiry time of the keys that were read.
@@ -179,7 +177,14 @@ impl KeyValue {
             self.expire(usize::MAX, now);
         }
         (self.index, self.time_ms) = (index, time_ms);
-        self.expire(if version < 2 { usize::MAX } else { EXPIRED_MAX }, now);
+        self.expire(
+            if version < 2 {
+                usize::MAX
+            } else {
+                EXPIRED_PER_ENTRY
+            },
+            now,
+        );
         now
     }
 
@@ -195,9 +200,6 @@ impl KeyValue {
                 "ERR {} needs version {} of the commands, and the cluster uses version {}: update all nodes",
                 spec.name, spec.since, now.version
             ));
-        }
-        if now.version >= 2 && self.usage.work_bytes.get() > WORK_BYTES_MAX {
-            return Wrong::TooMuchWork.into();
         }
         let reply = match spec.run {
             Run::Read(run) => run(self, arguments, now.time_ms),
@@ -401,22 +403,11 @@ impl KeyValue {
         Ok(Reply::Bytes(bytes.to_vec()))
     }
 
-    fn count_work(&self, bytes: u64) {
-        let work = &self.usage.work_bytes;
-        work.set(work.get().saturating_add(bytes));
-    }
-
-    /// Counts a search through this number of keys.
-    fn count_search(&self, keys: usize) {
-        self.count_work(keys as u64 * OVERHEAD_BYTES / 8);
-    }
-
     fn set(&mut self, key: &[u8], bytes: &[u8], expires_ms: u64, now: Now) {
         if expires_ms > 0 && expires_ms <= now.time_ms {
             self.remove(key, now);
             return;
         }
-        self.count_work(bytes.len() as u64);
         let bytes = Bytes::from(bytes);
         self.tell(key, Some(&bytes), now);
         let value = Value {
@@ -508,6 +499,9 @@ impl KeyValue {
             if growth > 0 && self.bytes() + growth > self.quota() {
                 return limits::quota_error(self.bytes(), self.quota());
             }
+            if limits::work(request, &self.data) > WORK_BYTES_MAX {
+                return limits::work_error();
+            }
             if let Request::Run(words) = request
                 && let [SET_QUOTA, bytes] = words[..]
             {
@@ -566,7 +560,10 @@ impl KeyValue {
                 self.replies.insert(id, answered);
                 reply
             }
-            Request::Tick => Reply::OK,
+            Request::Tick => {
+                self.expire(EXPIRED_PER_TICK - EXPIRED_PER_ENTRY, now);
+                Reply::OK
+            }
             Request::Compare(checkpoint) => self.compare(checkpoint, now),
         }
     }

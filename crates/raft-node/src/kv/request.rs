@@ -30,7 +30,7 @@ pub enum Request<'a> {
         id: &'a [u8],
         request: Box<Request<'a>>,
     },
-    /// Delete the expired keys. Every request does this, and this one does nothing else.
+    /// Delete expired keys. Every request deletes a few, and this one up to 1,000.
     Tick,
     /// Let every node compare its data with this checkpoint.
     Compare(Checkpoint),
