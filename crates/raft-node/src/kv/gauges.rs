@@ -9,6 +9,8 @@ pub(crate) struct Gauges {
     pub(crate) keys: AtomicU64,
     pub(crate) bytes: AtomicU64,
     pub(crate) quota_bytes: AtomicU64,
+    /// No value and no stored reply is longer.
+    pub(crate) largest_bytes: AtomicU64,
 }
 
 impl super::KeyValue {
@@ -16,5 +18,7 @@ impl super::KeyValue {
         self.gauges.keys.store(self.data.len() as u64, Ordering::Relaxed);
         self.gauges.bytes.store(self.bytes(), Ordering::Relaxed);
         self.gauges.quota_bytes.store(self.quota(), Ordering::Relaxed);
+        let largest = self.data.lengths.bound().max(self.replies.lengths.bound());
+        self.gauges.largest_bytes.store(largest, Ordering::Relaxed);
     }
 }

@@ -14,10 +14,13 @@
 mod commands;
 mod gauges;
 mod header;
+mod lengths;
 mod limits;
 mod once;
 mod removals;
 mod reply;
+#[cfg(feature = "server")]
+mod reply_size;
 mod request;
 mod restore;
 mod snapshot;
@@ -34,6 +37,8 @@ pub use header::count_keys;
 pub use limits::DEFAULT_QUOTA_BYTES;
 pub(crate) use limits::SET_QUOTA;
 pub use reply::Reply;
+#[cfg(feature = "server")]
+pub(crate) use reply_size::ReplySize;
 pub use request::{Checkpoint, Request, Watched};
 pub use restore::restore;
 pub use store::Bytes;

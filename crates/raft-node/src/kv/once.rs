@@ -1,6 +1,7 @@
 //! The stored replies of requests with an id.
 
 use crate::kv::Request;
+use crate::kv::lengths::Lengths;
 use crate::kv::limits::size;
 use crate::kv::store::{Bytes, stable_hash};
 use imbl::{OrdMap, OrdSet};
@@ -23,6 +24,7 @@ pub(super) struct Replies {
     by_id: OrdMap<Bytes, Answered>,
     by_time: OrdSet<(u64, Bytes)>,
     bytes: u64,
+    pub(super) lengths: Lengths,
 }
 
 const fn has_expired(answered_ms: u64, time_ms: u64) -> bool {
@@ -39,6 +41,7 @@ impl Replies {
         let id = Bytes::from(id);
         self.remove(&id);
         self.bytes += size(&id, &answered.reply);
+        self.lengths.add(&answered.reply);
         self.by_time.insert((answered.time_ms, id.clone()));
         self.by_id.insert(id, answered);
     }
@@ -46,6 +49,7 @@ impl Replies {
     fn remove(&mut self, id: &Bytes) {
         if let Some(answered) = self.by_id.remove(id) {
             self.bytes -= size(id, &answered.reply);
+            self.lengths.remove(&answered.reply);
             self.by_time.remove(&(answered.time_ms, id.clone()));
         }
     }

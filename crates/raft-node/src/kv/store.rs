@@ -1,5 +1,6 @@
 //! The data: keys with values, versions and expiry times. Cloning is cheap at any size.
 
+use crate::kv::lengths::Lengths;
 use crate::kv::limits::size;
 use imbl::{HashMap, OrdSet};
 use std::sync::Arc;
@@ -43,6 +44,7 @@ pub(super) struct Store {
     /// The sum of the hashes of all keys with their values.
     hash: u64,
     bytes: u64,
+    pub(super) lengths: Lengths,
 }
 
 /// Returns a hash of a key with its value, version and expiry time.
@@ -77,10 +79,12 @@ impl Store {
         let hash = hash(key, &value);
         let expires = value.expires_ms;
         self.bytes += size(key, &value.bytes);
+        self.lengths.add(&value.bytes);
         let expired = if let Some(known) = self.values.get_mut(key) {
             let (replaced, old_hash) = std::mem::replace(known, (value, hash));
             self.hash = self.hash.wrapping_sub(old_hash);
             self.bytes -= size(key, &replaced.bytes);
+            self.lengths.remove(&replaced.bytes);
             replaced.expires_ms
         } else {
             let key = Bytes::from(key);
@@ -103,6 +107,7 @@ impl Store {
         let (key, (value, hash)) = self.values.remove_with_key(key)?;
         self.hash = self.hash.wrapping_sub(hash);
         self.bytes -= size(&key, &value.bytes);
+        self.lengths.remove(&value.bytes);
         self.by_name.remove(&key);
         self.by_hash.remove(&(position(&key), key.clone()));
         self.expiring.remove(&(value.expires_ms, key));

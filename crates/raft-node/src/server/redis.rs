@@ -3,6 +3,7 @@
 mod absolute_time;
 mod buffer;
 mod info;
+mod large_replies;
 mod memory;
 mod socket;
 #[cfg(test)]
@@ -11,10 +12,11 @@ mod transaction;
 
 pub(super) use buffer::Buffer;
 
-use crate::kv::{COMMANDS, KeyValue, Reply, Request, Spec, find};
+use crate::kv::{COMMANDS, KeyValue, Reply, ReplySize, Request, Spec, find};
 use crate::server::clients::{Clients, FOR_HTTP};
 use crate::server::connection_commands::CONNECTION_COMMANDS;
 use crate::server::pipeline::{Pipeline, now_or_never};
+use crate::server::redis::large_replies::{LargeReplies, SMALL_REPLY_BYTES};
 use crate::server::redis::memory::{Memory, Share};
 use crate::server::redis::socket::Socket;
 use crate::server::redis::transaction::Transaction;
@@ -28,9 +30,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpListener;
-use tokio::sync::Semaphore;
 use tokio::task::yield_now;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep};
 
 /// The version of Redis whose replies this server imitates.
 const REDIS_VERSION: &str = "7.2.0";
@@ -46,9 +47,6 @@ const AUTH_TIMEOUT: Duration = Duration::from_secs(30);
 /// The commands that run before their replies are sent. Their writes are submitted together.
 const BATCH_COMMANDS_MAX: usize = 1_024;
 const BATCH_BYTES_MAX: usize = 1 << 20;
-/// Only `LARGE_READS_MAX` reads with larger replies run at a time.
-const SMALL_REPLY_BYTES: usize = 256 << 10;
-const LARGE_READS_MAX: usize = 2;
 const NAME_BYTES_MAX: usize = 1_024;
 /// Redis servers refuse surplus clients with the same words.
 const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
@@ -100,7 +98,7 @@ pub(super) async fn serve(
 /// What the connections of a server share.
 pub(super) struct Shared {
     memory: Arc<Memory>,
-    large_reads: Semaphore,
+    large_replies: LargeReplies,
     connections: AtomicU64,
     connected: AtomicU64,
     commands: AtomicU64,
@@ -114,7 +112,7 @@ impl Shared {
     pub(super) fn new(settings: &Settings) -> Arc<Self> {
         Arc::new(Self {
             memory: Memory::new(settings.redis_memory_bytes),
-            large_reads: Semaphore::new(LARGE_READS_MAX),
+            large_replies: LargeReplies::new(settings.limit),
             connections: AtomicU64::new(0),
             connected: AtomicU64::new(0),
             commands: AtomicU64::new(0),
@@ -140,6 +138,9 @@ pub(super) struct Connection {
     /// Submitted writes that are not answered yet, each with its encoded request. A client may send many
     /// before it reads the first answer.
     open: Vec<(Vec<u8>, Coming<Vec<u8>>)>,
+    /// The size of their requests, and an upper bound for that of their replies.
+    open_bytes: usize,
+    open_reply_bytes: usize,
     pipeline: Pipeline,
     ends: bool,
 }
@@ -167,6 +168,8 @@ impl Connection {
             parser: Parser::default(),
             transaction: Transaction::default(),
             open: Vec::new(),
+            open_bytes: 0,
+            open_reply_bytes: 0,
             ends: false,
         }
     }
@@ -255,7 +258,7 @@ impl Connection {
         while !self.ends
             && count < BATCH_COMMANDS_MAX
             && bytes < BATCH_BYTES_MAX
-            && socket.out.len() < self.buffer_limits().0
+            && socket.out.len() + self.open_reply_bytes < self.buffer_limits().0
         {
             match self
                 .parser
@@ -314,9 +317,12 @@ impl Connection {
     async fn write(&mut self, spec: &Spec, words: Vec<&[u8]>, is_last: bool, out: &mut Buffer) {
         let checked = spec.check(words.len() - 1);
         let request = Request::Run(words);
-        // Each `GETEX` of a batch could return another copy of the same large value.
-        let is_alone = is_last && self.open.is_empty() || spec.name == "GETEX";
+        let reply_bytes = ReplySize::of(&request).map_or(Some(0), |size| {
+            self.shared.large_replies.small_bound(&size, self.open_bytes)
+        });
+        let is_alone = is_last && self.open.is_empty();
         if checked.is_ok()
+            && let Some(reply_bytes) = reply_bytes
             && !is_alone
             && !self.pipeline.has_timed_out()
             && self.requests.check_data().is_ok()
@@ -324,6 +330,8 @@ impl Connection {
             // `answer_writes` adds the answers later, in order.
             let bytes = request.encode();
             let answer = self.requests.node().submit(&bytes).into_future();
+            self.open_bytes += bytes.len();
+            self.open_reply_bytes += reply_bytes;
             return self.open.push((bytes, answer));
         }
         self.answer_writes(out).await;
@@ -334,8 +342,6 @@ impl Connection {
         write_reply(&reply, self.version, out);
     }
 
-    /// Large replies take turns. Otherwise many clients could each get a copy of a large value before any of
-    /// them is counted, and everybody would wait for all these copies.
     async fn read(&mut self, command: Command, out: &mut Buffer) {
         let (command, requests, shared) = (Arc::new(command), &self.requests, &self.shared);
         let read = async {
@@ -345,15 +351,12 @@ impl Connection {
             if let Some(reply) = requests.read(small).await? {
                 return Ok((reply, None));
             }
-            let turn = timeout(self.settings.limit, shared.large_reads.acquire()).await;
-            let turn = turn.map_err(|_| RequestError::Busy {
-                waiting: LARGE_READS_MAX,
-            })?;
+            let turn = shared.large_replies.turn().await?;
             let clock = requests.node().clock().clone();
             let reply = requests
                 .read(move |store| store.query(&command.words(), clock.now_ms()))
                 .await?;
-            Ok((reply.unwrap_or(Reply::Nothing), turn.ok()))
+            Ok((reply.unwrap_or(Reply::Nothing), Some(turn)))
         };
         match self.pipeline.run(read).await {
             Ok((reply, _turn)) => write_reply(&reply, self.version, out),
@@ -362,11 +365,20 @@ impl Connection {
     }
 
     async fn submit(&mut self, request: &Request<'_>) -> Reply {
-        answer(self.pipeline.run(self.requests.submit(request)).await)
+        let submit = async {
+            let _turn = self
+                .shared
+                .large_replies
+                .turn_for(request, &self.requests)
+                .await?;
+            self.requests.submit(request).await
+        };
+        answer(self.pipeline.run(submit).await)
     }
 
     /// Waits for the answers to the open writes, and adds them to `out`.
     async fn answer_writes(&mut self, out: &mut Buffer) {
+        (self.open_bytes, self.open_reply_bytes) = (0, 0);
         let mut answers = Vec::with_capacity(self.open.len());
         for (bytes, coming) in std::mem::take(&mut self.open) {
             answers.push((bytes, self.pipeline.wait(coming).await));

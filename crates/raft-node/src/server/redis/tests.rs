@@ -3,22 +3,32 @@
 use crate::kv::KeyValue;
 use crate::server::Settings;
 use crate::server::in_memory::InMemory;
+use crate::server::redis::{Connection, Shared};
+use crate::server::requests::Requests;
 use crate::storage::Memory;
 use crate::transport::Local;
 use crate::{Node, NodeId, Options};
+use std::sync::Arc;
+use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
+use tokio::task::JoinHandle;
 
-/// These tests use no command that waits for the node's threads, so virtual time is safe.
+/// Virtual time is safe only in tests that use no command that waits for the node's threads.
 fn start(change: fn(&mut Settings)) -> InMemory {
-    let (id, mut settings) = (NodeId(1), Settings::default());
+    let mut settings = Settings::default();
     change(&mut settings);
+    InMemory::start(node(), settings)
+}
+
+fn node() -> Node<KeyValue> {
+    let id = NodeId(1);
     let node = Node::start(
         &Options::new(id, [id]),
         Memory::new(),
         Local::new().join(id),
         KeyValue::default(),
     );
-    InMemory::start(node.unwrap(), settings)
+    node.unwrap()
 }
 
 fn echo(bytes: usize) -> Vec<u8> {
@@ -99,5 +109,59 @@ async fn transaction_above_a_limit_gets_one_error_and_is_discarded() {
             .map(|line| &line[..18])
             .collect();
         assert_eq!(errors, ["-ERR a transaction", "-EXECABORT Transac"]);
+    }
+}
+
+#[tokio::test]
+async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
+    let settings = Arc::new(Settings {
+        limit: Duration::from_secs(60),
+        ..Settings::default()
+    });
+    let (requests, shared) = (Requests::new(node(), settings.limit), Shared::new(&settings));
+    let send = |commands: String| {
+        let (mut client, server) = tokio::io::duplex(1 << 20);
+        tokio::spawn(Connection::new(requests.clone(), settings.clone(), shared.clone()).run(server));
+        tokio::spawn(async move {
+            client.write_all(commands.as_bytes()).await.unwrap();
+            read_all(client).await
+        })
+    };
+    let part = "x".repeat(60_000);
+    let fill = |key| format!("APPEND {key} {part}\n").repeat(5);
+    let turns = async || {
+        (
+            shared.large_replies.turn().await,
+            shared.large_replies.turn().await,
+        )
+    };
+    send("GETEX none\n".into()).await.unwrap();
+
+    // The store is empty, so only the earlier writes of the pipeline show that the reply will be large.
+    let held = turns().await;
+    let pipeline = send(fill("a") + "GETEX a\nSET b 1\n");
+    tokio::time::sleep(Duration::from_millis(300)).await;
+    assert!(!pipeline.is_finished());
+    drop(held);
+    pipeline.await.unwrap();
+    send(fill("gone") + "ONCE 1 GETDEL gone\n").await.unwrap();
+
+    let held = turns().await;
+    let large = [
+        "GETEX a\n".to_owned(),
+        "SET a 1 NX GET\nSET b 1\n".into(),
+        "MULTI\nMGET b a\nEXEC\n".into(),
+        "ONCE 1 GETDEL gone\n".into(),
+        "ONCE 2 GET a\n".into(),
+        format!("MULTI\nSET c {part}\nMGET c c c c c\nEXEC\n"),
+    ]
+    .map(send);
+    let small = send("GETEX b\nONCE 3 GET b\nMULTI\nGET b\nEXEC\n".into());
+    assert_eq!(small.await.unwrap().matches("$1\r\n1\r\n").count(), 3);
+    tokio::time::sleep(Duration::from_millis(300)).await;
+    assert_eq!(large.iter().position(JoinHandle::is_finished), None);
+    drop(held);
+    for client in large {
+        assert!(client.await.unwrap().len() > 300_000);
     }
 }
