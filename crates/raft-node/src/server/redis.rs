@@ -271,6 +271,8 @@ impl Connection {
                     self.handle(command, socket.input.is_empty(), &mut socket.out)
                         .await;
                 }
+                // Each batch waits for the disk, so take in what has arrived.
+                Ok(None) if !self.open.is_empty() && socket.has_input() => {}
                 Ok(None) => break,
                 Err(error) => {
                     self.answer_writes(&mut socket.out).await;

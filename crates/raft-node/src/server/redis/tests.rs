@@ -3,7 +3,7 @@
 use crate::kv::KeyValue;
 use crate::server::Settings;
 use crate::server::in_memory::InMemory;
-use crate::server::redis::{Connection, Shared};
+use crate::server::redis::{Connection, Shared, Socket};
 use crate::server::requests::Requests;
 use crate::storage::Memory;
 use crate::transport::Local;
@@ -164,4 +164,19 @@ async fn write_waits_for_a_turn_only_if_its_reply_is_large() {
     for client in large {
         assert!(client.await.unwrap().len() > 300_000);
     }
+}
+
+#[tokio::test]
+async fn writes_that_have_arrived_run_as_one_batch() {
+    let settings = Arc::new(Settings::default());
+    let (requests, shared) = (Requests::new(node(), settings.limit), Shared::new(&settings));
+    let (mut client, server) = tokio::io::duplex(1 << 20);
+    let writes = format!("SET a {}\n", "x".repeat(1_000)).repeat(200);
+    client.write_all(writes.as_bytes()).await.unwrap();
+    let mut socket = Socket::new(server);
+    socket.transfer(true).await.unwrap();
+    Connection::new(requests, settings, shared)
+        .run_batch(&mut socket)
+        .await;
+    assert_eq!(socket.out.len(), 200 * b"+OK\r\n".len());
 }
