@@ -6,7 +6,7 @@
 //! cargo run --release -p raft-node --features server --example server -- 3 3
 //! ```
 //!
-//! Node 1 accepts Redis clients on port 7001, node 2 on 7002, and so on. The data is in the folder
+//! Node 1 accepts Redis clients on port 7001, node 2 on 7002, and so on. The data is in the directory
 //! `server-data`.
 
 use raft_node::server::{Feed, Server, Settings};
@@ -34,8 +34,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     options.addresses = (1..=count)
         .map(|id| (NodeId(id), format!("127.0.0.1:{}", 9_000 + id)))
         .collect();
-    let folder = PathBuf::from(format!("server-data/{node}"));
-    let disk = Segments::open(&folder, NodeId(node), options.config.cluster)?;
+    let directory = PathBuf::from(format!("server-data/{node}"));
+    let disk = Segments::open(&directory, NodeId(node), options.config.cluster)?;
     let feed = Arc::new(Feed::default());
     let running = Node::start(
         &options,

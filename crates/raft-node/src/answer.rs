@@ -47,18 +47,18 @@ impl<T> Answer<T> {
 
 impl<T> IntoFuture for Answer<T> {
     type Output = Result<T, RequestError>;
-    type IntoFuture = Coming<T>;
+    type IntoFuture = AnswerFuture<T>;
 
-    fn into_future(self) -> Coming<T> {
-        Coming(self.0.into_future())
+    fn into_future(self) -> AnswerFuture<T> {
+        AnswerFuture(self.0.into_future())
     }
 }
 
 /// The [`Future`] that async code gets when it awaits an [`Answer`].
 #[derive(Debug)]
-pub struct Coming<T>(oneshot::AsyncReceiver<Result<T, RequestError>>);
+pub struct AnswerFuture<T>(oneshot::AsyncReceiver<Result<T, RequestError>>);
 
-impl<T> Future for Coming<T> {
+impl<T> Future for AnswerFuture<T> {
     type Output = Result<T, RequestError>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
@@ -66,3 +66,7 @@ impl<T> Future for Coming<T> {
         answer.map(|answer| answer.unwrap_or(Err(RequestError::Stopped)))
     }
 }
+
+/// The former name of [`AnswerFuture`].
+#[deprecated(note = "renamed to `AnswerFuture`")]
+pub type Coming<T> = AnswerFuture<T>;

@@ -86,7 +86,9 @@ mod state_machine;
 pub mod storage;
 pub mod transport;
 
-pub use answer::{Answer, Coming};
+#[allow(deprecated)]
+pub use answer::Coming;
+pub use answer::{Answer, AnswerFuture};
 pub use describe::describe;
 pub use error::{Ended, RequestError, StartError};
 pub use members::{Member, Members};

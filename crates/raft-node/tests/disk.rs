@@ -415,7 +415,7 @@ fn copy(from: &Path, to: &Path) {
 /// Starts node 2 `runs` times, and then once more with an old copy of its disk, made after the first run. Of
 /// the other nodes, only node 1 is running then, so no leader can be elected without the vote of node 2.
 fn start_with_an_old_copy(runs: u64) {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let ids: Vec<_> = (1..=3).map(NodeId).collect();
     let ports: Vec<_> = ids.iter().map(|_| Tcp::listen("127.0.0.1:0").unwrap()).collect();
     let addresses = ports.iter().map(|port| port.address().to_string());
@@ -423,7 +423,8 @@ fn start_with_an_old_copy(runs: u64) {
     let start = |id: NodeId, port: Tcp| {
         let mut options = Options::new(id, ids.iter().copied());
         options.addresses.clone_from(&addresses);
-        let disk = Segments::open(&folder.path().join(id.to_string()), id, options.config.cluster).unwrap();
+        let disk =
+            Segments::open(&directory.path().join(id.to_string()), id, options.config.cluster).unwrap();
         Node::start(&options, disk, port, Counter::default()).unwrap()
     };
     let nodes = ids.iter().zip(ports).map(|(id, port)| (*id, start(*id, port)));
@@ -443,7 +444,7 @@ fn start_with_an_old_copy(runs: u64) {
         nodes[&NodeId(1)].members().get(NodeId(2)).unwrap().applied
     };
     let mut applied = Index::ZERO;
-    let (disk, old) = (folder.path().join("2"), folder.path().join("old"));
+    let (disk, old) = (directory.path().join("2"), directory.path().join("old"));
     for run in 1..=runs {
         submit(&nodes[&NodeId(2)]);
         applied = others_know(&nodes, run, applied);

@@ -163,7 +163,7 @@ impl Cluster {
         self.folder.join("cluster.toml")
     }
 
-    /// Returns the data folder of a node.
+    /// Returns the data directory of a node.
     #[must_use]
     pub fn data(&self, node: u32) -> PathBuf {
         self.folder.join("data").join(format!("node-{node}"))

@@ -5,7 +5,7 @@ use crate::announcement::Announcement;
 use crate::clock::LogClock;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
-use crate::engine::inbox::{Own, Room};
+use crate::engine::inbox::{Backpressure, Own};
 use crate::engine::proposals::Batches;
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
@@ -39,7 +39,7 @@ pub(crate) struct Core {
     pub(crate) inbox: Receiver<Event>,
     pub(crate) batches: Batches,
     pub(crate) events: Events,
-    pub(crate) room: Room,
+    pub(crate) backpressure: Backpressure,
     pub(crate) disk_tasks: Tasks<disk::Task>,
     pub(crate) disk: Arc<Disk>,
     pub(crate) has_disk_tasks: bool,
@@ -291,7 +291,7 @@ impl Core {
     fn handle(&mut self, event: Event) {
         match event {
             Event::Message(envelope, bytes) => {
-                self.room.give_back(bytes);
+                self.backpressure.give_back(bytes);
                 self.receive(envelope);
             }
             Event::Unreachable(peer) => self.input(Input::Unreachable { peer }),

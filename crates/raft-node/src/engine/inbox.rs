@@ -20,7 +20,7 @@ const MESSAGE_BYTES: usize = 128;
 pub struct Inbox {
     pub(crate) events: Events,
     pub(crate) storage: Arc<dyn Storage>,
-    pub(crate) room: Room,
+    pub(crate) backpressure: Backpressure,
     pub(crate) members: Members,
     pub(crate) own: Own,
     pub(crate) election_timeout: Duration,
@@ -65,10 +65,10 @@ impl Inbox {
 
     fn message_and(&self, envelope: Envelope, write: fn(&Disk)) {
         let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
-        self.room.take(bytes);
+        self.backpressure.take(bytes);
         let handled = self.events.handle_and(Event::Message(envelope, bytes), write);
         if handled.is_err() {
-            self.room.give_back(bytes);
+            self.backpressure.give_back(bytes);
         }
     }
 
@@ -153,9 +153,9 @@ impl io::Write for Incoming {
 
 /// Counts the bytes of all unhandled messages. Above `BYTES_MAX`, senders have to wait.
 #[derive(Clone, Default)]
-pub(crate) struct Room(Arc<(Mutex<usize>, Condvar)>);
+pub(crate) struct Backpressure(Arc<(Mutex<usize>, Condvar)>);
 
-impl Room {
+impl Backpressure {
     fn take(&self, bytes: usize) {
         let (taken, freed) = &*self.0;
         let taken = taken.lock().unwrap_or_else(PoisonError::into_inner);

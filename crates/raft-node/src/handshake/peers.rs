@@ -47,7 +47,7 @@ struct Peer {
     accepted: Option<DiskState>,
     has_said_hello: bool,
     held: VecDeque<Envelope>,
-    greeted: Option<Instant>,
+    hello_sent: Option<Instant>,
     /// The peer's wall clock, and when it was read.
     reading: Option<(Duration, Instant)>,
     is_heard: bool,
@@ -91,8 +91,8 @@ impl Peers {
             return true;
         }
         if peer
-            .greeted
-            .is_none_or(|greeted| now.duration_since(greeted) >= RETRY)
+            .hello_sent
+            .is_none_or(|hello_sent| now.duration_since(hello_sent) >= RETRY)
         {
             self.say_hello(node, None);
         }
@@ -221,7 +221,7 @@ impl Peers {
     fn say_hello(&mut self, to: NodeId, refusal: Option<String>) {
         let (own, now) = (self.own, self.host.now());
         let Some(peer) = self.peer(to) else { return };
-        peer.greeted = Some(now);
+        peer.hello_sent = Some(now);
         let hello = Hello {
             accepted: peer.accepted.filter(|_| refusal.is_none()),
             wants_answer: !peer.is_open && refusal.is_none(),
@@ -231,7 +231,7 @@ impl Peers {
         self.outbox.push(hello.envelope(own, to));
     }
 
-    /// Greets all members if a round is due. Returns whether it was.
+    /// Sends a hello to all members if a round is due. Returns whether it was.
     pub(crate) fn run_round(&mut self, configuration: &Configuration) -> bool {
         let now = self.host.now();
         if now < self.next_round {

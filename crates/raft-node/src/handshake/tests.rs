@@ -55,9 +55,9 @@ fn configuration() -> Configuration {
 /// Lets nodes 1 and 2 meet, each with these parts of its identity. Returns whether messages then pass, or the
 /// node that halts.
 fn meet(identities: [(u64, u64); 2]) -> Result<bool, usize> {
-    let identity = |place: usize| Identity {
-        cluster: identities[place].0,
-        backup: identities[place].1,
+    let identity = |position: usize| Identity {
+        cluster: identities[position].0,
+        backup: identities[position].1,
     };
     let mut nodes = [node(1, identity(0)).0, node(2, identity(1)).0];
     nodes[0].is_open(NodeId(2));

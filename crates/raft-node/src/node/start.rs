@@ -5,7 +5,7 @@ use crate::clock::LogClock;
 use crate::engine::core::Core;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
-use crate::engine::inbox::{Inbox, Own, Room};
+use crate::engine::inbox::{Backpressure, Inbox, Own};
 use crate::engine::machine::Machine;
 use crate::engine::proposals::Proposals;
 use crate::engine::requests::Requests;
@@ -63,7 +63,7 @@ impl<M: StateMachine> Node<M> {
         let events = Events::new(sender, proposals);
         let (watchers, new_watchers) = channel();
         let requests = Arc::new(Requests::new(options.requests_max));
-        let (room, metrics) = (Room::default(), Arc::new(Metrics::default()));
+        let (backpressure, metrics) = (Backpressure::default(), Arc::new(Metrics::default()));
         let gives_up = Arc::new(AtomicBool::new(false));
         let spawn = |job, name: &str, step| host.spawn(job, format!("{name} {}", own.node), step);
 
@@ -94,7 +94,7 @@ impl<M: StateMachine> Node<M> {
             inbox,
             batches,
             events: events.clone(),
-            room: room.clone(),
+            backpressure: backpressure.clone(),
             disk_tasks,
             disk,
             has_disk_tasks: false,
@@ -125,7 +125,7 @@ impl<M: StateMachine> Node<M> {
         transport.start(Inbox {
             events: events.clone(),
             storage: storage.clone(),
-            room,
+            backpressure,
             members: members.clone(),
             own,
             election_timeout: Duration::from_micros(config.election_timeout_min.as_micros()),

@@ -56,13 +56,13 @@ impl Feed {
         store.update_gauges();
         let feed = self.clone();
         store.listen(Box::new(move |heard| {
-            feed.hear(&heard);
+            feed.handle(&heard);
             true
         }));
         store
     }
 
-    fn hear(&self, heard: &Heard<'_>) {
+    fn handle(&self, heard: &Heard<'_>) {
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
         match heard {
             Heard::Changes(changes) => {
@@ -153,7 +153,7 @@ mod tests {
         for index in 1..=100 {
             let value = Some(vec![0; 1 << 20].into());
             let key = (&b"x"[..]).into();
-            feed.hear(&Heard::Changes(&[Change { index, key, value }]));
+            feed.handle(&Heard::Changes(&[Change { index, key, value }]));
         }
         let kept = feed.recent.lock().unwrap().changes;
         assert!((50..=BYTES_KEPT >> 20).contains(&kept), "{kept} are kept");

@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Storage in memory. Clones share their data, so that a restarted node can use it.
 #[derive(Clone, Debug, Default)]
-pub struct Memory(Arc<Mutex<Kept>>);
+pub struct Memory(Arc<Mutex<Content>>);
 
 #[derive(Debug, Default)]
-struct Kept {
+struct Content {
     /// Zero until the first start.
     disk: u128,
     runs: u64,
@@ -36,66 +36,66 @@ impl Memory {
         Self::default()
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn content(&self) -> MutexGuard<'_, Content> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Storage for Memory {
     fn recover(&self) -> Result<Stored, StorageError> {
-        let mut kept = self.kept();
-        if kept.disk == 0 {
-            kept.disk = random_id().map_err(StorageError::io("draw a random number"))?;
+        let mut content = self.content();
+        if content.disk == 0 {
+            content.disk = random_id().map_err(StorageError::io("draw a random number"))?;
         }
-        kept.runs += 1;
-        kept.received = None;
-        let snapshot = kept.snapshot.as_ref().map(|data| data.snapshot.clone());
+        content.runs += 1;
+        content.received = None;
+        let snapshot = content.snapshot.as_ref().map(|data| data.snapshot.clone());
         let base = snapshot
             .as_ref()
             .map_or(Index::ZERO, |snapshot| snapshot.last.index);
         Ok(Stored {
-            disk: kept.disk,
-            run: kept.runs,
+            disk: content.disk,
+            run: content.runs,
             snapshot,
-            hard_state: kept.hard_state,
-            entries: joined(&kept.log, base.next(), Index(u64::MAX)),
+            hard_state: content.hard_state,
+            entries: joined(&content.log, base.next(), Index(u64::MAX)),
             unloaded: Unloaded::default(),
         })
     }
 
     fn write(&self, writes: &[Write]) -> Result<(), StorageError> {
-        let mut kept = self.kept();
+        let mut content = self.content();
         for write in writes {
             if let Some(hard_state) = write.hard_state {
-                kept.hard_state = hard_state;
+                content.hard_state = hard_state;
             }
             if let Some(snapshot) = &write.snapshot {
-                let received = kept.received.take().filter(|data| data.snapshot == **snapshot);
+                let received = content.received.take().filter(|data| data.snapshot == **snapshot);
                 if received.is_none() {
                     return Err(StorageError::Damaged {
                         what: format!("the snapshot up to entry {}", snapshot.last.index),
                         remedy: "its data was never received".to_owned(),
                     });
                 }
-                kept.snapshot = received;
-                kept.log.clear();
+                content.snapshot = received;
+                content.log.clear();
             }
             if let Some(first) = write.truncate_from {
-                keep(&mut kept.log, |piece| piece.ending_at(first.previous()));
+                keep(&mut content.log, |chunk| chunk.ending_at(first.previous()));
             }
             if !write.entries.is_empty() {
-                kept.log.push_back(write.entries.clone());
+                content.log.push_back(write.entries.clone());
             }
         }
         Ok(())
     }
 
     fn load(&self, from: Index, upto: Index, _bytes_max: u64) -> Result<Entries, StorageError> {
-        Ok(joined(&self.kept().log, from, upto))
+        Ok(joined(&self.content().log, from, upto))
     }
 
     fn compact(&self, upto: Index) -> Result<(), StorageError> {
-        keep(&mut self.kept().log, |piece| piece.starting_at(upto.next()));
+        keep(&mut self.content().log, |chunk| chunk.starting_at(upto.next()));
         Ok(())
     }
 
@@ -113,7 +113,7 @@ impl Storage for Memory {
     }
 
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError> {
-        let data = self.kept().snapshot.clone();
+        let data = self.content().snapshot.clone();
         Ok(data.map(|Data { snapshot, bytes }| SnapshotReader {
             snapshot,
             length: bytes.len() as u64,
@@ -122,16 +122,16 @@ impl Storage for Memory {
     }
 }
 
-/// Replaces each piece of the log with the result of `part`, and removes empty pieces.
+/// Replaces each chunk of the log with the result of `part`, and removes empty chunks.
 fn keep(log: &mut VecDeque<Entries>, part: impl Fn(&Entries) -> Entries) {
-    log.iter_mut().for_each(|piece| *piece = part(piece));
-    log.retain(|piece| !piece.is_empty());
+    log.iter_mut().for_each(|chunk| *chunk = part(chunk));
+    log.retain(|chunk| !chunk.is_empty());
 }
 
 fn joined(log: &VecDeque<Entries>, from: Index, upto: Index) -> Entries {
     let mut entries = EntriesBuilder::starting_at(from);
-    for piece in log {
-        entries.extend(&piece.starting_at(from).ending_at(upto));
+    for chunk in log {
+        entries.extend(&chunk.starting_at(from).ending_at(upto));
     }
     entries.finish()
 }
@@ -159,13 +159,13 @@ impl SnapshotWriter for Writing {
             snapshot: self.snapshot,
             bytes: self.bytes.into(),
         };
-        let mut kept = self.storage.kept();
+        let mut content = self.storage.content();
         match self.origin {
-            Origin::Received => kept.received = Some(data),
+            Origin::Received => content.received = Some(data),
             Origin::Taken => {
-                let known = kept.snapshot.as_ref().map(|known| known.snapshot.last.index);
+                let known = content.snapshot.as_ref().map(|known| known.snapshot.last.index);
                 if known.is_none_or(|known| known < data.snapshot.last.index) {
-                    kept.snapshot = Some(data);
+                    content.snapshot = Some(data);
                 }
             }
         }

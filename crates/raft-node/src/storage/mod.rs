@@ -63,7 +63,7 @@ pub trait Storage: Send + Sync + 'static {
     /// The file cannot be opened.
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError>;
 
-    /// Called after the node has stopped. Must release the data, for example a lock on its folder. A
+    /// Called after the node has stopped. Must release the data, for example a lock on its directory. A
     /// restarted node can then use the data, even if network threads still hold a reference to this storage.
     fn close(&self) {}
 }

@@ -2,12 +2,12 @@
 
 use crate::engine::Event;
 use crate::engine::events::Events;
-use crate::engine::inbox::{Own, Room};
+use crate::engine::inbox::{Backpressure, Own};
 use crate::engine::proposals::Proposals;
 use crate::handshake::is_hello;
 use crate::members::FAREWELL;
 use crate::storage::Memory;
-use crate::transport::tcp::{Lane, Plain, STUCK, call};
+use crate::transport::tcp::{Plain, Purpose, STUCK, call};
 use crate::transport::{Inbox, Tcp, Tls, Transport, Udp, certificate_name};
 use crate::{Member, Members, Storage};
 use raft::{ClusterId, Entries, Envelope, Index, LogId, Message, NodeId, Round, Snapshot, Term};
@@ -46,7 +46,7 @@ fn inbox(node: u32, members: &Members) -> (Inbox, Receiver<Event>) {
     let inbox = Inbox {
         events: Events::new(events, proposals),
         storage: Arc::new(storage),
-        room: Room::default(),
+        backpressure: Backpressure::default(),
         members: members.clone(),
         own,
         election_timeout: ELECTION_TIMEOUT,
@@ -273,9 +273,9 @@ fn first_message_to_a_restarted_node_arrives() {
 
 #[test]
 fn first_encrypted_message_to_a_restarted_node_arrives() {
-    let folder = tempfile::TempDir::new().unwrap();
+    let directory = tempfile::TempDir::new().unwrap();
     let write = |name: &str, text: String| {
-        let path = folder.path().join(name);
+        let path = directory.path().join(name);
         std::fs::write(&path, text).unwrap();
         path
     };
@@ -375,7 +375,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
     members.set_version(2);
     members.set_on_disk(Index(3));
     let (own, _events) = inbox(1, &members);
-    call(&Plain, NodeId(2), Lane::Urgent, &own).unwrap();
+    call(&Plain, NodeId(2), Purpose::Urgent, &own).unwrap();
     let cases: [(&str, u32, Mistake, &str); 7] = [
         (
             "another cluster",
@@ -423,7 +423,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
     let accepted = cases.into_iter().filter(|(_, to, mistake, reason)| {
         let mut own = own.clone();
         mistake(&mut own);
-        let called = call(&Plain, NodeId(*to), Lane::Urgent, &own);
+        let called = call(&Plain, NodeId(*to), Purpose::Urgent, &own);
         !called.is_err_and(|error| error.to_string().contains(reason))
     });
     let accepted: Vec<_> = accepted.map(|(name, ..)| name).collect();
@@ -435,15 +435,15 @@ fn node_with_replaced_disk_is_refused_until_it_is_added_again() {
     let members = Members::default();
     let _second = End::of(2, &members);
     let (mut first, events) = inbox(1, &members);
-    call(&Plain, NodeId(2), Lane::Urgent, &first).unwrap();
+    call(&Plain, NodeId(2), Purpose::Urgent, &first).unwrap();
     first.own.disk = 9;
-    let refused = call(&Plain, NodeId(2), Lane::Urgent, &first).err();
+    let refused = call(&Plain, NodeId(2), Purpose::Urgent, &first).err();
     assert!(refused.is_some_and(|error| error.to_string().contains("another disk than before")));
     // The refusal brings the hello from which the node learns that it must halt.
     assert!(matches!(events.try_recv(), Ok(Event::Message(message, _)) if is_hello(&message)));
     // An operator removes node 1 and adds it again. Its new disk is then accepted.
     members.insert(NodeId(1), Member::at("127.0.0.1:1"));
-    call(&Plain, NodeId(2), Lane::Urgent, &first).unwrap();
+    call(&Plain, NodeId(2), Purpose::Urgent, &first).unwrap();
 }
 
 #[test]
@@ -456,7 +456,7 @@ fn removed_node_is_refused_and_its_open_connection_ends() {
     members.insert(NodeId(1), Member { disk: 1, ..known });
     members.set_committed_configuration(vec![NodeId(2)]);
     thread::sleep(FAREWELL);
-    let refused = call(&Plain, NodeId(2), Lane::Urgent, &first.inbox).err();
+    let refused = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).err();
     assert!(refused.is_some_and(|error| {
         error
             .to_string()
@@ -529,7 +529,7 @@ fn stopped_transport_ends_stalled_transfers_in_both_directions() {
     assert!(!sent.is_finished(), "the transfer ended too early");
     // Node 3 opens a connection for a snapshot, and then sends nothing.
     let (third, _events) = inbox(3, &members);
-    let mut received = call(&Plain, NodeId(1), Lane::Snapshot, &third).unwrap();
+    let mut received = call(&Plain, NodeId(1), Purpose::Snapshot, &third).unwrap();
 
     first.tcp.stop();
     let error = sent.join().unwrap().unwrap_err();
@@ -566,7 +566,7 @@ fn invalid_message_closes_only_its_own_connection() {
             frame(&heartbeat(3, 2).encode()),
         ),
     ] {
-        let mut stream = call(&Plain, NodeId(2), Lane::Urgent, &first.inbox).unwrap();
+        let mut stream = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).unwrap();
         stream.write_all(&bytes).unwrap();
         let closed = stream.read(&mut [0]);
         assert!(
@@ -575,7 +575,7 @@ fn invalid_message_closes_only_its_own_connection() {
         );
     }
     // This connection announces a long message and never sends it.
-    let mut unfinished = call(&Plain, NodeId(2), Lane::Urgent, &first.inbox).unwrap();
+    let mut unfinished = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).unwrap();
     unfinished.write_all(&(1_u32 << 29).to_le_bytes()).unwrap();
     first.tcp.send(heartbeat(1, 2));
     assert_eq!(

@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// A network within one process. Clones refer to the same network.
 #[derive(Clone, Debug, Default)]
-pub struct Local(Arc<Mutex<Wires>>);
+pub struct Local(Arc<Mutex<Network>>);
 
 #[derive(Debug, Default)]
-struct Wires {
+struct Network {
     nodes: BTreeMap<NodeId, Inbox>,
     /// The cut connections, each as a pair of sender and receiver.
     cut: BTreeSet<(NodeId, NodeId)>,
@@ -35,25 +35,25 @@ impl Local {
 
     /// Cuts the connection from `from` to `to`, or restores it if `cut` is false.
     pub fn cut(&self, from: NodeId, to: NodeId, cut: bool) {
-        let mut wires = self.wires();
+        let mut network = self.network();
         if cut {
-            wires.cut.insert((from, to));
+            network.cut.insert((from, to));
         } else {
-            wires.cut.remove(&(from, to));
+            network.cut.remove(&(from, to));
         }
     }
 
-    fn wires(&self) -> MutexGuard<'_, Wires> {
+    fn network(&self) -> MutexGuard<'_, Network> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn to(&self, envelope: &Envelope) -> Option<Inbox> {
-        let wires = self.wires();
+        let network = self.network();
         let way = (envelope.from, envelope.to);
-        wires
+        network
             .nodes
             .get(&envelope.to)
-            .filter(|_| !wires.cut.contains(&way))
+            .filter(|_| !network.cut.contains(&way))
             .cloned()
     }
 }
@@ -67,7 +67,7 @@ pub struct LocalTransport {
 
 impl Transport for LocalTransport {
     fn start(&self, inbox: Inbox) -> Result<(), TransportError> {
-        self.network.wires().nodes.insert(self.node, inbox);
+        self.network.network().nodes.insert(self.node, inbox);
         Ok(())
     }
 
@@ -86,6 +86,6 @@ impl Transport for LocalTransport {
     }
 
     fn stop(&self) {
-        self.network.wires().nodes.remove(&self.node);
+        self.network.network().nodes.remove(&self.node);
     }
 }

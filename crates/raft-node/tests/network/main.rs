@@ -44,7 +44,7 @@ impl StateMachine for Text {
 }
 
 struct Cluster {
-    folder: TempDir,
+    directory: TempDir,
     addresses: BTreeMap<NodeId, String>,
     nodes: BTreeMap<NodeId, Node<Text>>,
     /// With a short timeout, a busy machine would cause elections during the tests.
@@ -69,7 +69,7 @@ impl Cluster {
             .map(|id| (NodeId(id), Tcp::listen("127.0.0.1:0").unwrap()))
             .collect();
         let cluster = Self {
-            folder: TempDir::new().unwrap(),
+            directory: TempDir::new().unwrap(),
             addresses: listening
                 .iter()
                 .map(|(id, tcp)| (*id, tcp.address().to_string()))
@@ -83,7 +83,7 @@ impl Cluster {
     }
 
     fn data(&self, id: NodeId) -> PathBuf {
-        self.folder.path().join(format!("n{id}"))
+        self.directory.path().join(format!("n{id}"))
     }
 
     fn options(&self, id: NodeId) -> Options {
@@ -289,18 +289,18 @@ fn node_refuses_data_of_another_node_and_leaves_it_unchanged() {
 }
 
 #[test]
-fn data_folder_cannot_be_opened_twice() {
-    let folder = TempDir::new().unwrap();
-    let first = Segments::open(folder.path(), NodeId(1), ClusterId(1)).unwrap();
-    let error = Segments::open(folder.path(), NodeId(1), ClusterId(1))
+fn data_directory_cannot_be_opened_twice() {
+    let directory = TempDir::new().unwrap();
+    let first = Segments::open(directory.path(), NodeId(1), ClusterId(1)).unwrap();
+    let error = Segments::open(directory.path(), NodeId(1), ClusterId(1))
         .unwrap_err()
         .to_string();
     assert!(
-        error.starts_with("another process uses the data folder"),
+        error.starts_with("another process uses the data directory"),
         "{error}"
     );
     drop(first);
-    Segments::open(folder.path(), NodeId(1), ClusterId(1)).unwrap();
+    Segments::open(directory.path(), NodeId(1), ClusterId(1)).unwrap();
 }
 
 #[test]

@@ -20,7 +20,7 @@ use std::io::Write;
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
-/// The folder for the certificates if the config file names none. It is next to that file.
+/// The directory for the certificates if the config file names none. It is next to that file.
 pub(crate) const FOLDER: &str = "certs";
 /// Days for which the certificate of a node is valid.
 pub(crate) const DAYS: u64 = 365;
@@ -48,18 +48,18 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
             path.display()
         )));
     }
-    let folder = config
+    let directory = config
         .certificates
         .clone()
         .unwrap_or_else(|| path.with_file_name(FOLDER));
-    let made = make(&config, &folder, args.days)?;
-    let shown = folder.display();
+    let made = make(&config, &directory, args.days)?;
+    let shown = directory.display();
     if made.is_empty() {
         say!("Every node has a certificate in {shown}.");
     } else {
         say!("{shown} has new certificates for node {}.", made.join(", node "));
         say!(
-            "Copy authority.pem, and node-N.pem and node-N.key of each node, to the same folder on its machine."
+            "Copy authority.pem, and node-N.pem and node-N.key of each node, to the same directory on its machine."
         );
         say!("Keep authority.key secret: whoever has it can add nodes.");
         say!(
@@ -78,12 +78,12 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
 
 /// Makes the certificates that are missing, have no key, expire soon, or lack a name that clients need. Returns
 /// the numbers of their nodes.
-pub(crate) fn make(config: &Config, folder: &Path, days: u64) -> Result<Vec<String>, Error> {
-    fs::create_dir_all(folder).map_err(|error| failed(folder, &reason(&error)))?;
-    let authority = read_authority(folder)?;
+pub(crate) fn make(config: &Config, directory: &Path, days: u64) -> Result<Vec<String>, Error> {
+    fs::create_dir_all(directory).map_err(|error| failed(directory, &reason(&error)))?;
+    let authority = read_authority(directory)?;
     let mut made = Vec::new();
     for (node, addresses) in config.numbered() {
-        let files = Files::of_node(folder, node);
+        let files = Files::of_node(directory, node);
         let names = client_tls::names(config, addresses);
         let has_name = |name: &String| client_tls::is_valid_for(&files.certificate, name);
         let has_names = !config.client_tls || names.iter().all(has_name);
@@ -115,8 +115,8 @@ pub(crate) fn make(config: &Config, folder: &Path, days: u64) -> Result<Vec<Stri
 }
 
 /// Reads the key of the cluster's certificate authority. Creates the authority if it is missing.
-fn read_authority(folder: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
-    let files = Files::of_authority(folder);
+fn read_authority(directory: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
+    let files = Files::of_authority(directory);
     let mut params = CertificateParams::default();
     params.distinguished_name = named("raftarium");
     expire_in(&mut params, AUTHORITY_DAYS);

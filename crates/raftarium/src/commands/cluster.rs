@@ -129,8 +129,8 @@ fn write(config: &Config, path: &Path) -> Result<(), Error> {
     let text = toml::to_string(config).unwrap_or_default();
     let head = "# A cluster on this machine. `raftarium node -c THIS_FILE -n 1` starts one of its nodes.\n\
                 # Keep this file with the data: the nodes start only under the name that they first had.\n";
-    let folder = path.parent().unwrap_or(Path::new("."));
-    let written = fs::create_dir_all(folder).and_then(|()| fs::write(path, format!("{head}{text}")));
+    let directory = path.parent().unwrap_or(Path::new("."));
+    let written = fs::create_dir_all(directory).and_then(|()| fs::write(path, format!("{head}{text}")));
     written.map_err(|error| Error::Write {
         to: path.display().to_string(),
         why: crate::error::reason(&error),
@@ -139,9 +139,9 @@ fn write(config: &Config, path: &Path) -> Result<(), Error> {
 
 fn introduce(config: &Config, path: &Path, is_new: bool, server: &Server) {
     say!("Watch it: {BOLD}{}{BOLD:#}", server.address());
-    let folder = path.parent().unwrap_or(Path::new(".")).display();
+    let directory = path.parent().unwrap_or(Path::new(".")).display();
     let what = if is_new { "A new cluster" } else { "The cluster" };
-    say!("{BOLD}{what} in {folder}{BOLD:#}");
+    say!("{BOLD}{what} in {directory}{BOLD:#}");
     for (node, addresses) in config.numbered() {
         let (redis, http) = (
             addresses.redis.as_deref().unwrap_or("-"),

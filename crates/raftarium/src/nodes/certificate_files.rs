@@ -19,19 +19,19 @@ pub(crate) struct Files {
 }
 
 impl Files {
-    fn new(folder: &Path, name: &str) -> Self {
+    fn new(directory: &Path, name: &str) -> Self {
         Self {
-            certificate: folder.join(format!("{name}.pem")),
-            key: folder.join(format!("{name}.key")),
+            certificate: directory.join(format!("{name}.pem")),
+            key: directory.join(format!("{name}.key")),
         }
     }
 
-    pub(crate) fn of_authority(folder: &Path) -> Self {
-        Self::new(folder, "authority")
+    pub(crate) fn of_authority(directory: &Path) -> Self {
+        Self::new(directory, "authority")
     }
 
-    pub(crate) fn of_node(folder: &Path, node: u32) -> Self {
-        Self::new(folder, &format!("node-{node}"))
+    pub(crate) fn of_node(directory: &Path, node: u32) -> Self {
+        Self::new(directory, &format!("node-{node}"))
     }
 }
 
@@ -58,7 +58,7 @@ pub(crate) fn end(config: &Config, node: u32) -> Option<SystemTime> {
 fn remind(certificate: &Path, end: SystemTime) {
     let date = Date::of(end).with_seconds();
     let text = format!(
-        "{} is valid until {}: run `raftarium certs` again, copy the new files to this folder, and restart this node",
+        "{} is valid until {}: run `raftarium certs` again, copy the new files to this directory, and restart this node",
         certificate.display(),
         date.get(..10).unwrap_or(&date)
     );
@@ -75,10 +75,10 @@ fn remind(certificate: &Path, end: SystemTime) {
 /// Reads the certificate of a node, and starts a thread that logs warnings before it expires. Returns `None`
 /// if the nodes of the cluster have no certificates.
 pub(crate) fn read(config: &Config, node: u32) -> Result<Option<Tls>, Error> {
-    let Some(folder) = &config.certificates else {
+    let Some(directory) = &config.certificates else {
         return Ok(None);
     };
-    let (authority, own) = (Files::of_authority(folder), Files::of_node(folder, node));
+    let (authority, own) = (Files::of_authority(directory), Files::of_node(directory, node));
     let needed = [&authority.certificate, &own.certificate, &own.key];
     if let Some(missing) = needed.into_iter().find(|path| !path.exists()) {
         return Err(Error::Node(format!(

@@ -117,10 +117,13 @@ fn disk_error_during_the_start_has_the_status_of_a_failed_disk() {
 fn data_folder_that_is_a_file_is_not_a_failed_disk() {
     let cluster = Cluster::described("file", 1, "");
     fs::write(cluster.folder.join("node-1"), "").unwrap();
-    assert_has(&refused(&cluster, 1), &["cannot open the data folder", "node-1"]);
+    assert_has(
+        &refused(&cluster, 1),
+        &["cannot open the data directory", "node-1"],
+    );
 }
 
-/// Replaces a data folder with a copy of another one.
+/// Replaces a data directory with a copy of another one.
 fn replace(folder: &Path, by: &Path) {
     let files = content(by);
     let _ = fs::remove_dir_all(folder);
@@ -181,7 +184,7 @@ fn data_folder_of_another_cluster_is_refused() {
             "belongs to cluster",
             "joins later `joins = true`",
             "first members must stay",
-            "empty folder",
+            "empty directory",
         ],
     );
 }

@@ -226,7 +226,7 @@ fn lose_unsynced(scene: &mut Scene<'_>, trace: &Path) -> Result<bool, String> {
 /// injects `change`, a signal or an error, into one random sync.
 fn at_a_sync(scene: &mut Scene<'_>, change: &str) -> (Launch, PathBuf) {
     // strace counts the syncs of each thread separately. The first few syncs happen while the node starts,
-    // when it also syncs its data folder.
+    // when it also syncs its data directory.
     let (call, numbers) = match scene.random.u32(..4) {
         0 => ("fsync", 1..3),
         1 => ("fdatasync", 1..5),

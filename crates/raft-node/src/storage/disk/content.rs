@@ -114,8 +114,8 @@ impl Content {
         self.configurations.retain(|(index, _)| *index < first);
         self.kept
             .iter_mut()
-            .for_each(|piece| *piece = piece.ending_at(first.previous()));
-        self.kept.retain(|piece| !piece.is_empty());
+            .for_each(|chunk| *chunk = chunk.ending_at(first.previous()));
+        self.kept.retain(|chunk| !chunk.is_empty());
         self.kept_bytes = self.kept.iter().map(weight).sum();
         let last = self.last.index.min(first.previous());
         self.last = self
@@ -134,8 +134,8 @@ impl Content {
             .map_or(self.last.index.next(), |id| id.index);
         let first = in_memory.max(base.index.next());
         let mut entries = EntriesBuilder::starting_at(first);
-        for piece in &self.kept {
-            entries.extend(&piece.starting_at(first));
+        for chunk in &self.kept {
+            entries.extend(&chunk.starting_at(first));
         }
         let upto = first.previous();
         if upto <= base.index {

@@ -128,8 +128,8 @@ impl Story {
             let log = self.logs.last().unwrap().clone();
             match self.draw(12) {
                 0 if !log.entries.is_empty() => {
-                    let place = usize::try_from(self.draw(log.entries.len() as u64)).unwrap();
-                    let last = log.entries[place].0;
+                    let position = usize::try_from(self.draw(log.entries.len() as u64)).unwrap();
+                    let last = log.entries[position].0;
                     self.snapshot(storage, last, Origin::Taken)?;
                     // From here on, the expected log lacks the entries that the snapshot contains. They are
                     // committed, so no later write truncates them.

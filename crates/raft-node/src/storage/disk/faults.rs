@@ -1,7 +1,7 @@
 //! Tests how a node starts after a single disk fault: when it repairs the data, and when it refuses to start.
 
 use crate::storage::disk::Segments;
-use crate::storage::disk::files::Folder;
+use crate::storage::disk::files::Directory;
 use crate::storage::disk::record::Record;
 use crate::storage::disk::simulated::Simulated;
 use crate::storage::{Origin, SnapshotWriter, Storage, StorageError, Stored};
@@ -50,20 +50,20 @@ fn disk_with(entries: u64) -> Simulated {
 
 /// Returns the positions of all records in a log file, and the end of the last one.
 fn records(disk: &Simulated) -> Vec<usize> {
-    let mut places = vec![0];
+    let mut offsets = vec![0];
     disk.damage(LOG, |log| {
-        while let Some(record) = Record::read(&log[places[places.len() - 1]..]) {
-            places.push(places[places.len() - 1] + record.length());
+        while let Some(record) = Record::read(&log[offsets[offsets.len() - 1]..]) {
+            offsets.push(offsets[offsets.len() - 1] + record.length());
         }
     });
-    places
+    offsets
 }
 
 #[test]
 fn interrupted_last_write_is_removed_at_startup() {
-    let places = records(&disk_with(3));
-    let [.., last, end] = places[..] else {
-        panic!("{places:?}")
+    let offsets = records(&disk_with(3));
+    let [.., last, end] = offsets[..] else {
+        panic!("{offsets:?}")
     };
     for kept in last..end {
         let disk = disk_with(3);
@@ -75,16 +75,16 @@ fn interrupted_last_write_is_removed_at_startup() {
 
 #[test]
 fn node_refuses_to_start_if_an_acknowledged_write_is_damaged() {
-    let places = records(&disk_with(3));
+    let offsets = records(&disk_with(3));
     // The last record shows that the earlier ones were synced, so an interrupted write cannot explain the
     // damage.
-    for place in 0..places[places.len() - 2] {
+    for position in 0..offsets[offsets.len() - 2] {
         let disk = disk_with(3);
-        disk.damage(LOG, |log| log[place] ^= 1);
+        disk.damage(LOG, |log| log[position] ^= 1);
         let error = start(&disk).unwrap_err();
         assert!(
             matches!(error, StorageError::Damaged { .. }),
-            "byte {place}: {error}"
+            "byte {position}: {error}"
         );
         let text = error.to_string();
         assert!(text.contains("Remove the node from the cluster"), "{text}");

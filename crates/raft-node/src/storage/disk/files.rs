@@ -1,4 +1,4 @@
-//! Traits for the file operations in a data folder, so that tests can use a simulated disk.
+//! Traits for the file operations in a data directory, so that tests can use a simulated disk.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -6,7 +6,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-pub(crate) trait Folder: Send + Sync + 'static {
+pub(crate) trait Directory: Send + Sync + 'static {
     /// Returns the names of all files.
     fn names(&self) -> io::Result<Vec<String>>;
     fn open(&self, name: &str) -> io::Result<Box<dyn ReadAt>>;
@@ -15,7 +15,7 @@ pub(crate) trait Folder: Send + Sync + 'static {
     /// Renames a file. An existing file with the new name is replaced.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
     fn remove(&self, name: &str) -> io::Result<()>;
-    /// Syncs the folder, so that created, renamed and deleted files survive a crash.
+    /// Syncs the directory, so that created, renamed and deleted files survive a crash.
     fn sync(&self) -> io::Result<()>;
     /// Returns the path of a file, for messages.
     fn path(&self, name: &str) -> String;
@@ -35,15 +35,15 @@ pub(crate) trait Append: Write + Send {
     fn sync(&mut self) -> io::Result<()>;
 }
 
-/// A folder of the file system.
-pub(crate) struct Directory {
+/// A directory of the file system.
+pub(crate) struct OsDirectory {
     path: PathBuf,
-    /// The open folder. Syncing it saves the names of new, renamed and deleted files.
+    /// The open directory. Syncing it saves the names of new, renamed and deleted files.
     #[cfg(unix)]
     handle: File,
 }
 
-impl Directory {
+impl OsDirectory {
     pub(crate) fn open(path: &Path) -> io::Result<Self> {
         let new = path
             .ancestors()
@@ -68,7 +68,7 @@ impl Directory {
     }
 }
 
-impl Folder for Directory {
+impl Directory for OsDirectory {
     fn names(&self) -> io::Result<Vec<String>> {
         let files = fs::read_dir(&self.path)?;
         files
@@ -124,7 +124,7 @@ impl ReadAt for File {
 impl Append for File {
     fn reserve(&mut self, bytes: usize) -> io::Result<()> {
         let position = self.stream_position()?;
-        // Write small pieces, because a buffer of the whole size would have to be allocated each time.
+        // Write small chunks, because a buffer of the whole size would have to be allocated each time.
         let zeros = [0; 16 << 10];
         for from in (0..bytes).step_by(zeros.len()) {
             self.write_all(&zeros[..zeros.len().min(bytes - from)])?;

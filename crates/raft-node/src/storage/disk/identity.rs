@@ -1,7 +1,7 @@
-//! The identity of a data folder: the node and the cluster that it belongs to. A small text file stores it.
+//! The identity of a data directory: the node and the cluster that it belongs to. A small text file stores it.
 
 use crate::storage::StorageError;
-use crate::storage::disk::files::Folder;
+use crate::storage::disk::files::Directory;
 use crate::storage::disk::log::{inspect, missing, read_whole, replace};
 use crate::storage::disk::snapshots;
 use raft::{ClusterId, NodeId};
@@ -13,37 +13,41 @@ const FORMAT: u64 = 1;
 pub(super) struct Identity {
     pub(super) node: NodeId,
     pub(super) cluster: ClusterId,
-    /// A random id, chosen when the folder is first used.
+    /// A random id, chosen when the directory is first used.
     pub(super) disk: u128,
-    /// The number of times that the node has started with this folder.
+    /// The number of times that the node has started with this directory.
     pub(super) runs: u64,
 }
 
 impl Identity {
-    /// Reads the identity of a folder, and checks that it belongs to this node and this cluster. Creates an
-    /// identity if the folder has none.
-    pub(super) fn read(folder: &dyn Folder, node: NodeId, cluster: ClusterId) -> Result<Self, StorageError> {
-        let names = folder
+    /// Reads the identity of a directory, and checks that it belongs to this node and this cluster. Creates an
+    /// identity if the directory has none.
+    pub(super) fn read(
+        directory: &dyn Directory,
+        node: NodeId,
+        cluster: ClusterId,
+    ) -> Result<Self, StorageError> {
+        let names = directory
             .names()
-            .map_err(StorageError::io("list the files of the data folder"))?;
+            .map_err(StorageError::io("list the files of the data directory"))?;
         if !names.iter().any(|name| name == NAME) {
             // The first start creates the log before the identity, but writes to it only afterwards.
             let mut has_writes = false;
-            inspect(folder, &mut |_| has_writes = true)?;
+            inspect(directory, &mut |_| has_writes = true)?;
             if has_writes || names.iter().any(|name| snapshots::is_snapshot(name)) {
-                return Err(missing(folder, NAME));
+                return Err(missing(directory, NAME));
             }
             return Ok(Self {
                 node,
                 cluster,
-                disk: folder
+                disk: directory
                     .new_id()
                     .map_err(StorageError::io("draw a random number"))?,
                 runs: 0,
             });
         }
-        let text = String::from_utf8_lossy(&read_whole(folder, NAME)?).into_owned();
-        let path = folder.path(NAME);
+        let text = String::from_utf8_lossy(&read_whole(directory, NAME)?).into_owned();
+        let path = directory.path(NAME);
         let value = |key: &str| {
             text.lines()
                 .find_map(|line| line.strip_prefix(key)?.strip_prefix(' '))
@@ -69,14 +73,14 @@ impl Identity {
         let known = read().ok_or_else(|| damaged(path.clone()))?;
         if known.node != node {
             return Err(StorageError::Foreign(format!(
-                "{path} belongs to node {}, and this is node {node}: start node {} with this folder, or choose an empty one",
+                "{path} belongs to node {}, and this is node {node}: start node {} with this directory, or choose an empty one",
                 known.node, known.node
             )));
         }
         if known.cluster != cluster {
             return Err(StorageError::Foreign(format!(
                 "{path} belongs to cluster {:08x}, and this node to cluster {:08x}: give a node that joins later `joins = true` in \
-                 cluster.toml, because `name` and the first members must stay as they were. Choose an empty folder only for a new cluster, or for a \
+                 cluster.toml, because `name` and the first members must stay as they were. Choose an empty directory only for a new cluster, or for a \
                  node that was never a member",
                 known.cluster.0, cluster.0
             )));
@@ -85,11 +89,11 @@ impl Identity {
     }
 
     /// Counts this start, and saves the identity.
-    pub(super) fn start_again(mut self, folder: &dyn Folder) -> Result<Self, StorageError> {
+    pub(super) fn start_again(mut self, directory: &dyn Directory) -> Result<Self, StorageError> {
         self.runs = self
             .runs
             .checked_add(1)
-            .ok_or_else(|| damaged(folder.path(NAME)))?;
+            .ok_or_else(|| damaged(directory.path(NAME)))?;
         let Self {
             node,
             cluster,
@@ -101,7 +105,7 @@ impl Identity {
              {:08x}\ndisk {disk:032x}\nstarts {runs}\n",
             cluster.0
         );
-        replace(folder, NAME, text.as_bytes())?;
+        replace(directory, NAME, text.as_bytes())?;
         Ok(self)
     }
 }
@@ -109,6 +113,6 @@ impl Identity {
 fn damaged(path: String) -> StorageError {
     StorageError::Damaged {
         what: path,
-        remedy: "restore it from the node's earlier identity, or start the node anew with an empty folder and a new number".to_owned(),
+        remedy: "restore it from the node's earlier identity, or start the node anew with an empty directory and a new number".to_owned(),
     }
 }

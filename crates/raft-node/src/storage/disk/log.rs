@@ -3,7 +3,7 @@
 
 use crate::storage::StorageError;
 use crate::storage::disk::content::{Before, Content};
-use crate::storage::disk::files::{Append, Folder, read_part};
+use crate::storage::disk::files::{Append, Directory, read_part};
 use crate::storage::disk::index::Stretches;
 use crate::storage::disk::record::{HEAD, Kind, Record, length_of};
 use raft::{Entries, EntriesBuilder, Index, Write};
@@ -28,7 +28,7 @@ struct Segment {
 
 /// The log of a node, open for writing.
 pub(super) struct Log {
-    folder: Arc<dyn Folder>,
+    directory: Arc<dyn Directory>,
     file: Box<dyn Append>,
     /// Oldest first. New records are added to the last one.
     segments: VecDeque<Segment>,
@@ -70,17 +70,17 @@ impl Default for Sizes {
 impl Log {
     /// Opens the log, and returns its content. Creates an empty one if the directory `is_new`.
     pub(super) fn open(
-        folder: Arc<dyn Folder>,
+        directory: Arc<dyn Directory>,
         sizes: Sizes,
         is_new: bool,
     ) -> Result<(Self, Content), StorageError> {
-        let names = folder
+        let names = directory
             .names()
-            .map_err(StorageError::io("list the files of the data folder"))?;
+            .map_err(StorageError::io("list the files of the data directory"))?;
         let latest = names
             .iter()
             .any(|name| name == LATEST)
-            .then(|| read_whole(&*folder, LATEST));
+            .then(|| read_whole(&*directory, LATEST));
         let latest = latest
             .transpose()?
             .map(|name| String::from_utf8_lossy(&name).into_owned());
@@ -90,9 +90,9 @@ impl Log {
             .collect();
         let unfinished = names.extract_if(.., |name| name.ends_with(UNFINISHED));
         for name in unfinished {
-            folder
+            directory
                 .remove(&name)
-                .map_err(StorageError::io(format!("delete {}", folder.path(&name))))?;
+                .map_err(StorageError::io(format!("delete {}", directory.path(&name))))?;
         }
         names.sort();
         let mut content = Content::keeping(sizes.kept);
@@ -101,10 +101,10 @@ impl Log {
         let last = names.last().cloned();
         // Earlier versions add segments without updating the file, so it may name an earlier one.
         if latest > last || (last.is_none() && !is_new) {
-            return Err(missing(&*folder, latest.as_deref().unwrap_or("log-*")));
+            return Err(missing(&*directory, latest.as_deref().unwrap_or("log-*")));
         }
         for name in names {
-            bytes = read_whole(&*folder, &name)?;
+            bytes = read_whole(&*directory, &name)?;
             let first = Record::read(&bytes).filter(|record| record.kind == Kind::Start);
             if segments.is_empty() {
                 next = first.map_or(next, |record| record.number);
@@ -115,7 +115,7 @@ impl Log {
                 length: 0,
                 stretches: Stretches::default(),
             });
-            next = read_segment(&*folder, &mut segments, &mut content, &bytes, next)?;
+            next = read_segment(&*directory, &mut segments, &mut content, &bytes, next)?;
             let segment = &segments[segments.len() - 1];
             let rest =
                 &bytes[usize::try_from(segment.length).map_or(bytes.len(), |end| end.min(bytes.len()))..];
@@ -125,7 +125,7 @@ impl Log {
             if segment.length == 0
                 || damaged && (!is_last || Record::find_all(rest).any(|later| later.synced >= next))
             {
-                return Err(damage(&*folder, segment));
+                return Err(damage(&*directory, segment));
             }
         }
         let before = content.before;
@@ -133,19 +133,19 @@ impl Log {
             // If the last sync before this start failed, the system may return data that is not on the disk.
             // So write the data again.
             bytes.truncate(usize::try_from(last.length).unwrap_or(usize::MAX));
-            let file = replace(&*folder, &last.name, &bytes)?;
+            let file = replace(&*directory, &last.name, &bytes)?;
             if latest.as_ref() != Some(&last.name) {
-                replace(&*folder, LATEST, last.name.as_bytes())?;
+                replace(&*directory, LATEST, last.name.as_bytes())?;
             }
             file
         } else {
-            let (segment, file) = begin(&*folder, next, before)?;
+            let (segment, file) = begin(&*directory, next, before)?;
             next += 1;
             segments.push_back(segment);
             file
         };
         let log = Self {
-            folder,
+            directory,
             file,
             file_bytes: segments.back().map_or(0, |last| last.length),
             segments,
@@ -234,14 +234,14 @@ impl Log {
         };
         write().map_err(StorageError::io(format!(
             "write the log {}",
-            self.folder.path(&last.name)
+            self.directory.path(&last.name)
         )))?;
         last.length = length;
         Ok(())
     }
 
     fn begin_segment(&mut self) -> Result<(), StorageError> {
-        let (segment, file) = begin(&*self.folder, self.next, self.before)?;
+        let (segment, file) = begin(&*self.directory, self.next, self.before)?;
         self.next += 1;
         self.file = file;
         self.file_bytes = segment.length;
@@ -260,8 +260,8 @@ impl Log {
                 .find_map(|segment| Some((segment, segment.stretches.find(next)?)));
             let Some((segment, stretch)) = found else { break };
             let (mut offset, last) = (stretch.offset_of(next), upto.min(stretch.last));
-            let action = || StorageError::io(format!("read the log {}", self.folder.path(&segment.name)));
-            let mut file = self.folder.open(&segment.name).map_err(action())?;
+            let action = || StorageError::io(format!("read the log {}", self.directory.path(&segment.name)));
+            let mut file = self.directory.open(&segment.name).map_err(action())?;
             while next <= last && (next == from || bytes < bytes_max) {
                 let head = read_part(&mut *file, offset, HEAD).map_err(action())?;
                 let length = length_of(&head).filter(|length| offset + *length as u64 <= segment.length);
@@ -272,9 +272,9 @@ impl Log {
                 let record = record
                     .as_deref()
                     .and_then(Record::read)
-                    .ok_or_else(|| damage(&*self.folder, segment))?;
+                    .ok_or_else(|| damage(&*self.directory, segment))?;
                 offset += record.length() as u64;
-                let write = read_write(&*self.folder, segment, &record)?;
+                let write = read_write(&*self.directory, segment, &record)?;
                 let part = write.entries.starting_at(next).ending_at(last);
                 if let Some(end) = part.last() {
                     entries.extend(&part);
@@ -290,8 +290,8 @@ impl Log {
     pub(super) fn compact(&mut self, upto: Index) -> Result<(), StorageError> {
         while self.segments.len() > 1 && self.segments[0].stretches.last().is_none_or(|last| last <= upto) {
             let name = &self.segments[0].name;
-            let removed = self.folder.remove(name);
-            removed.map_err(StorageError::io(format!("delete {}", self.folder.path(name))))?;
+            let removed = self.directory.remove(name);
+            removed.map_err(StorageError::io(format!("delete {}", self.directory.path(name))))?;
             self.segments.pop_front();
         }
         Ok(())
@@ -300,17 +300,17 @@ impl Log {
 
 /// Passes each write in the log to `see`, oldest first, without changing any file. If a record is damaged,
 /// the rest of its segment is skipped.
-pub(super) fn inspect(folder: &dyn Folder, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
-    let names = folder
+pub(super) fn inspect(directory: &dyn Directory, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
+    let names = directory
         .names()
-        .map_err(StorageError::io("list the files of the data folder"))?;
+        .map_err(StorageError::io("list the files of the data directory"))?;
     let mut names: Vec<_> = names
         .into_iter()
         .filter(|name| name.starts_with(PREFIX) && !name.ends_with(UNFINISHED))
         .collect();
     names.sort();
     for name in names {
-        let bytes = read_whole(folder, &name)?;
+        let bytes = read_whole(directory, &name)?;
         let mut rest = &bytes[..];
         while let Some(record) = Record::read(rest) {
             if let (Kind::Write, Ok(write)) = (record.kind, Write::decode(record.content)) {
@@ -325,7 +325,7 @@ pub(super) fn inspect(folder: &dyn Folder, see: &mut dyn FnMut(&Write)) -> Resul
 /// Reads the records of the last segment into `content`, up to the first damaged one. Returns the number of the
 /// next record.
 fn read_segment(
-    folder: &dyn Folder,
+    directory: &dyn Directory,
     segments: &mut VecDeque<Segment>,
     content: &mut Content,
     bytes: &[u8],
@@ -342,13 +342,13 @@ fn read_segment(
                 Err(Some(format)) => {
                     return Err(StorageError::Foreign(format!(
                         "{} has format {format}, which a newer version wrote: start that version",
-                        folder.path(&segment.name)
+                        directory.path(&segment.name)
                     )));
                 }
-                Err(None) => return Err(damage(folder, segment)),
+                Err(None) => return Err(damage(directory, segment)),
             },
             Kind::Write => {
-                let write = read_write(folder, segment, &record)?;
+                let write = read_write(directory, segment, &record)?;
                 content.apply(&write);
                 note(segments, &write, segment_offset(bytes, rest));
             }
@@ -386,32 +386,36 @@ fn note(segments: &mut VecDeque<Segment>, write: &Write, offset: u64) {
     }
 }
 
-fn read_write(folder: &dyn Folder, segment: &Segment, record: &Record<'_>) -> Result<Write, StorageError> {
+fn read_write(
+    directory: &dyn Directory,
+    segment: &Segment,
+    record: &Record<'_>,
+) -> Result<Write, StorageError> {
     Write::decode(record.content).map_err(|error| match error {
         raft::codec::DecodeError::NeedsVersion { .. } => {
-            StorageError::Foreign(format!("{}: {error}", folder.path(&segment.name)))
+            StorageError::Foreign(format!("{}: {error}", directory.path(&segment.name)))
         }
-        _ => damage(folder, segment),
+        _ => damage(directory, segment),
     })
 }
 
-fn damage(folder: &dyn Folder, segment: &Segment) -> StorageError {
+fn damage(directory: &dyn Directory, segment: &Segment) -> StorageError {
     StorageError::Damaged {
-        what: format!("the log {} (after {} bytes)", folder.path(&segment.name), segment.length),
+        what: format!("the log {} (after {} bytes)", directory.path(&segment.name), segment.length),
         remedy: "it has lost entries that this node had acknowledged. Remove the node from the cluster, and add it again with an \
-                 empty data folder and a new number"
+                 empty data directory and a new number"
             .to_owned(),
     }
 }
 
 /// The error for a file that the data directory has lost.
-pub(super) fn missing(folder: &dyn Folder, name: &str) -> StorageError {
+pub(super) fn missing(directory: &dyn Directory, name: &str) -> StorageError {
     StorageError::Damaged {
         what: "the data directory".to_owned(),
         remedy: format!(
             "{} is missing. Put the file back. If it is lost, remove the node from the cluster, and add it again with an empty \
              data directory and a new number",
-            folder.path(name)
+            directory.path(name)
         ),
     }
 }
@@ -422,7 +426,7 @@ fn segment_name(first_record: u64) -> String {
 
 /// Creates a segment whose first record has this number.
 fn begin(
-    folder: &dyn Folder,
+    directory: &dyn Directory,
     number: u64,
     before: Before,
 ) -> Result<(Segment, Box<dyn Append>), StorageError> {
@@ -431,8 +435,8 @@ fn begin(
     Record::write(number, number - 1, Kind::Start, &mut bytes, |bytes| {
         before.encode(bytes);
     });
-    let file = replace(folder, &name, &bytes)?;
-    replace(folder, LATEST, name.as_bytes())?;
+    let file = replace(directory, &name, &bytes)?;
+    replace(directory, LATEST, name.as_bytes())?;
     let segment = Segment {
         name,
         length: bytes.len() as u64,
@@ -443,27 +447,27 @@ fn begin(
 
 /// Replaces a file atomically, and returns the open file.
 pub(super) fn replace(
-    folder: &dyn Folder,
+    directory: &dyn Directory,
     name: &str,
     bytes: &[u8],
 ) -> Result<Box<dyn Append>, StorageError> {
     let unfinished = format!("{name}{UNFINISHED}");
     let write = || -> io::Result<_> {
-        let mut file = folder.create(&unfinished)?;
+        let mut file = directory.create(&unfinished)?;
         file.write_all(bytes)?;
         file.sync()?;
-        folder.rename(&unfinished, name)?;
-        folder.sync()?;
+        directory.rename(&unfinished, name)?;
+        directory.sync()?;
         Ok(file)
     };
-    write().map_err(StorageError::io(format!("write {}", folder.path(name))))
+    write().map_err(StorageError::io(format!("write {}", directory.path(name))))
 }
 
-pub(super) fn read_whole(folder: &dyn Folder, name: &str) -> Result<Vec<u8>, StorageError> {
+pub(super) fn read_whole(directory: &dyn Directory, name: &str) -> Result<Vec<u8>, StorageError> {
     let read = || -> io::Result<_> {
         let mut bytes = Vec::new();
-        folder.open(name)?.read_to_end(&mut bytes)?;
+        directory.open(name)?.read_to_end(&mut bytes)?;
         Ok(bytes)
     };
-    read().map_err(StorageError::io(format!("read {}", folder.path(name))))
+    read().map_err(StorageError::io(format!("read {}", directory.path(name))))
 }

@@ -1,4 +1,4 @@
-//! The data folder of a node. It contains the log, the snapshots, and the identity of the node.
+//! The data directory of a node. It contains the log, the snapshots, and the identity of the node.
 
 mod content;
 #[cfg(test)]
@@ -14,7 +14,7 @@ mod record;
 pub(super) mod simulated;
 mod snapshots;
 
-use crate::storage::disk::files::{Directory, Folder};
+use crate::storage::disk::files::{Directory, OsDirectory};
 use crate::storage::disk::identity::Identity;
 use crate::storage::disk::log::{Log, Sizes};
 use crate::storage::disk::snapshots::Snapshots;
@@ -24,18 +24,18 @@ use std::fs::{File, TryLockError};
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The data folder of a node, with its log and its snapshots.
+/// The data directory of a node, with its log and its snapshots.
 ///
 /// - Every write of the log is a record with a checksum, and a single sync covers all pending records.
 /// - If a crash interrupted a write, the next start removes the incomplete record. If acknowledged records
 ///   are damaged, the node refuses to start.
-/// - The folder belongs to one node of one cluster, and to one process at a time.
+/// - The directory belongs to one node of one cluster, and to one process at a time.
 pub struct Segments {
-    folder: Arc<dyn Folder>,
+    directory: Arc<dyn Directory>,
     owner: (NodeId, ClusterId),
     open: Mutex<Option<(Log, Snapshots)>>,
     sizes: Sizes,
-    /// The file `lock` in the folder. It is locked while a node uses the folder.
+    /// The file `lock` in the directory. It is locked while a node uses the directory.
     lock: Mutex<Option<File>>,
 }
 
@@ -48,54 +48,56 @@ impl std::fmt::Debug for Segments {
 }
 
 impl Segments {
-    /// Opens the data folder of a node, or creates it.
+    /// Opens the data directory of a node, or creates it.
     ///
     /// # Errors
-    /// The folder cannot be used, or another process uses it. Its content is checked when the node starts.
+    /// The directory cannot be used, or another process uses it. Its content is checked when the node starts.
     pub fn open(path: &Path, node: NodeId, cluster: ClusterId) -> Result<Self, StorageError> {
         let shown = path.display();
-        let folder =
-            Directory::open(path).map_err(StorageError::io(format!("open the data folder {shown}")))?;
+        let directory =
+            OsDirectory::open(path).map_err(StorageError::io(format!("open the data directory {shown}")))?;
         let lock = File::create(path.join("lock"))
-            .map_err(StorageError::io(format!("write to the data folder {shown}")))?;
+            .map_err(StorageError::io(format!("write to the data directory {shown}")))?;
         match lock.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
                 return Err(StorageError::Foreign(format!(
-                    "another process uses the data folder {shown}: stop it first, or choose another folder"
+                    "another process uses the data directory {shown}: stop it first, or choose another directory"
                 )));
             }
             Err(TryLockError::Error(error)) => {
-                return Err(StorageError::io(format!("lock the data folder {shown}"))(error));
+                return Err(StorageError::io(format!("lock the data directory {shown}"))(
+                    error,
+                ));
             }
         }
-        let storage = Self::with(Arc::new(folder), node, cluster);
+        let storage = Self::with(Arc::new(directory), node, cluster);
         *storage.lock.lock().unwrap_or_else(PoisonError::into_inner) = Some(lock);
         Ok(storage)
     }
 
-    /// Passes every write in a data folder to `see`, oldest first. Changes nothing, and works while a node
-    /// uses the folder.
+    /// Passes every write in a data directory to `see`, oldest first. Changes nothing, and works while a node
+    /// uses the directory.
     ///
     /// # Errors
-    /// The folder cannot be read.
+    /// The directory cannot be read.
     pub fn inspect(path: &Path, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
         if !path.is_dir() {
             return Err(StorageError::Foreign(format!(
-                "there is no data folder {}",
+                "there is no data directory {}",
                 path.display()
             )));
         }
-        let folder = Directory::open(path).map_err(StorageError::io(format!(
-            "open the data folder {}",
+        let directory = OsDirectory::open(path).map_err(StorageError::io(format!(
+            "open the data directory {}",
             path.display()
         )))?;
-        log::inspect(&folder, see)
+        log::inspect(&directory, see)
     }
 
-    fn with(folder: Arc<dyn Folder>, node: NodeId, cluster: ClusterId) -> Self {
+    fn with(directory: Arc<dyn Directory>, node: NodeId, cluster: ClusterId) -> Self {
         Self {
-            folder,
+            directory,
             owner: (node, cluster),
             open: Mutex::new(None),
             sizes: Sizes::default(),
@@ -142,19 +144,19 @@ impl Segments {
 }
 
 fn not_recovered() -> StorageError {
-    StorageError::Foreign("the data folder is not open".to_owned())
+    StorageError::Foreign("the data directory is not open".to_owned())
 }
 
 impl Storage for Segments {
     fn recover(&self) -> Result<Stored, StorageError> {
         let (node, cluster) = self.owner;
         // Check the owner before writing anything, so that the data of another node is not changed.
-        let identity = Identity::read(&*self.folder, node, cluster)?;
+        let identity = Identity::read(&*self.directory, node, cluster)?;
         // An unfinished snapshot can be so large that there is no space for any write.
-        snapshots::delete_unfinished(&*self.folder);
-        let (log, content) = Log::open(self.folder.clone(), self.sizes, identity.runs == 0)?;
+        snapshots::delete_unfinished(&*self.directory);
+        let (log, content) = Log::open(self.directory.clone(), self.sizes, identity.runs == 0)?;
         let before = content.before;
-        let (snapshots, snapshot) = Snapshots::open(self.folder.clone(), before.replaced_by)?;
+        let (snapshots, snapshot) = Snapshots::open(self.directory.clone(), before.replaced_by)?;
         let base = snapshot.as_ref().map_or(LogId::ZERO, |snapshot| snapshot.last);
         if content.has_gap_after(base) || (snapshot.is_none() && log.is_compacted()) {
             let name = if snapshot.is_some() {
@@ -162,9 +164,9 @@ impl Storage for Segments {
             } else {
                 "snapshot-* or the oldest log-*"
             };
-            return Err(log::missing(&*self.folder, name));
+            return Err(log::missing(&*self.directory, name));
         }
-        let identity = identity.start_again(&*self.folder)?;
+        let identity = identity.start_again(&*self.directory)?;
         let (entries, unloaded) = content.after(base);
         *self.opened() = Some((log, snapshots));
         Ok(Stored {

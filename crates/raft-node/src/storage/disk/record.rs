@@ -104,8 +104,8 @@ impl<'a> Record<'a> {
     /// Returns all valid records in `bytes`. They can start at any offset, so records after damaged bytes are
     /// found too.
     pub(super) fn find_all(bytes: &'a [u8]) -> impl Iterator<Item = Self> {
-        let places = bytes.windows(MARK.len()).enumerate();
-        places.filter_map(|(place, mark)| (mark == MARK).then(|| Self::read(&bytes[place..]))?)
+        let offsets = bytes.windows(MARK.len()).enumerate();
+        offsets.filter_map(|(position, mark)| (mark == MARK).then(|| Self::read(&bytes[position..]))?)
     }
 }
 

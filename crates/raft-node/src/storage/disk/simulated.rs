@@ -1,6 +1,6 @@
 //! A simulated disk for tests. It can crash, fail to sync, and run out of space.
 
-use crate::storage::disk::files::{Append, Folder, ReadAt};
+use crate::storage::disk::files::{Append, Directory, ReadAt};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Cursor};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -51,7 +51,7 @@ pub(crate) struct Disk {
     contents: Vec<Content>,
     names: BTreeMap<String, usize>,
     synced_names: BTreeMap<String, usize>,
-    /// The creations, renames and deletions of files since the folder was last synced, oldest first.
+    /// The creations, renames and deletions of files since the directory was last synced, oldest first.
     changes: Vec<Change>,
     /// The number of writes, syncs and file name changes until the machine crashes. After that, they all
     /// fail.
@@ -120,9 +120,9 @@ impl Disk {
             .for_each(|change| change.apply(&mut names));
         // Drop the deleted files, which would pile up over many restarts.
         let mut contents = Vec::new();
-        for place in names.values_mut() {
-            contents.push(self.contents[*place].clone());
-            *place = contents.len() - 1;
+        for position in names.values_mut() {
+            contents.push(self.contents[*position].clone());
+            *position = contents.len() - 1;
         }
         for content in &mut contents {
             let grown = content.cached.len() - content.stored.len();
@@ -168,7 +168,7 @@ impl Simulated {
     /// Deletes a file, as a careless clean-up would.
     #[cfg(feature = "server")]
     pub(crate) fn delete(&self, name: &str) {
-        self.remove(name).and_then(|()| Folder::sync(self)).unwrap();
+        self.remove(name).and_then(|()| Directory::sync(self)).unwrap();
     }
 
     /// Changes the content of a file, as a defect of the disk would.
@@ -181,7 +181,7 @@ impl Simulated {
     }
 }
 
-impl Folder for Simulated {
+impl Directory for Simulated {
     fn names(&self) -> io::Result<Vec<String>> {
         Ok(self.disk().names.keys().cloned().collect())
     }

@@ -1,6 +1,6 @@
 //! Snapshots: one file each, with a checksum at its end.
 
-use crate::storage::disk::files::{Append, Folder, ReadAt};
+use crate::storage::disk::files::{Append, Directory, ReadAt};
 use crate::storage::disk::log::UNFINISHED;
 use crate::storage::{Origin, SnapshotReader, SnapshotWriter, StorageError};
 use raft::{Index, LogId, Snapshot, Term};
@@ -18,7 +18,7 @@ static STARTED: AtomicU64 = AtomicU64::new(0);
 
 #[derive(Clone)]
 pub(super) struct Snapshots {
-    folder: Arc<dyn Folder>,
+    directory: Arc<dyn Directory>,
     /// The last entry of the latest valid snapshot.
     latest: Arc<Mutex<Option<LogId>>>,
 }
@@ -59,13 +59,13 @@ pub(super) fn is_snapshot(name: &str) -> bool {
 
 /// Deletes the snapshots that were not complete when the node ended. Failed deletions are retried at the next
 /// start.
-pub(super) fn delete_unfinished(folder: &dyn Folder) {
-    for name in folder.names().unwrap_or_default() {
+pub(super) fn delete_unfinished(directory: &dyn Directory) {
+    for name in directory.names().unwrap_or_default() {
         let finished = name
             .strip_suffix(UNFINISHED)
             .and_then(|name| name.split('.').next());
         if finished.and_then(parse).is_some() {
-            let _ = folder.remove(&name);
+            let _ = directory.remove(&name);
         }
     }
 }
@@ -75,20 +75,20 @@ impl Snapshots {
     /// last entry of the latest received snapshot that the log refers to, or `LogId::ZERO` if the log refers
     /// to none.
     pub(super) fn open(
-        folder: Arc<dyn Folder>,
+        directory: Arc<dyn Directory>,
         replaced_by: LogId,
     ) -> Result<(Self, Option<Snapshot>), StorageError> {
-        let names = folder
+        let names = directory
             .names()
-            .map_err(StorageError::io("list the files of the data folder"))?;
+            .map_err(StorageError::io("list the files of the data directory"))?;
         let all = names.iter().filter_map(|name| parse(name));
         let counts = all.filter(|(origin, last)| *origin == Origin::Taken || *last == replaced_by);
         let latest = counts.max_by_key(|(_, last)| last.index);
         if latest.is_none_or(|(_, last)| last.index < replaced_by.index) && replaced_by != LogId::ZERO {
-            return Err(damaged(&*folder, &name(Origin::Received, replaced_by)));
+            return Err(damaged(&*directory, &name(Origin::Received, replaced_by)));
         }
         let snapshots = Self {
-            folder,
+            directory,
             latest: Arc::new(Mutex::new(latest.map(|(_, last)| last))),
         };
         let Some((origin, last)) = latest else {
@@ -100,7 +100,7 @@ impl Snapshots {
         // Read the whole snapshot to detect damage before the node uses it.
         let (mut data, mut nowhere) = (reader.data, io::sink());
         let whole = io::copy(&mut data, &mut nowhere);
-        whole.map_err(|_| damaged(&*snapshots.folder, &name(origin, last)))?;
+        whole.map_err(|_| damaged(&*snapshots.directory, &name(origin, last)))?;
         snapshots.delete_others(last, true);
         Ok((snapshots, Some(snapshot)))
     }
@@ -108,12 +108,12 @@ impl Snapshots {
     /// Deletes all snapshots except `kept`. Received snapshots that are later than `kept` are deleted only at
     /// startup, because a running node may still need them. Failed deletions are retried at the next start.
     fn delete_others(&self, kept: LogId, starting: bool) {
-        for name in self.folder.names().unwrap_or_default() {
+        for name in self.directory.names().unwrap_or_default() {
             let Some((origin, last)) = parse(&name) else {
                 continue;
             };
             if last != kept && (starting || origin == Origin::Taken || last.index < kept.index) {
-                let _ = self.folder.remove(&name);
+                let _ = self.directory.remove(&name);
             }
         }
     }
@@ -131,7 +131,7 @@ impl Snapshots {
 
     /// Returns whether the data of a received snapshot is on the disk.
     pub(super) fn has(&self, last: LogId) -> bool {
-        self.folder.open(&name(Origin::Received, last)).is_ok()
+        self.directory.open(&name(Origin::Received, last)).is_ok()
     }
 
     pub(super) fn create(
@@ -140,9 +140,9 @@ impl Snapshots {
         origin: Origin,
     ) -> Result<Box<dyn SnapshotWriter>, StorageError> {
         let name = name(origin, snapshot.last);
-        let create = StorageError::io(format!("write {}", self.folder.path(&name)));
+        let create = StorageError::io(format!("write {}", self.directory.path(&name)));
         let unfinished = unfinished(&name);
-        let file = self.folder.create(&unfinished).map_err(create)?;
+        let file = self.directory.create(&unfinished).map_err(create)?;
         let head = snapshot.encode();
         let mut writer = Writer {
             snapshots: self.clone(),
@@ -171,16 +171,16 @@ impl Snapshots {
     }
 
     fn read(&self, name: &str) -> Result<SnapshotReader, StorageError> {
-        let action = || StorageError::io(format!("read {}", self.folder.path(name)));
-        let mut file = self.folder.open(name).map_err(action())?;
+        let action = || StorageError::io(format!("read {}", self.directory.path(name)));
+        let mut file = self.directory.open(name).map_err(action())?;
         let length = file.length().map_err(action())?;
         let mut start = [0; 12];
         let read = file.read_exact(&mut start);
         if read.is_err() || start[..7] != MARK[..7] {
-            return Err(damaged(&*self.folder, name));
+            return Err(damaged(&*self.directory, name));
         }
         if start[7] > MARK[7] {
-            let path = self.folder.path(name);
+            let path = self.directory.path(name);
             return Err(StorageError::Foreign(format!(
                 "{path} has format {}, which a newer version wrote: start that version",
                 start[7]
@@ -189,11 +189,11 @@ impl Snapshots {
         let head = u32::from_le_bytes([start[8], start[9], start[10], start[11]]);
         let before = start.len() as u64 + u64::from(head);
         if before + SUM > length {
-            return Err(damaged(&*self.folder, name));
+            return Err(damaged(&*self.directory, name));
         }
         let mut bytes = vec![0; head as usize];
         file.read_exact(&mut bytes).map_err(action())?;
-        let snapshot = Snapshot::decode(&bytes).map_err(|_| damaged(&*self.folder, name))?;
+        let snapshot = Snapshot::decode(&bytes).map_err(|_| damaged(&*self.directory, name))?;
         let sum = crc32c::crc32c_append(crc32c::crc32c(&start), &bytes);
         let left = length - before - SUM;
         Ok(SnapshotReader {
@@ -209,11 +209,11 @@ impl Snapshots {
     }
 }
 
-fn damaged(folder: &dyn Folder, name: &str) -> StorageError {
+fn damaged(directory: &dyn Directory, name: &str) -> StorageError {
     StorageError::Damaged {
-        what: format!("the snapshot {}", folder.path(name)),
+        what: format!("the snapshot {}", directory.path(name)),
         remedy:
-            "remove the node from the cluster, and add it again with an empty data folder and a new number"
+            "remove the node from the cluster, and add it again with an empty data directory and a new number"
                 .to_owned(),
     }
 }
@@ -259,7 +259,7 @@ impl Write for Writer {
 
 impl SnapshotWriter for Writer {
     fn finish(mut self: Box<Self>) -> Result<(), StorageError> {
-        let (folder, name) = (self.snapshots.folder.clone(), self.name.clone());
+        let (directory, name) = (self.snapshots.directory.clone(), self.name.clone());
         let mut finish = || -> io::Result<()> {
             self.write_buffer()?;
             let sum = self.sum.to_le_bytes();
@@ -267,11 +267,11 @@ impl SnapshotWriter for Writer {
                 file.write_all(&sum)?;
                 file.sync()?;
             }
-            folder.rename(&self.unfinished, &name)?;
+            directory.rename(&self.unfinished, &name)?;
             self.is_renamed = true;
-            folder.sync()
+            directory.sync()
         };
-        finish().map_err(StorageError::io(format!("write {}", folder.path(&name))))?;
+        finish().map_err(StorageError::io(format!("write {}", directory.path(&name))))?;
         if self.origin == Origin::Taken {
             self.snapshots.counts(self.last);
         }
@@ -284,7 +284,7 @@ impl Drop for Writer {
         // Some systems cannot delete an open file.
         self.file = None;
         if !self.is_renamed {
-            let _ = self.snapshots.folder.remove(&self.unfinished);
+            let _ = self.snapshots.directory.remove(&self.unfinished);
         }
     }
 }

@@ -23,7 +23,7 @@ const LONGEST: usize = 4_096;
 /// The purpose of a connection. With separate connections, votes do not wait for entries, and entries do not
 /// wait for a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::transport) enum Lane {
+pub(in crate::transport) enum Purpose {
     Urgent,
     Log,
     Snapshot,
@@ -31,7 +31,7 @@ pub(in crate::transport) enum Lane {
     Datagrams,
 }
 
-impl Lane {
+impl Purpose {
     const ALL: [Self; 4] = [Self::Urgent, Self::Log, Self::Snapshot, Self::Datagrams];
 
     /// Returns how long sent data may remain unacknowledged before the connection ends. `None` means no
@@ -79,7 +79,7 @@ pub(super) struct Hello {
     #[prost(uint64, tag = "7")]
     run: u64,
     #[prost(uint32, tag = "8")]
-    lane: u32,
+    purpose: u32,
     /// The latest command version that the caller understands.
     #[prost(uint32, tag = "9")]
     version: u32,
@@ -110,7 +110,7 @@ pub(super) fn call(
     stream: &mut (impl Read + Write),
     inbox: &Inbox,
     to: NodeId,
-    lane: Lane,
+    purpose: Purpose,
 ) -> io::Result<()> {
     let own = inbox.own();
     let hello = Hello {
@@ -121,7 +121,7 @@ pub(super) fn call(
         to: to.0,
         disk: own.disk.to_le_bytes().to_vec(),
         run: own.run,
-        lane: lane.number(),
+        purpose: purpose.number(),
         version: own.version,
         on_disk: inbox.members().on_disk().0,
         address: inbox.members().configured_address(own.node),
@@ -144,12 +144,12 @@ pub(super) fn call(
 }
 
 /// Reads a handshake and answers it. Returns the caller and the purpose of the connection.
-pub(super) fn answer(stream: &mut dyn Stream, inbox: &Inbox) -> io::Result<(NodeId, Lane)> {
+pub(super) fn answer(stream: &mut dyn Stream, inbox: &Inbox) -> io::Result<(NodeId, Purpose)> {
     let hello = read_hello(stream)?;
-    let checked = check(&hello, inbox).and_then(|(from, lane)| {
+    let checked = check(&hello, inbox).and_then(|(from, purpose)| {
         stream.check_caller(from)?;
         inbox.members().set_configured_address(from, &hello.address);
-        Ok((from, lane))
+        Ok((from, purpose))
     });
     let (refusal, own) = (checked.as_ref().err().cloned(), inbox.own());
     let message = refusal
@@ -217,7 +217,7 @@ pub(in crate::transport) fn check_member(node: NodeId, inbox: &Inbox) -> io::Res
 }
 
 /// Decides whether to accept a caller. The error is the reason for a refusal.
-fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Lane), String> {
+fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Purpose), String> {
     let own = inbox.own();
     let from = NodeId(hello.from);
     if hello.oldest > VERSION {
@@ -250,14 +250,16 @@ fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Lane), String> {
         version: hello.version,
     };
     check_caller(caller, inbox.members())?;
-    let lane = Lane::ALL.into_iter().find(|lane| lane.number() == hello.lane);
-    let lane = lane.ok_or_else(|| {
+    let purpose = Purpose::ALL
+        .into_iter()
+        .find(|purpose| purpose.number() == hello.purpose);
+    let purpose = purpose.ok_or_else(|| {
         format!(
             "node {} does not know connections of kind {}: update it",
-            own.node, hello.lane
+            own.node, hello.purpose
         )
     })?;
-    Ok((from, lane))
+    Ok((from, purpose))
 }
 
 /// Writes the length of `bytes` (4 bytes, little-endian), then `bytes`.

@@ -5,7 +5,7 @@
 
 mod connections;
 mod handshake;
-mod lane;
+mod outgoing;
 mod stream;
 #[cfg(feature = "tls")]
 mod tls;
@@ -13,7 +13,7 @@ mod tls;
 #[cfg(feature = "tls")]
 pub use tls::{Tls, certificate_end, certificate_name};
 
-pub(super) use handshake::{Lane, check_member};
+pub(super) use handshake::{Purpose, check_member};
 #[cfg(test)]
 pub(super) use stream::STUCK;
 pub(super) use stream::{Connect, Plain, Stream, call};
@@ -21,7 +21,7 @@ pub(super) use stream::{Connect, Plain, Stream, call};
 use crate::handshake::is_hello;
 use crate::transport::tcp::connections::Connections;
 use crate::transport::tcp::handshake::{read_frame, write_frame};
-use crate::transport::tcp::lane::Sending;
+use crate::transport::tcp::outgoing::Sending;
 use crate::transport::tcp::stream::let_caller_read;
 #[cfg(feature = "tls")]
 use crate::transport::udp::Sessions;
@@ -52,7 +52,7 @@ pub struct Tcp {
     address: SocketAddr,
     port: Mutex<Port>,
     inbox: OnceLock<Inbox>,
-    lanes: Mutex<HashMap<(NodeId, bool), Sending>>,
+    outgoing: Mutex<HashMap<(NodeId, bool), Sending>>,
     shared: Arc<Shared>,
 }
 
@@ -102,7 +102,7 @@ impl Tcp {
             address,
             port: Mutex::new(Port::Open(listener)),
             inbox: OnceLock::new(),
-            lanes: Mutex::default(),
+            outgoing: Mutex::default(),
             shared: Arc::new(Shared {
                 connect,
                 connections: Arc::default(),
@@ -164,15 +164,19 @@ impl Transport for Tcp {
             envelope.to,
             has_entries(&envelope.message) && !is_hello(&envelope),
         );
-        let mut lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
-        let sending = if let Some(sending) = lanes.get(&(to, has_entries)) {
+        let mut outgoing = self.outgoing.lock().unwrap_or_else(PoisonError::into_inner);
+        let sending = if let Some(sending) = outgoing.get(&(to, has_entries)) {
             sending
         } else {
-            let lane = if has_entries { Lane::Log } else { Lane::Urgent };
-            let Ok(sending) = Sending::start(to, lane, inbox.clone(), self.shared.clone()) else {
+            let purpose = if has_entries {
+                Purpose::Log
+            } else {
+                Purpose::Urgent
+            };
+            let Ok(sending) = Sending::start(to, purpose, inbox.clone(), self.shared.clone()) else {
                 return inbox.unreachable(to);
             };
-            lanes.entry((to, has_entries)).or_insert(sending)
+            outgoing.entry((to, has_entries)).or_insert(sending)
         };
         if !sending.push(envelope) {
             inbox.unreachable(to);
@@ -181,7 +185,7 @@ impl Transport for Tcp {
 
     fn send_snapshot(&self, envelope: Envelope, length: u64, data: &mut dyn Read) -> io::Result<()> {
         let inbox = self.inbox.get().ok_or(io::ErrorKind::NotConnected)?;
-        let mut stream = call(&*self.shared.connect, envelope.to, Lane::Snapshot, inbox)?;
+        let mut stream = call(&*self.shared.connect, envelope.to, Purpose::Snapshot, inbox)?;
         let _registered = self.shared.connections.register(stream.socket())?;
         write_frame(&mut stream, &envelope.encode())?;
         stream.write_all(&length.to_le_bytes())?;
@@ -200,8 +204,8 @@ impl Transport for Tcp {
 
     fn stop(&self) {
         if self.shared.connections.stop() {
-            let lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
-            lanes.values().for_each(Sending::stop);
+            let outgoing = self.outgoing.lock().unwrap_or_else(PoisonError::into_inner);
+            outgoing.values().for_each(Sending::stop);
         }
         // A restarted node needs the same port, so wait until it is closed.
         let mut port = self.port();
@@ -262,11 +266,11 @@ fn receive(shared: &Shared, stream: TcpStream, inbox: &Inbox) -> io::Result<()> 
     if answered.is_err() {
         let_caller_read(stream.socket());
     }
-    let (from, lane) = answered?;
-    match lane {
-        Lane::Snapshot => return receive_snapshot(&mut *stream, from, inbox),
+    let (from, purpose) = answered?;
+    match purpose {
+        Purpose::Snapshot => return receive_snapshot(&mut *stream, from, inbox),
         #[cfg(feature = "tls")]
-        Lane::Datagrams => {
+        Purpose::Datagrams => {
             return match shared.datagrams.get() {
                 Some(sessions) => sessions.serve(&mut *stream, from, inbox),
                 // This node accepts no datagrams, so the caller sends everything by TCP.
@@ -274,8 +278,8 @@ fn receive(shared: &Shared, stream: TcpStream, inbox: &Inbox) -> io::Result<()> 
             };
         }
         #[cfg(not(feature = "tls"))]
-        Lane::Datagrams => return Ok(()),
-        Lane::Urgent | Lane::Log => {}
+        Purpose::Datagrams => return Ok(()),
+        Purpose::Urgent | Purpose::Log => {}
     }
     // There is no time limit for the next message, because a connection may be idle.
     stream.socket().set_read_timeout(None)?;

@@ -2,7 +2,7 @@
 
 use crate::members::Connects;
 use crate::transport::Inbox;
-use crate::transport::tcp::handshake::{self, Lane};
+use crate::transport::tcp::handshake::{self, Purpose};
 use raft::NodeId;
 #[cfg(unix)]
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -112,7 +112,7 @@ pub(in crate::transport) trait Connect: Send + Sync + 'static {
 pub(in crate::transport) fn call(
     connect: &dyn Connect,
     to: NodeId,
-    lane: Lane,
+    purpose: Purpose,
     inbox: &Inbox,
 ) -> io::Result<Box<dyn Stream>> {
     let addresses = inbox.members().addresses(to);
@@ -145,11 +145,11 @@ pub(in crate::transport) fn call(
         let called = opened
             .and_then(|stream| connect.connect(to, stream))
             .and_then(|mut stream| {
-                handshake::call(&mut stream, inbox, to, lane)?;
+                handshake::call(&mut stream, inbox, to, purpose)?;
                 // TCP waits longer and longer before it sends lost data again. After a long interruption, a
                 // new connection is faster.
                 #[cfg(target_os = "linux")]
-                if let Some(limit) = lane.unacknowledged_max(inbox.election_timeout()) {
+                if let Some(limit) = purpose.unacknowledged_max(inbox.election_timeout()) {
                     SockRef::from(stream.socket()).set_tcp_user_timeout(Some(limit))?;
                 }
                 Ok(stream)

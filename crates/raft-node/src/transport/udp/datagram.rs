@@ -179,11 +179,15 @@ mod tests {
             !sent.windows(4).any(|part| part == b"vote"),
             "the content is readable"
         );
-        for place in 8..sent.len() {
+        for position in 8..sent.len() {
             let mut changed = sent.clone();
-            changed[place] ^= 1;
-            assert_eq!(opener.open(&mut changed), None, "byte {place}");
-            assert_eq!(opener.open(&mut sent[..place].to_vec()), None, "{place} bytes");
+            changed[position] ^= 1;
+            assert_eq!(opener.open(&mut changed), None, "byte {position}");
+            assert_eq!(
+                opener.open(&mut sent[..position].to_vec()),
+                None,
+                "{position} bytes"
+            );
         }
         assert_eq!(pair().1.open(&mut sent.clone()), None, "another key");
         assert_eq!(opener.open(&mut sent.clone()), Some(&b"vote"[..]));

@@ -1,7 +1,7 @@
 //! UDP route to another node: opens a session over TCP, and checks whether datagrams arrive.
 
 use crate::transport::Inbox;
-use crate::transport::tcp::{Connect, Lane, call};
+use crate::transport::tcp::{Connect, Purpose, call};
 use crate::transport::udp::datagram::{Sealer, Secret};
 use crate::transport::udp::receive::REPORT;
 use crate::transport::udp::socket::Socket;
@@ -89,7 +89,7 @@ impl Route {
         inbox: &Inbox,
         stopped: &AtomicBool,
     ) -> io::Result<()> {
-        let mut stream = call(connect, to, Lane::Datagrams, inbox)?;
+        let mut stream = call(connect, to, Purpose::Datagrams, inbox)?;
         stream.socket().set_read_timeout(Some(REPORT.saturating_mul(4)))?;
         let secret = Secret::draw()?;
         stream.write_all(&secret.to_bytes())?;

@@ -5,7 +5,7 @@
 
 use crate::transport::Inbox;
 use crate::transport::tcp::Shared;
-use crate::transport::tcp::handshake::Lane;
+use crate::transport::tcp::handshake::Purpose;
 use crate::transport::tcp::stream::{Stream, call, is_closed};
 use raft::{Envelope, Message, NodeId};
 use std::collections::VecDeque;
@@ -133,10 +133,15 @@ fn weight(envelope: &Envelope) -> u64 {
 
 impl Sending {
     /// Starts the thread that sends messages to a node.
-    pub(super) fn start(to: NodeId, lane: Lane, inbox: Inbox, shared: Arc<Shared>) -> std::io::Result<Self> {
+    pub(super) fn start(
+        to: NodeId,
+        purpose: Purpose,
+        inbox: Inbox,
+        shared: Arc<Shared>,
+    ) -> std::io::Result<Self> {
         let sending = Self::default();
         let queue = sending.clone();
-        let run = move || queue.run(to, lane, &inbox, &shared);
+        let run = move || queue.run(to, purpose, &inbox, &shared);
         thread::Builder::new().name(format!("to {to}")).spawn(run)?;
         Ok(sending)
     }
@@ -191,7 +196,7 @@ impl Sending {
         (!queue.stopped).then_some(work)
     }
 
-    fn run(&self, to: NodeId, lane: Lane, inbox: &Inbox, shared: &Shared) {
+    fn run(&self, to: NodeId, purpose: Purpose, inbox: &Inbox, shared: &Shared) {
         let mut stream: Option<Box<dyn Stream>> = None;
         let (mut reported, mut failures) = (None, 0);
         let (mut failed_at, mut pause) = (Instant::now(), Duration::ZERO);
@@ -200,7 +205,7 @@ impl Sending {
         while let Some(work) = self.take(stream.take()) {
             stream = work.stream;
             if stream.is_none() && failed_at.elapsed() >= pause {
-                match call(&*shared.connect, to, lane, inbox) {
+                match call(&*shared.connect, to, purpose, inbox) {
                     Ok(connected) => {
                         (stream, reported, failures) = (Some(connected), None, 0);
                         never_connected_since = None;
