@@ -12,12 +12,12 @@ use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
 use crate::engine::{Event, disk, machine};
 use crate::entry::{Body, Request, with_time};
-use crate::handshake::{Peers, is_hello};
+use crate::handshake::{Halt, Peers, is_hello};
 use crate::host::{Host, Tasks, Worker};
 use crate::members::Identity;
 use crate::metrics::Metrics;
 use crate::transport::Transport;
-use crate::{Ended, Members, RequestError};
+use crate::{Ended, Members, RequestError, Storage};
 use raft::{
     Envelope, HaltReason, Index, Input, Instant, Message, NodeId, Outcome, Output, ProposeError, Proposed,
     ReadError, Role, Term, Ticket,
@@ -45,6 +45,7 @@ pub(crate) struct Core {
     pub(crate) has_disk_tasks: bool,
     pub(crate) machine: Tasks<machine::Task>,
     pub(crate) transport: Arc<dyn Transport>,
+    pub(crate) storage: Arc<dyn Storage>,
     pub(crate) watchers: Watchers,
     pub(crate) members: Members,
     pub(crate) snapshots: Snapshots,
@@ -252,9 +253,8 @@ impl Core {
 
     fn receive(&mut self, mut envelope: Envelope) {
         if is_hello(&envelope) {
-            if let Err(reason) = self.peers.handle_hello(&envelope, self.node.configuration()) {
-                self.failed = Some(Ended::Halted(reason));
-                self.input(Input::Stop);
+            if let Err(halt) = self.peers.handle_hello(&envelope, self.node.configuration()) {
+                self.halt(halt);
             }
         } else if self.peers.admits(envelope.from) {
             // The log takes its time from the leader, whatever the clock or the version of a follower.
@@ -265,6 +265,17 @@ impl Core {
             }
             self.input(Input::Message(envelope));
         }
+    }
+
+    fn halt(&mut self, halt: Halt) {
+        if let Halt::WrongData(reason) = &halt
+            && let Err(error) = self.storage.reject(reason)
+        {
+            log::warn!("{error}");
+        }
+        let (Halt::WrongData(reason) | Halt::OldVersion(reason)) = halt;
+        self.failed = Some(Ended::Halted(reason));
+        self.input(Input::Stop);
     }
 
     fn send(&mut self, envelope: Envelope) {

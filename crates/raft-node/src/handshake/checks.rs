@@ -22,7 +22,14 @@ pub(super) enum Objection {
     /// The peer is wrong.
     Refuse(String),
     /// This node is wrong.
-    Halt(String),
+    Halt(Halt),
+}
+
+/// The reason why this node must end.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Halt {
+    WrongData(String),
+    OldVersion(String),
 }
 
 /// Refuses a node that was removed from the cluster. TLS does not refuse it, because its certificate is still
@@ -99,10 +106,10 @@ pub(super) fn judge(caller: Caller, hello: &Hello, own: Own, members: &Members) 
     check_own_disk(caller.node, hello, own, members)?;
     check_identity(caller.node, theirs, own, members)?;
     if own.version < hello.cluster_version {
-        return Err(Objection::Halt(format!(
+        return Err(Objection::Halt(Halt::OldVersion(format!(
             "it understands commands up to version {}, and the cluster uses version {}: update this node",
             own.version, hello.cluster_version
-        )));
+        ))));
     }
     check_admission(caller, members).map_err(Objection::Refuse)
 }
@@ -115,10 +122,10 @@ fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> R
     let (node, identity) = (own.node, members.identity());
     if expected.id() == own.disk {
         if own.run < expected.run || members.on_disk().0 < expected.has_entry {
-            return Err(Objection::Halt(format!(
+            return Err(Objection::Halt(Halt::WrongData(format!(
                 "it runs with an old copy of its disk, as the log of node {peer} shows: remove node {node} from the cluster, \
                  and add it under another number"
-            )));
+            ))));
         }
         return Ok(());
     }
@@ -132,11 +139,11 @@ fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> R
             "node {peer} has its data from before the restore: stop it, and restore the same backup on all first members"
         )));
     }
-    Err(Objection::Halt(format!(
+    Err(Objection::Halt(Halt::WrongData(format!(
         "node {peer} knows node {node} with another disk, so this one lacks the cluster's data and could vote twice. If a \
          majority has its disks, remove node {node} from the cluster, and add it under another number. If not, start a new \
          cluster from a backup or from a surviving disk"
-    )))
+    ))))
 }
 
 fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -> Result<(), Objection> {
@@ -149,9 +156,9 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
     );
     let refusal = match (ours.backup, theirs.backup) {
         (0, 1..) if !may_join(theirs, ours) && members.is_member(node) => {
-            return Err(Objection::Halt(format!(
+            return Err(Objection::Halt(Halt::WrongData(format!(
                 "node {peer} began with a backup, and this node did not: {advice}"
-            )));
+            ))));
         }
         (0, 1..) if !may_join(theirs, ours) => {
             format!("node {peer} began with a backup, and node {node} did not: {advice}")

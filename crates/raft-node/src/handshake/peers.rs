@@ -3,7 +3,7 @@
 use crate::Members;
 use crate::clock::LogClock;
 use crate::engine::inbox::Own;
-use crate::handshake::checks::{Caller, Objection, judge};
+use crate::handshake::checks::{Caller, Halt, Objection, judge};
 use crate::handshake::hello::{DiskState, Hello};
 use crate::host::{Host, after};
 use raft::{Configuration, Envelope, NodeId};
@@ -132,7 +132,7 @@ impl Peers {
         &mut self,
         envelope: &Envelope,
         configuration: &Configuration,
-    ) -> Result<(), String> {
+    ) -> Result<(), Halt> {
         let (from, own, now) = (envelope.from, self.own, self.host.now());
         let Some(hello) = Hello::read(envelope) else {
             return Ok(());

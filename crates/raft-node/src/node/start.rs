@@ -100,6 +100,7 @@ impl<M: StateMachine> Node<M> {
             has_disk_tasks: false,
             machine: machine_tasks,
             transport: transport.clone(),
+            storage: storage.clone(),
             members: members.clone(),
             snapshots: Snapshots::new(
                 host.clone(),

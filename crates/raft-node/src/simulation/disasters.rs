@@ -36,6 +36,11 @@ pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) 
     }
     operator::heal(cluster);
     expect_no_service(cluster, "empty majority serves").await;
+    if cluster.random.percent(25) {
+        cluster.crash_all();
+        wiped.iter().for_each(|node| operator::start(cluster, *node));
+        expect_no_service(cluster, "empty majority serves after a restart").await;
+    }
     cluster.crash_all();
 
     let (_, storage) = cluster.open(survivors[0], &cluster.server(survivors[0]).disk.clone());

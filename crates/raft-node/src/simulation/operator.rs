@@ -54,8 +54,10 @@ fn is_healthy(cluster: &Cluster, node: NodeId) -> bool {
 
 pub(super) fn start(cluster: &Cluster, node: NodeId) {
     let Err(error) = cluster.start(node) else { return };
+    let is_healthy = is_healthy(cluster, node);
     let server = cluster.server(node);
     match error {
+        StartError::Storage(StorageError::Rejected { .. }) if !is_healthy => {}
         StartError::Storage(StorageError::Io { .. }) if server.may_fail => {}
         StartError::Storage(StorageError::Damaged { .. })
             if matches!(server.damage, Some(Damage::LostFile)) => {}

@@ -63,6 +63,16 @@ pub trait Storage: Send + Sync + 'static {
     /// The file cannot be opened.
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError>;
 
+    /// Called when another node has shown that this disk lacks the cluster's data. From now on,
+    /// [`recover`](Self::recover) should fail with `reason`. Otherwise, a majority of wiped nodes serves again after
+    /// a restart, whenever it cannot reach a node that knows better.
+    ///
+    /// # Errors
+    /// The reason could not be stored. The node ends in either case.
+    fn reject(&self, _reason: &str) -> Result<(), StorageError> {
+        Ok(())
+    }
+
     /// Called after the node has stopped. Must release the data, for example a lock on its directory. A
     /// restarted node can then use the data, even if network threads still hold a reference to this storage.
     fn close(&self) {}
@@ -141,6 +151,13 @@ pub enum StorageError {
     /// the reason.
     #[error("{0}")]
     Foreign(String),
+    /// Another node has shown that this disk lacks the cluster's data: see [`Storage::reject`].
+    #[error("the node halted earlier: {reason}. If that node belongs to another cluster, delete {file}")]
+    Rejected {
+        reason: String,
+        /// Where the reason is stored.
+        file: String,
+    },
 }
 
 impl StorageError {

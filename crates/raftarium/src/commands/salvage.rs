@@ -62,7 +62,10 @@ fn read(directory: &Path, copy: &Path) -> Result<Salvaged<KeyValue>, Error> {
     for file in fs::read_dir(directory).map_err(Error::read(directory))? {
         let file = file.map_err(Error::read(directory))?;
         let (from, to) = (file.path(), copy.join(file.file_name()));
-        if from.is_file() && file.file_name() != data_directory::LOCK {
+        if from.is_file()
+            && file.file_name() != data_directory::LOCK
+            && file.file_name() != data_directory::REJECTED
+        {
             let mut from = fs::File::open(&from).map_err(Error::read(&from))?;
             let copied = platform::create_private(&to).and_then(|mut to| std::io::copy(&mut from, &mut to));
             copied.map_err(|error| {

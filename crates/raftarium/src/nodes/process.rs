@@ -100,7 +100,7 @@ fn start_error(error: StartError) -> Error {
             error: RecoverError::Config(_),
             ..
         } => Error::Node(text),
-        StartError::Storage(StorageError::Damaged { .. })
+        StartError::Storage(StorageError::Damaged { .. } | StorageError::Rejected { .. })
         | StartError::Snapshot(_)
         | StartError::Recover { .. } => Error::Unrecoverable(text),
         _ => Error::Node(text),

@@ -7,6 +7,8 @@ use crate::storage::disk::snapshots;
 use raft::{ClusterId, NodeId};
 
 const NAME: &str = "identity";
+/// This file holds the reason why the directory must not be used.
+const REJECTED: &str = "rejected";
 const FORMAT: u64 = 1;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,6 +110,21 @@ impl Identity {
         replace(directory, NAME, text.as_bytes())?;
         Ok(self)
     }
+}
+
+pub(super) fn reject(directory: &dyn Directory, reason: &str) -> Result<(), StorageError> {
+    replace(directory, REJECTED, reason.as_bytes()).map(drop)
+}
+
+pub(super) fn check_not_rejected(directory: &dyn Directory) -> Result<(), StorageError> {
+    if directory.open(REJECTED).is_err() {
+        return Ok(());
+    }
+    let reason = String::from_utf8_lossy(&read_whole(directory, REJECTED)?).into_owned();
+    Err(StorageError::Rejected {
+        reason,
+        file: directory.path(REJECTED),
+    })
 }
 
 fn damaged(path: String) -> StorageError {

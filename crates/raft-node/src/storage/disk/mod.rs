@@ -152,6 +152,7 @@ impl Storage for Segments {
         let (node, cluster) = self.owner;
         // Check the owner before writing anything, so that the data of another node is not changed.
         let identity = Identity::read(&*self.directory, node, cluster)?;
+        identity::check_not_rejected(&*self.directory)?;
         // An unfinished snapshot can be so large that there is no space for any write.
         snapshots::delete_unfinished(&*self.directory);
         let (log, content) = Log::open(self.directory.clone(), self.sizes, identity.runs == 0)?;
@@ -213,6 +214,10 @@ impl Storage for Segments {
 
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError> {
         self.snapshots()?.latest()
+    }
+
+    fn reject(&self, reason: &str) -> Result<(), StorageError> {
+        identity::reject(&*self.directory, reason)
     }
 
     fn close(&self) {
