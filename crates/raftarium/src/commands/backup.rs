@@ -62,11 +62,12 @@ fn download(mut response: Response<ureq::Body>, mut writer: Writer, path: &Path)
 
 fn verify(path: &Path) -> Result<Outcome, Error> {
     let backup = Backup::read(path)?;
-    let (shown, keys) = (path.display(), counted(backup.load()?.len() as u64));
+    let store = backup.load()?;
+    let (shown, keys, index) = (path.display(), counted(store.len() as u64), store.index());
     if backup.has_checksum {
-        say!("{shown} is intact, and has {keys}.");
+        say!("{shown} is intact, and has {keys}, up to entry {index}.");
     } else {
-        say!("{shown} can be restored, and has {keys}.");
+        say!("{shown} can be restored, and has {keys}, up to entry {index}.");
         note("an earlier version wrote it without a checksum, so changed values cannot be detected");
     }
     Ok(Outcome::Success)

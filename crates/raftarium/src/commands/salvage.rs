@@ -51,6 +51,7 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     say!("Writes that had not reached this node are missing, even if they were acknowledged.");
     say!("The last writes may include some that were never acknowledged.");
     say!("If several disks are left, restore the one with the highest term, then the highest entry.");
+    say!("Never restore a directory that was created after the loss: its term says nothing.");
     Ok(Outcome::Success)
 }
 
@@ -62,10 +63,7 @@ fn read(directory: &Path, copy: &Path) -> Result<Salvaged<KeyValue>, Error> {
     for file in fs::read_dir(directory).map_err(Error::read(directory))? {
         let file = file.map_err(Error::read(directory))?;
         let (from, to) = (file.path(), copy.join(file.file_name()));
-        if from.is_file()
-            && file.file_name() != data_directory::LOCK
-            && file.file_name() != data_directory::REJECTED
-        {
+        if from.is_file() && file.file_name() != data_directory::LOCK {
             let mut from = fs::File::open(&from).map_err(Error::read(&from))?;
             let copied = platform::create_private(&to).and_then(|mut to| std::io::copy(&mut from, &mut to));
             copied.map_err(|error| {

@@ -8,8 +8,6 @@ use std::path::Path;
 
 const IDENTITY: &str = "identity";
 pub(crate) const LOCK: &str = "lock";
-/// This file keeps a node from starting with a directory that lacks the cluster's data.
-pub(crate) const REJECTED: &str = "rejected";
 
 /// Returns whether a directory contains anything but a lock file, which a failed start may have left.
 pub(crate) fn is_used(directory: &Path) -> bool {

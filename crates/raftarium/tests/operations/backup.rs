@@ -68,7 +68,12 @@ fn damaged_backup_is_neither_verified_nor_restored() {
         "Saved 2 keys to keys.raft.\n"
     );
     let verified = cluster.run_offline("backup --verify keys.raft");
-    assert_eq!(verified.out, "keys.raft is intact, and has 2 keys.\n");
+    assert!(
+        verified
+            .out
+            .starts_with("keys.raft is intact, and has 2 keys, up to entry "),
+        "{verified:?}"
+    );
 
     let new = Cluster::described("verify-new", 1, "");
     let mut bytes = fs::read(cluster.folder.join("keys.raft")).unwrap();

@@ -75,6 +75,9 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
     cluster.wait_for("z at node 1", || {
         cluster.run_offline("log node-1").out.contains(" z 1")
     });
+    cluster.wait_for("the disk of node 2 in the log of node 1", || {
+        cluster.run_offline("log node-1").out.contains("node 2 is at")
+    });
     (2..=3).for_each(|node| lose_disk(&mut cluster, node));
     cluster.wait_for("`members` to explain", || {
         let listed = cluster.run("members");
@@ -84,6 +87,16 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
                 .err
                 .contains("needs 2 of the 3 voters, and 1 can be reached")
     });
+
+    // A supervisor has started a node with an empty disk.
+    cluster.start_node(2);
+    cluster.wait_for("the rejection", || {
+        cluster.folder.join("node-2/rejected").exists()
+    });
+    cluster.kill(2);
+    let empty = cluster.run_offline("salvage node-2 empty.raft");
+    assert_refused(&empty, &["halted earlier", "another disk"]);
+    std::fs::remove_dir_all(cluster.folder.join("node-2")).unwrap();
 
     let salvage = "salvage node-1 keys.raft";
     assert_refused(&cluster.run_offline(salvage), &["is running", "stop it"]);

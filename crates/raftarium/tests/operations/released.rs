@@ -57,7 +57,12 @@ fn data_directory_and_config_of_03ce0a09_open() {
 fn backup_of_03ce0a09_is_verified_and_restored() {
     let mut cluster = copied("released-backup");
     let verified = cluster.run_offline("backup --verify keys.raft");
-    assert_eq!(verified.out, "keys.raft can be restored, and has 4 keys.\n");
+    assert!(
+        verified
+            .out
+            .starts_with("keys.raft can be restored, and has 4 keys, up to entry "),
+        "{verified:?}"
+    );
     assert!(verified.err.contains("without a checksum"), "{verified:?}");
     fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
     assert_done(&cluster.run("restore keys.raft"));
