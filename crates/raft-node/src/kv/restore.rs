@@ -5,8 +5,13 @@ use crate::kv::store::Value;
 use crate::restore::{Beginning, begin};
 use crate::{Index, Options, StartError, Storage};
 
-/// A restored log begins at a multiple of this. The old cluster may have gone on after the backup, but not so far.
+/// A restored log begins after the next multiple of this. The old cluster may have gone on after the backup, but not
+/// so far.
 const INDEX_STEP: u64 = 1_000_000_000_000;
+/// It begins at one of this many offsets, by the backup and the cluster's id, so that two restores are unlikely to
+/// share versions.
+const OFFSETS: u64 = 5_000;
+const OFFSET_STEP: u64 = 100_000_000;
 
 /// Prepares empty storage, so that a node starts with the keys of `store`. Do this for all first members of
 /// the cluster, with the same backup, before you start any of them.
@@ -20,7 +25,8 @@ pub fn restore(options: &Options, storage: &impl Storage, mut store: KeyValue) -
     let hash = raft::draw::mix(store.data.hash(), store.index);
     let version = (store.index / INDEX_STEP)
         .saturating_add(1)
-        .saturating_mul(INDEX_STEP);
+        .saturating_mul(INDEX_STEP)
+        .saturating_add(raft::draw::mix(hash, options.config.cluster.0.into()) % OFFSETS * OFFSET_STEP);
     for (key, value) in store.data.clone().iter() {
         store.data.set(
             key,
@@ -38,4 +44,17 @@ pub fn restore(options: &Options, storage: &impl Storage, mut store: KeyValue) -
         hash,
     };
     begin(beginning, options, storage, store)
+}
+
+#[test]
+fn one_backup_gets_other_versions_in_a_cluster_with_another_id() {
+    let first_index = |cluster| {
+        let (id, storage) = (crate::NodeId(1), crate::storage::Memory::new());
+        let mut options = Options::new(id, [id]);
+        options.config.cluster = raft::ClusterId(cluster);
+        restore(&options, &storage, KeyValue::default()).unwrap();
+        storage.open_snapshot().unwrap().unwrap().snapshot.last.index.0
+    };
+    assert_eq!(first_index(1), first_index(1));
+    assert!(first_index(1).abs_diff(first_index(2)) >= OFFSET_STEP);
 }
