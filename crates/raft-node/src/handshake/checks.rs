@@ -32,6 +32,13 @@ pub(crate) enum Halt {
     OldVersion(String),
 }
 
+/// Quotes a peer's refusal. Its advice is wrong if the peer is the one with old data.
+pub(crate) fn refused_by(peer: NodeId, refusal: &str) -> String {
+    format!(
+        "node {peer} refuses this node (if this node has a leader, the problem is at node {peer}): {refusal}"
+    )
+}
+
 /// Refuses a node that was removed from the cluster. TLS does not refuse it, because its certificate is still
 /// valid.
 pub(crate) fn check_member(node: NodeId, members: &Members) -> Result<(), String> {
@@ -140,9 +147,9 @@ fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> R
         )));
     }
     Err(Objection::Halt(Halt::WrongData(format!(
-        "node {peer} knows node {node} with another disk, so this one lacks the cluster's data and could vote twice. If a \
-         majority has its disks, remove node {node} from the cluster, and add it under another number. If not, start a new \
-         cluster from a backup or from a surviving disk"
+        "node {peer} knows node {node} with another disk, so this one lacks the cluster's data and could vote twice. Check \
+         the path of the data directory. If the data is lost and a majority has its disks, remove node {node} from the cluster, and add it \
+         under another number. Without a majority, start a new cluster from a backup or from a surviving disk"
     ))))
 }
 

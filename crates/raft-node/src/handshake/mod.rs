@@ -10,6 +10,6 @@ mod peers;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use checks::{Caller, Halt, check_caller, check_member};
+pub(crate) use checks::{Caller, Halt, check_caller, check_member, refused_by};
 pub(crate) use hello::{hello_to_refused, is_hello};
 pub(crate) use peers::Peers;

@@ -3,7 +3,7 @@
 use crate::Members;
 use crate::clock::LogClock;
 use crate::engine::inbox::Own;
-use crate::handshake::checks::{Caller, Halt, Objection, judge};
+use crate::handshake::checks::{Caller, Halt, Objection, judge, refused_by};
 use crate::handshake::hello::{DiskState, Hello};
 use crate::host::{Host, after};
 use raft::{Configuration, Envelope, NodeId};
@@ -201,7 +201,7 @@ impl Peers {
                 .filter(|c| !c.is_control())
                 .take(REFUSAL_MAX)
                 .collect();
-            self.warn(from, format!("node {from} refuses this node: {text}"));
+            self.warn(from, refused_by(from, &text));
         }
         if hello.wants_answer {
             self.say_hello(from, refusal);

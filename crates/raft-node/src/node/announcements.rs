@@ -17,6 +17,8 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// Interval at which a node announces the last command that it has applied. It announces nothing if there are
 /// no new commands.
 const PROGRESS: Duration = Duration::from_secs(2);
+/// After this time, a node warns that a member which has never started holds the command version back.
+const MISSING_MEMBER: Duration = Duration::from_secs(30);
 
 /// Announces a node's address and disk as soon as there is a leader, and later its progress, so that the other
 /// nodes recognize an old copy of the disk.
@@ -27,6 +29,7 @@ pub(super) struct Announcer<M> {
     /// The open request, and its time limit.
     pending: Option<(Answer<Vec<u8>>, Instant)>,
     progress_due: Instant,
+    warning_due: Option<Instant>,
 }
 
 impl<M: StateMachine> Announcer<M> {
@@ -45,6 +48,7 @@ impl<M: StateMachine> Announcer<M> {
             },
             pending: None,
             progress_due: after(node.0.host.now(), PROGRESS),
+            warning_due: Some(after(node.0.host.now(), MISSING_MEMBER)),
         }
     }
 
@@ -84,6 +88,14 @@ impl<M: StateMachine> Announcer<M> {
         } else if version > members.version() {
             (leader == Some(node.id())).then(|| node.request(Body::Raise(&version.to_le_bytes())))
         } else if self.member.version > members.version() {
+            if self
+                .warning_due
+                .take_if(|due| now >= *due && version == 0)
+                .is_some()
+            {
+                let (old, new) = (members.version(), self.member.version);
+                log::warn!("uses command version {old} instead of {new} until every member has started once");
+            }
             // The announcement of the last member may arrive at any moment.
             None
         } else {

@@ -38,6 +38,9 @@ impl<M: StateMachine> Node<M> {
         machine: M,
     ) -> Result<Self, StartError> {
         let stored = storage.recover()?;
+        if stored.run == 1 {
+            log::info!("starts for the first time, with empty storage");
+        }
         let config = config(options, &stored);
         let own = Own {
             node: config.id,

@@ -2,7 +2,7 @@
 //! the connection.
 
 use crate::engine::Event;
-use crate::handshake::{self, Caller, check_caller, hello_to_refused, is_hello};
+use crate::handshake::{self, Caller, check_caller, hello_to_refused, is_hello, refused_by};
 use crate::transport::Inbox;
 use crate::transport::tcp::stream::Stream;
 use prost::Message;
@@ -140,7 +140,7 @@ pub(super) fn call(
     if let Some(message) = message.filter(|message| message.from == to && is_hello(message)) {
         let _ = inbox.events.send(Event::Message(message, 0));
     }
-    Err(refused(welcome.refusal))
+    Err(refused(refused_by(to, &welcome.refusal)))
 }
 
 /// Reads a handshake and answers it. Returns the caller and the purpose of the connection.
