@@ -4,7 +4,7 @@
 //! would get its errors after 83 minutes. So once a command has timed out, the commands behind it are rejected.
 
 use crate::server::requests::Requests;
-use crate::{Coming, RequestError};
+use crate::{AnswerFuture, RequestError};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
@@ -50,7 +50,7 @@ impl Pipeline {
 
     /// Waits for the answer to a write that is already submitted. After a timeout, only checks whether it has
     /// arrived.
-    pub(super) async fn wait<T>(&mut self, answer: Coming<T>) -> Result<T, RequestError> {
+    pub(super) async fn wait<T>(&mut self, answer: AnswerFuture<T>) -> Result<T, RequestError> {
         if self.has_timed_out() {
             return now_or_never(answer).unwrap_or(Err(RequestError::Unknown));
         }

@@ -23,7 +23,7 @@ use crate::server::redis::transaction::Transaction;
 use crate::server::requests::Requests;
 use crate::server::resp::{Command, Parser, write_map, write_reply};
 use crate::server::{Settings, same_password};
-use crate::{Coming, RequestError};
+use crate::{AnswerFuture, RequestError};
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -137,7 +137,7 @@ pub(super) struct Connection {
     transaction: Transaction,
     /// Submitted writes that are not answered yet, each with its encoded request. A client may send many
     /// before it reads the first answer.
-    open: Vec<(Vec<u8>, Coming<Vec<u8>>)>,
+    open: Vec<(Vec<u8>, AnswerFuture<Vec<u8>>)>,
     /// The size of their requests, and an upper bound for that of their replies.
     open_bytes: usize,
     open_reply_bytes: usize,

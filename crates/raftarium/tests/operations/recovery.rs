@@ -96,7 +96,7 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
     cluster.kill(2);
     let empty = cluster.run_offline("salvage node-2 empty.raft");
     assert_refused(&empty, &["halted earlier", "another disk"]);
-    std::fs::remove_dir_all(cluster.folder.join("node-2")).unwrap();
+    fs::remove_dir_all(cluster.folder.join("node-2")).unwrap();
 
     let salvage = "salvage node-1 keys.raft";
     assert_refused(&cluster.run_offline(salvage), &["is running", "stop it"]);
