@@ -73,6 +73,16 @@ const COPIED_BYTES: usize = 4_096;
 /// A new segment reserves memory for at most this many entries, and for at most this many bytes of commands.
 const RESERVED_MAX: usize = 1 << 18;
 
+/// The cache's limit counts only what a segment uses, so a sealed one must not hold much more. `shrink_to_fit` is not
+/// enough: an allocator may keep a block that is half used.
+fn without_spare<T: Clone>(items: Vec<T>) -> Vec<T> {
+    if items.capacity() - items.len() > items.len() / 8 {
+        items.as_slice().into()
+    } else {
+        items
+    }
+}
+
 /// Consecutive entries, with their commands in one buffer. A segment grows until it is sealed: it then moves
 /// into an `Arc` and never changes.
 #[derive(Clone)]
@@ -204,8 +214,8 @@ impl Segment {
                 Vec::with_capacity(self.bytes.len().min(RESERVED_MAX)),
             );
             (
-                mem::replace(&mut self.heads, room.0),
-                mem::replace(&mut self.bytes, room.1),
+                without_spare(mem::replace(&mut self.heads, room.0)),
+                without_spare(mem::replace(&mut self.bytes, room.1)),
             )
         };
         let sealed = Self {
@@ -567,6 +577,16 @@ mod tests {
         let joined = Entries::joined(Index(1), 2, 2, falling.iter());
         assert!(!joined.are_in_order() && joined.may_configure());
         assert!(!piece(1, 0, command).are_in_order());
+    }
+
+    #[test]
+    fn sealed_segment_holds_little_unused_memory() {
+        let mut open = Segment::new(Index(1));
+        for count in [129, 5, 300, 300, 301] {
+            (0..count).for_each(|_| open.push(Term(1), Payload::Command(&[0; 1_000])));
+            let sealed = open.seal(Index(1)).segment.unwrap();
+            assert!(sealed.bytes.capacity() <= count * 1_125, "{count} entries");
+        }
     }
 
     #[test]
