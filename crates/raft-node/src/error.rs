@@ -48,6 +48,19 @@ pub enum RequestError {
     /// The session expired, so it is unknown whether its last commands were applied.
     #[error("the session has expired: open another one")]
     SessionExpired,
+    /// The command was applied, but this node has no answer: a durable state machine had the command before the
+    /// node got to it. See [`StateMachine::applied`](crate::StateMachine::applied).
+    #[error("the command was applied, and its answer was lost in a restart")]
+    AnswerLost,
+    /// A new node did not become a voter in time. It may be a learner.
+    #[error(
+        "node {node} has not caught up in time: check that it runs at this address, and that its first members are the \
+         founders of the cluster"
+    )]
+    NotJoined { node: NodeId },
+    /// A node with this number was removed from the cluster.
+    #[error("node {node} was removed from the cluster: give the new node another number")]
+    NumberUsed { node: NodeId },
     /// The session has too many answers that the client has not acknowledged.
     #[error("too many answers of this session are not acknowledged yet")]
     SessionFull,
@@ -78,6 +91,9 @@ impl RequestError {
             | Self::TooLong { .. }
             | Self::Stopped
             | Self::SessionExpired
+            | Self::AnswerLost
+            | Self::NotJoined { .. }
+            | Self::NumberUsed { .. }
             | Self::SessionFull
             | Self::Members(_)
             | Self::Transfer(_)
@@ -88,7 +104,10 @@ impl RequestError {
     /// Returns whether the request may have taken effect, or may still take effect later.
     #[must_use]
     pub const fn is_outcome_unknown(&self) -> bool {
-        matches!(self, Self::Unknown | Self::Stopped | Self::SessionExpired)
+        matches!(
+            self,
+            Self::Unknown | Self::Stopped | Self::SessionExpired | Self::AnswerLost | Self::NotJoined { .. }
+        )
     }
 }
 
@@ -116,6 +135,12 @@ pub enum StartError {
     /// The state machine cannot read its snapshot.
     #[error("cannot read the snapshot into the state machine: {0}")]
     Snapshot(io::Error),
+    /// The state machine has failed, or its data does not belong to this storage.
+    #[error("cannot use the state machine: {0}")]
+    StateMachine(String),
+    /// A rule of Raft is switched off, which only a simulator may do.
+    #[error("a rule of Raft is switched off: a real node needs `Rules::ALL`")]
+    RuleSwitchedOff,
     /// The system could not create a thread.
     #[error("cannot start a thread: {0}")]
     Thread(io::Error),

@@ -63,6 +63,7 @@
 mod announcement;
 mod answer;
 mod clock;
+mod cluster_events;
 mod describe;
 mod engine;
 mod entry;
@@ -89,10 +90,11 @@ pub mod transport;
 #[allow(deprecated)]
 pub use answer::Coming;
 pub use answer::{Answer, AnswerFuture};
+pub use cluster_events::{ClusterEvent, ClusterEvents};
 pub use describe::describe;
 pub use error::{Ended, RequestError, StartError};
 pub use members::{Member, Members};
-pub use node::{Node, Notice};
+pub use node::{MaybeStale, Node, Notice};
 pub use options::Options;
 pub use raft::{self, Configuration, Index, NodeId, Status};
 pub use raft_tape;

@@ -78,6 +78,9 @@ impl Default for Members {
 struct Known {
     /// All known nodes, including those that were removed or will join.
     members: BTreeMap<NodeId, Member>,
+    /// The nodes that have an announcement in the log.
+    in_log: BTreeSet<NodeId>,
+    needs_addresses: bool,
     /// The addresses in the settings: those of the node itself if it has called, or else those of this node.
     configured: BTreeMap<NodeId, String>,
     /// The members in the latest configuration of the log, committed or not.
@@ -217,6 +220,31 @@ impl Members {
         }
     }
 
+    /// Returns what the log says about a node, unlike [`Members::get`], which also knows the settings.
+    pub(crate) fn announced(&self, node: NodeId) -> Option<Member> {
+        let known = self.known();
+        known
+            .members
+            .get(&node)
+            .filter(|_| known.in_log.contains(&node))
+            .cloned()
+    }
+
+    /// Notes that the transport cannot call a node without its address.
+    pub(crate) fn require_addresses(&self) {
+        self.known_mut().needs_addresses = true;
+    }
+
+    /// Returns the other members that the transport cannot call.
+    pub(crate) fn without_address(&self, own: NodeId) -> Vec<NodeId> {
+        let (mut nodes, needs_addresses) = {
+            let known = self.known();
+            (known.configuration.clone(), known.needs_addresses)
+        };
+        nodes.retain(|node| needs_addresses && *node != own && self.addresses(*node).is_empty());
+        nodes
+    }
+
     /// Takes in a member's announcement, committed or not.
     pub(crate) fn announce(
         &self,
@@ -231,6 +259,7 @@ impl Members {
             return;
         }
         let mut known = self.known_mut();
+        known.in_log.insert(node);
         if let Some(cluster) = cluster {
             // The node had applied the identity, so it is committed.
             known.identity = known.identity.or(Identity { cluster, backup: 0 });

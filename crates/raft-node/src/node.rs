@@ -1,11 +1,16 @@
 //! The main API of this crate: starts a node, submits commands, and controls the node.
 
+mod add_member;
 mod announcements;
+mod reads;
 mod start;
 mod tape;
 
+pub use reads::MaybeStale;
+
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
+use crate::cluster_events::{ClusterEvents, Subscriptions};
 use crate::engine::events::Events;
 use crate::engine::inbox::Own;
 use crate::engine::requests::{Request as Waiting, Requests};
@@ -13,10 +18,13 @@ use crate::engine::{Event, Visit, visit};
 use crate::entry::{Body, Request};
 use crate::host::{Host, System, Worker};
 use crate::metrics::Metrics;
+use crate::node::start::StopOnce;
+use crate::transport::TransportError;
 use crate::{Answer, Ended, Members, Options, RequestError, StartError, StateMachine, Storage, Transport};
 use raft::sessions::Request as SessionRequest;
 use raft::{
-    Change, Config, Configuration, Input, Instant, NodeId, Role, Status, Term, Ticket, TransitionRecord,
+    Change, Config, Configuration, Input, Instant, NodeId, Role, Rules, Status, Term, Ticket,
+    TransitionRecord,
 };
 use raft_tape::{RecordedNode, Tape};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -47,7 +55,8 @@ struct Shared<M> {
     config: Arc<Mutex<Config>>,
     metrics: Arc<Metrics>,
     clock: LogClock,
-    transport: Arc<dyn Transport>,
+    transport: Arc<StopOnce>,
+    subscriptions: Subscriptions,
     /// The protocol's worker, which ends after all others.
     worker: Mutex<Option<Worker>>,
     ended: Arc<OnceLock<Ended>>,
@@ -92,6 +101,9 @@ impl<M: StateMachine> Node<M> {
     }
 
     /// Submits a command. The answer arrives once the command is committed and applied on this node.
+    ///
+    /// A leader that is cut off cannot learn the outcome until the network heals, so [`Answer::wait`] may block for as
+    /// long. [`Answer::wait_for`] and [`Session`](crate::Session) have a time limit.
     pub fn submit(&self, command: &[u8]) -> Answer<Vec<u8>> {
         self.request(Body::Run(command))
     }
@@ -107,26 +119,6 @@ impl<M: StateMachine> Node<M> {
     pub fn take_snapshot(&self) -> Answer<()> {
         let (sender, answer) = Answer::channel();
         let _ = self.0.events.send(Event::TakeSnapshot(sender));
-        answer
-    }
-
-    /// Reads the state machine. The result includes every command that any node has answered before this
-    /// call.
-    pub fn read<T: Send + 'static>(&self, read: impl FnOnce(&M) -> T + Send + 'static) -> Answer<T> {
-        let (sender, answer) = Answer::channel();
-        let query = move |machine: Result<&M, RequestError>| drop(sender.send(machine.map(read)));
-        match self.0.requests.add(Waiting::Query(Box::new(query))) {
-            Ok(number) => {
-                let event = Event::Read(Ticket(number));
-                let sent = if self.is_only_request() {
-                    self.0.events.handle(event)
-                } else {
-                    self.0.events.send(event)
-                };
-                self.fail_unsent(sent.is_err(), number);
-            }
-            Err((request, error)) => request.fail(error),
-        }
         answer
     }
 
@@ -214,7 +206,8 @@ impl<M: StateMachine> Node<M> {
         })
     }
 
-    /// Changes the members of the cluster. Only the leader can do this.
+    /// Changes the members of the cluster. Only the leader can do this. A learner becomes a voter only if it has
+    /// answered the leader. [`Node::add_member`] takes all steps that add a node.
     pub fn change_members(&self, change: Change) -> Answer<()> {
         self.change(change, false)
     }
@@ -267,6 +260,9 @@ impl<M: StateMachine> Node<M> {
             let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
             let mut config = known.clone();
             change(&mut config);
+            if config.rules != Rules::ALL {
+                return Err(RequestError::Settings(StartError::RuleSwitchedOff.to_string()));
+            }
             tape::limit_cache(&mut config, tape_bytes);
             let done = node.handle(now, Input::Reconfigure(Box::new(config.clone())));
             done.map_err(|error| RequestError::Settings(error.to_string()))?;
@@ -286,10 +282,35 @@ impl<M: StateMachine> Node<M> {
         receiver
     }
 
+    /// Returns the events of the cluster as this node sees it, for blocking or async code.
+    ///
+    /// The first events describe the present: each member has joined, and there may be a leader and unreachable
+    /// members. A node that has just started begins with the members of its snapshot, and catches up. Changes are
+    /// merged if they happen at once, or while 1,024 events are unread.
+    ///
+    /// ```no_run
+    /// # fn react<M: raft_node::StateMachine>(node: raft_node::Node<M>) {
+    /// use raft_node::ClusterEvent;
+    ///
+    /// for event in node.events() {
+    ///     match event {
+    ///         ClusterEvent::Unreachable(peer) => println!("node {peer} may be down"),
+    ///         ClusterEvent::Removed => break,
+    ///         _ => {}
+    ///     }
+    /// }
+    /// # }
+    /// ```
+    #[must_use]
+    pub fn events(&self) -> ClusterEvents {
+        self.0.subscriptions.subscribe()
+    }
+
     /// Waits until a leader is known, and returns it.
     ///
     /// # Errors
-    /// [`StartError::NoLeader`] after `limit`.
+    /// [`StartError::NoLeader`] after `limit`, or [`StartError::Transport`] if the addresses of members are
+    /// missing.
     pub fn wait_for_leader(&self, limit: Duration) -> Result<NodeId, StartError> {
         let (notices, started) = (self.watch(), Clock::now());
         loop {
@@ -299,9 +320,21 @@ impl<M: StateMachine> Node<M> {
                 }) => return Ok(leader),
                 Ok(_) => {}
                 Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => {
-                    return Err(StartError::NoLeader);
+                    return Err(self.why_no_leader());
                 }
             }
+        }
+    }
+
+    fn why_no_leader(&self) -> StartError {
+        match self.members().without_address(self.id()).first() {
+            Some(node) => {
+                let text = format!(
+                    "no leader was elected, and node {node} has no address: put it into `Options::addresses`"
+                );
+                TransportError::Settings(text).into()
+            }
+            None => StartError::NoLeader,
         }
     }
 

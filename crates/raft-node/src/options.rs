@@ -2,6 +2,7 @@
 
 use crate::Member;
 use raft::{ClusterId, Config, Configuration, ConfigurationError, NodeId};
+use std::time::Duration;
 
 /// The settings with which [`Node::start`](crate::Node::start) starts a node.
 #[derive(Clone, Debug)]
@@ -9,8 +10,8 @@ use raft::{ClusterId, Config, Configuration, ConfigurationError, NodeId};
 pub struct Options {
     /// The protocol's settings: the node's id, its timeouts, its limits.
     pub config: Config,
-    /// The first members of the cluster. This list must be the same on all of them. For a node that joins a
-    /// running cluster, it contains the current members.
+    /// The members with which the cluster was founded. The list is the same on all nodes for ever, also on those that
+    /// join later and after these members have left, because the cluster's id is computed from it.
     pub first_members: Vec<NodeId>,
     /// The addresses of the nodes. If a node has announced another address in the log, that one is tried
     /// first.
@@ -37,10 +38,17 @@ pub struct Options {
     /// up to about twice as much memory as this setting. A node with a tape keeps at most 16 MiB of applied
     /// entries in memory.
     pub tape_bytes: usize,
+    /// A member that is silent for this long is reported as unreachable: see [`Node::events`](crate::Node::events).
+    /// Members call each other once a second, so this is rounded up to whole seconds, and is at least two.
+    pub unreachable_after: Duration,
 }
 
 impl Options {
     /// Creates the default settings for the node `id` of a cluster with these first members.
+    ///
+    /// Five settings differ from [`Config::new`]: `forward_proposals` and `combine_commit_notices` are on, `events`
+    /// is off, `forwards_max` is 65,536, and `entry_cache_bytes_max` is 64 MiB. `cluster` is computed from the first
+    /// members.
     #[must_use]
     pub fn new(id: NodeId, first_members: impl IntoIterator<Item = NodeId>) -> Self {
         let first_members: Vec<_> = first_members.into_iter().collect();
@@ -63,7 +71,16 @@ impl Options {
             kept_entries: 10_000,
             requests_max: 65_536,
             tape_bytes: 0,
+            unreachable_after: Duration::from_secs(3),
         }
+    }
+
+    /// Creates the default settings for a node that joins a running cluster: see
+    /// [`Node::add_member`](crate::Node::add_member). `founders` are the [`first_members`](Self::first_members) of the
+    /// other nodes, not the current members. Put the node's own address into [`addresses`](Self::addresses).
+    #[must_use]
+    pub fn joining(id: NodeId, founders: impl IntoIterator<Item = NodeId>) -> Self {
+        Self::new(id, founders)
     }
 
     /// Returns the first configuration of the cluster.

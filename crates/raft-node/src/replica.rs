@@ -1,26 +1,34 @@
 //! Replicated state: the state machine, client sessions, the members' addresses, and the time of the latest
 //! log entry.
 
+mod commands;
+mod snapshot;
+
+pub(crate) use snapshot::has_data;
+
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
-use crate::entry::{Body, Request, read_number, write_number};
+use crate::entry::{Body, Request};
 use crate::host::System;
-use crate::storage::SnapshotReader;
-use crate::{Command, Frozen, Members, RequestError, StateMachine};
-use raft::sessions::{Limits, Outcome, Request as SessionRequest, Sessions};
-use raft::{Configuration, Entry, Index, NodeId, Payload};
-use std::io::{self, Read, Write};
+use crate::replica::commands::Batch;
+use crate::{Command, Members, RequestError, StateMachine};
+use raft::sessions::{Limits, Sessions};
+use raft::{ClientId, Configuration, Entry, Index, NodeId, Payload, Serial};
+use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// The first byte of a snapshot: the version of its format.
-const FORMAT: u8 = 1;
 
 /// The result of an applied request, with the ticket number that this node gave it.
 pub(crate) type Applied = (u64, Result<Vec<u8>, RequestError>);
 
 pub(crate) struct Replica<M> {
     pub(crate) machine: M,
+    /// What a durable state machine had already applied when it was opened or restored.
+    pub(crate) skips_upto: Option<Index>,
     sessions: Sessions,
+    /// The commands of sessions that were skipped, so that this node has no answer for a retry.
+    lost_answers: BTreeMap<ClientId, Serial>,
+    /// The first members, which no entry names.
+    pub(crate) founders: Option<Configuration>,
     pub(crate) time_ms: u64,
     /// The command version that the cluster uses. It never decreases.
     version: u32,
@@ -41,8 +49,11 @@ impl<M: StateMachine> Replica<M> {
     pub(crate) fn new(machine: M, members: Members, clock: LogClock, own: (NodeId, u64)) -> Self {
         let sessions = Sessions::new(Limits::default()).expect("the usual limits are valid");
         Self {
+            skips_upto: machine.applied(),
             machine,
             sessions,
+            lost_answers: BTreeMap::new(),
+            founders: None,
             time_ms: 0,
             version: 1,
             understands: u32::MAX,
@@ -64,55 +75,83 @@ impl<M: StateMachine> Replica<M> {
         )
     }
 
-    /// Applies an entry. Returns an answer if a client of this node submitted it.
+    pub(crate) const fn is_durable(&self) -> bool {
+        self.skips_upto.is_some()
+    }
+
+    fn has_applied(&self, index: Index) -> bool {
+        self.skips_upto >= Some(index)
+    }
+
+    /// Applies entries, and calls `on_answer` for those that clients of this node have submitted.
     ///
     /// # Errors
-    /// A later version of the program wrote the entry. If this node skipped it, its state would differ from
-    /// that of the other nodes.
-    pub(crate) fn apply(&mut self, entry: &Entry<'_>) -> Result<Option<Applied>, String> {
-        let bytes = match entry.payload {
-            Payload::Command(bytes) => bytes,
-            Payload::Configuration(bytes) => {
-                if let Ok(configuration) = Configuration::decode(bytes) {
-                    self.members.set_committed_configuration(configuration.members());
+    /// The state machine has failed, or a later version of the program wrote an entry. If this node skipped it,
+    /// its state would differ from that of the other nodes.
+    pub(crate) fn apply<'a>(
+        &mut self,
+        entries: impl Iterator<Item = Entry<'a>>,
+        on_answer: &mut dyn FnMut(Applied),
+    ) -> Result<(), String> {
+        let mut batch = Batch::new(on_answer);
+        for Entry { id, payload } in entries {
+            if let Some(founders) = self.founders.take().filter(|_| id.index == Index(1)) {
+                self.members_changed(id.index, &founders)?;
+            }
+            match payload {
+                Payload::Command(bytes) => self.apply_request(id.index, bytes, &mut batch)?,
+                Payload::Configuration(bytes) => {
+                    if let Ok(configuration) = Configuration::decode(bytes) {
+                        self.flush(&mut batch)?;
+                        self.members.set_committed_configuration(configuration.members());
+                        self.members_changed(id.index, &configuration)?;
+                    }
                 }
-                return Ok(None);
+                _ => {}
             }
-            _ => return Ok(None),
-        };
-        let unknown = || format!("a later version wrote entry {}: update this node", entry.id.index);
-        let request = Request::decode(bytes).ok_or_else(unknown)?;
-        self.time_ms = self.time_ms.max(request.time_ms);
-        let (index, time_ms, version) = (entry.id.index, self.time_ms, self.version);
-        if matches!(request.body, Body::Run(_) | Body::Session(_)) {
-            self.last_command = index;
         }
-        let machine = &mut self.machine;
-        let mut run = |bytes: &[u8]| {
-            machine.apply(Command {
-                index,
-                time_ms,
-                version,
-                bytes,
-            })
+        self.flush(&mut batch)
+    }
+
+    pub(crate) fn members_changed(&mut self, index: Index, members: &Configuration) -> Result<(), String> {
+        if members.is_joint() || self.has_applied(index) {
+            return Ok(());
+        }
+        let changed = self.machine.members_changed(index, members);
+        changed.map_err(|error| error.to_string())
+    }
+
+    fn apply_request<'a>(
+        &mut self,
+        index: Index,
+        bytes: &'a [u8],
+        batch: &mut Batch<'a, '_>,
+    ) -> Result<(), String> {
+        let unknown = || format!("a later version wrote entry {index}: update this node");
+        let request = Request::decode(bytes).ok_or_else(unknown)?;
+        let number = ((request.node, request.run) == self.own).then_some(request.number);
+        self.time_ms = self.time_ms.max(request.time_ms);
+        let (time_ms, version) = (self.time_ms, self.version);
+        let command = |bytes| Command {
+            index,
+            time_ms,
+            version,
+            bytes,
         };
-        let answer = match request.body {
-            Body::Run(command) => Ok(run(command)),
-            Body::Session(bytes) => match SessionRequest::decode(bytes) {
-                Ok(asked) => session_answer(self.sessions.apply(index, asked, |command| run(command))),
-                Err(_) => Err(RequestError::SessionExpired),
-            },
-            Body::Introduce(bytes) => {
-                self.introduce(Announcement::decode(bytes).ok_or_else(unknown)?)?;
-                Ok(Vec::new())
+        match request.body {
+            Body::Run(bytes) => {
+                self.last_command = index;
+                return self.run(command(bytes), number, batch);
             }
-            Body::Raise(bytes) => {
-                let version = bytes.try_into().map_err(|_| unknown())?;
-                self.raise(u32::from_le_bytes(version))?;
-                Ok(Vec::new())
+            Body::Session(bytes) => {
+                self.last_command = index;
+                return self.run_in_session(command(bytes), number, batch);
             }
-        };
-        Ok(((request.node, request.run) == self.own).then_some((request.number, answer)))
+            Body::Introduce(bytes) => self.introduce(Announcement::decode(bytes).ok_or_else(unknown)?)?,
+            Body::Raise(bytes) => self.raise(u32::from_le_bytes(bytes.try_into().map_err(|_| unknown())?))?,
+        }
+        batch.answer(number, Ok(Vec::new()));
+        Ok(())
     }
 
     /// Tells the clock the time of the latest applied entry.
@@ -166,81 +205,6 @@ impl<M: StateMachine> Replica<M> {
         }
         Ok(())
     }
-
-    /// Captures the replicated state for a snapshot. The returned function writes it while the node applies
-    /// further commands.
-    pub(crate) fn freeze(&self) -> Frozen {
-        let mut head = vec![FORMAT];
-        write_number(self.time_ms, &mut head);
-        let members = self.introduced.iter().map(Announcement::encode);
-        let parts: Vec<_> = members.chain([self.sessions.to_bytes()]).collect();
-        write_number(parts.len() as u64, &mut head);
-        for part in parts {
-            write_number(part.len() as u64, &mut head);
-            head.extend(part);
-        }
-        write_number(u64::from(self.version), &mut head);
-        let machine = self.machine.freeze();
-        Box::new(move |file: &mut dyn Write| {
-            file.write_all(&(head.len() as u64).to_le_bytes())?;
-            file.write_all(&head)?;
-            machine(file)
-        })
-    }
-
-    /// Replaces the replicated state with a snapshot.
-    pub(crate) fn restore(&mut self, reader: &mut SnapshotReader) -> io::Result<()> {
-        let data = &mut reader.data;
-        let damaged = || io::Error::new(io::ErrorKind::InvalidData, "the snapshot's head is damaged");
-        let mut length = [0; 8];
-        data.read_exact(&mut length)?;
-        let mut head = Vec::new();
-        data.take(u64::from_le_bytes(length)).read_to_end(&mut head)?;
-        let mut head = &head[..];
-        let format = *head.split_off_first().ok_or_else(damaged)?;
-        if format != FORMAT {
-            return Err(io::Error::new(
-                io::ErrorKind::InvalidData,
-                format!(
-                    "the snapshot has format {format}, and this version reads format {FORMAT}: update this node"
-                ),
-            ));
-        }
-        let time_ms = read_number(&mut head).ok_or_else(damaged)?;
-        let parts = read_number(&mut head).ok_or_else(damaged)?;
-        let mut part = || {
-            let length = usize::try_from(read_number(&mut head)?).ok()?;
-            head.split_off(..length)
-        };
-        let mut introduced = Vec::new();
-        for _ in 1..parts {
-            introduced.push(part().and_then(Announcement::decode).ok_or_else(damaged)?);
-        }
-        let sessions = part().and_then(|bytes| Sessions::from_bytes(bytes).ok());
-        self.sessions = sessions.ok_or_else(damaged)?;
-        let version = read_number(&mut head).and_then(|version| u32::try_from(version).ok());
-        self.version = version.ok_or_else(damaged)?;
-        self.raise(self.version).map_err(io::Error::other)?;
-        self.time_ms = time_ms;
-        self.clock.follow(time_ms);
-        self.introduced.clear();
-        for announcement in introduced {
-            self.introduce(announcement).map_err(io::Error::other)?;
-        }
-        let configuration = &reader.snapshot.configuration;
-        self.members.set_committed_configuration(configuration.members());
-        self.machine.restore(&mut reader.data)
-    }
-}
-
-fn session_answer(outcome: Outcome<'_>) -> Result<Vec<u8>, RequestError> {
-    match outcome {
-        Outcome::Registered { client, .. } => Ok(client.0.to_le_bytes().to_vec()),
-        Outcome::Closed { .. } => Ok(Vec::new()),
-        Outcome::Applied(answer) | Outcome::Repeated(answer) => Ok(answer.to_vec()),
-        Outcome::Full { .. } => Err(RequestError::SessionFull),
-        _ => Err(RequestError::SessionExpired),
-    }
 }
 
 #[cfg(test)]
@@ -257,7 +221,7 @@ mod tests {
             payload: Payload::Command(&[200, 0, 1, 1, 1]),
         };
         assert_eq!(
-            replica.apply(&entry),
+            replica.apply([entry].into_iter(), &mut drop),
             Err("a later version wrote entry 7: update this node".to_owned())
         );
     }

@@ -66,8 +66,10 @@ pub(crate) fn begin<M: StateMachine>(
         let text = "the data directory is in use already: a backup goes into an empty one".to_owned();
         return Err(StorageError::Foreign(text).into());
     }
+    // A durable state machine would skip the new entries up to its index.
+    let last = last.max(machine.applied().unwrap_or_default().next());
     let snapshot = Snapshot {
-        last: LogId::new(Term(1), last.max(Index(1))),
+        last: LogId::new(Term(1), last),
         configuration: options.configuration()?,
     };
     let mut replica = Replica::offline(machine);
@@ -77,6 +79,8 @@ pub(crate) fn begin<M: StateMachine>(
         backup: hash.max(1),
     });
     replica.introduce(identity).map_err(StorageError::Foreign)?;
+    let members = replica.members_changed(last, &snapshot.configuration);
+    members.map_err(StartError::StateMachine)?;
     let frozen = replica.freeze();
     let mut file = storage.create_snapshot(&snapshot, Origin::Taken)?;
     frozen(&mut file).map_err(StorageError::io("write the state"))?;

@@ -25,7 +25,7 @@ pub struct Salvaged<M> {
 /// Use the result with [`begin_after`](crate::begin_after) to start a new cluster.
 ///
 /// The result lacks commands that were committed without this node, and may include commands that were never
-/// committed.
+/// committed. If the node has no snapshot yet, [`StateMachine::members_changed`] is not called with the first members.
 ///
 /// # Errors
 /// The storage cannot be read, or a later version wrote it.
@@ -38,13 +38,9 @@ pub fn salvage<M: StateMachine>(storage: &impl Storage, machine: M) -> Result<Sa
         last = reader.snapshot.last;
     }
     let mut apply = |entries: &Entries| {
-        for entry in entries.iter() {
-            replica
-                .apply(&entry)
-                .map_err(|text| StartError::Snapshot(io::Error::other(text)))?;
-            last = entry.id;
-        }
-        Ok(())
+        last = entries.last().unwrap_or(last);
+        let applied = replica.apply(entries.iter(), &mut drop);
+        applied.map_err(|text| StartError::Snapshot(io::Error::other(text)))
     };
     let base = stored
         .snapshot

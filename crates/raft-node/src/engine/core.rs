@@ -3,9 +3,11 @@
 
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
+use crate::cluster_events::Subscriptions;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
 use crate::engine::inbox::{Backpressure, Own};
+use crate::engine::membership::Membership;
 use crate::engine::proposals::Batches;
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
@@ -59,8 +61,8 @@ pub(crate) struct Core {
     pub(crate) founding: Option<(Term, Index)>,
     /// The term in which each open command was forwarded to the leader.
     pub(crate) forwarded: HashMap<Ticket, Term>,
-    /// The requests that wait for a membership change.
-    pub(crate) changes: HashMap<Ticket, crate::answer::Sender<()>>,
+    pub(crate) membership: Membership,
+    pub(crate) subscriptions: Subscriptions,
     /// The number of tickets that the core has issued itself.
     pub(crate) own_tickets: u64,
     /// The nodes to which no messages are sent: see [`crate::Node::cut`].
@@ -76,12 +78,12 @@ pub(crate) struct Core {
 const OWN_TICKETS: u64 = 1 << 63;
 
 impl Core {
-    fn now(&self) -> Instant {
+    pub(super) fn now(&self) -> Instant {
         let passed = self.host.now().duration_since(self.started);
         Instant(u64::try_from(passed.as_micros()).unwrap_or(u64::MAX))
     }
 
-    const fn own_ticket(&mut self) -> Ticket {
+    pub(super) const fn own_ticket(&mut self) -> Ticket {
         self.own_tickets += 1;
         Ticket(OWN_TICKETS + self.own_tickets)
     }
@@ -92,7 +94,8 @@ impl Core {
             return;
         }
         self.node.expect_inputs(self.now());
-        if self.peers.run_round(self.node.configuration()) {
+        let has_round_ended = self.peers.run_round(self.node.configuration());
+        if has_round_ended {
             self.status_log.round_ended(&self.node, &self.peers, &self.clock);
         }
         let mut handled = 0;
@@ -115,6 +118,7 @@ impl Core {
         }
         while self.node.halted().is_none() && self.propose_batch() {}
         self.propose_identity();
+        self.retry_promotions();
         if self
             .node
             .deadline()
@@ -126,7 +130,8 @@ impl Core {
             self.carry_out(output);
         }
         self.send_outbox();
-        self.report_changes();
+        let has_changed = self.report_changes();
+        self.publish_view(has_changed || has_round_ended);
         let halted = self.node.halted().map(|why| match why {
             HaltReason::Stopped => Ended::Stopped,
             other => Ended::Halted(other.to_string()),
@@ -197,6 +202,10 @@ impl Core {
         // The time of a request is unknown to a node that has only just started.
         let time_ms = (collects && !batch.is_empty()).then(|| self.clock.now_ms());
         for (ticket, command) in &batch {
+            if self.membership.is_removed {
+                self.fail(*ticket, RequestError::NotAMember);
+                continue;
+            }
             let corrected = time_ms.and_then(|time_ms| with_time(command, time_ms));
             match self
                 .node
@@ -253,8 +262,10 @@ impl Core {
 
     fn receive(&mut self, mut envelope: Envelope) {
         if is_hello(&envelope) {
-            if let Err(halt) = self.peers.handle_hello(&envelope, self.node.configuration()) {
-                self.halt(halt);
+            match self.peers.handle_hello(&envelope, self.node.configuration()) {
+                Ok(Some(node)) => self.add_step(node),
+                Ok(None) => {}
+                Err(halt) => self.halt(halt),
             }
         } else if self.peers.admits(envelope.from) {
             // The log takes its time from the leader, whatever the clock or the version of a follower.
@@ -306,24 +317,15 @@ impl Core {
                 self.receive(envelope);
             }
             Event::Unreachable(peer) => self.input(Input::Unreachable { peer }),
+            Event::ReadLocal(ticket) => self.machine.send(machine::Task::Read(ticket)),
+            Event::Read(ticket) if self.membership.is_removed => self.fail(ticket, RequestError::NotAMember),
             Event::Read(ticket) => {
                 if let Err(error) = self.node.read(self.now(), ticket) {
                     self.fail(ticket, read_error(error));
                 }
             }
-            Event::Change(change, force, sender) => {
-                let ticket = self.own_ticket();
-                let now = self.now();
-                let asked = if force {
-                    self.node.force_membership(now, ticket, &change)
-                } else {
-                    self.node.change_membership(now, ticket, &change)
-                };
-                match asked {
-                    Ok(_) => drop(self.changes.insert(ticket, sender)),
-                    Err(error) => drop(sender.send(Err(RequestError::Members(error)))),
-                }
-            }
+            Event::Change(change, force, sender) => self.change_members(change, force, sender),
+            Event::AddMember(node) => self.ask_to_add(node),
             Event::Cut(to, cut, sender) => {
                 self.cut.retain(|known| *known != to);
                 if cut {
@@ -343,8 +345,20 @@ impl Core {
                 self.snapshots.requests.push(sender);
                 self.machine.send(machine::Task::Freeze);
             }
-            Event::Frozen(upto, frozen) => self.snapshots.save(self.node.snapshot_at(upto), frozen),
-            Event::SnapshotSaved(upto) => self.snapshot_saved(upto),
+            Event::Frozen(upto, frozen, has_data) => {
+                self.snapshots.save(self.node.snapshot_at(upto), frozen, has_data);
+                self.send_waiting_snapshots();
+            }
+            Event::SnapshotLacksData(envelope) => {
+                self.snapshots.waiting.push(envelope);
+                if self.snapshots.waiting.len() == 1 && self.snapshots.saving.is_none() {
+                    self.machine.send(machine::Task::FreezeWithData);
+                }
+            }
+            Event::SnapshotSaved(upto) => {
+                self.snapshot_saved(upto);
+                self.send_waiting_snapshots();
+            }
             Event::SnapshotSent(to, arrived) => {
                 self.snapshots.sent(to, arrived);
                 self.input(Input::SnapshotSent { to, arrived });
@@ -372,7 +386,7 @@ impl Core {
             {
                 let _ = self.events.send(Event::SnapshotSent(to, false));
             }
-            Output::SendSnapshot(envelope) => self.snapshots.send(envelope, self.transport.clone()),
+            Output::SendSnapshot(envelope) => self.snapshots.send(envelope, self.transport.clone(), true),
             Output::InstallSnapshot(snapshot) => {
                 log::info!("received a snapshot up to entry {}", snapshot.last.index);
                 // The snapshot may contain a forwarded command, which the log then cannot show.
@@ -410,7 +424,7 @@ impl Core {
             Outcome::ReadFailed => Some(RequestError::NoLeader),
             _ => Some(RequestError::Unknown),
         };
-        if let Some(change) = self.changes.remove(&ticket) {
+        if let Some(change) = self.membership.proposed.remove(&ticket) {
             let _ = change.send(error.map_or(Ok(()), Err));
         } else if let Some(error) = error {
             self.fail(ticket, error);
@@ -421,6 +435,12 @@ impl Core {
 
     fn fail(&self, ticket: Ticket, error: RequestError) {
         self.machine.send(machine::Task::Fail(ticket, error));
+    }
+
+    fn send_waiting_snapshots(&mut self) {
+        if self.snapshots.send_waiting(&self.transport) {
+            self.machine.send(machine::Task::FreezeWithData);
+        }
     }
 
     fn snapshot_saved(&mut self, upto: Index) {
@@ -439,13 +459,15 @@ impl Core {
         self.give_to_disk(disk::Task::Compact(upto));
     }
 
-    fn report_changes(&mut self) {
+    fn report_changes(&mut self) -> bool {
         let node = &self.node;
-        if self.watchers.update(node) {
+        let has_changed = self.watchers.update(node);
+        if has_changed {
             self.members.set_configuration(node.configuration().members());
             self.members.set_leader(node.leader());
             self.status_log.node_changed(node);
         }
+        has_changed
     }
 }
 

@@ -18,6 +18,8 @@ pub(crate) enum Task {
     Apply(Entries),
     /// Freeze the state for a snapshot now.
     Freeze,
+    /// Like `Freeze`, but with the data of a durable state machine, for a follower.
+    FreezeWithData,
     /// Replace the state with this snapshot, or with a later one that has replaced it on the disk.
     Install(Snapshot),
     /// Run a client's read request.
@@ -83,9 +85,17 @@ impl<M: StateMachine> Machine<M> {
                 self.upto = snapshot.last.index;
             }
             Task::Freeze => self.bytes = self.snapshot_bytes,
+            Task::FreezeWithData => {
+                self.bytes = 0;
+                let _ = self
+                    .events
+                    .send(Event::Frozen(self.upto, self.replica.freeze(), true));
+                return Ok(Next::Now);
+            }
             Task::Read(ticket) => {
                 if let Some(Request::Query(query)) = self.requests.take(ticket.0) {
-                    query(Ok(&self.replica.machine));
+                    let applied = self.upto.max(self.replica.skips_upto.unwrap_or_default());
+                    query(Ok((&self.replica.machine, applied)));
                 }
                 return Ok(Next::Now);
             }
@@ -97,7 +107,7 @@ impl<M: StateMachine> Machine<M> {
         if self.events.handle(Event::Applied(self.upto)).is_err() {
             return Ok(Next::Done);
         }
-        self.freeze_if_due(self.upto);
+        self.freeze_if_due()?;
         Ok(Next::Now)
     }
 
@@ -120,19 +130,16 @@ impl<M: StateMachine> Machine<M> {
 
     fn apply(&mut self, entries: &Entries) -> Result<Index, String> {
         let mut upto = self.upto;
-        for entry in entries.iter() {
-            if self.gives_up.load(Ordering::Relaxed) {
-                break;
-            }
-            (upto, self.term) = (entry.id.index, entry.id.term);
-            let Some((number, answer)) = self.replica.apply(&entry)? else {
-                continue;
-            };
+        let wanted = entries
+            .iter()
+            .take_while(|_| !self.gives_up.load(Ordering::Relaxed));
+        let wanted = wanted.inspect(|entry| (upto, self.term) = (entry.id.index, entry.id.term));
+        self.replica.apply(wanted, &mut |(number, answer)| {
             if let Some(Request::Command(sender) | Request::Announcement(sender)) = self.requests.take(number)
             {
                 let _ = sender.send(answer);
             }
-        }
+        })?;
         self.replica.members.set_applied(self.replica.last_command);
         self.replica.set_clock();
         self.bytes += entries.bytes();
@@ -149,15 +156,23 @@ impl<M: StateMachine> Machine<M> {
             return Err(format!("the snapshot up to {} is not on the disk", expected.last));
         };
         self.bytes = 0;
-        self.replica
-            .restore(&mut reader)
-            .map_err(|error| error.to_string())
+        let restored = self.replica.restore(&mut reader);
+        restored.map(drop).map_err(|error| error.to_string())
     }
 
-    fn freeze_if_due(&mut self, upto: Index) {
-        if self.bytes >= self.snapshot_bytes {
-            self.bytes = 0;
-            let _ = self.events.send(Event::Frozen(upto, self.replica.freeze()));
+    fn freeze_if_due(&mut self) -> Result<(), String> {
+        if self.bytes < self.snapshot_bytes {
+            return Ok(());
         }
+        self.bytes = 0;
+        let has_data = !self.replica.is_durable();
+        let frozen = if has_data {
+            self.replica.freeze()
+        } else {
+            let frozen = self.replica.freeze_without_data();
+            frozen.map_err(|error| format!("cannot sync: {error}"))?
+        };
+        let _ = self.events.send(Event::Frozen(self.upto, frozen, has_data));
+        Ok(())
     }
 }

@@ -7,6 +7,7 @@ pub(crate) mod events;
 mod handover;
 pub(crate) mod inbox;
 pub(crate) mod machine;
+pub(crate) mod membership;
 pub(crate) mod proposals;
 pub(crate) mod requests;
 pub(crate) mod snapshots;
@@ -34,6 +35,10 @@ pub(crate) enum Event {
     Unreachable(NodeId),
     /// A client's read request.
     Read(Ticket),
+    /// A read that needs no leader.
+    ReadLocal(Ticket),
+    /// Take the next step that makes this node a voter.
+    AddMember(NodeId),
     Change(Change, bool, crate::answer::Sender<()>),
     /// Stop (`true`) or resume sending messages to the node with this id.
     Cut(NodeId, bool, crate::answer::Sender<()>),
@@ -45,8 +50,11 @@ pub(crate) enum Event {
     /// The entries up to this index were applied.
     Applied(Index),
     TakeSnapshot(crate::answer::Sender<()>),
-    /// The state machine was frozen for a snapshot of the state after this entry.
-    Frozen(Index, Frozen),
+    /// The state machine was frozen for a snapshot of the state after this entry. The flag is false if the
+    /// snapshot leaves out the data of a durable state machine.
+    Frozen(Index, Frozen, bool),
+    /// The snapshot that this message announces cannot be sent, because it has no data.
+    SnapshotLacksData(Envelope),
     /// The snapshot up to this index is on disk.
     SnapshotSaved(Index),
     /// The transfer of a snapshot to another node has ended. The flag is true if the snapshot arrived.

@@ -3,11 +3,12 @@
 
 use crate::RequestError;
 use crate::answer::Sender;
+use raft::Index;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// A function that reads the state machine, or receives the error if it cannot be read.
-pub(crate) type Query<M> = Box<dyn FnOnce(Result<&M, RequestError>) + Send>;
+/// A function that gets the state machine and its last applied entry, or the reason why it cannot be read.
+pub(crate) type Query<M> = Box<dyn FnOnce(Result<(&M, Index), RequestError>) + Send>;
 
 /// A request that waits for an answer.
 pub(crate) enum Request<M> {

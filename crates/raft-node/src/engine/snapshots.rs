@@ -5,6 +5,7 @@ use crate::answer::Sender;
 use crate::engine::events::Events;
 use crate::engine::{Event, catch_panic, catch_storage_panic};
 use crate::host::{Host, Job, Worker, once};
+use crate::replica::has_data;
 use crate::storage::{Origin, Storage, StorageError};
 use crate::transport::Transport;
 use raft::{Envelope, Index, Message, NodeId, Snapshot};
@@ -22,6 +23,10 @@ pub(crate) struct Snapshots {
     events: Events,
     kept_entries: u64,
     pub(crate) saving: Option<Worker>,
+    /// Whether the snapshot that is being saved, or was saved last, has the state machine's data.
+    has_data: bool,
+    /// The messages that wait for a snapshot with data.
+    pub(crate) waiting: Vec<Envelope>,
     /// The nodes that are receiving a snapshot, or have received one and still need the entries after it.
     sending: BTreeMap<NodeId, Sending>,
     /// The requests that wait for the next snapshot.
@@ -50,13 +55,16 @@ impl Snapshots {
             events,
             kept_entries,
             saving: None,
+            has_data: false,
+            waiting: Vec::new(),
             sending: BTreeMap::new(),
             requests: Vec::new(),
         }
     }
 
-    /// Starts sending the snapshot that `envelope` announces. The result is an [`Event::SnapshotSent`].
-    pub(crate) fn send(&mut self, envelope: Envelope, transport: Arc<dyn Transport>) {
+    /// Starts sending the snapshot that `envelope` announces. The result is an [`Event::SnapshotSent`] or, if
+    /// the message `may_wait`, an [`Event::SnapshotLacksData`].
+    pub(crate) fn send(&mut self, envelope: Envelope, transport: Arc<dyn Transport>, may_wait: bool) {
         if let Message::InstallSnapshot(snapshot) = &envelope.message {
             let sending = Sending {
                 upto: snapshot.last.index,
@@ -67,7 +75,13 @@ impl Snapshots {
         }
         let (storage, events, to) = (self.storage.clone(), self.events.clone(), envelope.to);
         let send = move || {
-            let sent = send_latest(&*storage, &*transport, envelope);
+            let sent = match send_latest(&*storage, &*transport, envelope.clone()).transpose() {
+                Some(sent) => sent,
+                None if may_wait => return drop(events.send(Event::SnapshotLacksData(envelope))),
+                None => Err(io::Error::other(
+                    "the storage did not keep the snapshot with the data",
+                )),
+            };
             match &sent {
                 Ok(last) => log::info!("sent node {to} the snapshot up to entry {last}"),
                 Err(error) => log::warn!("the snapshot for node {to} did not arrive: {error}"),
@@ -93,10 +107,11 @@ impl Snapshots {
 
     /// Starts saving a snapshot, unless one is being saved. `None` means that no entry has been applied since the
     /// last snapshot. The result is an [`Event::SnapshotSaved`].
-    pub(crate) fn save(&mut self, snapshot: Option<Snapshot>, frozen: Frozen) {
+    pub(crate) fn save(&mut self, snapshot: Option<Snapshot>, frozen: Frozen, has_data: bool) {
         if self.saving.is_some() {
             return;
         }
+        self.has_data = has_data;
         let Some(snapshot) = snapshot else {
             return self.saved();
         };
@@ -116,6 +131,16 @@ impl Snapshots {
             .host
             .spawn(Job::Snapshot, "snapshot".to_owned(), once(save))
             .ok();
+    }
+
+    /// Sends the snapshots that have waited for data, once it is saved. Returns whether it still has to be frozen.
+    pub(crate) fn send_waiting(&mut self, transport: &Arc<dyn Transport>) -> bool {
+        if self.saving.is_none() && self.has_data {
+            for envelope in std::mem::take(&mut self.waiting) {
+                self.send(envelope, transport.clone(), false);
+            }
+        }
+        self.saving.is_none() && !self.waiting.is_empty()
     }
 
     pub(crate) fn saved(&mut self) {
@@ -155,16 +180,19 @@ impl Snapshots {
 }
 
 /// Sends the latest snapshot, which may be newer than the one that the protocol put into `envelope`. Returns
-/// its last entry.
+/// its last entry, or `None` if it has no data.
 fn send_latest(
     storage: &dyn Storage,
     transport: &dyn Transport,
     mut envelope: Envelope,
-) -> io::Result<Index> {
+) -> io::Result<Option<Index>> {
     let opened = storage.open_snapshot().map_err(io::Error::other)?;
     let mut reader = opened.ok_or_else(|| io::Error::other("there is no snapshot"))?;
+    if !has_data(&mut reader)? {
+        return Ok(None);
+    }
     let last = reader.snapshot.last.index;
     envelope.message = Message::InstallSnapshot(Box::new(reader.snapshot));
     transport.send_snapshot(envelope, reader.length, &mut reader.data)?;
-    Ok(last)
+    Ok(Some(last))
 }

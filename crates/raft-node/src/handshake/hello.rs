@@ -39,6 +39,12 @@ pub(super) struct Hello {
     /// The command version that the sender's cluster uses.
     #[prost(uint32, tag = "10")]
     pub(super) cluster_version: u32,
+    /// The sender knows that the receiver was removed from the cluster.
+    #[prost(bool, tag = "11")]
+    pub(super) is_removed: bool,
+    /// Asks the leader for the next step that makes this node a voter.
+    #[prost(uint32, optional, tag = "12")]
+    pub(super) add: Option<u32>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -103,6 +109,8 @@ impl Hello {
             backup: identity.backup,
             time_ms: u64::try_from(members.host.since_1970().as_millis()).unwrap_or(u64::MAX),
             cluster_version: members.version(),
+            is_removed: members.is_removed(to),
+            add: None,
         }
     }
 

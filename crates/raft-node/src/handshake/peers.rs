@@ -15,8 +15,8 @@ use std::time::{Duration, Instant};
 const ROUND: Duration = Duration::from_secs(1);
 /// Shortest interval between two hellos to a node for which messages are waiting.
 const RETRY: Duration = Duration::from_millis(20);
-/// A peer counts as lost after this many rounds without a message.
-const LOST_AFTER: u32 = 3;
+/// A peer never counts as lost after fewer rounds without a message, because its hellos may just miss one round.
+const LOST_AFTER_MIN: u32 = 2;
 /// A peer that sends messages but no hello in this many rounds runs a version without the handshake.
 const LEGACY_AFTER: u32 = 10;
 /// How long the reading of a peer's clock counts.
@@ -35,6 +35,8 @@ pub(crate) struct Peers {
     host: Arc<dyn Host>,
     peers: BTreeMap<NodeId, Peer>,
     next_round: Instant,
+    /// A peer counts as lost after this many rounds without a message.
+    lost_after: u32,
     /// The messages to send now.
     pub(crate) outbox: Vec<Envelope>,
 }
@@ -53,13 +55,23 @@ struct Peer {
     is_heard: bool,
     silent_rounds: u32,
     rounds_without_hello: u32,
+    /// Its latest hello says that this node was removed.
+    reports_removal: bool,
     /// The last warning about this peer, which is not repeated.
     warning: String,
 }
 
 impl Peers {
-    pub(crate) fn new(own: Own, members: Members, clock: LogClock, host: Arc<dyn Host>) -> Self {
+    pub(crate) fn new(
+        own: Own,
+        members: Members,
+        clock: LogClock,
+        host: Arc<dyn Host>,
+        lost_after: Duration,
+    ) -> Self {
+        let rounds = lost_after.as_millis().div_ceil(ROUND.as_millis());
         Self {
+            lost_after: u32::try_from(rounds).unwrap_or(u32::MAX).max(LOST_AFTER_MIN),
             own,
             members,
             clock,
@@ -126,16 +138,18 @@ impl Peers {
         }
     }
 
+    /// Returns a node that the sender asks to add.
+    ///
     /// # Errors
     /// The hello shows that this node has the wrong data, so it must end.
     pub(crate) fn handle_hello(
         &mut self,
         envelope: &Envelope,
         configuration: &Configuration,
-    ) -> Result<(), Halt> {
+    ) -> Result<Option<NodeId>, Halt> {
         let (from, own, now) = (envelope.from, self.own, self.host.now());
         let Some(hello) = Hello::read(envelope) else {
-            return Ok(());
+            return Ok(None);
         };
         if (envelope.to, envelope.cluster) != (own.node, own.cluster) || from == own.node {
             self.warn(from, format!(
@@ -143,10 +157,10 @@ impl Peers {
                  addresses and the first members",
                 envelope.cluster.0, envelope.to, own.node, own.cluster.0
             ));
-            return Ok(());
+            return Ok(None);
         }
         let Some(peer) = self.peer(from) else {
-            return Ok(());
+            return Ok(None);
         };
         let is_accepted = peer
             .accepted
@@ -165,9 +179,10 @@ impl Peers {
         };
         let verdict = judge(caller, &hello, own, &self.members);
         let Some(peer) = self.peers.get_mut(&from) else {
-            return Ok(());
+            return Ok(None);
         };
         peer.has_said_hello = true;
+        peer.reports_removal = hello.is_removed && verdict.is_ok();
         let refusal = match verdict {
             Err(Objection::Halt(reason)) => return Err(reason),
             Err(Objection::Refuse(refusal)) => {
@@ -203,12 +218,38 @@ impl Peers {
                 .collect();
             self.warn(from, refused_by(from, &text));
         }
-        if hello.wants_answer {
+        // A removed node still regards the connection as open, so it does not ask.
+        if hello.wants_answer
+            || (hello.refusal.is_empty() && refusal.is_some() && self.members.is_removed(from))
+        {
             self.say_hello(from, refusal);
             // The peer drops messages that arrive before the hello.
             self.outbox[opened..].rotate_right(1);
         }
-        Ok(())
+        Ok(hello.add.map(NodeId).filter(|_| is_mutual))
+    }
+
+    pub(crate) fn ask_to_add(&mut self, leader: NodeId, node: NodeId) {
+        let hello = Hello {
+            accepted: self.peers.get(&leader).and_then(|peer| peer.accepted),
+            add: Some(node.0),
+            ..Hello::new(self.own, leader, &self.members)
+        };
+        self.outbox.push(hello.envelope(self.own, leader));
+    }
+
+    /// Returns whether the peers say that this node was removed. A leader that is heard knows best.
+    pub(crate) fn report_removal(&self, leader: Option<NodeId>) -> bool {
+        match leader.and_then(|leader| self.peers.get(&leader)) {
+            Some(leader) if leader.silent_rounds < LOST_AFTER_MIN => leader.reports_removal,
+            _ => leader != Some(self.own.node) && self.peers.values().any(|peer| peer.reports_removal),
+        }
+    }
+
+    pub(crate) fn is_unreachable(&self, node: NodeId) -> bool {
+        // Followers of earlier versions are silent to each other.
+        let may_be_silent = self.members.is_legacy(node) && self.members.leader() != Some(self.own.node);
+        !may_be_silent && (self.peers.get(&node)).is_some_and(|peer| peer.silent_rounds >= self.lost_after)
     }
 
     fn warn(&mut self, node: NodeId, text: String) {
@@ -239,7 +280,7 @@ impl Peers {
         }
         self.next_round = after(now, ROUND);
         for (node, peer) in &mut self.peers {
-            peer.end_round(*node, configuration.is_member(*node));
+            peer.end_round(*node, configuration.is_member(*node), self.lost_after);
         }
         for node in configuration.members() {
             if node != self.own.node {
@@ -294,12 +335,12 @@ impl Peers {
 }
 
 impl Peer {
-    fn end_round(&mut self, node: NodeId, is_member: bool) {
+    fn end_round(&mut self, node: NodeId, is_member: bool, lost_after: u32) {
         let is_heard = std::mem::take(&mut self.is_heard);
         if is_heard && !self.has_said_hello {
             self.rounds_without_hello = self.rounds_without_hello.saturating_add(1);
         }
-        let was_lost = self.silent_rounds >= LOST_AFTER;
+        let was_lost = self.silent_rounds >= lost_after;
         self.silent_rounds = if is_heard {
             0
         } else {
@@ -307,7 +348,7 @@ impl Peer {
         };
         // Followers of earlier versions are silent to each other.
         if is_member && self.accepted.is_some() {
-            if self.silent_rounds == LOST_AFTER {
+            if self.silent_rounds == lost_after {
                 log::warn!("has lost contact with node {node}");
             } else if was_lost && is_heard {
                 log::info!("is in contact with node {node}");

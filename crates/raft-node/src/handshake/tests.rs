@@ -42,7 +42,13 @@ fn node(id: u32, identity: Identity) -> (Peers, Members, Arc<Manual>) {
         version: 1,
     };
     (
-        Peers::new(own, members.clone(), LogClock::new(host.clone()), host.clone()),
+        Peers::new(
+            own,
+            members.clone(),
+            LogClock::new(host.clone()),
+            host.clone(),
+            Duration::ZERO,
+        ),
         members,
         host,
     )

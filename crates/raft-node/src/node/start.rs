@@ -2,11 +2,13 @@
 
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
+use crate::cluster_events::Subscriptions;
 use crate::engine::core::Core;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
 use crate::engine::inbox::{Backpressure, Inbox, Own};
 use crate::engine::machine::Machine;
+use crate::engine::membership::Membership;
 use crate::engine::proposals::Proposals;
 use crate::engine::requests::Requests;
 use crate::engine::snapshots::Snapshots;
@@ -21,12 +23,12 @@ use crate::replica::Replica;
 use crate::salvage::for_each_batch;
 use crate::storage::Stored;
 use crate::{Ended, Members, Node, Options, StartError, StateMachine, Storage, Transport};
-use raft::{Config, Entries, Index, Instant, Recovered, Term};
+use raft::{Config, Entries, Index, Instant, Recovered, Rules, Term};
 use raft_tape::RecordedNode;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::channel;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, Once, OnceLock};
 use std::time::Duration;
 
 impl<M: StateMachine> Node<M> {
@@ -37,6 +39,10 @@ impl<M: StateMachine> Node<M> {
         transport: Arc<dyn Transport>,
         machine: M,
     ) -> Result<Self, StartError> {
+        // Cargo unifies features, so a simulator among the dependencies makes this possible.
+        if options.config.rules != Rules::ALL {
+            return Err(StartError::RuleSwitchedOff);
+        }
         let stored = storage.recover()?;
         if stored.run == 1 {
             log::info!("starts for the first time, with empty storage");
@@ -55,8 +61,10 @@ impl<M: StateMachine> Node<M> {
         );
         let mut replica = Replica::new(machine, members.clone(), clock.clone(), (own.node, own.run));
         replica.understands = own.version;
-        let applied = load(&mut replica, &*storage, &stored)?;
+        replica.founders = Some(options.configuration()?);
+        let (applied, restored) = load(&mut replica, &*storage, &stored)?;
         let protocol = recover(options, config.clone(), stored)?;
+        check_durable_machine(replica.skips_upto, protocol.log().last().index.max(restored))?;
         members.set_on_disk(protocol.log().last().index);
         members.set_configuration(protocol.configuration().members());
         let (started, tape) = (host.now(), tape::new(&**host, own, options.tape_bytes));
@@ -90,6 +98,7 @@ impl<M: StateMachine> Node<M> {
         let (disk, disk_tasks, disk_worker) =
             Disk::spawn(host, own.node, storage.clone(), events.clone(), metrics.clone())
                 .map_err(StartError::Thread)?;
+        let subscriptions = Subscriptions::default();
         let core = Core {
             node: RecordedNode::new(protocol, tape.as_ref(), Instant::ZERO),
             host: host.clone(),
@@ -115,11 +124,18 @@ impl<M: StateMachine> Node<M> {
             metrics: metrics.clone(),
             own,
             clock: clock.clone(),
-            peers: Peers::new(own, members.clone(), clock.clone(), host.clone()),
+            peers: Peers::new(
+                own,
+                members.clone(),
+                clock.clone(),
+                host.clone(),
+                options.unreachable_after,
+            ),
             status_log: StatusLog::default(),
             founding: None,
             forwarded: HashMap::new(),
-            changes: HashMap::new(),
+            membership: Membership::default(),
+            subscriptions: subscriptions.clone(),
             own_tickets: 0,
             cut: Vec::new(),
             sleeps_until: started,
@@ -134,12 +150,16 @@ impl<M: StateMachine> Node<M> {
             own,
             election_timeout: Duration::from_micros(config.election_timeout_min.as_micros()),
         })?;
-        let ended = Arc::new(OnceLock::new());
+        let (ended, transport) = (
+            Arc::new(OnceLock::new()),
+            Arc::new(StopOnce(transport, Once::new())),
+        );
         let shutdown = Shutdown {
             workers: [disk_worker, machine_worker],
             gives_up,
             requests: requests.clone(),
             transport: transport.clone(),
+            subscriptions: subscriptions.clone(),
             storage,
             ended: ended.clone(),
         };
@@ -157,6 +177,7 @@ impl<M: StateMachine> Node<M> {
             metrics,
             clock,
             transport,
+            subscriptions,
             worker: Mutex::new(Some(worker)),
             ended,
             tape,
@@ -180,12 +201,13 @@ fn config(options: &Options, stored: &Stored) -> Config {
 }
 
 /// Loads the snapshot into a new replica, and the members' announcements from the log. Returns the last entry
-/// of the snapshot.
+/// of the snapshot, and the result of [`Replica::restore`].
 fn load<M: StateMachine>(
     replica: &mut Replica<M>,
     storage: &dyn Storage,
     stored: &Stored,
-) -> Result<Index, StartError> {
+) -> Result<(Index, Index), StartError> {
+    let mut restored = Index::ZERO;
     let applied = stored
         .snapshot
         .as_ref()
@@ -194,7 +216,7 @@ fn load<M: StateMachine>(
     if stored.snapshot.is_some()
         && let Some(mut snapshot) = storage.open_snapshot()?
     {
-        replica.restore(&mut snapshot).map_err(StartError::Snapshot)?;
+        restored = replica.restore(&mut snapshot).map_err(StartError::Snapshot)?;
     }
     // The last entries of the log may not be committed, but their announcements count too. Without the latest
     // one, this node could accept a node that runs with an old copy of its disk.
@@ -206,7 +228,18 @@ fn load<M: StateMachine>(
     };
     for_each_batch(storage, applied.next(), stored.unloaded.upto, announce)?;
     announce(&stored.entries)?;
-    Ok(applied)
+    Ok((applied, restored))
+}
+
+/// A durable state machine that is ahead of the log would skip commands that it has never seen.
+fn check_durable_machine(applied: Option<Index>, last: Index) -> Result<(), StartError> {
+    match applied {
+        Some(applied) if applied > last => Err(StartError::StateMachine(format!(
+            "it has applied entry {applied}, and the log ends at entry {last}: use the database and the storage of the same \
+             node, or start a new cluster with `begin_with`"
+        ))),
+        _ => Ok(()),
+    }
 }
 
 fn recover(options: &Options, config: Config, stored: Stored) -> Result<raft::Node, StartError> {
@@ -243,7 +276,8 @@ struct Shutdown<M> {
     workers: [Worker; 2],
     gives_up: Arc<AtomicBool>,
     requests: Arc<Requests<M>>,
-    transport: Arc<dyn Transport>,
+    transport: Arc<StopOnce>,
+    subscriptions: Subscriptions,
     storage: Arc<dyn Storage>,
     ended: Arc<OnceLock<Ended>>,
 }
@@ -265,5 +299,16 @@ impl<M> Shutdown<M> {
         }
         self.storage.close();
         let _ = self.ended.set(ended);
+        self.subscriptions.end();
+    }
+}
+
+/// Stops a transport when the node ends or its last handle is dropped, whichever is first. By the second time, a
+/// new node may use the same address.
+pub(super) struct StopOnce(Arc<dyn Transport>, Once);
+
+impl StopOnce {
+    pub(super) fn stop(&self) {
+        self.1.call_once_force(|_| self.0.stop());
     }
 }

@@ -164,7 +164,7 @@ impl SnapshotWriter for Writing {
             Origin::Received => content.received = Some(data),
             Origin::Taken => {
                 let known = content.snapshot.as_ref().map(|known| known.snapshot.last.index);
-                if known.is_none_or(|known| known < data.snapshot.last.index) {
+                if known.is_none_or(|known| known <= data.snapshot.last.index) {
                     content.snapshot = Some(data);
                 }
             }

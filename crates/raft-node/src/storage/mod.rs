@@ -47,7 +47,8 @@ pub trait Storage: Send + Sync + 'static {
     /// Starts writing a snapshot.
     ///
     /// A snapshot that this node has taken is valid once [`SnapshotWriter::finish`] returns. A received one
-    /// is valid once a [`Write`] refers to it; without such a write, the next start deletes it.
+    /// is valid once a [`Write`] refers to it; without such a write, the next start deletes it. A valid
+    /// snapshot replaces the latest one, unless that has a higher index.
     ///
     /// # Errors
     /// The file cannot be created.

@@ -41,7 +41,7 @@ pub trait Transport: Send + Sync + 'static {
     /// The receiver did not confirm that it has saved the snapshot.
     fn send_snapshot(&self, envelope: Envelope, length: u64, data: &mut dyn Read) -> io::Result<()>;
 
-    /// Stops sending and receiving. Afterwards, a restarted node can use the same address.
+    /// Stops sending and receiving. Afterwards, a restarted node can use the same address. Called once.
     fn stop(&self);
 }
 

@@ -143,6 +143,7 @@ impl Transport for Tcp {
                 "a transport can start only once".to_owned(),
             ));
         };
+        inbox.members().require_addresses();
         let (shared, own) = (self.shared.clone(), inbox.clone());
         let accept = move || {
             accept(&listener, &shared, &own);
