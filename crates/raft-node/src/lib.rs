@@ -81,10 +81,12 @@ mod salvage;
 #[cfg(feature = "server")]
 pub mod server;
 mod session;
-#[cfg(all(test, feature = "server"))]
+#[cfg(feature = "testing")]
 mod simulation;
 mod state_machine;
 pub mod storage;
+#[cfg(feature = "testing")]
+pub mod testing;
 pub mod transport;
 
 #[allow(deprecated)]

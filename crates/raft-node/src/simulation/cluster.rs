@@ -1,57 +1,49 @@
 //! The machines of a simulated cluster, with their disks and their running nodes.
 
 use crate::host::Host;
-use crate::kv::{Heard, KeyValue};
-use crate::server::Settings;
-use crate::server::in_memory::InMemory;
-use crate::simulation::history::History;
 use crate::simulation::host::{Machine, START};
 use crate::simulation::network::{Network, Port};
 use crate::simulation::plan::Plan;
 use crate::simulation::random::Random;
-use crate::simulation::redis::Connection;
-use crate::simulation::{finding, report};
+use crate::simulation::report;
+use crate::simulation::workload::Workload;
 use crate::storage::{Segments, Simulated};
 use crate::{Node, NodeId, Options, StartError, Transport};
-use raft::draw::mix;
 use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
-use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::Instant;
 
-pub(super) struct Cluster {
+pub(super) struct Cluster<W: Workload> {
+    pub(super) workload: W,
     pub(super) random: Random,
     pub(super) network: Network,
-    /// `None` after a majority has lost its disks, when no answer can be judged. A restore begins a new history.
-    pub(super) history: RefCell<Option<Rc<RefCell<History>>>>,
     /// The members have stored each other's announcements. Before that, nobody could recognize a wiped disk.
     pub(super) are_acquainted: Cell<bool>,
-    /// Hashes of the changes at each index, and of the whole store, to compare the nodes.
-    pub(super) hashes: Hashes,
-    servers: RefCell<BTreeMap<NodeId, Server>>,
+    servers: RefCell<BTreeMap<NodeId, Server<W>>>,
     started: Instant,
     /// After this many bytes, a node takes a snapshot and begins a new segment.
     snapshot_bytes: u64,
     records: bool,
 }
 
-/// Keyed by [`Disk::lineage`], log index, and whether the hash covers the whole store.
-pub(super) type Hashes = Arc<Mutex<BTreeMap<(u64, u64, bool), u64>>>;
+/// What a durable state machine has on its own disk, as a snapshot.
+pub(super) type Database = Arc<Mutex<Option<Vec<u8>>>>;
 
 #[derive(Clone)]
 pub(super) struct Disk {
     pub(super) files: Simulated,
+    pub(super) database: Database,
     pub(super) founders: Vec<NodeId>,
     /// The same for all disks that began with the same data.
     pub(super) lineage: u64,
 }
 
-pub(super) struct Server {
+pub(super) struct Server<W: Workload> {
     pub(super) machine: Arc<Machine>,
     pub(super) disk: Disk,
-    pub(super) running: Option<Running>,
+    pub(super) running: Option<Running<W>>,
     /// The supervisor restarts the node when it has ended.
     pub(super) is_enabled: bool,
     /// The disk has been told to fail.
@@ -68,22 +60,21 @@ pub(super) enum Damage {
     LostFile,
 }
 
-pub(super) struct Running {
-    pub(super) node: Node<KeyValue>,
-    server: InMemory,
+pub(super) struct Running<W: Workload> {
+    pub(super) node: Node<W::Machine>,
+    pub(super) server: W::Server,
     port: Arc<Port>,
     /// The true time of the start, in microseconds since 1970.
     epoch: u64,
 }
 
-impl Cluster {
-    pub(super) fn new(plan: &Plan, records: bool) -> Self {
+impl<W: Workload> Cluster<W> {
+    pub(super) fn new(plan: &Plan, workload: W, records: bool) -> Self {
         let random = Random::new(plan.seed).fork();
         let cluster = Self {
             network: Network::new(random.fork()),
-            history: RefCell::new(Some(Rc::default())),
+            workload,
             are_acquainted: Cell::new(false),
-            hashes: Hashes::default(),
             servers: RefCell::default(),
             started: Instant::now(),
             snapshot_bytes: 512 << random.below(7),
@@ -106,6 +97,7 @@ impl Cluster {
         files.disk().id = u128::from(self.random.next());
         Disk {
             files,
+            database: Database::default(),
             founders,
             lineage,
         }
@@ -117,6 +109,7 @@ impl Cluster {
         files.disk().steps_left = u64::MAX;
         Disk {
             files,
+            database: Arc::new(Mutex::new(disk.database.lock().unwrap().clone())),
             ..disk.clone()
         }
     }
@@ -144,7 +137,7 @@ impl Cluster {
         self.those(|_| true)
     }
 
-    pub(super) fn those(&self, fits: impl Fn(&Server) -> bool) -> Vec<NodeId> {
+    pub(super) fn those(&self, fits: impl Fn(&Server<W>) -> bool) -> Vec<NodeId> {
         let servers = self.servers.borrow();
         servers
             .iter()
@@ -153,33 +146,26 @@ impl Cluster {
             .collect()
     }
 
-    pub(super) fn server(&self, node: NodeId) -> RefMut<'_, Server> {
+    pub(super) fn server(&self, node: NodeId) -> RefMut<'_, Server<W>> {
         RefMut::map(self.servers.borrow_mut(), |servers| {
             servers.get_mut(&node).unwrap()
         })
     }
 
-    pub(super) fn node(&self, node: NodeId) -> Option<Node<KeyValue>> {
+    pub(super) fn node(&self, node: NodeId) -> Option<Node<W::Machine>> {
         Some(self.servers.borrow().get(&node)?.running.as_ref()?.node.clone())
     }
 
     /// Returns a node that regards itself as the leader.
-    pub(super) fn leader(&self) -> Option<Node<KeyValue>> {
+    pub(super) fn leader(&self) -> Option<Node<W::Machine>> {
         let mut nodes = self.ids().into_iter().filter_map(|id| self.node(id));
         nodes.find(|node| node.members().leader() == Some(node.id()))
-    }
-
-    pub(super) fn connect(&self, node: NodeId) -> Option<Connection> {
-        let mut servers = self.servers.borrow_mut();
-        Some(Connection::new(
-            servers.get_mut(&node)?.running.as_mut()?.server.connect(),
-        ))
     }
 
     /// Returns the settings and the storage of a node.
     pub(super) fn open(&self, node: NodeId, disk: &Disk) -> (Options, Segments) {
         let mut options = Options::new(node, disk.founders.iter().copied());
-        options.version = crate::kv::VERSION;
+        options.version = self.workload.version();
         (options.snapshot_bytes, options.kept_entries) = (self.snapshot_bytes, 8);
         options.tape_bytes = if self.records { 16 << 20 } else { 0 };
         let segment = self.snapshot_bytes / 2;
@@ -195,38 +181,19 @@ impl Cluster {
             return Ok(());
         }
         let (options, storage) = self.open(id, &server.disk);
-        let (port, store) = (Arc::new(self.network.port(id)), self.store(server.disk.lineage));
+        let (port, machine) = (
+            Arc::new(self.network.port(id)),
+            self.workload.machine(id, &server.disk),
+        );
         let host: Arc<dyn Host> = server.machine.clone();
-        let node = Node::start_on(&host, &options, Arc::new(storage), port.clone(), store)?;
+        let node = Node::start_on(&host, &options, Arc::new(storage), port.clone(), machine)?;
         server.running = Some(Running {
-            server: InMemory::start(node.clone(), Settings::default()),
+            server: W::serve(&node),
             node,
             port,
             epoch: u64::try_from((START + self.elapsed()).as_micros()).unwrap(),
         });
         Ok(())
-    }
-
-    /// Creates a store that compares its changes with those of all other nodes.
-    fn store(&self, lineage: u64) -> KeyValue {
-        let (mut store, hashes) = (KeyValue::default(), self.hashes.clone());
-        store.listen(Box::new(move |heard| {
-            match heard {
-                Heard::Changes(changes) => {
-                    let parts = changes
-                        .iter()
-                        .flat_map(|change| [Some(&change.key), change.value.as_ref()]);
-                    let hash = parts
-                        .flatten()
-                        .fold(0, |hash, part| mix(hash, crc32c::crc32c(part).into()));
-                    compare(&hashes, (lineage, changes[0].index, false), hash);
-                }
-                Heard::Differs(Some(difference)) => finding("nodes differ", format!("{difference:?}")),
-                _ => {}
-            }
-            true
-        }));
-        store
     }
 
     /// Ends the process of a node, until the next [`Cluster::start`]. The disk keeps all that was written.
@@ -264,11 +231,5 @@ impl Cluster {
 
     pub(super) fn crash_all(&self) {
         self.ids().into_iter().for_each(|id| self.crash(id));
-    }
-}
-
-pub(super) fn compare(hashes: &Hashes, key: (u64, u64, bool), hash: u64) {
-    if *hashes.lock().unwrap().entry(key).or_insert(hash) != hash {
-        finding("nodes differ", format!("after entry {}", key.1));
     }
 }

@@ -3,7 +3,8 @@
 use crate::simulation::cluster::{Cluster, Damage, Disk};
 use crate::simulation::operator::{self, NODES_MAX};
 use crate::simulation::plan::{Fault, Plan, Target};
-use crate::simulation::{checks, disasters, finding, report};
+use crate::simulation::workload::Workload;
+use crate::simulation::{finding, report};
 use raft::NodeId;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -11,7 +12,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 /// Returns `None` if the cluster did not recover, which is reported as a finding.
-pub(super) async fn play(cluster: Rc<Cluster>, plan: Plan) -> Option<()> {
+pub(super) async fn play<W: Workload>(cluster: Rc<Cluster<W>>, plan: Plan) -> Option<()> {
     operator::heal(&cluster);
     for step in plan.steps {
         let ids = cluster.ids();
@@ -26,17 +27,12 @@ pub(super) async fn play(cluster: Rc<Cluster>, plan: Plan) -> Option<()> {
         sleep(Duration::from_millis(step.then_wait_ms)).await;
     }
     operator::recover(&cluster).await?;
-    checks::healthy_cluster(&cluster).await;
-    checks::handover(&cluster).await;
-    if cluster.random.percent(10) {
-        report(|report| _ = report.faults.insert("all clocks wrong", 1));
-        checks::corrected_clocks(&cluster).await;
-    }
+    W::finish(&cluster).await;
     Some(())
 }
 
 /// Returns whether the cluster promises to survive a fault in its present state.
-fn is_survivable(cluster: &Cluster, fault: Fault, node: NodeId) -> bool {
+fn is_survivable(cluster: &Cluster<impl Workload>, fault: Fault, node: NodeId) -> bool {
     let ids = cluster.ids();
     let minority = (ids.len() - 1) / 2;
     let damaged = cluster.those(|server| server.damage.is_some());
@@ -62,7 +58,7 @@ fn is_survivable(cluster: &Cluster, fault: Fault, node: NodeId) -> bool {
     }
 }
 
-async fn inject(cluster: &Cluster, fault: Fault, node: NodeId) -> Option<()> {
+async fn inject<W: Workload>(cluster: &Cluster<W>, fault: Fault, node: NodeId) -> Option<()> {
     let others: Vec<_> = cluster.ids().into_iter().filter(|other| *other != node).collect();
     let cut = |pair: fn(NodeId, NodeId) -> (NodeId, NodeId)| {
         cluster
@@ -133,22 +129,19 @@ async fn inject(cluster: &Cluster, fault: Fault, node: NodeId) -> Option<()> {
             swap_disk(cluster, node, &old);
         }
         Fault::LostFile { pick } => lose_file(cluster, node, pick),
-        Fault::LostMajority { survivors_come_late } => {
-            disasters::lose_majority(cluster, survivors_come_late).await?;
-        }
-        Fault::Restore { forgets_nodes } => disasters::lose_all(cluster, forgets_nodes).await?,
+        Fault::LostMajority { .. } | Fault::Restore { .. } => W::disaster(cluster, fault).await?,
     }
     Some(())
 }
 
-fn swap_disk(cluster: &Cluster, node: NodeId, wrong: &Disk) {
+fn swap_disk(cluster: &Cluster<impl Workload>, node: NodeId, wrong: &Disk) {
     cluster.crash(node);
     let own = std::mem::replace(&mut cluster.server(node).disk, cluster.copy(wrong));
     cluster.server(node).damage = Some(Damage::WrongDisk(own));
     operator::start(cluster, node);
 }
 
-fn lose_file(cluster: &Cluster, node: NodeId, pick: usize) {
+fn lose_file(cluster: &Cluster<impl Workload>, node: NodeId, pick: usize) {
     cluster.stop(node);
     cluster.server(node).damage = Some(Damage::LostFile);
     let files = cluster.server(node).disk.files.clone();

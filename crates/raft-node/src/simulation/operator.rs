@@ -1,8 +1,8 @@
 //! Restarts nodes as systemd does, and repairs the cluster as `docs/recovery.md` says.
 
-use crate::kv::{KeyValue, Reply};
 use crate::simulation::cluster::{Cluster, Damage};
-use crate::simulation::{checks, finding};
+use crate::simulation::finding;
+use crate::simulation::workload::Workload;
 use crate::storage::StorageError;
 use crate::{Ended, Index, StartError};
 use raft::{Change, NodeId, Step};
@@ -18,7 +18,7 @@ const RECOVERY: Duration = Duration::from_secs(30);
 /// Three clients, the announcements and the leader's chores never need this many open requests.
 const WAITING_MAX: usize = 100;
 
-pub(super) async fn supervise(cluster: Rc<Cluster>) {
+pub(super) async fn supervise(cluster: Rc<Cluster<impl Workload>>) {
     loop {
         sleep(Duration::from_millis(700)).await;
         for id in cluster.those(|server| server.is_enabled) {
@@ -48,11 +48,11 @@ pub(super) async fn supervise(cluster: Rc<Cluster>) {
     }
 }
 
-fn is_healthy(cluster: &Cluster, node: NodeId) -> bool {
-    cluster.history.borrow().is_some() && cluster.server(node).damage.is_none()
+fn is_healthy(cluster: &Cluster<impl Workload>, node: NodeId) -> bool {
+    !cluster.workload.is_lost() && cluster.server(node).damage.is_none()
 }
 
-pub(super) fn start(cluster: &Cluster, node: NodeId) {
+pub(super) fn start(cluster: &Cluster<impl Workload>, node: NodeId) {
     let Err(error) = cluster.start(node) else { return };
     let is_healthy = is_healthy(cluster, node);
     let server = cluster.server(node);
@@ -67,7 +67,7 @@ pub(super) fn start(cluster: &Cluster, node: NodeId) {
 }
 
 /// Repairs the network and the hardware, and starts all nodes. Wrong disks and wrong clocks stay.
-pub(super) fn heal(cluster: &Cluster) {
+pub(super) fn heal(cluster: &Cluster<impl Workload>) {
     cluster.network.heal();
     for id in cluster.ids() {
         let files = cluster.server(id).disk.files.clone();
@@ -100,9 +100,9 @@ pub(super) async fn eventually<T>(what: &str, attempt: impl AsyncFn() -> Option<
 
 /// Ends all faults but wrong clocks, and checks that the cluster serves, before and after its damaged nodes
 /// are replaced.
-pub(super) async fn recover(cluster: &Cluster) -> Option<()> {
+pub(super) async fn recover<W: Workload>(cluster: &Cluster<W>) -> Option<()> {
     heal(cluster);
-    write_at_healthy_nodes(cluster).await?;
+    probe_healthy_nodes(cluster).await?;
     for node in cluster.those(|server| server.damage.is_some()) {
         cluster.crash(node);
         let damage = cluster.server(node).damage.take();
@@ -114,7 +114,7 @@ pub(super) async fn recover(cluster: &Cluster) -> Option<()> {
             _ => replace(cluster, node).await?,
         }
     }
-    let index = write_at_healthy_nodes(cluster).await?;
+    let index = probe_healthy_nodes(cluster).await?;
     let ids = cluster.ids();
     let knows_all = |id: &NodeId| {
         let known = |other: &NodeId| Some(cluster.node(*id)?.members().get(*other)?.applied);
@@ -131,30 +131,22 @@ pub(super) async fn recover(cluster: &Cluster) -> Option<()> {
         server.may_fail = false;
     }
     cluster.are_acquainted.set(true);
-    checks::equal_stores(cluster).await;
+    W::check_recovered(cluster).await;
     Some(())
 }
 
-/// Returns an index that is later than all entries before the call.
-async fn write_at_healthy_nodes(cluster: &Cluster) -> Option<Index> {
-    let mut index = 0;
+/// Waits until each healthy node serves. Returns the last command that the last of them has applied.
+async fn probe_healthy_nodes<W: Workload>(cluster: &Cluster<W>) -> Option<Index> {
+    let mut index = Index::ZERO;
     for node in cluster.those(|server| server.damage.is_none()) {
-        let write = async || {
-            cluster
-                .connect(node)?
-                .ask("SET probe 1")
-                .await
-                .ok()
-                .filter(|reply| *reply == Reply::OK)?;
-            cluster.node(node)?.read(KeyValue::index).await.ok()
-        };
-        index = eventually(&format!("node {node} serves"), write).await?;
+        let probe = async || W::probe(cluster, node).await;
+        index = eventually(&format!("node {node} serves"), probe).await?;
     }
-    Some(Index(index))
+    Some(index)
 }
 
 /// Removes a node, and adds one with an empty disk and a new number.
-async fn replace(cluster: &Cluster, old: NodeId) -> Option<()> {
+async fn replace(cluster: &Cluster<impl Workload>, old: NodeId) -> Option<()> {
     let new = NodeId(cluster.ids().last()?.0 + 1);
     let healthy = cluster.those(|server| server.damage.is_none());
     let healthy = cluster
@@ -162,32 +154,22 @@ async fn replace(cluster: &Cluster, old: NodeId) -> Option<()> {
         .disk
         .clone();
     cluster.remove(old);
-    change(cluster, Step::Remove(old)).await?;
-    cluster.add(new, cluster.empty_disk(healthy.founders, healthy.lineage));
-    start(cluster, new);
-    change(cluster, Step::AddLearner(new)).await?;
-    let serves = async || cluster.node(new)?.read(|_| ()).await.ok();
-    eventually(&format!("the new node {new} catches up"), serves).await?;
-    change(cluster, Step::AddVoter(new)).await
-}
-
-async fn change(cluster: &Cluster, step: Step) -> Option<()> {
-    let attempt = async || {
+    let remove = async || {
         let leader = cluster.leader()?;
         // An earlier attempt may have succeeded without an answer.
-        let _ = leader.change_members(Change::of([step])).await;
-        let members = leader.status().await.ok()?.configuration;
-        let is_done = match step {
-            Step::Remove(node) => !members.is_member(node),
-            Step::AddLearner(node) => members.is_member(node),
-            Step::AddVoter(node) => members.is_voter(node),
-        };
-        leader
-            .submit(&crate::kv::Request::Tick.encode())
-            .await
-            .ok()
-            .filter(|_| is_done)
-            .map(drop)
+        let _ = leader.change_members(Change::one(Step::Remove(old))).await;
+        let members = leader.status().await.ok()?.configuration_committed;
+        (!members.is_member(old)).then_some(())
     };
-    eventually(&format!("{step:?}"), attempt).await
+    eventually(&format!("node {old} is removed"), remove).await?;
+    cluster.add(new, cluster.empty_disk(healthy.founders, healthy.lineage));
+    start(cluster, new);
+    let add = async || {
+        let asked = cluster
+            .random
+            .pick(&cluster.those(|server| server.damage.is_none()));
+        let added = cluster.node(asked)?.add_member(new, "", Duration::from_secs(3));
+        added.await.ok()
+    };
+    eventually(&format!("node {new} is added"), add).await
 }

@@ -106,6 +106,36 @@ impl Plan {
             steps: first.into_iter().chain(rest).collect(),
         }
     }
+
+    /// Leaves out the faults that need a backup or a command without effect, and those that take hours.
+    pub(super) fn without_disasters(seed: u64) -> Self {
+        let mut plan = Self::new(seed);
+        plan.steps.retain(|step| {
+            !matches!(
+                step.fault,
+                Fault::LostMajority { .. }
+                    | Fault::Restore { .. }
+                    | Fault::OldDisk
+                    | Fault::Restarts { count: 1_000.. }
+                    | Fault::Outage { seconds: 3_600.. }
+            )
+        });
+        plan
+    }
+}
+
+impl std::fmt::Display for Plan {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        for step in &self.steps {
+            let (name, wait_ms) = (step.fault.name(), step.then_wait_ms);
+            writeln!(
+                f,
+                "  {name} ({:?} at {:?}), then {wait_ms} ms",
+                step.fault, step.target
+            )?;
+        }
+        Ok(())
+    }
 }
 
 impl Fault {

@@ -6,15 +6,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Clones draw from the same sequence.
+/// Random numbers that a seed determines. Clones draw from the same sequence.
 #[derive(Clone, Debug)]
-pub(super) struct Random {
+pub struct Random {
     seed: u64,
     drawn: Arc<AtomicU64>,
 }
 
 impl Random {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         Self {
             seed,
             drawn: Arc::default(),
@@ -31,11 +31,14 @@ impl Random {
     }
 
     /// Returns a number below `count`, which must not be zero.
-    pub(super) fn below(&self, count: u64) -> u64 {
+    #[must_use]
+    pub fn below(&self, count: u64) -> u64 {
         self.next() % count
     }
 
-    pub(super) fn between(&self, range: RangeInclusive<u64>) -> u64 {
+    /// Returns a number in the range.
+    #[must_use]
+    pub fn between(&self, range: RangeInclusive<u64>) -> u64 {
         within(self.next(), *range.start(), *range.end())
     }
 
@@ -43,11 +46,18 @@ impl Random {
         Duration::from_millis(self.between(range))
     }
 
-    pub(super) fn percent(&self, chance: u64) -> bool {
+    /// Returns `true` with this chance, in percent.
+    #[must_use]
+    pub fn percent(&self, chance: u64) -> bool {
         self.below(100) < chance
     }
 
-    pub(super) fn pick<T: Copy>(&self, all: &[T]) -> T {
-        all[usize::try_from(self.below(all.len() as u64)).unwrap()]
+    /// Returns one of the items.
+    ///
+    /// # Panics
+    /// There is none.
+    #[must_use]
+    pub fn pick<T: Clone>(&self, all: &[T]) -> T {
+        all[usize::try_from(self.below(all.len() as u64)).unwrap()].clone()
     }
 }

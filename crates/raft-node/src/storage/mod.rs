@@ -4,7 +4,7 @@ mod disk;
 mod memory;
 
 pub use disk::Segments;
-#[cfg(all(test, feature = "server"))]
+#[cfg(feature = "testing")]
 pub(crate) use disk::simulated::Simulated;
 pub use memory::Memory;
 

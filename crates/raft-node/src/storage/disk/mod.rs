@@ -10,7 +10,7 @@ mod identity;
 mod index;
 mod log;
 mod record;
-#[cfg(test)]
+#[cfg(feature = "testing")]
 pub(super) mod simulated;
 mod snapshots;
 
@@ -106,7 +106,7 @@ impl Segments {
     }
 
     /// Opens a simulated disk, with segments so small that a short log has several.
-    #[cfg(all(test, feature = "server"))]
+    #[cfg(feature = "testing")]
     pub(crate) fn simulated(
         disk: simulated::Simulated,
         node: NodeId,

@@ -160,18 +160,17 @@ impl Simulated {
         Self(Arc::new(Mutex::new(self.disk().after_crash(&mut draw))))
     }
 
-    #[cfg(feature = "server")]
     pub(crate) fn files(&self) -> Vec<String> {
         self.names().unwrap()
     }
 
     /// Deletes a file, as a careless clean-up would.
-    #[cfg(feature = "server")]
     pub(crate) fn delete(&self, name: &str) {
         self.remove(name).and_then(|()| Directory::sync(self)).unwrap();
     }
 
     /// Changes the content of a file, as a defect of the disk would.
+    #[cfg(test)]
     pub(crate) fn damage(&self, name: &str, change: impl FnOnce(&mut Vec<u8>)) {
         let mut disk = self.disk();
         let content = disk.names[name];

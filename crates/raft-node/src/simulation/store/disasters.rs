@@ -1,10 +1,11 @@
 //! Faults that no Raft survives, and the way back from them.
 
 use crate::kv::{self, KeyValue, Reply};
-use crate::simulation::cluster::{Cluster, Disk};
-use crate::simulation::history::{History, KEYS};
+use crate::simulation::cluster::Disk;
 use crate::simulation::operator::{self, eventually};
-use crate::simulation::{begin_new_cluster, finding};
+use crate::simulation::store::Cluster;
+use crate::simulation::store::history::{History, KEYS};
+use crate::simulation::{finding, report};
 use crate::{StateMachine, salvage};
 use raft::NodeId;
 use std::cell::RefCell;
@@ -16,7 +17,7 @@ use tokio::time::sleep;
 /// Wipes the disks of a majority. The empty nodes must stop serving once they meet a survivor, whose disk must
 /// have all that was written.
 pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) -> Option<()> {
-    let history = cluster.history.borrow().clone()?;
+    let history = cluster.workload.history.borrow().clone()?;
     let calls: [_; KEYS] = std::array::from_fn(|key| history.borrow().begin(key));
     operator::recover(cluster).await?;
     let (old, lineage) = (lose_disks(cluster), cluster.random.next());
@@ -72,7 +73,7 @@ pub(super) async fn lose_all(cluster: &Cluster, forgets_nodes: bool) -> Option<(
 /// Stops all nodes, and returns their disks.
 fn lose_disks(cluster: &Cluster) -> Vec<Disk> {
     cluster.crash_all();
-    cluster.history.take();
+    cluster.workload.history.take();
     cluster.are_acquainted.set(false);
     let disk = |node| {
         let mut server = cluster.server(node);
@@ -101,7 +102,13 @@ fn lists(store: &KeyValue) -> [Vec<u8>; KEYS] {
 
 /// Gives all nodes new disks, and puts a backup on those of `restored`.
 fn prepare(cluster: &Cluster, data: &[u8], restored: &[NodeId]) {
-    begin_new_cluster();
+    // The page would replay two clusters as one, and see violations.
+    report(|report| {
+        let tapes = std::mem::take(&mut report.tapes);
+        if report.finding.is_some() {
+            report.failed_tapes.get_or_insert(tapes);
+        }
+    });
     let (ids, lineage) = (cluster.ids(), cluster.random.next());
     for node in &ids {
         let is_restored = restored.contains(node);
@@ -117,7 +124,7 @@ fn prepare(cluster: &Cluster, data: &[u8], restored: &[NodeId]) {
 /// Starts a new cluster from a backup. Its versions must differ from all that the old cluster has given out.
 async fn restore(cluster: &Cluster, data: &[u8], old: &[Disk]) -> Option<()> {
     let ids = cluster.ids();
-    let hashes = cluster.hashes.lock().unwrap().clone();
+    let hashes = cluster.workload.hashes.lock().unwrap().clone();
     let versions = hashes.keys().filter(|(lineage, ..)| *lineage == old[0].lineage);
     let used = versions.map(|(_, index, _)| *index).max().unwrap_or(0);
     prepare(cluster, data, &ids);
@@ -127,7 +134,10 @@ async fn restore(cluster: &Cluster, data: &[u8], old: &[Disk]) -> Option<()> {
         server.machine.clock_error_ms.store(0, Relaxed);
     }
     let history = History::of(&lists(&read_backup(data))).unwrap();
-    cluster.history.replace(Some(Rc::new(RefCell::new(history))));
+    cluster
+        .workload
+        .history
+        .replace(Some(Rc::new(RefCell::new(history))));
     operator::heal(cluster);
     let version = async || {
         let replies = cluster

@@ -1,8 +1,9 @@
 //! Runs many seeds, and explains the first failure.
 
 use crate::simulation::plan::Plan;
+use crate::simulation::shrink::shrink;
+use crate::simulation::store::Store;
 use crate::simulation::{Report, run};
-use raft_tape::Incident;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::ops::Range;
@@ -28,18 +29,10 @@ fn simulated_clusters_have_no_findings() {
 #[test]
 fn same_seed_gives_the_same_run() {
     for plan in (0..4).map(Plan::new) {
-        let report = run(&plan, false);
+        let report = run(&plan, Store::new(), false);
         assert!(report.answers > 0);
-        assert_eq!(report, run(&plan, false));
+        assert_eq!(report, run(&plan, Store::new(), false));
     }
-}
-
-#[test]
-fn plan_is_shrunk_to_the_steps_that_matter() {
-    let plan = Plan::new(1);
-    let needed = plan.steps[4].then_wait_ms;
-    let fails = |plan: &Plan| plan.steps.iter().any(|step| step.then_wait_ms == needed);
-    assert_eq!(shrink(plan, fails).steps.len(), 1);
 }
 
 /// Prints a summary. Returns for each kind of finding its seeds, and the text of the first one.
@@ -47,13 +40,13 @@ fn run_all(seeds: Range<u64>) -> BTreeMap<&'static str, (Vec<u64>, String)> {
     let (started, count) = (Instant::now(), seeds.clone().count());
     let (mut total, mut failures) = (Report::default(), BTreeMap::new());
     for seed in seeds {
-        let report = run(&Plan::new(seed), false);
+        let report = run(&Plan::new(seed), Store::new(), false);
         total.answers += report.answers;
         total.duration += report.duration;
         for (name, count) in report.faults {
             *total.faults.entry(name).or_default() += count;
         }
-        for (kind, text) in report.findings {
+        if let Some((kind, text)) = report.finding {
             failures.entry(kind).or_insert((Vec::new(), text)).0.push(seed);
         }
     }
@@ -68,48 +61,18 @@ fn run_all(seeds: Range<u64>) -> BTreeMap<&'static str, (Vec<u64>, String)> {
 
 /// Shrinks a failing seed, and saves its run as an incident.
 fn explain(seed: u64, kind: &str) -> String {
-    let plan = shrink(Plan::new(seed), |plan| {
-        run(plan, false).findings.contains_key(kind)
-    });
-    let report = run(&plan, true);
-    let mut pieces = report.failed_tapes.unwrap_or(report.tapes);
-    pieces.sort_by_key(|piece| (piece.life.node, piece.life.epoch));
-    let incident = Incident {
-        core: raft::VERSION,
-        saved: u64::try_from((super::host::START + report.duration).as_micros()).unwrap(),
-        pieces,
-        missing: Vec::new(),
+    let plan = Plan::new(seed);
+    let with = |steps: &[_]| Plan {
+        steps: steps.to_vec(),
+        ..plan
     };
-    let file = std::env::temp_dir().join(format!("raftarium-seed-{seed}.incident"));
-    std::fs::write(&file, incident.encode()).unwrap();
-    let mut text = format!("Seed {seed}, with {} nodes, shrunk to:\n", plan.nodes);
-    for step in &plan.steps {
-        let _ = writeln!(
-            text,
-            "  {:?} at {:?}, then {} ms",
-            step.fault, step.target, step.then_wait_ms
-        );
-    }
+    let fails = |steps: &[_]| run(&with(steps), Store::new(), false).kind() == Some(kind);
+    let plan = with(&shrink(plan.steps.clone(), fails));
+    let report = run(&plan, Store::new(), true);
     format!(
-        "{text}{:#?}\nTo see it: raftarium incident open {}",
-        report.findings,
-        file.display()
+        "Seed {seed}, with {} nodes, shrunk to:\n{plan}{:?}\nTo see it: raftarium incident open {}",
+        plan.nodes,
+        report.finding,
+        report.save_incident(seed).unwrap().display()
     )
-}
-
-/// Removes steps for as long as the plan still fails.
-fn shrink(mut plan: Plan, fails: impl Fn(&Plan) -> bool) -> Plan {
-    loop {
-        let before = plan.steps.len();
-        for position in (0..before).rev() {
-            let mut shorter = plan.clone();
-            shorter.steps.remove(position);
-            if fails(&shorter) {
-                plan = shorter;
-            }
-        }
-        if plan.steps.len() == before {
-            return plan;
-        }
-    }
 }

@@ -1,11 +1,12 @@
 //! Clients that use all nodes while the faults happen, and record what they are told.
 
 use crate::kv::{self, Reply};
-use crate::simulation::cluster::{Cluster, Damage};
+use crate::simulation::cluster::Damage;
 use crate::simulation::finding;
-use crate::simulation::history::{Call, History, KEYS, TOKEN_BYTES};
 use crate::simulation::random::Random;
-use crate::simulation::redis::{Connection, Failure};
+use crate::simulation::store::Cluster;
+use crate::simulation::store::history::{Call, History, KEYS, TOKEN_BYTES};
+use crate::simulation::store::redis::{Connection, Failure};
 use raft::sessions::Request;
 use raft::{ClientId, NodeId, Serial};
 use std::cell::RefCell;
@@ -25,7 +26,7 @@ pub(super) fn start(cluster: &Rc<Cluster>) {
             let mut tokens = (number << 20..).map(|token| format!("{token:0TOKEN_BYTES$x}"));
             loop {
                 sleep(random.millis(1..=400)).await;
-                let history = cluster.history.borrow().clone();
+                let history = cluster.workload.history.borrow().clone();
                 let is_judged = history.is_some();
                 let history = history.unwrap_or_default();
                 let call = history.borrow().begin(random.pick(&[0, 1, KEYS - 1]));
@@ -79,7 +80,7 @@ impl Client<'_> {
 
     /// Returns `None` once the history has been replaced: a retry must not reach a restored cluster.
     fn any_node(&self) -> Option<NodeId> {
-        let current = self.cluster.history.borrow();
+        let current = self.cluster.workload.history.borrow();
         let is_current = current
             .as_ref()
             .map_or(!self.is_judged, |current| Rc::ptr_eq(current, &self.history));

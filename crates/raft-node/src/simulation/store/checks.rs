@@ -2,12 +2,12 @@
 
 use crate::StateMachine;
 use crate::kv::{KeyValue, Reply};
-use crate::simulation::cluster::{Cluster, compare};
 use crate::simulation::finding;
-use crate::simulation::history::KEYS;
 use crate::simulation::host::START;
 use crate::simulation::plan::YEAR_MS;
-use crate::simulation::redis::Connection;
+use crate::simulation::store::history::KEYS;
+use crate::simulation::store::redis::Connection;
+use crate::simulation::store::{Cluster, compare};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::sleep;
@@ -26,7 +26,7 @@ pub(super) async fn equal_stores(cluster: &Cluster) {
     let reads: Vec<_> = cluster.ids().into_iter().filter_map(read).collect();
     for (lineage, read) in reads {
         if let Ok((index, hash)) = read.await {
-            compare(&cluster.hashes, (lineage, index, true), hash);
+            compare(&cluster.workload.hashes, (lineage, index, true), hash);
         }
     }
 }
@@ -79,7 +79,7 @@ pub(super) async fn handover(cluster: &Cluster) -> Option<()> {
 /// Sets all clocks a year ahead for a moment. Keys must expire normally afterwards.
 pub(super) async fn corrected_clocks(cluster: &Cluster) -> Option<()> {
     // The jump makes the store forget the ids of `ONCE`.
-    cluster.history.take();
+    cluster.workload.history.take();
     for ahead_ms in [YEAR_MS, 0] {
         for node in cluster.ids() {
             cluster
@@ -100,7 +100,7 @@ pub(super) async fn corrected_clocks(cluster: &Cluster) -> Option<()> {
 }
 
 async fn all_writes_are_there(cluster: &Cluster, connection: &mut Connection) {
-    let history = cluster.history.borrow().clone().unwrap();
+    let history = cluster.workload.history.borrow().clone().unwrap();
     for key in 0..KEYS {
         let call = history.borrow().begin(key);
         let value = match connection.ask(&format!("GET list-{key}")).await {

@@ -1,0 +1,132 @@
+//! The key-value store as a workload, with its server and Redis clients.
+
+mod batch;
+mod checks;
+mod clients;
+mod disasters;
+mod history;
+mod redis;
+
+use crate::kv::{self, Heard, KeyValue, Reply};
+use crate::server::Settings;
+use crate::server::in_memory::InMemory;
+use crate::simulation::cluster::Disk;
+use crate::simulation::plan::Fault;
+use crate::simulation::workload::Workload;
+use crate::simulation::{finding, report};
+use crate::{Index, Node, NodeId};
+use history::History;
+use raft::draw::mix;
+use redis::Connection;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::{Arc, Mutex};
+
+type Cluster = crate::simulation::Cluster<Store>;
+
+/// Keyed by [`Disk::lineage`], log index, and whether the hash covers the whole store.
+type Hashes = Arc<Mutex<BTreeMap<(u64, u64, bool), u64>>>;
+
+struct Store {
+    /// `None` after a majority has lost its disks, when no answer can be judged. A restore begins a new history.
+    history: RefCell<Option<Rc<RefCell<History>>>>,
+    /// Hashes of the changes at each index, and of the whole store, to compare the nodes.
+    hashes: Hashes,
+}
+
+impl Store {
+    fn new() -> Self {
+        Self {
+            history: RefCell::new(Some(Rc::default())),
+            hashes: Hashes::default(),
+        }
+    }
+}
+
+impl Workload for Store {
+    type Machine = KeyValue;
+    type Server = InMemory;
+
+    fn version(&self) -> u32 {
+        kv::VERSION
+    }
+
+    /// Creates a store that compares its changes with those of all other nodes.
+    fn machine(&self, _node: NodeId, disk: &Disk) -> KeyValue {
+        let (mut store, hashes, lineage) = (KeyValue::default(), self.hashes.clone(), disk.lineage);
+        store.listen(Box::new(move |heard| {
+            match heard {
+                Heard::Changes(changes) => {
+                    let parts = changes
+                        .iter()
+                        .flat_map(|change| [Some(&change.key), change.value.as_ref()]);
+                    let hash = parts
+                        .flatten()
+                        .fold(0, |hash, part| mix(hash, crc32c::crc32c(part).into()));
+                    compare(&hashes, (lineage, changes[0].index, false), hash);
+                }
+                Heard::Differs(Some(difference)) => finding("nodes differ", format!("{difference:?}")),
+                _ => {}
+            }
+            true
+        }));
+        store
+    }
+
+    fn serve(node: &Node<KeyValue>) -> InMemory {
+        InMemory::start(node.clone(), Settings::default())
+    }
+
+    fn start_clients(cluster: &Rc<Cluster>) {
+        clients::start(cluster);
+    }
+
+    async fn probe(cluster: &Cluster, node: NodeId) -> Option<Index> {
+        let reply = cluster.connect(node)?.ask("SET probe 1").await;
+        reply.ok().filter(|reply| *reply == Reply::OK)?;
+        cluster.node(node)?.read(KeyValue::index).await.ok().map(Index)
+    }
+
+    async fn check_recovered(cluster: &Cluster) {
+        checks::equal_stores(cluster).await;
+    }
+
+    async fn finish(cluster: &Cluster) {
+        checks::healthy_cluster(cluster).await;
+        checks::handover(cluster).await;
+        if cluster.random.percent(10) {
+            report(|report| _ = report.faults.insert("all clocks wrong", 1));
+            checks::corrected_clocks(cluster).await;
+        }
+    }
+
+    async fn disaster(cluster: &Cluster, fault: Fault) -> Option<()> {
+        match fault {
+            Fault::LostMajority { survivors_come_late } => {
+                disasters::lose_majority(cluster, survivors_come_late).await
+            }
+            Fault::Restore { forgets_nodes } => disasters::lose_all(cluster, forgets_nodes).await,
+            other => unreachable!("{other:?} is no disaster"),
+        }
+    }
+
+    fn is_lost(&self) -> bool {
+        self.history.borrow().is_none()
+    }
+}
+
+impl Cluster {
+    fn connect(&self, node: NodeId) -> Option<Connection> {
+        self.node(node)?;
+        Some(Connection::new(
+            self.server(node).running.as_mut()?.server.connect(),
+        ))
+    }
+}
+
+fn compare(hashes: &Hashes, key: (u64, u64, bool), hash: u64) {
+    if *hashes.lock().unwrap().entry(key).or_insert(hash) != hash {
+        finding("nodes differ", format!("after entry {}", key.1));
+    }
+}

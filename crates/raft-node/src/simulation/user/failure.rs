@@ -1,0 +1,83 @@
+//! The report of a failed simulation.
+
+use crate::StateMachine;
+use crate::simulation::user::Outcome;
+use crate::testing::shortened;
+use std::fmt::{self, Write};
+use std::path::PathBuf;
+
+/// The number of log entries that a report lists.
+const LISTED_MAX: usize = 20;
+
+/// What a [`Simulation`](super::Simulation) has found. `Debug` and `Display` both print the whole report.
+#[non_exhaustive]
+pub struct Failure {
+    pub seed: u64,
+    /// `not deterministic`, `restore does not undo freeze`, `broken invariant`, `wrong applied index`, `panic`, or
+    /// something that went wrong in the nodes, such as `no recovery`.
+    pub kind: &'static str,
+    /// The commands of the shrunk run in words, in the order of the log.
+    pub commands: Vec<String>,
+    /// The shrunk run, for `raftarium incident open`. `None` if the file could not be written.
+    pub incident: Option<PathBuf>,
+    text: String,
+}
+
+impl Failure {
+    pub(super) fn new<M: StateMachine>(
+        Outcome {
+            plan,
+            report,
+            records,
+        }: &Outcome,
+    ) -> Self {
+        let (kind, details) = report.finding.clone().unwrap_or_default();
+        let (seed, records) = (plan.seed, records.lock());
+        let mut text = format!(
+            "{kind}: {details}\n\nSeed {seed}, with {} nodes, shrunk to:\n{plan}",
+            plan.nodes
+        );
+        let log = records.answers.iter();
+        let log: Vec<_> = log
+            .map(|(index, (command, ..))| (index, words::<M>(command)))
+            .collect();
+        let hidden = log.len().saturating_sub(LISTED_MAX);
+        if hidden > 0 {
+            let _ = writeln!(text, "  {hidden} earlier commands");
+        }
+        for (index, command) in &log[hidden..] {
+            let _ = writeln!(text, "  entry {index}: {command}");
+        }
+        let _ = writeln!(text, "To run it again: .seeds({seed}..{})", seed + 1);
+        let incident = report.save_incident(seed);
+        let _ = match &incident {
+            Ok(file) => write!(text, "To see it: raftarium incident open {}", file.display()),
+            Err(error) => write!(text, "The run could not be saved: {error}"),
+        };
+        Self {
+            seed,
+            kind,
+            commands: log.into_iter().map(|(_, command)| command).collect(),
+            incident: incident.ok(),
+            text,
+        }
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
+impl fmt::Debug for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
+impl std::error::Error for Failure {}
+
+pub(super) fn words<M: StateMachine>(command: &[u8]) -> String {
+    shortened(M::describe(command).unwrap_or_else(|| command.escape_ascii().to_string()))
+}

@@ -1,0 +1,223 @@
+//! Wraps a user's state machine, and checks everything that it does.
+
+use crate::simulation::cluster::Database;
+use crate::simulation::finding;
+use crate::simulation::random::Random;
+use crate::simulation::user::failure::words;
+use crate::testing::shortened;
+use crate::{Command, Configuration, Frozen, Index, NodeId, StateMachine};
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+use std::io::{self, Read};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+const NOT_DETERMINISTIC: &str = "not deterministic";
+const BAD_SNAPSHOT: &str = "restore does not undo freeze";
+const WRONG_INDEX: &str = "wrong applied index";
+/// The chance that a transaction of a durable state machine reaches its disk without a sync.
+const STORED_PERCENT: u64 = 20;
+
+pub(super) trait State: Any + Debug + Send {
+    fn equals(&self, other: &dyn State) -> bool;
+}
+
+impl<S: Any + Debug + PartialEq + Send> State for S {
+    fn equals(&self, other: &dyn State) -> bool {
+        (other as &dyn Any).downcast_ref() == Some(self)
+    }
+}
+
+type Answer = (NodeId, Vec<u8>);
+type Function<M, T> = Box<dyn Fn(&M) -> T + Send + Sync>;
+
+pub(super) struct Checks<M> {
+    pub(super) state: Function<M, Box<dyn State>>,
+    pub(super) invariants: Vec<(String, Function<M, bool>)>,
+}
+
+/// What happened at each log index, on the first node that got there.
+#[derive(Clone, Default)]
+pub(super) struct Records(Arc<Mutex<Recorded>>);
+
+#[derive(Default)]
+pub(super) struct Recorded {
+    /// The command, and its answer unless the state machine has panicked.
+    pub(super) answers: BTreeMap<Index, (Vec<u8>, Option<Answer>)>,
+    states: BTreeMap<Index, (NodeId, Box<dyn State>)>,
+    /// The number of commands that the clients have taken from their list.
+    pub(super) sent: usize,
+}
+
+impl Records {
+    pub(super) fn lock(&self) -> MutexGuard<'_, Recorded> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+pub(super) struct Observed<M> {
+    pub(super) machine: M,
+    pub(super) node: NodeId,
+    pub(super) checks: Arc<Checks<M>>,
+    pub(super) records: Records,
+    pub(super) database: Database,
+    pub(super) random: Random,
+    /// The last command or member change.
+    pub(super) last: Index,
+}
+
+impl<M: StateMachine> Observed<M> {
+    /// Loads what a durable state machine had stored before a crash.
+    pub(super) fn open(mut self) -> Self {
+        let stored = self.database.lock().unwrap().clone();
+        if let Some(stored) = stored {
+            // The error is a finding already.
+            let _ = self.restore(&mut &stored[..]);
+        }
+        self
+    }
+
+    fn store(&self) -> io::Result<()> {
+        let mut bytes = Vec::new();
+        self.freeze()(&mut bytes)?;
+        *self.database.lock().unwrap() = Some(bytes);
+        Ok(())
+    }
+
+    /// Returns the state of the first node at this index and that of this node, if they differ.
+    fn difference(&self) -> Option<(NodeId, String, String)> {
+        let (state, mut records) = ((self.checks.state)(&self.machine), self.records.lock());
+        let Some((node, known)) = records.states.get(&self.last) else {
+            records.states.insert(self.last, (self.node, state));
+            return None;
+        };
+        let shown = |state: &dyn State| shortened(format_args!("{state:?}"));
+        (!State::equals(&**known, &*state)).then(|| (*node, shown(&**known), shown(&*state)))
+    }
+
+    fn check_change(&mut self, index: Index, change: impl Fn() -> String) -> io::Result<()> {
+        self.last = index;
+        for (name, _) in self
+            .checks
+            .invariants
+            .iter()
+            .filter(|(_, holds)| !holds(&self.machine))
+        {
+            let state = shortened(format_args!("{:?}", (self.checks.state)(&self.machine)));
+            let text = format!(
+                "\"{name}\" does not hold after entry {index} ({}):\n  {state}",
+                change()
+            );
+            finding("broken invariant", text);
+        }
+        if let Some((node, theirs, ours)) = self.difference() {
+            let (change, own) = (change(), self.node);
+            let text = format!(
+                "entry {index} ({change}) led to two states:\n  node {node}: {theirs}\n  node {own}: {ours}\n{CAUSES}"
+            );
+            finding(NOT_DETERMINISTIC, text);
+        }
+        if self.machine.applied().is_some() && self.random.percent(STORED_PERCENT) {
+            self.store()?;
+        }
+        Ok(())
+    }
+
+    fn check_answer(&self, Command { index, bytes, .. }: Command<'_>, answer: &[u8]) {
+        let mut records = self.records.lock();
+        let (_, known) = records.answers.entry(index).or_default();
+        let (node, known) = known.get_or_insert_with(|| (self.node, answer.to_vec()));
+        if known != answer {
+            let [theirs, ours] = [known, answer].map(|answer| shortened(answer.escape_ascii()));
+            let (command, own) = (words::<M>(bytes), self.node);
+            let text = format!(
+                "entry {index} ({command}) got two answers:\n  node {node}: {theirs}\n  node {own}: {ours}\n{CAUSES}"
+            );
+            finding(NOT_DETERMINISTIC, text);
+        }
+    }
+}
+
+const CAUSES: &str = "Look for iteration over a HashMap or a HashSet, a clock, random numbers, or state that is \
+                      neither compared nor in the snapshot.";
+
+impl<M: StateMachine> StateMachine for Observed<M> {
+    fn apply(&mut self, _: Command<'_>) -> Vec<u8> {
+        unreachable!("the node calls `apply_all`")
+    }
+
+    fn apply_all(&mut self, commands: &[Command<'_>]) -> io::Result<Vec<Vec<u8>>> {
+        for command in commands {
+            let mut records = self.records.lock();
+            records
+                .answers
+                .entry(command.index)
+                .or_insert((command.bytes.to_vec(), None));
+        }
+        let answers = self.machine.apply_all(commands)?;
+        if let Some(&Command { index, bytes, .. }) = commands.last() {
+            if let Some(applied) = self.machine.applied().filter(|applied| *applied != index) {
+                finding(
+                    WRONG_INDEX,
+                    format!("`applied` returns {applied} after entry {index}"),
+                );
+            }
+            self.check_change(index, || words::<M>(bytes))?;
+        }
+        for (command, answer) in commands.iter().zip(&answers) {
+            self.check_answer(*command, answer);
+        }
+        Ok(answers)
+    }
+
+    fn members_changed(&mut self, index: Index, members: &Configuration) -> io::Result<()> {
+        self.machine.members_changed(index, members)?;
+        self.check_change(index, || format!("the members are {:?}", members.members()))
+    }
+
+    fn applied(&self) -> Option<Index> {
+        self.machine.applied()
+    }
+
+    fn sync(&mut self) -> io::Result<()> {
+        self.machine.sync()?;
+        self.store()
+    }
+
+    fn freeze(&self) -> Frozen {
+        let header = [self.last, self.applied().unwrap_or_default()].map(|index| index.0.to_le_bytes());
+        let frozen = self.machine.freeze();
+        Box::new(move |file| {
+            file.write_all(header.as_flattened())?;
+            frozen(file)
+        })
+    }
+
+    fn restore(&mut self, data: &mut dyn Read) -> io::Result<()> {
+        let (mut header, was_used) = ([[0; 8]; 2], self.last > Index::ZERO);
+        data.read_exact(header.as_flattened_mut())?;
+        let [last, applied] = header.map(|bytes| Index(u64::from_le_bytes(bytes)));
+        self.last = last;
+        let failed =
+            |error: &io::Error| finding(BAD_SNAPSHOT, format!("the snapshot after entry {last}: {error}"));
+        self.machine.restore(data).inspect_err(failed)?;
+        if let Some((_, frozen, restored)) = self.difference() {
+            let or_kept = if was_used {
+                ", or that `restore` keeps from the state before"
+            } else {
+                ""
+            };
+            let text = format!(
+                "the snapshot after entry {last}:\n  frozen:   {frozen}\n  restored: {restored}\nLook for a field that \
+                 is missing from the snapshot{or_kept}, or that `freeze` shares with later commands."
+            );
+            finding(BAD_SNAPSHOT, text);
+        }
+        if let Some(restored) = self.applied().filter(|restored| *restored != applied) {
+            let text =
+                format!("`applied` returned {applied} at `freeze`, and returns {restored} after `restore`");
+            finding(WRONG_INDEX, text);
+        }
+        Ok(())
+    }
+}
