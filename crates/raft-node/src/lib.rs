@@ -73,6 +73,8 @@ mod host;
 pub mod kv;
 mod members;
 pub mod metrics;
+#[cfg(feature = "server")]
+pub mod monitor;
 mod node;
 mod options;
 mod replica;

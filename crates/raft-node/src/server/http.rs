@@ -11,6 +11,7 @@ mod keys;
 mod listener;
 mod memory;
 mod metrics;
+pub(super) mod monitor;
 mod operators;
 mod state;
 mod tape;
@@ -21,12 +22,13 @@ use crate::RequestError;
 use crate::server::clients::Clients;
 use crate::server::feed::Feed;
 use crate::server::http::memory::Budget;
+use crate::server::http::monitor::Shown;
 use crate::server::requests::Requests;
 use crate::server::{Settings, same_password};
-use axum::extract::{DefaultBodyLimit, Request as HttpRequest, State};
+use axum::extract::{Request as HttpRequest, State};
 use axum::http::header::{AUTHORIZATION, HOST, ORIGIN, WWW_AUTHENTICATE};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
-use axum::middleware::{Next, from_fn_with_state};
+use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
 use axum::{Json, Router};
@@ -52,8 +54,6 @@ struct Served {
     downloads: Budget,
     /// Permits for the backups that are being sent.
     backups: Arc<Semaphore>,
-    /// Permits for encoding a part of the tape.
-    tape_reads: Arc<Semaphore>,
 }
 
 pub(super) async fn serve(
@@ -63,21 +63,26 @@ pub(super) async fn serve(
     feed: Arc<Feed>,
     settings: Arc<Settings>,
 ) {
+    let shown = Shown::new(
+        requests.node().clone(),
+        Some(feed.clone()),
+        settings.clone(),
+        clients.clone(),
+    );
     let served = Served {
         requests,
         feed,
-        settings: settings.clone(),
-        clients: clients.clone(),
+        settings,
+        clients,
         monitor: Arc::default(),
-        uploads: Budget::new(settings.limit),
-        downloads: Budget::new(settings.limit),
+        uploads: shown.uploads.clone(),
+        downloads: shown.downloads.clone(),
         backups: Arc::new(Semaphore::new(operators::BACKUPS_MAX)),
-        tape_reads: Arc::new(Semaphore::new(tape::READS_MAX)),
     };
     tokio::spawn(served.monitor.clone().run(served.requests.clone()));
     let open = Router::new()
-        .route("/livez", get(state::live))
-        .route("/readyz", get(state::ready));
+        .route("/readyz", get(state::ready))
+        .with_state(served.clone());
     let guarded = Router::new()
         .route("/v1/keys", get(keys::list))
         .route(
@@ -85,24 +90,13 @@ pub(super) async fn serve(
             put(keys::set_key).get(keys::get_key).delete(keys::delete_key),
         )
         .route("/v1/watch", get(watch::watch))
-        .route("/v1/cluster", get(state::cluster))
-        .route("/v1/history", get(history::history))
         .route("/v1/members", post(operators::change_members))
         .route("/v1/transfer", post(operators::transfer))
         .route("/v1/pause", post(operators::pause))
         .route("/v1/snapshot", post(operators::snapshot))
         .route("/v1/backup", get(operators::backup))
-        .route("/v1/tape", post(tape::read))
-        .route("/v1/cut", post(tape::cut))
-        .route("/metrics", get(metrics::metrics))
-        .layer(from_fn_with_state(served.clone(), memory::read_posted))
-        .layer(from_fn_with_state(served.clone(), check_caller));
-    let all = open
-        .merge(guarded)
-        // This limits the JSON of operators. Values have their own limit.
-        .layer(DefaultBodyLimit::max(memory::SMALL))
         .with_state(served);
-    listener::serve(listener, clients, all, settings).await;
+    shown.serve(listener, open, guarded).await;
 }
 
 /// An error response.
@@ -149,11 +143,11 @@ fn too_many_clients() -> Failure {
 }
 
 async fn check_caller(
-    State(served): State<Served>,
+    State(settings): State<Arc<Settings>>,
     request: HttpRequest,
     next: Next,
 ) -> Result<Response, Failure> {
-    check(&served.settings, request.headers())?;
+    check(&settings, request.headers())?;
     Ok(next.run(request).await)
 }
 

@@ -16,10 +16,10 @@ pub use connection_commands::{CONNECTION_COMMANDS, ConnectionCommand};
 pub use feed::Feed;
 pub use tls::Certificate;
 
-use crate::Node;
 use crate::kv::KeyValue;
 use crate::server::clients::Clients;
 use crate::server::requests::Requests;
+use crate::{Node, StateMachine};
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -95,12 +95,11 @@ impl Settings {
     /// # Errors
     /// See [`ServeError`].
     pub fn check(&self) -> Result<(), ServeError> {
-        let runtime = Builder::new_current_thread().enable_io().build();
-        runtime.map_err(ServeError::Threads)?.block_on(async {
-            let _redis = listen(self.redis.as_deref(), self).await?;
-            let _http = listen(self.http.as_deref(), self).await?;
-            Ok(())
-        })
+        let addresses = self.redis.iter().chain(&self.http);
+        addresses
+            .map(|address| bind(address, self))
+            .collect::<Result<Vec<_>, _>>()
+            .map(drop)
     }
 
     /// Returns the password that clients must send, if they need one.
@@ -151,17 +150,12 @@ impl Server {
     /// # Errors
     /// See [`ServeError`].
     pub fn start(node: Node<KeyValue>, feed: Arc<Feed>, settings: Settings) -> Result<Self, ServeError> {
-        let runtime = Builder::new_multi_thread()
-            .worker_threads(2)
-            .thread_name("clients")
-            .enable_all()
-            .build();
-        let runtime = runtime.map_err(ServeError::Threads)?;
+        let runtime = runtime(2)?;
         let settings = Arc::new(settings);
         let requests = Requests::new(node, settings.limit);
         let (redis, http) = runtime.block_on(async {
-            let redis = listen(settings.redis.as_deref(), &settings).await?;
-            let http = listen(settings.http.as_deref(), &settings).await?;
+            let redis = listen(settings.redis.as_deref(), &settings)?;
+            let http = listen(settings.http.as_deref(), &settings)?;
             Ok::<_, ServeError>((redis, http))
         })?;
         let address = |listener: &Option<TcpListener>| {
@@ -188,6 +182,29 @@ impl Server {
         })
     }
 
+    pub(crate) fn monitor<M: StateMachine>(node: Node<M>, settings: Settings) -> Result<Self, ServeError> {
+        // The caller may be async code, which must neither block on a runtime nor drop one.
+        let listener = settings
+            .http
+            .as_deref()
+            .map(|address| bind(address, &settings))
+            .transpose()?;
+        let (runtime, http) = (
+            runtime(1)?,
+            listener.as_ref().and_then(|listener| listener.local_addr().ok()),
+        );
+        runtime.spawn(async move {
+            if let Some(Ok(listener)) = listener.map(TcpListener::from_std) {
+                http::monitor::serve(listener, node, Arc::new(settings)).await;
+            }
+        });
+        Ok(Self {
+            redis: None,
+            http,
+            runtime: Some(runtime),
+        })
+    }
+
     /// Returns the address for Redis clients, if the server accepts any.
     #[must_use]
     pub const fn redis(&self) -> Option<SocketAddr> {
@@ -209,18 +226,32 @@ impl Drop for Server {
     }
 }
 
-async fn listen(address: Option<&str>, settings: &Settings) -> Result<Option<TcpListener>, ServeError> {
-    let Some(address) = address else { return Ok(None) };
+fn runtime(threads: usize) -> Result<Runtime, ServeError> {
+    let mut builder = Builder::new_multi_thread();
+    let builder = builder.worker_threads(threads).thread_name("clients");
+    builder.enable_all().build().map_err(ServeError::Threads)
+}
+
+fn bind(address: &str, settings: &Settings) -> Result<std::net::TcpListener, ServeError> {
     let failed = |error| ServeError::Listen {
         address: address.to_owned(),
         error,
     };
-    let listener = TcpListener::bind(address).await.map_err(failed)?;
+    let listener = std::net::TcpListener::bind(address).map_err(failed)?;
+    // The default backlog of 128 is short for a thousand clients that connect at once.
+    let _ = socket2::SockRef::from(&listener).listen(1_024);
+    listener.set_nonblocking(true).map_err(failed)?;
     let address = listener.local_addr().map_err(failed)?;
     if !address.ip().is_loopback() && settings.needed_password().is_none() {
         return Err(ServeError::NeedsPassword { address });
     }
-    Ok(Some(listener))
+    Ok(listener)
+}
+
+/// Must be called within a runtime.
+fn listen(address: Option<&str>, settings: &Settings) -> Result<Option<TcpListener>, ServeError> {
+    let listen = |address| TcpListener::from_std(bind(address, settings)?).map_err(ServeError::Threads);
+    address.map(listen).transpose()
 }
 
 /// Closes a connection after its last answer. Reads and discards what the client still sends, because the

@@ -22,7 +22,7 @@ const EXPIRE: Duration = Duration::from_millis(100);
 const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Time limit for a readiness check. Kubernetes waits for one second.
-const READY: Duration = Duration::from_millis(800);
+pub(super) const READY: Duration = Duration::from_millis(800);
 
 #[derive(Clone)]
 pub(super) struct Requests {

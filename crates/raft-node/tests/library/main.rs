@@ -3,6 +3,8 @@
 mod conformance;
 mod durable;
 mod events;
+#[cfg(feature = "server")]
+mod monitor;
 mod simulation;
 
 use raft_node::{Command, Frozen, Node, NodeId, Options, Session, StateMachine, Storage, Transport};

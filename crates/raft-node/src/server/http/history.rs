@@ -1,23 +1,28 @@
 //! HTTP endpoint that lists a node's latest role and membership changes.
 
-use crate::server::http::{Failure, Served};
+use crate::StateMachine;
+use crate::server::http::Failure;
+use crate::server::http::monitor::Shown;
 use axum::Json;
 use axum::extract::State;
 use raft::{Configuration, Role, RoleReason, TransitionRecord, Transitioned};
 use serde_json::{Value, json};
+use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Responds with the latest changes, oldest first. Times are in milliseconds since 1970.
-pub(super) async fn history(State(served): State<Served>) -> Result<Json<Value>, Failure> {
-    let changes = served.requests.node().history().await?;
+pub(super) async fn history<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
+) -> Result<Json<Value>, Failure> {
+    let changes = shown.node.history().await?;
     let now = SystemTime::now();
-    let shown = changes.iter().map(|(age, record)| {
+    let changes = changes.iter().map(|(age, record)| {
         let at = now.checked_sub(*age).unwrap_or(UNIX_EPOCH);
         let at = at.duration_since(UNIX_EPOCH).unwrap_or_default();
         let at = u64::try_from(at.as_millis()).unwrap_or(u64::MAX);
         json!({ "at": at, "term": record.term.0, "change": described(record) })
     });
-    Ok(Json(shown.collect()))
+    Ok(Json(changes.collect()))
 }
 
 fn described(record: &TransitionRecord) -> String {

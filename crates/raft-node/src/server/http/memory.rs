@@ -1,5 +1,7 @@
 //! Limits the memory that large bodies take, for all HTTP clients together.
 
+use crate::StateMachine;
+use crate::server::http::monitor::Shown;
 use crate::server::http::{Failure, Served, bad};
 use axum::body::{Body, Bytes, HttpBody};
 use axum::extract::{FromRequest, Request, State};
@@ -108,8 +110,8 @@ impl FromRequest<Served> for Upload {
 }
 
 /// Reads the body of a POST request, so that the JSON of operators has the same timeouts as a value.
-pub(super) async fn read_posted(
-    State(served): State<Served>,
+pub(super) async fn read_posted<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
     request: Request,
     next: Next,
 ) -> Result<Response, Failure> {
@@ -117,8 +119,8 @@ pub(super) async fn read_posted(
         return Ok(next.run(request).await);
     }
     let (head, body) = request.into_parts();
-    let mut reader = Reader::new(body, served.settings.http_timeout);
-    let body = reader.read_all(&served.uploads).await?;
+    let mut reader = Reader::new(body, shown.settings.http_timeout);
+    let body = reader.read_all(&shown.uploads).await?;
     Ok(next.run(Request::from_parts(head, body.into())).await)
 }
 

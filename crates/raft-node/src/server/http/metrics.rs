@@ -1,19 +1,23 @@
 //! `GET /metrics`, in the text format of Prometheus. Nothing in it needs a majority.
 
+use crate::StateMachine;
 use crate::metrics::Histogram;
-use crate::server::http::{Failure, Served};
+use crate::server::http::Failure;
+use crate::server::http::monitor::Shown;
 use axum::extract::State;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use raft::Role;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::UNIX_EPOCH;
 
-pub(super) async fn metrics(State(served): State<Served>) -> Result<Response, Failure> {
-    let node = served.requests.node();
+pub(super) async fn metrics<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
+) -> Result<Response, Failure> {
+    let node = &shown.node;
     let (status, metrics) = (node.status().await?, node.metrics());
-    let store = &served.feed.gauges;
-    let certificate_end = served.settings.certificate_end;
+    let certificate_end = shown.settings.certificate_end;
     let certificate_end = certificate_end.map(|end| end.duration_since(UNIX_EPOCH).unwrap_or_default());
     let count = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
     #[rustfmt::skip]
@@ -21,20 +25,26 @@ pub(super) async fn metrics(State(served): State<Served>) -> Result<Response, Fa
         ("raft_term", "The term of this node.", status.term.0),
         ("raft_is_leader", "Whether this node leads.", (status.role == Role::Leader).into()),
         ("raft_has_leader", "Whether this node knows a leader.", status.leader.is_some().into()),
-        ("raft_data_differs", "Whether this node's data differs from another node's.", served.feed.difference().is_some().into()),
         ("raft_commit_index", "The last entry known to be committed.", status.commit.0),
         ("raft_applied_index", "The last entry that was applied.", status.applied.0),
         ("raft_log_entries", "Entries in the log.", status.last.index.since(status.base.index)),
         ("raft_log_ahead_seconds", "How far the time of the log is ahead of the clocks.", node.clock().log_ahead().as_secs()),
         ("raft_waiting_requests", "Requests that wait for an answer.", node.waiting() as u64),
-        ("raft_keys", "Keys in this node's store.", count(&store.keys)),
-        ("raft_store_bytes", "Size of this node's store, as the quota counts it.", count(&store.bytes)),
-        ("raft_store_quota_bytes", "The size at which the store refuses writes.", count(&store.quota_bytes)),
-        ("raft_client_connections", "Open Redis and HTTP connections.", served.clients.connected() as u64),
+        ("raft_client_connections", "Open Redis and HTTP connections.", shown.clients.connected() as u64),
         ("raft_writes_total", "Log writes synced to disk.", count(&metrics.writes)),
         ("raft_applied_total", "Entries that were applied.", count(&metrics.applied)),
         ("raft_snapshots_total", "Snapshots that were taken.", count(&metrics.snapshots)),
     ];
+    if let Some(feed) = &shown.feed {
+        let store = &feed.gauges;
+        #[rustfmt::skip]
+        values.extend([
+            ("raft_data_differs", "Whether this node's data differs from another node's.", feed.difference().is_some().into()),
+            ("raft_keys", "Keys in this node's store.", count(&store.keys)),
+            ("raft_store_bytes", "Size of this node's store, as the quota counts it.", count(&store.bytes)),
+            ("raft_store_quota_bytes", "The size at which the store refuses writes.", count(&store.quota_bytes)),
+        ]);
+    }
     if let Some(bytes) = resident_bytes() {
         values.push(("process_resident_memory_bytes", "Resident memory size.", bytes));
     }

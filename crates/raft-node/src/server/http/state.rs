@@ -1,16 +1,19 @@
 //! HTTP API for the state of a node: its status and its health checks.
 
-use crate::Member;
+use crate::server::http::monitor::Shown;
 use crate::server::http::{Failure, Served};
+use crate::server::requests::READY;
+use crate::{Member, RequestError, StateMachine};
 use axum::Json;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use raft::{NodeId, Role, Status};
 use serde::Serialize;
 use serde_json::json;
+use std::sync::Arc;
 
 #[derive(Serialize)]
-struct Shown {
+struct ShownMember {
     node: u32,
     #[serde(flatten)]
     member: Addresses,
@@ -23,13 +26,15 @@ struct Addresses {
     http: String,
 }
 
-pub(super) async fn cluster(State(served): State<Served>) -> Result<Response, Failure> {
-    let node = served.requests.node();
+pub(super) async fn cluster<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
+) -> Result<Response, Failure> {
+    let node = &shown.node;
     let status = node.status().await?;
-    let difference = served.feed.difference();
+    let difference = shown.feed.as_ref().and_then(|feed| feed.difference());
     let member = |id: NodeId| {
         let Member { address, service, .. } = node.members().get(id).unwrap_or_default();
-        Shown {
+        ShownMember {
             node: id.0,
             member: Addresses {
                 address,
@@ -66,13 +71,24 @@ const fn role(status: &Status) -> &'static str {
 
 /// Liveness check: succeeds if the process responds, even without a leader, because restarting the node would
 /// not help.
-pub(super) async fn live(State(served): State<Served>) -> Result<&'static str, Failure> {
-    served.requests.node().status().await?;
+pub(super) async fn live<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
+) -> Result<&'static str, Failure> {
+    shown.node.status().await?;
     Ok("alive\n")
 }
 
 /// Readiness check: succeeds if this node can read the latest data at once, which needs a leader.
 pub(super) async fn ready(State(served): State<Served>) -> Result<&'static str, Failure> {
     served.requests.is_ready().await?;
+    Ok("ready\n")
+}
+
+/// Like [`ready`], for any state machine.
+pub(super) async fn can_read<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
+) -> Result<&'static str, Failure> {
+    let read = tokio::time::timeout(READY, shown.node.barrier()).await;
+    read.unwrap_or(Err(RequestError::NoLeader))?;
     Ok("ready\n")
 }

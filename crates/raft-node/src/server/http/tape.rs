@@ -1,7 +1,9 @@
 //! HTTP API for programs that show a running cluster: they can read this node's recorded inputs (its tape),
 //! and block its messages to other nodes.
 
-use crate::server::http::{Failure, Served};
+use crate::StateMachine;
+use crate::server::http::Failure;
+use crate::server::http::monitor::Shown;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -9,6 +11,7 @@ use axum::response::{IntoResponse, Response};
 use raft::{Instant, NodeId};
 use raft_tape::{Piece, Place};
 use serde::Deserialize;
+use std::sync::Arc;
 
 /// The maximum size of a response in bytes, unless a single state of the node is larger.
 const BYTES_MAX: usize = 16 << 20;
@@ -27,16 +30,16 @@ pub(super) enum Since {
 /// Responds with the pieces of the tape since a place or a time. If the header `x-more` is `true`, the pieces
 /// did not all fit into the response: send another request for the rest. Otherwise, the response is complete
 /// until the time in the header `x-now`, in microseconds since 1970 by the clock of this node.
-pub(super) async fn read(
-    State(served): State<Served>,
+pub(super) async fn read<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
     Json(since): Json<Since>,
 ) -> Result<Response, Failure> {
-    let node = served.requests.node();
+    let node = &shown.node;
     let Some(tape) = node.tape().cloned() else {
         let text = "this node records no tape: set the size of its tape in its settings, then restart it";
         return Err(Failure(StatusCode::NOT_FOUND, text.to_owned()));
     };
-    let _permit = served.tape_reads.acquire().await;
+    let _permit = shown.tape_reads.acquire().await;
     let until = node.recorded_until();
     let now = tape.life().epoch.saturating_add(until.0);
     let encode = move || {
@@ -54,7 +57,7 @@ pub(super) async fn read(
     let encoded = tokio::task::spawn_blocking(encode).await;
     let (bytes, has_more) =
         encoded.map_err(|error| Failure(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))?;
-    let bytes = served.downloads.reserve(bytes.len()).await?.attach(bytes);
+    let bytes = shown.downloads.reserve(bytes.len()).await?.attach(bytes);
     let headers = [("x-now", now.to_string()), ("x-more", has_more.to_string())];
     Ok((headers, bytes).into_response())
 }
@@ -67,15 +70,15 @@ pub(super) struct Cut {
 }
 
 /// Stops or resumes the messages from this node to another one.
-pub(super) async fn cut(
-    State(served): State<Served>,
+pub(super) async fn cut<M: StateMachine>(
+    State(shown): State<Arc<Shown<M>>>,
     Json(Cut { to, cut }): Json<Cut>,
 ) -> Result<StatusCode, Failure> {
-    if !served.settings.faults {
+    if !shown.settings.faults {
         let text = "this node refuses to cut connections: allow faults in its settings, then restart it";
         return Err(Failure(StatusCode::FORBIDDEN, text.to_owned()));
     }
-    let (node, to) = (served.requests.node(), NodeId(to));
+    let (node, to) = (&shown.node, NodeId(to));
     let members = node.status().await?.configuration.members();
     if cut && (to == node.id() || !members.contains(&to)) {
         let text = format!("node {to} is not another member of this cluster");
