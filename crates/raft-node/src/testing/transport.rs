@@ -3,6 +3,7 @@
 use crate::storage::Memory;
 use crate::testing::{Checked, Violation, expect, rule};
 use crate::{Command, Ended, Frozen, Node, NodeId, Options, Session, StateMachine, Transport};
+use raft::Micros;
 use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::time::{Duration, Instant};
@@ -76,7 +77,8 @@ struct Cluster {
     addresses: BTreeMap<NodeId, String>,
     disks: BTreeMap<NodeId, Memory>,
     nodes: BTreeMap<NodeId, Node<Bytes>>,
-    written: Vec<u8>,
+    /// The checksum of all commands.
+    checksum: u32,
 }
 
 impl Cluster {
@@ -84,6 +86,9 @@ impl Cluster {
         let mut options = Options::new(id, NODES);
         options.addresses = self.addresses.clone().into_iter().collect();
         options.kept_entries = 0;
+        // In a debug build on a busy machine, the longest command takes longer than the usual timeout.
+        options.config.election_timeout_min = Micros::from_millis(1_000);
+        options.config.election_timeout_max = Micros::from_millis(2_000);
         let disk = self.disks.entry(id).or_default().clone();
         self.nodes
             .insert(id, Node::start(&options, disk, transport, Bytes::default())?);
@@ -98,22 +103,18 @@ impl Cluster {
 
     /// Writes at one node, and checks that all nodes have everything.
     fn write(&mut self, id: NodeId, length: usize) -> Checked {
-        let command: Vec<_> = (0..=250)
-            .cycle()
-            .skip(self.written.len() % 251)
-            .take(length)
-            .collect();
+        let mut command = format!("{:08x}.", self.checksum).repeat(length.div_ceil(9)).into_bytes();
+        command.truncate(length);
         Session::open(&self.nodes[&id], LIMIT)?.submit(&command, LIMIT)?;
-        self.written.extend(command);
-        let expected = crc32c::crc32c(&self.written);
+        self.checksum = crc32c::crc32c_append(self.checksum, &command);
         for (id, node) in &self.nodes {
             let mut found = None;
             wait_for(&format!("a read at node {id}"), || {
-                let read = node.read(|bytes| crc32c::crc32c(&bytes.0));
+                let read = node.read(|bytes| bytes.checksum);
                 found = read.wait_for(Duration::from_secs(5)).ok();
                 found.is_some()
             })?;
-            expect(&format!("the checksum at node {id}"), &found, &Some(expected))?;
+            expect(&format!("the checksum at node {id}"), &found, &Some(self.checksum))?;
         }
         Ok(())
     }
@@ -138,21 +139,27 @@ fn wait_for(what: &str, mut is_done: impl FnMut() -> bool) -> Checked {
 
 /// A state machine that appends all commands.
 #[derive(Default)]
-struct Bytes(Vec<u8>);
+struct Bytes {
+    all: Vec<u8>,
+    checksum: u32,
+}
 
 impl StateMachine for Bytes {
     fn apply(&mut self, command: Command<'_>) -> Vec<u8> {
-        self.0.extend_from_slice(command.bytes);
+        self.all.extend_from_slice(command.bytes);
+        self.checksum = crc32c::crc32c_append(self.checksum, command.bytes);
         Vec::new()
     }
 
     fn freeze(&self) -> Frozen {
-        let bytes = self.0.clone();
+        let bytes = self.all.clone();
         Box::new(move |file| file.write_all(&bytes))
     }
 
     fn restore(&mut self, data: &mut dyn Read) -> io::Result<()> {
-        self.0.clear();
-        data.read_to_end(&mut self.0).map(drop)
+        self.all.clear();
+        data.read_to_end(&mut self.all)?;
+        self.checksum = crc32c::crc32c(&self.all);
+        Ok(())
     }
 }
