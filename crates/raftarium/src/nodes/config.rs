@@ -12,7 +12,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 /// Default size of a node's tape, in MiB.
-const TAPE_MIB: usize = 64;
+const TAPE_MIB: usize = 32;
 
 /// The contents of a config file, usually `cluster.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
