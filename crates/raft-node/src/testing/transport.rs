@@ -103,7 +103,9 @@ impl Cluster {
 
     /// Writes at one node, and checks that all nodes have everything.
     fn write(&mut self, id: NodeId, length: usize) -> Checked {
-        let mut command = format!("{:08x}.", self.checksum).repeat(length.div_ceil(9)).into_bytes();
+        let mut command = format!("{:08x}.", self.checksum)
+            .repeat(length.div_ceil(9))
+            .into_bytes();
         command.truncate(length);
         Session::open(&self.nodes[&id], LIMIT)?.submit(&command, LIMIT)?;
         self.checksum = crc32c::crc32c_append(self.checksum, &command);
@@ -114,7 +116,11 @@ impl Cluster {
                 found = read.wait_for(Duration::from_secs(5)).ok();
                 found.is_some()
             })?;
-            expect(&format!("the checksum at node {id}"), &found, &Some(self.checksum))?;
+            expect(
+                &format!("the checksum at node {id}"),
+                &found,
+                &Some(self.checksum),
+            )?;
         }
         Ok(())
     }
