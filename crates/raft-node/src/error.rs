@@ -138,8 +138,10 @@ pub enum StartError {
     /// The state machine has failed, or its data does not belong to this storage.
     #[error("cannot use the state machine: {0}")]
     StateMachine(String),
-    /// A rule of Raft is switched off, which only a simulator may do.
-    #[error("a rule of Raft is switched off: a real node needs `Rules::ALL`")]
+    /// A rule of Raft is switched off.
+    #[error(
+        "a rule of Raft is switched off: use `Rules::ALL`, or set `Options::allow_broken_rules` in a test"
+    )]
     RuleSwitchedOff,
     /// The system could not create a thread.
     #[error("cannot start a thread: {0}")]

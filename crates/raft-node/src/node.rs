@@ -57,6 +57,7 @@ struct Shared<M> {
     clock: LogClock,
     transport: Arc<StopOnce>,
     subscriptions: Subscriptions,
+    allow_broken_rules: bool,
     /// The protocol's worker, which ends after all others.
     worker: Mutex<Option<Worker>>,
     ended: Arc<OnceLock<Ended>>,
@@ -254,13 +255,13 @@ impl<M: StateMachine> Node<M> {
 
     /// Changes settings of the protocol, such as timeouts, while the node runs.
     pub fn reconfigure(&self, change: impl FnOnce(&mut Config) + Send + 'static) -> Answer<()> {
-        let known = Arc::clone(&self.0.config);
+        let (known, allow_broken_rules) = (Arc::clone(&self.0.config), self.0.allow_broken_rules);
         let tape_bytes = self.tape().map_or(0, Tape::bytes_max);
         self.visit(move |node, now| {
             let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
             let mut config = known.clone();
             change(&mut config);
-            if config.rules != Rules::ALL {
+            if config.rules != Rules::ALL && !allow_broken_rules {
                 return Err(RequestError::Settings(StartError::RuleSwitchedOff.to_string()));
             }
             tape::limit_cache(&mut config, tape_bytes);

@@ -40,7 +40,7 @@ impl<M: StateMachine> Node<M> {
         machine: M,
     ) -> Result<Self, StartError> {
         // Cargo unifies features, so a simulator among the dependencies makes this possible.
-        if options.config.rules != Rules::ALL {
+        if options.config.rules != Rules::ALL && !options.allow_broken_rules {
             return Err(StartError::RuleSwitchedOff);
         }
         let stored = storage.recover()?;
@@ -176,6 +176,7 @@ impl<M: StateMachine> Node<M> {
             config: Arc::new(Mutex::new(config)),
             metrics,
             clock,
+            allow_broken_rules: options.allow_broken_rules,
             transport,
             subscriptions,
             worker: Mutex::new(Some(worker)),
