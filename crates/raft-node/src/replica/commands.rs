@@ -174,3 +174,90 @@ fn session_answer(outcome: Outcome<'_>) -> Result<Vec<u8>, RequestError> {
         _ => Err(RequestError::SessionExpired),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::entry::{Body, Request};
+    use crate::storage::SnapshotReader;
+    use crate::{Configuration, Frozen, Index, NodeId};
+    use raft::{Entry, LogId, Payload, Snapshot, Term};
+    use std::io::{self, Cursor, Read};
+
+    /// Has already applied the log up to entry 2.
+    struct Durable;
+
+    impl StateMachine for Durable {
+        fn apply(&mut self, _: Command<'_>) -> Vec<u8> {
+            b"row 7".to_vec()
+        }
+
+        fn applied(&self) -> Option<Index> {
+            Some(Index(2))
+        }
+
+        fn freeze(&self) -> Frozen {
+            Box::new(|_| Ok(()))
+        }
+
+        fn restore(&mut self, _: &mut dyn Read) -> io::Result<()> {
+            Ok(())
+        }
+    }
+
+    fn apply(
+        replica: &mut Replica<Durable>,
+        index: u64,
+        request: SessionRequest<'_>,
+    ) -> Result<Vec<u8>, RequestError> {
+        let request = Request {
+            time_ms: 0,
+            node: NodeId(0),
+            run: 0,
+            number: index,
+            body: Body::Session(&request.encode()),
+        };
+        let entry = Entry {
+            id: LogId::new(Term(1), Index(index)),
+            payload: Payload::Command(&request.encode()),
+        };
+        let mut answers = Vec::new();
+        replica
+            .apply([entry].into_iter(), &mut |(_, answer)| answers.push(answer))
+            .unwrap();
+        answers.remove(0)
+    }
+
+    #[test]
+    fn retry_of_a_skipped_command_gets_no_wrong_answer_even_after_a_snapshot() {
+        let command = |serial| SessionRequest::Command {
+            client: ClientId(1),
+            serial: Serial(serial),
+            acknowledged: Serial(serial),
+            command: b"insert",
+        };
+        let mut replica = Replica::offline(Durable);
+        apply(&mut replica, 1, SessionRequest::Register).unwrap();
+        for index in [2, 3] {
+            assert_eq!(
+                apply(&mut replica, index, command(1)),
+                Err(RequestError::AnswerLost)
+            );
+        }
+        let (mut data, mut other) = (Vec::new(), Replica::offline(Durable));
+        replica.freeze()(&mut data).unwrap();
+        let mut reader = SnapshotReader {
+            snapshot: Snapshot {
+                last: LogId::new(Term(1), Index(3)),
+                configuration: Configuration::of([NodeId(1)]).unwrap(),
+            },
+            length: data.len() as u64,
+            data: Box::new(Cursor::new(data)),
+        };
+        other.restore(&mut reader).unwrap();
+        assert_eq!(apply(&mut other, 4, command(1)), Err(RequestError::AnswerLost));
+        for index in [5, 6] {
+            assert_eq!(apply(&mut other, index, command(2)), Ok(b"row 7".to_vec()));
+        }
+    }
+}

@@ -33,13 +33,24 @@ use workload::Workload;
 
 /// Runs a plan. With `records`, the report has the tapes of the nodes.
 fn run<W: Workload>(plan: &Plan, workload: W, records: bool) -> Report {
+    run_script(plan, workload, records, |cluster| {
+        faults::play(cluster, plan.clone())
+    })
+}
+
+fn run_script<W: Workload, F: Future<Output = Option<()>> + 'static>(
+    plan: &Plan,
+    workload: W,
+    records: bool,
+    script: impl FnOnce(Rc<Cluster<W>>) -> F,
+) -> Report {
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.enable_time().start_paused(true).build();
     let runtime = runtime.expect("a runtime without I/O needs nothing from the system");
     report::collect(move || {
         LocalSet::new().block_on(&runtime, async {
             let cluster = Rc::new(Cluster::new(plan, workload, records));
-            let script = spawn_local(faults::play(cluster.clone(), plan.clone()));
+            let script = spawn_local(script(cluster.clone()));
             report::set_script(script.abort_handle());
             spawn_local(operator::supervise(cluster.clone()));
             W::start_clients(&cluster);

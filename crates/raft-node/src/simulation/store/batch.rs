@@ -2,11 +2,13 @@
 
 use crate::simulation::plan::Plan;
 use crate::simulation::shrink::shrink;
-use crate::simulation::store::Store;
-use crate::simulation::{Report, run};
+use crate::simulation::store::{Cluster, Store, checks};
+use crate::simulation::{Report, operator, run, run_script};
+use raft::NodeId;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::ops::Range;
+use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 #[test]
@@ -33,6 +35,28 @@ fn same_seed_gives_the_same_run() {
         assert!(report.answers > 0);
         assert_eq!(report, run(&plan, Store::new(), false));
     }
+}
+
+#[test]
+fn new_command_version_is_used_as_soon_as_the_last_member_has_started() {
+    let script = async |cluster: Rc<Cluster>| {
+        operator::start(&cluster, NodeId(1));
+        operator::start(&cluster, NodeId(2));
+        // This ends just after a progress check of the first two.
+        tokio::time::sleep(Duration::from_millis(4_500)).await;
+        operator::start(&cluster, NodeId(3));
+        let first = cluster.node(NodeId(1))?;
+        while first.members().common_version() < crate::kv::VERSION {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+        checks::healthy_cluster(&cluster).await;
+        Some(())
+    };
+    let plan = Plan {
+        nodes: 3,
+        ..Plan::new(0)
+    };
+    assert_eq!(run_script(&plan, Store::new(), false, script).finding, None);
 }
 
 /// Prints a summary. Returns for each kind of finding its seeds, and the text of the first one.
