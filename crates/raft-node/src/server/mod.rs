@@ -153,15 +153,9 @@ impl Server {
         let runtime = runtime(2)?;
         let settings = Arc::new(settings);
         let requests = Requests::new(node, settings.limit);
-        let (redis, http) = runtime.block_on(async {
-            let redis = listen(settings.redis.as_deref(), &settings)?;
-            let http = listen(settings.http.as_deref(), &settings)?;
-            Ok::<_, ServeError>((redis, http))
-        })?;
-        let address = |listener: &Option<TcpListener>| {
-            listener.as_ref().and_then(|listener| listener.local_addr().ok())
-        };
-        let addresses = (address(&redis), address(&http));
+        let redis = listen(settings.redis.as_deref(), &settings, &runtime)?;
+        let http = listen(settings.http.as_deref(), &settings, &runtime)?;
+        let addresses = (address(redis.as_ref()), address(http.as_ref()));
         runtime.spawn(requests.clone().maintain(settings.clone()));
         let clients = Arc::new(Clients::new());
         if let Some(listener) = redis {
@@ -183,26 +177,18 @@ impl Server {
     }
 
     pub(crate) fn monitor<M: StateMachine>(node: Node<M>, settings: Settings) -> Result<Self, ServeError> {
-        // The caller may be async code, which must neither block on a runtime nor drop one.
-        let listener = settings
-            .http
-            .as_deref()
-            .map(|address| bind(address, &settings))
-            .transpose()?;
-        let (runtime, http) = (
-            runtime(1)?,
-            listener.as_ref().and_then(|listener| listener.local_addr().ok()),
-        );
-        runtime.spawn(async move {
-            if let Some(Ok(listener)) = listener.map(TcpListener::from_std) {
-                http::monitor::serve(listener, node, Arc::new(settings)).await;
-            }
-        });
-        Ok(Self {
+        // The caller may be async code, where only a `Server` can drop a runtime.
+        let mut server = Self {
             redis: None,
-            http,
-            runtime: Some(runtime),
-        })
+            http: None,
+            runtime: None,
+        };
+        let runtime = server.runtime.insert(runtime(1)?);
+        if let Some(listener) = listen(settings.http.as_deref(), &settings, runtime)? {
+            server.http = address(Some(&listener));
+            runtime.spawn(http::monitor::serve(listener, node, Arc::new(settings)));
+        }
+        Ok(server)
     }
 
     /// Returns the address for Redis clients, if the server accepts any.
@@ -248,8 +234,16 @@ fn bind(address: &str, settings: &Settings) -> Result<std::net::TcpListener, Ser
     Ok(listener)
 }
 
-/// Must be called within a runtime.
-fn listen(address: Option<&str>, settings: &Settings) -> Result<Option<TcpListener>, ServeError> {
+fn address(listener: Option<&TcpListener>) -> Option<SocketAddr> {
+    listener?.local_addr().ok()
+}
+
+fn listen(
+    address: Option<&str>,
+    settings: &Settings,
+    runtime: &Runtime,
+) -> Result<Option<TcpListener>, ServeError> {
+    let _context = runtime.enter();
     let listen = |address| TcpListener::from_std(bind(address, settings)?).map_err(ServeError::Threads);
     address.map(listen).transpose()
 }

@@ -198,8 +198,7 @@ fn restarted_leader_copies_its_database_for_a_follower_that_is_far_behind() {
 /// The simulated clients repeat commands of sessions at restarted nodes, and check every answer.
 #[test]
 fn durable_machine_gives_no_wrong_answer_through_faults() {
-    let seeds = std::env::var("RAFTARIUM_DURABLE_SEEDS").map_or(10, |count| count.parse().unwrap());
     let simulation = Simulation::with_state(Database::default, |database| database.content().state);
     let simulation = simulation.commands(|random| random.below(1 << 40).to_string());
-    simulation.seeds(0..seeds).run().unwrap();
+    simulation.seeds(0..10).run().unwrap();
 }
