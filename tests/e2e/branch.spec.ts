@@ -119,6 +119,24 @@ for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
     expect(await findings(lab)).toEqual([]);
   });
 
+test("a page that is too busy to handle its messages still saves its run when it closes", async ({ lab, page }) => {
+  await lab.open({ seed: "7" });
+  await lab.tell("B", "stop");
+  await expect(stopped(lab)).toHaveCount(1);
+  await page.evaluate(async () => {
+    // Every turn of yew now seems long, and the task in which it would continue never comes.
+    let now = Date.now();
+    Object.assign(Date, { now: () => (now += 20) });
+    const later = setTimeout.bind(window);
+    Object.assign(window, { setTimeout: () => 0 });
+    dispatchEvent(new Event("resize"));
+    await new Promise((done) => later(done));
+    localStorage.removeItem("raftarium.run");
+  });
+  await page.reload();
+  await expect(stopped(lab)).toHaveCount(1);
+});
+
 test("reload restores the run and offers to start a new one @chromium", { tag: "@alone" }, async ({ lab, page }) => {
   await grown(lab);
   await expect

@@ -132,11 +132,9 @@ test("a page that restores a stored run waits for the rest and requests it once"
   await lab.open();
   await lab.command("play").click();
   await lab.submit("set x 1");
-  // The page restores the run during startup, so read the stored value before that.
-  await page.addInitScript(() => Object.assign(globalThis, { kept: location.protocol.startsWith("http") && localStorage.getItem("raftarium.run") }));
+  await expect.poll(() => page.evaluate(() => localStorage.getItem("raftarium.run"))).toBeTruthy();
   await page.reload();
-  await expect(lab.nodes().first()).toBeVisible();
-  expect(await page.evaluate(() => (globalThis as unknown as { kept: string | null }).kept)).toBeTruthy();
+  await expect(page.locator("[data-notice]")).toContainText("Your last run is open again");
   expect(await asked(page)).toEqual(["fetch"]);
 });
 

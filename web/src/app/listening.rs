@@ -7,7 +7,6 @@ use crate::browser::{self, crash, files, saved_runs};
 use crate::features::menu::state::{self as menu, VERSION_EVENT};
 use crate::features::request::Request;
 use crate::features::share::import;
-use crate::features::{autosave, runs};
 use crate::ui::blur;
 use web_sys::{DragEvent, Event, KeyboardEvent};
 use yew::prelude::*;
@@ -46,14 +45,13 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
         on(&window, "beforeprint", || Msg::Window(WindowEvent::Prints(true))),
         on(&window, "afterprint", || Msg::Window(WindowEvent::Prints(false))),
     ]);
-    let leaves = link.callback(|_: Event| Msg::Runs(runs::Msg::Autosave(autosave::Msg::Leave)));
-    others.push(Listener::new(&window, "pagehide", move |event| {
-        // On a busy machine, the page ends before it handles the message. The next visit would then assume that
-        // the run has crashed the page.
-        if !crash::is_dead() {
+    let app = link.clone();
+    others.push(Listener::new(&window, "pagehide", move |_| {
+        // A message would be too late: on a busy page, yew delivers it only after the page has ended.
+        if let Some(app) = app.get_component().filter(|_| !crash::is_dead()) {
             saved_runs::set_trial(false);
+            app.runs.save_before_leaving(&app.lab);
         }
-        leaves.emit(event);
     }));
     if let Some(document) = window.document() {
         others.push(on(&document, "visibilitychange", || {

@@ -20,8 +20,6 @@ const TRIAL_MILLIS: i32 = 1_500;
 pub enum Msg {
     /// Save the current run.
     Write,
-    /// Save the current run, because the page may be about to close.
-    Leave,
     /// Allow the next visit to restore the run, because it has not crashed the page.
     Survived,
     /// Open a recent run, identified by its start time.
@@ -103,7 +101,7 @@ impl Autosave {
                 saved_runs::save_recent(&write_recent(&list));
             }
             Msg::ForgetAll => saved_runs::save_recent(""),
-            Msg::Leave | Msg::Open(_) => {}
+            Msg::Open(_) => {}
         }
     }
 
@@ -142,8 +140,18 @@ impl Autosave {
     /// Saves the current run. Returns `true` if there is a new notice to show.
     pub fn save(&mut self, lab: &mut Lab) -> bool {
         // Until the run from the last visit is restored, its saved copy must not be overwritten.
-        if self.last.is_some() || !lab.is_worth_keeping() || lab.cluster().is_real() {
-            return false;
+        let has_failed = self.last.is_none() && !self.write(lab);
+        let tells = has_failed && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
+        if tells {
+            lab.tell(branches_texts::NOT_KEPT, Some(Command::Save));
+        }
+        tells
+    }
+
+    /// Returns `false` if the run is worth keeping and could not be stored.
+    pub fn write(&self, lab: &Lab) -> bool {
+        if !lab.is_worth_keeping() || lab.cluster().is_real() {
+            return true;
         }
         let own = self.own.unwrap_or(self.begun);
         let text = lab.to_saved(own, &browser::query());
@@ -153,11 +161,7 @@ impl Autosave {
             remember(&mut list, run);
             saved_runs::save_recent(&write_recent(&list));
         }
-        let tells = !done && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
-        if tells {
-            lab.tell(branches_texts::NOT_KEPT, Some(Command::Save));
-        }
-        tells
+        done
     }
 
     /// Returns the run from the last visit and its event. If the page crashes from now on, the next visit

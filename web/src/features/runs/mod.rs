@@ -96,10 +96,6 @@ impl Runs {
         self.autosave.update(msg);
         match msg {
             autosave::Msg::Write => Reply::render_if(self.save(lab)),
-            autosave::Msg::Leave => {
-                self.save(lab);
-                Reply::NOTHING
-            }
             autosave::Msg::Survived => Reply::NOTHING,
             autosave::Msg::Forget(_) | autosave::Msg::ForgetAll => Reply::RENDER,
             autosave::Msg::Open(begun) => {
@@ -125,6 +121,14 @@ impl Runs {
             self.autosave.forget_last();
         }
         !self.opening.has_only_opened(lab) && self.autosave.save(lab)
+    }
+
+    /// Saves the current run, because the page is about to close.
+    pub fn save_before_leaving(&self, lab: &Lab) {
+        let waits_for_last = self.autosave.has_last() && (self.is_loading() || lab.visits());
+        if self.autosave.enabled && !self.starting && !waits_for_last && !self.opening.has_only_opened(lab) {
+            self.autosave.write(lab);
+        }
     }
 
     /// Saves the current run to the list of recent runs. Must be called before another run replaces it.
