@@ -194,7 +194,12 @@ export class Lab {
         for (let step = 0; step < 1000; step++) {
           if (document.querySelector(there) && !(gone && document.querySelector(gone))) return true;
           document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
-          await new Promise((done) => setTimeout(done));
+          // After 16 ms of work, yew continues in a later task. So it has handled the key only once a task was shorter.
+          for (let tasks = 0, took = Infinity; took >= 15 && tasks < 50; tasks++) {
+            const begin = performance.now();
+            await new Promise((done) => setTimeout(done));
+            took = performance.now() - begin;
+          }
         }
         return false;
       },
