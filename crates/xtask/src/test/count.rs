@@ -1,6 +1,8 @@
 //! Counts tests in the output of test runners: `test result:` of cargo and wasm-bindgen, `Summary` of
 //! nextest, and `N passed` of Playwright.
 
+use std::collections::BTreeMap;
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Count {
     pub(super) passed: u64,
@@ -29,12 +31,42 @@ impl Count {
     }
 }
 
-/// Returns the names of the failed tests in `text`.
+/// The number of lines that tell why a test has failed, and their length.
+const REASON_LINES: usize = 5;
+const LINE_MAX: usize = 200;
+
+/// Returns the names of the failed tests in `text`, each followed by the first lines of its error.
 pub(super) fn failed_tests(text: &str) -> Vec<String> {
-    let mut names: Vec<String> = text.lines().filter_map(failed_test).map(str::to_owned).collect();
-    names.sort();
-    names.dedup();
-    names
+    let lines: Vec<_> = text
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .collect();
+    let mut tests = BTreeMap::<&str, String>::new();
+    for (number, line) in lines.iter().enumerate() {
+        let Some(name) = failed_test(line) else { continue };
+        let output = lines[number + 1..]
+            .iter()
+            .take_while(|line| failed_test(line).is_none());
+        let error = output.skip_while(|line| !line.contains("panicked at") && !is_playwrights_error(line));
+        let reason = tests.entry(name).or_default();
+        if reason.is_empty() {
+            for line in error
+                .take_while(|line| !line.starts_with("stack backtrace"))
+                .take(REASON_LINES)
+            {
+                reason.extend("\n    ".chars().chain(line.chars().take(LINE_MAX)));
+            }
+        }
+    }
+    tests
+        .into_iter()
+        .map(|(name, reason)| name.to_owned() + &reason)
+        .collect()
+}
+
+fn is_playwrights_error(line: &str) -> bool {
+    line.starts_with("Error: ") || line.starts_with("Test timeout")
 }
 
 fn failed_test(line: &str) -> Option<&str> {
@@ -89,6 +121,8 @@ mod tests {
     #[test]
     fn failed_tests_are_named_for_every_test_runner() {
         let text = "---- a::native stdout ----\n\
+                    thread 'a' panicked at a.rs:1\n\
+                    stack backtrace:\n\
                     ---- b::wasm output ----\n\
                     test c::good ... ok\n\
                     FAIL [   0.010s] ( 3/17) d::core fails\n\
@@ -96,13 +130,14 @@ mod tests {
                     SIGABRT [   1.000s] e::core aborts\n\
                     PASS [   0.010s] f::core passes\n\
                     1) g.spec.ts:3:1 › a title ─────\n\
+                    Error: too slow\n\
                     2) a list in some output\n";
         let expected = [
-            "a::native",
+            "a::native\n    thread 'a' panicked at a.rs:1",
             "b::wasm",
             "d::core fails",
             "e::core aborts",
-            "g.spec.ts:3:1 › a title",
+            "g.spec.ts:3:1 › a title\n    Error: too slow\n    2) a list in some output",
         ];
         assert_eq!(failed_tests(text), expected);
     }
