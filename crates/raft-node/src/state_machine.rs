@@ -44,7 +44,7 @@ pub trait StateMachine: Send + 'static {
     /// The data cannot be read. The node then stops.
     fn restore(&mut self, data: &mut dyn Read) -> io::Result<()>;
 
-    /// Returns a command in words, for the page and for the reports of the simulation.
+    /// Returns a command in words, for the failures that the simulation reports and shows in the page.
     #[must_use]
     fn describe(_command: &[u8]) -> Option<String>
     where

@@ -92,7 +92,15 @@ fn assert_found(bug: Bug, kind: &str, text: &str, commands_max: usize) {
     let file = failure.incident.as_ref().unwrap();
     let incident = Incident::decode(&std::fs::read(file).unwrap()).unwrap();
     std::fs::remove_file(file).unwrap();
-    assert!(!incident.pieces.is_empty());
+    let words = [failure.commands[0].as_bytes(), b"\0"].concat();
+    let mut steps = incident
+        .pieces
+        .iter()
+        .flat_map(|piece| piece.steps.windows(words.len()));
+    assert!(
+        steps.any(|bytes| bytes == words),
+        "the page shows commands in words"
+    );
     assert_eq!(failure.kind, kind);
     assert!(failure.to_string().contains(text));
     assert!(

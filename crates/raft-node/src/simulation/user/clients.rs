@@ -3,7 +3,7 @@
 use crate::simulation::cluster::{Cluster, Disk};
 use crate::simulation::random::Random;
 use crate::simulation::user::Setup;
-use crate::simulation::user::failure::words;
+use crate::simulation::user::failure::{with_words, words};
 use crate::simulation::user::observed::{Checks, Observed, Records};
 use crate::simulation::workload::Workload;
 use crate::simulation::{finding, operator};
@@ -116,7 +116,9 @@ impl<M: StateMachine> Client<M> {
         let (script, mut session) = (&self.cluster.workload, None);
         while let Some(command) = script.next_command() {
             if self.random.percent(50) {
-                let answer = self.repeat(false, |node| node.submit(command)).await;
+                let answer = self
+                    .repeat(false, |node| node.submit(&with_words::<M>(command)))
+                    .await;
                 self.check(command, answer);
             } else {
                 self.submit_in_session(&mut session, command).await;
@@ -146,7 +148,7 @@ impl<M: StateMachine> Client<M> {
             client: *client,
             serial: *serial,
             acknowledged: *serial,
-            command,
+            command: &with_words::<M>(command),
         };
         // A real client may have lost the first answer.
         for _ in 0..self.random.between(1..=2) {

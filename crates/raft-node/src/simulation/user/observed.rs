@@ -3,7 +3,7 @@
 use crate::simulation::cluster::Database;
 use crate::simulation::finding;
 use crate::simulation::random::Random;
-use crate::simulation::user::failure::words;
+use crate::simulation::user::failure::{without_words, words};
 use crate::testing::shortened;
 use crate::{Command, Configuration, Frozen, Index, NodeId, StateMachine};
 use std::any::Any;
@@ -147,6 +147,12 @@ impl<M: StateMachine> StateMachine for Observed<M> {
     }
 
     fn apply_all(&mut self, commands: &[Command<'_>]) -> io::Result<Vec<Vec<u8>>> {
+        let commands: &Vec<_> = &(commands.iter())
+            .map(|command| Command {
+                bytes: without_words(command.bytes),
+                ..*command
+            })
+            .collect();
         for command in commands {
             let mut records = self.records.lock();
             records

@@ -1,7 +1,8 @@
-//! Commands of a real key-value store, translated for display. `raft-node` defines their encoding.
+//! Commands of real nodes, translated for display. `raft-node` defines their encoding.
 
 use crate::cluster::view::StoreEntry;
 use crate::kv::Command;
+use raft::sessions::Request;
 
 /// The first byte of a log entry that contains a client's request. Also the first byte of a request that is a
 /// single command.
@@ -68,13 +69,34 @@ pub(super) fn text(entry: &[u8]) -> Option<String> {
     if let Some(command) = command(entry) {
         return Some(command.to_string());
     }
-    let words = words(entry)?;
-    let words: Vec<_> = words.iter().map(|word| word.escape_ascii().to_string()).collect();
-    let text = words.join(" ");
+    let text = match words(entry) {
+        Some(words) => {
+            let words: Vec<_> = words.iter().map(|word| word.escape_ascii().to_string()).collect();
+            words.join(" ")
+        }
+        None => plain_text(entry)?.replace(char::is_whitespace, " "),
+    };
     Some(match text.char_indices().nth(SHOWN_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text,
     })
+}
+
+/// The command of another state machine than the store, if it is text up to its end or its first zero byte.
+fn plain_text(entry: &[u8]) -> Option<&str> {
+    let command = match body(entry)? {
+        (RUN, command) => command,
+        (SESSION, request) => match Request::decode(request).ok()? {
+            Request::Command { command, .. } => command,
+            _ => return None,
+        },
+        _ => return None,
+    };
+    let text = std::str::from_utf8(command.split(|byte| *byte == 0).next()?).ok()?;
+    let is_readable = |letter: char| !letter.is_control() || letter.is_ascii_whitespace();
+    // Many binary numbers begin with one readable byte and a zero.
+    let is_long_enough = text.len() == command.len() || text.len() > 2;
+    (is_long_enough && !text.trim().is_empty() && text.chars().all(is_readable)).then_some(text)
 }
 
 /// Returns what a log entry of a real node contains. `None` if the entry is invalid or from a later version.
@@ -82,6 +104,7 @@ pub(in crate::cluster) fn store_entry(entry: &[u8]) -> Option<StoreEntry> {
     Some(match *entry.first()? {
         0 if entry.iter().all(|byte| *byte == 0) => StoreEntry::Hidden,
         _ if !is_real(entry) => return None,
+        _ if plain_text(entry).is_some() => StoreEntry::Command(text(entry)?),
         RUN => {
             let mut request = request(entry)?;
             match skip_id(&mut request)? {
@@ -102,15 +125,17 @@ pub(in crate::cluster) fn store_entry(entry: &[u8]) -> Option<StoreEntry> {
 /// Returns the request in a log entry, without the header that the node writes before it. If the same request
 /// is submitted again, only the header changes. `None` if the entry contains no request.
 pub(super) fn request(entry: &[u8]) -> Option<&[u8]> {
-    let mut rest = entry;
-    if byte(&mut rest)? != RUN {
-        return None;
-    }
+    body(entry).and_then(|(kind, body)| (kind == RUN).then_some(body))
+}
+
+/// Returns the kind of a log entry, and what follows its header.
+fn body(mut rest: &[u8]) -> Option<(u8, &[u8])> {
+    let kind = byte(&mut rest)?;
     // Skip the time, the node, its number of starts, and the number of the request.
     for _ in 0..4 {
         number(&mut rest)?;
     }
-    Some(rest)
+    Some((kind, rest))
 }
 
 /// Removes the id and the first byte of a request. Returns that byte.
@@ -186,11 +211,23 @@ mod tests {
             (b"\x04", Some(StoreEntry::Time)),
             (b"\x05\x01\x09", Some(StoreEntry::Comparison)),
             (b"\x09", None),
+            (b"DELETE\nFROM seats", text("DELETE FROM seats")),
+            (b"free a seat\0\xff\x01", text("free a seat")),
+            (b"A\0\0\0", None),
         ] {
             assert_eq!(store_entry(&entry(request)), name, "{request:?}");
         }
         assert_eq!(store_entry(&[0; 22]), Some(StoreEntry::Hidden));
         assert_eq!(store_entry(b"\x01\x00\x01"), None);
+        let in_session = raft::sessions::Request::Command {
+            client: raft::ClientId(1),
+            serial: raft::Serial(1),
+            acknowledged: raft::Serial(1),
+            command: b"book 7",
+        };
+        let mut other = entry(&in_session.encode());
+        other[0] = 2;
+        assert_eq!(store_entry(&other), text("book 7"));
         let mut other = entry(b"x");
         for (kind, name) in [
             (2, StoreEntry::Session),
