@@ -149,7 +149,8 @@ impl Members {
     /// Returns the addresses at which a node may be reached: the one that it has announced, then the one in
     /// the settings. They differ if the node has moved. It can announce its new address only when it has a
     /// leader, which must reach it first.
-    pub(crate) fn addresses(&self, node: NodeId) -> Vec<String> {
+    #[must_use]
+    pub fn addresses(&self, node: NodeId) -> Vec<String> {
         let known = self.known();
         let announced = known.members.get(&node).map(|member| &member.address);
         let mut addresses: Vec<_> = announced

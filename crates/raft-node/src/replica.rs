@@ -2,8 +2,10 @@
 //! log entry.
 
 mod commands;
+mod observer;
 mod snapshot;
 
+pub(crate) use observer::Observer;
 pub(crate) use snapshot::has_data;
 
 use crate::announcement::Announcement;
@@ -43,6 +45,7 @@ pub(crate) struct Replica<M> {
     /// The id of this node, and its number of starts. They identify the requests that this node has received
     /// since its start, and must therefore answer.
     own: (NodeId, u64),
+    pub(crate) observer: Observer,
 }
 
 impl<M: StateMachine> Replica<M> {
@@ -62,6 +65,7 @@ impl<M: StateMachine> Replica<M> {
             members,
             last_command: Index::ZERO,
             own,
+            observer: Observer::default(),
         }
     }
 

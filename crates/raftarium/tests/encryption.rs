@@ -254,6 +254,24 @@ fn expired_certificate_is_reported_and_replaced() {
 }
 
 #[test]
+fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
+    let mut cluster = Cluster::of_three("grpc");
+    for file in ["cluster.toml", "foreign.toml"] {
+        cluster.certs(file);
+        let text = fs::read_to_string(cluster.folder.join(file)).unwrap();
+        fs::write(cluster.folder.join(file), format!("transport = \"grpc\"\n{text}")).unwrap();
+    }
+    for (node, file) in [(1, "cluster.toml"), (2, "cluster.toml"), (3, "foreign.toml")] {
+        cluster.start(node, file);
+    }
+    cluster.expect(1, "SET x 5", "+OK");
+    cluster.expect_report(&[1, 2], "the certificate of node 3 is from another authority");
+    cluster.kill(3);
+    cluster.start(3, "cluster.toml");
+    cluster.expect(3, "GET x", "$1\r\n5");
+}
+
+#[test]
 fn encrypted_cluster_can_use_udp() {
     let mut cluster = Cluster::of_three("udp");
     cluster.certs("cluster.toml");

@@ -71,7 +71,13 @@ fn five_node_cluster_has_a_leader_only_while_a_majority_runs() {
 
 #[test]
 fn clients_see_a_linearizable_store_while_nodes_fail() {
-    let folder = Folder::new("faults");
+    for transport in torture::TRANSPORTS {
+        survives_faults(transport);
+    }
+}
+
+fn survives_faults(transport: &str) {
+    let folder = Folder::new(&format!("faults-{transport}"));
     let plan = Plan {
         program: PROGRAM.into(),
         folder: folder.0.clone(),
@@ -81,6 +87,7 @@ fn clients_see_a_linearizable_store_while_nodes_fail() {
             .iter()
             .filter(|fault| ["kill", "kill-all", "pause", "torn-tail"].contains(&fault.name))
             .collect(),
+        transport: Some(transport.to_owned()),
         separate: false,
     };
     assert!(plan.faults.iter().all(|fault| fault.needs == Needs::Nothing));

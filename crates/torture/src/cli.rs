@@ -7,7 +7,7 @@ use std::process::{Command, ExitCode};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use torture::{FAULTS, Plan, Report, run};
+use torture::{FAULTS, Plan, Report, TRANSPORTS, run};
 
 /// Environment variable that `enter_namespaces` sets for the restarted program. If it is set, each node gets
 /// its own network.
@@ -32,6 +32,9 @@ struct Args {
     /// Cause only this fault. Can be repeated.
     #[arg(long, value_name = "FAULT")]
     only: Vec<String>,
+    /// The transport between the nodes [default: chosen by the seed].
+    #[arg(long, value_parser = TRANSPORTS)]
+    transport: Option<String>,
 }
 
 fn list() -> String {
@@ -112,6 +115,7 @@ fn torture(args: &Args, separate: bool) -> Result<ExitCode, String> {
         seed,
         length: Duration::from_secs(args.seconds),
         faults,
+        transport: args.transport.clone(),
         separate,
     };
     if plan.folder.exists() {

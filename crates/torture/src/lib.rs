@@ -17,4 +17,4 @@ mod scene;
 pub use cluster::{Address, Cluster, LIMIT};
 pub use faults::{FAULTS, Fault, Needs};
 pub use redis::{Redis, Reply};
-pub use scene::{Plan, Report, Row, run};
+pub use scene::{Plan, Report, Row, TRANSPORTS, run};

@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 const WRITES_AFTER: u64 = 50;
 /// Maximum number of keys from earlier rounds that are read again after each round.
 const OLD_KEYS: usize = 20;
+pub const TRANSPORTS: [&str; 4] = ["tcp", "udp", "grpc", "zeromq"];
 const CLIENTS: u32 = 6;
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 
@@ -30,6 +31,8 @@ pub struct Plan {
     pub length: Duration,
     /// The faults to choose from.
     pub faults: Vec<&'static Fault>,
+    /// The value of `transport` in the cluster's config. `None` lets the seed choose one of [`TRANSPORTS`].
+    pub transport: Option<String>,
     /// True if each node gets its own network. Some faults need this.
     pub separate: bool,
 }
@@ -82,7 +85,8 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
     let begun = Instant::now();
     let mut random = Rng::with_seed(plan.seed);
     let nodes = if random.u32(..4) == 0 { 5 } else { 3 };
-    let transport = if random.u32(..3) == 0 { "udp" } else { "tcp" };
+    let transport = TRANSPORTS[random.usize(..TRANSPORTS.len())];
+    let transport = plan.transport.as_deref().unwrap_or(transport);
     say(&format!("{nodes} nodes, {transport}"));
     let settings = format!("transport = \"{transport}\"\n");
     let mut cluster =

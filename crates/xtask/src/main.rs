@@ -135,7 +135,7 @@ const COMMANDS: &[Command] = &[
     },
     Command {
         name: "torture",
-        takes: "[--seconds N] [--seed N] [--only FAULT]...",
+        takes: "[--seconds N] [--seed N] [--only FAULT]... [--transport NAME]",
         help: "hurt real nodes under load, and check what their clients saw",
         call: torture::run,
     },

@@ -9,7 +9,7 @@ use crate::{root, shell, tools};
 
 pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let mut given = Vec::new();
-    for flag in ["--seconds", "--seed", "--only"] {
+    for flag in ["--seconds", "--seed", "--only", "--transport"] {
         let values = args.values(flag)?;
         given.extend(values.into_iter().map(|value| format!("{flag}={value}")));
     }

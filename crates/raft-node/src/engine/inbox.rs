@@ -24,6 +24,8 @@ pub struct Inbox {
     pub(crate) members: Members,
     pub(crate) own: Own,
     pub(crate) election_timeout: Duration,
+    #[cfg(feature = "zeromq")]
+    pub(crate) observer: crate::replica::Observer,
 }
 
 /// Identity of this node, which it sends when it connects to another node.
@@ -57,6 +59,18 @@ impl Inbox {
         self.message_and(envelope, Disk::wake);
     }
 
+    /// Like [`Inbox::message`], for async code: instead of blocking, it returns the message. Try again a
+    /// millisecond later.
+    #[must_use = "a returned message was not delivered"]
+    pub fn try_message(&self, envelope: Envelope) -> Option<Envelope> {
+        let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
+        if !self.backpressure.try_take(bytes) {
+            return Some(envelope);
+        }
+        self.handle(envelope, bytes, Disk::wake);
+        None
+    }
+
     /// Like [`Inbox::message`], but writes the entries in the message on this thread, if no other thread uses
     /// the disk.
     pub(crate) fn message_with_entries(&self, envelope: Envelope) {
@@ -66,6 +80,10 @@ impl Inbox {
     fn message_and(&self, envelope: Envelope, write: fn(&Disk)) {
         let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
         self.backpressure.take(bytes);
+        self.handle(envelope, bytes, write);
+    }
+
+    fn handle(&self, envelope: Envelope, bytes: usize, write: fn(&Disk)) {
         let handled = self.events.handle_and(Event::Message(envelope, bytes), write);
         if handled.is_err() {
             self.backpressure.give_back(bytes);
@@ -81,18 +99,31 @@ impl Inbox {
     /// Starts receiving the snapshot that a message announces. Write its data to the returned [`Incoming`].
     ///
     /// # Errors
-    /// The message has no snapshot, or the disk cannot store it.
+    /// The message has no snapshot, is for another node, or the disk cannot store it.
     pub fn snapshot(&self, envelope: &Envelope) -> io::Result<Incoming> {
         let Message::InstallSnapshot(snapshot) = &envelope.message else {
-            return Err(io::Error::new(
-                io::ErrorKind::InvalidData,
-                "the message names no snapshot",
-            ));
+            return Err(invalid("the message names no snapshot"));
         };
+        if (envelope.to, envelope.cluster) != (self.own.node, self.own.cluster) {
+            return Err(invalid("the snapshot is for another node or cluster"));
+        }
         let writer = self.storage.create_snapshot(snapshot, Origin::Received);
         Ok(Incoming {
             writer: writer.map_err(io::Error::other)?,
             inbox: self.clone(),
+            left: None,
+        })
+    }
+
+    /// Like [`Inbox::snapshot`], but the result accepts only data with exactly this length, so that a snapshot
+    /// from a broken connection is never saved.
+    ///
+    /// # Errors
+    /// See [`Inbox::snapshot`].
+    pub fn snapshot_of_length(&self, envelope: &Envelope, length: u64) -> io::Result<Incoming> {
+        Ok(Incoming {
+            left: Some(length),
+            ..self.snapshot(envelope)?
         })
     }
 
@@ -115,6 +146,10 @@ impl Inbox {
     }
 }
 
+fn invalid(text: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, text)
+}
+
 fn entry_bytes(message: &Message) -> usize {
     match message {
         Message::AppendEntries { entries, .. } => usize::try_from(entries.bytes()).unwrap_or(usize::MAX),
@@ -127,14 +162,19 @@ fn entry_bytes(message: &Message) -> usize {
 pub struct Incoming {
     writer: Box<dyn SnapshotWriter>,
     inbox: Inbox,
+    /// The number of bytes that are still missing, if the length is known.
+    left: Option<u64>,
 }
 
 impl Incoming {
     /// Saves the data, then passes the message to the node.
     ///
     /// # Errors
-    /// The data could not be saved.
+    /// The data is incomplete, or could not be saved.
     pub fn finish(self, envelope: Envelope) -> io::Result<()> {
+        if self.left.is_some_and(|left| left > 0) {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
         self.writer.finish().map_err(io::Error::other)?;
         self.inbox.message(envelope);
         Ok(())
@@ -143,7 +183,12 @@ impl Incoming {
 
 impl io::Write for Incoming {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.writer.write(bytes)
+        if self.left.is_some_and(|left| left < bytes.len() as u64) {
+            return Err(invalid("the snapshot is longer than announced"));
+        }
+        let written = self.writer.write(bytes)?;
+        self.left = self.left.map(|left| left - written as u64);
+        Ok(written)
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -163,6 +208,15 @@ impl Backpressure {
             .wait_while(taken, |taken| *taken > BYTES_MAX)
             .unwrap_or_else(PoisonError::into_inner);
         *taken = taken.saturating_add(bytes);
+    }
+
+    fn try_take(&self, bytes: usize) -> bool {
+        let mut taken = self.0.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let has_room = *taken <= BYTES_MAX;
+        if has_room {
+            *taken = taken.saturating_add(bytes);
+        }
+        has_room
     }
 
     pub(crate) fn give_back(&self, bytes: usize) {

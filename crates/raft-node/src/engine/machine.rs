@@ -157,7 +157,11 @@ impl<M: StateMachine> Machine<M> {
         };
         self.bytes = 0;
         let restored = self.replica.restore(&mut reader);
-        restored.map(drop).map_err(|error| error.to_string())
+        let restored = restored.map_err(|error| error.to_string())?;
+        self.replica
+            .observer
+            .skipped_to(restored.max(reader.snapshot.last.index));
+        Ok(())
     }
 
     fn freeze_if_due(&mut self) -> Result<(), String> {

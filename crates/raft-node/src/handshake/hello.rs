@@ -45,6 +45,9 @@ pub(super) struct Hello {
     /// Asks the leader for the next step that makes this node a voter.
     #[prost(uint32, optional, tag = "12")]
     pub(super) add: Option<u32>,
+    /// The sender's address in its own settings. A node that has moved cannot announce it until it is reached.
+    #[prost(string, tag = "13")]
+    pub(super) address: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -111,6 +114,7 @@ impl Hello {
             cluster_version: members.version(),
             is_removed: members.is_removed(to),
             add: None,
+            address: members.configured_address(own.node),
         }
     }
 

@@ -196,6 +196,7 @@ impl Peers {
             Ok(()) => {
                 (peer.accepted, peer.is_heard) = (Some(hello.own), true);
                 peer.reading = Some((Duration::from_millis(hello.time_ms), now));
+                self.members.set_configured_address(from, &hello.address);
                 self.compare_clocks(configuration);
                 None
             }

@@ -63,6 +63,9 @@ impl<M: StateMachine> Node<M> {
         replica.understands = own.version;
         replica.founders = Some(options.configuration()?);
         let (applied, restored) = load(&mut replica, &*storage, &stored)?;
+        (replica.observer).skipped_to(applied.max(replica.skips_upto.unwrap_or_default()));
+        #[cfg(feature = "zeromq")]
+        let observer = replica.observer.clone();
         let protocol = recover(options, config.clone(), stored)?;
         check_durable_machine(replica.skips_upto, protocol.log().last().index.max(restored))?;
         members.set_on_disk(protocol.log().last().index);
@@ -149,6 +152,8 @@ impl<M: StateMachine> Node<M> {
             members: members.clone(),
             own,
             election_timeout: Duration::from_micros(config.election_timeout_min.as_micros()),
+            #[cfg(feature = "zeromq")]
+            observer,
         })?;
         let (ended, transport) = (
             Arc::new(OnceLock::new()),

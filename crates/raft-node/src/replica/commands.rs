@@ -1,6 +1,6 @@
 //! Passes commands to the state machine: in batches if it is durable, and once for each session's serial number.
 
-use crate::replica::{Applied, Replica};
+use crate::replica::{Applied, Observer, Replica};
 use crate::{Command, RequestError, StateMachine};
 use raft::sessions::{Limits, Outcome, Request as SessionRequest};
 use raft::{ClientId, Serial};
@@ -82,7 +82,7 @@ impl<M: StateMachine> Replica<M> {
                 self.lost_answers.extend(session);
                 return Vec::new();
             }
-            let answers = apply_all(machine, &[Command { bytes, ..entry }]);
+            let answers = apply_all(machine, &[Command { bytes, ..entry }], &mut self.observer);
             let mut answers = answers.map_err(|error| failure = Some(error)).unwrap_or_default();
             answers.pop().unwrap_or_default()
         });
@@ -134,7 +134,7 @@ impl<M: StateMachine> Replica<M> {
         if batch.commands.is_empty() {
             return Ok(());
         }
-        let answers = apply_all(&mut self.machine, &batch.commands)?;
+        let answers = apply_all(&mut self.machine, &batch.commands, &mut self.observer)?;
         let commands = batch.commands.drain(..).zip(batch.senders.drain(..));
         for ((command, (number, session)), answer) in commands.zip(answers) {
             if let Some((client, serial)) = session {
@@ -154,7 +154,11 @@ impl<M: StateMachine> Replica<M> {
     }
 }
 
-fn apply_all(machine: &mut impl StateMachine, commands: &[Command<'_>]) -> Result<Vec<Vec<u8>>, String> {
+fn apply_all(
+    machine: &mut impl StateMachine,
+    commands: &[Command<'_>],
+    observer: &mut Observer,
+) -> Result<Vec<Vec<u8>>, String> {
     let answers = machine.apply_all(commands).map_err(|error| error.to_string())?;
     if answers.len() != commands.len() {
         let (answers, commands) = (answers.len(), commands.len());
@@ -162,6 +166,7 @@ fn apply_all(machine: &mut impl StateMachine, commands: &[Command<'_>]) -> Resul
             "`apply_all` returned {answers} answers for {commands} commands"
         ));
     }
+    commands.iter().for_each(|command| observer.applied(command));
     Ok(answers)
 }
 

@@ -16,7 +16,8 @@ const ENTRY_OVERHEAD: usize = 128;
 /// Checks a transport with a cluster of three real nodes, which takes some seconds.
 ///
 /// `make(node, address)` returns a transport for that node, and the address at which the others reach it. For a
-/// restart, `address` is the one that it returned before. Otherwise it is `None`: choose a free one.
+/// restart, `address` is the one that it returned before. Otherwise it is `None`: choose a free one. The transport
+/// must look addresses up with [`Members::addresses`](crate::Members::addresses), because a node moves.
 ///
 /// # Errors
 /// The first rule that is broken.
@@ -29,10 +30,6 @@ pub fn check_transport<T: Transport>(
         cluster.addresses.insert(id, address);
         (id, transport)
     });
-    let mut restart = |cluster: &mut Cluster, id| {
-        let (transport, _) = make(id, Some(&cluster.addresses[&id]));
-        cluster.start(id, transport)
-    };
     let last = NODES[2];
     rule("messages arrive", || {
         for (id, transport) in transports {
@@ -55,7 +52,14 @@ pub fn check_transport<T: Transport>(
         Ok(())
     })?;
     rule("a restarted node is reached, and gets a snapshot", || {
-        restart(&mut cluster, last)?;
+        cluster.start(last, make(last, Some(&cluster.addresses[&last])).0)?;
+        cluster.write(last, 10)
+    })?;
+    rule("a node is found after it has moved", || {
+        cluster.stop(last);
+        let (transport, address) = make(last, None);
+        cluster.addresses.insert(last, address);
+        cluster.start(last, transport)?;
         cluster.write(last, 10)
     })?;
     rule("a node with a wiped disk learns of it", || {
@@ -63,7 +67,7 @@ pub fn check_transport<T: Transport>(
         wait_for("the announcement", || cluster.nodes.values().all(knows_disk))?;
         cluster.stop(last);
         cluster.disks.remove(&last);
-        restart(&mut cluster, last)?;
+        cluster.start(last, make(last, Some(&cluster.addresses[&last])).0)?;
         wait_for("the node to halt", || {
             matches!(cluster.nodes[&last].ended(), Some(Ended::Halted(_)))
         })?;

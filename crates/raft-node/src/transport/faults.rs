@@ -50,6 +50,8 @@ fn inbox(node: u32, members: &Members) -> (Inbox, Receiver<Event>) {
         members: members.clone(),
         own,
         election_timeout: ELECTION_TIMEOUT,
+        #[cfg(feature = "zeromq")]
+        observer: crate::replica::Observer::default(),
     };
     (inbox, received)
 }

@@ -2,27 +2,47 @@
 
 #[cfg(all(test, feature = "tls"))]
 mod faults;
+#[cfg(feature = "grpc")]
+mod grpc;
 mod local;
+#[cfg(any(feature = "grpc", feature = "zeromq"))]
+mod rpc;
 mod tcp;
 #[cfg(feature = "tls")]
 mod udp;
+mod warnings;
+#[cfg(feature = "zeromq")]
+mod zeromq;
 
 pub use crate::engine::inbox::{Inbox, Incoming};
+#[cfg(feature = "grpc")]
+pub use grpc::Grpc;
 pub use local::Local;
 pub use tcp::Tcp;
 #[cfg(feature = "tls")]
 pub use tcp::{Tls, certificate_end, certificate_name};
 #[cfg(feature = "tls")]
 pub use udp::Udp;
+#[cfg(feature = "zeromq")]
+pub use zeromq::ZeroMq;
 
-use raft::Envelope;
+use crate::handshake::is_hello;
+use raft::{Envelope, Message};
 use std::io::{self, Read};
 use thiserror::Error;
+
+/// The maximum length of a message: one entry of the maximum size, and some room for the other fields.
+const MESSAGE_BYTES_MAX: usize = (1 << 30) + (1 << 20);
+/// The maximum size of the messages that wait for a connection. Further ones are dropped, and Raft sends them again.
+const QUEUE_BYTES_MAX: u64 = 64 << 20;
+/// The maximum number of connections on a transport's port.
+const CONNECTIONS_MAX: usize = 1_000;
 
 /// Carries messages between nodes. It may lose, delay, repeat and reorder them.
 ///
 /// It only moves envelopes. The nodes check each other for wiped disks, removed members and old versions with
-/// messages of their own, which look like any other to the transport.
+/// messages of their own, which look like any other to the transport. [`Members::addresses`](crate::Members::addresses)
+/// tells where a node is.
 pub trait Transport: Send + Sync + 'static {
     /// Starts to receive messages, and passes them to `inbox`. Called once, before any message is sent.
     ///
@@ -59,4 +79,34 @@ pub enum TransportError {
     /// The settings are invalid. The text explains how to fix them.
     #[error("{0}")]
     Settings(String),
+}
+
+impl TransportError {
+    fn listen(address: &str) -> impl FnOnce(io::Error) -> Self {
+        move |error| Self::Listen {
+            address: address.to_owned(),
+            error,
+        }
+    }
+
+    fn started_twice() -> Self {
+        Self::Settings("a transport can start only once".to_owned())
+    }
+}
+
+/// Returns whether a message may be large, and so needs another connection than votes and heartbeats.
+fn is_bulk(envelope: &Envelope) -> bool {
+    matches!(
+        envelope.message,
+        Message::AppendEntries { .. } | Message::Propose { .. }
+    ) && !is_hello(envelope)
+}
+
+/// Returns the approximate memory use of a message in bytes.
+fn weight(envelope: &Envelope) -> u64 {
+    128 + match &envelope.message {
+        Message::AppendEntries { entries, .. } => entries.bytes() + entries.len() * raft::Config::ENTRY_BYTES,
+        Message::Propose { command, .. } => command.len() as u64,
+        _ => 0,
+    }
 }

@@ -5,7 +5,7 @@ use raft::{ClusterId, Entries, Envelope, Index, Snapshot, Write};
 use raft_node::kv::{KeyValue, Request};
 use raft_node::storage::{Memory, Origin, Segments, SnapshotReader, SnapshotWriter, StorageError, Stored};
 use raft_node::testing::{check_state_machine, check_storage, check_transport};
-use raft_node::transport::{Inbox, Local, Tcp, TransportError, Udp};
+use raft_node::transport::{Grpc, Inbox, Local, Tcp, TransportError, Udp, ZeroMq};
 use raft_node::{NodeId, Storage, Transport};
 use std::collections::HashMap;
 use std::io::{self, Read};
@@ -99,6 +99,35 @@ fn udp_conforms() {
     };
     // The UDP port of a free TCP port may be in use.
     check_transport(|node, address| crate::eventually(|| udp(node, address))).unwrap();
+}
+
+#[test]
+fn grpc_conforms() {
+    check_transport(|_, address| {
+        let grpc = Grpc::listen(address.unwrap_or("127.0.0.1:0")).unwrap();
+        let address = grpc.address().to_string();
+        (grpc, address)
+    })
+    .unwrap();
+}
+
+#[test]
+fn zeromq_conforms() {
+    check_transport(|_, address| {
+        let zeromq = ZeroMq::listen(address.unwrap_or("127.0.0.1:0")).unwrap();
+        let address = zeromq.address().to_string();
+        (zeromq, address)
+    })
+    .unwrap();
+}
+
+#[test]
+fn transports_with_a_runtime_can_be_used_inside_another_one() {
+    let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+    runtime.block_on(async {
+        crate::start(NodeId(1), Memory::new(), Grpc::listen("127.0.0.1:0").unwrap());
+        crate::start(NodeId(1), Memory::new(), ZeroMq::listen("127.0.0.1:0").unwrap());
+    });
 }
 
 /// Sends only the first half of a snapshot.

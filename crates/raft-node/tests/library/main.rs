@@ -3,6 +3,7 @@
 mod conformance;
 mod durable;
 mod events;
+mod fan_out;
 #[cfg(feature = "server")]
 mod monitor;
 mod simulation;

@@ -110,9 +110,16 @@ fn page_port(config: &Config) -> u16 {
 fn check_ports(config: &Config) -> Result<(), Error> {
     for (node, addresses) in config.numbered() {
         let NodeConfig {
-            raft, redis, http, ..
+            raft,
+            redis,
+            http,
+            fan_out,
+            ..
         } = addresses;
-        for address in [Some(raft), redis.as_ref(), http.as_ref()].into_iter().flatten() {
+        for address in [Some(raft), redis.as_ref(), http.as_ref(), fan_out.as_ref()]
+            .into_iter()
+            .flatten()
+        {
             if let Err(error) = TcpListener::bind(address) {
                 let why = crate::error::reason(&error);
                 return Err(Error::Node(format!(

@@ -71,14 +71,15 @@ pub(crate) struct Config {
     former_data: BTreeMap<u32, PathBuf>,
 }
 
-/// The protocol between the nodes. Nodes with different protocols can communicate, because nodes with UDP
-/// also use TCP.
+/// The protocol between the nodes. Only TCP and UDP can be mixed, because nodes with UDP also use TCP.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Protocol {
     #[default]
     Tcp,
     Udp,
+    Grpc,
+    ZeroMq,
 }
 
 impl Protocol {
@@ -103,6 +104,9 @@ pub(crate) struct NodeConfig {
     /// Address for HTTP clients. Without one, the node accepts no HTTP clients.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) http: Option<String>,
+    /// Address at which ZeroMQ subscribers get all commands, without a password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) fan_out: Option<String>,
     /// Host on which the node listens, such as `0.0.0.0` in a container. By default the hosts of its
     /// addresses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -139,6 +143,7 @@ impl Config {
                 redis: Some(at(0)?),
                 http: Some(at(step)?),
                 raft: at(2 * step)?,
+                fan_out: None,
                 listen: None,
                 joins: false,
             };

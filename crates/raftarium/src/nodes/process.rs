@@ -5,11 +5,12 @@ use crate::interrupt::Stop;
 use crate::nodes::config::{Config, NodeConfig, Protocol};
 use crate::nodes::{certificate_files, client_tls, logger};
 use crate::output::date::Date;
+use raft_node::kv::KeyValue;
 use raft_node::raft::RecoverError;
 use raft_node::server::{Feed, Server, Settings};
 use raft_node::storage::{Segments, StorageError};
-use raft_node::transport::{Tcp, Udp};
-use raft_node::{Ended, Node, NodeId, StartError};
+use raft_node::transport::{Grpc, Tcp, Tls, TransportError, Udp, ZeroMq};
+use raft_node::{Ended, Node, NodeId, Options, StartError, Transport};
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::sync::mpsc::RecvTimeoutError;
@@ -23,12 +24,8 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
     logger::start(node, config.debug);
     log_start(config, node, addresses);
     let options = config.options(node);
-    let address = addresses.bound(&addresses.raft);
-    let tcp = match certificate_files::read(config, node)? {
-        Some(tls) => Tcp::listen_encrypted(&address, tls),
-        None => Tcp::listen(&address),
-    };
-    let tcp = tcp.map_err(|error| start_error(error.into()))?;
+    let tls = certificate_files::read(config, node)?;
+    let start = listen(config.transport, addresses, tls).map_err(|error| start_error(error.into()))?;
     let mut settings = Settings::default();
     let bound = |address: &Option<String>| address.as_deref().map(|address| addresses.bound(address));
     (settings.redis, settings.http) = (bound(&addresses.redis), bound(&addresses.http));
@@ -45,13 +42,7 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
     let disk = Segments::open(&config.data_of(node), NodeId(node), options.config.cluster)
         .map_err(|error| start_error(error.into()))?;
     let feed = Arc::new(Feed::default());
-    let running = match config.transport {
-        Protocol::Tcp => Node::start(&options, disk, tcp, feed.store()),
-        Protocol::Udp => Udp::with(tcp)
-            .map_err(StartError::from)
-            .and_then(|udp| Node::start(&options, disk, udp, feed.store())),
-    };
-    let running = running.map_err(start_error)?;
+    let running = start(&options, disk, feed.store()).map_err(start_error)?;
     let server = Server::start(running.clone(), feed, settings).map_err(|error| {
         running.kill();
         Error::Node(error.to_string())
@@ -66,6 +57,32 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
     }
 }
 
+/// Starts a node with a transport that already has its port.
+type Start = Box<dyn FnOnce(&Options, Segments, KeyValue) -> Result<Node<KeyValue>, StartError>>;
+
+fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Start, TransportError> {
+    fn with(transport: impl Transport) -> Start {
+        Box::new(|options, disk, store| Node::start(options, disk, transport, store))
+    }
+    let address = &node.bound(&node.raft);
+    let tcp = |tls| match tls {
+        Some(tls) => Tcp::listen_encrypted(address, tls),
+        None => Tcp::listen(address),
+    };
+    Ok(match protocol {
+        Protocol::Tcp => with(tcp(tls)?),
+        Protocol::Udp => with(Udp::with(tcp(tls)?)?),
+        Protocol::Grpc => with(match tls {
+            Some(tls) => Grpc::listen_encrypted(address, tls)?,
+            None => Grpc::listen(address)?,
+        }),
+        Protocol::ZeroMq => with(match &node.fan_out {
+            Some(fan_out) => ZeroMq::listen(address)?.with_fan_out(&node.bound(fan_out))?,
+            None => ZeroMq::listen(address)?,
+        }),
+    })
+}
+
 /// Logs the first line, before reading the data, which can take minutes. Later lines have no date.
 fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
     let now = Date::of(SystemTime::now()).with_seconds();
@@ -76,10 +93,14 @@ fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
         ("Raft", Some(&addresses.raft)),
         ("Redis", addresses.redis.as_ref()),
         ("HTTP", addresses.http.as_ref()),
+        ("fan-out", addresses.fan_out.as_ref()),
     ] {
         parts.extend(address.map(|address| format!("{protocol} {}", addresses.bound(address))));
     }
     log::info!("starting at {now}: {}", parts.join(", "));
+    if addresses.fan_out.is_some() && config.password.is_some() {
+        log::warn!("`fan_out` shows every write to whoever reaches its address, without the password");
+    }
     for warning in &config.warnings {
         log::warn!("{warning}");
     }
@@ -109,7 +130,7 @@ fn start_error(error: StartError) -> Error {
 
 /// Waits until the node ends, and returns the reason. Shuts the node down when `stop` is set. Meanwhile, logs
 /// each change of leader.
-fn wait(node: &Node<raft_node::kv::KeyValue>, stop: &Stop) -> Ended {
+fn wait(node: &Node<KeyValue>, stop: &Stop) -> Ended {
     let (notices, mut leader) = (node.watch(), None);
     while !stop.is_set() {
         match notices.recv_timeout(CHECK_EVERY) {

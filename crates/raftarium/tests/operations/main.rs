@@ -14,6 +14,7 @@ mod released;
 mod shell;
 #[cfg(target_os = "linux")]
 mod terminal;
+mod transports;
 
 use std::fs::{self, File};
 use std::io::Write;

@@ -1,21 +1,13 @@
 //! The open connections of a transport, so that it can close them when it stops. Also records which nodes
-//! have sent messages, and which warnings were logged.
+//! have sent messages.
 
+use crate::transport::CONNECTIONS_MAX;
 use raft::NodeId;
 use std::collections::HashMap;
 use std::io;
 use std::net::{Shutdown, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
-
-/// A warning is logged again only if it has not occurred for this long.
-const QUIET: Duration = Duration::from_secs(60);
-/// The maximum number of different warnings within [`QUIET`]. Without a limit, a hostile program could fill
-/// the log.
-const WARNINGS_MAX: usize = 100;
-/// The maximum number of connections. Each has a thread.
-const CONNECTIONS_MAX: usize = 1_000;
 
 #[derive(Default)]
 pub(super) struct Connections {
@@ -24,7 +16,6 @@ pub(super) struct Connections {
     /// The nodes that have connected to this one. The flag is set if the node has sent a message since the
     /// last call of `has_called`.
     callers: Mutex<HashMap<NodeId, Arc<AtomicBool>>>,
-    warned: Mutex<HashMap<String, Instant>>,
 }
 
 #[derive(Default)]
@@ -86,18 +77,5 @@ impl Connections {
         lock(&self.callers)
             .get(&node)
             .is_some_and(|called| called.swap(false, Ordering::Relaxed))
-    }
-
-    /// Logs a warning, unless the same warning or [`WARNINGS_MAX`] others occurred within [`QUIET`].
-    pub(super) fn warn(&self, text: String) {
-        let mut warned = lock(&self.warned);
-        warned.retain(|_, time| time.elapsed() < QUIET);
-        let is_known = warned.contains_key(&text);
-        if is_known || warned.len() < WARNINGS_MAX {
-            if !is_known {
-                log::warn!("{text}");
-            }
-            warned.insert(text, Instant::now());
-        }
     }
 }

@@ -189,7 +189,10 @@ fn read_hello(stream: &mut (impl Read + Write + ?Sized)) -> io::Result<Hello> {
         return Err(if mark[0] == TLS_HANDSHAKE {
             refused("the caller encrypts its messages, and this node has no certificate: give every node a certificate, or none".to_owned())
         } else {
-            io::Error::new(io::ErrorKind::InvalidData, "the caller is not a Raft node")
+            io::Error::new(
+                io::ErrorKind::InvalidData,
+                "the caller is not a Raft node, or uses another transport",
+            )
         });
     }
     Hello::decode(&read_frame(stream, LONGEST)?[..])

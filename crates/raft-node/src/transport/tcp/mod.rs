@@ -17,15 +17,17 @@ pub(super) use handshake::{Purpose, check_member};
 #[cfg(test)]
 pub(super) use stream::STUCK;
 pub(super) use stream::{Connect, Plain, Stream, call};
+#[cfg(feature = "grpc")]
+pub(super) use tls::{check_certificate, explain, server_name};
 
-use crate::handshake::is_hello;
 use crate::transport::tcp::connections::Connections;
 use crate::transport::tcp::handshake::{read_frame, write_frame};
 use crate::transport::tcp::outgoing::Sending;
 use crate::transport::tcp::stream::let_caller_read;
 #[cfg(feature = "tls")]
 use crate::transport::udp::Sessions;
-use crate::transport::{Inbox, Transport, TransportError};
+use crate::transport::warnings::Warnings;
+use crate::transport::{Inbox, MESSAGE_BYTES_MAX, Transport, TransportError, is_bulk};
 use raft::{Envelope, Message, NodeId};
 use std::collections::HashMap;
 use std::io::{self, Read, Write};
@@ -37,9 +39,6 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The maximum length of a message in bytes: one entry of the maximum size, and some room for the other
-/// fields.
-const LONGEST: usize = (1 << 30) + (1 << 20);
 /// The reply of a node that has saved a snapshot.
 const SAVED: u8 = 1;
 /// Interval between two checks whether the node at the other end of a connection is still a member.
@@ -69,6 +68,7 @@ enum Port {
 struct Shared {
     connect: Arc<dyn Connect>,
     connections: Arc<Connections>,
+    warnings: Warnings,
     /// The sessions for datagrams, if this node accepts them.
     #[cfg(feature = "tls")]
     datagrams: OnceLock<Arc<Sessions>>,
@@ -94,10 +94,7 @@ impl Tcp {
 
     fn listen_with(address: &str, connect: Arc<dyn Connect>) -> Result<Self, TransportError> {
         let opened = TcpListener::bind(address).and_then(|listener| Ok((listener.local_addr()?, listener)));
-        let (address, listener) = opened.map_err(|error| TransportError::Listen {
-            address: address.to_owned(),
-            error,
-        })?;
+        let (address, listener) = opened.map_err(TransportError::listen(address))?;
         Ok(Self {
             address,
             port: Mutex::new(Port::Open(listener)),
@@ -106,6 +103,7 @@ impl Tcp {
             shared: Arc::new(Shared {
                 connect,
                 connections: Arc::default(),
+                warnings: Warnings::default(),
                 #[cfg(feature = "tls")]
                 datagrams: OnceLock::new(),
             }),
@@ -139,9 +137,7 @@ impl Transport for Tcp {
     fn start(&self, inbox: Inbox) -> Result<(), TransportError> {
         let (closes, closed) = channel();
         let Port::Open(listener) = mem::replace(&mut *self.port(), Port::Accepting(closed)) else {
-            return Err(TransportError::Settings(
-                "a transport can start only once".to_owned(),
-            ));
+            return Err(TransportError::started_twice());
         };
         inbox.members().require_addresses();
         let (shared, own) = (self.shared.clone(), inbox.clone());
@@ -151,20 +147,14 @@ impl Transport for Tcp {
             drop(closes);
         };
         let started = thread::Builder::new().name("listen".to_owned()).spawn(accept);
-        started.map_err(|error| TransportError::Listen {
-            address: self.address.to_string(),
-            error,
-        })?;
+        started.map_err(TransportError::listen(&self.address.to_string()))?;
         let _ = self.inbox.set(inbox);
         Ok(())
     }
 
     fn send(&self, envelope: Envelope) {
         let Some(inbox) = self.inbox.get() else { return };
-        let (to, has_entries) = (
-            envelope.to,
-            has_entries(&envelope.message) && !is_hello(&envelope),
-        );
+        let (to, has_entries) = (envelope.to, is_bulk(&envelope));
         let mut outgoing = self.outgoing.lock().unwrap_or_else(PoisonError::into_inner);
         let sending = if let Some(sending) = outgoing.get(&(to, has_entries)) {
             sending
@@ -224,10 +214,6 @@ impl Drop for Tcp {
     }
 }
 
-const fn has_entries(message: &Message) -> bool {
-    matches!(message, Message::AppendEntries { .. } | Message::Propose { .. })
-}
-
 fn accept(listener: &TcpListener, shared: &Arc<Shared>, inbox: &Inbox) {
     loop {
         let accepted = listener.accept();
@@ -242,7 +228,7 @@ fn accept(listener: &TcpListener, shared: &Arc<Shared>, inbox: &Inbox) {
                     let ip = from.ip();
                     match error.kind() {
                         io::ErrorKind::PermissionDenied | io::ErrorKind::InvalidData => shared
-                            .connections
+                            .warnings
                             .warn(format!("a connection from {ip} was refused: {error}")),
                         _ => log::debug!("a connection from {ip} ended: {error}"),
                     }
@@ -254,7 +240,7 @@ fn accept(listener: &TcpListener, shared: &Arc<Shared>, inbox: &Inbox) {
         if let Err(error) = started {
             // There may be too many open files or threads, so wait until some are closed.
             shared
-                .connections
+                .warnings
                 .warn(format!("cannot accept a connection: {error}"));
             thread::sleep(Duration::from_millis(50));
         }
@@ -307,7 +293,7 @@ fn receive(shared: &Shared, stream: TcpStream, inbox: &Inbox) -> io::Result<()> 
 }
 
 fn read_envelope(stream: &mut impl Read, from: NodeId) -> io::Result<Envelope> {
-    let bytes = read_frame(stream, LONGEST)?;
+    let bytes = read_frame(stream, MESSAGE_BYTES_MAX)?;
     let envelope =
         Envelope::decode(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
     if envelope.from != from {
@@ -322,10 +308,8 @@ fn receive_snapshot(mut stream: &mut dyn Stream, from: NodeId, inbox: &Inbox) ->
     let mut length = [0; 8];
     stream.read_exact(&mut length)?;
     let length = u64::from_le_bytes(length);
-    let mut incoming = inbox.snapshot(&envelope)?;
-    if io::copy(&mut (&mut stream).take(length), &mut incoming)? < length {
-        return Err(io::ErrorKind::UnexpectedEof.into());
-    }
+    let mut incoming = inbox.snapshot_of_length(&envelope, length)?;
+    io::copy(&mut (&mut stream).take(length), &mut incoming)?;
     incoming.finish(envelope)?;
     stream.write_all(&[SAVED])?;
     stream.flush()

@@ -3,21 +3,17 @@
 //! While the thread is idle, small messages are sent at once by the thread that has them, because waking
 //! another thread takes longer than sending a message.
 
-use crate::transport::Inbox;
 use crate::transport::tcp::Shared;
 use crate::transport::tcp::handshake::Purpose;
 use crate::transport::tcp::stream::{Stream, call, is_closed};
-use raft::{Envelope, Message, NodeId};
+use crate::transport::{Inbox, QUEUE_BYTES_MAX, weight};
+use raft::{Envelope, NodeId};
 use std::collections::VecDeque;
 use std::io::Write;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The maximum size of the queue in bytes. Further messages are dropped, and Raft sends them again.
-const BYTES_MAX: u64 = 64 << 20;
-/// The estimated size of a message in bytes, without its entries.
-const MESSAGE_BYTES: u64 = 128;
 /// The pause before the next attempt to connect. It must be much shorter than half an election timeout: an
 /// attempt can take the other half, and a restarted node must hear from the leader before it starts an
 /// election.
@@ -119,18 +115,6 @@ fn encode(envelope: &Envelope, buffer: &mut Vec<u8>) {
 #[derive(Clone, Default)]
 pub(super) struct Sending(Arc<(Mutex<Queue>, Condvar)>);
 
-/// Returns the approximate memory use of a message in bytes.
-fn weight(envelope: &Envelope) -> u64 {
-    MESSAGE_BYTES
-        + match &envelope.message {
-            Message::AppendEntries { entries, .. } => {
-                entries.bytes() + entries.len() * raft::Config::ENTRY_BYTES
-            }
-            Message::Propose { command, .. } => command.len() as u64,
-            _ => 0,
-        }
-}
-
 impl Sending {
     /// Starts the thread that sends messages to a node.
     pub(super) fn start(
@@ -154,7 +138,7 @@ impl Sending {
     /// the connection has ended.
     pub(super) fn push(&self, envelope: Envelope) -> bool {
         let mut queue = self.queue();
-        if queue.bytes > BYTES_MAX {
+        if queue.bytes > QUEUE_BYTES_MAX {
             return false;
         }
         let mut is_lost = queue.drop_closed();
@@ -229,13 +213,13 @@ impl Sending {
                                 .is_some()
                         {
                             shared
-                                .connections
+                                .warnings
                                 .warn(format!("has not reached node {to} yet: {error}"));
                         }
                         failures += 1;
                         let has_called = failures % ONE_WAY == 0 && shared.connections.has_called(to);
                         if has_called && failures > ONE_WAY && !refused {
-                            shared.connections.warn(format!(
+                            shared.warnings.warn(format!(
                                 "node {to} can call this node, but cannot be called ({error}): check its address and its firewall"
                             ));
                         }

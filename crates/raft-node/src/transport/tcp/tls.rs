@@ -24,8 +24,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 /// The certificates of a node: its own, and that of the authority that signs the certificates of all nodes.
 #[derive(Clone, Debug)]
 pub struct Tls {
-    client: Arc<ClientConfig>,
-    server: Arc<ServerConfig>,
+    pub(in crate::transport) client: Arc<ClientConfig>,
+    pub(in crate::transport) server: Arc<ServerConfig>,
 }
 
 const SAME_AUTHORITY: &str = "the same authority must sign the certificates of all nodes";
@@ -58,7 +58,7 @@ pub fn certificate_end(path: &Path) -> Result<SystemTime, TransportError> {
     }
 }
 
-fn server_name(node: NodeId) -> io::Result<ServerName<'static>> {
+pub(in crate::transport) fn server_name(node: NodeId) -> io::Result<ServerName<'static>> {
     ServerName::try_from(certificate_name(node)).map_err(io::Error::other)
 }
 
@@ -106,6 +106,14 @@ impl Tls {
             client: Arc::new(client),
             server: Arc::new(server),
         })
+    }
+
+    /// Announces HTTP/2 in the TLS handshake, as gRPC requires.
+    #[cfg(feature = "grpc")]
+    pub(in crate::transport) fn for_http2(mut self) -> Self {
+        Arc::make_mut(&mut self.client).alpn_protocols = vec![b"h2".to_vec()];
+        Arc::make_mut(&mut self.server).alpn_protocols = vec![b"h2".to_vec()];
+        self
     }
 }
 
@@ -190,24 +198,31 @@ impl Stream for StreamOwned<ServerConnection, TcpStream> {
     }
 
     fn check_caller(&self, node: NodeId) -> Result<(), String> {
-        let certificates = self.conn.peer_certificates().unwrap_or_default();
-        let is_owner = certificates.first().is_some_and(|certificate| {
-            let name = server_name(node);
-            ParsedCertificate::try_from(certificate)
-                .is_ok_and(|parsed| name.is_ok_and(|name| verify_server_name(&parsed, &name).is_ok()))
-        });
-        if is_owner {
-            return Ok(());
-        }
-        Err(format!(
-            "node {node} uses the certificate of another node: start it with its own, which has the name {}",
-            certificate_name(node)
-        ))
+        check_certificate(self.conn.peer_certificates().unwrap_or_default(), node)
     }
 }
 
+/// Checks that a caller's verified certificate belongs to `node`. The error is the reason for a refusal.
+pub(in crate::transport) fn check_certificate(
+    chain: &[CertificateDer<'_>],
+    node: NodeId,
+) -> Result<(), String> {
+    let is_owner = chain.first().is_some_and(|certificate| {
+        let name = server_name(node);
+        ParsedCertificate::try_from(certificate)
+            .is_ok_and(|parsed| name.is_ok_and(|name| verify_server_name(&parsed, &name).is_ok()))
+    });
+    if is_owner {
+        return Ok(());
+    }
+    Err(format!(
+        "node {node} uses the certificate of another node: start it with its own, which has the name {}",
+        certificate_name(node)
+    ))
+}
+
 /// Describes a TLS error, and how to fix it.
-fn explain(error: io::Error, other: &str) -> io::Error {
+pub(in crate::transport) fn explain(error: io::Error, other: &str) -> io::Error {
     let Some(cause) = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) else {
         return error;
     };

@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::nodes::config::legacy::{self, Reading};
-use crate::nodes::config::{Config, node_directory, number};
+use crate::nodes::config::{Config, Protocol, node_directory, number};
 use crate::nodes::data_directory::is_used;
 use std::path::{Path, PathBuf};
 
@@ -33,6 +33,7 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
         check_encoding(&config)?;
     }
     check_numbers(&config)?;
+    check_transport(&config)?;
     // An empty password counts as none, and nodes without a password refuse clients that send one.
     config.password.take_if(|password| password.is_empty());
     config.name.take_if(|name| name.is_empty());
@@ -122,6 +123,18 @@ fn check_numbers(config: &Config) -> Result<(), String> {
     }
 }
 
+fn check_transport(config: &Config) -> Result<(), String> {
+    let problem = match config.transport {
+        Protocol::ZeroMq if config.certificates.is_some() => {
+            "ZeroMQ cannot use `certificates`: remove them, or choose the transport \"tcp\", \"udp\" or \"grpc\""
+        }
+        Protocol::ZeroMq => return Ok(()),
+        _ if config.nodes.values().all(|node| node.fan_out.is_none()) => return Ok(()),
+        _ => "`fan_out` needs transport = \"zeromq\"",
+    };
+    Err(problem.to_owned())
+}
+
 /// Turns URLs into `HOST:PORT`. Other forms get only a warning, because the other nodes may still work.
 fn clean_addresses(config: &mut Config) {
     for (number, node) in &mut config.nodes {
@@ -129,6 +142,7 @@ fn clean_addresses(config: &mut Config) {
             ("raft", Some(&mut node.raft)),
             ("redis", node.redis.as_mut()),
             ("http", node.http.as_mut()),
+            ("fan_out", node.fan_out.as_mut()),
         ] {
             let Some(address) = address else { continue };
             let text = address.trim().trim_end_matches('/');
@@ -307,6 +321,12 @@ mod tests {
     fn error_quotes_the_invalid_part() {
         for (text, part) in [
             (format!("electoin_timeout_ms = 5\n{NODE}"), "electoin_timeout_ms"),
+            (format!("transport = \"zmq\"\n{NODE}"), "`zeromq`"),
+            (format!("{NODE}fan_out = \"a:1\""), "needs transport"),
+            (
+                format!("transport = \"zeromq\"\ncertificates = \"c\"\n{NODE}"),
+                "cannot use `certificates`",
+            ),
             (NODE.replace("nodes.1", "nodes.one"), "got \"one\""),
             (
                 NODE.replace("nodes.1", "nodes.01") + NODE,

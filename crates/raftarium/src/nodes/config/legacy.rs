@@ -148,6 +148,7 @@ impl File {
                 raft: format!("{host}:{port}"),
                 redis: above(1_000),
                 http: above(2_000),
+                fan_out: None,
                 listen: None,
                 joins: false,
             };
