@@ -81,7 +81,7 @@ impl Options {
 
     /// Creates the default settings for a node that joins a running cluster: see
     /// [`Node::add_member`](crate::Node::add_member). `founders` are the [`first_members`](Self::first_members) of the
-    /// other nodes, not the current members. Put the node's own address into [`addresses`](Self::addresses).
+    /// other nodes, not the current members.
     #[must_use]
     pub fn joining(id: NodeId, founders: impl IntoIterator<Item = NodeId>) -> Self {
         Self::new(id, founders)

@@ -68,6 +68,14 @@ impl<M: StateMachine> Announcer<M> {
         }
         self.pending = None;
         let known = members.announcement(node.id());
+        if self.member.address.is_empty() {
+            // A node that joins without knowing its address keeps the one under which it was added. That is in the
+            // log before the entry that makes it a member.
+            if !members.is_member(node.id()) {
+                return retry;
+            }
+            self.member.address.clone_from(&known.member.address);
+        }
         // Before a restart, this node may have announced a higher index.
         self.member.applied = self.member.applied.max(known.member.applied);
         if known.member == self.member && now >= self.progress_due {

@@ -106,6 +106,11 @@ fn one_call_at_a_follower_adds_a_voter() {
     });
     assert_eq!(voters, [vec![1, 2, 3], vec![1, 2, 3], vec![1, 2, 3, 4]]);
     assert_eq!(nodes[1].add_member(NEW, "four", LIMIT).wait(), Ok(()));
+    let announced = eventually(|| nodes[0].members().get(NEW).filter(|member| member.disk != 0));
+    assert_eq!(
+        announced.address, "four",
+        "the new node did not know its own address"
+    );
 }
 
 #[test]

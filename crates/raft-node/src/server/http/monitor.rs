@@ -4,10 +4,11 @@ use crate::server::Settings;
 use crate::server::clients::Clients;
 use crate::server::feed::Feed;
 use crate::server::http::memory::Budget;
-use crate::server::http::{check_caller, history, listener, memory, metrics, state, tape};
+use crate::server::http::{Failure, check_caller, history, listener, memory, metrics, state, tape};
 use crate::{Node, StateMachine};
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
+use axum::http::StatusCode;
 use axum::middleware::from_fn_with_state;
 use axum::routing::{get, post};
 use std::sync::Arc;
@@ -73,7 +74,11 @@ pub(in crate::server) async fn serve<M: StateMachine>(
     settings: Arc<Settings>,
 ) {
     let shown = Shown::new(node, None, settings, Arc::new(Clients::new()));
-    let ready = Router::new().route("/readyz", get(state::can_read::<M>));
+    let ready = Router::new().route("/readyz", get(state::can_read::<M>)).fallback(async || {
+        let text = "this is the monitor of a node with its own state machine, which only shows the node: use the API of \
+                    `raft-node` in that program";
+        Failure(StatusCode::NOT_FOUND, text.to_owned())
+    });
     shown
         .clone()
         .serve(listener, ready.with_state(shown), Router::new())

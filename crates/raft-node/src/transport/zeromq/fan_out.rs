@@ -22,7 +22,8 @@ const POSITION_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) fn options() -> Options {
     // Subscribers send only the names of topics.
-    let options = super::options().max_message_size(1 << 10);
+    // No pings: libzmq can abort if one arrives while its queue is full. The positions keep a connection busy.
+    let options = Options::new().max_message_size(1 << 10);
     options.send_hwm(MESSAGES_MAX).tcp_user_timeout(STUCK)
 }
 
