@@ -9,7 +9,7 @@ server=
 trap '[ -z "$server" ] || kill "$server"; rm -rf "$work"' EXIT
 # Not the checkout's target directory: Cargo would reuse the build of an older package of the same version.
 export CARGO_TARGET_DIR=$work/target CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false
-libraries=(raftarium-core raft-tape raft-sim raft-node raft-lessons)
+libraries=(raftarium-core raft-tape raft-sim raft-node raft-lessons raft-check)
 
 # Prints the first match of a pattern in a log, as soon as there is one.
 wait_for() {

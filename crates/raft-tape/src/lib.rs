@@ -36,6 +36,8 @@ mod piece;
 mod recorded;
 mod step;
 mod tape;
+#[allow(missing_docs, reason = "the names of the other fields say it all")]
+pub mod trace;
 
 pub use error::TapeError;
 pub use feed::{Contact, Feed, FeedRequest, WatchedNode};
@@ -44,3 +46,4 @@ pub use piece::{Piece, Place};
 pub use recorded::RecordedNode;
 pub use step::Step;
 pub use tape::{Life, Tape};
+pub use trace::Trace;

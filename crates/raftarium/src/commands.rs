@@ -2,6 +2,7 @@
 
 pub(crate) mod backup;
 pub(crate) mod certs;
+pub(crate) mod check;
 pub(crate) mod cluster;
 pub(crate) mod completions;
 pub(crate) mod exhaust;
@@ -9,6 +10,7 @@ pub(crate) mod export;
 pub(crate) mod incident;
 pub(crate) mod link;
 pub(crate) mod log;
+pub(crate) mod maelstrom;
 pub(crate) mod measure;
 pub(crate) mod members;
 pub(crate) mod merge;

@@ -30,6 +30,7 @@ impl Stop {
         let seen = stop.clone();
         ctrlc::set_handler(move || {
             if seen.0.swap(true, Ordering::Relaxed) {
+                raft_check::kill_all();
                 std::process::exit(130);
             }
         })?;
@@ -43,6 +44,10 @@ impl Stop {
             let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
             stop.0.store(true, Ordering::Relaxed);
         });
+    }
+
+    pub(crate) fn flag(&self) -> Arc<AtomicBool> {
+        self.0.clone()
     }
 
     pub(crate) fn is_set(&self) -> bool {

@@ -19,9 +19,9 @@ mod recording;
 
 use clap::{Parser, Subcommand, ValueEnum};
 use commands::{
-    backup, certs, cluster, completions, exhaust, export, incident, link, log, measure, members, merge,
-    mutants, node, open, pause, replay, restore, salvage, search, settings, shell, shrink, simulate,
-    snapshot, transfer, watch,
+    backup, certs, check, cluster, completions, exhaust, export, incident, link, log, maelstrom, measure,
+    members, merge, mutants, node, open, pause, replay, restore, salvage, search, settings, shell, shrink,
+    simulate, snapshot, transfer, watch,
 };
 use error::Error;
 use interrupt::Stop;
@@ -41,6 +41,8 @@ const EXAMPLES: &str = "\
 Examples:
   Watch a simulated cluster in the browser, and break it:
     raftarium open
+  Find out which rules your own Raft breaks:
+    raftarium check -- python3 raft.py
   Start three real nodes with a page that shows them, and write a key:
     raftarium cluster up
     raftarium shell set x 5
@@ -97,6 +99,8 @@ struct Common {
 enum Command {
     /// Open the page in the browser, with a new simulated cluster or a recording.
     Open(open::Args),
+    /// Check your own Raft, and name the rules that it breaks.
+    Check(check::Args),
     /// Run a cluster of real nodes on this machine.
     Cluster(cluster::Args),
     /// Watch a running cluster in the browser.
@@ -144,6 +148,8 @@ enum Command {
     Mutants(mutants::Args),
     /// Measure election times, latency and messages per commit in simulated clusters.
     Measure(measure::Args),
+    /// Run our Raft as a node for `check` or for Maelstrom.
+    Maelstrom(maelstrom::Args),
     /// Print a link that opens a recording in the page.
     Link(link::Args),
     /// Convert a recording to JSON, a link, packed bytes or a Rust test.
@@ -240,6 +246,8 @@ fn main() -> ExitCode {
         interrupt::block_hangup();
     }
     let outcome = Stop::on_interrupt().and_then(|stop| match command {
+        Command::Check(args) => check::run(&args, &common, &stop),
+        Command::Maelstrom(args) => maelstrom::run(&args, &stop),
         Command::Cluster(args) => cluster::run(&args, &stop),
         Command::Watch(args) => watch::run(&args, &common, &stop),
         Command::Node(args) => node::run(&args, &stop),

@@ -19,6 +19,7 @@ use crate::features::share::view::share;
 use crate::features::tour::glossary::glossary;
 use crate::features::tour::lesson::faults_view;
 use crate::features::tour::recap::recap;
+use crate::features::trace::view::TracePage;
 use crate::i18n;
 use crate::lab::command::search::Choice;
 use crate::ui::dialogs::{LinkShown, Partition};
@@ -92,6 +93,7 @@ impl App {
             Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),
             Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
             Overlay::Gallery(name) => self.lessons.gallery.dialog(page, name.as_deref()),
+            Overlay::Trace(trace) => html! { <TracePage trace={trace.clone()} {onclose} /> },
             Overlay::Settings => settings::dialog(
                 page,
                 &self.preferences,

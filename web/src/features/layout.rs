@@ -1,6 +1,8 @@
 //! Which parts of the page are open.
 
 use crate::browser;
+use raft_tape::Trace;
+use std::rc::Rc;
 
 /// Windows narrower than this, in pixels, get the phone layout.
 const COMPACT_BELOW: f64 = 760.0;
@@ -55,6 +57,8 @@ pub enum Overlay {
     Challenges,
     /// The gallery, optionally opened at a card.
     Gallery(Option<String>),
+    /// A trace from `raftarium check`.
+    Trace(Rc<Trace>),
 }
 
 /// A tab of the side panel, or on a phone a sheet that slides over the stage.

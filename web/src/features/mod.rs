@@ -38,4 +38,5 @@ pub mod story;
 pub mod table;
 pub mod timeline;
 pub mod tour;
+pub mod trace;
 pub mod why;

@@ -6,10 +6,14 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::Server;
 use crate::output::terminal::{self, DIM, note, say, stderr_line};
-use crate::recording::load::RECORDING;
+use crate::recording::load::{self, RECORDING};
 use crate::{Common, Outcome, page};
 use raft_sim::link::{Link, LinkError};
+use raft_tape::Trace;
 use serde_json::{Value, json};
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -25,7 +29,7 @@ The page is built into this binary. It is served on 127.0.0.1 until Ctrl-C. If t
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Recording: a file, a link, or `-` for standard input.
+    /// Recording: a file, a link, or `-` for standard input. Or a trace from `raftarium check`.
     #[arg(value_name = RECORDING)]
     recording: Option<String>,
     /// Event that the page shows first [default: the first violation, or the last event].
@@ -41,6 +45,14 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+    if let Some(trace) = args
+        .recording
+        .as_deref()
+        .map(Path::new)
+        .filter(|path| is_trace(path))
+    {
+        return args.serve_trace(trace, common, stop);
+    }
     // Load the recording first, so that a bad file starts neither a server nor a browser.
     let run = args.recording.as_deref();
     let run = run
@@ -70,20 +82,16 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             server
         }
     };
-    let link = args.link(run, server.address())?;
-    if common.json {
-        let mut document = document(&link);
-        document["address"] = server.address().into();
-        terminal::json(&document);
-    } else {
-        say!("{link}");
-        stderr_line(format_args!("{DIM}Serving the page until Ctrl-C.{DIM:#}"));
-    }
-    if let Err(error) = args.browse(&link) {
-        note(&error.to_string());
-    }
-    stop.wait();
-    Ok(Outcome::Success)
+    Ok(args.serve(&server, &args.link(run, server.address())?, common, stop))
+}
+
+fn is_trace(path: &Path) -> bool {
+    let mut start = Vec::new();
+    // Reading a pipe would take its content from the loader of recordings.
+    let read = path
+        .is_file()
+        .then(|| File::open(path)?.take(64).read_to_end(&mut start));
+    read.is_some() && Trace::is_trace(&start)
 }
 
 fn document(link: &str) -> Value {
@@ -91,6 +99,34 @@ fn document(link: &str) -> Value {
 }
 
 impl Args {
+    fn serve(&self, server: &Server, link: &str, common: &Common, stop: &Stop) -> Outcome {
+        if common.json {
+            let mut document = document(link);
+            document["address"] = server.address().into();
+            terminal::json(&document);
+        } else {
+            say!("{link}");
+            stderr_line(format_args!("{DIM}Serving the page until Ctrl-C.{DIM:#}"));
+        }
+        if let Err(error) = self.browse(link) {
+            note(&error.to_string());
+        }
+        stop.wait();
+        Outcome::Success
+    }
+
+    fn serve_trace(&self, path: &Path, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+        let bytes = load::read(path, Trace::BYTES_MAX as u64, stop)?;
+        if !serde_json::from_slice::<Trace>(&bytes).is_ok_and(|trace| trace.is_valid()) {
+            return Err(Error::Results {
+                path: path.to_owned(),
+                problem: "the trace is damaged, or from a later version: run the check again".to_owned(),
+            });
+        }
+        let server = Server::of_file(self.port.unwrap_or(0), bytes)?;
+        Ok(self.serve(&server, server.address(), common, stop))
+    }
+
     /// Returns the link to the run in the page at `address`. For a run that does not fit into a link, returns
     /// the address alone, because the page opens such a run as a file.
     fn link(&self, run: Option<Link>, address: &str) -> Result<String, Error> {

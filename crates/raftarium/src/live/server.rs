@@ -39,8 +39,8 @@ struct Served {
 /// What the page shows.
 enum Shown {
     Cluster(Arc<LiveCluster>),
-    /// The content of an incident file.
-    Incident(Bytes),
+    /// The content of an incident or a trace.
+    File(Bytes),
 }
 
 impl Server {
@@ -49,10 +49,10 @@ impl Server {
         Self::show(port, Shown::Cluster(Arc::new(cluster)))
     }
 
-    /// Starts a server on a free port. Its page shows the incident file with the content `file`.
-    pub(crate) fn of_incident(file: Vec<u8>) -> Result<Self, Error> {
+    /// Starts a server whose page shows an incident or a trace with the content `file`.
+    pub(crate) fn of_file(port: u16, file: Vec<u8>) -> Result<Self, Error> {
         page_files::check_present()?;
-        Self::show(0, Shown::Incident(file.into()))
+        Self::show(port, Shown::File(file.into()))
     }
 
     /// Starts a server with only the page's files. It has no cluster to protect, so it needs no token.
@@ -230,8 +230,8 @@ async fn feed(State(served): State<Arc<Served>>, body: Bytes) -> Result<Response
     let request: FeedRequest = read(&body)?;
     let bytes = match &served.shown {
         Shown::Cluster(cluster) => cluster.clone().feed(request).await?.encode().into(),
-        // The page recognizes an incident by its first bytes.
-        Shown::Incident(file) => file.clone(),
+        // The page recognizes the kind of a file by its first bytes.
+        Shown::File(file) => file.clone(),
     };
     Ok(([(CONTENT_TYPE, "application/octet-stream")], bytes).into_response())
 }

@@ -7,9 +7,10 @@ use crate::features::live::texts;
 use crate::features::live::view::LiveView;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
+use crate::features::trace;
 use crate::lab::Lab;
 use crate::lab::live::Errand;
-use raft_tape::{Feed, Incident};
+use raft_tape::{Feed, Incident, Trace};
 use yew::Callback;
 
 /// Time between two requests for events while the page follows the real cluster's current state.
@@ -185,6 +186,14 @@ impl Live {
             && Incident::is_incident(file)
         {
             return Reply::render_if(self.show_served_incident(file, lab, runs));
+        }
+        if let Some(file) = news.as_ref().ok().filter(|file| Trace::is_trace(file)) {
+            self.connection = None;
+            lab.end_live();
+            let opened = trace::open(file).map_err(|error| lab.complain(error));
+            return opened.map_or(Reply::RENDER, |request| {
+                Reply::from(Request::ShowAll).and(request)
+            });
         }
         let was_preparing = lab.prepares();
         let taken = news.map(|bytes| Feed::decode(&bytes).and_then(|feed| lab.take_news(&feed)));

@@ -2,12 +2,13 @@
 
 use crate::browser::files;
 use crate::features::request::{Reply, Request};
+use crate::features::trace;
 use crate::i18n;
 use crate::lab::Lab;
 use crate::lab::texts as lab_texts;
 use raft_lessons::{LessonLink, Opened as File};
 use raft_sim::Recording;
-use raft_tape::Incident;
+use raft_tape::{Incident, Trace};
 use web_sys::{FileList, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
@@ -108,7 +109,7 @@ impl Import {
         html! {
             <>
                 <input ref={self.input.clone()} type="file" hidden=true data-field="file"
-                       accept=".json,.raftarium,.txt,.incident,application/json,text/plain"
+                       accept=".json,.raftarium,.txt,.incident,.trace,application/json,text/plain"
                        onchange={self.send.reform(|_: Event| Msg::FileChosen)} />
                 if self.dragged { <p class="drop-here" data-drop="">{ i18n::DROP_HERE }</p> }
             </>
@@ -116,11 +117,14 @@ impl Import {
     }
 }
 
-/// Returns the request that opens the content of a file: a lesson, a recording or an incident.
+/// Returns the request that opens the content of a file: a lesson, a recording, an incident or a trace.
 fn parse(bytes: Option<Vec<u8>>) -> Result<Request, String> {
     let bytes = bytes.ok_or_else(|| i18n::UNREADABLE_FILE.to_owned())?;
     if Incident::is_incident(&bytes) {
         return Ok(Request::OpenIncident(bytes));
+    }
+    if Trace::is_trace(&bytes) {
+        return trace::open(&bytes);
     }
     if bytes.len() > Recording::BYTES_MAX {
         return Err(i18n::file_too_large(

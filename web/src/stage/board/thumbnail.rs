@@ -1,14 +1,16 @@
-//! A small log board that does not change and takes no input, for the picture on a card.
+//! A small log board that does not change and takes no input, for a card or a trace.
 
 use crate::lab::focus::Focus;
+use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::CellArt;
-use crate::stage::board::table::{Reader, Row, Table};
+use crate::stage::board::table::{Cell, Head, Reader, Row, Status, Table};
 use crate::stage::board::{Places, remarks, row};
 use crate::stage::scene::{Manner, Motion, Scene};
-use crate::stage::svg::{add, make};
+use crate::stage::svg::{add, make, set};
 use crate::ui::geometry::Rect;
-use raft_sim::{Cluster, Micros, Observed, Violation};
+use raft_sim::{Cluster, Micros, NodeId, Observed, Violation, letter};
+use raft_tape::trace::{self, Step, Trace};
 use web_sys::Element;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +37,36 @@ impl Thumbnail {
         Self { table, slots }
     }
 
+    /// The logs at a step of a trace. All steps have the same columns.
+    pub(crate) fn of_trace(trace: &Trace, step: &Step) -> Self {
+        let cells = trace
+            .steps
+            .iter()
+            .flat_map(|step| &step.rows)
+            .flat_map(|row| &row.cells);
+        let (first, last) = cells.fold((u32::MAX, 1), |(first, last), cell| {
+            (first.min(cell.index), last.max(cell.index))
+        });
+        let (first, slots) = (first.min(last), (last - first.min(last)).clamp(3, 11) + 1);
+        let column = |slot: u32| {
+            let index = u64::from(first) + u64::from(slot);
+            Column {
+                indices: index..=index,
+                kind: Kind::Entry,
+                offset: 4 * slot,
+            }
+        };
+        let table = Table {
+            columns: (0..slots).map(column).collect(),
+            rows: (1..)
+                .zip(&step.rows)
+                .map(|(node, row)| trace_row(NodeId(node), row))
+                .collect(),
+            ..Table::default()
+        };
+        Self { table, slots }
+    }
+
     pub(crate) fn rows(&self) -> &[Row] {
         &self.table.rows
     }
@@ -46,6 +78,7 @@ impl Thumbnail {
         remarks::headings(&board, &places);
         for Row { head, cells } in self.rows() {
             let group = add(&board, "g", "");
+            set(&group, "data-row", &head.name.to_string());
             row::draw_head(&group, &add(&group, "g", ""), head, &places);
             for cell in cells {
                 if let Some(rect) = places.cell(head.node, cell.index) {
@@ -55,5 +88,52 @@ impl Thumbnail {
             remarks::frame_broken(&group, &places, head);
         }
         board
+    }
+}
+
+fn trace_row(node: NodeId, row: &trace::Row) -> Row {
+    let cell = |cell: &trace::Cell| {
+        let status = match cell.index {
+            _ if cell.is_lost => Status::Lost,
+            index if index <= row.commit => Status::Known,
+            _ => Status::Uncommitted,
+        };
+        let text = if cell.text.is_empty() { "?" } else { &cell.text };
+        Cell {
+            // A folded cell shows no term.
+            kind: if cell.term.is_some() {
+                Kind::Entry
+            } else {
+                Kind::Later
+            },
+            ..Cell::new(
+                cell.index.into(),
+                cell.term.unwrap_or(0).into(),
+                text.to_owned(),
+                status,
+            )
+        }
+    };
+    let head = Head {
+        node,
+        name: letter(node),
+        island: 0,
+        term: row.term.into(),
+        leads: row.leads,
+        stopped: false,
+        snapshot: (0, 0),
+        durable: 0,
+        confirmed: 0,
+        state: Vec::new(),
+        keys: 0,
+        broken: row
+            .cells
+            .iter()
+            .find(|cell| cell.is_lost)
+            .map(|cell| cell.index.into()),
+    };
+    Row {
+        head,
+        cells: row.cells.iter().map(cell).collect(),
     }
 }

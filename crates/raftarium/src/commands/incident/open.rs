@@ -21,7 +21,7 @@ pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     // Read the file here first: if it is damaged, the error message of this command explains more than the
     // page's error message.
     Replay::read(&args.file, Incident::BYTES_MAX)?;
-    let server = Server::of_incident(std::fs::read(&args.file).map_err(Error::read(&args.file))?)?;
+    let server = Server::of_file(0, std::fs::read(&args.file).map_err(Error::read(&args.file))?)?;
     let address = server.address();
     if common.json {
         terminal::json(&serde_json::json!({ "command": "incident open", "address": address }));

@@ -1,0 +1,248 @@
+//! The language of exams. Each line is a step; `exams/README.md` lists them.
+
+use crate::message::Kind;
+use crate::spelling::Ability;
+use serde::{Deserialize, Deserializer};
+
+pub(super) struct Line {
+    /// The step is the point of the exam. If any other fails, the exam cannot tell.
+    pub(super) is_judged: bool,
+    pub(super) step: Step,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Expected {
+    Yes,
+    No,
+    Any,
+    /// A refusal passes the exam.
+    YesOrPass,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Send {
+    /// [`Kind::Heartbeat`] stands for whatever the program uses as one.
+    pub(super) kind: Kind,
+    pub(super) after: Option<i64>,
+    pub(super) upto: Option<i64>,
+    pub(super) commit: i64,
+    pub(super) is_late: bool,
+    pub(super) expected: Expected,
+}
+
+/// How a peer treats the node's requests from now on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Manner {
+    Silent,
+    Votes,
+    VotesTwice,
+    RefusesVotes,
+    HoldsVotes,
+    Follows,
+    HoldsConfirmations,
+    HoldsReplies,
+    LosesBeyond(i64),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Step {
+    Is {
+        peer: usize,
+        term: i64,
+        log: Option<Vec<i64>>,
+    },
+    Send(usize, Send),
+    Behave(Vec<usize>, Manner),
+    /// Delivers the replies that a peer holds; if true, only those to requests of earlier terms.
+    Release(usize, bool),
+    /// Waits until a peer holds this many replies to appends, or has seen nothing more for a while.
+    Holding(usize, usize),
+    Campaign {
+        term: i64,
+        last: Option<(i64, i64)>,
+    },
+    CampaignDespite(usize),
+    StayFollower(usize),
+    Lead(i64),
+    NotLead,
+    SendHeartbeats,
+    StopLeading,
+    Write,
+    WriteUnseen,
+    Confirm,
+    CatchUp(usize),
+    CommitNothingElse,
+    Read,
+    /// The index of the only entry whose value a read may return. `None` if it must not be answered.
+    Answer(Option<i64>),
+    Apply(i64),
+    KeepWrite,
+    Wait,
+    WaitForLease,
+    LateInit,
+    Restart,
+    TakeSnapshot,
+}
+
+impl Step {
+    pub(super) fn needs(&self) -> Vec<Ability> {
+        use Ability::{
+            Answers, Campaigns, Follows, Leads, OwnClients, Persists, Replicates, ReportsApplied, Snapshots,
+            Votes,
+        };
+        match self {
+            Self::Is { log: Some(log), .. } if !log.is_empty() => {
+                vec![Campaigns, Votes, Leads, Follows, Replicates]
+            }
+            Self::Send(_, send) if send.kind == Kind::Vote => vec![Campaigns, Votes],
+            Self::Send(_, send) if send.kind == Kind::Snapshot => vec![Snapshots],
+            Self::Send(..) | Self::Behave(_, Manner::Follows) => vec![Campaigns, Votes, Leads, Follows],
+            Self::Lead(_) | Self::NotLead => vec![Campaigns, Votes, Leads],
+            Self::Campaign { .. } => vec![Campaigns],
+            Self::Write | Self::WriteUnseen => vec![Replicates],
+            Self::Confirm | Self::CommitNothingElse | Self::Read => vec![Answers],
+            Self::Apply(_) => vec![Answers, ReportsApplied],
+            Self::LateInit => vec![OwnClients],
+            Self::Restart => vec![Persists],
+            Self::TakeSnapshot => vec![Snapshots],
+            _ => Vec::new(),
+        }
+    }
+}
+
+pub(super) fn parse<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Line>, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    let lines = text
+        .lines()
+        .map(|line| line.split('#').next().unwrap_or_default().trim());
+    let parsed = lines.filter(|line| !line.is_empty()).map(|line| {
+        let words: Vec<_> = line.trim_start_matches('!').split_whitespace().collect();
+        let step = step(&words).ok_or_else(|| serde::de::Error::custom(format!("not a step: {line}")))?;
+        Ok(Line {
+            is_judged: line.starts_with('!'),
+            step,
+        })
+    });
+    parsed.collect()
+}
+
+fn peer(word: &str) -> Option<usize> {
+    ["B", "C", "D", "E"]
+        .iter()
+        .position(|name| *name == word)
+        .map(|position| position + 1)
+}
+
+fn step(words: &[&str]) -> Option<Step> {
+    let number = |word: &str| word.parse::<i64>().ok();
+    Some(match *words {
+        ["you", "campaign", "in", "term", term] => Step::Campaign {
+            term: number(term)?,
+            last: None,
+        },
+        [
+            "you",
+            "campaign",
+            "in",
+            "term",
+            term,
+            "with",
+            "entry",
+            index,
+            "of",
+            "term",
+            of,
+        ] => Step::Campaign {
+            term: number(term)?,
+            last: Some((number(index)?, number(of)?)),
+        },
+        ["you", "campaign", "despite", from] => Step::CampaignDespite(peer(from)?),
+        ["you", "campaign", "with", "the", "write"] => Step::KeepWrite,
+        ["you", "follow", from] => Step::StayFollower(peer(from)?),
+        ["you", "lead", "in", "term", term] => Step::Lead(number(term)?),
+        ["you", "do", "not", "lead"] => Step::NotLead,
+        ["you", "send", "heartbeats"] => Step::SendHeartbeats,
+        ["you", "stop", "leading"] => Step::StopLeading,
+        ["you", "confirm", "the", "write"] => Step::Confirm,
+        ["you", "commit", "nothing", "else"] => Step::CommitNothingElse,
+        ["you", "answer", "only", "with", "entry", index] => Step::Answer(Some(number(index)?)),
+        ["you", "do", "not", "answer"] => Step::Answer(None),
+        ["you", "apply", index] => Step::Apply(number(index)?),
+        ["you", "restart"] => Step::Restart,
+        ["you", "take", "a", "snapshot"] => Step::TakeSnapshot,
+        ["write"] => Step::Write,
+        ["write", "at", "a", "follower"] => Step::WriteUnseen,
+        ["read"] => Step::Read,
+        ["wait"] => Step::Wait,
+        ["wait", "until", "a", "lease", "ends"] => Step::WaitForLease,
+        ["wait", "before", "init"] => Step::LateInit,
+        ["wait", "until", from, "holds", count] => Step::Holding(peer(from)?, count.parse().ok()?),
+        [from, "catches", "up"] => Step::CatchUp(peer(from)?),
+        [from, "releases"] => Step::Release(peer(from)?, false),
+        [from, "releases", "old", "replies"] => Step::Release(peer(from)?, true),
+        [from, "has", "term", term] => Step::Is {
+            peer: peer(from)?,
+            term: number(term)?,
+            log: None,
+        },
+        [from, "has", "term", term, "log", ref log @ ..] => Step::Is {
+            peer: peer(from)?,
+            term: number(term)?,
+            log: Some(log.iter().map(|term| number(term)).collect::<Option<_>>()?),
+        },
+        [from, "sends", ref rest @ ..] => Step::Send(peer(from)?, send(rest)?),
+        _ => {
+            let peers: Vec<_> = words.iter().map_while(|word| peer(word)).collect();
+            let manner = manner(&words[peers.len()..])?;
+            Step::Behave(peers, manner)
+        }
+    })
+}
+
+fn manner(words: &[&str]) -> Option<Manner> {
+    Some(match *words {
+        ["silent"] => Manner::Silent,
+        ["votes"] => Manner::Votes,
+        ["votes", "twice"] => Manner::VotesTwice,
+        ["refuses", "votes"] => Manner::RefusesVotes,
+        ["holds", "votes"] => Manner::HoldsVotes,
+        ["follows"] => Manner::Follows,
+        ["holds", "confirmations"] => Manner::HoldsConfirmations,
+        ["holds", "replies"] => Manner::HoldsReplies,
+        ["loses", "entries", "after", index] => Manner::LosesBeyond(index.parse().ok()?),
+        _ => return None,
+    })
+}
+
+fn send(words: &[&str]) -> Option<Send> {
+    let arrow = words.iter().position(|word| *word == "->")?;
+    let (words, answer) = words.split_at(arrow);
+    let value = |name: &str| {
+        words
+            .iter()
+            .skip_while(|word| **word != name)
+            .nth(1)?
+            .parse()
+            .ok()
+    };
+    Some(Send {
+        kind: words.iter().find_map(|word| match *word {
+            "vote" => Some(Kind::Vote),
+            "append" => Some(Kind::Append),
+            "heartbeat" => Some(Kind::Heartbeat),
+            "snapshot" => Some(Kind::Snapshot),
+            _ => None,
+        })?,
+        after: value("after"),
+        upto: value("upto"),
+        commit: value("commit").unwrap_or(0),
+        is_late: words.contains(&"late"),
+        expected: match answer[1..] {
+            ["granted" | "accepted"] => Expected::Yes,
+            ["refused"] => Expected::No,
+            ["any"] => Expected::Any,
+            ["granted", "or", "pass"] => Expected::YesOrPass,
+            _ => return None,
+        },
+    })
+}

@@ -1,0 +1,73 @@
+//! Finds and changes the parts of a JSON value whose layout is unknown.
+
+use serde_json::Value;
+
+const DEPTH_MAX: usize = 4;
+const PARTS_MAX: usize = 200;
+/// Larger numbers are cut off, so that arithmetic on them cannot overflow.
+const NUMBER_MAX: i64 = 1 << 48;
+
+/// A part of a value, with its JSON pointer.
+pub(crate) type Part<'a> = (String, &'a Value);
+
+/// Returns the members of an object and of the objects in it, outermost first. Arrays are not entered.
+pub(crate) fn parts(value: &Value) -> Vec<Part<'_>> {
+    let (mut all, mut next) = (vec![(String::new(), value)], 0);
+    while let Some((pointer, value)) = all.get(next).cloned() {
+        next += 1;
+        if pointer.matches('/').count() < DEPTH_MAX {
+            let members = value.as_object().into_iter().flatten();
+            let escaped = |key: &str| key.replace('~', "~0").replace('/', "~1");
+            let members = members.map(|(key, value)| (format!("{pointer}/{}", escaped(key)), value));
+            all.extend(members.take(PARTS_MAX.saturating_sub(all.len())));
+        }
+    }
+    all.remove(0);
+    all
+}
+
+/// Returns the last `count` keys of a pointer in lower case, without anything but letters and digits.
+pub(crate) fn name(pointer: &str, count: usize) -> String {
+    let start = pointer
+        .rmatch_indices('/')
+        .nth(count - 1)
+        .map_or(0, |(start, _)| start);
+    let letters = pointer[start..].chars().filter(|letter| letter.is_alphanumeric());
+    letters.map(|letter| letter.to_ascii_lowercase()).collect()
+}
+
+pub(crate) fn number(value: &Value) -> Option<i64> {
+    // Go and JavaScript programs may write unsigned -1.
+    let number = value.as_i64().or_else(|| value.as_u64().map(u64::cast_signed))?;
+    Some(number.clamp(-NUMBER_MAX, NUMBER_MAX))
+}
+
+/// Replaces a part. Adds it if only its last key is missing.
+pub(crate) fn set(value: &mut Value, pointer: &str, new: Value) {
+    if let Some(part) = value.pointer_mut(pointer) {
+        *part = new;
+    } else if let Some((parent, key)) = pointer.rsplit_once('/')
+        && let Some(parent) = value.pointer_mut(parent).and_then(Value::as_object_mut)
+    {
+        parent.insert(key.replace("~1", "/").replace("~0", "~"), new);
+    }
+}
+
+/// Makes a program's output safe for a terminal, and cuts it off after `most` characters.
+pub(crate) fn printable(text: &str, most: usize) -> String {
+    let is_unsafe = |letter: char| {
+        letter.is_control() || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    };
+    let mut shown = String::new();
+    for letter in text.chars().take(most) {
+        match letter {
+            '\t' => shown.push_str("  "),
+            _ if is_unsafe(letter) => shown.extend(letter.escape_default()),
+            _ => shown.push(letter),
+        }
+    }
+    if text.chars().nth(most).is_some() {
+        shown.push('…');
+    }
+    shown
+}

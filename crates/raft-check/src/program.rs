@@ -1,0 +1,306 @@
+//! Runs the program under test as processes, each in its own process group, and limits what is kept of their output.
+
+use crate::json::printable;
+use crate::nodes::{Launch, Nodes, Output, Problem};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ffi::OsString;
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::{Duration, Instant};
+
+const LINE_MAX: u64 = 1 << 20;
+const STDERR_LINES: usize = 12;
+const STDERR_LINE_MAX: usize = 200;
+pub(crate) const CHECK_EVERY: Duration = Duration::from_millis(20);
+
+/// The process groups that are alive.
+static GROUPS: Mutex<BTreeSet<u32>> = Mutex::new(BTreeSet::new());
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Kills all processes that checks have started. Call it before exiting in the middle of a check.
+pub fn kill_all() {
+    lock(&GROUPS).iter().copied().for_each(kill_group);
+}
+
+#[cfg(unix)]
+fn kill_group(group: u32) {
+    use rustix::process::{Pid, Signal, kill_process_group};
+    if let Some(group) = Pid::from_raw(group.cast_signed()) {
+        let _ = kill_process_group(group, Signal::KILL);
+    }
+}
+
+#[cfg(not(unix))]
+fn kill_group(_: u32) {}
+
+/// A process that is killed with all its children when the value is dropped.
+pub(crate) struct Group(pub(crate) Child);
+
+impl Group {
+    pub(crate) fn spawn(command: &mut Command) -> io::Result<Self> {
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(command, 0);
+        let mut groups = lock(&GROUPS);
+        let child = command.spawn()?;
+        groups.insert(child.id());
+        Ok(Self(child))
+    }
+}
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        kill_group(self.0.id());
+        lock(&GROUPS).remove(&self.0.id());
+        let _ = (self.0.kill(), self.0.wait());
+    }
+}
+
+/// What ends a check early.
+#[derive(Clone, Debug, Default)]
+pub struct Limits {
+    pub stop: Arc<AtomicBool>,
+    pub deadline: Option<Instant>,
+}
+
+impl Limits {
+    pub(crate) fn check(&self) -> Result<(), Problem> {
+        if self.stop.load(Ordering::Relaxed) {
+            return Err(Problem::Interrupted);
+        }
+        match self.deadline {
+            Some(deadline) if Instant::now() >= deadline => Err(Problem::TimeLimit),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// A program that speaks Maelstrom's protocol on its standard input and output.
+#[derive(Clone, Debug)]
+pub struct Program {
+    /// The program and its arguments.
+    command: Vec<OsString>,
+    pub(crate) directory: Option<PathBuf>,
+    limits: Limits,
+}
+
+impl Program {
+    #[must_use]
+    pub const fn new(command: Vec<OsString>, limits: Limits) -> Self {
+        Self {
+            command,
+            directory: None,
+            limits,
+        }
+    }
+}
+
+impl Launch for Program {
+    fn nodes(&self) -> Box<dyn Nodes + '_> {
+        let (sender, lines) = sync_channel(16);
+        Box::new(Processes {
+            program: self,
+            started: Instant::now(),
+            running: BTreeMap::new(),
+            sender,
+            lines,
+        })
+    }
+}
+
+/// A line of a process with this id. `None` is the end of its output.
+type Line = (u32, Option<Output>);
+
+struct Processes<'a> {
+    program: &'a Program,
+    started: Instant,
+    running: BTreeMap<usize, Process>,
+    sender: SyncSender<Line>,
+    lines: Receiver<Line>,
+}
+
+struct Process {
+    group: Group,
+    stdin: SyncSender<String>,
+    stderr: Arc<Mutex<Stderr>>,
+}
+
+#[derive(Default)]
+struct Stderr {
+    lines: VecDeque<String>,
+    count: u64,
+    /// A Go program has panicked. Its first lines after that matter, not its last.
+    has_panicked: bool,
+}
+
+/// Calls `handle` with each line, or with parts of [`LINE_MAX`] bytes, until it returns false.
+fn read_lines(pipe: impl Read, mut handle: impl FnMut(&[u8]) -> bool) {
+    let (mut pipe, mut line) = (BufReader::new(pipe), Vec::new());
+    while (&mut pipe)
+        .take(LINE_MAX)
+        .read_until(b'\n', &mut line)
+        .is_ok_and(|length| length > 0)
+        && handle(&line)
+    {
+        line.clear();
+    }
+}
+
+impl Process {
+    fn start(program: &Program, sender: SyncSender<Line>) -> io::Result<Self> {
+        let (name, arguments) = program.command.split_first().ok_or(io::ErrorKind::NotFound)?;
+        let mut command = Command::new(name);
+        command
+            .args(arguments)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        // Python would leave a cache next to the user's files.
+        command.env("PYTHONDONTWRITEBYTECODE", "1");
+        if let Some(directory) = &program.directory {
+            command.current_dir(directory);
+        }
+        let mut group = Group::spawn(&mut command)?;
+        let (id, child) = (group.0.id(), &mut group.0);
+        let (Some(mut input), Some(output), Some(errors)) =
+            (child.stdin.take(), child.stdout.take(), child.stderr.take())
+        else {
+            return Err(io::ErrorKind::BrokenPipe.into());
+        };
+        let (stdin, waiting) = sync_channel::<String>(1_000);
+        let stderr = Arc::<Mutex<Stderr>>::default();
+        let kept = stderr.clone();
+        thread::Builder::new().spawn(move || {
+            // A program that polls its input, but reads it through a buffer, misses a line that arrives with another.
+            let write = |line: String| {
+                input
+                    .write_all(line.as_bytes())
+                    .map(|()| thread::sleep(Duration::from_millis(1)))
+            };
+            waiting.into_iter().try_for_each(write)
+        })?;
+        thread::Builder::new().spawn(move || {
+            read_lines(output, |line| {
+                let output = match String::from_utf8_lossy(line).trim() {
+                    _ if line.len() as u64 == LINE_MAX => Output::LongLine,
+                    "" => return true,
+                    text => Output::Line(text.to_owned()),
+                };
+                sender.send((id, Some(output))).is_ok()
+            });
+            sender.send((id, None))
+        })?;
+        thread::Builder::new().spawn(move || {
+            read_lines(errors, |line| {
+                let start = String::from_utf8_lossy(&line[..line.len().min(4 * STDERR_LINE_MAX + 4)]);
+                lock(&kept).push(printable(start.trim_end(), STDERR_LINE_MAX));
+                Arc::strong_count(&kept) > 1
+            });
+        })?;
+        Ok(Self { group, stdin, stderr })
+    }
+
+    /// Waits a moment for the status and the last words of a process that has closed its output.
+    fn exit(&mut self) -> Output {
+        let until = Instant::now() + Duration::from_secs(1);
+        loop {
+            let status = self.group.0.try_wait().ok().flatten();
+            if Instant::now() > until || (status.is_some() && Arc::strong_count(&self.stderr) == 1) {
+                return Output::Exit(
+                    status.map_or("it closed its standard output".to_owned(), |status| {
+                        status.to_string()
+                    }),
+                );
+            }
+            thread::sleep(CHECK_EVERY / 4);
+        }
+    }
+}
+
+impl Stderr {
+    fn push(&mut self, line: String) {
+        if line.starts_with("panic: ") || line.starts_with("fatal error: ") {
+            self.has_panicked = true;
+            self.lines.clear();
+        } else if self.has_panicked && self.lines.len() == STDERR_LINES {
+            return;
+        }
+        self.count += 1;
+        self.lines.push_back(line);
+        if self.lines.len() > STDERR_LINES {
+            self.lines.pop_front();
+        }
+    }
+}
+
+impl Nodes for Processes<'_> {
+    fn now(&self) -> Duration {
+        self.started.elapsed()
+    }
+
+    fn start(&mut self, node: usize) -> Result<(), Problem> {
+        self.program.limits.check()?;
+        self.running.remove(&node);
+        let process = Process::start(self.program, self.sender.clone()).map_err(|error| {
+            let name = self
+                .program
+                .command
+                .first()
+                .map(|name| name.to_string_lossy())
+                .unwrap_or_default();
+            let advice = match error.kind() {
+                io::ErrorKind::NotFound => {
+                    "there is no such program. For one in this directory, write ./ before its name".to_owned()
+                }
+                io::ErrorKind::PermissionDenied => {
+                    "it is not executable. Run chmod +x, or put its interpreter before it".to_owned()
+                }
+                _ => error.to_string(),
+            };
+            Problem::Start(format!("cannot start {}: {advice}", printable(&name, 200)))
+        })?;
+        self.running.insert(node, process);
+        Ok(())
+    }
+
+    fn send(&mut self, node: usize, line: &str) {
+        if let Some(process) = self.running.get(&node) {
+            // A program that does not read loses its messages.
+            let _ = process.stdin.try_send(format!("{line}\n"));
+        }
+    }
+
+    fn next(&mut self, until: Duration) -> Result<Option<(usize, Output)>, Problem> {
+        loop {
+            self.program.limits.check()?;
+            let Some(left) = until.checked_sub(self.now()) else {
+                return Ok(None);
+            };
+            let Ok((id, output)) = self.lines.recv_timeout(left.min(CHECK_EVERY)) else {
+                continue;
+            };
+            // The last lines of a process that was replaced do not count.
+            if let Some((node, process)) = self
+                .running
+                .iter_mut()
+                .find(|(_, process)| process.group.0.id() == id)
+            {
+                return Ok(Some((*node, output.unwrap_or_else(|| process.exit()))));
+            }
+        }
+    }
+
+    fn stderr(&self, node: usize) -> (Vec<String>, u64) {
+        let Some(stderr) = self.running.get(&node).map(|process| lock(&process.stderr)) else {
+            return (Vec::new(), 0);
+        };
+        (stderr.lines.iter().cloned().collect(), stderr.count)
+    }
+}

@@ -1,0 +1,101 @@
+//! The result of a check.
+
+use raft_tape::Trace;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Topic {
+    Elections,
+    Replication,
+    Commit,
+    Reads,
+    Restarts,
+    Snapshots,
+    Cluster,
+}
+
+impl std::fmt::Display for Topic {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.pad(&format!("{self:?}").to_lowercase())
+    }
+}
+
+/// There is no "correct": messages show neither races between threads nor a missing fsync.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Verdict {
+    Passed,
+    Broken,
+    NotWrittenYet,
+    CannotTell,
+}
+
+/// A rule of Raft, and the exam that checks it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Rule {
+    /// The name of the exam.
+    pub name: String,
+    pub topic: Topic,
+    pub title: String,
+    /// Where the paper has the rule.
+    pub section: String,
+    /// The card in Break Raft that shows what happens without the rule.
+    #[serde(default)]
+    pub card: Option<String>,
+    /// The rules of our own core without which it fails this exam: see `raftarium mutants --list`.
+    #[serde(default)]
+    pub mutants: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Finding {
+    #[serde(flatten)]
+    pub rule: Rule,
+    pub verdict: Verdict,
+    /// What is wrong, what is missing, or what would settle the question. Empty for an exam that was passed.
+    pub reason: String,
+    /// The likely cause of a broken rule.
+    pub hint: Option<String>,
+    /// The messages that prove it: a request or an event, and the answer if there is one.
+    pub messages: Vec<(String, String)>,
+    #[serde(skip)]
+    pub trace: Option<Trace>,
+}
+
+impl Finding {
+    pub(crate) fn new(rule: &Rule, verdict: Verdict, reason: impl Into<String>) -> Self {
+        Self {
+            rule: rule.clone(),
+            verdict,
+            reason: reason.into(),
+            hint: None,
+            messages: Vec::new(),
+            trace: None,
+        }
+    }
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Report {
+    /// The `type` of each kind of request that was understood.
+    pub understood: Vec<String>,
+    /// The index of the first entry with a command, as the program counts. `None` if it has sent none.
+    pub first_index: Option<i64>,
+    pub election_timeout_ms: u128,
+    /// A mapping to fill in, if messages that were not understood may be the reason for missing results.
+    pub draft_mapping: Option<String>,
+    /// The exams that apply to the program, and the cluster run.
+    pub exams: Vec<Finding>,
+}
+
+impl Report {
+    #[must_use]
+    pub fn count(&self, verdict: Verdict) -> usize {
+        self.exams.iter().filter(|exam| exam.verdict == verdict).count()
+    }
+}

@@ -1,0 +1,86 @@
+//! Reads and writes the entries of an append: a list of objects, or an object with a list for each of their fields.
+
+use crate::json::{number, parts};
+use crate::message::{Entry, VALUES};
+use crate::spelling::names::{Field, Mapping};
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
+
+pub(super) fn is_columns(value: &Value) -> bool {
+    let is_list = |column: &Value| column.is_array() || column.is_null();
+    value
+        .as_object()
+        .is_some_and(|columns| !columns.is_empty() && columns.values().all(is_list))
+}
+
+pub(super) fn split(entries: &Value) -> Vec<Value> {
+    let Some(columns) = entries.as_object() else {
+        return entries.as_array().cloned().unwrap_or_default();
+    };
+    let count = columns.values().filter_map(Value::as_array).map(Vec::len).max();
+    let row = |row: usize| {
+        columns
+            .iter()
+            .map(|(key, column)| (key.clone(), column[row].clone()))
+            .collect()
+    };
+    (0..count.unwrap_or(0)).map(|at| Value::Object(row(at))).collect()
+}
+
+/// Puts entries together in the layout of `sample`.
+pub(super) fn join(entries: Vec<Value>, sample: &Value) -> Value {
+    let Some(columns) = sample.as_object() else {
+        return entries.into();
+    };
+    let column = |key: &String| {
+        (
+            key.clone(),
+            entries.iter().map(|entry| entry[key].clone()).collect(),
+        )
+    };
+    columns.keys().map(column).collect::<Map<_, _>>().into()
+}
+
+/// Returns the pointer to an entry's term. In a tuple, it is the first number.
+pub(super) fn term_pointer(entry: &Value, mapping: &Mapping) -> Option<String> {
+    if let Some(tuple) = entry.as_array() {
+        return Some(format!(
+            "/{}",
+            tuple.iter().position(|part| number(part).is_some())?
+        ));
+    }
+    Some(mapping.find(&parts(entry), Field::EntryTerm)?.0.clone())
+}
+
+/// Returns `None` if the entry has no term.
+pub(super) fn read(entry: &Value, mapping: &Mapping) -> Option<Entry> {
+    let mut values = BTreeSet::new();
+    collect_values(entry, &mut values);
+    Some(Entry {
+        term: number(entry.pointer(&term_pointer(entry, mapping)?)?)?,
+        value: values.pop_first().filter(|_| values.is_empty()),
+    })
+}
+
+/// Looks for the values of clients: as numbers, in strings, and in arrays of bytes.
+fn collect_values(value: &Value, found: &mut BTreeSet<i64>) {
+    let mut in_text = |text: &str| {
+        let numbers = text
+            .split(|letter: char| !letter.is_ascii_digit())
+            .filter(|digits| digits.len() == 5);
+        found.extend(
+            numbers
+                .filter_map(|digits| digits.parse::<i64>().ok())
+                .filter(|number| VALUES.contains(number)),
+        );
+    };
+    match value {
+        Value::String(text) => in_text(text),
+        Value::Array(items) => match serde_json::from_value::<Vec<u8>>(value.clone()) {
+            Ok(bytes) => in_text(&String::from_utf8_lossy(&bytes)),
+            Err(_) => items.iter().for_each(|item| collect_values(item, found)),
+        },
+        Value::Object(members) => members.values().for_each(|member| collect_values(member, found)),
+        _ => found.extend(number(value).filter(|number| VALUES.contains(number))),
+    }
+}

@@ -1,0 +1,457 @@
+//! Writes messages as the program under test would, from samples of its own.
+
+use crate::json::{self, name, number, parts};
+use crate::message::{Entry, Kind, Party, Request, length, prefix, term_at};
+use crate::spelling::entries;
+use crate::spelling::names::{Field, is_negative};
+use crate::spelling::reader::{Pointers, Reader};
+use crate::spelling::template::{Facts, Template};
+use crate::wire::Transcript;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// Enough to explain a field, and few enough to be quick.
+const SAMPLES_MAX: usize = 60;
+
+/// Why a node answers a request as it does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Case {
+    Accepted,
+    /// The receiver's log ends before the previous entry.
+    TooShort,
+    /// The same with an empty log, which programs often treat apart.
+    EmptyLog,
+    /// The receiver has another term at the previous entry.
+    Conflict,
+    /// The request is from an old term, or the vote is taken.
+    Refused,
+}
+
+/// The circumstances of a reply.
+#[derive(Clone, Debug)]
+pub(crate) struct Sample {
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+    pub(crate) case: Case,
+    pub(crate) request: Request,
+    pub(crate) request_body: Value,
+    /// The receiver's state after it has handled the request.
+    pub(crate) term: i64,
+    pub(crate) log: Vec<Entry>,
+    pub(crate) commit: i64,
+}
+
+impl Sample {
+    fn key(&self) -> (Kind, Case, bool) {
+        (self.request.kind, self.case, self.request.entries.is_empty())
+    }
+
+    fn facts(&self) -> Facts {
+        let (request, log) = (&self.request, &self.log);
+        let term = |index| term_at(log, index).unwrap_or(0);
+        let first_of_term = |index: i64| {
+            let earlier = prefix(log, index).iter().filter(|entry| entry.term < term(index));
+            length(&earlier.collect::<Vec<_>>()) + 1
+        };
+        let (last, previous) = (length(log), request.index.min(length(log)));
+        let numbers = vec![
+            self.term,
+            request.term,
+            request.end(),
+            request.index,
+            length(&request.entries),
+            last,
+            term(last),
+            term(previous),
+            first_of_term(previous),
+            term(first_of_term(previous) - 1),
+            term(previous - 1),
+            request.log_term,
+            request.end_term(),
+            self.commit,
+            term(self.commit),
+            request.commit.unwrap_or(0),
+        ];
+        Facts {
+            from: self.from,
+            to: self.to,
+            numbers,
+            request: self.request_body.clone(),
+        }
+    }
+}
+
+/// A message, and the names of its fields whose values are guessed.
+pub(crate) struct Written {
+    pub(crate) body: Value,
+    pub(crate) guessed: Vec<String>,
+}
+
+struct Form {
+    template: Template,
+    pointers: Pointers,
+    /// Numbers that the receiver only sends back, such as a sequence number.
+    counters: Vec<String>,
+    count: usize,
+}
+
+#[derive(Default)]
+pub(crate) struct Writer {
+    /// By kind, and whether they have no entries.
+    requests: BTreeMap<(Kind, bool), Form>,
+    replies: BTreeMap<(Kind, Case, bool), Vec<(Value, Facts)>>,
+    /// Real entries by their values. An exam changes only their terms and indexes, so the program can apply them.
+    entries: BTreeMap<i64, Value>,
+    entry: Option<Template>,
+}
+
+fn request_facts(request: &Request, from: usize, to: usize) -> Facts {
+    let Request {
+        term,
+        index,
+        log_term,
+        ..
+    } = *request;
+    let (count, commit) = (length(&request.entries), request.commit.unwrap_or(0));
+    Facts {
+        from,
+        to,
+        numbers: vec![
+            term,
+            index,
+            request.end(),
+            count,
+            commit,
+            log_term,
+            request.end_term(),
+        ],
+        request: Value::Null,
+    }
+}
+
+/// `writes` is the number of entries up to this one that are not no-ops.
+fn entry_facts(term: i64, index: i64, writes: i64) -> Facts {
+    Facts {
+        from: usize::MAX - 1,
+        to: usize::MAX - 1,
+        numbers: vec![term, index, writes],
+        request: Value::Null,
+    }
+}
+
+/// Keeps samples from the whole run, because its leaders and terms differ.
+fn thinned<T>(samples: Vec<T>) -> Vec<T> {
+    let step = samples.len().div_ceil(SAMPLES_MAX).max(1);
+    samples.into_iter().step_by(step).collect()
+}
+
+impl Writer {
+    /// Learns the requests, and the replies that do not depend on the receiver's log.
+    pub(crate) fn learn(transcript: &Transcript, reader: &Reader) -> Self {
+        let mut writer = Self::default();
+        let mut requests = BTreeMap::<_, Vec<_>>::new();
+        let mut log = BTreeMap::new();
+        for event in &transcript.events {
+            let (Party::Node(from), Party::Node(to)) = (event.from, event.to) else {
+                continue;
+            };
+            if let Some(request) = event.request() {
+                let body = event.body();
+                let pointer = reader.pointers(&body, request.kind).entries.unwrap_or_default();
+                let items = body.pointer(&pointer).filter(|_| !request.entries.is_empty());
+                let items = items.map(entries::split).unwrap_or_default();
+                log.extend(
+                    request
+                        .numbered()
+                        .zip(items)
+                        .map(|((index, entry), item)| (index, (entry, item))),
+                );
+                let samples = requests
+                    .entry((request.kind, request.entries.is_empty()))
+                    .or_default();
+                samples.push((body, request_facts(request, from, to)));
+            } else if let Some(reply) = event.reply().filter(|reply| reply.error.is_none())
+                && let Some((asked, request)) = transcript
+                    .asked(reply)
+                    .filter(|(_, request)| request.kind != Kind::Append)
+            {
+                let is_stale = reply.term > Some(request.term);
+                let is_refused = is_stale || (!request.kind.is_from_leader() && reply.is_yes != Some(true));
+                let sample = Sample {
+                    from,
+                    to,
+                    case: if is_refused { Case::Refused } else { Case::Accepted },
+                    request: request.clone(),
+                    request_body: asked.body(),
+                    term: reply.term.filter(|_| is_stale).unwrap_or(request.term),
+                    log: Vec::new(),
+                    commit: 0,
+                };
+                writer.add_reply(&sample, event.body());
+            }
+        }
+        for (key, samples) in requests {
+            let form = Form::fit(key.0, samples, transcript, reader);
+            writer.requests.extend(form.map(|form| (key, form)));
+        }
+        writer.learn_entries(log);
+        writer
+    }
+
+    fn learn_entries(&mut self, log: BTreeMap<i64, (Entry, Value)>) {
+        let (mut samples, mut commands) = (Vec::new(), 0);
+        // The read follows the first eight writes, and may or may not have an entry.
+        for (index, (entry, item)) in log
+            .into_iter()
+            .filter(|(_, (entry, _))| entry.value.is_some())
+            .take(8)
+        {
+            commands += 1;
+            samples.push((item.clone(), entry_facts(entry.term, index, commands)));
+            self.entries.extend(entry.value.map(|value| (value, item)));
+        }
+        self.entry = Template::fit(&samples, &[], 0);
+    }
+
+    pub(crate) fn add_reply(&mut self, sample: &Sample, body: Value) {
+        let samples = self.replies.entry(sample.key()).or_default();
+        let facts = sample.facts();
+        if samples
+            .iter()
+            .filter(|(_, known)| known.numbers == facts.numbers)
+            .count()
+            < 6
+            && samples.len() < SAMPLES_MAX
+        {
+            samples.push((body, facts));
+        }
+    }
+
+    /// The values of the entries that can be written.
+    pub(crate) fn values(&self) -> Vec<i64> {
+        self.entries.keys().copied().collect()
+    }
+
+    pub(crate) fn has_request(&self, kind: Kind, is_empty: bool) -> bool {
+        self.requests.contains_key(&(kind, is_empty))
+    }
+
+    pub(crate) fn has_reply(&self, kind: Kind) -> bool {
+        self.replies
+            .keys()
+            .any(|(known, case, _)| (*known, *case) == (kind, Case::Accepted))
+    }
+
+    /// The kind of message with which an idle leader usually shows that it is alive.
+    pub(crate) fn heartbeat(&self) -> Kind {
+        let count = |kind| self.requests.get(&(kind, true)).map_or(0, |form| form.count);
+        if count(Kind::Heartbeat) > count(Kind::Append) {
+            Kind::Heartbeat
+        } else {
+            Kind::Append
+        }
+    }
+
+    /// The `type` of each kind of request.
+    pub(crate) fn types(&self) -> Vec<String> {
+        let mut types: Vec<_> = (self.requests.values())
+            .filter_map(|form| Some(json::printable(form.template.sample["type"].as_str()?, 40)))
+            .collect();
+        types.dedup();
+        types
+    }
+
+    /// `sequence` tells earlier from later messages of the same sender.
+    pub(crate) fn request(
+        &self,
+        reader: &Reader,
+        request: &Request,
+        (from, to): (usize, usize),
+        sequence: i64,
+    ) -> Option<Written> {
+        let (kind, is_empty) = (request.kind, request.entries.is_empty());
+        let form = (self.requests.get(&(kind, is_empty))).or_else(|| self.requests.get(&(kind, false)))?;
+        let mut body = form.template.fill(&request_facts(request, from, to));
+        let origin = reader.origin(kind);
+        let Pointers {
+            term,
+            index,
+            log_term,
+            entries,
+            commit,
+        } = &form.pointers;
+        for (pointer, value) in [
+            (term, request.term),
+            (index, origin.write(request.index)),
+            (
+                log_term,
+                if request.index == 0 {
+                    origin.term
+                } else {
+                    request.log_term
+                },
+            ),
+            (commit, reader.commit.write(request.commit.unwrap_or(0))),
+        ] {
+            pointer
+                .iter()
+                .for_each(|pointer| json::set(&mut body, pointer, value.into()));
+        }
+        (form.counters.iter()).for_each(|pointer| json::set(&mut body, pointer, sequence.into()));
+        if let Some(pointer) = entries
+            .as_ref()
+            .filter(|_| !is_empty || !self.has_request(kind, true))
+        {
+            let items = request
+                .numbered()
+                .map(|(index, entry)| self.entry(reader, index, entry));
+            let joined = entries::join(items.collect::<Option<_>>()?, body.pointer(pointer)?);
+            json::set(&mut body, pointer, joined);
+        }
+        body.as_object_mut()?.remove("in_reply_to");
+        let mut guessed = guesses(&form.template, reader);
+        let needs_index = kind != Kind::Heartbeat && request.index > 0;
+        if needs_index && (index.is_none() || log_term.is_none()) {
+            guessed.push("the index and term of a log entry".to_owned());
+        }
+        Some(Written { body, guessed })
+    }
+
+    fn entry(&self, reader: &Reader, index: i64, entry: Entry) -> Option<Value> {
+        let item = self.entries.get(&entry.value?)?.clone();
+        let mut item = (self.entry.as_ref()?).fill_into(item, &entry_facts(entry.term, index, index));
+        let pointer = entries::term_pointer(&item, &reader.mapping)?;
+        json::set(&mut item, &pointer, entry.term.into());
+        Some(item)
+    }
+
+    pub(crate) fn reply(&self, reader: &Reader, sample: &Sample) -> Option<Written> {
+        let (kind, case, is_empty) = sample.key();
+        let is_vote = !kind.is_from_leader();
+        let nearest = [case, Case::TooShort, Case::Accepted]
+            .into_iter()
+            .filter(|near| case != Case::Accepted || *near == case);
+        let mut keys = nearest.flat_map(|case| [(kind, case, is_empty), (kind, case, !is_empty)]);
+        let (key, samples) = keys.find_map(|key| self.replies.get_key_value(&key))?;
+        let parts = parts(&samples.first()?.0);
+        let term = reader
+            .mapping
+            .find(&parts, Field::Term)
+            .map(|(pointer, _)| pointer);
+        let outcome = reader.mapping.outcome(&parts, is_vote);
+        let known: Vec<_> = term
+            .into_iter()
+            .chain(outcome.map(|(pointer, _)| pointer))
+            .collect();
+        let template = Template::fit(samples, &known, reader.previous.offset)?;
+        let (mut body, mut guessed) = (template.fill(&sample.facts()), guesses(&template, reader));
+        if let Some(pointer) = term {
+            // The grant of a pre-vote has the term of the candidate, or the one before.
+            let behind = body
+                .pointer(pointer)
+                .and_then(number)
+                .map_or(0, |term| samples[0].1.numbers[1] - term);
+            let term = if kind == Kind::PreVote && case == Case::Accepted {
+                sample.request.term - behind.clamp(0, 1)
+            } else {
+                sample.term
+            };
+            json::set(&mut body, pointer, term.into());
+        }
+        // Some followers accept every empty append. Their leaders must cope with that.
+        let keeps_outcome = key.1 == case && (is_empty && !is_vote || case == Case::Accepted);
+        match outcome {
+            Some((pointer, Value::Bool(_))) if !keeps_outcome => {
+                json::set(
+                    &mut body,
+                    pointer,
+                    ((case == Case::Accepted) != is_negative(pointer)).into(),
+                );
+            }
+            Some((pointer, value)) if !keeps_outcome && reader.yes.get(&kind) == Some(value) => {
+                guessed.push(name(pointer, 1));
+            }
+            _ => {}
+        }
+        if key.1 != case && matches!(case, Case::TooShort | Case::EmptyLog | Case::Conflict) {
+            guessed.push("a refusal".to_owned());
+        }
+        if !body["in_reply_to"].is_null() {
+            body["in_reply_to"] = sample.request_body["msg_id"].clone();
+        }
+        Some(Written { body, guessed })
+    }
+
+    /// Returns whether a reply to an append has the same flags as those that have accepted entries. If not, it may be
+    /// a refusal in another field.
+    pub(crate) fn looks_accepted(&self, body: &Value) -> bool {
+        let accepted = self.replies.get(&(Kind::Append, Case::Accepted, false));
+        let is_flag = |(pointer, value): &json::Part<'_>| {
+            value.is_boolean()
+                || (value.is_string()
+                    && !name(pointer, 1).ends_with("id")
+                    && value.as_str().is_some_and(|text| !text.starts_with('n')))
+        };
+        let is_like = |(sample, _): &(Value, Facts)| {
+            (parts(sample).into_iter().filter(is_flag))
+                .all(|(pointer, value)| body.pointer(&pointer) == Some(value))
+        };
+        accepted.is_none_or(|samples| samples.iter().any(is_like))
+    }
+}
+
+fn guesses(template: &Template, reader: &Reader) -> Vec<String> {
+    let unexplained = template
+        .unexplained
+        .iter()
+        .filter(|pointer| !reader.mapping.ignores(pointer));
+    let key = |pointer: &String| {
+        format!(
+            "`{}`",
+            json::printable(pointer.rsplit('/').next().unwrap_or_default(), 40)
+        )
+    };
+    unexplained.map(key).collect()
+}
+
+impl Form {
+    fn fit(
+        kind: Kind,
+        samples: Vec<(Value, Facts)>,
+        transcript: &Transcript,
+        reader: &Reader,
+    ) -> Option<Self> {
+        let (count, mut samples) = (samples.len(), thinned(samples));
+        // Go may leave out fields that are 0, so the sample with the most fields comes first.
+        samples.sort_by_key(|(body, _)| std::cmp::Reverse(parts(body).len()));
+        let pointers = reader.pointers(&samples.first()?.0, kind);
+        let Pointers {
+            term,
+            index,
+            log_term,
+            entries,
+            commit,
+        } = &pointers;
+        let known: Vec<_> = [term, index, log_term, entries, commit]
+            .into_iter()
+            .flatten()
+            .collect();
+        let mut template = Template::fit(&samples, &known, reader.previous.offset)?;
+        let mut replies = transcript.events.iter().filter_map(|event| {
+            let (asked, request) = transcript.asked(event.reply()?)?;
+            (request.kind == kind).then(|| (asked.body(), event.body()))
+        });
+        let (asked, answer) = replies.next_back().unwrap_or_default();
+        let is_echoed = |pointer: &mut String| {
+            (answer.pointer(pointer))
+                .is_some_and(|value| number(value).is_some() && asked.pointer(pointer) == Some(value))
+        };
+        let counters = template.unexplained.extract_if(.., is_echoed).collect();
+        Some(Self {
+            template,
+            pointers,
+            counters,
+            count,
+        })
+    }
+}

@@ -1,0 +1,203 @@
+//! Tests that other spellings and half-written programs are understood.
+
+use crate::virtual_time::{Core, Translator};
+use crate::{assert_passed, failures, report, without};
+use raft_check::{Mapping, Settings, Topic, Verdict, check};
+use serde_json::{Value, json};
+
+fn rename(body: &mut Value, outwards: bool, names: &[(&str, &str)]) -> bool {
+    for (ours, theirs) in names {
+        let (from, to) = if outwards { (ours, theirs) } else { (theirs, ours) };
+        if let Some(value) = body.as_object_mut().unwrap().remove(*from) {
+            body[*to] = value;
+        }
+    }
+    true
+}
+
+fn shift(body: &mut Value, by: i64) -> bool {
+    for (name, value) in body.as_object_mut().unwrap() {
+        if name.ends_with("_index") || name == "leader_commit" || name == "refused" {
+            *value = (value.as_i64().unwrap() + by).into();
+        }
+    }
+    true
+}
+
+fn like_go(body: &mut Value, outwards: bool) -> bool {
+    let names = [
+        ("term", "Term"),
+        ("prev_log_index", "PreLogIdx"),
+        ("leader_commit", "CommittedIndex"),
+        ("vote_granted", "Voted"),
+        ("entries", "Logs"),
+    ];
+    rename(body, outwards, &names)
+}
+
+fn without_ids(body: &mut Value, outwards: bool) -> bool {
+    body.as_object_mut()
+        .unwrap()
+        .retain(|name, _| !outwards || !["in_reply_to", "msg_id"].contains(&&**name));
+    true
+}
+
+fn outcome_as_enum(body: &mut Value, outwards: bool) -> bool {
+    if outwards && let Some(success) = body.as_object_mut().unwrap().remove("success") {
+        body["err"] = if success == true { 1 } else { 2 }.into();
+    } else if !body["err"].is_null() {
+        body["success"] = (body["err"] == 1).into();
+    }
+    true
+}
+
+fn entries_as_columns(body: &mut Value, outwards: bool) -> bool {
+    if let (true, Some(entries)) = (outwards, body["entries"].as_array()) {
+        let column = |name: &str| entries.iter().map(|entry| entry[name].clone()).collect::<Value>();
+        body["entries"] = json!({ "terms": column("term"), "ops": column("op") });
+    } else if let Some(terms) = body["entries"]["terms"].as_array() {
+        let entry = |(at, term)| json!({ "term": term, "op": body["entries"]["ops"][at] });
+        body["entries"] = terms.iter().enumerate().map(entry).collect();
+    }
+    true
+}
+
+fn assert_understood(translator: Translator) {
+    assert_passed(
+        &report(
+            &Core {
+                translator,
+                ..Core::default()
+            },
+            &[],
+        ),
+        55,
+    );
+    for (rule, exam) in [
+        ("truncates_only_on_conflict", "late-append"),
+        ("commit_only_own_term", "old-term-commit"),
+    ] {
+        let report = report(
+            &Core {
+                translator,
+                ..without(rule)
+            },
+            &[exam],
+        );
+        assert_eq!(
+            report.exams[0].verdict,
+            Verdict::Broken,
+            "{:?}",
+            failures(&report)
+        );
+    }
+}
+
+#[test]
+fn other_names_are_understood() {
+    assert_understood(like_go);
+}
+
+#[test]
+fn logs_that_count_from_0_or_2_are_understood() {
+    assert_understood(|body, outwards| shift(body, if outwards { -1 } else { 1 }));
+    assert_understood(|body, outwards| shift(body, if outwards { 1 } else { -1 }));
+}
+
+#[test]
+fn replies_that_do_not_name_their_requests_are_understood() {
+    assert_understood(without_ids);
+}
+
+#[test]
+fn enum_for_success_and_entries_in_columns_are_understood() {
+    assert_understood(|body, outwards| outcome_as_enum(body, outwards) && entries_as_columns(body, outwards));
+}
+
+#[test]
+fn unknown_names_get_a_draft_and_work_with_a_mapping() {
+    let core = Core {
+        translator: |body, outwards| rename(body, outwards, &[("term", "epoch")]),
+        ..Core::default()
+    };
+    let report = report(&core, &[]);
+    assert_eq!(report.count(Verdict::CannotTell), report.exams.len());
+    let draft = report.draft_mapping.unwrap();
+    assert!(draft.contains("\"epoch\":"), "{draft}");
+    let mut settings = Settings::default();
+    settings.mapping = Mapping::parse(
+        &draft
+            .replace("\nterm = \"term\"", "\nterm = \"epoch\"")
+            .replace("entry_term = \"entry_term\"", ""),
+    )
+    .unwrap();
+    assert_passed(&check(&core, &settings, &|_, _| {}).unwrap(), 55);
+}
+
+#[test]
+fn field_that_cannot_be_explained_turns_an_alarm_into_cannot_tell() {
+    let with_checksum = |body: &mut Value, outwards: bool| {
+        if outwards && body["type"] == "append_entries" {
+            body["checksum"] = body.to_string().bytes().map(u64::from).sum::<u64>().into();
+        }
+        true
+    };
+    let core = Core {
+        translator: with_checksum,
+        ..without("truncates_only_on_conflict")
+    };
+    let finding = &report(&core, &["late-append"]).exams[0];
+    assert!(
+        finding.verdict == Verdict::CannotTell && finding.reason.contains("`checksum`"),
+        "{finding:?}"
+    );
+    let mut settings = Settings::default();
+    (settings.only, settings.mapping) = (
+        vec!["late-append".to_owned()],
+        Mapping::parse("ignore = ['checksum']").unwrap(),
+    );
+    assert_eq!(
+        check(&core, &settings, &|_, _| {}).unwrap().exams[0].verdict,
+        Verdict::Broken
+    );
+}
+
+#[test]
+fn half_written_raft_passes_what_it_has_and_gets_no_alarm() {
+    let stages: [(Translator, usize); 4] = [
+        (|_, _| false, 0),
+        (|body, _| body["type"] == "request_vote", 2),
+        (
+            |body, _| body["type"].as_str().unwrap().starts_with("request_vote"),
+            5,
+        ),
+        (|body, _| body["type"] != "append_entries", 19),
+    ];
+    for (translator, passed) in stages {
+        let report = report(
+            &Core {
+                translator,
+                ..Core::default()
+            },
+            &["elections", "replication", "commit"],
+        );
+        assert_eq!(
+            report.count(Verdict::Passed),
+            passed,
+            "{}",
+            failures(&report).join("\n")
+        );
+        assert_eq!(
+            report.count(Verdict::NotWrittenYet),
+            report.exams.len() - passed,
+            "{}",
+            failures(&report).join("\n")
+        );
+        assert!(
+            report
+                .exams
+                .iter()
+                .all(|exam| exam.rule.topic == Topic::Elections || exam.verdict != Verdict::Passed)
+        );
+    }
+}

@@ -1,0 +1,120 @@
+//! Runs nodes of our core in virtual time, behind a translator that changes their spelling.
+
+use raft::Rules;
+use raft_check::reference::{Node, Settings};
+use raft_check::{Launch, Nodes, Output, Problem};
+use serde_json::Value;
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+/// Changes the body of a message between nodes. With `true`, from the core's spelling to the program's; returns false
+/// to drop the message.
+pub(crate) type Translator = fn(&mut Value, bool) -> bool;
+
+pub(crate) struct Core {
+    pub(crate) rules: Rules,
+    pub(crate) extensions: bool,
+    pub(crate) seed: u64,
+    pub(crate) translator: Translator,
+    pub(crate) starts: AtomicU64,
+}
+
+impl Default for Core {
+    fn default() -> Self {
+        Self {
+            rules: Rules::ALL,
+            extensions: false,
+            seed: 0,
+            translator: |_, _| true,
+            starts: AtomicU64::new(0),
+        }
+    }
+}
+
+struct Virtual<'a> {
+    core: &'a Core,
+    now: Duration,
+    nodes: BTreeMap<usize, Node>,
+    outputs: VecDeque<(usize, String)>,
+}
+
+impl Launch for Core {
+    fn nodes(&self) -> Box<dyn Nodes + '_> {
+        Box::new(Virtual {
+            core: self,
+            now: Duration::ZERO,
+            nodes: BTreeMap::new(),
+            outputs: VecDeque::new(),
+        })
+    }
+}
+
+impl Virtual<'_> {
+    fn translate(&self, line: &str, outwards: bool) -> Option<String> {
+        let mut message: Value = serde_json::from_str(line).unwrap();
+        let is_node = |field: &str| message[field].as_str().is_some_and(|id| id.starts_with('n'));
+        let is_between_nodes = is_node("src") && is_node("dest");
+        (!is_between_nodes || (self.core.translator)(&mut message["body"], outwards))
+            .then(|| message.to_string())
+    }
+
+    fn run(&mut self, node: usize, line: Option<&str>) {
+        let Some(running) = self.nodes.get_mut(&node) else {
+            return;
+        };
+        for line in running.handle(self.now, line) {
+            self.outputs
+                .extend(self.translate(&line, true).map(|line| (node, line)));
+        }
+    }
+}
+
+impl Nodes for Virtual<'_> {
+    fn now(&self) -> Duration {
+        self.now
+    }
+
+    fn start(&mut self, node: usize) -> Result<(), Problem> {
+        let settings = Settings {
+            rules: self.core.rules,
+            extensions: self.core.extensions,
+            election_timeout: Duration::from_millis(150),
+            seed: (self.core.seed << 32) + self.core.starts.fetch_add(1, Ordering::Relaxed),
+        };
+        self.outputs.retain(|(from, _)| *from != node);
+        self.nodes.insert(node, Node::new(settings));
+        Ok(())
+    }
+
+    fn send(&mut self, node: usize, line: &str) {
+        if let Some(line) = self.translate(line, false) {
+            self.run(node, Some(&line));
+        }
+    }
+
+    fn next(&mut self, until: Duration) -> Result<Option<(usize, Output)>, Problem> {
+        while self.now < until {
+            if let Some((node, line)) = self.outputs.pop_front() {
+                self.now += Duration::from_micros(200);
+                return Ok(Some((node, Output::Line(line))));
+            }
+            let due = self
+                .nodes
+                .iter()
+                .filter_map(|(number, node)| Some((node.deadline()?, *number)))
+                .min();
+            let Some((at, node)) = due.filter(|(at, _)| *at < until) else {
+                break;
+            };
+            self.now = at.max(self.now + Duration::from_micros(1));
+            self.run(node, None);
+        }
+        self.now = self.now.max(until);
+        Ok(None)
+    }
+
+    fn stderr(&self, _: usize) -> (Vec<String>, u64) {
+        (Vec::new(), 0)
+    }
+}

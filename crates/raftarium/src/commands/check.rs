@@ -1,0 +1,211 @@
+//! `raftarium check`: checks the user's own Raft.
+
+mod report;
+
+use crate::arguments::values::number;
+use crate::error::{Error, reason};
+use crate::interrupt::Stop;
+use crate::output::progress::Progress;
+use crate::output::terminal::{self, say};
+use crate::{Common, Outcome};
+use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Verdict};
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+const MAPPING_BYTES_MAX: u64 = 64 << 10;
+
+const EXAMPLES: &str = "\
+Examples:
+  Check a program that speaks Maelstrom's lin-kv:
+    raftarium check -- python3 raft.py
+  Check a solution to MIT's Go lab:
+    raftarium check --lab 6.5840/src
+  Begin a new Raft:
+    raftarium check --starter python
+  See a report, for our own Raft with a rule switched off:
+    raftarium check --only late-append -- raftarium maelstrom --mutant truncates_only_on_conflict
+
+The trace of each broken rule is saved as EXAM.trace, for `raftarium open`. docs/check.md is the guide.
+
+Exit status: 0 all exams were passed, 1 a rule is broken, 2 the program cannot be checked, 3 none is broken, but some are not written yet or unclear.";
+
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+#[group(skip)]
+#[command(group = clap::ArgGroup::new("subject").required(true).args(["program", "lab", "starter", "list"]))]
+pub(crate) struct Args {
+    /// The program and its arguments, after `--`.
+    #[arg(last = true, value_name = "PROGRAM")]
+    program: Vec<OsString>,
+    /// Directory of a solution to MIT's Go lab. Needs Go on the PATH.
+    #[arg(long, value_name = "DIR")]
+    lab: Option<PathBuf>,
+    /// Print an empty node in this language.
+    #[arg(long, value_name = "LANGUAGE")]
+    starter: Option<Language>,
+    /// List the exams.
+    #[arg(long)]
+    list: bool,
+    /// Give only this exam, or those of this topic. Can be repeated.
+    #[arg(long, value_name = "EXAM|TOPIC")]
+    only: Vec<String>,
+    /// TOML file with your names for fields that are not recognised.
+    #[arg(long, value_name = "FILE")]
+    map: Option<PathBuf>,
+    /// Leave out the likely cause of a broken rule.
+    #[arg(long)]
+    no_hints: bool,
+    /// Directory for the traces.
+    #[arg(long, value_name = "DIR", default_value = ".")]
+    traces: PathBuf,
+    /// Time after which the remaining exams are given up.
+    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = humantime::parse_duration)]
+    time_limit: Duration,
+    /// Number of exams at the same time [default: three per CPU, at most 12].
+    #[arg(short, long, value_name = "N", value_parser = number(1..=64_usize))]
+    jobs: Option<usize>,
+}
+
+#[derive(clap::ValueEnum, Clone, Copy, Debug)]
+enum Language {
+    Python,
+    Go,
+    Rust,
+}
+
+impl From<Problem> for Error {
+    fn from(problem: Problem) -> Self {
+        match problem {
+            Problem::Interrupted => Self::Interrupted,
+            other => Self::Usage(other.to_string()),
+        }
+    }
+}
+
+pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+    if let Some(language) = args.starter {
+        let starter = match language {
+            Language::Python => Starter::Python,
+            Language::Go => Starter::Go,
+            Language::Rust => Starter::Rust,
+        };
+        terminal::bytes(starter.source().as_bytes());
+        return Ok(Outcome::Success);
+    }
+    if args.list {
+        list(common);
+        return Ok(Outcome::Success);
+    }
+    let report = check(args, stop)?;
+    let (traces, error) = save_traces(&report, &args.traces);
+    if common.json {
+        let mut document = serde_json::json!(report);
+        (document["command"], document["traces"]) = ("check".into(), serde_json::json!(traces));
+        terminal::json(&document);
+    } else {
+        report::print(&report, &args.subject(), &traces);
+    }
+    let outcome = match (report.count(Verdict::Broken), report.count(Verdict::Passed)) {
+        (1.., _) => Outcome::Failure,
+        (_, passed) if passed < report.exams.len().max(1) => Outcome::Inconclusive,
+        _ => Outcome::Success,
+    };
+    Ok(terminal::outcome(outcome, error.as_ref()))
+}
+
+fn list(common: &Common) {
+    let exams = raft_check::exams();
+    if common.json {
+        return terminal::json(&serde_json::json!({ "command": "check", "exams": exams }));
+    }
+    for exam in exams {
+        say!(
+            "{:<12} {:<21} {} ({})",
+            exam.topic,
+            exam.name,
+            exam.title,
+            exam.section
+        );
+    }
+}
+
+fn check(args: &Args, stop: &Stop) -> Result<Report, Error> {
+    let mut settings = Settings::default();
+    if let Some(path) = &args.map {
+        let bytes = crate::recording::load::read(path, MAPPING_BYTES_MAX, stop)?;
+        let mapping = Mapping::parse(&String::from_utf8_lossy(&bytes));
+        settings.mapping = mapping.map_err(|problem| Error::Results {
+            path: path.clone(),
+            problem,
+        })?;
+    }
+    (settings.only, settings.hints) = (args.only.clone(), !args.no_hints);
+    (settings.jobs, settings.has_adapter) = (args.jobs.unwrap_or(settings.jobs), args.lab.is_some());
+    settings.seed = getrandom::u64().unwrap_or_default();
+    let limits = Limits {
+        stop: stop.flag(),
+        deadline: Instant::now().checked_add(args.time_limit),
+    };
+    let launch: Box<dyn Launch> = match &args.lab {
+        Some(directory) => Box::new(Lab::build(directory, limits)?),
+        None => Box::new(Program::new(args.program.clone(), limits)),
+    };
+    let progress = Mutex::new(None);
+    let update = |done: usize, all: usize| {
+        let mut progress = progress.lock().unwrap_or_else(PoisonError::into_inner);
+        let progress = progress.get_or_insert_with(|| Progress::of(Some(all as u64), "exams"));
+        progress.update(done as u64, |_| String::new());
+    };
+    let report = raft_check::check(&*launch, &settings, &update);
+    (progress
+        .into_inner()
+        .unwrap_or_else(PoisonError::into_inner)
+        .iter_mut())
+    .for_each(Progress::clear);
+    Ok(report?)
+}
+
+/// Returns the file of each exam that has a trace, and the first error.
+fn save_traces(report: &Report, directory: &Path) -> (report::Traces, Option<String>) {
+    let (mut files, mut first_error) = (report::Traces::new(), None);
+    for trace in report.exams.iter().filter_map(|exam| exam.trace.as_ref()) {
+        let path: PathBuf = directory
+            .join(format!("{}.trace", trace.exam))
+            .components()
+            .skip_while(|part| *part == std::path::Component::CurDir)
+            .collect();
+        let bytes = serde_json::to_vec(trace).unwrap_or_default();
+        match std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, bytes)) {
+            Ok(()) => drop(files.insert(trace.exam.clone(), path.display().to_string())),
+            Err(error) => drop(first_error.get_or_insert(format!(
+                "cannot write {}: {}. Choose another directory with --traces",
+                path.display(),
+                reason(&error)
+            ))),
+        }
+    }
+    (files, first_error)
+}
+
+impl Args {
+    /// The arguments that name the program, as a shell needs them.
+    fn subject(&self) -> String {
+        let option = |name: &str, path: &Option<PathBuf>| {
+            path.as_ref()
+                .map(|path| format!("{name} {}", report::quoted(&path.to_string_lossy())))
+        };
+        let words = self
+            .program
+            .iter()
+            .map(|word| report::quoted(&word.to_string_lossy()));
+        let program = (!self.program.is_empty())
+            .then(|| words.fold("--".to_owned(), |line, word| format!("{line} {word}")));
+        let parts: Vec<_> = [option("--map", &self.map), option("--lab", &self.lab), program]
+            .into_iter()
+            .flatten()
+            .collect();
+        parts.join(" ")
+    }
+}

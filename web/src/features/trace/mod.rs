@@ -1,0 +1,26 @@
+//! Shows a trace from `raftarium check`: the messages of the user's own Raft that prove a broken rule.
+
+mod texts;
+pub mod view;
+
+use crate::features::layout::Overlay;
+use crate::features::request::Request;
+use raft_tape::Trace;
+use std::rc::Rc;
+
+/// Returns the request that shows a trace file. Not inlined, so that the page loads this code only when it is used.
+///
+/// # Errors
+/// The file is damaged, or from a later version.
+#[inline(never)]
+pub fn open(bytes: &[u8]) -> Result<Request, String> {
+    let text = std::str::from_utf8(bytes)
+        .ok()
+        .filter(|text| text.len() <= Trace::BYTES_MAX);
+    let json = text.and_then(|text| js_sys::JSON::parse(text.trim_start_matches('\u{feff}')).ok());
+    let trace = json.and_then(|json| serde_wasm_bindgen::from_value::<Trace>(json).ok());
+    let trace = trace
+        .filter(Trace::is_valid)
+        .ok_or_else(|| texts::UNREADABLE.to_owned())?;
+    Ok(Request::Open(Overlay::Trace(Rc::new(trace))))
+}

@@ -1,0 +1,28 @@
+//! Texts of the trace page. The report itself is in English, as in the terminal.
+
+use crate::i18n::Text;
+use crate::say;
+
+pub(super) const UNREADABLE: Text = Text::new(
+    "This trace is damaged, or from a later version. Run the check again.",
+    "Dieser Trace ist beschädigt oder stammt aus einer neueren Version. Starte die Prüfung noch einmal.",
+);
+pub(super) const MESSAGES: Text = Text::new("Messages", "Nachrichten");
+pub(super) const LIKELY_CAUSE: Text = Text::new("Likely cause:", "Wahrscheinliche Ursache:");
+pub(super) const CARD: Text = Text::new(
+    "See what happens without this rule",
+    "Ansehen, was ohne diese Regel passiert",
+);
+pub(super) const EXAM: Text = Text::new(
+    "A is your node. The logs show what the messages so far prove.",
+    "A ist dein Knoten. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
+);
+pub(super) const CLUSTER: Text = Text::new(
+    "All nodes are yours. The logs show what the messages so far prove.",
+    "Alle Knoten sind deine. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
+);
+pub(super) const STDERR: Text = Text::new("Standard error before it", "Standardfehlerausgabe davor");
+
+pub(super) fn message_at(ms: u32) -> String {
+    say!("The message, after {ms} ms", "Die Nachricht, nach {ms} ms")
+}
