@@ -17,6 +17,7 @@ const NODES: usize = 3;
 const SILENCE: Duration = Duration::from_secs(12);
 /// After this many vote requests without a leader, there will be none.
 const VOTE_REQUESTS_MAX: usize = 40;
+const FLOOD_PER_SECOND: usize = 1_000;
 /// The number of entries that exams can choose from.
 const WRITES: i64 = 8;
 
@@ -107,7 +108,7 @@ impl Listener<'_> {
             kind.is_some_and(Kind::is_from_leader) || votes >= VOTE_REQUESTS_MAX
         })?;
         if self.leader.is_none() {
-            return Ok(());
+            return self.expose_flood();
         }
         let replicates = self.write(1)? && self.write(1)? && self.write(WRITES - 2)?;
         if let (true, Some((_, leader))) = (replicates, self.leader) {
@@ -128,6 +129,17 @@ impl Listener<'_> {
             }
         }
         self.ask_for_state()
+    }
+
+    /// Listens for as long as messages come in a stream, so that a loop that sends without waiting reaches its limit.
+    fn expose_flood(&mut self) -> Result<(), Problem> {
+        loop {
+            let before = self.wire.transcript.events.len();
+            self.wait(Duration::from_secs(1), |_| false)?;
+            if self.wire.transcript.events.len() < before + FLOOD_PER_SECOND {
+                return Ok(());
+            }
+        }
     }
 
     fn overdue(&self) -> Duration {

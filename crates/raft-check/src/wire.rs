@@ -10,6 +10,8 @@ use std::time::Duration;
 
 /// The time in which a program must answer `init`. `cargo run` and `go run` may compile it first.
 const INIT_LIMIT: Duration = Duration::from_secs(30);
+/// If the time limit passes after this long without an answer to `init`, the missing answer is the likelier cause.
+const INIT_SLOW: Duration = Duration::from_secs(3);
 /// The limits for one exam or cluster run.
 const EVENTS_MAX: usize = 30_000;
 const BYTES_MAX: usize = 32 << 20;
@@ -220,13 +222,17 @@ impl<'a> Wire<'a> {
             }
             waiting.insert(*node, self.control(*node, body, Meaning::Other));
         }
-        let (until, mut others) = (self.now() + INIT_LIMIT, Vec::new());
+        let (sent, mut others) = (self.now(), Vec::new());
         while let Some(&node) = waiting.keys().next() {
-            let Some(number) = self.next(until)? else {
+            let next = match self.next(sent + INIT_LIMIT) {
+                Err(Problem::TimeLimit) if self.now() > sent + INIT_SLOW => None,
+                next => next?,
+            };
+            let Some(number) = next else {
                 let text = format!(
                     "the program did not answer `init` within {} s. It must read a JSON message from each line of its \
                      standard input, answer with `init_ok`, and flush its standard output",
-                    INIT_LIMIT.as_secs()
+                    self.now().saturating_sub(sent).as_secs()
                 );
                 return Err(Problem::Output(self.with_stderr(node, text)));
             };

@@ -1,5 +1,6 @@
 //! Runs the program as a user does, and checks its output, exit status and files.
 
+mod check;
 mod exhaust;
 mod export;
 mod interrupt;

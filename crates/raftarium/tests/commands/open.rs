@@ -293,3 +293,18 @@ fn open_of_another_page_without_a_browser_prints_the_link_and_an_error() {
         }
     }
 }
+
+#[test]
+fn trace_is_served_to_the_page_and_a_damaged_one_is_refused() {
+    let trace = include_str!("../../../../tests/e2e/late-append.trace");
+    let path = folder("open-trace").join("late-append.trace");
+    std::fs::write(&path, trace).expect("written");
+    let mut serving = Serving::without_browser(&format!("open {} --port 0", path.display()));
+    assert!(serving.link().contains("?live="));
+    serving.interrupt();
+
+    std::fs::write(&path, &trace[..500]).expect("written");
+    let ran = raftarium(&format!("open {} --no-browser", path.display()));
+    assert_eq!(ran.status, Some(2));
+    assert!(ran.err.contains("the trace is damaged"), "{}", ran.err);
+}

@@ -239,6 +239,7 @@ fn benches(run: &mut Run) -> Result<(), Failure> {
 }
 
 fn unit(run: &mut Run) -> Result<(), Failure> {
+    tools::checked_languages()?;
     native_tests(run, "--tests")
 }
 

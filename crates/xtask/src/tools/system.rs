@@ -269,16 +269,27 @@ pub(crate) fn protoc() -> Result<(), Failure> {
     Ok(())
 }
 
+/// Installs what the tests of `raftarium check` run: Go, Python and `ps`.
+pub(crate) fn checked_languages() -> Result<(), Failure> {
+    let needed = [("go", "golang-go"), ("python3", "python3"), ("ps", "procps")];
+    install_missing(&needed, "the tests of `raftarium check` need Go and Python")
+}
+
 /// Installs what the comparison of nodes needs: etcd, Redis and protoc.
 pub(crate) fn compared_servers() -> Result<(), Failure> {
     protoc()?;
     let needed = [("redis-server", "redis-server"), ("etcd", "etcd-server")];
+    install_missing(&needed, "the nodes are compared with etcd and Redis")
+}
+
+/// Installs the package of each program that is not on the PATH.
+fn install_missing(needed: &[(&str, &str)], why: &str) -> Result<(), Failure> {
     let missing = needed.iter().filter(|(program, _)| find(program).is_none());
     let packages: Vec<_> = missing.map(|(_, package)| *package).collect();
     if packages.is_empty() {
         return Ok(());
     }
-    apt(&packages, "the nodes are compared with etcd and Redis")
+    apt(&packages, why)
 }
 
 /// Installs what `torture` needs for its faults of disks, networks and clocks.

@@ -1,0 +1,87 @@
+//! Tests `--lab` on a skeleton of MIT's lab, in both of its layouts.
+
+use super::{Ran, check_in, command, files, folder, verdicts};
+use std::path::PathBuf;
+
+const ELECTIONS: &str = include_str!("elections.go");
+const NETWORK: &str = "package labrpc
+type ClientEnd struct{ endname interface{} }
+func (e *ClientEnd) Call(string, interface{}, interface{}) bool { return false }
+";
+const ENCODING: &str = "package labgob
+import \"encoding/gob\"
+var NewEncoder, NewDecoder = gob.NewEncoder, gob.NewDecoder
+";
+const PERSISTER: &str = "type Persister struct{}
+func (*Persister) ReadRaftState() []byte { return nil }
+";
+
+fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
+    let file = |path: &'static str, text: &str| (path, text.to_owned());
+    let mut files = vec![
+        file("go.mod", "module 6.5840\n\ngo 1.18\n"),
+        file("labrpc/labrpc.go", NETWORK),
+        file("labgob/labgob.go", ENCODING),
+    ];
+    if is_since_2025 {
+        let raft = raft.replace("// more imports", "tester \"6.5840/tester1\"");
+        files.extend([
+            file("raft1/raft.go", &raft.replace("*Persister", "*tester.Persister")),
+            file("tester1/persister.go", &format!("package tester\n{PERSISTER}")),
+            // The check must not need the tester's modules, which come from the internet.
+            file(
+                "tester1/config.go",
+                "package tester\nimport _ \"missing/module\"\n",
+            ),
+        ]);
+    } else {
+        files.extend([
+            file("raft/raft.go", raft),
+            file("raft/persister.go", &format!("package raft\n{PERSISTER}")),
+        ]);
+    }
+    let directory = folder(name);
+    for (path, text) in files {
+        let path = directory.join("src").join(path);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, text).unwrap();
+    }
+    directory
+}
+
+#[test]
+fn lab_with_elections_passes_those_and_stays_unchanged() {
+    let directory = lab("lab-2024", false, ELECTIONS);
+    let before = files(&directory);
+    let only = "--only one-vote --only majority-wins --only append";
+    let ran = check_in(&directory, &format!("--json {only} --lab ."));
+    let expected = [
+        ("one-vote", "passed"),
+        ("majority-wins", "passed"),
+        ("append", "not_written_yet"),
+    ];
+    assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
+    assert_eq!((ran.status, files(&directory)), (Some(3), before));
+}
+
+#[test]
+fn second_vote_is_named_in_the_layout_of_2025() {
+    let directory = lab("lab-2025", true, &ELECTIONS.replace("r.vote == -1", "true"));
+    let ran = check_in(&directory, "--json --only one-vote --lab src");
+    assert_eq!(verdicts(&ran.json()), [("one-vote", "broken")], "{}", ran.out);
+}
+
+#[test]
+fn lab_that_cannot_be_built_gets_the_reason() {
+    let directory = lab("lab-typo", false, &ELECTIONS.replace("r.votes++", "r.vots++"));
+    let mut without_go = command("check --lab src");
+    without_go.current_dir(&directory).env("PATH", "");
+    for (ran, reason) in [
+        (check_in(&directory, "--lab src"), "r.vots undefined"),
+        (check_in(&directory, "--lab src/labrpc"), "has no lab"),
+        (Ran::from(without_go.output().unwrap()), "`go` is not on the PATH"),
+    ] {
+        assert_eq!(ran.status, Some(2));
+        assert!(ran.err.contains(reason), "{reason}: {}", ran.err);
+    }
+}

@@ -1,0 +1,110 @@
+//! Tests `raftarium check` with real processes. The exams themselves are tested in `raft-check`, in virtual time.
+#![cfg(unix)]
+
+mod bad_programs;
+mod lab;
+
+use super::{Ran, command, folder, raftarium};
+use serde_json::Value;
+use std::path::Path;
+use std::process::Command;
+
+const RAFTARIUM: &str = env!("CARGO_BIN_EXE_raftarium");
+
+fn check_in(directory: &Path, arguments: &str) -> Ran {
+    let mut check = command(&format!("check {arguments}"));
+    check.current_dir(directory).output().unwrap().into()
+}
+
+fn verdicts(report: &Value) -> Vec<(&str, &str)> {
+    let exams = report["exams"].as_array().unwrap().iter();
+    exams
+        .map(|exam| (exam["name"].as_str().unwrap(), exam["verdict"].as_str().unwrap()))
+        .collect()
+}
+
+/// Returns the paths of all files below a directory.
+fn files(directory: &Path) -> Vec<String> {
+    let found = Command::new("find")
+        .args([".", "-type", "f"])
+        .current_dir(directory)
+        .output();
+    let mut files: Vec<_> = Ran::from(found.unwrap()).out.lines().map(str::to_owned).collect();
+    files.sort();
+    files
+}
+
+#[test]
+fn our_core_passes_and_leaves_no_file() {
+    let directory = folder("check-core");
+    let only = "--only one-vote --only late-append --only vote-survives";
+    let ran = check_in(&directory, &format!("--json {only} -- {RAFTARIUM} maelstrom"));
+    let expected = ["one-vote", "late-append", "vote-survives"].map(|name| (name, "passed"));
+    assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
+    assert_eq!((ran.status, files(&directory)), (Some(0), Vec::new()));
+}
+
+#[test]
+fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
+    let directory = folder("check-mutant");
+    let program = format!("{RAFTARIUM} maelstrom --mutant truncates_only_on_conflict");
+    let ran = check_in(&directory, &format!("--only late-append -- {program}"));
+    assert_eq!(ran.status, Some(1), "{}{}", ran.out, ran.err);
+    for text in [
+        "BROKEN  A late append must not delete newer entries (§5.3)",
+        "Likely cause: You cut the log",
+        "See it: raftarium open late-append.trace",
+    ] {
+        assert!(ran.out.contains(text), "{text}: {}", ran.out);
+    }
+    assert_eq!(files(&directory), ["./late-append.trace"]);
+
+    let again = ran.out.split_once("Again:  raftarium check").unwrap().1;
+    let again = again.lines().next().unwrap();
+    let ran = check_in(&directory, &format!("--no-hints {again}"));
+    let trace = std::fs::read_to_string(directory.join("late-append.trace")).unwrap();
+    assert!(ran.out.contains("BROKEN") && trace.contains("entry 4"));
+    assert!(!(ran.out + &trace).contains("You cut the log"));
+}
+
+#[test]
+fn starters_answer_and_have_nothing_written_yet() {
+    let directory = folder("check-starters");
+    for (language, file) in [("python", "raft.py"), ("go", "main.go")] {
+        let source = raftarium(&format!("check --starter {language}")).out;
+        std::fs::write(directory.join(file), source).unwrap();
+    }
+    let mut go = Command::new("go");
+    go.args(["build", "-o", "node", "main.go"])
+        .current_dir(&directory);
+    assert!(go.status().expect("Go is on the PATH").success());
+    // The Rust starter is an example of `raft-check`, so clippy compiles it.
+    assert!(raftarium("check --starter rust").out.contains("fn main()"));
+    std::thread::scope(|scope| {
+        for program in ["python3 raft.py", "./node"] {
+            let directory = &directory;
+            scope.spawn(move || {
+                let ran = check_in(directory, &format!("--json -- {program}"));
+                assert_eq!(ran.status, Some(3), "{program}: {}", ran.err);
+                let report = ran.json();
+                assert!(verdicts(&report).len() > 40);
+                for (name, verdict) in verdicts(&report) {
+                    assert_eq!(verdict, "not_written_yet", "{program}: {name}");
+                }
+            });
+        }
+    });
+    assert_eq!(files(&directory), ["./main.go", "./node", "./raft.py"]);
+}
+
+#[test]
+fn guide_counts_the_exams_and_names_only_those_that_exist() {
+    let guide = include_str!("../../../../../docs/check.md");
+    let list = raftarium("check --list").out;
+    // The last line is the cluster run.
+    assert!(guide.contains(&format!(" {} short exams", list.lines().count() - 1)));
+    for rest in guide.split("--only ").skip(1) {
+        let name = rest.split([' ', '`']).next().unwrap();
+        assert!(list.split_whitespace().any(|word| word == name), "{name}");
+    }
+}
