@@ -111,7 +111,7 @@ pub fn check(
             .has(Ability::Replicates)
             .then_some(spelling.reader.previous.offset + 1),
         election_timeout_ms: spelling.timeout.as_millis(),
-        draft_mapping: needs_mapping(spelling).then(|| Mapping::draft(&spelling.unknown)),
+        draft_mapping: needs_mapping(spelling).then(|| settings.mapping.draft(&spelling.unknown)),
         exams: findings,
     })
 }
@@ -151,11 +151,9 @@ fn run(
             );
             Finding::new(&rule, Verdict::CannotTell, reason)
         } else {
-            Finding::new(
-                &rule,
-                Verdict::NotWrittenYet,
-                format!("In a calm cluster, {missing}."),
-            )
+            let hang = spelling.hang.as_deref().unwrap_or_default();
+            let reason = format!("In a calm cluster, {missing}. {hang}");
+            Finding::new(&rule, Verdict::NotWrittenYet, reason.trim_end())
         });
     }
     let finding = match exam {

@@ -58,6 +58,7 @@ pub(crate) fn listen(
             if listener.isolated.is_some() || listener.heartbeat.is_some() => {}
         other => other?,
     }
+    let hang = has_own_clients.then(|| listener.find_hang()).flatten();
     let Listener {
         wire,
         timeout,
@@ -77,6 +78,7 @@ pub(crate) fn listen(
         timeout,
         heartbeat: heartbeat.unwrap_or(timeout / 3),
         unknown: unknown(&transcript),
+        hang,
     };
     spelling.abilities = abilities(&transcript, &spelling);
     spelling.abilities.extend(persists.then_some(Ability::Persists));
@@ -84,6 +86,10 @@ pub(crate) fn listen(
         .abilities
         .extend(has_own_clients.then_some(Ability::OwnClients));
     if spelling.has(Ability::Replicates) {
+        let messages: Vec<_> = events.iter().map(|event| event.body().to_string()).collect();
+        if let Some(typo) = mapping.find_typo(&messages) {
+            return Err(Problem::Usage(typo));
+        }
         probe::learn_append_replies(launch, &mut spelling)?;
     }
     Ok(spelling)
@@ -142,6 +148,22 @@ impl Listener<'_> {
         }
     }
 
+    /// Tells a program that hangs from one that is unfinished: the second still answers a client, if only with an error.
+    fn find_hang(&mut self) -> Option<String> {
+        if self.leader.is_some() {
+            return None;
+        }
+        for node in 0..NODES {
+            let read = self.wire.read(node);
+            if self.wait_for_answer(read).ok()?.is_none() {
+                let text = "A node did not answer a client either. If you have written all that, look for an endless loop or a \
+                            deadlock, and flush standard output after each message";
+                return Some(self.wire.with_stderr(node, text.to_owned()));
+            }
+        }
+        None
+    }
+
     fn overdue(&self) -> Duration {
         6 * self.timeout + Duration::from_secs(2)
     }
@@ -151,11 +173,11 @@ impl Listener<'_> {
         let (Party::Node(from), Party::Node(to)) = (event.from, event.to) else {
             return;
         };
-        if self.isolated == Some(from) || self.isolated == Some(to) {
-            return self.wire.lose(number);
-        }
         if let Some(request) = event.request().filter(|request| request.kind.is_from_leader()) {
             self.leader = self.leader.max(Some((request.term, from)));
+        }
+        if self.isolated == Some(from) || self.isolated == Some(to) {
+            return self.wire.lose(number);
         }
         self.wire.deliver(number);
     }

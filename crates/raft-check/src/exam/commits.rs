@@ -16,6 +16,8 @@ pub(super) struct Commits {
     snapshot: i64,
     /// The first event that goes too far, and a sentence about it.
     pub(super) violation: Option<(usize, String)>,
+    /// The first such event that is an answer to a client.
+    pub(super) wrong_answer: Option<(usize, String)>,
 }
 
 impl Commits {
@@ -89,8 +91,12 @@ impl Commits {
             }
             _ => None,
         };
+        let wrong = wrong.map(|text| (number, text));
+        if self.wrong_answer.is_none() && matches!(transcript.events[number].meaning, Meaning::Answer(..)) {
+            self.wrong_answer.clone_from(&wrong);
+        }
         if self.violation.is_none() {
-            self.violation = wrong.map(|text| (number, text));
+            self.violation = wrong;
         }
     }
 }

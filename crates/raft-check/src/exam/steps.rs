@@ -55,8 +55,8 @@ impl Attempt<'_> {
             Step::CampaignDespite(peer) => return self.campaign_despite(peer),
             Step::StayFollower(peer) => return self.stay_follower(peer),
             Step::Lead(term) => return self.lead(term),
-            Step::NotLead => {
-                let term = self.own_term;
+            Step::NotLead(term) => {
+                let term = term.map(|term| self.term(term)).unwrap_or(self.own_term);
                 let leads = |request: &Request| request.kind.is_from_leader() && request.term >= term;
                 if let Some(request) = self.wait_for_request(spelling.watch(), leads)? {
                     return wrong(format!("You acted as the leader of term {}.", request.term));
@@ -71,6 +71,11 @@ impl Attempt<'_> {
                 if self.commits.violation.is_none() {
                     self.wait(spelling.watch(), |attempt, _| attempt.commits.violation.is_some())?;
                 }
+                return self.check_commits();
+            }
+            Step::ConfirmNothingElse => {
+                self.pass(spelling.watch())?;
+                self.commits.violation = self.commits.wrong_answer.take();
                 return self.check_commits();
             }
             Step::Read => {

@@ -45,7 +45,7 @@ impl Ability {
             Self::Replicates => "no follower accepted an entry with a client's write",
             Self::Answers => "no write was committed and answered",
             Self::Reads => "no read was answered",
-            Self::Persists => "the persister stayed empty",
+            Self::Persists => "the leader had persisted nothing for a restart",
             Self::Snapshots => "no leader sent a snapshot",
             Self::OwnClients | Self::ReportsApplied | Self::ShortAppends | Self::ShortHeartbeats => {
                 return None;
@@ -66,6 +66,8 @@ pub(crate) struct Spelling {
     pub(crate) heartbeat: Duration,
     /// A sample of each message between nodes that was not understood.
     pub(crate) unknown: Vec<serde_json::Value>,
+    /// A sentence about a node that has stopped answering before the cluster had a leader.
+    pub(crate) hang: Option<String>,
 }
 
 impl Spelling {

@@ -1,11 +1,11 @@
 //! Recognises the fields of a message by their names. Case and punctuation do not matter.
 
-use crate::json::{Part, name, number};
-use serde::Deserialize;
+use crate::json::{Part, name, number, printable};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Field {
     Term,
@@ -21,6 +21,25 @@ pub(crate) enum Field {
     Success,
     LastIncludedIndex,
     LastIncludedTerm,
+}
+
+const FIGURE_2: [Field; 10] = [
+    Field::Term,
+    Field::LastLogIndex,
+    Field::LastLogTerm,
+    Field::VoteGranted,
+    Field::PrevLogIndex,
+    Field::PrevLogTerm,
+    Field::Entries,
+    Field::EntryTerm,
+    Field::LeaderCommit,
+    Field::Success,
+];
+
+impl std::fmt::Display for Field {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(serde_json::json!(self).as_str().unwrap_or_default())
+    }
 }
 
 /// The user's names for fields that are not recognised.
@@ -71,18 +90,49 @@ impl Mapping {
             .map_err(|error| error.to_string().trim_end().to_owned())
     }
 
-    /// Returns a mapping to fill in, with the fields of the messages that were not understood.
-    pub(crate) fn draft(unknown: &[Value]) -> String {
+    /// Returns this mapping with lines to fill in, and the messages that were not understood.
+    pub(crate) fn draft(&self, unknown: &[Value]) -> String {
         let mut draft = "# These messages were not understood:\n".to_owned();
         for body in unknown {
-            draft += &format!("#   {}\n", crate::json::printable(&body.to_string(), 200));
+            draft += &format!("#   {}\n", printable(&body.to_string(), 200));
         }
-        draft += "# Give your name for each field of Figure 2 that you spell differently, and delete the others.\n[fields]\n";
-        let fields = "term last_log_index last_log_term vote_granted prev_log_index prev_log_term entries entry_term \
-                      leader_commit success";
-        fields
-            .split(' ')
-            .fold(draft, |draft, field| format!("{draft}{field} = \"{field}\"\n"))
+        if !self.ignore.is_empty() {
+            draft += &format!("ignore = {:?}\n", self.ignore);
+        }
+        draft += "# Give your name for each field of Figure 2 that you spell differently, and delete the others.\n\
+                  # entry_term is the term inside an entry.\n[fields]\n";
+        let usual = |field: Field| match field {
+            Field::EntryTerm => self.name(field).map_or("term".to_owned(), String::clone),
+            _ => field.to_string(),
+        };
+        let mut fields: BTreeMap<_, _> = FIGURE_2.map(|field| (field, usual(field))).into();
+        fields.extend(self.fields.clone());
+        (fields.iter()).fold(draft, |draft, (field, name)| {
+            format!("{draft}{field} = {name:?}\n")
+        })
+    }
+
+    /// Returns a sentence about a mapped field of Figure 2 that is in none of these messages.
+    pub(crate) fn find_typo(&self, messages: &[String]) -> Option<String> {
+        let words = messages.iter().flat_map(|message| message.split('"'));
+        let mut known: BTreeSet<_> = words.map(|word| name(word, 1)).collect();
+        // These are left over from a draft.
+        known.extend(FIGURE_2.map(|field| name(&field.to_string(), 1)));
+        let is_typo = |(field, mapped): &(&Field, &String)| {
+            FIGURE_2.contains(field) && !known.contains(&name(mapped, 1))
+        };
+        let (field, mapped) = self.fields.iter().find(is_typo)?;
+        Some(format!(
+            "the mapping has {field} = {mapped:?}, but no message has such a field. Correct that line, or delete it"
+        ))
+    }
+
+    fn name(&self, field: Field) -> Option<&String> {
+        let term = self
+            .fields
+            .get(&Field::Term)
+            .filter(|_| field == Field::EntryTerm);
+        self.fields.get(&field).or(term)
     }
 
     pub(crate) fn ignores(&self, pointer: &str) -> bool {
@@ -93,7 +143,7 @@ impl Mapping {
 
     /// Returns the outermost part that is this field.
     pub(crate) fn find<'a, 'b>(&self, parts: &'b [Part<'a>], field: Field) -> Option<&'b Part<'a>> {
-        let mapped = self.fields.get(&field).map(|mapped| name(mapped, 1));
+        let mapped = self.name(field).map(|mapped| name(mapped, 1));
         let by_mapping = parts.iter().find(|(pointer, _)| Some(name(pointer, 1)) == mapped);
         by_mapping.or_else(|| {
             let is_field = |(pointer, value): &&Part<'_>| {

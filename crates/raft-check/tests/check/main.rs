@@ -116,6 +116,12 @@ fn late_append_is_proved_by_three_messages() {
 }
 
 #[test]
+fn commit_of_an_old_term_is_not_blamed_on_the_answers_to_clients() {
+    let exam = exams().into_iter().find(|exam| exam.name == "old-term-commit");
+    assert_passed(&report(&without(&exam.unwrap().mutants[0]), &["lost-write"]), 1);
+}
+
+#[test]
 fn cluster_run_names_the_property_that_is_violated() {
     for (rule, title) in [
         ("one_vote_per_term", "once in each term"),

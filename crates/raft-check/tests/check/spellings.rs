@@ -125,12 +125,11 @@ fn unknown_names_get_a_draft_and_work_with_a_mapping() {
     let draft = report.draft_mapping.unwrap();
     assert!(draft.contains("\"epoch\":"), "{draft}");
     let mut settings = Settings::default();
-    settings.mapping = Mapping::parse(
-        &draft
-            .replace("\nterm = \"term\"", "\nterm = \"epoch\"")
-            .replace("entry_term = \"entry_term\"", ""),
-    )
-    .unwrap();
+    let mapping = draft.replace("\nterm = \"term\"", "\nterm = \"epoch\"");
+    settings.mapping = Mapping::parse(&mapping.replace("= \"leader_commit\"", "= \"dnoe\"")).unwrap();
+    let typo = check(&core, &settings, &|_, _| {}).unwrap_err().to_string();
+    assert!(typo.contains("leader_commit = \"dnoe\""), "{typo}");
+    settings.mapping = Mapping::parse(&mapping).unwrap();
     assert_passed(&check(&core, &settings, &|_, _| {}).unwrap(), 55);
 }
 
@@ -171,7 +170,7 @@ fn half_written_raft_passes_what_it_has_and_gets_no_alarm() {
             |body, _| body["type"].as_str().unwrap().starts_with("request_vote"),
             5,
         ),
-        (|body, _| body["type"] != "append_entries", 19),
+        (|body, _| body["type"] != "append_entries", 20),
     ];
     for (translator, passed) in stages {
         let report = report(

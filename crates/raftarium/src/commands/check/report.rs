@@ -20,7 +20,9 @@ pub(super) fn quoted(word: &str) -> String {
 
 pub(super) fn print(report: &Report, subject: &str, traces: &Traces) {
     if report.exams.is_empty() {
-        return say!("That exam does not apply to this program.");
+        return say!(
+            "That exam does not apply to this program. Restarts and snapshots need \"supports\": [\"restart\", \"snapshot\"] in `init_ok`."
+        );
     }
     print_summary(report);
     let with = |verdict| report.exams.iter().filter(move |exam| exam.verdict == verdict);

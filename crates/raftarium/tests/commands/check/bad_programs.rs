@@ -69,6 +69,15 @@ fn each_cause_is_named_with_the_last_lines_of_standard_error() {
 }
 
 #[test]
+fn program_that_hangs_after_init_is_told_so() {
+    let script = format!("{INIT_OK}; echo taking the lock >&2; sleep 600");
+    let ran = check_in(&with_script("check-deadlock", &script), "-- sh node.sh");
+    assert_eq!(ran.status, Some(3));
+    let is_told = ran.out.contains("deadlock") && ran.out.contains("taking the lock");
+    assert!(is_told, "{}", ran.out);
+}
+
+#[test]
 fn program_that_cannot_start_gets_advice() {
     let directory = with_script("check-missing", "");
     for (program, advice) in [("node.sh", "write ./ before"), ("./node.sh", "chmod +x")] {

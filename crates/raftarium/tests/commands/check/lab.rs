@@ -65,10 +65,19 @@ fn lab_with_elections_passes_those_and_stays_unchanged() {
 }
 
 #[test]
-fn second_vote_is_named_in_the_layout_of_2025() {
-    let directory = lab("lab-2025", true, &ELECTIONS.replace("r.vote == -1", "true"));
-    let ran = check_in(&directory, "--json --only one-vote --lab src");
-    assert_eq!(verdicts(&ran.json()), [("one-vote", "broken")], "{}", ran.out);
+fn bugs_are_named_in_the_layout_of_2025() {
+    let votes_twice = ELECTIONS.replace("r.vote == -1", "true");
+    let stays_leader = votes_twice.replace(
+        "r.see(ballot.Term)",
+        "if ballot.Term > r.term { r.term = ballot.Term }",
+    );
+    let directory = lab("lab-2025", true, &stays_leader);
+    let ran = check_in(
+        &directory,
+        "--json --only one-vote --only deposed-by-candidate --lab src",
+    );
+    let expected = [("one-vote", "broken"), ("deposed-by-candidate", "broken")];
+    assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
 }
 
 #[test]
