@@ -155,7 +155,7 @@ fn key_value_replies_match_those_of_redis() {
     ] {
         assert_eq!(log.run(line), reply, "{line}");
     }
-    assert!(matches!(log.run("FLUSHALL"), Reply::Error(text) if text.contains("unknown command 'FLUSHALL'")));
+    assert!(matches!(log.run("HSET"), Reply::Error(text) if text.contains("unknown command 'HSET'")));
 }
 
 #[test]
@@ -177,6 +177,89 @@ fn command_is_refused_until_all_nodes_support_it() {
     assert_eq!(apply(1), (Reply::OK, 1));
     let newest = COMMANDS.iter().map(|command| command.since).max();
     assert!(newest <= Some(VERSION), "the version of the store is too low");
+}
+
+#[test]
+fn commands_are_sorted_so_that_each_is_found() {
+    assert!(COMMANDS.is_sorted_by_key(|command| command.name));
+}
+
+/// The replies are those of Redis 7.0.
+#[test]
+fn commands_of_version_3_answer_as_in_redis() {
+    let mut log = Log {
+        time_ms: 1_000_000,
+        ..Log::default()
+    };
+    for (line, expected) in [
+        ("SETEX a 10 hello", "OK"),
+        ("SETEX a 0 x", "ERR invalid expire time in 'setex' command"),
+        ("EXPIRETIME a", "1010"),
+        ("GETRANGE a 1 -2", "ell"),
+        ("GETRANGE a -100 100", "hello"),
+        ("GETRANGE a -20 -30", ""),
+        ("SUBSTR a 4 2", ""),
+        ("SETRANGE a 6 you", "9"),
+        ("SETRANGE a -1 x", "ERR offset is out of range"),
+        ("SETRANGE none 99 ", "0"),
+        ("RENAME a b", "OK"),
+        ("RENAME a b", "ERR no such key"),
+        ("GET b", "hello\0you"),
+        ("PTTL b", "10000"),
+        ("PSETEX n 5 0.1", "OK"),
+        ("RENAMENX b n", "0"),
+        ("RENAME n n", "OK"),
+        ("INCRBYFLOAT n 0.2", "0.3"),
+        ("INCRBYFLOAT n -0.3", "0"),
+        ("INCRBYFLOAT n 5.0e3", "5000"),
+        ("INCRBYFLOAT n inf", "ERR increment would produce NaN or Infinity"),
+        ("INCRBYFLOAT b 1", "ERR value is not a valid float"),
+        ("PEXPIRETIME n", "1000005"),
+        ("EXPIREAT n 2000 LT", "0"),
+        ("PEXPIREAT n 999999", "1"),
+        ("TOUCH n b", "1"),
+        ("FLUSHDB now", "ERR syntax error"),
+        ("FLUSHALL async", "OK"),
+        ("DBSIZE", "0"),
+    ] {
+        let reply = match log.run(line) {
+            Reply::Word(word) => word.to_owned(),
+            Reply::Number(number) => number.to_string(),
+            Reply::Bytes(bytes) => String::from_utf8(bytes).unwrap(),
+            Reply::Error(text) => text,
+            other => format!("{other:?}"),
+        };
+        assert_eq!(reply, expected, "{line}");
+    }
+}
+
+#[test]
+fn flush_aborts_transactions_and_is_told_to_listeners() {
+    let (mut log, (sender, heard)) = (Log::default(), std::sync::mpsc::channel());
+    log.run("SET other 1");
+    let missing = log.store.version(b"x");
+    log.run("SET x 1");
+    let existing = log.store.version(b"x");
+    log.store
+        .listen(Box::new(move |news| sender.send(format!("{news:?}")).is_ok()));
+    log.run("FLUSHDB");
+    assert_eq!(
+        heard.try_iter().collect::<Vec<_>>(),
+        [format!("Replaced({})", log.index)]
+    );
+    log.restart();
+    assert_eq!(log.store.bytes(), 0);
+    assert!(!log.is_unchanged("x", missing) && !log.is_unchanged("x", existing));
+}
+
+#[test]
+fn short_commands_that_make_large_values_count_towards_the_limits() {
+    let mut log = Log::default();
+    log.run("SET-QUOTA 20000000");
+    assert_eq!(log.run("SETRANGE a 15999999 x"), Reply::Number(16_000_000));
+    assert!(matches!(log.run("SETRANGE b 15999999 x"), Reply::Error(text) if text.starts_with("OOM")));
+    let renames = ["RENAME a b", "RENAME b a"].repeat(40);
+    assert!(matches!(log.exec(&[], &renames), Reply::Error(text) if text.starts_with("EXECABORT")));
 }
 
 #[test]

@@ -18,6 +18,10 @@ const NO_NODE: Duration = Duration::from_millis(20);
 /// Maximum number of times that a command with `ONCE` is sent. The nodes run it only once.
 const ATTEMPTS: u32 = 8;
 
+/// A script that loses an addition unless it is atomic.
+const ADD: &str =
+    "local sum = (redis.call('GET', KEYS[1]) or 0) + ARGV[1]; redis.call('SET', KEYS[1], sum); return sum";
+
 /// The nodes to which the clients connect.
 pub(crate) type Nodes = Arc<RwLock<Vec<Address>>>;
 
@@ -162,9 +166,20 @@ impl Client {
                     &set,
                 );
             }
-            55..72 => {
+            55..64 => {
                 let amount = self.random.i64(1..100);
                 let add = ["INCRBY", &key, &amount.to_string()];
+                self.write(
+                    Command::Add {
+                        key: key.clone(),
+                        amount,
+                    },
+                    &add,
+                );
+            }
+            64..72 => {
+                let amount = self.random.i64(1..100);
+                let add = ["EVAL", ADD, "1", &key, &amount.to_string()];
                 self.write(
                     Command::Add {
                         key: key.clone(),

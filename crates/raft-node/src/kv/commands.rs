@@ -1,7 +1,10 @@
 //! The commands of the key-value store: a table with the name, the arguments and the function of each
 //! command.
 
-use crate::kv::limits::{REPLY_BYTES_MAX, SCAN_COUNT, VALUE_BYTES_MAX};
+mod strings;
+
+use crate::kv::limits::{REPLY_BYTES_MAX, SCAN_COUNT, VALUE_BYTES_MAX, is_one_of};
+use crate::kv::pattern::matches;
 use crate::kv::reply::Reply;
 use crate::kv::store::{Bytes, Value};
 use crate::kv::{KeyValue, Now};
@@ -45,6 +48,10 @@ impl std::fmt::Debug for Spec {
 pub(crate) enum Wrong {
     Syntax,
     Integer,
+    Float,
+    FloatOverflow,
+    Offset,
+    NoSuchKey,
     Overflow,
     /// `DECRBY` with the lowest number, which has no positive counterpart.
     DecrementOverflow,
@@ -63,6 +70,10 @@ impl From<Wrong> for Reply {
         Self::Error(match wrong {
             Wrong::Syntax => "ERR syntax error".to_owned(),
             Wrong::Integer => "ERR value is not an integer or out of range".to_owned(),
+            Wrong::Float => "ERR value is not a valid float".to_owned(),
+            Wrong::FloatOverflow => "ERR increment would produce NaN or Infinity".to_owned(),
+            Wrong::Offset => "ERR offset is out of range".to_owned(),
+            Wrong::NoSuchKey => "ERR no such key".to_owned(),
             Wrong::Overflow => "ERR increment or decrement would overflow".to_owned(),
             Wrong::DecrementOverflow => "ERR decrement would overflow".to_owned(),
             Wrong::Cursor => "ERR invalid cursor".to_owned(),
@@ -88,7 +99,7 @@ impl From<Wrong> for Reply {
 
 macro_rules! commands {
     ($($since:literal $name:literal $arity:literal $arguments:literal $kind:ident $run:expr;)*) => {
-        /// All commands of the key-value store.
+        /// All commands of the key-value store, sorted by name.
         pub static COMMANDS: &[Spec] = &[$(Spec { since: $since, name: $name, arity: $arity, arguments: $arguments, run: Run::$kind($run) }),*];
     };
 }
@@ -101,8 +112,12 @@ commands! {
         add(store, args[0], integer(args[1])?.checked_neg().ok_or(Wrong::DecrementOverflow)?, now)
     };
     1 "DEL" -2 "key [key ...]" Write delete;
-    1 "EXISTS" -2 "key [key ...]" Read |store, args, _| Ok(count(args.iter().filter(|key| store.get(key).is_some()).count()));
-    1 "EXPIRE" -3 "key seconds [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("expire", 1_000), now);
+    1 "EXISTS" -2 "key [key ...]" Read exists;
+    1 "EXPIRE" -3 "key seconds [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("expire", 1_000, now.time_ms), now);
+    3 "EXPIREAT" -3 "key time [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("expireat", 1_000, 0), now);
+    3 "EXPIRETIME" 2 "key" Read |store, args, _| Ok(seconds(time_left(store, args[0], 0)));
+    3 "FLUSHALL" -1 "[ASYNC | SYNC]" Write flush;
+    3 "FLUSHDB" -1 "[ASYNC | SYNC]" Write flush;
     1 "GET" 2 "key" Read |store, args, _| store.value(args[0]);
     1 "GETDEL" 2 "key" Write |store, args, now| {
         let value = store.value(args[0]);
@@ -110,6 +125,7 @@ commands! {
         value
     };
     1 "GETEX" -2 "key [EX seconds | PX milliseconds | EXAT time | PXAT time | PERSIST]" Write getex;
+    3 "GETRANGE" 4 "key start end" Read strings::get_range;
     1 "GETSET" 3 "key value" Write |store, args, now| {
         let value = store.value(args[0]);
         store.set(args[0], args[1], 0, now);
@@ -117,6 +133,7 @@ commands! {
     };
     1 "INCR" 2 "key" Write |store, args, now| add(store, args[0], 1, now);
     1 "INCRBY" 3 "key increment" Write |store, args, now| add(store, args[0], integer(args[1])?, now);
+    3 "INCRBYFLOAT" 3 "key increment" Write strings::add_float;
     1 "KEYS" 2 "pattern" Read |store, args, _| {
         let all = store.data.keys_from(&[]);
         keys(store, all.filter(|key| matches(args[0], key)))
@@ -133,10 +150,16 @@ commands! {
         let known = store.get(args[0]).filter(|value| value.expires_ms > 0).map(|value| value.bytes.clone());
         Ok(changed(known.map(|bytes| store.set(args[0], &bytes, 0, now)).is_some()))
     };
-    1 "PEXPIRE" -3 "key milliseconds [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("pexpire", 1), now);
+    1 "PEXPIRE" -3 "key milliseconds [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("pexpire", 1, now.time_ms), now);
+    3 "PEXPIREAT" -3 "key time [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("pexpireat", 1, 0), now);
+    3 "PEXPIRETIME" 2 "key" Read |store, args, _| Ok(Reply::Number(time_left(store, args[0], 0)));
+    3 "PSETEX" 4 "key milliseconds value" Write |store, args, now| set_expiring(store, args, (b"PX", "psetex"), now);
     1 "PTTL" 2 "key" Read |store, args, time_ms| Ok(Reply::Number(time_left(store, args[0], time_ms)));
+    3 "RENAME" 3 "key newkey" Write |store, args, now| rename(store, args, true, now).map(|_| Reply::OK);
+    3 "RENAMENX" 3 "key newkey" Write |store, args, now| rename(store, args, false, now).map(changed);
     1 "SCAN" -2 "cursor [MATCH pattern] [COUNT count] [TYPE type]" Read scan;
     1 "SET" -3 "key value [NX | XX] [GET] [EX seconds | PX milliseconds | EXAT time | PXAT time | KEEPTTL]" Write set;
+    3 "SETEX" 4 "key seconds value" Write |store, args, now| set_expiring(store, args, (b"EX", "setex"), now);
     1 "SETNX" 3 "key value" Write |store, args, now| {
         let is_new = store.get(args[0]).is_none();
         if is_new {
@@ -144,26 +167,26 @@ commands! {
         }
         Ok(changed(is_new))
     };
+    3 "SETRANGE" 4 "key offset value" Write strings::set_range;
     1 "STRLEN" 2 "key" Read |store, args, _| Ok(count(store.get(args[0]).map_or(0, |value| value.bytes.len())));
-    1 "TTL" 2 "key" Read |store, args, time_ms| {
-        let left = time_left(store, args[0], time_ms);
-        Ok(Reply::Number(if left < 0 { left } else { left / 1_000 + i64::from(left % 1_000 >= 500) }))
-    };
+    3 "SUBSTR" 4 "key start end" Read strings::get_range;
+    3 "TOUCH" -2 "key [key ...]" Read exists;
+    1 "TTL" 2 "key" Read |store, args, time_ms| Ok(seconds(time_left(store, args[0], time_ms)));
     1 "TYPE" 2 "key" Read |store, args, _| Ok(Reply::Word(if store.get(args[0]).is_some() { "string" } else { "none" }));
+    1 "UNLINK" -2 "key [key ...]" Write delete;
     1 "VERSION" 2 "key" Read |store, args, _| {
         // This command does not exist in Redis. Its reply is the index of the entry that last changed the
         // key, or 0 if there is no such key.
         Ok(Reply::Number(store.get(args[0]).map_or(0, |value| i64::try_from(value.version).unwrap_or(i64::MAX))))
     };
-    1 "UNLINK" -2 "key [key ...]" Write delete;
 }
 
 /// Finds a command by name, ignoring case.
 #[must_use]
 pub fn find(name: &[u8]) -> Option<&'static Spec> {
-    COMMANDS
-        .iter()
-        .find(|spec| spec.name.as_bytes().eq_ignore_ascii_case(name))
+    let name = name.iter().map(u8::to_ascii_uppercase);
+    let position = COMMANDS.binary_search_by(|spec| spec.name.bytes().cmp(name.clone()));
+    COMMANDS.get(position.ok()?)
 }
 
 impl Spec {
@@ -230,6 +253,45 @@ fn add(store: &mut KeyValue, key: &[u8], by: i64, now: Now) -> Result<Reply, Wro
     let sum = before.checked_add(by).ok_or(Wrong::Overflow)?;
     store.set(key, sum.to_string().as_bytes(), expires_ms, now);
     Ok(Reply::Number(sum))
+}
+
+fn exists(store: &KeyValue, args: &[&[u8]], _: u64) -> Answered {
+    Ok(count(args.iter().filter(|key| store.get(key).is_some()).count()))
+}
+
+fn flush(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Answered {
+    if args.len() > 1 || !(args.is_empty() || is_one_of(args, &["ASYNC", "SYNC"])) {
+        return Err(Wrong::Syntax);
+    }
+    store.clear(now);
+    Ok(Reply::OK)
+}
+
+/// Returns false if the new name is taken and must not be replaced.
+fn rename(store: &mut KeyValue, args: &[&[u8]], replaces: bool, now: Now) -> Result<bool, Wrong> {
+    let value = store.get(args[0]).cloned().ok_or(Wrong::NoSuchKey)?;
+    let is_free = replaces || store.get(args[1]).is_none();
+    if is_free && args[0] != args[1] {
+        store.remove(args[0], now);
+        store.set(args[1], &value.bytes, value.expires_ms, now);
+    }
+    Ok(is_free)
+}
+
+/// `command` is the option of `SET` with the same unit, and the name for errors.
+fn set_expiring(store: &mut KeyValue, args: &[&[u8]], command: (&[u8], &'static str), now: Now) -> Answered {
+    let expires_ms = moment(command.0, args.get(1), command.1, now)?;
+    store.set(args[0], args[2], expires_ms.unwrap_or(0), now);
+    Ok(Reply::OK)
+}
+
+/// Rounds milliseconds. A negative number is a code, and stays.
+fn seconds(millis: i64) -> Reply {
+    Reply::Number(if millis < 0 {
+        millis
+    } else {
+        millis / 1_000 + i64::from(millis % 1_000 >= 500)
+    })
 }
 
 fn delete(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
@@ -322,8 +384,9 @@ fn getex(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong>
     store.reply_with(&bytes)
 }
 
-fn expire(store: &mut KeyValue, args: &[&[u8]], command: (&'static str, i64), now: Now) -> Answered {
-    let (name, unit) = command;
+/// `command` is the name for errors, the unit in milliseconds, and the time from which the argument counts.
+fn expire(store: &mut KeyValue, args: &[&[u8]], command: (&'static str, i64, u64), now: Now) -> Answered {
+    let (name, unit, from_ms) = command;
     let span = integer(args[1])?;
     let (mut is_new, mut exists, mut later, mut earlier) = (false, false, false, false);
     for option in &args[2..] {
@@ -344,7 +407,7 @@ fn expire(store: &mut KeyValue, args: &[&[u8]], command: (&'static str, i64), no
     if later && earlier {
         return Err(Wrong::ExpireOptions("GT and LT"));
     }
-    let time_ms = i64::try_from(now.time_ms).unwrap_or(i64::MAX);
+    let time_ms = i64::try_from(from_ms).unwrap_or(i64::MAX);
     let expires_ms = span.checked_mul(unit).and_then(|span| span.checked_add(time_ms));
     let expires_ms = expires_ms.ok_or(Wrong::Expiry(name))?;
     let expires_ms = u64::try_from(expires_ms).unwrap_or(0).max(1);
@@ -404,95 +467,4 @@ fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, Wrong> {
         Reply::Bytes(next.to_string().into_bytes()),
         keys(store, found)?,
     ]))
-}
-
-/// Returns whether a key matches a pattern with `*`, `?`, `[abc]`, `[^a]`, `[a-z]`, and `\` to escape a
-/// character.
-fn matches(mut pattern: &[u8], mut text: &[u8]) -> bool {
-    // The pattern after the last `*`, and the text that this part of the pattern has to match. After a
-    // mismatch, the `*` matches one more character, and the comparison starts again after that character. An
-    // earlier `*` needs no retry, so the time is at most proportional to the length of the pattern times the
-    // length of the text.
-    let mut again: Option<(&[u8], &[u8])> = None;
-    loop {
-        if let [b'*', rest @ ..] = pattern {
-            pattern = rest;
-            again = Some((rest, text));
-            continue;
-        }
-        if text.is_empty() && pattern.is_empty() {
-            return true;
-        }
-        if let Some(rest) = text.split_first().and_then(|(first, _)| one(pattern, *first)) {
-            (pattern, text) = (rest, &text[1..]);
-            continue;
-        }
-        let Some((after, from)) = again.filter(|(_, from)| !from.is_empty()) else {
-            return false;
-        };
-        (pattern, text) = (after, &from[1..]);
-        again = Some((after, text));
-    }
-}
-
-/// Matches one character against the first part of the pattern, such as `?` or `[a-z]`. Returns the rest of
-/// the pattern, or `None` if the character does not match.
-fn one(pattern: &[u8], text: u8) -> Option<&[u8]> {
-    match pattern {
-        [b'?', rest @ ..] => Some(rest),
-        [b'[', rest @ ..] => {
-            let (negated, mut rest) = rest.strip_prefix(b"^").map_or((false, rest), |rest| (true, rest));
-            let mut found = false;
-            loop {
-                match rest {
-                    [] | [b']', ..] => break,
-                    [b'\\', own, next @ ..] => {
-                        found |= *own == text;
-                        rest = next;
-                    }
-                    [from, b'-', to, next @ ..] if *to != b']' => {
-                        found |= (*from.min(to)..=*from.max(to)).contains(&text);
-                        rest = next;
-                    }
-                    [own, next @ ..] => {
-                        found |= *own == text;
-                        rest = next;
-                    }
-                }
-            }
-            (found != negated).then(|| rest.get(1..).unwrap_or_default())
-        }
-        [b'\\', own, rest @ ..] | [own, rest @ ..] => (*own == text).then_some(rest),
-        [] => None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn key_patterns_match_as_in_redis() {
-        for (pattern, text, fits) in [
-            ("*", "", true),
-            ("h?llo", "hello", true),
-            ("h*llo", "heeeello", true),
-            ("h[ae]llo", "hillo", false),
-            ("h[^e]llo", "hallo", true),
-            ("h[a-b]llo", "hbllo", true),
-            ("user:*:name", "user:5:name:x", false),
-            ("*a*b*c", "xxaybzzc", true),
-            ("a\\*", "a*", true),
-            ("a\\*", "ab", false),
-            ("", "a", false),
-        ] {
-            assert_eq!(
-                matches(pattern.as_bytes(), text.as_bytes()),
-                fits,
-                "{pattern} {text}"
-            );
-        }
-        // This would take exponential time if every `*` were retried.
-        assert!(!matches("*a".repeat(30).as_bytes(), "a".repeat(29).as_bytes()));
-    }
 }

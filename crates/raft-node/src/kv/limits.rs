@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 /// The quota until the log sets another one: see [`KeyValue::bytes`](super::KeyValue::bytes).
 pub const DEFAULT_QUOTA_BYTES: u64 = 8 << 30;
-/// What a key or a request id costs in addition to its bytes: about the memory of its index entries.
+/// What a key or a request id costs in addition to its bytes. Its index entries need less than half of that.
 pub(super) const OVERHEAD_BYTES: u64 = 512;
 /// The length up to which `APPEND` lets a value grow. For other commands, the size of an entry is the limit.
 pub(super) const VALUE_BYTES_MAX: usize = 16 << 20;
@@ -27,6 +27,10 @@ pub(super) const EXPIRED_PER_ENTRY: usize = 10;
 /// The name of the command that sets the quota. Only the server sends it, so it is not in the command table.
 pub(crate) const SET_QUOTA: &[u8] = b"SET-QUOTA";
 
+/// `EXPECT hash command…` at the start of a transaction lets it run only if the reply to that command has this hash.
+/// Only scripts send it.
+pub(super) const EXPECT: &[u8] = b"EXPECT";
+
 pub(super) const fn size(key: &[u8], value: &[u8]) -> u64 {
     key.len() as u64 + value.len() as u64 + OVERHEAD_BYTES
 }
@@ -44,22 +48,59 @@ pub(super) fn growth(request: &Request<'_>) -> u64 {
 }
 
 fn command_growth(words: &[&[u8]]) -> u64 {
-    written(words).map(|(key, value)| size(key, value)).sum()
+    written(words)
+        .map(|(key, bytes)| size(key, &[]) + bytes as u64)
+        .sum()
 }
 
-/// Returns the keys that a command can create, each with the bytes that it writes.
-fn written<'a>(words: &[&'a [u8]]) -> impl Iterator<Item = (&'a [u8], &'a [u8])> {
+/// Returns the keys that a command can create, each with the number of bytes that it writes.
+fn written<'a>(words: &[&'a [u8]]) -> impl Iterator<Item = (&'a [u8], usize)> {
     let adds = [
-        "SET", "SETNX", "GETSET", "APPEND", "INCR", "INCRBY", "DECR", "DECRBY",
+        "SET",
+        "SETNX",
+        "GETSET",
+        "APPEND",
+        "INCR",
+        "INCRBY",
+        "INCRBYFLOAT",
+        "DECR",
+        "DECRBY",
     ];
-    let pairs = match words {
-        _ if is_one_of(words, &adds) => &words[1..words.len().min(3)],
-        _ if is_one_of(words, &["MSET", "MSETNX"]) => &words[1..],
-        _ => &[],
+    let (pairs, other) = match *words {
+        _ if is_one_of(words, &adds) => (&words[1..words.len().min(3)], None),
+        _ if is_one_of(words, &["MSET", "MSETNX"]) => (&words[1..], None),
+        [_, key, _, value] if is_one_of(words, &["SETEX", "PSETEX"]) => (&[][..], Some((key, value.len()))),
+        [_, key, offset, value] if is_one_of(words, &["SETRANGE"]) => {
+            let offset = str::from_utf8(offset).ok().and_then(|offset| offset.parse().ok());
+            (
+                &[][..],
+                Some((key, VALUE_BYTES_MAX.min(offset.unwrap_or(0)) + value.len())),
+            )
+        }
+        [_, _, key] if is_one_of(words, &RENAMES) => (&[][..], Some((key, 0))),
+        _ => (&[][..], None),
     };
     let pairs = pairs.chunks(2);
-    pairs.map(|pair| (pair[0], pair.get(1).copied().unwrap_or_default()))
+    pairs
+        .map(|pair| (pair[0], pair.get(1).map_or(0, |value| value.len())))
+        .chain(other)
 }
+
+const RENAMES: [&str; 2] = ["RENAME", "RENAMENX"];
+/// The commands that copy the whole value of their first key.
+const REWRITES: [&str; 11] = [
+    "APPEND",
+    "EXPIRE",
+    "EXPIREAT",
+    "GETEX",
+    "INCRBYFLOAT",
+    "PERSIST",
+    "PEXPIRE",
+    "PEXPIREAT",
+    "RENAME",
+    "RENAMENX",
+    "SETRANGE",
+];
 
 /// Returns an upper bound for the bytes that a transaction rewrites or searches. It is computed in advance,
 /// because a transaction that has begun cannot be undone.
@@ -74,17 +115,24 @@ pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
     let mut lengths = BTreeMap::new();
     let mut work = 0;
     for words in commands {
-        for (key, value) in written(words) {
+        let words = match words[..] {
+            [EXPECT, _, ref search @ ..] => search,
+            _ => words,
+        };
+        for (key, mut bytes) in written(words) {
+            if is_one_of(words, &RENAMES) {
+                bytes = lengths.get(words[1]).copied().unwrap_or_else(|| stored(words[1]));
+            }
             let length = lengths.entry(key).or_insert_with(|| stored(key));
             *length = if is_one_of(words, &["APPEND"]) {
-                *length + value.len()
+                *length + bytes
             } else {
-                value.len().max(*length)
+                bytes.max(*length)
             };
         }
         let keys = (store.len() + lengths.len()) as u64;
         work += match words[..] {
-            [_, key, ..] if is_one_of(words, &["APPEND", "EXPIRE", "GETEX", "PERSIST", "PEXPIRE"]) => {
+            [_, key, ..] if is_one_of(words, &REWRITES) => {
                 lengths.get(key).copied().unwrap_or_else(|| stored(key)) as u64
             }
             [_, _, ref options @ ..] if is_one_of(words, &["SCAN"]) => {
@@ -100,7 +148,7 @@ pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
 }
 
 fn only_deletes(request: &Request<'_>) -> bool {
-    let deletes = |words: &Vec<&[u8]>| is_one_of(words, &["DEL", "UNLINK"]);
+    let deletes = |words: &Vec<&[u8]>| is_one_of(words, &["DEL", "UNLINK", "FLUSHDB", "FLUSHALL"]);
     match request {
         Request::Run(words) => deletes(words),
         Request::Transaction { commands, .. } => commands.iter().all(deletes),
@@ -108,7 +156,7 @@ fn only_deletes(request: &Request<'_>) -> bool {
     }
 }
 
-pub(super) fn is_one_of(words: &[&[u8]], names: &[&str]) -> bool {
+pub(crate) fn is_one_of(words: &[&[u8]], names: &[&str]) -> bool {
     let is_name = |name: &&str| words[0].eq_ignore_ascii_case(name.as_bytes());
     !words.is_empty() && names.iter().any(is_name)
 }

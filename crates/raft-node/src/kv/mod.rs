@@ -17,6 +17,7 @@ mod header;
 mod lengths;
 mod limits;
 mod once;
+mod pattern;
 mod removals;
 mod reply;
 #[cfg(feature = "server")]
@@ -25,6 +26,8 @@ mod request;
 mod restore;
 mod snapshot;
 mod store;
+#[cfg(feature = "server")]
+mod view;
 #[cfg_attr(
     not(feature = "server"),
     allow(dead_code, reason = "only the server reports and decides")
@@ -36,22 +39,28 @@ pub(crate) use gauges::Gauges;
 pub use header::count_keys;
 pub use limits::DEFAULT_QUOTA_BYTES;
 pub(crate) use limits::SET_QUOTA;
+#[cfg(feature = "server")]
+pub(crate) use limits::is_one_of;
+#[cfg(feature = "server")]
+pub(crate) use pattern::matches;
 pub use reply::Reply;
 #[cfg(feature = "server")]
 pub(crate) use reply_size::ReplySize;
 pub use request::{Checkpoint, Request, Watched};
 pub use restore::restore;
 pub use store::Bytes;
+#[cfg(feature = "server")]
+pub(crate) use view::View;
 pub(crate) use votes::Votes;
 
 use crate::kv::commands::{Run, Wrong};
-use crate::kv::limits::{EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, REPLY_BYTES_MAX, WORK_BYTES_MAX};
+use crate::kv::limits::{EXPECT, EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, REPLY_BYTES_MAX, WORK_BYTES_MAX};
 use crate::kv::once::{Answered, Replies};
 use crate::kv::removals::Removals;
 use crate::kv::store::{Store, Value};
 use crate::{Command, Frozen, StateMachine};
-use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -61,7 +70,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// Version 2 rejects a request id that is empty or was used for another request, tracks removals by key for
 /// [`Watched`], spreads the deletion of expired keys over several entries, and limits the size of a value,
 /// the work of a transaction and the size of the store.
-pub const VERSION: u32 = 2;
+///
+/// Version 3 has more commands for strings and expiry, and lets a transaction depend on the result of a search.
+pub const VERSION: u32 = 3;
 /// The start of the error for a [`Request::Once`] whose id was used for another request.
 pub const ID_WAS_USED: &str = "ERR the id was used";
 
@@ -99,8 +110,8 @@ pub struct Difference {
 pub enum Heard<'a> {
     /// The changes of one entry.
     Changes(&'a [Change]),
-    /// A snapshot replaced all data: the node started with it, or had missed too many entries. Contains the
-    /// index of the last command in the snapshot.
+    /// All data was replaced: by `FLUSHDB`, or by a snapshot, because the node started with it or had missed too
+    /// many entries. Contains the index of the last command that the data includes.
     Replaced(u64),
     /// The data of this node differs from that of the leader, or is the same again (`None`). Reported only if
     /// the previous comparison had another result.
@@ -136,6 +147,8 @@ pub struct KeyValue {
     /// The changes of the current entry so far.
     changes: Vec<Change>,
     usage: Usage,
+    /// In a view for scripts, the keys that commands have looked up or changed.
+    touched: Option<RefCell<BTreeSet<Bytes>>>,
 }
 
 /// What the current entry or read has used so far.
@@ -146,6 +159,7 @@ struct Usage {
     changed_bytes: usize,
     /// The earliest expiry time of the keys that were read.
     first_expiry_ms: Cell<Option<u64>>,
+    has_flushed: bool,
 }
 
 impl std::fmt::Debug for KeyValue {
@@ -298,7 +312,7 @@ impl KeyValue {
     }
 
     /// Returns the size of the store, to which its quota applies: all keys, values, request ids and their
-    /// replies, plus 512 bytes for each key and id. This is roughly the memory that they need.
+    /// replies, plus 512 bytes for each key and id. They need less memory than that.
     #[must_use]
     pub const fn bytes(&self) -> u64 {
         self.data.bytes() + self.replies.bytes()
@@ -383,12 +397,19 @@ impl KeyValue {
 
     /// Returns the value of a key, unless it has expired and only waits to be deleted.
     fn get(&self, key: &[u8]) -> Option<&Value> {
+        self.touch(key);
         let value = self
             .data
             .get(key)
             .filter(|value| !value.has_expired(self.time_ms))?;
         self.note_expiry((value.expires_ms > 0).then_some(value.expires_ms));
         Some(value)
+    }
+
+    fn touch(&self, key: &[u8]) {
+        if let Some(touched) = &self.touched {
+            touched.borrow_mut().insert(key.into());
+        }
     }
 
     fn value(&self, key: &[u8]) -> Result<Reply, Wrong> {
@@ -409,6 +430,7 @@ impl KeyValue {
     }
 
     fn set(&mut self, key: &[u8], bytes: &[u8], expires_ms: u64, now: Now) {
+        self.touch(key);
         if expires_ms > 0 && expires_ms <= now.time_ms {
             self.remove(key, now);
             return;
@@ -425,6 +447,7 @@ impl KeyValue {
 
     /// Deletes a key. Returns whether it existed and had not expired.
     fn remove(&mut self, key: &[u8], now: Now) -> bool {
+        self.touch(key);
         let Some(value) = self.data.remove(key) else {
             return false;
         };
@@ -443,6 +466,14 @@ impl KeyValue {
         }
         self.tell(key, None, now);
         !has_expired
+    }
+
+    /// Deletes all keys. Request ids stay, so that a repeated request still does not run twice.
+    fn clear(&mut self, now: Now) {
+        if self.data.len() > 0 {
+            (self.data, self.removals) = Default::default();
+            (self.removals.forgotten, self.usage.has_flushed) = (now.index, true);
+        }
     }
 
     fn tell(&mut self, key: &[u8], value: Option<&Bytes>, now: Now) {
@@ -473,6 +504,12 @@ impl KeyValue {
     /// Passes the changes of the entry to the listeners.
     fn report(&mut self) {
         self.update_gauges();
+        if self.usage.has_flushed {
+            self.changes.clear();
+            let index = self.index;
+            self.listeners
+                .retain_mut(|listener| listener(Heard::Replaced(index)));
+        }
         if !self.changes.is_empty() {
             let changes = &self.changes;
             self.listeners
@@ -543,6 +580,15 @@ impl KeyValue {
                 if !watched.iter().all(|watched| self.is_unchanged(watched)) {
                     return Reply::Nothing;
                 }
+                let searches = commands
+                    .iter()
+                    .take_while(|words| now.version >= 3 && words.first() == Some(&EXPECT));
+                let (searches, commands) = commands.split_at(searches.count());
+                if !searches.iter().all(
+                    |words| matches!(&words[..], [_, hash, search @ ..] if *hash == self.search_hash(search)),
+                ) {
+                    return Reply::Nothing;
+                }
                 let replies = commands.iter().map(|words| {
                     let first_new = self.changes.len();
                     let reply = self.run_now(words, now);
@@ -571,6 +617,12 @@ impl KeyValue {
             }
             Request::Compare(checkpoint) => self.compare(checkpoint, now),
         }
+    }
+
+    /// Returns a hash of the reply to a command such as `KEYS`, for [`EXPECT`].
+    fn search_hash(&self, words: &[&[u8]]) -> Vec<u8> {
+        let reply = self.query(words, 0).unwrap_or(Reply::Nothing);
+        format!("{:x}", store::stable_hash(&reply.encode())).into_bytes()
     }
 
     fn is_unchanged(&self, watched: &Watched<'_>) -> bool {

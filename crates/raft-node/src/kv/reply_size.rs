@@ -47,7 +47,7 @@ impl ReplySize {
         let count = if is_one_of(words, &["MGET"]) {
             usize::MAX
         } else {
-            let returns_one = is_one_of(words, &["GET", "GETDEL", "GETEX", "GETSET"]);
+            let returns_one = is_one_of(words, &["GET", "GETDEL", "GETEX", "GETRANGE", "GETSET", "SUBSTR"]);
             usize::from(returns_one || is_one_of(words, &["SET"]) && has_get())
         };
         let keys = words.iter().skip(1).take(count);

@@ -2,7 +2,9 @@
 
 use crate::kv::lengths::Lengths;
 use crate::kv::limits::size;
-use imbl::{HashMap, OrdSet};
+use equivalent::{Comparable, Equivalent};
+use imbl::{OrdMap, OrdSet};
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 /// A key or a value. Its copies share the same memory.
@@ -33,18 +35,36 @@ impl Value {
 /// All keys, with indexes for scans and expiry.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Store {
-    /// Each key with its value, and their hash. Finding a key in a hash map takes half as long as in a sorted
-    /// one, and most commands only change the value of an existing key.
-    values: HashMap<Bytes, (Value, u64)>,
+    /// Sorted by [`position`]. A scan returns them in this order, so that it can continue from its cursor alone,
+    /// and a lookup compares numbers instead of keys.
+    values: OrdMap<(u64, Bytes), Value>,
     by_name: OrdSet<Bytes>,
-    /// All keys, sorted by [`position`]. A scan returns them in this order, so that it can continue from its
-    /// cursor alone.
-    by_hash: OrdSet<(u64, Bytes)>,
     expiring: OrdSet<(u64, Bytes)>,
     /// The sum of the hashes of all keys with their values.
     hash: u64,
     bytes: u64,
     pub(super) lengths: Lengths,
+}
+
+/// Finds a number with a key in a map, without copying the key.
+struct Lookup<'a>(u64, &'a [u8]);
+
+impl<'a> Lookup<'a> {
+    fn of(key: &'a [u8]) -> Self {
+        Self(position(key), key)
+    }
+}
+
+impl Equivalent<(u64, Bytes)> for Lookup<'_> {
+    fn equivalent(&self, other: &(u64, Bytes)) -> bool {
+        self.compare(other).is_eq()
+    }
+}
+
+impl Comparable<(u64, Bytes)> for Lookup<'_> {
+    fn compare(&self, other: &(u64, Bytes)) -> Ordering {
+        self.0.cmp(&other.0).then_with(|| self.1.cmp(&other.1))
+    }
 }
 
 /// Returns a hash of a key with its value, version and expiry time.
@@ -72,46 +92,53 @@ pub(super) fn stable_hash(bytes: &[u8]) -> u64 {
 
 impl Store {
     pub(super) fn get(&self, key: &[u8]) -> Option<&Value> {
-        self.values.get(key).map(|(value, _)| value)
+        self.values.get(&Lookup::of(key))
     }
 
     pub(super) fn set(&mut self, key: &[u8], value: Value) {
-        let hash = hash(key, &value);
-        let expires = value.expires_ms;
-        self.bytes += size(key, &value.bytes);
-        self.lengths.add(&value.bytes);
-        let expired = if let Some(known) = self.values.get_mut(key) {
-            let (replaced, old_hash) = std::mem::replace(known, (value, hash));
-            self.hash = self.hash.wrapping_sub(old_hash);
-            self.bytes -= size(key, &replaced.bytes);
-            self.lengths.remove(&replaced.bytes);
-            replaced.expires_ms
-        } else {
-            let key = Bytes::from(key);
-            self.by_name.insert(key.clone());
-            self.by_hash.insert((position(&key), key.clone()));
-            self.values.insert(key, (value, hash));
-            0
+        let (lookup, expires_ms) = (Lookup::of(key), value.expires_ms);
+        self.count(key, &value);
+        let Some(known) = self.values.get_mut(&lookup) else {
+            return self.insert(&lookup, value);
         };
-        self.hash = self.hash.wrapping_add(hash);
-        if expired != expires {
-            let key = Bytes::from(key);
-            if expires > 0 {
-                self.expiring.insert((expires, key.clone()));
+        let replaced = std::mem::replace(known, value);
+        self.discount(key, &replaced);
+        if replaced.expires_ms != expires_ms {
+            let shared = self.expiring.remove(&Lookup(replaced.expires_ms, key));
+            if expires_ms > 0 {
+                let key = shared.map_or_else(|| key.into(), |(_, key)| key);
+                self.expiring.insert((expires_ms, key));
             }
-            self.expiring.remove(&(expired, key));
         }
     }
 
+    fn insert(&mut self, &Lookup(position, key): &Lookup<'_>, value: Value) {
+        let key = Bytes::from(key);
+        self.by_name.insert(key.clone());
+        if value.expires_ms > 0 {
+            self.expiring.insert((value.expires_ms, key.clone()));
+        }
+        self.values.insert((position, key), value);
+    }
+
     pub(super) fn remove(&mut self, key: &[u8]) -> Option<Value> {
-        let (key, (value, hash)) = self.values.remove_with_key(key)?;
-        self.hash = self.hash.wrapping_sub(hash);
-        self.bytes -= size(&key, &value.bytes);
-        self.lengths.remove(&value.bytes);
-        self.by_name.remove(&key);
-        self.by_hash.remove(&(position(&key), key.clone()));
-        self.expiring.remove(&(value.expires_ms, key));
+        let value = self.values.remove(&Lookup::of(key))?;
+        self.discount(key, &value);
+        self.by_name.remove(key);
+        self.expiring.remove(&Lookup(value.expires_ms, key));
         Some(value)
+    }
+
+    fn count(&mut self, key: &[u8], value: &Value) {
+        self.hash = self.hash.wrapping_add(hash(key, value));
+        self.bytes += size(key, &value.bytes);
+        self.lengths.add(&value.bytes);
+    }
+
+    fn discount(&mut self, key: &[u8], value: &Value) {
+        self.hash = self.hash.wrapping_sub(hash(key, value));
+        self.bytes -= size(key, &value.bytes);
+        self.lengths.remove(&value.bytes);
     }
 
     /// Returns a hash of all data. It is the same on every node that has applied the same entries.
@@ -164,7 +191,7 @@ impl Store {
     pub(super) fn scan(&self, cursor: u64, count: usize) -> (Vec<Bytes>, u64) {
         let mut keys = Vec::new();
         let mut last = 0;
-        for (position, key) in self.by_hash.range((cursor, Bytes::from(&[][..]))..) {
+        for ((position, key), _) in self.values.range(Lookup(cursor, &[])..) {
             // Keys with the same position must be returned together, or the scan would skip some.
             if keys.len() >= count && *position != last {
                 return (keys, *position);

@@ -28,15 +28,25 @@ commands! {
     "CONFIG" -3 "GET setting [setting ...]";
     "DISCARD" 1 "";
     "ECHO" 2 "message";
+    "EVAL" -3 "script numkeys [key ...] [argument ...]";
+    "EVALSHA" -3 "sha1 numkeys [key ...] [argument ...]";
     "EXEC" 1 "";
     "HELLO" -1 "[version] [AUTH username password] [SETNAME name]";
     "INFO" -1 "[section ...]";
     "MULTI" 1 "";
     "ONCE" -3 "id command [argument ...]";
     "PING" -1 "[message]";
+    "PSUBSCRIBE" -2 "pattern [pattern ...]";
+    "PUNSUBSCRIBE" -1 "[pattern ...]";
     "QUIT" -1 "";
     "RESET" 1 "";
+    "ROLE" 1 "";
+    "SCRIPT" -2 "LOAD script | EXISTS sha1 [sha1 ...] | FLUSH";
     "SELECT" 2 "0";
+    "SENTINEL" -2 "MASTERS | MASTER name | GET-MASTER-ADDR-BY-NAME name | SENTINELS name | REPLICAS name";
+    "SUBSCRIBE" -2 "channel [channel ...]";
+    "TIME" 1 "";
+    "UNSUBSCRIBE" -1 "[channel ...]";
     "UNWATCH" 1 "";
     "WATCH" -2 "key [key ...]";
 }

@@ -19,7 +19,7 @@ pub use tls::Certificate;
 use crate::kv::KeyValue;
 use crate::server::clients::Clients;
 use crate::server::requests::Requests;
-use crate::{Node, StateMachine};
+use crate::{Node, NodeId, StateMachine};
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -40,6 +40,9 @@ pub struct Settings {
     /// The address for Redis clients, such as `127.0.0.1:7001`. `None` if the server accepts no Redis
     /// clients.
     pub redis: Option<String>,
+    /// The address at which Redis clients reach each node, for the Sentinel commands. This node's default is the one
+    /// that it listens on.
+    pub redis_addresses: Vec<(NodeId, String)>,
     /// The address for HTTP clients. `None` if the server accepts no HTTP clients.
     pub http: Option<String>,
     /// The password that clients must send: with `AUTH` for Redis, with `Authorization: Bearer` for HTTP.
@@ -74,6 +77,7 @@ impl Default for Settings {
     fn default() -> Self {
         Self {
             redis: None,
+            redis_addresses: Vec::new(),
             http: None,
             password: None,
             names: Vec::new(),
@@ -149,13 +153,14 @@ impl Server {
     ///
     /// # Errors
     /// See [`ServeError`].
-    pub fn start(node: Node<KeyValue>, feed: Arc<Feed>, settings: Settings) -> Result<Self, ServeError> {
+    pub fn start(node: Node<KeyValue>, feed: Arc<Feed>, mut settings: Settings) -> Result<Self, ServeError> {
         let runtime = runtime(2)?;
-        let settings = Arc::new(settings);
-        let requests = Requests::new(node, settings.limit);
         let redis = listen(settings.redis.as_deref(), &settings, &runtime)?;
         let http = listen(settings.http.as_deref(), &settings, &runtime)?;
         let addresses = (address(redis.as_ref()), address(http.as_ref()));
+        let own = addresses.0.map(|address| (node.id(), address.to_string()));
+        settings.redis_addresses.extend(own);
+        let (requests, settings) = (Requests::new(node, settings.limit), Arc::new(settings));
         runtime.spawn(requests.clone().maintain(settings.clone()));
         let clients = Arc::new(Clients::new());
         if let Some(listener) = redis {

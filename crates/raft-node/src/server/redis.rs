@@ -2,9 +2,13 @@
 
 mod absolute_time;
 mod buffer;
+mod command_table;
 mod info;
 mod large_replies;
 mod memory;
+mod reads;
+mod scripts;
+mod sentinel;
 mod socket;
 #[cfg(test)]
 mod tests;
@@ -12,16 +16,18 @@ mod transaction;
 
 pub(super) use buffer::Buffer;
 
-use crate::kv::{COMMANDS, KeyValue, Reply, ReplySize, Request, Spec, find};
+use crate::kv::{Reply, ReplySize, Request, Spec, find, is_one_of};
 use crate::server::clients::{Clients, FOR_HTTP};
-use crate::server::connection_commands::CONNECTION_COMMANDS;
 use crate::server::pipeline::{Pipeline, now_or_never};
-use crate::server::redis::large_replies::{LargeReplies, SMALL_REPLY_BYTES};
+use crate::server::redis::command_table::{command_table, is_for_connections, unknown};
+use crate::server::redis::large_replies::LargeReplies;
 use crate::server::redis::memory::{Memory, Share};
+use crate::server::redis::scripts::{Done, Job, Scripts};
+use crate::server::redis::sentinel::Subscriptions;
 use crate::server::redis::socket::Socket;
 use crate::server::redis::transaction::Transaction;
 use crate::server::requests::Requests;
-use crate::server::resp::{Command, Parser, write_map, write_reply};
+use crate::server::resp::{Command, Parser, write_line, write_map, write_reply};
 use crate::server::{Settings, same_password};
 use crate::{AnswerFuture, RequestError};
 use std::io;
@@ -99,6 +105,7 @@ pub(super) async fn serve(
 pub(super) struct Shared {
     memory: Arc<Memory>,
     large_replies: LargeReplies,
+    scripts: Scripts,
     connections: AtomicU64,
     connected: AtomicU64,
     commands: AtomicU64,
@@ -113,6 +120,7 @@ impl Shared {
         Arc::new(Self {
             memory: Memory::new(settings.redis_memory_bytes),
             large_replies: LargeReplies::new(settings.limit),
+            scripts: Scripts::new(settings.limit),
             connections: AtomicU64::new(0),
             connected: AtomicU64::new(0),
             commands: AtomicU64::new(0),
@@ -141,6 +149,11 @@ pub(super) struct Connection {
     /// The size of their requests, and an upper bound for that of their replies.
     open_bytes: usize,
     open_reply_bytes: usize,
+    /// The reads behind these writes.
+    reads: Vec<Command>,
+    /// The command behind the reads, while they wait for the client to take earlier replies.
+    held: Option<Command>,
+    subscriptions: Subscriptions,
     pipeline: Pipeline,
     ends: bool,
 }
@@ -170,6 +183,9 @@ impl Connection {
             open: Vec::new(),
             open_bytes: 0,
             open_reply_bytes: 0,
+            reads: Vec::new(),
+            held: None,
+            subscriptions: Subscriptions::default(),
             ends: false,
         }
     }
@@ -207,12 +223,19 @@ impl Connection {
 
     /// Runs commands and sends their replies until either side ends the connection.
     async fn serve(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) -> io::Result<()> {
-        while !(self.ends || socket.is_at_end && socket.input.is_empty() && !socket.has_unsent()) {
+        while !(self.ends || socket.is_at_end && !self.has_commands(socket) && !socket.has_unsent()) {
             let auth_left = self
                 .unauthenticated_since
                 .map(|since| AUTH_TIMEOUT.saturating_sub(since.elapsed()));
             let (unsent_max, input_max) = self.buffer_limits();
-            let has_work = !socket.input.is_empty() && socket.out.len() < unsent_max;
+            let has_room = socket.out.len() < unsent_max;
+            let (has_work, listens) = (
+                has_room && self.has_commands(socket),
+                has_room && !self.subscriptions.is_empty(),
+            );
+            if listens {
+                (self.subscriptions).announce(&self.requests, &self.settings, self.version, &mut socket.out);
+            }
             let is_full = !has_work && socket.input.len() >= input_max;
             self.count_memory(socket, 0);
             tokio::select! {
@@ -222,6 +245,7 @@ impl Connection {
                 }
                 moved = socket.transfer(!has_work && !is_full) => moved?,
                 () = std::future::ready(()), if has_work => self.run_batch(socket).await,
+                () = sleep_for(listens.then_some(sentinel::POLL)) => {}
                 () = sleep_for(is_full.then_some(STALL_TIMEOUT)) => {
                     let text = "ERR the pipeline is too long, and the commands from here on did not run: read the replies sooner";
                     self.end_with(text, &mut socket.out);
@@ -231,6 +255,10 @@ impl Connection {
         (self.parser, self.transaction, socket.input) = Default::default();
         self.count_memory(socket, 0);
         socket.send_rest().await
+    }
+
+    const fn has_commands<S>(&self, socket: &Socket<S>) -> bool {
+        !socket.input.is_empty() || !self.reads.is_empty() || self.held.is_some()
     }
 
     /// Returns the limits for unsent replies and for waiting commands.
@@ -243,6 +271,7 @@ impl Connection {
 
     fn count_memory<S>(&mut self, socket: &Socket<S>, running_bytes: usize) {
         let buffered = socket.input.len() + socket.out.len() + self.parser.memory_bytes();
+        let buffered = buffered + self.held.as_ref().map_or(0, Command::memory_bytes);
         // A running command is copied on its way to the log.
         self.share
             .set(buffered + self.transaction.memory_bytes() + 2 * running_bytes);
@@ -255,33 +284,38 @@ impl Connection {
 
     async fn run_batch(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
         let (mut count, mut bytes) = (0, 0);
+        self.answer_reads(&mut socket.out).await;
         while !self.ends
+            && (count > 0 || self.reads.is_empty())
             && count < BATCH_COMMANDS_MAX
             && bytes < BATCH_BYTES_MAX
             && socket.out.len() + self.open_reply_bytes < self.buffer_limits().0
         {
-            match self
-                .parser
-                .next(&mut socket.input, self.unauthenticated_since.is_none())
-            {
+            match self.next_command(&mut socket.input) {
                 Ok(Some(command)) => {
                     (count, bytes) = (count + 1, bytes + command.memory_bytes());
                     self.count_memory(socket, bytes);
-                    self.shared.commands.fetch_add(1, Ordering::Relaxed);
                     self.handle(command, socket.input.is_empty(), &mut socket.out)
                         .await;
+                    if self.held.is_some() {
+                        break;
+                    }
                 }
                 // Each batch waits for the disk, so take in what has arrived.
                 Ok(None) if !self.open.is_empty() && socket.has_input() => {}
                 Ok(None) => break,
                 Err(error) => {
-                    self.answer_writes(&mut socket.out).await;
+                    self.answer_reads(&mut socket.out).await;
                     self.end_with(error, &mut socket.out);
                 }
             }
         }
-        self.answer_writes(&mut socket.out).await;
-        self.count_memory(socket, 0);
+        self.answer_reads(&mut socket.out).await;
+        self.shared.commands.fetch_add(
+            count as u64 - u64::from(count > 0 && self.held.is_some()),
+            Ordering::Relaxed,
+        );
+        self.count_memory(socket, self.reads.iter().map(Command::memory_bytes).sum());
         let has_unread = self.pipeline.has_timed_out() && socket.has_input();
         self.pipeline.resume(has_unread, &self.requests).await;
         if count > 1 {
@@ -290,11 +324,35 @@ impl Connection {
         }
     }
 
+    fn next_command(&mut self, input: &mut Buffer) -> Result<Option<Command>, &'static str> {
+        if let Some(command) = self.held.take() {
+            return Ok(Some(command));
+        }
+        let command = self.parser.next(input, self.unauthenticated_since.is_none())?;
+        let log_ahead = || self.requests.node().clock().log_ahead();
+        Ok(command.map(|command| absolute_time::to_log_time(command, log_ahead)))
+    }
+
     async fn handle(&mut self, command: Command, is_last: bool, out: &mut Buffer) {
-        let command = absolute_time::to_log_time(command, || self.requests.node().clock().log_ahead());
-        let words = command.words();
+        let runs_now = self.unauthenticated_since.is_none() && !self.transaction.is_open();
+        let spec = find(command.name()).filter(|_| runs_now);
+        match spec.map(Spec::writes) {
+            Some(false) => return self.reads.push(command),
+            Some(true) => self.log_reads(),
+            None => {}
+        }
+        if spec.is_none() || !self.reads.is_empty() {
+            self.answer_reads(out).await;
+        }
+        if !self.reads.is_empty() {
+            self.held = Some(command);
+            return;
+        }
+        if let Some(spec) = spec {
+            return self.write(spec, command.words(), is_last, out).await;
+        }
         // Errors repeat the name, so limit it.
-        let name = String::from_utf8_lossy(&words[0][..words[0].len().min(128)]).to_uppercase();
+        let name = String::from_utf8_lossy(&command.name()[..command.name().len().min(128)]).to_uppercase();
         let is_one_of = |names: &[&str]| names.contains(&&name[..]);
         let reply = if self.unauthenticated_since.is_some() && !is_one_of(&["AUTH", "HELLO", "QUIT", "RESET"])
         {
@@ -302,18 +360,35 @@ impl Connection {
         } else if self.transaction.is_open()
             && !is_one_of(&["EXEC", "DISCARD", "MULTI", "WATCH", "RESET", "QUIT"])
         {
-            self.transaction.queue(&name, command)
-        } else if let Some(spec) = find(words[0]) {
-            if spec.writes() {
-                return self.write(spec, words, is_last, out).await;
+            self.transaction
+                .queue(&name, command, || true_time(&self.requests))
+        } else if is_one_of(&["EVAL", "EVALSHA"]) {
+            let job = Job {
+                steps: vec![self.shared.scripts.step(command)],
+                watched: Vec::new(),
+                protocol: self.version,
+            };
+            match self.run_job(job).await {
+                Done::Ran(reply) => return out.append(reply),
+                Done::Refused(error) => error,
             }
-            self.answer_writes(out).await;
-            return self.read(command, out).await;
         } else {
-            self.answer_writes(out).await;
-            return self.handle_own(&name, &words, out).await;
+            return self.handle_own(&name, &command.words(), out).await;
         };
         write_reply(&reply, self.version, out);
+    }
+
+    async fn run_job(&mut self, job: Job) -> Done {
+        let done = self
+            .pipeline
+            .run(self.shared.scripts.run(job, &self.requests))
+            .await;
+        done.unwrap_or_else(|error| match error {
+            RequestError::Busy { .. } => Done::Refused(Reply::Error(
+                "TRYAGAIN the script did not get its turn in time, and had no effect".into(),
+            )),
+            error => Done::Refused(answer(Err(error))),
+        })
     }
 
     async fn write(&mut self, spec: &Spec, words: Vec<&[u8]>, is_last: bool, out: &mut Buffer) {
@@ -326,15 +401,10 @@ impl Connection {
         if checked.is_ok()
             && let Some(reply_bytes) = reply_bytes
             && !is_alone
-            && !self.pipeline.has_timed_out()
-            && self.requests.check_data().is_ok()
+            && self.may_submit()
+            && (spec.since == 1 || spec.since <= self.requests.node().cluster_version())
         {
-            // `answer_writes` adds the answers later, in order.
-            let bytes = request.encode();
-            let answer = self.requests.node().submit(&bytes).into_future();
-            self.open_bytes += bytes.len();
-            self.open_reply_bytes += reply_bytes;
-            return self.open.push((bytes, answer));
+            return self.submit_open(request.encode(), reply_bytes);
         }
         self.answer_writes(out).await;
         let reply = match checked {
@@ -344,26 +414,16 @@ impl Connection {
         write_reply(&reply, self.version, out);
     }
 
-    async fn read(&mut self, command: Command, out: &mut Buffer) {
-        let (command, requests, shared) = (Arc::new(command), &self.requests, &self.shared);
-        let read = async {
-            let (first, clock) = (command.clone(), requests.node().clock().clone());
-            let small =
-                move |store: &KeyValue| store.query_small(&first.words(), clock.now_ms(), SMALL_REPLY_BYTES);
-            if let Some(reply) = requests.read(small).await? {
-                return Ok((reply, None));
-            }
-            let turn = shared.large_replies.turn().await?;
-            let clock = requests.node().clock().clone();
-            let reply = requests
-                .read(move |store| store.query(&command.words(), clock.now_ms()))
-                .await?;
-            Ok((reply.unwrap_or(Reply::Nothing), Some(turn)))
-        };
-        match self.pipeline.run(read).await {
-            Ok((reply, _turn)) => write_reply(&reply, self.version, out),
-            Err(error) => write_reply(&answer(Err(error)), self.version, out),
-        }
+    fn may_submit(&self) -> bool {
+        !self.pipeline.has_timed_out() && self.requests.check_data().is_ok()
+    }
+
+    /// `answer_writes` adds the answers later, in order.
+    fn submit_open(&mut self, request: Vec<u8>, reply_bytes: usize) {
+        let answer = self.requests.node().submit(&request).into_future();
+        self.open_bytes += request.len();
+        self.open_reply_bytes += reply_bytes;
+        self.open.push((request, answer));
     }
 
     async fn submit(&mut self, request: &Request<'_>) -> Reply {
@@ -410,6 +470,10 @@ impl Connection {
     async fn handle_own(&mut self, name: &str, words: &[&[u8]], out: &mut Buffer) {
         let arguments = &words[1..];
         let reply = match (name, arguments) {
+            ("PING", [] | [_]) if self.version < 3 && !self.subscriptions.is_empty() => Reply::List(vec![
+                Reply::Bytes(b"pong".into()),
+                Reply::Bytes(arguments.concat()),
+            ]),
             ("PING", []) => ping(&self.requests, Reply::Word("PONG")).await,
             ("PING", [text]) => ping(&self.requests, Reply::Bytes(text.to_vec())).await,
             ("ECHO", [text]) => Reply::Bytes(text.to_vec()),
@@ -432,6 +496,7 @@ impl Connection {
             }
             ("RESET", _) => {
                 (self.transaction, self.name, self.version) = (Transaction::default(), Vec::new(), 2);
+                self.subscriptions = Subscriptions::default();
                 if self.settings.needed_password().is_some() {
                     self.unauthenticated_since.get_or_insert_with(Instant::now);
                 }
@@ -449,6 +514,19 @@ impl Connection {
                 return self.config(names, out);
             }
             ("INFO", _) => info::reply(&self.requests, &self.shared, arguments).await,
+            ("TIME", []) => time_reply(true_time(&self.requests)),
+            ("ROLE", []) => Reply::List(vec![
+                Reply::Bytes(b"master".into()),
+                Reply::Number(0),
+                Reply::List(Vec::new()),
+            ]),
+            ("SCRIPT", [_, ..]) => self.shared.scripts.manage(arguments),
+            ("SENTINEL", [_, ..]) => {
+                return sentinel::answer(arguments, &self.requests, &self.settings, self.version, out).await;
+            }
+            ("SUBSCRIBE" | "PSUBSCRIBE", [_, ..]) | ("UNSUBSCRIBE" | "PUNSUBSCRIBE", _) => {
+                return self.subscriptions.change(name, arguments, self.version, out);
+            }
             ("MULTI", []) if self.transaction.is_open() => {
                 Reply::Error("ERR MULTI calls can not be nested".into())
             }
@@ -467,11 +545,7 @@ impl Connection {
                 Reply::Error("ERR WATCH inside MULTI is not allowed".into())
             }
             ("WATCH", [_, ..]) => self.watch(arguments).await,
-            ("EXEC", []) => match self.exec().await {
-                // In version 2 of the protocol, this reply is a missing list, not a missing value.
-                Reply::Nothing if self.version < 3 => return out.push(b"*-1\r\n"),
-                reply => reply,
-            },
+            ("EXEC", []) => return self.exec(out).await,
             ("ONCE", [_, inner, ..]) if find(inner).is_none() => {
                 Reply::Error("ERR ONCE needs an id, and then a command of the store, such as INCR".into())
             }
@@ -479,10 +553,7 @@ impl Connection {
                 let request = Box::new(Request::Run(inner.to_vec()));
                 self.submit(&Request::Once { id, request }).await
             }
-            (known, _) if is_for_connections(known) => Reply::Error(format!(
-                "ERR wrong number of arguments for '{}' command",
-                known.to_lowercase()
-            )),
+            (known, _) if is_for_connections(known) => wrong_arity(known),
             _ => unknown(name),
         };
         write_reply(&reply, self.version, out);
@@ -600,13 +671,31 @@ impl Connection {
         }))
     }
 
-    async fn exec(&mut self) -> Reply {
+    async fn exec(&mut self, out: &mut Buffer) {
         let transaction = std::mem::take(&mut self.transaction);
         let reply = match transaction.request() {
-            Ok(request) => self.submit(&request).await,
+            Ok(_) if transaction.has_script() => {
+                let job = transaction.into_job(&self.shared.scripts, self.version);
+                let count = job.steps.len().to_string();
+                match self.run_job(job).await {
+                    Done::Ran(replies) => {
+                        write_line(b'*', &count, out);
+                        return out.append(replies);
+                    }
+                    Done::Refused(reply) => reply,
+                }
+            }
+            Ok(request) => {
+                let reply = self.submit(&request).await;
+                transaction.finish(reply)
+            }
             Err(error) => error,
         };
-        transaction.finish(reply)
+        match reply {
+            // In version 2 of the protocol, this reply is a missing list, not a missing value.
+            Reply::Nothing if self.version < 3 => out.push(b"*-1\r\n"),
+            reply => write_reply(&reply, self.version, out),
+        }
     }
 }
 
@@ -629,10 +718,6 @@ async fn sleep_for(duration: Option<Duration>) {
     }
 }
 
-fn is_for_connections(name: &str) -> bool {
-    CONNECTION_COMMANDS.iter().any(|command| command.name == name)
-}
-
 fn answer(answer: Result<Reply, RequestError>) -> Reply {
     answer.unwrap_or_else(|error| {
         let word = match &error {
@@ -645,47 +730,33 @@ fn answer(answer: Result<Reply, RequestError>) -> Reply {
     })
 }
 
-fn unknown(name: &str) -> Reply {
-    let store = COMMANDS.iter().map(|spec| spec.name);
-    let known: Vec<_> = store
-        .chain(CONNECTION_COMMANDS.iter().map(|command| command.name))
-        .collect();
-    Reply::Error(format!(
-        "ERR unknown command '{name}'. This server knows {}",
-        known.join(" ")
-    ))
+fn wrong_arity(name: &str) -> Reply {
+    let name = name.to_lowercase();
+    Reply::Error(format!("ERR wrong number of arguments for '{name}' command"))
 }
 
-/// Returns the description of every command, in the format of Redis 7.
-fn command_table() -> impl Iterator<Item = Reply> {
-    let store = COMMANDS.iter().map(|spec| {
-        let flag = if spec.writes() { "write" } else { "readonly" };
-        (spec.name, spec.arity, spec.arguments, flag)
-    });
-    let connection = CONNECTION_COMMANDS
-        .iter()
-        .map(|command| (command.name, command.arity, command.arguments, "fast"));
-    store.chain(connection).map(|(name, arity, arguments, flag)| {
-        // The positions of the first and the last key among the words of the command, and the distance
-        // between two keys. A last key of -1 is the last word.
-        let keys = match arguments {
-            "key [key ...]" => [1, -1, 1],
-            "key value [key value ...]" => [1, -1, 2],
-            other if other.starts_with("key") => [1, 1, 1],
-            _ => [0; 3],
-        };
-        let head = [
-            Reply::Bytes(name.to_lowercase().into_bytes()),
-            Reply::Number(arity),
-            Reply::List(vec![Reply::Word(flag)]),
-        ];
-        // Empty lists of access categories, tips, key specifications and subcommands.
-        let tail = vec![Reply::List(Vec::new()); 4];
-        Reply::List(
-            head.into_iter()
-                .chain(keys.map(Reply::Number))
-                .chain(tail)
-                .collect(),
-        )
+/// Answers a command of a transaction or a script that needs neither the store nor the connection.
+fn reply_without_store(words: &[&[u8]], time: impl FnOnce() -> Duration) -> Option<Reply> {
+    Some(match words {
+        [_] if is_one_of(words, &["PING"]) => Reply::Word("PONG"),
+        [_, text] if is_one_of(words, &["PING", "ECHO"]) => Reply::Bytes(text.to_vec()),
+        [_, b"0"] if is_one_of(words, &["SELECT"]) => Reply::OK,
+        [_] if is_one_of(words, &["TIME"]) => time_reply(time()),
+        _ => return None,
     })
+}
+
+fn time_reply(time: Duration) -> Reply {
+    let parts = [time.as_secs(), time.subsec_micros().into()];
+    Reply::List(
+        parts
+            .map(|part| Reply::Bytes(part.to_string().into_bytes()))
+            .into(),
+    )
+}
+
+/// Returns the time since 1970 by the clocks of the majority, even if the log is ahead of them.
+fn true_time(requests: &Requests) -> Duration {
+    let clock = requests.node().clock();
+    Duration::from_millis(clock.now_ms()).saturating_sub(clock.log_ahead())
 }

@@ -24,6 +24,14 @@ const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
 /// Time limit for a readiness check. Kubernetes waits for one second.
 pub(super) const READY: Duration = Duration::from_millis(800);
 
+/// `Unknown` means that a change may have been applied, which is wrong for a request that changes nothing.
+fn without_effect(error: RequestError) -> RequestError {
+    match error {
+        RequestError::Unknown => RequestError::NoLeader,
+        error => error,
+    }
+}
+
 #[derive(Clone)]
 pub(super) struct Requests {
     node: Node<KeyValue>,
@@ -102,17 +110,19 @@ impl Requests {
                 return Ok(answer);
             }
             drop(answer);
-            let tick = || self.node.submit(&Request::Tick.encode()).into_future();
-            self.repeat(started, true, tick).await?;
+            self.tick(started).await?;
             Ok(self.repeat(started, true, ask).await?.0)
         };
-        let answer = answer.await;
-        // `Unknown` means that a change may have been applied. A read changes nothing, so return `NoLeader`
-        // instead.
-        answer.map_err(|error| match error {
-            RequestError::Unknown => RequestError::NoLeader,
-            error => error,
-        })
+        answer.await.map_err(without_effect)
+    }
+
+    /// Moves the time of the log forward, for a request that has begun at `started`.
+    pub(super) async fn tick(&self, started: Instant) -> Result<(), RequestError> {
+        let tick = || self.node.submit(&Request::Tick.encode()).into_future();
+        self.repeat(started, true, tick)
+            .await
+            .map(drop)
+            .map_err(without_effect)
     }
 
     /// Fails if this node must not serve, because its data differs from that of the majority.

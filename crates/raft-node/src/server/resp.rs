@@ -4,6 +4,7 @@
 
 use crate::kv::Reply;
 use crate::server::redis::Buffer;
+use std::io::{Cursor, Write};
 
 const WORDS_MAX: usize = 1 << 20;
 const BYTES_MAX: usize = 32 << 20;
@@ -11,6 +12,8 @@ const BYTES_MAX: usize = 32 << 20;
 const LINE_BYTES_MAX: usize = 64 << 10;
 const UNAUTHENTICATED_WORDS_MAX: usize = 10;
 const UNAUTHENTICATED_WORD_BYTES_MAX: usize = 16 << 10;
+/// Room for the name and the key of most commands.
+const USUAL_BYTES: usize = 48;
 const LENGTH_LINE_BYTES_MAX: usize = 24;
 
 const INVALID_LENGTH: &str = "ERR Protocol error: invalid length";
@@ -20,7 +23,7 @@ const OTHER_PROTOCOL: &str =
     "ERR this port speaks the Redis protocol: use redis-cli or a Redis client; HTTP has another port";
 
 /// The words of a command.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Command {
     bytes: Vec<u8>,
     /// Where each word ends in `bytes`.
@@ -37,10 +40,17 @@ impl Command {
         command
     }
 
-    pub(super) fn words(&self) -> Vec<&[u8]> {
+    pub(super) fn iter(&self) -> impl ExactSizeIterator<Item = &[u8]> {
         let mut start = 0;
-        let word = |end: &usize| &self.bytes[std::mem::replace(&mut start, *end)..*end];
-        self.ends.iter().map(word).collect()
+        (self.ends.iter()).map(move |end| &self.bytes[std::mem::replace(&mut start, *end)..*end])
+    }
+
+    pub(super) fn words(&self) -> Vec<&[u8]> {
+        self.iter().collect()
+    }
+
+    pub(super) fn name(&self) -> &[u8] {
+        self.iter().next().unwrap_or_default()
     }
 
     /// Returns about the size of the command in a log entry.
@@ -141,6 +151,9 @@ impl Parser {
                 return Err("ERR Protocol error: too many arguments");
             }
             self.words_left = length;
+            self.command
+                .bytes
+                .reserve(if length > 0 { USUAL_BYTES } else { 0 });
             return Ok(());
         }
         if !is_authenticated && length > UNAUTHENTICATED_WORD_BYTES_MAX {
@@ -211,25 +224,37 @@ fn parse_quoted<'a>(mut line: &'a [u8], quote: u8, word: &mut Vec<u8>) -> Option
     }
 }
 
+/// Adds a line of text after the byte that gives its kind.
+pub(super) fn write_line(kind: u8, text: &str, out: &mut Buffer) {
+    out.push(&[kind]);
+    for (number, part) in text.split(['\r', '\n']).enumerate() {
+        out.push(&b" "[..number.min(1)]);
+        out.push(part.as_bytes());
+    }
+    out.push(b"\r\n");
+}
+
+fn write_number(kind: u8, number: impl std::fmt::Display, out: &mut Buffer) {
+    let mut line = Cursor::new([kind; 24]);
+    line.set_position(1);
+    let _ = write!(line, "{number}\r\n");
+    out.push(&line.get_ref()[..usize::try_from(line.position()).unwrap_or(0)]);
+}
+
 /// Adds a reply to `out`, in the format of this protocol version (2 or 3).
 pub(super) fn write_reply(reply: &Reply, version: u8, out: &mut Buffer) {
-    let line = |out: &mut Buffer, kind: u8, text: &str| {
-        out.push(&[kind]);
-        out.push(text.as_bytes());
-        out.push(b"\r\n");
-    };
     match reply {
-        Reply::Word(word) => line(out, b'+', word),
-        Reply::Number(number) => line(out, b':', &number.to_string()),
-        Reply::Error(text) => line(out, b'-', &text.replace(['\r', '\n'], " ")),
+        Reply::Word(word) => write_line(b'+', word, out),
+        Reply::Number(number) => write_number(b':', number, out),
+        Reply::Error(text) => write_line(b'-', text, out),
         Reply::Nothing => out.push(if version < 3 { &b"$-1\r\n"[..] } else { b"_\r\n" }),
         Reply::Bytes(bytes) => {
-            line(out, b'$', &bytes.len().to_string());
+            write_number(b'$', bytes.len(), out);
             out.push(bytes);
             out.push(b"\r\n");
         }
         Reply::List(replies) => {
-            line(out, b'*', &replies.len().to_string());
+            write_number(b'*', replies.len(), out);
             replies.iter().for_each(|reply| write_reply(reply, version, out));
         }
     }

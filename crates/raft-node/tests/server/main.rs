@@ -3,6 +3,8 @@
 mod faults;
 mod http;
 mod redis;
+mod scripts;
+mod sentinel;
 mod store;
 
 use raft_node::kv::KeyValue;
@@ -118,9 +120,18 @@ impl Client {
 
     /// Sends several commands without waiting for the answers.
     fn send_all(&mut self, lines: &[&str]) {
+        self.send_words(lines.iter().map(|line| line.split(' ').collect()));
+    }
+
+    /// Sends a script with the number of its keys, these keys, and its arguments.
+    fn eval(&mut self, script: &str, rest: &str) -> String {
+        self.send_words([["EVAL", script].into_iter().chain(rest.split(' ')).collect()]);
+        self.answer()
+    }
+
+    fn send_words<'a>(&mut self, commands: impl IntoIterator<Item = Vec<&'a str>>) {
         let mut bytes = Vec::new();
-        for line in lines {
-            let words: Vec<_> = line.split(' ').collect();
+        for words in commands {
             bytes.extend(format!("*{}\r\n", words.len()).bytes());
             for word in words {
                 bytes.extend(format!("${}\r\n{word}\r\n", word.len()).bytes());
@@ -144,7 +155,7 @@ impl Client {
                 self.0.read_exact(&mut bytes).unwrap();
                 String::from_utf8_lossy(&bytes[..bytes.len() - 2]).into_owned()
             }
-            "*" if count() >= 0 => (0..count()).map(|_| self.answer()).collect::<Vec<_>>().join("|"),
+            "*" | ">" if count() >= 0 => (0..count()).map(|_| self.answer()).collect::<Vec<_>>().join("|"),
             "%" => (0..2 * count())
                 .map(|_| self.answer())
                 .collect::<Vec<_>>()
@@ -182,6 +193,40 @@ fn every_node_accepts_commands_and_reads_the_latest_value() {
         assert_eq!(clients[round % 3].ask(&format!("SET x {round}")), "+OK");
         assert_eq!(clients[(round + 1) % 3].ask("GET x"), round.to_string());
     }
+}
+
+#[test]
+fn reads_in_a_pipeline_see_exactly_the_writes_before_them() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(cluster.leader_and_others()[1]);
+    assert_eq!(client.ask("GETEX x"), "$-1");
+    // Short runs of reads go through the log, and long ones do not.
+    let (mut commands, mut expected) = (Vec::new(), Vec::new());
+    for (value, reads) in (1..).zip([1, 0, 3, 30, 1, 1, 9, 2_000, 1]) {
+        commands.extend(["INCR x"].into_iter().chain(vec!["GET x"; reads]));
+        commands.extend((reads == 3).then_some("EXISTS x"));
+        expected.extend(
+            [format!(":{value}")]
+                .into_iter()
+                .chain(vec![value.to_string(); reads]),
+        );
+        expected.resize(commands.len(), ":1".to_owned());
+    }
+    client.send_all(&commands);
+    assert!(expected.into_iter().all(|expected| client.answer() == expected));
+}
+
+#[test]
+fn write_behind_large_reads_waits_until_the_client_has_taken_their_replies() {
+    let cluster = Cluster::start(|_| {});
+    let (mut slow, mut other) = (cluster.redis(0), cluster.redis(1));
+    assert_eq!(other.ask("SETRANGE large 999999 x"), ":1000000");
+    slow.send_all(&[vec!["GET large"; 100], vec!["DEL large", "GET large"]].concat());
+    assert_eq!(slow.answer().len(), 1_000_000);
+    std::thread::sleep(Duration::from_millis(300));
+    assert_eq!(other.ask("EXISTS large"), ":1");
+    assert!((1..100).all(|_| slow.answer().len() == 1_000_000));
+    assert_eq!([slow.answer(), slow.answer()], [":1", "$-1"]);
 }
 
 #[test]

@@ -214,6 +214,11 @@ impl Config {
         former.unwrap_or_else(|| node_directory(&self.data, node))
     }
 
+    pub(crate) fn redis_addresses(&self) -> Vec<(NodeId, String)> {
+        let nodes = self.numbered().into_iter();
+        nodes.filter_map(|(node, addresses)| Some((NodeId(node), addresses.redis.clone()?))).collect()
+    }
+
     pub(crate) fn options(&self, node: u32) -> Options {
         let nodes = self.numbered();
         let first = nodes
@@ -234,6 +239,8 @@ impl Config {
             config.election_timeout_min = millis(election);
             config.election_timeout_max = millis(election.saturating_mul(2));
         }
+        // A follower that is further behind gets its entries from the disk.
+        config.entry_cache_bytes_max = 16 << 20;
         options.version = raft_node::kv::VERSION;
         if let Some(mib) = self.snapshot_mib {
             options.snapshot_bytes = u64::from(mib.get()) << 20;

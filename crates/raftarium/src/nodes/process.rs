@@ -30,6 +30,7 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
     let bound = |address: &Option<String>| address.as_deref().map(|address| addresses.bound(address));
     (settings.redis, settings.http) = (bound(&addresses.redis), bound(&addresses.http));
     (settings.password, settings.names) = (config.password.clone(), config.http_names());
+    settings.redis_addresses = config.redis_addresses();
     settings.faults = faults;
     settings.tls = client_tls::certificate(config, node)?;
     settings.certificate_end = certificate_files::end(config, node);

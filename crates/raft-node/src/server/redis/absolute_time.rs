@@ -1,44 +1,49 @@
-//! Converts the times that clients give with `EXAT` and `PXAT` to the time of the log.
+//! Converts the times that clients give with `EXAT`, `PXAT` and `EXPIREAT` to the time of the log.
 //!
 //! The two differ only if a majority of the clocks has been ahead, because the log's time never goes back. Without
 //! the conversion, such keys would expire at once from then on.
 
+use crate::kv::is_one_of;
 use crate::server::resp::Command;
 use std::time::Duration;
 
 pub(super) fn to_log_time(command: Command, log_ahead: impl FnOnce() -> Duration) -> Command {
+    let names = ["SET", "GETEX", "EXPIREAT", "PEXPIREAT", "ONCE"];
+    if command.iter().len() < 3 || !is_one_of(&[command.name()], &names) {
+        return command;
+    }
     let mut words = command.words();
-    let is_once = words
-        .first()
-        .is_some_and(|name| name.eq_ignore_ascii_case(b"ONCE"));
-    let start = if is_once { 2 } else { 0 };
-    let first_option = match words.get(start) {
-        Some(name) if name.eq_ignore_ascii_case(b"SET") => start + 3,
-        Some(name) if name.eq_ignore_ascii_case(b"GETEX") => start + 2,
-        _ => return command,
+    let start = if is_one_of(&words, &["ONCE"]) { 2 } else { 0 };
+    let is = |position: usize, names: &[&str]| is_one_of(&words[position..], names);
+    // The word that gives the unit, the time, and what that word becomes.
+    let found = if is(start, &["EXPIREAT", "PEXPIREAT"]) {
+        Some((start, start + 2, "PEXPIREAT"))
+    } else {
+        let mut options = start + if is(start, &["SET"]) { 3 } else { 2 }..words.len();
+        let option =
+            options.find(|position| is(start, &["SET", "GETEX"]) && is(*position, &["EXAT", "PXAT"]));
+        option.map(|option| (option, option + 1, "PXAT"))
     };
-    let option = words
-        .iter()
-        .enumerate()
-        .skip(first_option)
-        .find_map(|(position, word)| {
-            let unit_ms = [(b"EXAT", 1_000), (b"PXAT", 1)]
-                .into_iter()
-                .find(|(name, _)| word.eq_ignore_ascii_case(*name))?
-                .1;
-            let time: u64 = str::from_utf8(words.get(position + 1)?).ok()?.parse().ok()?;
-            Some((position, u128::from(time) * unit_ms)).filter(|_| time > 0)
-        });
-    let Some((position, time_ms)) = option else {
+    let time = |position| {
+        str::from_utf8(words.get(position).copied()?)
+            .ok()?
+            .parse::<u64>()
+            .ok()
+    };
+    let Some((unit, position, name)) = found else {
         return command;
     };
+    let Some(time) = time(position).filter(|time| *time > 0) else {
+        return command;
+    };
+    let time_ms = u128::from(time) * if is(unit, &[name]) { 1 } else { 1_000 };
     // Whole seconds, which change only once a minute: a repetition of `ONCE` must be the same request.
     let ahead_ms = u128::from(log_ahead().as_secs()) * 1_000;
     if ahead_ms == 0 {
         return command;
     }
     let time = (time_ms + ahead_ms).to_string();
-    words[position..=position + 1].copy_from_slice(&[b"PXAT", time.as_bytes()]);
+    (words[unit], words[position]) = (name.as_bytes(), time.as_bytes());
     Command::of(&words)
 }
 
@@ -49,6 +54,9 @@ fn only_absolute_times_are_moved() {
         ("set k v nx exat 7", "set k v nx PXAT 12000"),
         ("GETEX k PXAT 7", "GETEX k PXAT 5007"),
         ("ONCE id SET k v PXAT 7", "ONCE id SET k v PXAT 5007"),
+        ("expireat k 7 NX", "PEXPIREAT k 12000 NX"),
+        ("ONCE id PEXPIREAT k 7", "ONCE id PEXPIREAT k 5007"),
+        ("ONCE id MSET a b EXAT 7", "ONCE id MSET a b EXAT 7"),
         ("SET EXAT 7 EX 7", "SET EXAT 7 EX 7"),
         ("SET k v EXAT 0", "SET k v EXAT 0"),
         ("SET k v EXAT", "SET k v EXAT"),

@@ -35,6 +35,17 @@ impl Buffer {
         }
     }
 
+    pub(in crate::server) fn append(&mut self, mut other: Self) {
+        if self.is_empty() {
+            *self = other;
+            return;
+        }
+        while !other.is_empty() {
+            self.push(other.front());
+            other.consume(other.front().len());
+        }
+    }
+
     /// Returns some of the first bytes: at least one, unless the buffer is empty.
     pub(in crate::server) fn front(&self) -> &[u8] {
         self.chunks.front().map_or(&[], |chunk| &chunk[self.consumed..])

@@ -1,9 +1,12 @@
 //! The watched keys and the queued commands of a client's transaction.
 
 use crate::kv::{Reply, Request, Watched, find};
-use crate::server::redis::{is_for_connections, unknown};
+use crate::server::redis::command_table::{is_for_connections, unknown};
+use crate::server::redis::reply_without_store;
+use crate::server::redis::scripts::{Job, Scripts, Step};
 use crate::server::resp::Command;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 /// The limit for the commands, and that for the watched keys. Other clients wait while a transaction runs.
 const COUNT_MAX: usize = 100_000;
@@ -27,6 +30,7 @@ pub(super) struct Transaction {
 
 enum Queued {
     Run(Command),
+    Script(Command),
     /// The command does not concern the store, and this is its reply.
     Answered(Reply),
 }
@@ -55,11 +59,11 @@ impl Transaction {
     }
 
     /// Adds a command, whose name in capitals is `name`, to an open transaction.
-    pub(super) fn queue(&mut self, name: &str, command: Command) -> Reply {
+    pub(super) fn queue(&mut self, name: &str, command: Command, time: impl FnOnce() -> Duration) -> Reply {
         self.bytes += command.len();
         self.memory_bytes += command.memory_bytes();
         let queue = self.queue.get_or_insert_default();
-        match check(name, command) {
+        match check(name, command, time) {
             Ok(_) if self.has_failed => (self.bytes, self.memory_bytes) = (0, 0),
             Ok(queued) if queue.len() < COUNT_MAX && self.bytes <= BYTES_MAX => queue.push(queued),
             rejected => {
@@ -106,7 +110,7 @@ impl Transaction {
             .map(|(key, version)| version.map(|version| Watched { key, version }));
         let commands = self.queue.iter().flatten().filter_map(|queued| match queued {
             Queued::Run(command) => Some(command.words()),
-            Queued::Answered(_) => None,
+            Queued::Script(_) | Queued::Answered(_) => None,
         });
         Ok(Request::Transaction {
             watched: watched
@@ -116,28 +120,54 @@ impl Transaction {
         })
     }
 
+    pub(super) fn has_script(&self) -> bool {
+        self.queue
+            .iter()
+            .flatten()
+            .any(|queued| matches!(queued, Queued::Script(_)))
+    }
+
+    /// A transaction with a script runs as a whole in the way of a script.
+    pub(super) fn into_job(self, scripts: &Scripts, protocol: u8) -> Job {
+        let steps = self.queue.into_iter().flatten().map(|queued| match queued {
+            Queued::Run(command) => Step::Run(command),
+            Queued::Script(command) => scripts.step(command),
+            Queued::Answered(reply) => Step::Answered(reply),
+        });
+        let watched = self.watched.into_iter();
+        Job {
+            steps: steps.collect(),
+            watched: watched
+                .filter_map(|(key, version)| Some((key, version?)))
+                .collect(),
+            protocol,
+        }
+    }
+
     /// Returns the reply to `EXEC`, given that of the store.
     pub(super) fn finish(self, reply: Reply) -> Reply {
         let Reply::List(replies) = reply else { return reply };
         let mut replies = replies.into_iter();
         let all = self.queue.into_iter().flatten().map(|queued| match queued {
-            Queued::Run(_) => replies.next().unwrap_or(Reply::Nothing),
+            Queued::Run(_) | Queued::Script(_) => replies.next().unwrap_or(Reply::Nothing),
             Queued::Answered(reply) => reply,
         });
         Reply::List(all.collect())
     }
 }
 
-fn check(name: &str, command: Command) -> Result<Queued, Reply> {
+fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Result<Queued, Reply> {
     let words = command.words();
     if let Some(spec) = find(words[0]) {
         spec.check(words.len() - 1)?;
         return Ok(Queued::Run(command));
     }
-    match (name, &words[1..]) {
-        ("PING", []) => Ok(Queued::Answered(Reply::Word("PONG"))),
-        ("PING" | "ECHO", [text]) => Ok(Queued::Answered(Reply::Bytes(text.to_vec()))),
-        ("SELECT", [b"0"]) | ("UNWATCH", []) => Ok(Queued::Answered(Reply::OK)),
+    if let Some(reply) = reply_without_store(&words, time) {
+        return Ok(Queued::Answered(reply));
+    }
+    match (name, words.len()) {
+        ("EVAL" | "EVALSHA", 3..) => Ok(Queued::Script(command)),
+        ("UNWATCH", 1) => Ok(Queued::Answered(Reply::OK)),
         _ if is_for_connections(name) => Err(Reply::Error(format!(
             "ERR {name} cannot be part of a transaction"
         ))),

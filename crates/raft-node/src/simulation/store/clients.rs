@@ -19,6 +19,10 @@ const CLIENTS: u64 = 3;
 /// The number of nodes that a client tries with a command that runs at most once.
 const ATTEMPTS: u32 = 4;
 
+/// A script that loses a token unless it is atomic. It has no spaces, because they separate a command's words.
+const APPEND: &str =
+    "local\tlist=(redis.call('GET',KEYS[1])or'')..ARGV[1];redis.call('SET',KEYS[1],list);return#list";
+
 pub(super) fn start(cluster: &Rc<Cluster>) {
     for number in 0..CLIENTS {
         let (cluster, random) = (cluster.clone(), cluster.random.fork());
@@ -62,7 +66,7 @@ impl Client<'_> {
             self.history.borrow_mut().sent(&token);
             token
         };
-        match self.random.below(10) {
+        match self.random.below(12) {
             0..=3 => {
                 self.read(&mut connection).await?;
                 if has_wrong_disk {
@@ -73,6 +77,7 @@ impl Client<'_> {
             6 => self.append(&mut connection, &[token(), token(), token()]).await,
             7 => self.compare_and_append(&mut connection, &token()).await?,
             8 => self.append_once(&token()).await?,
+            9 | 10 => self.append_by_script(&mut connection, &token()).await,
             _ => self.append_in_session(&token()).await?,
         }
         Some(())
@@ -131,6 +136,11 @@ impl Client<'_> {
         for (token, reply) in tokens.iter().zip(connection.pipeline(&commands).await) {
             self.record(token, reply);
         }
+    }
+
+    async fn append_by_script(&self, connection: &mut Connection, token: &str) {
+        let command = format!("EVAL {APPEND} 1 list-{} {token}", self.call.key);
+        self.record(token, connection.ask(&command).await);
     }
 
     async fn compare_and_append(&self, connection: &mut Connection, token: &str) -> Option<()> {

@@ -1,0 +1,99 @@
+//! The reads of a pipeline. One confirmation by the leader serves all that follow each other.
+
+use crate::RequestError;
+use crate::kv::{KeyValue, Reply, ReplySize, Request, is_one_of};
+use crate::server::redis::large_replies::SMALL_REPLY_BYTES;
+use crate::server::redis::{Buffer, Connection, answer};
+use crate::server::resp::{Command, write_reply};
+use std::sync::Arc;
+
+/// Between two writes, this many reads go through the log with them. Otherwise each write would wait for the disk alone.
+const LOGGED_MAX: usize = 8;
+
+/// Returns the encoded replies of the first commands, and their number. It is 0 if the first reply is large.
+fn read_small(store: &KeyValue, commands: &[Command], time_ms: u64, protocol: u8) -> (Buffer, usize) {
+    let (mut replies, mut words) = (Buffer::default(), Vec::new());
+    for (count, command) in commands.iter().enumerate() {
+        words.clear();
+        words.extend(command.iter());
+        let Some(reply) = store.query_small(&words, time_ms, SMALL_REPLY_BYTES) else {
+            return (replies, count);
+        };
+        write_reply(&reply, protocol, &mut replies);
+        // Writes wait while the store is read.
+        if replies.len() > SMALL_REPLY_BYTES || is_one_of(&words, &["KEYS", "SCAN", "DBSIZE"]) {
+            return (replies, count + 1);
+        }
+    }
+    (replies, commands.len())
+}
+
+impl Connection {
+    /// Answers the waiting writes and reads. If the client is too far behind with reading, some reads stay.
+    pub(super) async fn answer_reads(&mut self, out: &mut Buffer) {
+        self.answer_writes(out).await;
+        let commands: Arc<[Command]> = std::mem::take(&mut self.reads).into();
+        let mut first = 0;
+        while first < commands.len() && out.len() < self.buffer_limits().0 {
+            match self.read(&commands, first).await {
+                Ok((replies, count)) => {
+                    out.append(replies);
+                    first += count;
+                }
+                Err(error) => {
+                    let reply = answer(Err(error));
+                    (first..commands.len()).for_each(|_| write_reply(&reply, self.version, out));
+                    return;
+                }
+            }
+        }
+        self.reads = commands[first..].to_vec();
+    }
+
+    async fn read(
+        &mut self,
+        commands: &Arc<[Command]>,
+        first: usize,
+    ) -> Result<(Buffer, usize), RequestError> {
+        let (requests, shared, protocol) = (&self.requests, &self.shared, self.version);
+        let inputs = || (commands.clone(), requests.node().clock().clone());
+        let read = async {
+            let (commands, clock) = inputs();
+            let small =
+                move |store: &KeyValue| read_small(store, &commands[first..], clock.now_ms(), protocol);
+            if let done @ (_, 1..) = requests.read(small).await? {
+                return Ok(done);
+            }
+            let _turn = shared.large_replies.turn().await?;
+            let (commands, clock) = inputs();
+            let large = move |store: &KeyValue| store.query(&commands[first].words(), clock.now_ms());
+            let mut reply = Buffer::default();
+            write_reply(
+                &requests.read(large).await?.unwrap_or(Reply::Nothing),
+                protocol,
+                &mut reply,
+            );
+            Ok((reply, 1))
+        };
+        self.pipeline.run(read).await
+    }
+
+    /// Submits a few waiting `GET`s behind the open writes, if their replies are certainly small.
+    pub(super) fn log_reads(&mut self) {
+        if self.open.is_empty() || self.reads.len() > LOGGED_MAX || !self.may_submit() {
+            return;
+        }
+        while let Some(command) = self.reads.first() {
+            let words = command.words();
+            let (is_get, request) = (is_one_of(&words, &["GET"]), Request::Run(words));
+            let size = ReplySize::of(&request).filter(|_| is_get);
+            let Some(bytes) =
+                size.and_then(|size| self.shared.large_replies.small_bound(&size, self.open_bytes))
+            else {
+                return;
+            };
+            self.submit_open(request.encode(), bytes);
+            self.reads.remove(0);
+        }
+    }
+}

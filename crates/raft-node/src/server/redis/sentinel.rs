@@ -1,0 +1,244 @@
+//! The commands of Redis Sentinel, with which stock clients find another node. Every node is a sentinel, and names the
+//! leader as the master.
+
+use crate::kv::{Reply, is_one_of, matches};
+use crate::server::Settings;
+use crate::server::redis::Buffer;
+use crate::server::requests::Requests;
+use crate::server::resp::{write_line, write_map, write_reply};
+use raft::{NodeId, Status};
+use std::collections::BTreeSet;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+/// The name of the master, which clients ask for.
+const NAME: &str = "raftarium";
+/// How long a question waits for an election. After that, the client should ask another node.
+const ELECTION_TIME: Duration = Duration::from_secs(1);
+pub(super) const POLL: Duration = Duration::from_millis(50);
+const SUBSCRIPTIONS_MAX: usize = 32;
+const CHANNEL_BYTES_MAX: usize = 64;
+
+/// A host and a port.
+type Address<'a> = (&'a str, &'a str);
+
+fn text(text: &str) -> Reply {
+    Reply::Bytes(text.as_bytes().to_vec())
+}
+
+fn address(settings: &Settings, node: NodeId) -> Option<Address<'_>> {
+    let (_, address) = settings.redis_addresses.iter().find(|(id, _)| *id == node)?;
+    let (host, port) = address.rsplit_once(':')?;
+    Some((host.trim_matches(['[', ']']), port))
+}
+
+/// Any node of a working cluster takes all commands, so this one stands in for a leader with an unknown address.
+fn master(settings: &Settings, own: NodeId, leader: Option<NodeId>) -> Option<Address<'_>> {
+    address(settings, leader?).or_else(|| address(settings, own))
+}
+
+async fn status_with_leader(requests: &Requests) -> Option<Status> {
+    let started = Instant::now();
+    loop {
+        let status = requests
+            .node()
+            .status()
+            .await
+            .ok()
+            .filter(|status| !status.paused)?;
+        if status.leader.is_some() || started.elapsed() >= ELECTION_TIME {
+            return Some(status);
+        }
+        sleep(POLL).await;
+    }
+}
+
+pub(super) async fn answer(
+    arguments: &[&[u8]],
+    requests: &Requests,
+    settings: &Settings,
+    protocol: u8,
+    out: &mut Buffer,
+) {
+    let is = |names: &[&str]| is_one_of(arguments, names);
+    let error = match arguments {
+        [_] if is(&["MASTERS"]) => None,
+        [_, name]
+            if is(&[
+                "MASTER",
+                "GET-MASTER-ADDR-BY-NAME",
+                "SENTINELS",
+                "REPLICAS",
+                "SLAVES",
+            ]) =>
+        {
+            (*name != NAME.as_bytes())
+                .then(|| format!("ERR No such master with that name: its name is {NAME}"))
+        }
+        _ => Some(
+            "ERR SENTINEL knows MASTERS, MASTER, GET-MASTER-ADDR-BY-NAME, SENTINELS and REPLICAS".to_owned(),
+        ),
+    };
+    if let Some(error) = error {
+        return write_reply(&Reply::Error(error), protocol, out);
+    }
+    // Clients then read from the master. A follower would have to ask the leader anyway.
+    if is(&["REPLICAS", "SLAVES"]) {
+        return write_line(b'*', "0", out);
+    }
+    let (own, status) = (requests.node().id(), status_with_leader(requests).await);
+    let members = status.iter().flat_map(|status| status.configuration.members());
+    let others: Vec<_> = members
+        .filter(|node| *node != own)
+        .filter_map(|node| address(settings, node))
+        .collect();
+    if is(&["SENTINELS"]) {
+        write_line(b'*', &others.len().to_string(), out);
+        for (host, port) in others {
+            let fields = [
+                ("name", &*format!("{host}:{port}")),
+                ("ip", host),
+                ("port", port),
+                ("flags", "sentinel"),
+            ];
+            write_map(&fields.map(|(name, value)| (name, text(value))), protocol, out);
+        }
+        return;
+    }
+    let master = master(settings, own, status.as_ref().and_then(|status| status.leader));
+    if is(&["GET-MASTER-ADDR-BY-NAME"]) {
+        let reply = master.map_or(Reply::Nothing, |(host, port)| {
+            Reply::List(vec![text(host), text(port)])
+        });
+        return write_reply(&reply, protocol, out);
+    }
+    if is(&["MASTERS"]) {
+        write_line(b'*', "1", out);
+    }
+    let (host, port) = master.or_else(|| address(settings, own)).unwrap_or(("", "0"));
+    let fields = [
+        ("name", NAME),
+        ("ip", host),
+        ("port", port),
+        (
+            "flags",
+            if master.is_some() {
+                "master"
+            } else {
+                "s_down,o_down,master"
+            },
+        ),
+        (
+            "config-epoch",
+            &status.as_ref().map_or(0, |status| status.term.0).to_string(),
+        ),
+        ("num-slaves", "0"),
+        ("num-other-sentinels", &others.len().to_string()),
+    ];
+    write_map(&fields.map(|(name, value)| (name, text(value))), protocol, out);
+}
+
+/// A client's subscriptions to the announcements of a new master.
+#[derive(Default)]
+pub(super) struct Subscriptions {
+    /// Each channel, and whether it is a pattern.
+    channels: BTreeSet<(bool, Vec<u8>)>,
+    /// The leader that the client knows of.
+    leader: Option<NodeId>,
+}
+
+fn push(words: &[Reply], protocol: u8, out: &mut Buffer) {
+    write_line(
+        if protocol < 3 { b'*' } else { b'>' },
+        &words.len().to_string(),
+        out,
+    );
+    words.iter().for_each(|word| write_reply(word, protocol, out));
+}
+
+impl Subscriptions {
+    pub(super) fn is_empty(&self) -> bool {
+        self.channels.is_empty()
+    }
+
+    /// Answers `SUBSCRIBE`, `PSUBSCRIBE`, `UNSUBSCRIBE` and `PUNSUBSCRIBE`.
+    pub(super) fn change(&mut self, name: &str, channels: &[&[u8]], protocol: u8, out: &mut Buffer) {
+        let (is_pattern, adds) = (name.starts_with('P'), !name.contains("UN"));
+        // A program that expects its own messages must not wait for them in vain.
+        let is_of_sentinel = |channel: &&[u8]| {
+            let is_known = matches!(*channel, [b'+' | b'-' | b'[', ..] | b"*" | b"switch-master");
+            is_known && channel.len() <= CHANNEL_BYTES_MAX
+        };
+        if adds
+            && !(channels.iter().all(is_of_sentinel)
+                && self.channels.len() + channels.len() <= SUBSCRIPTIONS_MAX)
+        {
+            let error = format!(
+                "ERR there is no pub/sub: only up to {SUBSCRIPTIONS_MAX} channels of Sentinel, such as +switch-master"
+            );
+            return write_reply(&Reply::Error(error), protocol, out);
+        }
+        let all = self
+            .channels
+            .iter()
+            .filter(|(kind, _)| *kind == is_pattern && channels.is_empty());
+        let named = channels.iter().map(|channel| channel.to_vec());
+        let channels: Vec<_> = named.chain(all.map(|(_, channel)| channel.clone())).collect();
+        let mut confirm = |channel, count: usize| {
+            let count = Reply::Number(count.try_into().unwrap_or_default());
+            push(&[text(&name.to_lowercase()), channel, count], protocol, out);
+        };
+        if channels.is_empty() {
+            confirm(Reply::Nothing, self.channels.len());
+        }
+        for channel in channels {
+            if adds {
+                self.channels.insert((is_pattern, channel.clone()));
+            } else {
+                self.channels.remove(&(is_pattern, channel.clone()));
+            }
+            confirm(Reply::Bytes(channel), self.channels.len());
+        }
+    }
+
+    /// Announces the master if it has changed since the last call.
+    pub(super) fn announce(
+        &mut self,
+        requests: &Requests,
+        settings: &Settings,
+        protocol: u8,
+        out: &mut Buffer,
+    ) {
+        let (own, leader) = (requests.node().id(), requests.node().members().leader());
+        let (old, new) = (master(settings, own, self.leader), master(settings, own, leader));
+        self.leader = leader.or(self.leader);
+        let Some(((old_host, old_port), (host, port))) = old.zip(new).filter(|(old, new)| old != new) else {
+            return;
+        };
+        // node-redis listens only for the second.
+        let events = [
+            (
+                "+switch-master",
+                format!("{NAME} {old_host} {old_port} {host} {port}"),
+            ),
+            (
+                "+slave",
+                format!("slave {old_host}:{old_port} {old_host} {old_port} @ {NAME} {host} {port}"),
+            ),
+        ];
+        for (name, message) in events {
+            for (is_pattern, channel) in &self.channels {
+                if *is_pattern && matches(channel, name.as_bytes()) {
+                    let pattern = Reply::Bytes(channel.clone());
+                    push(
+                        &[text("pmessage"), pattern, text(name), text(&message)],
+                        protocol,
+                        out,
+                    );
+                } else if channel == name.as_bytes() {
+                    push(&[text("message"), text(name), text(&message)], protocol, out);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! Tests `EVAL` and its siblings.
+
+use super::{Client, Cluster, wait_until};
+
+/// Repeats a script that has had no effect, as a client would on a busy machine.
+fn eval(client: &mut Client, script: &str, rest: &str) -> String {
+    loop {
+        let reply = client.eval(script, rest);
+        if !reply.starts_with("-TRYAGAIN") {
+            return reply;
+        }
+    }
+}
+
+#[test]
+fn values_are_converted_as_in_redis() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(0);
+    for (script, reply) in [
+        (
+            "return {KEYS[1], ARGV[1], 3.9, true, false, {'a'}, nil, 'lost'}",
+            "k|v|:3|:1|$-1|a",
+        ),
+        ("return redis.status_reply('A\\r\\n+B')", "+A  +B"),
+        ("return redis.error_reply('MY fault')", "-MY fault"),
+        ("return redis.call('SET', KEYS[1], 1700000000000 + 1)", "+OK"),
+        (
+            "return {redis.call('GET', KEYS[1]), redis.call('GET', 'none') == false}",
+            "1700000000001|:1",
+        ),
+        ("return redis.call('INCRBYFLOAT', 'f', 0.5)", "0.5"),
+        (
+            "return redis.pcall('INCR', 'f').err",
+            "ERR value is not an integer or out of range",
+        ),
+        (
+            "return select(2, pcall(redis.call, 'INCR', 'f'))",
+            "ERR value is not an integer or out of range",
+        ),
+        (
+            "return redis.call('INCR', 'f')",
+            "-ERR value is not an integer or out of range",
+        ),
+        (
+            "return redis.call('SET', 'a', {})",
+            "-ERR Lua redis lib command arguments must be strings or integers",
+        ),
+        ("return #redis.call('TIME')[1]", ":10"),
+        (
+            "return redis.sha1hex('')",
+            "da39a3ee5e6b4b0d3255bfef95601890afd80709",
+        ),
+        ("\nerror('oh')", "-ERR user_script:2: oh"),
+        ("error({err = 'MY fault'})", "-MY fault"),
+        ("x = 1", "-ERR user_script:1: Attempt to modify a readonly table"),
+        ("string.upper = nil; return 1", ":1"),
+        ("return ('a'):upper()", "A"),
+    ] {
+        assert_eq!(eval(&mut client, script, "1 k v"), reply, "{script}");
+    }
+}
+
+#[test]
+fn script_is_found_by_its_hash_until_it_is_flushed() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(0);
+    let sha = client.ask("SCRIPT LOAD return(7)");
+    assert_eq!(client.ask(&format!("EVALSHA {} 0", sha.to_uppercase())), ":7");
+    assert_eq!(client.ask(&format!("SCRIPT EXISTS {sha} other")), ":1|:0");
+    assert_eq!(client.ask("SCRIPT FLUSH"), "+OK");
+    for (command, error) in [
+        (&*format!("EVALSHA {sha} 0"), "-NOSCRIPT"),
+        ("EVAL return(7) 2 a", "-ERR Number of keys can't be greater"),
+        ("EVAL return(7) -1", "-ERR Number of keys can't be negative"),
+        ("EVAL return(7)", "-ERR wrong number of arguments for 'eval'"),
+        (
+            "SCRIPT LOAD return(",
+            "-ERR Error compiling script: user_script:1",
+        ),
+    ] {
+        let reply = client.ask(command);
+        assert!(reply.starts_with(error), "{command}: {reply}");
+    }
+}
+
+#[test]
+fn bad_script_gets_an_error_and_changes_nothing() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(0);
+    let (slow, limit) = ("ran for more than", "-ERR the script");
+    let nested = format!("return {}1{}", "(".repeat(20_000), ")".repeat(20_000));
+    let chain = format!("return KEYS{}", ".a".repeat(20_000));
+    for (script, error) in [
+        ("while true do end", slow),
+        ("while true do pcall(function() while true do end end) end", slow),
+        ("return (('a'):rep(9999)):find(('a-'):rep(20) .. 'b')", slow),
+        ("local s = 'x' while true do s = s .. s end", limit),
+        ("local t = {} while true do t[#t + 1] = {} end", limit),
+        ("for i = 1, 1e9 do redis.call('SETRANGE', i, 1e7, 'x') end", limit),
+        (
+            "local t = {('x'):rep(1e6)} for i = 1, 40 do t = {t, t} end return t",
+            limit,
+        ),
+        ("for i = 1, 2 do redis.call('SETRANGE', i, 1e7, 'x') end", limit),
+        ("local function f() return 1 + f() end return f()", "-ERR"),
+        (
+            "local function f() return (('a'):gsub('a', f)) end return f()",
+            "-ERR",
+        ),
+        ("local t = {} t[1] = t return t", "contains itself"),
+        ("return function() end", "returned a function"),
+        ("return 0 / 0", "returned NaN"),
+        ("redis.call('HSET', 'h', 'a', 1)", "unknown command 'HSET'"),
+        ("redis.call('FLUSHDB')", "not allowed from script"),
+        (&nested, "compiling"),
+        (&chain, "compiling"),
+    ] {
+        let reply = eval(&mut client, &format!("redis.call('SET', 'x', 1) {script}"), "0");
+        assert!(
+            reply.starts_with('-') && reply.contains(error),
+            "{script:.80}: {reply:.200}"
+        );
+        assert_eq!(client.ask("DBSIZE"), ":0", "{script:.80}");
+    }
+    for name in "io os require load loadstring dofile getfenv debug package print coroutine".split(' ') {
+        let reply = eval(&mut client, &format!("return {name}"), "0");
+        assert!(reply.contains("nonexistent global"), "{name}: {reply}");
+    }
+}
+
+#[test]
+fn script_above_the_short_budget_gives_the_same_result_once() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(0);
+    for (count, work) in (1..).zip([
+        "for i = 1, 20000 do end",
+        "local s = ('x'):rep(1e6)",
+        "assert(pcall(string.rep, 'x', 1e6))",
+    ]) {
+        let script = format!("local n = redis.call('INCR', 'n') {work} return n");
+        assert_eq!(eval(&mut client, &script, "0"), format!(":{count}"));
+    }
+}
+
+#[test]
+fn endless_scripts_hold_up_no_other_client() {
+    let cluster = Cluster::start(|_| {});
+    // There are more of them than the server has threads.
+    let mut endless: Vec<_> = (0..8).map(|_| cluster.redis(0)).collect();
+    for client in &mut endless {
+        client.send_words(vec![vec!["EVAL", "while true do end", "0"]; 100]);
+    }
+    let mut other = cluster.redis(0);
+    for count in 1..=20 {
+        assert_eq!(other.ask("INCR x"), format!(":{count}"));
+    }
+}
+
+#[test]
+fn scripts_at_all_nodes_lose_no_update() {
+    let cluster = Cluster::start(|_| {});
+    // The second script depends on which keys exist, and on none of their values.
+    let scripts = [
+        "redis.call('SET', KEYS[1], (redis.call('GET', KEYS[1]) or 0) + 1)",
+        "redis.call('SET', 'item-' .. ARGV[1], #redis.call('KEYS', 'item-*'))",
+    ];
+    std::thread::scope(|scope| {
+        for number in 0..6 {
+            let mut client = cluster.redis(number % 3);
+            scope.spawn(move || {
+                for (round, script) in scripts.repeat(10).into_iter().enumerate() {
+                    assert_eq!(eval(&mut client, script, &format!("1 n {number}-{round}")), "$-1");
+                }
+            });
+        }
+    });
+    let mut client = cluster.redis(0);
+    assert_eq!(client.ask("GET n"), "60");
+    let keys = client.ask("KEYS item-*").replace('|', " ");
+    let values = client.ask(&format!("MGET {keys}"));
+    let mut counts: Vec<u32> = values.split('|').map(|count| count.parse().unwrap()).collect();
+    counts.sort_unstable();
+    assert_eq!(counts, Vec::from_iter(0..60));
+}
+
+#[test]
+fn script_keeps_and_sets_lifetimes_and_sees_no_expired_key() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(1);
+    client.ask("SET kept 1 EX 1000");
+    let end = client.ask("PEXPIRETIME kept");
+    let script = "redis.call('INCR', 'kept') redis.call('SET', 'new', 1, 'EX', 500) return redis.call('PEXPIRETIME', 'new')";
+    assert_eq!(eval(&mut client, script, "0"), client.ask("PEXPIRETIME new"));
+    assert_eq!(client.ask("PEXPIRETIME kept"), end);
+    for _ in 0..10 {
+        client.ask("SET short 1 PX 5");
+        std::thread::sleep(std::time::Duration::from_millis(10));
+        assert_eq!(eval(&mut client, "return redis.call('GET', 'short')", "0"), "$-1");
+    }
+}
+
+#[test]
+fn script_in_a_transaction_sees_its_writes_and_obeys_its_watch() {
+    let cluster = Cluster::start(|_| {});
+    let mut client = cluster.redis(0);
+    let mut exec = |between: &str| {
+        client.ask("WATCH w");
+        cluster.redis(1).ask(between);
+        client.send_all(&[
+            "MULTI",
+            "INCR x",
+            "EVAL return(redis.call('INCR','x')) 0",
+            "EVAL redis.call('INCR','x')error('no',0) 0",
+            "GET x",
+            "EXEC",
+        ]);
+        (0..6).map(|_| client.answer()).last().unwrap()
+    };
+    assert_eq!(exec("GET w"), ":1|:2|-ERR no|2");
+    assert_eq!(exec("SET w 1"), "*-1");
+    assert_eq!(client.ask("GET x"), "2");
+}
+
+#[test]
+fn script_at_a_node_without_a_majority_reads_nothing() {
+    let cluster = Cluster::start(|settings| settings.limit = std::time::Duration::from_secs(1));
+    let [leader, other, _] = cluster.leader_and_others();
+    cluster.cut_off(leader, true, true);
+    wait_until(|| cluster.redis(other).ask("SET x 1") == "+OK");
+    let reply = cluster.redis(leader).eval("return redis.call('GET', 'x')", "0");
+    assert!(reply.starts_with("-TRYAGAIN"), "{reply}");
+}

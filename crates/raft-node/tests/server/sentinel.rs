@@ -1,0 +1,82 @@
+//! Tests the commands with which clients find another node.
+
+use super::{Cluster, wait_until};
+use raft_node::NodeId;
+
+const MASTER: &str = "SENTINEL get-master-addr-by-name raftarium";
+
+fn cluster() -> Cluster {
+    Cluster::start(|settings| {
+        settings.redis_addresses = (1..=3)
+            .map(|node| (NodeId(node), format!("[::{node}]:7000")))
+            .collect();
+    })
+}
+
+#[test]
+fn every_node_names_the_leader_and_the_other_nodes() {
+    let cluster = cluster();
+    let mut client = cluster.redis(0);
+    wait_until(|| client.ask(MASTER) == format!("::{}|7000", cluster.leader_and_others()[0] + 1));
+    assert_eq!(
+        client.ask("SENTINEL SENTINELS raftarium"),
+        "name|::2:7000|ip|::2|port|7000|flags|sentinel|name|::3:7000|ip|::3|port|7000|flags|sentinel"
+    );
+    assert!(
+        client
+            .ask("SENTINEL MASTER mymaster")
+            .ends_with("its name is raftarium")
+    );
+    assert!(
+        client
+            .ask("SUBSCRIBE news")
+            .starts_with("-ERR there is no pub/sub")
+    );
+}
+
+#[test]
+fn node_without_other_addresses_names_itself() {
+    let cluster = Cluster::start(|_| {});
+    for (node, server) in cluster.servers.iter().enumerate() {
+        let own = format!("127.0.0.1|{}", server.redis().unwrap().port());
+        wait_until(|| cluster.redis(node).ask(MASTER) == own);
+    }
+}
+
+#[test]
+fn new_leader_is_announced_and_the_old_one_names_no_master() {
+    let cluster = cluster();
+    let [_, other, _] = cluster.leader_and_others();
+    let (mut by_name, mut by_pattern) = (cluster.redis(other), cluster.redis(other));
+    wait_until(|| by_name.ask(MASTER) != "$-1");
+    assert_eq!(
+        by_name.ask("SUBSCRIBE +switch-master"),
+        "subscribe|+switch-master|:1"
+    );
+    assert_eq!(by_name.ask("PING"), "pong|");
+    by_pattern.ask("HELLO 3");
+    assert_eq!(by_pattern.ask("PSUBSCRIBE [-+]sl*"), "psubscribe|[-+]sl*|:1");
+
+    // On a busy machine, another node may lead by now.
+    let old = cluster.leader_and_others()[0];
+    cluster.cut_off(old, true, true);
+    wait_until(|| cluster.redis(old).ask(MASTER) == "$-1");
+    assert!(
+        cluster
+            .redis(old)
+            .ask("SENTINEL MASTERS")
+            .contains("|flags|s_down,o_down,master|")
+    );
+    wait_until(|| cluster.redis((old + 1) % 3).ask("SET x 1") == "+OK");
+    cluster.cut_off(old, true, false);
+    assert!(
+        by_name
+            .answer()
+            .starts_with("message|+switch-master|raftarium ::")
+    );
+    assert!(
+        by_pattern
+            .answer()
+            .starts_with("pmessage|[-+]sl*|+slave|slave ::")
+    );
+}
