@@ -3,7 +3,9 @@
 
 use crate::cluster::{Cluster, Stepped};
 use crate::measure::Sample;
-use crate::peers::{noraft, omni, openraft, ours, raft_rs};
+use crate::peers::{noraft, ours};
+#[cfg(feature = "all-peers")]
+use crate::peers::{omni, openraft, raft_rs};
 use crate::workload::Work;
 
 /// A Raft library that the benchmark measures, with its settings. [`CORES`] contains this project's core
@@ -37,6 +39,13 @@ pub(crate) const WITH_EVENTS: usize = 5;
 /// The index in [`CORES`] of this project's core without pre-vote.
 pub(crate) const WITHOUT_PRE_VOTE: usize = 6;
 
+#[cfg(not(feature = "all-peers"))]
+pub(crate) const CORES: [Core; 2] = [
+    Core::of::<Stepped<ours::WithoutEvents>>("ours"),
+    Core::of::<Stepped<noraft::NoRaft>>("noraft"),
+];
+
+#[cfg(feature = "all-peers")]
 pub(crate) const CORES: [Core; 7] = [
     Core::of::<Stepped<ours::WithoutEvents>>("ours"),
     Core::of::<Stepped<noraft::NoRaft>>("noraft"),

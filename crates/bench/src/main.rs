@@ -8,11 +8,14 @@
 //! bench names                              list the values of CORE and WORKLOAD
 //! ```
 
+#![cfg_attr(not(feature = "all-peers"), allow(dead_code, reason = "only `once` is used then"))]
+
 mod catalogue;
 mod cluster;
 mod machine;
 mod measure;
 mod peers;
+#[cfg(feature = "all-peers")]
 mod report;
 mod workload;
 
@@ -28,10 +31,12 @@ fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
     let result = match arguments.as_slice() {
+        #[cfg(feature = "all-peers")]
         ["table", "--rounds", rounds, names @ ..] => rounds
             .parse()
             .map_err(|_| format!("--rounds needs a whole number, not `{rounds}`"))
             .and_then(|rounds| table(rounds, names)),
+        #[cfg(feature = "all-peers")]
         ["table", names @ ..] => table(ROUNDS, names),
         ["once", core, workload] => once(core, workload),
         ["names"] => {
@@ -58,6 +63,7 @@ fn workload(name: &str) -> Result<&'static Entry, String> {
     found.ok_or_else(|| format!("there is no workload `{name}`; `bench names` lists them"))
 }
 
+#[cfg(feature = "all-peers")]
 fn table(rounds: usize, names: &[&str]) -> Result<(), String> {
     let named: Vec<&Entry> = names
         .iter()

@@ -5,14 +5,21 @@ use crate::Error;
 use etcd_client::KvClient;
 use std::fmt::Write;
 use std::net::SocketAddr;
+use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::time::timeout;
 
 /// The answer to a successful write, in the Redis protocol.
 const OK: &[u8] = b"+OK\r\n";
 /// All keys have the same length, because the server in `floor.rs` expects requests of equal length.
 const KEY_BYTES: usize = 12;
-pub(crate) const VALUE_BYTES: usize = 128;
+pub(crate) const VALUE_BYTES: usize = 100;
+const VALUE: &str = match str::from_utf8(&[b'v'; VALUE_BYTES]) {
+    Ok(text) => text,
+    Err(_) => unreachable!(),
+};
+const ANSWER_LIMIT: Duration = Duration::from_secs(10);
 
 pub(crate) enum Client {
     Redis(TcpStream, Buffers),
@@ -55,6 +62,40 @@ impl Client {
         }
         Ok(())
     }
+
+    /// Reads keys that exist, in the way in which `put` writes them.
+    pub(crate) async fn get(&mut self, keys: &[u64]) -> Result<(), Error> {
+        match self {
+            Self::Redis(stream, buffers) => {
+                let Buffers { request, answer } = buffers;
+                request.clear();
+                for key in keys {
+                    write!(
+                        request,
+                        "*2\r\n$3\r\nGET\r\n${KEY_BYTES}\r\n{key:0KEY_BYTES$}\r\n"
+                    )?;
+                }
+                stream.write_all(request.as_bytes()).await?;
+                let expected = format!("${VALUE_BYTES}\r\n{VALUE}\r\n");
+                answer.resize(expected.len() * keys.len(), 0);
+                // A missing key has a shorter answer.
+                timeout(ANSWER_LIMIT, stream.read_exact(answer)).await??;
+                if answer
+                    .chunks(expected.len())
+                    .any(|answer| answer != expected.as_bytes())
+                {
+                    return Err(String::from_utf8_lossy(answer).into());
+                }
+            }
+            Self::Etcd(client) => {
+                for key in keys {
+                    let found = client.get(key_text(*key), None).await?;
+                    found.kvs().first().ok_or("etcd has lost a key")?;
+                }
+            }
+        }
+        Ok(())
+    }
 }
 
 fn key_text(key: u64) -> String {
@@ -65,9 +106,10 @@ fn key_text(key: u64) -> String {
 fn add_request(key: u64, request: &mut String) {
     let _ = write!(
         request,
-        "*3\r\n$3\r\nSET\r\n${KEY_BYTES}\r\n{key:0KEY_BYTES$}\r\n${VALUE_BYTES}\r\n{:v<VALUE_BYTES$}\r\n",
-        ""
+        "*3\r\n$3\r\nSET\r\n${KEY_BYTES}\r\n{key:0KEY_BYTES$}\r\n${VALUE_BYTES}\r\n",
     );
+    request.push_str(VALUE);
+    request.push_str("\r\n");
 }
 
 /// Returns the length of a request in the Redis protocol.

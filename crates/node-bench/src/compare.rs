@@ -4,7 +4,7 @@ use crate::Error;
 use crate::child::Running;
 use crate::client::VALUE_BYTES;
 use crate::system::{Kind, System};
-use crate::workload::{Measured, Workload};
+use crate::workload::{KEYS, Measured, Workload};
 use std::path::Path;
 use std::time::Duration;
 
@@ -13,6 +13,10 @@ const WARM_UP: Duration = Duration::from_millis(500);
 /// The time for which a system is measured without interruption.
 const SLICE: Duration = Duration::from_millis(400);
 const WRITES_MAX: u64 = 100_000;
+const PIPELINE_CLIENTS: usize = 4;
+const PIPELINE_DEPTH: u64 = 64;
+/// Reads need keys that exist, and etcd would take long to write more.
+const READ_KEYS: u64 = 10_240;
 const SYSTEMS: [Kind; 5] = [
     Kind::Floor,
     Kind::ReplicatedFloor,
@@ -33,6 +37,11 @@ struct Result {
     processor: f64,
     /// Number of times that the servers' threads waited per write, with one client.
     waits: f64,
+    /// Reads per second with many clients.
+    read_rate: f64,
+    /// Writes and reads per second in pipelines, which etcd does not have.
+    pipelined_rate: f64,
+    pipelined_read_rate: f64,
 }
 
 pub(crate) fn run(raftarium: &Path, folder: &Path, rounds: usize) -> std::result::Result<(), Error> {
@@ -79,6 +88,16 @@ fn measure(
         for (kind, raftarium) in systems {
             let system = System::start(*kind, raftarium, folder).await?;
             load(&system, 1, WARM_UP).await?;
+            if !is_floor(*kind) {
+                let every_key = Workload {
+                    reads: false,
+                    keys: READ_KEYS,
+                    limit: Duration::MAX,
+                    requests: READ_KEYS,
+                    together: 1,
+                };
+                every_key.run(system.clients(CLIENTS).await?).await?;
+            }
             running.push(system);
         }
         let mut results = Vec::new();
@@ -94,6 +113,7 @@ fn measure(
                         measure_latency(system, result).await?;
                     } else if !is_floor(system.kind) {
                         measure_rate(system, result).await?;
+                        measure_reads_and_pipelines(system, result).await?;
                     }
                 }
             }
@@ -111,7 +131,9 @@ const fn is_floor(kind: Kind) -> bool {
 async fn load(system: &System, clients: usize, limit: Duration) -> std::result::Result<Measured, Error> {
     let workload = Workload {
         limit,
-        writes: WRITES_MAX,
+        reads: false,
+        keys: KEYS,
+        requests: WRITES_MAX,
         together: 1,
     };
     workload.run(system.clients(clients).await?).await
@@ -122,7 +144,7 @@ async fn measure_latency(system: &System, result: &mut Result) -> std::result::R
     let measured = load(system, 1, SLICE).await?;
     let millis = |percent| measured.latency(percent).as_secs_f64() * 1_000.0;
     (result.latency, result.latency_99) = (millis(50), millis(99));
-    result.waits = (total(system, Running::waits) - waits) / measured.writes as f64;
+    result.waits = (total(system, Running::waits) - waits) / measured.requests as f64;
     Ok(())
 }
 
@@ -131,7 +153,27 @@ async fn measure_rate(system: &System, result: &mut Result) -> std::result::Resu
     let measured = load(system, CLIENTS, SLICE).await?;
     result.rate = measured.per_second();
     let processor = total(system, Running::processor_time) - processor;
-    result.processor = processor * 10_000.0 / measured.writes as f64;
+    result.processor = processor * 10_000.0 / measured.requests as f64;
+    Ok(())
+}
+
+async fn measure_reads_and_pipelines(system: &System, result: &mut Result) -> std::result::Result<(), Error> {
+    let rate = async |reads, clients, together| {
+        let keys = if reads { READ_KEYS } else { KEYS };
+        let workload = Workload {
+            reads,
+            keys,
+            limit: SLICE,
+            requests: u64::from(u32::MAX),
+            together,
+        };
+        Ok::<_, Error>(workload.run(system.clients(clients).await?).await?.per_second())
+    };
+    result.read_rate = rate(true, CLIENTS, 1).await?;
+    if system.kind != Kind::Etcd {
+        result.pipelined_read_rate = rate(true, PIPELINE_CLIENTS, PIPELINE_DEPTH).await?;
+        result.pipelined_rate = rate(false, PIPELINE_CLIENTS, PIPELINE_DEPTH).await?;
+    }
     Ok(())
 }
 
@@ -183,43 +225,23 @@ fn print(rounds: &[Vec<Result>]) {
         let processor = median(&|round| round[system].processor);
         println!(" {rate:.0}/s | {to_etcd:.2} | {to_redis:.2} | {processor:.0} µs |");
     }
-    println!();
-    let goals = [
-        (
-            "latency to the floor of three servers",
-            "at most 1.3",
-            median(&|round| round[ours].latency / round[replicated].latency),
-            true,
-            1.3,
-        ),
-        (
-            "latency to the floor",
-            "at most 1.3",
-            median(&|round| round[ours].latency / round[floor].latency),
-            true,
-            1.3,
-        ),
-        (
-            "writes per second to etcd",
-            "at least 3",
-            median(&|round| round[ours].rate / round[etcd].rate),
-            false,
-            3.0,
-        ),
-        (
-            "writes per second to Redis",
-            "at least 0.5",
-            median(&|round| round[ours].rate / round[redis].rate),
-            false,
-            0.5,
-        ),
+    let to_floor = median(&|round| round[ours].latency / round[replicated].latency);
+    println!("\nOne write takes {to_floor:.2} times as long as on three bare servers.\n");
+    println!("| per second | Raftarium | Redis | etcd | ratio to Redis |\n|---|---:|---:|---:|---:|");
+    let rates: [fn(&Result) -> f64; 3] = [
+        |result| result.read_rate,
+        |result| result.pipelined_read_rate,
+        |result| result.pipelined_rate,
     ];
-    for (what, goal, ratio, below, limit) in goals {
-        let reached = if (ratio <= limit) == below {
-            "reached"
+    let names = ["reads of 256 clients", "pipelined reads", "pipelined writes"];
+    for (name, rate) in names.into_iter().zip(rates) {
+        let ratio = median(&|round| rate(&round[ours]) / rate(&round[redis]));
+        let [ours, redis, etcd] = [ours, redis, etcd].map(|system| median(&|round| rate(&round[system])));
+        let etcd = if etcd > 0.0 {
+            format!("{etcd:.0}")
         } else {
-            "missed"
+            String::new()
         };
-        println!("{what}: {ratio:.2} (goal: {goal}, {reached})");
+        println!("| {name} | {ours:.0} | {redis:.0} | {etcd} | {ratio:.2} |");
     }
 }

@@ -24,18 +24,14 @@ pub(crate) fn run(raftarium: &Path, folder: &Path, writes: u64) -> Result<(), Er
         println!("| writes | per second | memory of the largest node | disk of the largest node |\n|---:|---:|---:|---:|");
         let mut done = 0;
         for _ in 0..PARTS {
-            let part = Workload { limit: LIMIT, writes: writes.div_ceil(PARTS), together: TOGETHER };
+            let part = Workload { reads: false, keys: KEYS, limit: LIMIT, requests: writes.div_ceil(PARTS), together: TOGETHER };
             let measured = part.run(system.clients(CLIENTS).await?).await?;
-            done += measured.writes;
+            done += measured.requests;
             let (memory, disk) = (memory(&system), disk(&system)?);
             println!("| {done} | {:.0} | {memory} MiB | {disk} MiB |", measured.per_second());
         }
-        // Kills all nodes. This is like a power failure, except that the operating system still writes its
-        // buffers to disk.
-        system.processes.clear();
         let started = Instant::now();
-        system.start_nodes()?;
-        system.wait_until_ready().await?;
+        system.restart().await?;
         println!("\n{KEYS} keys. All nodes were killed. After {:.2} s, the cluster accepted writes again.", started.elapsed().as_secs_f64());
         println!("Memory after the restart: {} MiB", memory(&system));
         Ok(())

@@ -5,6 +5,7 @@
 //! node-bench compare RAFTARIUM FOLDER [--rounds N]   print a table of latencies and writes per second
 //! node-bench builds FOLDER ROUNDS RAFTARIUM...       compare builds of our nodes, for example before and after a change
 //! node-bench fill RAFTARIUM FOLDER WRITES            make this number of writes, then restart; print memory, disk and time
+//! node-bench memory RAFTARIUM FOLDER                 write a million keys, then restart; print memory and CPU time
 //! node-bench log FOLDER                              compare only the log on disk with the crate raft-log
 //! node-bench child PROGRAM [ARGUMENT]...             run a program that ends together with this one
 //! ```
@@ -15,6 +16,7 @@ mod compare;
 mod fill;
 mod floor;
 mod log_alone;
+mod memory;
 mod system;
 mod workload;
 
@@ -50,7 +52,8 @@ fn run(arguments: &[&str]) -> Result<(), Error> {
         ["fill", raftarium, folder, writes] => {
             fill::run(Path::new(raftarium), Path::new(folder), writes.parse()?)
         }
+        ["memory", raftarium, folder] => memory::run(Path::new(raftarium), Path::new(folder)),
         ["log", folder] => log_alone::run(Path::new(folder)),
-        _ => Err("usage: node-bench compare RAFTARIUM FOLDER [--rounds N] | builds FOLDER ROUNDS RAFTARIUM... | fill RAFTARIUM FOLDER WRITES | log FOLDER".into()),
+        _ => Err("usage: node-bench compare RAFTARIUM FOLDER [--rounds N] | builds FOLDER ROUNDS RAFTARIUM... | fill RAFTARIUM FOLDER WRITES | memory RAFTARIUM FOLDER | log FOLDER".into()),
     }
 }

@@ -29,6 +29,7 @@ pub(crate) enum Kind {
     Etcd,
     /// Three of our nodes.
     Raftarium,
+    RaftariumWithoutTape,
 }
 
 /// A running system. It ends when this value is dropped.
@@ -45,7 +46,7 @@ impl System {
     /// Starts a system, and waits until it accepts writes.
     pub(crate) async fn start(kind: Kind, raftarium: &Path, parent: &Path) -> Result<Self, Error> {
         let folder = tempfile::tempdir_in(parent)?;
-        let count = if matches!(kind, Kind::Etcd | Kind::Raftarium) {
+        let count = if matches!(kind, Kind::Etcd | Kind::Raftarium | Kind::RaftariumWithoutTape) {
             NODES
         } else {
             1
@@ -64,7 +65,7 @@ impl System {
             }
             Kind::Redis => system.start_redis()?,
             Kind::Etcd => system.start_etcd()?,
-            Kind::Raftarium => {
+            Kind::Raftarium | Kind::RaftariumWithoutTape => {
                 system.describe_cluster()?;
                 system.start_nodes()?;
             }
@@ -106,7 +107,12 @@ impl System {
     }
 
     fn describe_cluster(&self) -> Result<(), Error> {
-        let mut text = String::new();
+        let mut text = if self.kind == Kind::Raftarium {
+            ""
+        } else {
+            "tape_mib = 0\n"
+        }
+        .to_owned();
         for (node, (raft, redis)) in free_addresses(NODES)?.iter().zip(&self.addresses).enumerate() {
             writeln!(
                 text,
@@ -117,8 +123,19 @@ impl System {
         Ok(fs::write(self.folder.path().join("cluster.toml"), text)?)
     }
 
+    /// Kills all servers, and waits until they accept writes again. The system still writes its buffers to the disk.
+    pub(crate) async fn restart(&mut self) -> Result<(), Error> {
+        self.processes.clear();
+        if self.kind == Kind::Redis {
+            self.start_redis()?
+        } else {
+            self.start_nodes()?
+        }
+        self.wait_until_ready().await
+    }
+
     /// Starts our nodes. If their data folders already exist, the nodes continue with this data.
-    pub(crate) fn start_nodes(&mut self) -> Result<(), Error> {
+    fn start_nodes(&mut self) -> Result<(), Error> {
         let cluster = self.folder.path().join("cluster.toml").display().to_string();
         for node in 1..=NODES {
             let arguments = ["node", "--cluster", &cluster, "--node", &node.to_string()].map(str::to_owned);
@@ -163,7 +180,7 @@ impl System {
             let connections = connections.iter().cycle().take(count);
             clients.extend(connections.map(|connection| Client::Etcd(Box::new(connection.kv_client()))));
         } else {
-            let leader = if self.kind == Kind::Raftarium {
+            let leader = if self.addresses.len() == NODES {
                 self.leader().await?
             } else {
                 self.addresses[0]

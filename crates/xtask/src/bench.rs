@@ -16,6 +16,8 @@ use crate::{root, shell};
 const MEASURED: &[&str] = &["lat5x16", "batch5x16"];
 /// The Raft libraries whose instruction counts are compared: our core and `noraft`.
 const CORES: [&str; 2] = ["ours", "noraft"];
+/// Builds the benchmark without the libraries that the count of instructions does not need.
+const ONLY_NORAFT: &[&str] = &["--no-default-features"];
 /// Allowed increase of the instruction count, per mille. Compilers and linkers cause small differences.
 const SLACK_PER_MILLE: u64 = 30;
 
@@ -24,8 +26,8 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let rounds = args.value("--rounds")?;
     let only = args.values("--only")?;
     args.finish()?;
-    let program = build()?;
     if !gate_alone && !update {
+        let program = build(&[])?;
         let mut table = shell::command(&program.to_string_lossy());
         table.arg("table");
         if let Some(rounds) = rounds {
@@ -40,7 +42,15 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     if !only.is_empty() {
         return Ok(());
     }
-    if update { keep(&program) } else { compare(&program) }
+    if update {
+        keep(&build(ONLY_NORAFT)?)
+    } else {
+        check_instructions()
+    }
+}
+
+pub(crate) fn check_instructions() -> Result<(), Failure> {
+    compare(&build(ONLY_NORAFT)?)
 }
 
 /// Measures how many events per second the simulator handles on one processor core, for several kinds of
@@ -77,12 +87,12 @@ fn saved_file() -> PathBuf {
     root::root().join("crates/bench/instructions.txt")
 }
 
-fn build() -> Result<PathBuf, Failure> {
+fn build(options: &[&str]) -> Result<PathBuf, Failure> {
     let target = root::target().join("bench");
     let mut cargo = shell::command("cargo");
     cargo.args(["build", "--release", "--locked", "--manifest-path"]);
     cargo.arg(root::root().join("crates/bench/Cargo.toml"));
-    cargo.arg("--target-dir").arg(&target);
+    cargo.arg("--target-dir").arg(&target).args(options);
     shell::run(cargo)?;
     Ok(target.join("release/bench"))
 }

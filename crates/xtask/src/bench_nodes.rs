@@ -16,7 +16,7 @@ const OPTIMISED: &str = "profile.release-tests.package.\"*\".opt-level=3";
 
 pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let (rounds, fill) = (args.value("--rounds")?, args.value("--fill")?);
-    let log = args.flag("--log");
+    let (log, memory) = (args.flag("--log"), args.flag("--memory"));
     let sync_ms = args.value("--sync-ms")?;
     let sync_ms = sync_ms.map(|millis| millis.parse::<u64>()).transpose();
     let sync_ms = sync_ms.map_err(|_| {
@@ -42,6 +42,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let raftarium = build_raftarium()?;
     match fill {
         Some(writes) => bench.arg("fill").arg(raftarium).arg(folder).arg(writes),
+        None if memory => bench.arg("memory").arg(raftarium).arg(folder),
         None => bench.arg("compare").arg(raftarium).arg(folder),
     };
     if let Some(rounds) = rounds {

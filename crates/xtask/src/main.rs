@@ -92,8 +92,8 @@ const COMMANDS: &[Command] = &[
     },
     Command {
         name: "bench-nodes",
-        takes: "[--rounds N] [--log] [--fill N] [--sync-ms N]",
-        help: "compare real nodes with etcd and Redis; --log only the log on disk, --fill N write N times, \
+        takes: "[--rounds N] [--log] [--memory] [--fill N] [--sync-ms N]",
+        help: "compare real nodes with etcd and Redis; --log only the log on disk, --memory a million keys, --fill N write N times, \
                --sync-ms N as if each node had a disk of its own",
         call: bench_nodes::run,
     },

@@ -19,9 +19,9 @@ pub(crate) use conda::install_compiled;
 pub(crate) use lanes::{Job, run_lanes};
 pub(crate) use packages::{Need, remedy};
 pub(crate) use system::{
-    browser, checked_languages, compared_servers, driver, e2e_packages, fault_tools, ffmpeg, find_browser,
-    firefox, headless_browser, is_node_usable, is_npm_usable, lighthouse, protoc, shellcheck, typescript,
-    valgrind, wasm_opt, webkit,
+    browser, checked_languages, compared_servers, cpp_compiler, driver, e2e_packages, fault_tools, ffmpeg,
+    find_browser, firefox, headless_browser, is_node_usable, is_npm_usable, lighthouse, protoc, shellcheck,
+    typescript, valgrind, wasm_opt, webkit,
 };
 
 use crate::failure::Failure;

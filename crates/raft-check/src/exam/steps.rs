@@ -347,6 +347,11 @@ impl Attempt<'_> {
     fn beat(&mut self, peer: usize, time: Duration) -> Result<(bool, Duration), Stop> {
         let pause = self.spelling.heartbeat.min(self.spelling.timeout / 5);
         let (until, mut answered, mut longest) = (self.wire.now() + time, self.wire.now(), Duration::ZERO);
+        // A node may still repeat a request of the election that it has lost.
+        let term = self.own_term;
+        let is_new = |request: &Request| {
+            request.kind == Kind::PreVote || request.kind == Kind::Vote && request.term > term
+        };
         while self.wire.now() < until {
             self.ask(peer, Self::HEARTBEAT)?;
             self.proof = self.wait(pause, |_, event| {
@@ -356,9 +361,7 @@ impl Attempt<'_> {
                 } else {
                     answered
                 };
-                event
-                    .request()
-                    .is_some_and(|request| !request.kind.is_from_leader())
+                event.request().is_some_and(is_new)
             })?;
             if self.proof.is_some() {
                 return Ok((true, longest));

@@ -20,6 +20,7 @@ impl Node {
     }
 
     /// Answers the proposals that can no longer be committed.
+    #[inline(always)]
     pub(crate) fn answer_superseded(&mut self, upto: Index, causes: &Causes) {
         while let Some((ticket, outcome)) = self.proposals.next_superseded(upto, &self.log) {
             self.output(Output::Reply(ticket, outcome), causes.clone());
@@ -109,6 +110,7 @@ impl Node {
         }
     }
 
+    #[inline(always)]
     pub(crate) fn on_applied(&mut self, upto: Index) {
         self.applied = self.applied.max(upto);
         if self.loads.hold_any() {

@@ -65,6 +65,7 @@ impl Proposals {
     ///
     /// Terms never decrease along a log. So a committed entry of a later term also rules out proposals of
     /// older terms at higher indexes.
+    #[inline(always)]
     pub(crate) fn next_superseded(&mut self, commit: Index, log: &Log) -> Option<(Ticket, Outcome)> {
         if self.open.is_empty() {
             return None;

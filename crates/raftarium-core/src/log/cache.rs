@@ -158,6 +158,7 @@ impl Node {
     }
 
     /// Drops the oldest applied entries from memory if the cache exceeds its limit.
+    #[inline(always)]
     pub(crate) fn bound_cache(&mut self) {
         let most = self.config.entry_cache_bytes_max;
         if most > 0 {

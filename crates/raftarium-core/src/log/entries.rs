@@ -126,6 +126,7 @@ impl Segment {
     }
 
     /// Appends an entry. The caller must check `has_room_for` first.
+    #[inline(always)]
     pub(crate) fn push(&mut self, term: Term, payload: Payload<'_>) {
         let kind = match payload {
             Payload::Blank => Kind::Blank,

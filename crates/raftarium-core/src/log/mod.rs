@@ -329,6 +329,7 @@ impl Log {
     }
 
     /// Seals the open segment, so that views can share it.
+    #[inline(always)]
     pub(crate) fn seal(&mut self) {
         if self.open.len() == 0 {
             return;
@@ -337,6 +338,7 @@ impl Log {
         self.add_piece(sealed);
     }
 
+    #[inline(always)]
     fn add_piece(&mut self, piece: Entries) {
         self.sealed_bytes += memory_of(&piece);
         self.sealed.push_back(piece);

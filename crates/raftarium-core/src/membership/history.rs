@@ -139,6 +139,7 @@ impl Node {
         }
     }
 
+    #[inline(always)]
     pub(crate) fn membership_committed(&mut self, commit: Index) {
         if let Some((index, configuration)) = self.membership.commit_upto(commit) {
             // Only needed if a simulator has switched off a rule: normally, the latest configuration took
@@ -164,6 +165,7 @@ impl Node {
     ///
     /// A leader that has told its successor to campaign appends nothing, because nodes with the new entry
     /// would refuse to vote for the successor.
+    #[inline(always)]
     pub(crate) fn leave_joint_if_committed(&mut self) {
         let RoleState::Leader(leader) = &self.state else {
             return;

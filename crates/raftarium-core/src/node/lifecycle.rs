@@ -23,6 +23,7 @@ impl Node {
     }
 
     /// Sends each message that waited for a disk write, if that write has completed.
+    #[inline(always)]
     pub(crate) fn release_saved(&mut self) {
         while !self.paused
             && let Some((send, causes)) = self.durable.release()

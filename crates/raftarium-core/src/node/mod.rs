@@ -93,6 +93,7 @@ impl Node {
     /// # Errors
     /// The node has ignored an invalid input. See [`InputError`].
     #[allow(clippy::wildcard_enum_match_arm, reason = "the next function names the rest")]
+    #[inline(always)]
     pub fn handle(&mut self, now: Instant, input: Input) -> Result<(), InputError> {
         self.check_alive().map_err(|why| InputError::Halted { why })?;
         match input {
@@ -356,6 +357,7 @@ impl Node {
         self.durable.issued_all_since(before);
     }
 
+    #[inline(always)]
     fn on_persisted(&mut self, upto: WriteId) {
         self.durable.completed(upto);
         self.release_saved();

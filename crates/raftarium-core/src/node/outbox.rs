@@ -43,7 +43,7 @@ impl Node {
     }
 
     /// Sends a message once the current term, vote and log are on disk.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn send_when_saved(&mut self, to: NodeId, message: Message) {
         let until = self.durable.barrier(self.hard_state(), &self.log);
         let kind = message.kind();
@@ -57,11 +57,14 @@ impl Node {
         self.durable.withhold(until, envelope, self.causes.clone());
     }
 
+    #[cold]
+    #[inline(never)]
     pub(crate) fn drop_message(&mut self, kind: MessageKind, from: NodeId, why: DropReason) {
         self.emit(|| Event::MessageDropped { kind, from, why });
     }
 
     /// Reports an event. The closure runs only if events are on.
+    #[inline(always)]
     pub(crate) fn emit(&mut self, event: impl FnOnce() -> Event) {
         if self.config.events {
             self.output(Output::Event(event()), self.causes.clone());

@@ -222,10 +222,13 @@ impl Node {
         self.timeouts_drawn += 1;
     }
 
+    #[inline(always)]
     pub(crate) fn reset_election_timer(&mut self, why: TimerReason) {
         self.election_started = self.now;
-        let deadline = self.election_deadline();
-        self.emit(|| Event::ElectionTimerReset { deadline, why });
+        if self.config.events {
+            let deadline = self.election_deadline();
+            self.emit(|| Event::ElectionTimerReset { deadline, why });
+        }
     }
 }
 

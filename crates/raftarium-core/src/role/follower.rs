@@ -10,6 +10,7 @@ use crate::{
 impl Node {
     /// Accepts `leader` as the leader of the current term. Returns `false` if this node is the leader itself,
     /// or if it follows another leader and `leader` is not a member.
+    #[inline(always)]
     pub(crate) fn follow(&mut self, leader: NodeId, kind: MessageKind) -> bool {
         match &mut self.state {
             RoleState::Leader(_) => {
@@ -44,6 +45,7 @@ impl Node {
     }
 
     /// Appends the leader's entries, if the log has the entry before them (§5.3).
+    #[inline(always)]
     pub(crate) fn on_append(&mut self, leader: NodeId, previous: LogId, entries: Entries, commit: Index) {
         if !self.follow(leader, MessageKind::AppendEntries) {
             return;
@@ -204,6 +206,7 @@ impl Node {
     }
 
     /// Acknowledges the entries up to `matched`, once they are on disk (figure 2).
+    #[inline(always)]
     pub(crate) fn acknowledge(&mut self, leader: NodeId, matched: Index) {
         let matched = self.confirmed(matched);
         let reply = Message::AppendEntriesReply(AppendReply::Accepted { matched });

@@ -14,6 +14,7 @@ type Shared = (Index, Entries, u64);
 impl Node {
     /// Records the time of a peer's reply, and returns the peer. Returns `None` if this node is not the
     /// leader, or does not know the peer.
+    #[inline(always)]
     fn heard_peer(&mut self, from: NodeId, kind: MessageKind) -> Option<&mut Peer> {
         let now = self.now;
         let position = if let RoleState::Leader(leader) = &self.state {
@@ -36,6 +37,7 @@ impl Node {
         Some(peer)
     }
 
+    #[inline(always)]
     pub(crate) fn on_append_reply(&mut self, from: NodeId, reply: AppendReply) {
         match reply {
             AppendReply::Accepted { matched } => self.on_accepted(from, matched),

@@ -216,7 +216,9 @@ impl Config {
 
     pub(crate) fn redis_addresses(&self) -> Vec<(NodeId, String)> {
         let nodes = self.numbered().into_iter();
-        nodes.filter_map(|(node, addresses)| Some((NodeId(node), addresses.redis.clone()?))).collect()
+        nodes
+            .filter_map(|(node, addresses)| Some((NodeId(node), addresses.redis.clone()?)))
+            .collect()
     }
 
     pub(crate) fn options(&self, node: u32) -> Options {

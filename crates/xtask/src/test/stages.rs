@@ -6,6 +6,7 @@ use std::process::Command;
 use std::thread;
 
 use super::{Run, Stage};
+use crate::bench;
 use crate::dist;
 use crate::failure::Failure;
 use crate::house;
@@ -61,6 +62,12 @@ pub(super) const STAGES: &[Stage] = &[
         DAILY,
         release,
         "recordings replay to the same fingerprints in a release build",
+    ),
+    stage(
+        "instructions",
+        DAILY,
+        instructions,
+        "the core needs at most 3 % more instructions for a commit than before",
     ),
     stage(
         "tools",
@@ -212,6 +219,7 @@ fn licences(run: &mut Run) -> Result<(), Failure> {
 }
 
 fn native_clippy(run: &mut Run) -> Result<(), Failure> {
+    tools::cpp_compiler()?;
     run.cargo("clippy --workspace --all-targets -- -D warnings")
 }
 
@@ -291,6 +299,14 @@ fn release(run: &mut Run) -> Result<(), Failure> {
     run.cargo_tests(
         "test --profile release-tests --package raft-sim --package raftarium-tests --test replay --test cluster --quiet fingerprint",
     )
+}
+
+/// The saved numbers are those of x86-64 Linux.
+fn instructions(_: &mut Run) -> Result<(), Failure> {
+    if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
+        bench::check_instructions()?;
+    }
+    Ok(())
 }
 
 fn scripts(run: &mut Run) -> Result<(), Failure> {

@@ -23,12 +23,12 @@ const MANAGERS: &[Manager] = &[
     Manager {
         program: "apt-get",
         install: "apt-get install",
-        packages: ["gcc libc6-dev", "nodejs npm", "chromium", "chromium-driver"],
+        packages: ["g++", "nodejs npm", "chromium", "chromium-driver"],
     },
     Manager {
         program: "dnf",
         install: "dnf install",
-        packages: ["gcc", "nodejs", "chromium", "chromedriver"],
+        packages: ["gcc-c++", "nodejs", "chromium", "chromedriver"],
     },
     Manager {
         program: "pacman",
@@ -74,7 +74,7 @@ fn remedy_of(need: Need, program: Option<&str>, system: &str) -> String {
         Some(manager) if !by_hand => format!("{} {package}", manager.install),
         _ => String::from(match need {
             Need::Compiler if cfg!(target_os = "macos") => "xcode-select --install",
-            Need::Compiler => "install a C compiler, as `cc` on PATH",
+            Need::Compiler => "install a C and C++ compiler, as `cc` and `c++` on PATH",
             Need::Node => "install node 20 or later from https://nodejs.org",
             Need::Chromium => "install Google Chrome from https://www.google.com/chrome",
             Need::Driver => {
@@ -101,14 +101,9 @@ mod tests {
             ),
             (Need::Chromium, Some("apt-get"), ubuntu, "Google Chrome"),
             (Need::Driver, Some("apt-get"), ubuntu, "chrome-for-testing"),
-            (
-                Need::Compiler,
-                Some("apt-get"),
-                ubuntu,
-                "apt-get install gcc libc6-dev",
-            ),
+            (Need::Compiler, Some("apt-get"), ubuntu, "apt-get install g++"),
             (Need::Node, Some("apt-get"), debian, "nodejs.org"),
-            (Need::Compiler, Some("dnf"), "ID=fedora\n", "dnf install gcc"),
+            (Need::Compiler, Some("dnf"), "ID=fedora\n", "dnf install gcc-c++"),
             (Need::Driver, Some("brew"), "", "chrome-for-testing"),
             (Need::Node, None, "", "nodejs.org"),
         ] {

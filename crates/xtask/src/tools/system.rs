@@ -269,6 +269,11 @@ pub(crate) fn protoc() -> Result<(), Failure> {
     Ok(())
 }
 
+/// Installs the compiler for the interpreter of scripts.
+pub(crate) fn cpp_compiler() -> Result<(), Failure> {
+    install_missing(&[("c++", "g++")], "the nodes need a C++ compiler")
+}
+
 /// Installs what the tests of `raftarium check` run: Go, Python and `ps`.
 pub(crate) fn checked_languages() -> Result<(), Failure> {
     let needed = [("go", "golang-go"), ("python3", "python3"), ("ps", "procps")];

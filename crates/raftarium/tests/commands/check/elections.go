@@ -74,7 +74,9 @@ func (r *Raft) ask(peer *labrpc.ClientEnd, term int, leads bool) {
 	if leads {
 		peer.Call("Raft.AppendEntries", &Heartbeat{term, r.me}, &answer)
 	} else {
-		peer.Call("Raft.RequestVote", &Ballot{term, r.me, 0, 0}, &vote)
+		// Repeating a request is no new election.
+		for try := 0; try < 6 && !peer.Call("Raft.RequestVote", &Ballot{term, r.me, 0, 0}, &vote); try++ {
+		}
 	}
 	r.Lock()
 	defer r.Unlock()

@@ -53,11 +53,12 @@ fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
 fn lab_with_elections_passes_those_and_stays_unchanged() {
     let directory = lab("lab-2024", false, ELECTIONS);
     let before = files(&directory);
-    let only = "--only one-vote --only majority-wins --only append";
+    let only = "--only one-vote --only majority-wins --only candidate-yields --only append";
     let ran = check_in(&directory, &format!("--json {only} --lab ."));
     let expected = [
         ("one-vote", "passed"),
         ("majority-wins", "passed"),
+        ("candidate-yields", "passed"),
         ("append", "not_written_yet"),
     ];
     assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);

@@ -194,6 +194,12 @@ impl Reader<'_> {
                 return Ok(());
             }
         }
+        let has = |name: &&str| table.raw_get::<Value>(*name).is_ok_and(|value| !value.is_nil());
+        if let Some(name) = ["double", "map", "set"].into_iter().find(has) {
+            return Err(failure(&format!(
+                "the script returned a `{name}` of RESP3: return a list or a string"
+            )));
+        }
         if depth == DEPTH_MAX {
             return Err(failure(
                 "the script returned a table that contains itself, or is nested too deeply",

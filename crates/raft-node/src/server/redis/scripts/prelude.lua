@@ -16,6 +16,8 @@ function redis.log() end
 
 -- Lua 5.1 lacks it, and it can run for minutes without a chance to interrupt it.
 table.move = nil
+-- Luau has dropped these old names.
+math.mod, string.gfind = math.fmod, string.gmatch
 
 local globals = {
   KEYS = KEYS, ARGV = ARGV, redis = redis, math = math, string = string, table = table,
