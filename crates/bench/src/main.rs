@@ -8,7 +8,10 @@
 //! bench names                              list the values of CORE and WORKLOAD
 //! ```
 
-#![cfg_attr(not(feature = "all-peers"), allow(dead_code, reason = "only `once` is used then"))]
+#![cfg_attr(
+    not(feature = "all-peers"),
+    allow(dead_code, reason = "only `once` is used then")
+)]
 
 mod catalogue;
 mod cluster;

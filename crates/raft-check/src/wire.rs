@@ -86,7 +86,7 @@ impl Transcript {
             (Party::Client(_), _) => {
                 _ = self
                     .by_id
-                    .insert((event.from, Party::Unknown, id.clone()), number)
+                    .insert((event.from, Party::Unknown, id.clone()), number);
             }
             _ => {}
         }

@@ -223,7 +223,7 @@ impl Connection {
 
     /// Runs commands and sends their replies until either side ends the connection.
     async fn serve(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) -> io::Result<()> {
-        while !(self.ends || socket.is_at_end && !self.has_commands(socket) && !socket.has_unsent()) {
+        while !self.ends && (!socket.is_at_end || self.has_commands(socket) || socket.has_unsent()) {
             let auth_left = self
                 .unauthenticated_since
                 .map(|since| AUTH_TIMEOUT.saturating_sub(since.elapsed()));

@@ -22,7 +22,8 @@ pub(super) struct Budget {
     pub(super) is_short: bool,
     pub(super) memory_bytes: usize,
     pub(super) reply_bytes: usize,
-    deadline: Instant,
+    started: Instant,
+    time: Duration,
     steps: Rc<Cell<u32>>,
     /// Once a limit is exceeded, every further step fails, so `pcall` cannot hide it.
     exceeded: Rc<Cell<Option<Limit>>>,
@@ -41,7 +42,7 @@ impl Budget {
             is_short: true,
             memory_bytes: 128 << 10,
             reply_bytes: SMALL_REPLY_BYTES,
-            deadline: Instant::now() + Duration::from_millis(5),
+            time: Duration::from_millis(5),
             ..Self::long()
         }
     }
@@ -51,7 +52,8 @@ impl Budget {
             is_short: false,
             memory_bytes: MEMORY_BYTES,
             reply_bytes: REPLY_BYTES,
-            deadline: Instant::now() + THREAD_TIME,
+            started: Instant::now(),
+            time: THREAD_TIME,
             steps: Rc::default(),
             exceeded: Rc::default(),
         }
@@ -59,7 +61,7 @@ impl Budget {
 
     pub(super) fn step(&self) -> Result<(), Failure> {
         self.steps.set(self.steps.get().saturating_add(1));
-        let is_late = self.is_short && self.steps.get() > SHORT_STEPS || Instant::now() > self.deadline;
+        let is_late = self.is_short && self.steps.get() > SHORT_STEPS || self.started.elapsed() > self.time;
         self.check(!is_late, Limit::Time)
     }
 

@@ -170,6 +170,7 @@ impl Reader<'_> {
         let reply = match value {
             Value::Nil | Value::Boolean(false) => Reply::Nothing,
             Value::Boolean(true) => Reply::Number(1),
+            #[allow(clippy::useless_conversion, reason = "it has 32 bits on some targets")]
             Value::Integer(number) => Reply::Number(i64::from(*number)),
             #[allow(clippy::cast_possible_truncation, reason = "Redis drops the fraction, too")]
             Value::Number(number) if number.is_finite() => Reply::Number(*number as i64),
