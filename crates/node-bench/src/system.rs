@@ -127,9 +127,9 @@ impl System {
     pub(crate) async fn restart(&mut self) -> Result<(), Error> {
         self.processes.clear();
         if self.kind == Kind::Redis {
-            self.start_redis()?
+            self.start_redis()?;
         } else {
-            self.start_nodes()?
+            self.start_nodes()?;
         }
         self.wait_until_ready().await
     }
