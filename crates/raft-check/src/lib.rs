@@ -1,6 +1,6 @@
 //! Checks any Raft through its messages, and names the rule that it breaks.
 //!
-//! [`check`] has three parts:
+//! [`check()`] has three parts:
 //!
 //! 1. It listens to a calm cluster of the program, and learns how it spells its messages.
 //! 2. It gives exams. In each, it plays the peers of one fresh node, in that spelling.
