@@ -669,8 +669,6 @@ impl StateMachine for KeyValue {
     }
 
     fn restore(&mut self, data: &mut dyn Read) -> io::Result<()> {
-        let mut bytes = Vec::new();
-        data.read_to_end(&mut bytes)?;
         *self = Self {
             listeners: std::mem::take(&mut self.listeners),
             gauges: self.gauges.clone(),
@@ -678,11 +676,11 @@ impl StateMachine for KeyValue {
             votes: self.votes.clone(),
             ..Self::default()
         };
-        let read = snapshot::read(self, &bytes);
+        let read = snapshot::read(self, data);
         self.update_gauges();
         let index = self.index;
         self.listeners
             .retain_mut(|listener| listener(Heard::Replaced(index)));
-        read.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "the keys cannot be read"))
+        read
     }
 }

@@ -6,15 +6,15 @@
 //!    keys.
 //! 2. Only in format 3: the command version, the quota, the number of removals, and a hash and an index for
 //!    each removal.
-//! 3. A record for each key: version, expiry time, key, value.
+//! 3. A record for each key: version, expiry time, key, value. The keys can have any order.
 //! 4. Up to the end, a record for each request id: time, fingerprint (0 in format 2), id, reply.
 
 use crate::Frozen;
 use crate::entry::{read_number, write_number};
 use crate::kv::once::Answered;
-use crate::kv::store::Value;
+use crate::kv::store::{Bytes, Value};
 use crate::kv::{KeyValue, VERSION};
-use std::io;
+use std::io::{self, BufRead, BufReader, Read};
 
 /// The format until the store applies a command of version 2. Nodes that know only version 1 can read it.
 const FORMAT_2: u8 = 2;
@@ -46,50 +46,107 @@ pub(super) fn freeze(store: &KeyValue) -> Frozen {
     })
 }
 
-/// Fills an empty store. Returns `None` if the snapshot is damaged, or from a later version.
-pub(super) fn read(store: &mut KeyValue, mut bytes: &[u8]) -> Option<()> {
-    let bytes = &mut bytes;
-    let format = *bytes.split_off_first()?;
-    (store.time_ms, store.index) = (read_number(bytes)?, read_number(bytes)?);
-    store.removals.forgotten = read_number(bytes)?;
-    let keys = read_number(bytes)?;
-    match format {
-        FORMAT_2 => {}
-        FORMAT_3 => {
-            let version = u32::try_from(read_number(bytes)?).ok();
-            store.command_version = version.filter(|version| (2..=VERSION).contains(version))?;
-            store.quota = Some(read_number(bytes)?);
-            for _ in 0..read_number(bytes)? {
-                store.removals.insert(read_number(bytes)?, read_number(bytes)?);
+/// Fills an empty store. Holds no copy of the snapshot, which can be as large as the store.
+pub(super) fn read(store: &mut KeyValue, data: &mut dyn Read) -> io::Result<()> {
+    let mut reader = Reader {
+        data: BufReader::with_capacity(1 << 16, data),
+        buffer: Vec::new(),
+    };
+    let result = reader.fill(store);
+    if result
+        .as_ref()
+        .is_err_and(|error| error.kind() == io::ErrorKind::InvalidData)
+    {
+        // A checksum at the end of the data may name the damage better.
+        io::copy(&mut reader.data, &mut io::sink())?;
+    }
+    result
+}
+
+/// The snapshot is damaged, or from a later version.
+fn unreadable() -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, "the keys cannot be read")
+}
+
+struct Reader<'a> {
+    data: BufReader<&'a mut dyn Read>,
+    buffer: Vec<u8>,
+}
+
+impl Reader<'_> {
+    fn fill(&mut self, store: &mut KeyValue) -> io::Result<()> {
+        let format = self.byte()?;
+        (store.time_ms, store.index) = (self.number()?, self.number()?);
+        store.removals.forgotten = self.number()?;
+        let keys = self.number()?;
+        match format {
+            FORMAT_2 => {}
+            FORMAT_3 => {
+                let version = u32::try_from(self.number()?).ok();
+                let version = version.filter(|version| (2..=VERSION).contains(version));
+                store.command_version = version.ok_or_else(unreadable)?;
+                store.quota = Some(self.number()?);
+                for _ in 0..self.number()? {
+                    store.removals.insert(self.number()?, self.number()?);
+                }
             }
+            _ => return Err(unreadable()),
         }
-        _ => return None,
-    }
-    for _ in 0..keys {
-        let ([version, expires_ms], [key, value]) = read_record(bytes)?;
-        let bytes = value.into();
-        store.data.set(
-            key,
-            Value {
-                bytes,
-                version,
-                expires_ms,
-            },
-        );
-    }
-    while !bytes.is_empty() {
-        let ([time_ms, fingerprint], [id, reply]) = read_record(bytes)?;
-        let reply = reply.into();
-        store.replies.insert(
-            id,
-            Answered {
+        store.data = (0..keys)
+            .map(|_| self.key_with_value())
+            .collect::<io::Result<_>>()?;
+        while !self.data.fill_buf()?.is_empty() {
+            let ([time_ms, fingerprint], [id, reply]) = self.record()?;
+            let answered = Answered {
                 time_ms,
                 fingerprint,
                 reply,
-            },
-        );
+            };
+            store.replies.insert(&id, answered);
+        }
+        Ok(())
     }
-    Some(())
+
+    fn key_with_value(&mut self) -> io::Result<(Bytes, Value)> {
+        let ([version, expires_ms], [key, bytes]) = self.record()?;
+        let value = Value {
+            bytes,
+            version,
+            expires_ms,
+        };
+        Ok((key, value))
+    }
+
+    fn record(&mut self) -> io::Result<([u64; 2], [Bytes; 2])> {
+        let numbers = [self.number()?, self.number()?];
+        let lengths = [self.number()?, self.number()?];
+        Ok((numbers, [self.bytes(lengths[0])?, self.bytes(lengths[1])?]))
+    }
+
+    /// A damaged length reserves no memory: the buffer grows only with the bytes that arrive.
+    fn bytes(&mut self, length: u64) -> io::Result<Bytes> {
+        self.buffer.clear();
+        let found = (&mut self.data).take(length).read_to_end(&mut self.buffer)?;
+        let is_whole = found as u64 == length;
+        is_whole.then(|| self.buffer[..].into()).ok_or_else(unreadable)
+    }
+
+    fn number(&mut self) -> io::Result<u64> {
+        let mut bytes = [0; 10];
+        for byte in &mut bytes {
+            *byte = self.byte()?;
+            if *byte < 0x80 {
+                break;
+            }
+        }
+        read_number(&mut &bytes[..]).ok_or_else(unreadable)
+    }
+
+    fn byte(&mut self) -> io::Result<u8> {
+        let byte = *self.data.fill_buf()?.first().ok_or_else(unreadable)?;
+        self.data.consume(1);
+        Ok(byte)
+    }
 }
 
 fn write_record(file: &mut dyn io::Write, numbers: [u64; 2], parts: [&[u8]; 2]) -> io::Result<()> {
@@ -99,11 +156,4 @@ fn write_record(file: &mut dyn io::Write, numbers: [u64; 2], parts: [&[u8]; 2]) 
     }
     file.write_all(&bytes)?;
     parts.into_iter().try_for_each(|part| file.write_all(part))
-}
-
-fn read_record<'a>(bytes: &mut &'a [u8]) -> Option<([u64; 2], [&'a [u8]; 2])> {
-    let numbers = [read_number(bytes)?, read_number(bytes)?];
-    let lengths = [read_number(bytes)?, read_number(bytes)?];
-    let mut part = |length: u64| bytes.split_off(..usize::try_from(length).ok()?);
-    Some((numbers, [part(lengths[0])?, part(lengths[1])?]))
 }

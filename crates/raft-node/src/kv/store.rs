@@ -90,6 +90,43 @@ pub(super) fn stable_hash(bytes: &[u8]) -> u64 {
     raft::draw::mix(hash, 0)
 }
 
+/// Passes the items at even places to `insert`, then the others. A B-tree that gets sorted items one after the
+/// other leaves its nodes half empty. This way, the second pass fills them.
+fn insert_in_two_passes<T>(items: impl Iterator<Item = T>, mut insert: impl FnMut(T)) {
+    let mut items = items.fuse().peekable();
+    let mut skipped = Vec::new();
+    while items.peek().is_some() {
+        // Few enough that the second pass finds the nodes in the CPU's cache.
+        for _ in 0..1_024 {
+            items.next().into_iter().for_each(&mut insert);
+            skipped.extend(items.next());
+        }
+        skipped.drain(..).for_each(&mut insert);
+    }
+}
+
+/// Fastest if the keys come in the order of [`Store::iter`].
+impl FromIterator<(Bytes, Value)> for Store {
+    fn from_iter<I: IntoIterator<Item = (Bytes, Value)>>(items: I) -> Self {
+        let (mut store, mut names) = (Self::default(), Vec::new());
+        insert_in_two_passes(items.into_iter(), |(key, value)| {
+            store.count(&key, &value);
+            let expires_ms = value.expires_ms;
+            if let Some(replaced) = store.values.insert((position(&key), key.clone()), value) {
+                store.discount(&key, &replaced);
+                store.expiring.remove(&Lookup(replaced.expires_ms, &key));
+            }
+            if expires_ms > 0 {
+                store.expiring.insert((expires_ms, key.clone()));
+            }
+            names.push(key);
+        });
+        names.sort_unstable();
+        insert_in_two_passes(names.into_iter(), |key| _ = store.by_name.insert(key));
+        store
+    }
+}
+
 impl Store {
     pub(super) fn get(&self, key: &[u8]) -> Option<&Value> {
         self.values.get(&Lookup::of(key))
@@ -181,9 +218,9 @@ impl Store {
         self.by_name.range(Bytes::from(first)..)
     }
 
-    /// Returns all keys with their values, sorted by key.
+    /// Returns all keys with their values, in the order of a scan.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&Bytes, &Value)> {
-        self.by_name.iter().filter_map(|key| Some((key, self.get(key)?)))
+        self.values.iter().map(|((_, key), value)| (key, value))
     }
 
     /// Returns the next keys of a scan from `cursor`, and the next cursor. There are at least `count` keys,
@@ -201,4 +238,21 @@ impl Store {
         }
         (keys, 0)
     }
+}
+
+#[test]
+fn collected_store_equals_one_whose_keys_were_set_in_turn() {
+    // More than one round of two passes, with an odd rest.
+    let items = (0..5_001_u64).map(|number| {
+        let value = Value {
+            bytes: number.to_string().as_bytes().into(),
+            version: number,
+            expires_ms: number % 3,
+        };
+        (Bytes::from(format!("key {number}").as_bytes()), value)
+    });
+    let collected: Store = items.clone().collect();
+    let mut expected = Store::default();
+    items.for_each(|(key, value)| expected.set(&key, value));
+    assert_eq!(format!("{collected:?}"), format!("{expected:?}"));
 }
