@@ -1,5 +1,5 @@
 //! Makes the linker write a map file, which contains the address and size of each constant in the program.
-//! `crates/splitter` needs this file to split the program into parts.
+//! `tools/splitter` needs this file to split the program into parts.
 
 use std::path::Path;
 

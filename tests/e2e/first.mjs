@@ -1,4 +1,4 @@
-// Called by `cargo xtask dist`, to split the program into the parts that load one after the other (crates/splitter).
+// Called by `cargo xtask dist`, to split the program into the parts that load one after the other (tools/splitter).
 //
 // If RAFTARIUM_MARKED names a program that marks the functions it calls, the page runs that program, and this script writes the number of
 // the part of each function to the file RAFTARIUM_PARTS. Otherwise it checks the split page: every text must be there before the later
@@ -52,7 +52,7 @@ async function watch(page, until, part, latest = Infinity) {
   }, until);
   if (clock > latest) return false;
   for (const [place, mark] of called.entries()) parts[place] = Math.min(parts[place] ?? REST, mark ? part : REST);
-  if (content.includes("\0")) throw new Error("a part of the program reads a text of a later part: see crates/splitter/src/data.rs");
+  if (content.includes("\0")) throw new Error("a part of the program reads a text of a later part: see tools/splitter/src/data.rs");
   return true;
 }
 

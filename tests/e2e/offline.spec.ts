@@ -131,7 +131,7 @@ test("a tab keeps its version while another tab switches to the new one", async 
 
 const project = "<!doctype html><title>Another project</title>";
 const served: Read = async (name) =>
-  name === "offline.js" ? readFile(new URL("../../crates/page-build/src/online.js", import.meta.url)) : project;
+  name === "offline.js" ? readFile(new URL("../../tools/page-build/src/online.js", import.meta.url)) : project;
 for (const [what, options, later] of [
   ["another project", {}, async (name) => (name === "index.html" ? project : undefined)],
   ["another project that answers every request with its page", longAlone, async () => project],

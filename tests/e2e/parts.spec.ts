@@ -1,4 +1,4 @@
-// The program has three parts (crates/splitter): what shows the cluster, what a visitor needs who watches, and the rest, which loads when the
+// The program has three parts (tools/splitter): what shows the cluster, what a visitor needs who watches, and the rest, which loads when the
 // visitor uses the page. Only the published page is split.
 import type { Page } from "@playwright/test";
 import { expect, longAlone, test } from "./lab.ts";

@@ -2,7 +2,7 @@
 //! fail. `cargo xtask fuzz` starts from the same files.
 
 #[allow(unreachable_pub, reason = "the file belongs to a library")]
-#[path = "../../crates/fuzz/src/decoders.rs"]
+#[path = "../../tools/fuzz/src/decoders.rs"]
 mod targets;
 
 use raft::sessions::{Limits, Request, Sessions};
@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use targets::TARGETS;
 
 fn kept(target: &str) -> PathBuf {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/fuzz/kept")).join(target)
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../tools/fuzz/kept")).join(target)
 }
 
 fn inputs(target: &str) -> Vec<(PathBuf, Vec<u8>)> {

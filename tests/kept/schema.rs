@@ -70,7 +70,7 @@ fn schema_accepts_every_recording_in_this_repository() {
     let schema = Schema::read();
     let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
     let mut files = Vec::new();
-    for folder in ["crates", "tests", "web"] {
+    for folder in ["crates", "tests", "tools", "web"] {
         json_files(&root.join(folder), &mut files);
     }
     assert!(!files.is_empty());

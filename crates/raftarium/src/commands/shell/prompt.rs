@@ -167,7 +167,10 @@ mod tests {
 
     #[test]
     fn shell_completion_uses_same_letter_case_as_typed_text() {
-        assert_eq!(completions("ge"), ["get ", "getdel ", "getex ", "getrange ", "getset "]);
+        assert_eq!(
+            completions("ge"),
+            ["get ", "getdel ", "getex ", "getrange ", "getset "]
+        );
         assert_eq!(completions("UNW"), ["UNWATCH "]);
         assert!(completions("get x").is_empty());
     }
