@@ -5,9 +5,9 @@
 
 mod bad_input;
 mod five_nodes;
-mod keeping;
 mod members;
 mod mutants;
+mod operations;
 mod partitions;
 mod reads;
 mod replay;

@@ -64,7 +64,7 @@ for (const { nodes, speed, stop, most } of cases) {
   });
 }
 
-// See `tests/pages.rs` for this run.
+// See `tests/compatibility/browser_recording.rs` for this run.
 test("a frame with 11 nodes and 300 messages stays within its cost limit @measure", async ({ lab, page }) => {
   await countFrames(page);
   await lab.open({ speed: "1/50" });

@@ -2,7 +2,7 @@
 //! value must stay the same when it is encoded and decoded again.
 //!
 //! `cargo xtask fuzz` runs the functions with libFuzzer (`targets/`). A test of the main workspace replays
-//! the stored inputs in `kept/`.
+//! the stored inputs in `regressions/`.
 
 mod decoders;
 

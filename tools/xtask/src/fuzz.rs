@@ -1,8 +1,8 @@
 //! `cargo xtask fuzz`: passes random bytes to every decoder. `tools/fuzz` contains the targets, in a
 //! separate workspace.
 //!
-//! Inputs that make a target fail are saved in `tools/fuzz/kept`. `cargo xtask test` replays them
-//! (`tests/kept/decoders.rs`). Inputs that reach new code are saved in `target/fuzz-corpus`, and the next run
+//! Inputs that make a target fail are saved in `tools/fuzz/regressions`. `cargo xtask test` replays them
+//! (`tests/compatibility/decoders.rs`). Inputs that reach new code are saved in `target/fuzz-corpus`, and the next run
 //! starts with them.
 
 use std::path::PathBuf;
@@ -49,7 +49,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     }
     Err(Failure::wrong(
         format!("these inputs make a decoder fail: {}", findings.join(", ")),
-        "`cargo test -p raftarium-tests --test kept decoders` replays them. The logs are in .tools/logs.",
+        "`cargo test -p raftarium-tests --test compatibility decoders` replays them. The logs are in .tools/logs.",
     ))
 }
 
@@ -99,7 +99,7 @@ fn build() -> Result<PathBuf, Failure> {
 /// there is one.
 fn feed(folder: &std::path::Path, target: &str, seconds: u64) -> Result<Option<String>, Failure> {
     let corpus = root::target().join("fuzz-corpus").join(target);
-    let kept = ours().join("kept").join(target);
+    let kept = ours().join("regressions").join(target);
     for folder in [&corpus, &kept] {
         std::fs::create_dir_all(folder).map_err(Failure::file("making the folder", folder))?;
     }

@@ -4,5 +4,5 @@
 mod challenges;
 mod chapters;
 mod faults;
-mod pars;
-mod walking;
+mod minimum_moves;
+mod navigation;

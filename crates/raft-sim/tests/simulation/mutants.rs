@@ -9,7 +9,7 @@ const LENGTH: Micros = Micros::from_millis(30_000);
 const STORMS: u64 = 100;
 
 /// Mutants that change none of the fault runs in this test. The core's tests cover the first, and the
-/// others have a run in `tests/kills`.
+/// others have a run in `tests/counterexamples`.
 const DIRECTED: [&str; 3] = [
     "leader_waits_for_own_vote",
     "late_write_vouches_for_its_own",

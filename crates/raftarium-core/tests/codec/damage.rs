@@ -1,6 +1,6 @@
 //! Damaged input: decoding returns an error or a different valid value, but never panics.
 
-use crate::kept::{envelope, messages, write};
+use crate::compatibility::{envelope, messages, write};
 use crate::values;
 use proptest::prelude::*;
 use raftarium_core::codec::DecodeError;

@@ -3,8 +3,8 @@
 
 #![allow(unreachable_pub, reason = "a test binary has no readers from outside")]
 
+mod compatibility;
 mod damage;
-mod kept;
 mod readme;
 mod replay;
 mod schema;

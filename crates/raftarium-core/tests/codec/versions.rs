@@ -1,6 +1,6 @@
 //! Compatibility: older and later versions can decode each other's data, or report which version they need.
 
-use crate::kept::{entries, envelope, messages, snapshot, write};
+use crate::compatibility::{entries, envelope, messages, snapshot, write};
 use raftarium_core::codec::{DecodeError, VERSION};
 use raftarium_core::{Entries, Envelope, Message, Snapshot, Write};
 

@@ -29,7 +29,7 @@ Examples:
   Spend four times as many events on each rule:
     raftarium mutants --budget-events 20M
   Test two rules, and save the smallest run that catches each:
-    raftarium mutants vote_checks_log vote_is_persisted --keep kills/
+    raftarium mutants vote_checks_log vote_is_persisted --keep counterexamples/
 
 A rule is caught if a run without it violates an invariant. Each rule is caught several times, and the table shows the medians.
 

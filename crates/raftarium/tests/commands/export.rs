@@ -4,7 +4,7 @@
 use crate::raftarium;
 
 const KEPT: &str = "../../tests/exported/a_forgotten_vote.rs";
-const RUN: &str = "../../tests/kills/vote_is_persisted.json";
+const RUN: &str = "../../tests/counterexamples/vote_is_persisted.json";
 
 /// Removes the comment at the start, because its sentences come from the simulator and may change.
 fn code(test: &str) -> String {

@@ -252,7 +252,7 @@ fn unit(run: &mut Run) -> Result<(), Failure> {
 }
 
 fn quick_tests(run: &mut Run) -> Result<(), Failure> {
-    native_tests(run, "--lib --bins --test core --test kept")
+    native_tests(run, "--lib --bins --test core --test compatibility")
 }
 
 /// Uses nextest if it is installed, because it runs the tests of all crates in parallel.

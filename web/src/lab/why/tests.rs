@@ -217,7 +217,7 @@ fn election_is_explained_by_the_leader_crash_even_after_a_long_term() {
 
 #[test]
 fn explanation_of_figure_8_leads_from_the_commit_to_the_violation() {
-    let text = include_str!("../../../../tests/kills/commit_only_own_term.json");
+    let text = include_str!("../../../../tests/counterexamples/commit_only_own_term.json");
     let cluster = Recording::from_json(text).unwrap().replay().unwrap();
     let (event, violation) = cluster.violations().next().unwrap();
     let why = Why::of(&cluster, Question::Event(event));
@@ -310,7 +310,7 @@ fn client_answer_explanation_shows_commit_or_missing_majority() {
 
 #[test]
 fn violated_invariant_is_explained_by_its_definition_and_paper_section() {
-    let text = include_str!("../../../../tests/kills/commit_only_own_term.json");
+    let text = include_str!("../../../../tests/counterexamples/commit_only_own_term.json");
     let cluster = Recording::from_json(text).unwrap().replay().unwrap();
     let (event, violation) = cluster.violations().next().unwrap();
     let why = Why::of(&cluster, Question::Event(event));

@@ -274,7 +274,7 @@ fn play(report: &mut Report, name: &str, recording: &Recording) {
 #[test]
 fn event_reasons_are_true_in_stored_runs_with_disabled_rules() {
     let mut report = Report::default();
-    let runs = [kept("../../tests/kills"), kept("tests/runs")].concat();
+    let runs = [kept("../../tests/counterexamples"), kept("tests/runs")].concat();
     assert!(runs.len() > 90, "{}", runs.len());
     for (name, recording) in &runs {
         play(&mut report, name, recording);

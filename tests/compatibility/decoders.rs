@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use targets::TARGETS;
 
 fn kept(target: &str) -> PathBuf {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../tools/fuzz/kept")).join(target)
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../tools/fuzz/regressions")).join(target)
 }
 
 fn inputs(target: &str) -> Vec<(PathBuf, Vec<u8>)> {
@@ -106,7 +106,7 @@ fn inflated(recording: &Recording) -> Vec<u8> {
     miniz_oxide::inflate::decompress_to_vec(&bytes[5 + length..]).expect("what was deflated")
 }
 
-/// Writes the examples for each decoder: `cargo test -p raftarium-tests --test kept decoders -- --ignored`. Inputs
+/// Writes the examples for each decoder: `cargo test -p raftarium-tests --test compatibility decoders -- --ignored`. Inputs
 /// that the fuzzer found are not changed.
 #[test]
 #[ignore = "writes files"]

@@ -1,4 +1,4 @@
-//! Regression tests for fixed bugs of the core. Each `tests/mended/NAME.json` is a run that violated an
+//! Regression tests for fixed bugs of the core. Each `tests/regressions/NAME.json` is a run that violated an
 //! invariant in an earlier version.
 
 use raft_sim::Recording;
@@ -6,7 +6,7 @@ use std::path::Path;
 
 #[test]
 fn runs_that_exposed_fixed_bugs_violate_no_invariant() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("mended");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("regressions");
     let mut played = 0;
     for entry in std::fs::read_dir(folder).expect("the folder of mended runs") {
         let path = entry.expect("an entry").path();

@@ -1,10 +1,10 @@
 //! Tests for the core's rules. Each stored run belongs to one rule, and violates an invariant only if that
 //! rule is switched off.
 //!
-//! `tests/kills/NAME.json` is the smallest known run for the rule NAME. It was created by `raftarium mutants
+//! `tests/counterexamples/NAME.json` is the smallest known run for the rule NAME. It was created by `raftarium mutants
 //! --keep` or `raftarium exhaust`, or by hand. Rules that no invariant depends on have no run.
 //!
-//! After a change of the core's version, `RAFTARIUM_WRITE=1 cargo test -p raftarium-tests --test kept kills`
+//! After a change of the core's version, `RAFTARIUM_WRITE=1 cargo test -p raftarium-tests --test compatibility counterexamples`
 //! updates the runs for that version.
 
 use raft_sim::Replay;
@@ -14,13 +14,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("kills")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("counterexamples")
 }
 
 /// Stored runs with the names of their rules.
 fn kills() -> Vec<(String, Recording)> {
     let mut kills = Vec::new();
-    for entry in std::fs::read_dir(folder()).expect("the folder of kills") {
+    for entry in std::fs::read_dir(folder()).expect("the directory of counterexamples") {
         let path = entry.expect("an entry").path();
         if path.extension().is_none_or(|extension| extension != "json") {
             continue;

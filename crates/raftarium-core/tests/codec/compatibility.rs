@@ -1,4 +1,4 @@
-//! Format stability: `kept.txt` contains the expected bytes of each kind of message, a write, a snapshot and
+//! Format stability: `compatibility.txt` contains the expected bytes of each kind of message, a write, a snapshot and
 //! some entries.
 
 use raftarium_core::codec::DecodeError;
@@ -8,7 +8,7 @@ use raftarium_core::{
 };
 use std::fmt::Debug;
 
-const KEPT: &str = include_str!("kept.txt");
+const KEPT: &str = include_str!("compatibility.txt");
 
 pub fn entries() -> Entries {
     let members = Configuration::of([1, 2, 3].map(NodeId)).unwrap();
@@ -109,7 +109,7 @@ pub fn messages() -> Vec<(&'static str, Message)> {
     ]
 }
 
-/// Returns the bytes that `kept.txt` contains for `name`.
+/// Returns the bytes that `compatibility.txt` contains for `name`.
 fn kept(name: &str) -> Option<Vec<u8>> {
     let line = KEPT
         .lines()
@@ -160,7 +160,11 @@ fn encoding_and_decoding_match_saved_bytes() {
     checked.check("write", &write(), &write().encode(), Write::decode);
     checked.check("snapshot", &snapshot(), &snapshot().encode(), Snapshot::decode);
     checked.check("entries", &entries(), &entries().encode(), Entries::decode);
-    assert!(checked.wrong.is_empty(), "not as in kept.txt:\n{}", checked.wrong);
+    assert!(
+        checked.wrong.is_empty(),
+        "not as in compatibility.txt:\n{}",
+        checked.wrong
+    );
     let lines = KEPT.lines().filter(|line| !line.starts_with('#')).count();
-    assert_eq!(lines, checked.names, "a line of kept.txt is not checked");
+    assert_eq!(lines, checked.names, "a line of compatibility.txt is not checked");
 }

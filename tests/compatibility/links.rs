@@ -3,7 +3,7 @@
 //!
 //! Never change these files. If the core behaves differently, it gets a new version number, and links of
 //! older versions open with a notice. After that, or after adding a kind of action, add new links: `cargo
-//! test -p raftarium-tests --test kept links -- --ignored`.
+//! test -p raftarium-tests --test compatibility links -- --ignored`.
 
 use raft_sim::faults::FaultRun;
 use raft_sim::link::Link;
@@ -423,7 +423,7 @@ fn large() -> Recording {
 }
 
 fn new_links() -> Vec<NewLink> {
-    let killed = include_str!("../kills/commit_only_own_term.json");
+    let killed = include_str!("../counterexamples/commit_only_own_term.json");
     let killed = Recording::from_json(killed).expect("a kept run");
     // Replay the run, because an older version of the core may have recorded it.
     let killed = killed.play().expect("a run");
