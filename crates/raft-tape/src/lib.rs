@@ -28,21 +28,21 @@
 //! ```
 #![warn(missing_docs)]
 
+mod chunk;
 mod error;
 mod feed;
 mod incident;
 mod named;
-mod piece;
 mod recorded;
 mod step;
 mod tape;
 #[allow(missing_docs, reason = "the names of the other fields say it all")]
 pub mod trace;
 
+pub use chunk::{Piece, Place};
 pub use error::TapeError;
 pub use feed::{Contact, Feed, FeedRequest, WatchedNode};
 pub use incident::{Incident, Missing};
-pub use piece::{Piece, Place};
 pub use recorded::RecordedNode;
 pub use step::Step;
 pub use tape::{Life, Tape};

@@ -13,8 +13,8 @@
     allow(dead_code, reason = "only `once` is used then")
 )]
 
-mod catalogue;
 mod cluster;
+mod libraries;
 mod machine;
 mod measure;
 mod peers;
@@ -22,7 +22,7 @@ mod peers;
 mod report;
 mod workload;
 
-use catalogue::{CORES, Entry, WORKLOADS};
+use libraries::{CORES, Entry, WORKLOADS};
 use std::process::ExitCode;
 
 #[global_allocator]

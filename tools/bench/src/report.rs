@@ -1,6 +1,6 @@
 //! Prints the results of all libraries as tables, with the limits and goals for this project's core.
 
-use crate::catalogue::{CORES, Entry, FASTEST, HELD, OURS, WITH_EVENTS, WITHOUT_PRE_VOTE, WORKLOADS};
+use crate::libraries::{CORES, Entry, FASTEST, HELD, OURS, WITH_EVENTS, WITHOUT_PRE_VOTE, WORKLOADS};
 use crate::measure::Sample;
 use crate::workload::Work;
 

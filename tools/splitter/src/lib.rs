@@ -12,14 +12,14 @@
 //! functions into the slots. It imports the functions of the first part that it calls.
 
 mod data;
-mod fault;
+mod error;
 mod map;
 mod mark;
 mod program;
 mod relink;
 mod split;
 
-pub use fault::Fault;
+pub use error::Fault;
 pub use map::LinkMap;
 pub use mark::{MARKS, mark};
 pub use split::split;

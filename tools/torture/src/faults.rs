@@ -7,7 +7,7 @@ mod outages;
 
 use crate::cluster::LIMIT;
 use crate::links::Cut;
-use crate::scene::Scene;
+use crate::rounds::Scene;
 use clocks::{boot_clock, clock, faketime};
 use disks::{
     damage, failed, full_disk, kill_at_sync, old_copy, power_cut, slow_sync, sync_error, torn_tail, wipe,

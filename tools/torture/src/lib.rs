@@ -12,9 +12,9 @@ mod history;
 mod host;
 mod links;
 mod redis;
-mod scene;
+mod rounds;
 
 pub use cluster::{Address, Cluster, LIMIT};
 pub use faults::{FAULTS, Fault, Needs};
 pub use redis::{Redis, Reply};
-pub use scene::{Plan, Report, Row, TRANSPORTS, run};
+pub use rounds::{Plan, Report, Row, TRANSPORTS, run};

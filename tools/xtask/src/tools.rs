@@ -7,7 +7,7 @@
 mod cargo_tools;
 mod checkers;
 mod conda;
-mod lanes;
+mod jobs;
 mod packages;
 mod system;
 
@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 pub(crate) use cargo_tools::{CARGO_FUZZ, CARGO_TOOLS, TRUNK, WASM_BINDGEN, WASM_PACK};
 pub(crate) use checkers::{CARGO_DENY, TYPOS, checkers, wasm_pack};
 pub(crate) use conda::install_compiled;
-pub(crate) use lanes::{Job, run_lanes};
+pub(crate) use jobs::{Job, run_lanes};
 pub(crate) use packages::{Need, remedy};
 pub(crate) use system::{
     browser, checked_languages, compared_servers, cpp_compiler, driver, e2e_packages, fault_tools, ffmpeg,

@@ -6,15 +6,15 @@ mod language;
 pub mod live;
 mod members;
 mod panels;
+mod simulator;
 mod stage;
-mod told;
 
 pub use crate::i18n::instrument::*;
 pub use crate::i18n::language::{Language, Text, language, speak};
 pub use crate::i18n::members::*;
 pub use crate::i18n::panels::*;
+pub use crate::i18n::simulator::*;
 pub use crate::i18n::stage::*;
-pub use crate::i18n::told::*;
 use crate::say;
 
 pub const NAME: &str = "Raftarium";

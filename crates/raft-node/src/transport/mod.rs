@@ -1,13 +1,13 @@
 //! Transports, which carry messages between nodes.
 
-#[cfg(all(test, feature = "tls"))]
-mod faults;
 #[cfg(feature = "grpc")]
 mod grpc;
 mod local;
 #[cfg(any(feature = "grpc", feature = "zeromq"))]
 mod rpc;
 mod tcp;
+#[cfg(all(test, feature = "tls"))]
+mod tests;
 #[cfg(feature = "tls")]
 mod udp;
 mod warnings;

@@ -6,7 +6,7 @@ mod difference;
 mod file;
 mod saved;
 #[cfg(test)]
-mod schema;
+mod schema_tests;
 
 pub use difference::{Difference, DifferenceCause};
 pub use file::FileError;

@@ -2,10 +2,10 @@
 
 use super::cluster::Cluster;
 use super::difference::{Difference, Place, Side};
+use super::etcd_output;
+use super::etcd_state::{self, Known};
 use super::facts::Shown;
 use super::judge::Judge;
-use super::known::{self, Known};
-use super::printed;
 use crate::datadriven::Case;
 use crate::exceptions::Exception;
 use crate::report::Verdict;
@@ -37,7 +37,7 @@ impl Script {
         let mut got = Shown::default();
         self.judge.begin(&self.cluster);
         let all_shown = self.cluster.run(case, &mut got);
-        let printed = match printed::interpret(case) {
+        let printed = match etcd_output::interpret(case) {
             Ok(printed) => printed,
             Err(error) => return Verdict::Failed(vec![error]),
         };
@@ -149,7 +149,7 @@ impl Script {
             };
             let node = case.command.names().next().and_then(|name| name.parse().ok());
             let (expected, got) = (by_index(expected), by_index(got));
-            known::compare_logs(node.unwrap_or(0), &expected, &got, &mut found);
+            etcd_state::compare_logs(node.unwrap_or(0), &expected, &got, &mut found);
             if let (None, Some((index, entry))) = (expected.first_key_value(), got.first_key_value()) {
                 found.push(Difference::Log {
                     node: node.unwrap_or(0),

@@ -4,12 +4,12 @@
 
 use super::cluster::Cluster;
 use super::difference::{Difference, Place, Side};
-use super::facts::{Content, Happened, Message, Shown};
-use super::known::Known;
-use super::meant::{
+use super::etcd_state::Known;
+use super::exception_causes::{
     but_for_vote, change_pends, forwarded, outdated_answer, refused_change, removed, removed_leader,
     waiting_vote_request, waits, was_in_force,
 };
+use super::facts::{Content, Happened, Message, Shown};
 use super::peer::Peer;
 use crate::exceptions::Exception;
 use raft::Role;

@@ -6,20 +6,20 @@
 //! intended, with the rules in `meant`.
 
 mod cluster;
+mod commands;
 mod compare;
 mod difference;
+mod etcd_output;
+mod etcd_state;
+mod exception_causes;
 mod facts;
 mod judge;
-mod known;
-mod meant;
 mod nodes;
 mod ours;
 mod peer;
-mod printed;
 mod ready;
 mod requests;
 mod scan;
 mod ticks;
-mod verbs;
 
 pub(crate) use compare::Script;

@@ -1,10 +1,10 @@
 //! Runs the command `add-nodes`, which creates nodes with etcd's settings.
 
 use super::cluster::Cluster;
+use super::commands::{name, truth, value};
 use super::facts::Shown;
 use super::peer::Peer;
 use super::ticks;
-use super::verbs::{name, truth, value};
 use crate::datadriven::Command;
 use raft::{
     Configuration, ConfigurationParts, Entries, HardState, Index, Instant, LogId, Node, NodeId, Recovered,

@@ -3,7 +3,7 @@
 use super::disks::failed;
 use crate::cluster::{LIMIT, Launch};
 use crate::redis::Reply;
-use crate::scene::Scene;
+use crate::rounds::Scene;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;

@@ -2,7 +2,7 @@
 
 use crate::cluster::{LIMIT, Launch};
 use crate::disk;
-use crate::scene::Scene;
+use crate::rounds::Scene;
 use rustix::process::Signal;
 use std::fs;
 use std::os::unix::process::ExitStatusExt;

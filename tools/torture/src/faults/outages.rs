@@ -2,7 +2,7 @@
 
 use super::{cut, how_to_cut};
 use crate::redis::Reply;
-use crate::scene::Scene;
+use crate::rounds::Scene;
 use rustix::process::Signal;
 use std::ops::Range;
 

@@ -2,9 +2,9 @@
 
 mod content;
 #[cfg(test)]
-mod crashes;
+mod crash_tests;
 #[cfg(test)]
-mod faults;
+mod fault_tests;
 mod files;
 mod identity;
 mod index;

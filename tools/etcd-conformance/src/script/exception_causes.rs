@@ -2,8 +2,8 @@
 
 use super::cluster::Cluster;
 use super::difference::{Difference, Place, Side};
+use super::etcd_state::Known;
 use super::facts::{Content, Happened, Standing};
-use super::known::Known;
 use super::ours;
 use super::peer::Peer;
 use crate::exceptions::Exception;
