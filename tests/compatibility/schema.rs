@@ -1,5 +1,5 @@
 //! Tests for the published JSON schema: it accepts every recording and rejects what the parser rejects. A
-//! test of the simulator (`recording/schema.rs`) checks that the schema lists exactly the existing settings
+//! test of the simulator (`recording/schema_tests.rs`) checks that the schema lists exactly the existing settings
 //! and actions.
 
 use boon::{Compiler, SchemaIndex, Schemas};

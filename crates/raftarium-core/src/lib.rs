@@ -60,7 +60,7 @@
 //!         }
 //!     }
 //! }
-//! assert_eq!(applied.len(), 2); // the blank entry of a new leader, and the command
+//! assert_eq!(applied.len(), 2); // the no-op entry of a new leader, and the command
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
@@ -154,21 +154,23 @@
 //!
 //! | section | file |
 //! |---|---|
+//! | figure 2: the RPCs | `rpc/request_vote`, `rpc/append_entries`, `rpc/heartbeat`; `rpc/dispatch` calls them |
 //! | figure 2: persistent state, and messages that wait for the disk | `log/persistence`, `node/outbox`, `node/recovery` |
-//! | 5.1: terms and roles | `role/term`, `role/state` |
-//! | 5.2: elections, votes | `role/election`, `role/vote` |
-//! | 5.3: log replication | `role/replication` and `role/progress` on the leader, `role/follower`, `log` |
+//! | 5.1: terms and roles | `role/term`, `role/state`, `role/follower` |
+//! | 5.2: elections | `role/election_timer`, `role/candidate`, `role/leader` |
+//! | 5.3: log replication | `role/replication`, `role/progress`, `log` |
 //! | 5.4: commit rules | `role/commit`, [`quorum`] |
 //! | 6: membership changes | `membership` |
-//! | 7: snapshots | `snapshot` |
+//! | 7: snapshots | `snapshot`, `rpc/install_snapshot` |
 //! | 8: clients | `client/proposals`, `client/reads`, [`sessions`] |
 //!
 //! | section of the dissertation | file |
 //! |---|---|
 //! | 3.10: leadership transfer | `role/transfer` |
-//! | 4.2.3, 6.2: check-quorum | `role/leader`, `role/vote` |
+//! | 4.2.3: leader stickiness | `role/stickiness` |
+//! | 6.2: check-quorum | `role/leader` |
 //! | 6.4.1: leases | `role/lease` |
-//! | 9.6: pre-vote | `role/election`, `role/vote` |
+//! | 9.6: pre-vote | `role/candidate`, `rpc/request_vote` |
 //! | 10.2.2: pipelining | `role/progress` |
 //!
 //! [`mistakes`] lists bugs of other implementations, with sources, and explains how this one avoids them.
@@ -184,6 +186,10 @@ extern crate std;
 /// The version of the node's behaviour. It is increased when a change to the code makes the same inputs lead
 /// to different outputs. So a recording of inputs should contain this version.
 pub const VERSION: u32 = 3;
+
+// First, because the other modules use its macro.
+#[macro_use]
+mod testing;
 
 mod causes;
 mod client;
@@ -202,11 +208,11 @@ pub mod mistakes {}
 mod node;
 pub mod random;
 mod role;
+mod rpc;
 mod snapshot;
 #[doc(hidden)]
 pub mod sort;
 mod status;
-mod testing;
 mod time;
 
 pub use causes::Causes;

@@ -14,7 +14,7 @@ use alloc::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Envelope {
-    /// The sender.
+    /// The sender: `candidateId` or `leaderId` in figure 2.
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
@@ -45,7 +45,7 @@ pub enum Message {
     },
     /// Asks for a vote (§5.2).
     RequestVote {
-        /// The candidate's last entry (§5.4.1).
+        /// The candidate's last entry: `lastLogTerm` and `lastLogIndex` (§5.4.1).
         last: LogId,
         /// `true` if the leader has chosen this candidate as its successor. Voters then grant the vote even
         /// if they still hear from the leader (dissertation §4.2.3, last paragraph).
@@ -53,17 +53,17 @@ pub enum Message {
     },
     /// Answers a vote request.
     RequestVoteReply {
-        /// `true` if the vote is granted.
+        /// `voteGranted`.
         granted: bool,
     },
     /// Sends entries and the commit index (§5.3).
     AppendEntries {
-        /// The entry before `entries`. A follower without it refuses the append.
+        /// The entry before `entries`: `prevLogTerm` and `prevLogIndex`. A follower without it refuses the append.
         previous: LogId,
         /// The new entries. May be empty.
         entries: Entries,
-        /// The leader's commit index. Followers usually do not answer an append that only raises it. If the
-        /// leader needs an answer to an append without entries, it sends 0.
+        /// The leader's commit index: `leaderCommit`. Followers usually do not answer an append that only raises
+        /// it. If the leader needs an answer to an append without entries, it sends 0.
         commit: Index,
     },
     /// Answers an append or a snapshot.

@@ -39,20 +39,14 @@ impl Node {
     /// Returns the last entry that may be applied: the last committed one (§5.3).
     #[inline]
     fn may_apply(&self) -> Index {
-        if self.config.rules.apply_waits_for_commit() {
-            self.commit
-        } else {
-            self.log.last().index
-        }
+        if_off!(self.apply_waits_for_commit => return self.log.last().index);
+        self.commit
     }
 
     #[inline(never)]
     fn hand_out_page(&mut self) {
-        let upto = if self.config.rules.apply_waits_for_disk() {
-            self.may_apply().min(self.durable.last())
-        } else {
-            self.may_apply()
-        };
+        let mut upto = self.may_apply().min(self.durable.last());
+        if_off!(self.apply_waits_for_disk => upto = self.may_apply());
         // While a snapshot from the leader is being saved, later entries must wait, because the state machine
         // does not have the data of the snapshot yet.
         if self.handed_out > self.applied || upto <= self.handed_out || self.installing.is_some() {

@@ -166,6 +166,7 @@ impl Node {
         mix(mix(started, INCARNATION), u64::from(self.config.id.0))
     }
 
+    #[inline(never)]
     pub(crate) fn on_propose(&mut self, from: NodeId, incarnation: u64, number: u64, command: &[u8]) {
         let role = self.role();
         let is_member = self.configuration.is_member(from);
@@ -213,6 +214,7 @@ impl Node {
         self.send(to, self.term, message);
     }
 
+    #[inline(never)]
     pub(crate) fn on_propose_reply(
         &mut self,
         from: NodeId,

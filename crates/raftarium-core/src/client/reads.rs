@@ -179,6 +179,7 @@ impl Node {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_read_index(&mut self, node: NodeId, name: u64) {
         if self.role() == Role::Leader {
             self.start_read(Requester::Follower { node, name });
@@ -215,11 +216,8 @@ impl Node {
             }
         }
         // §8: only heartbeats sent after the read arrived prove that this node is still leader.
-        let round = if self.config.rules.reads_count_own_round() {
-            leader.round().next()
-        } else {
-            leader.round()
-        };
+        let mut round = leader.round().next();
+        if_off!(self.reads_count_own_round => round = leader.round());
         let confirmation = is_current.then_some((commit, round));
         leader.reads.round_wanted |= confirmation.is_some();
         leader.reads.waiting.push_back(PendingRead {
@@ -314,6 +312,7 @@ impl Node {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_read_index_reply(&mut self, from: NodeId, name: u64, index: Index) {
         let (seed, forwarded) = (self.read_seed(), &mut self.reads.forwarded);
         let position = forwarded.binary_search_by_key(&unmix(seed, name), |asked| unmix(seed, asked.name));

@@ -169,7 +169,7 @@ impl Durable {
             return None;
         }
         self.issued = self.issued.next();
-        let entries = log.view(self.written_last.next(), log.last().index, u64::MAX);
+        let mut entries = log.view(self.written_last.next(), log.last().index, u64::MAX);
         let last = entries.last().map_or(self.written_last, |id| id.index);
         self.outstanding.push_back(Outstanding {
             id: self.issued,
@@ -177,30 +177,15 @@ impl Durable {
             since: now,
             last,
         });
-        // If a simulator has switched off `term_is_persisted`, save the term of the last entry instead.
-        let forgets_term = !rules.term_is_persisted();
-        let changed = self.written != hard_state || forgets_term;
+        let (mut saved, mut changed) = (hard_state, self.written != hard_state);
         self.written = hard_state;
         self.written_last = last;
-        let term = if forgets_term {
-            log.last().term
-        } else {
-            hard_state.term
-        };
-        // §5.2: if a crash erased the vote, this node could vote twice in one term.
-        let vote = if rules.vote_is_persisted() {
-            hard_state.vote.filter(|_| term == hard_state.term)
-        } else {
-            None
-        };
-        let entries = if rules.entries_are_persisted() {
-            entries
-        } else {
-            Entries::EMPTY
-        };
+        if_off!(rules, term_is_persisted => (saved, changed) = (saved.with_term_of(log.last()), true));
+        if_off!(rules, vote_is_persisted => saved.vote = None);
+        if_off!(rules, entries_are_persisted => entries = Entries::EMPTY);
         Some(Write {
             id: self.issued,
-            hard_state: changed.then_some(HardState { term, vote }),
+            hard_state: changed.then_some(saved),
             snapshot: self.snapshot.take(),
             truncate_from: self.truncate_from.take(),
             entries,

@@ -194,14 +194,10 @@ impl Configuration {
         quorum::majority(self.voters.len())
     }
 
-    /// The two sets of voters in a joint configuration: a decision needs a majority in each. If a simulator
-    /// has switched off that rule, all voters are in the first set.
+    /// The two sets of voters in a joint configuration: a decision needs a majority in each.
     fn sets(&self, rules: &Rules) -> [Cow<'_, [NodeId]>; 2] {
-        if rules.joint_needs_both_majorities() {
-            [Cow::Borrowed(&self.voters), Cow::Borrowed(&self.outgoing)]
-        } else {
-            [Cow::Owned(self.all_voters()), Cow::Borrowed(&[])]
-        }
+        if_off!(rules, joint_needs_both_majorities => return [Cow::Owned(self.all_voters()), Cow::Borrowed(&[])]);
+        [Cow::Borrowed(&self.voters), Cow::Borrowed(&self.outgoing)]
     }
 
     /// Returns the result of a vote, given the answer of each voter. `needs` returns how many votes are

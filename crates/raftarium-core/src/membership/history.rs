@@ -118,9 +118,7 @@ impl Node {
     pub(crate) fn revert_membership(&mut self, last: Index) {
         let before = self.membership.index();
         self.membership.history.retain(|(index, _)| *index <= last);
-        if !self.config.rules.change_reverted_on_truncation() {
-            return;
-        }
+        if_off!(self.change_reverted_on_truncation => return);
         if let Some((index, configuration)) = self.membership.history.last()
             && *index < before
         {
@@ -205,9 +203,7 @@ impl Node {
     /// §4.2.2). It may also campaign after a candidate with an older log has asked for its vote, because that
     /// candidate may be unable to win without this node's vote.
     pub(crate) fn may_campaign(&self) -> bool {
-        if !self.config.rules.only_voters_campaign() {
-            return true;
-        }
+        if_off!(self.only_voters_campaign => return true);
         self.configuration.is_voter(self.config.id)
             || self.membership.committed_has_voter(self.config.id)
             || self.counted_as_voter

@@ -48,18 +48,23 @@ pub struct Node {
     pub(crate) inputs: InputId,
     /// The input that this node is handling, as the cause of new outputs. Empty if events are off.
     pub(crate) causes: Causes,
+    /// `currentTerm` in figure 2.
     pub(crate) term: Term,
+    /// `votedFor` in figure 2.
     pub(crate) vote: Option<NodeId>,
+    /// `log[]` in figure 2.
     pub(crate) log: Log,
     /// The latest snapshot that this node has taken or received.
     pub(crate) snapshot: Option<Snapshot>,
     pub(crate) installing: Option<Installing>,
     pub(crate) durable: Durable,
+    /// `commitIndex` in figure 2.
     pub(crate) commit: Index,
     /// The inputs that led to the latest commit.
     pub(crate) commit_causes: Causes,
     /// The last entry that the host was asked to apply.
     pub(crate) handed_out: Index,
+    /// `lastApplied` in figure 2.
     pub(crate) applied: Index,
     pub(crate) state: RoleState,
     pub(crate) election_timeout: Micros,
@@ -149,6 +154,21 @@ impl Node {
             Input::Message(_) | Input::Persisted { .. } | Input::Applied { .. } => {}
         }
         Ok(())
+    }
+
+    /// Called when a timer has expired.
+    fn on_timeout(&mut self) {
+        if self.paused {
+            return;
+        }
+        self.give_up_forwarded();
+        self.give_up_reads();
+        self.give_up_answers();
+        if self.role() == Role::Leader {
+            self.on_leader_timeout();
+        } else {
+            self.check_election_timer();
+        }
     }
 
     /// Proposes a command for the log. The answer arrives as [`Output::Reply`] with `ticket`.

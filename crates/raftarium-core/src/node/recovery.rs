@@ -58,11 +58,8 @@ impl Node {
         if !entries.is_empty() {
             log.append(entries.clone());
         }
-        let commit = if config.rules.commit_starts_at_snapshot() {
-            base.index
-        } else {
-            log.last().index
-        };
+        let mut commit = base.index;
+        if_off!(config.rules, commit_starts_at_snapshot => commit = log.last().index);
         let mut node = Self {
             membership: Membership::starting_with(base.index, configuration.clone()),
             configuration,

@@ -5,7 +5,8 @@ use crate::{Causes, CommitReason, Event, Index, LogId, Node, NodeId, Term};
 use alloc::vec::Vec;
 
 impl Node {
-    /// Commits all entries up to the last one that a majority stores, if that entry is from the current term.
+    /// Figure 2, leaders: commits all entries up to the last one that a majority stores, if that entry is
+    /// from the current term.
     pub(super) fn commit_by_majority(&mut self) {
         let Some(stored) = self.stored_by_majority() else {
             return;
@@ -15,7 +16,7 @@ impl Node {
         };
         // §5.4.2: an entry of an older term can be stored by a majority and still be overwritten, as figure 8
         // shows. It is committed together with the first entry of the current term.
-        if self.commits_by_counting(term) {
+        if term == self.term || !self.config.rules.commit_only_own_term() {
             self.commit_stored(stored, term);
         } else {
             self.report_held_back(LogId::new(term, stored));
@@ -51,15 +52,25 @@ impl Node {
         if ahead.count() + usize::from(own > self.commit) < needs(self.configuration.voters().len()) {
             return None;
         }
+        let mut others = Vec::new();
+        if_off!(self.learners_do_not_count => others.extend(self.configuration.learners()));
+        if_off!(self.removed_leader_does_not_count => others.extend(self.own_id_if_removed()));
         let stored = self.configuration.committed(
             |voter| self.stored_on(leader, own, voter),
             needs,
-            &self.counted_besides_voters(),
+            &others,
             &self.config.rules,
         );
         // The fast path is only an estimate: it also counts learners, and it ignores the second majority of a
         // joint configuration. So the entry `stored` may already be committed.
-        self.moves_commit(stored).then_some(stored)
+        if_off!(self.commit_never_falls => return (stored != self.commit).then_some(stored));
+        (stored > self.commit).then_some(stored)
+    }
+
+    /// Returns the last entry that the leader itself stores. Only entries on its disk count.
+    fn stored_here(&self) -> Index {
+        if_off!(self.own_entries_count_when_durable => return self.log.last().index);
+        self.durable.last()
     }
 
     fn stored_on(&self, leader: &Leader, own: Index, voter: NodeId) -> Index {
@@ -106,41 +117,5 @@ impl Node {
             leader.held_back = entry.index;
             self.emit(|| Event::CommitHeldBack { entry, term });
         }
-    }
-}
-
-/// The rules for commits. A simulator can switch each of them off ([`crate::Rules`]).
-impl Node {
-    /// §5.4.2: only an entry of the current term is committed by counting replicas.
-    fn commits_by_counting(&self, entry: Term) -> bool {
-        entry == self.term || !self.config.rules.commit_only_own_term()
-    }
-
-    /// Figure 2: the commit index never decreases.
-    fn moves_commit(&self, stored: Index) -> bool {
-        stored > self.commit || stored < self.commit && !self.config.rules.commit_never_falls()
-    }
-
-    /// Returns the last entry that the leader itself stores. Only entries on its disk count.
-    fn stored_here(&self) -> Index {
-        if self.config.rules.own_entries_count_when_durable() {
-            self.durable.last()
-        } else {
-            self.log.last().index
-        }
-    }
-
-    /// Returns the nodes whose logs count in addition to those of the voters. With all rules on, the list is
-    /// empty: learners (dissertation §4.2.1) and a leader that is being removed (§6) do not count.
-    fn counted_besides_voters(&self) -> Vec<NodeId> {
-        let (rules, configuration, id) = (&self.config.rules, &self.configuration, self.config.id);
-        let mut others = Vec::new();
-        if !rules.learners_do_not_count() {
-            others.extend_from_slice(configuration.learners());
-        }
-        if !rules.removed_leader_does_not_count() && !configuration.is_member(id) {
-            others.push(id);
-        }
-        others
     }
 }

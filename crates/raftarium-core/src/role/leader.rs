@@ -1,13 +1,10 @@
-//! Leaders: the start of a term, heartbeats, and stepping down without a majority (§5.2, §8; dissertation
-//! §6.2).
+//! Leaders: from the start of a term to stepping down (§5.2, §8; dissertation §6.2).
 
 use crate::client::forwarding::ReceivedProposals;
 use crate::client::reads::LeaderReads;
 use crate::role::progress::Progress;
 use crate::role::state::{Leader, Peer, RoleState};
-use crate::{
-    AppendSource, Event, Index, InputId, Instant, LogId, Message, Node, NodeId, Payload, RoleReason, Round,
-};
+use crate::{AppendSource, Event, Index, InputId, Instant, LogId, Node, NodeId, Payload, RoleReason, Round};
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
@@ -47,7 +44,7 @@ impl Node {
         self.sync_peers(self.log.last().index.next());
         let term = self.term;
         self.emit(|| Event::FollowsLeader { leader: id, term });
-        // §8: a new leader appends a blank entry, because committing an entry of its own term also commits
+        // §8: a new leader appends a no-op entry, because committing an entry of its own term also commits
         // all earlier entries.
         if self.config.rules.leader_appends_blank() {
             self.append_own(Payload::Blank, AppendSource::TermStart);
@@ -69,9 +66,7 @@ impl Node {
         for member in members.into_iter().filter(|member| *member != id) {
             if let Err(position) = leader.peers.binary_search_by_key(&member, |peer| peer.id) {
                 let mut progress = Progress::new(next, now);
-                if !self.config.rules.match_starts_at_zero() {
-                    progress.matched = next.previous();
-                }
+                if_off!(self.match_starts_at_zero => progress.matched = next.previous());
                 leader.peers.insert(
                     position,
                     Peer {
@@ -139,12 +134,11 @@ impl Node {
         let heard_since = self.quorum_heard(leader);
         let silence = self.now.since(heard_since);
         let timeout = self.config.election_timeout_min;
-        let stays = !self.config.rules.leader_without_majority_steps_down();
-        if silence < timeout || stays {
-            let since = if stays { self.now } else { heard_since };
-            let next = since.plus(timeout);
+        let mut next_check = (silence < timeout).then(|| heard_since.plus(timeout));
+        if_off!(self.leader_without_majority_steps_down => next_check = Some(self.now.plus(timeout)));
+        if let Some(next_check) = next_check {
             if let RoleState::Leader(leader) = &mut self.state {
-                leader.quorum_deadline = next;
+                leader.quorum_deadline = next_check;
             }
             return;
         }
@@ -161,35 +155,6 @@ impl Node {
             silence,
         };
         self.become_follower(None, why);
-    }
-
-    pub(crate) fn send_heartbeats(&mut self) {
-        let (commit, term) = (self.commit, self.term);
-        let RoleState::Leader(leader) = &mut self.state else {
-            return;
-        };
-        leader.round = leader.round.next();
-        let round = leader.round;
-        if self.config.lease_reads {
-            leader.record_round(self.now, self.config.election_timeout_min);
-        }
-        for position in 0..leader.peers.len() {
-            let RoleState::Leader(leader) = &self.state else {
-                return;
-            };
-            let Some(peer) = leader.peers.get(position) else {
-                return;
-            };
-            // A heartbeat carries no previous entry to compare, so it commits only what the follower has
-            // acknowledged.
-            let known = if self.config.rules.heartbeat_capped_at_match() {
-                peer.progress.matched
-            } else {
-                commit
-            };
-            let commit = commit.min(known);
-            self.send(peer.id, term, Message::Heartbeat { commit, round });
-        }
     }
 
     pub(crate) fn leader_deadline(&self, leader: &Leader) -> Instant {

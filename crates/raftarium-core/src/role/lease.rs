@@ -109,11 +109,8 @@ impl Node {
                 leader.promised(voter)
             }
         };
-        let drift = if rules.lease_minds_drift() {
-            self.config.clock_drift_max
-        } else {
-            Micros::ZERO
-        };
+        let mut drift = self.config.clock_drift_max;
+        if_off!(self.lease_minds_drift => drift = Micros::ZERO);
         let until = self.configuration.promised_until(promised, rules);
         until.is_some_and(|until| self.now.plus(drift) < until)
     }
@@ -122,7 +119,7 @@ impl Node {
     pub(crate) fn lease_forbids_campaign(&self, now: Instant) -> bool {
         let (own, now) = (self.config.id, self.now.max(now));
         if self.config.lease_reads {
-            return self.loyal_at(own, now).is_some();
+            return self.sticks_to_leader(own, now).is_some();
         }
         self.config.rules.promise_outlasts_lease_setting()
             && (self.promise_after_restart(now).is_some() || self.promise_against(own, now).is_some())

@@ -1,18 +1,17 @@
 //! Roles: the behaviour of followers, candidates and leaders (§5.1).
 
+mod candidate;
 mod commit;
-mod election;
+mod election_timer;
 mod follower;
 mod leader;
 pub(crate) mod lease;
 pub(crate) mod progress;
 mod replication;
 pub(crate) mod state;
+mod stickiness;
 mod term;
 mod transfer;
-mod vote;
-
-pub(crate) use vote::VoteRequest;
 
 /// The role of a node (§5.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

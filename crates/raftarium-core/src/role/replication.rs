@@ -3,8 +3,7 @@
 use crate::role::progress::Limits;
 use crate::role::state::{Peer, RoleState};
 use crate::{
-    AppendReply, Causes, DropReason, Entries, Event, Index, LogId, Message, MessageKind, Micros, Node,
-    NodeId, Round,
+    AppendReply, Causes, DropReason, Entries, Event, Index, LogId, Message, MessageKind, Node, NodeId, Round,
 };
 use core::mem;
 
@@ -15,7 +14,7 @@ impl Node {
     /// Records the time of a peer's reply, and returns the peer. Returns `None` if this node is not the
     /// leader, or does not know the peer.
     #[inline(always)]
-    fn heard_peer(&mut self, from: NodeId, kind: MessageKind) -> Option<&mut Peer> {
+    pub(crate) fn heard_peer(&mut self, from: NodeId, kind: MessageKind) -> Option<&mut Peer> {
         let now = self.now;
         let position = if let RoleState::Leader(leader) = &self.state {
             leader.position_of(from).ok_or(DropReason::NotAMember)
@@ -41,15 +40,14 @@ impl Node {
     pub(crate) fn on_append_reply(&mut self, from: NodeId, reply: AppendReply) {
         match reply {
             AppendReply::Accepted { matched } => self.on_accepted(from, matched),
-            AppendReply::Refused { previous, .. }
-                if !self.config.rules.refusals_are_no_acknowledgements() =>
-            {
-                self.on_accepted(from, previous);
+            AppendReply::Refused { previous, hint } => {
+                if_off!(self.refusals_are_no_acknowledgements => return self.on_accepted(from, previous));
+                self.on_refused(from, previous, hint);
             }
-            AppendReply::Refused { previous, hint } => self.on_refused(from, previous, hint),
         }
     }
 
+    /// Figure 2, leaders: raises the follower's `matchIndex` and `nextIndex`.
     fn on_accepted(&mut self, from: NodeId, matched: Index) {
         let (kind, input) = (MessageKind::AppendEntriesReply, self.inputs);
         let (base, last) = (self.log.base().index, self.log.last().index);
@@ -79,6 +77,7 @@ impl Node {
         }
     }
 
+    /// Figure 2, leaders: lowers the follower's `nextIndex`, so that `replicate` tries again from there.
     #[inline(never)]
     fn on_refused(&mut self, from: NodeId, previous: Index, hint: LogId) {
         let kind = MessageKind::AppendEntriesReply;
@@ -106,58 +105,31 @@ impl Node {
         });
     }
 
-    /// An answered heartbeat confirms reads and, with a promise, extends the lease.
-    fn round_answered(&mut self, from: NodeId, round: Round, promise: Option<Micros>) {
-        let RoleState::Leader(leader) = &mut self.state else {
-            return;
-        };
-        if round > leader.round {
-            return;
-        }
-        let sent = if self.config.rules.lease_counts_from_send() {
-            leader.round_sent(round)
-        } else {
-            Some(self.now)
-        };
-        // `clock_drift_max` covers only one election timeout, so a promise counts for at most that time.
-        let promise = promise.map(|lasts| lasts.min(self.config.election_timeout_min));
-        let promised = sent.zip(promise).map(|(sent, lasts)| sent.plus(lasts));
-        let Some(peer) = leader.peer_mut(from) else { return };
-        peer.promised = peer.promised.max(promised);
-        if round > peer.answered {
-            peer.answered = round;
-            self.confirm_reads();
-        }
-    }
-
-    pub(crate) fn on_heartbeat_reply(&mut self, from: NodeId, round: Round, promise: Option<Micros>) {
+    /// Called when a follower has answered the heartbeat of `round`. Repeats an append that seems lost, or sends a
+    /// probe that is due.
+    pub(crate) fn retry_append(&mut self, follower: NodeId, round: Round) {
         let (last, now) = (self.log.last().index, self.now);
         let answers = self.config.answer_commit_notices;
-        if self.heard_peer(from, MessageKind::HeartbeatReply).is_none() {
-            return;
-        }
-        self.round_answered(from, round, promise);
         let RoleState::Leader(leader) = &mut self.state else {
             return;
         };
-        let (sent_in, rules) = (leader.round, &self.config.rules);
-        let Some(peer) = leader.peer_mut(from) else { return };
+        let sent_in = leader.round;
+        let Some(peer) = leader.peer_mut(follower) else {
+            return;
+        };
         let progress = &mut peer.progress;
-        if !rules.heartbeat_raises_no_match() {
-            (progress.matched, progress.next) = (last, last.next());
-        }
-        if rules.lost_appends_are_sent_again() && progress.seems_lost(round, now, &self.config) {
+        if_off!(self.heartbeat_raises_no_match => (progress.matched, progress.next) = (last, last.next()));
+        if progress.seems_lost(round, now, &self.config) && self.config.rules.lost_appends_are_sent_again() {
             progress.retry_probe();
         } else if !progress.is_idle_probe(last) {
             return;
         }
-        // The follower needs another append, because one was lost or because a probe is due. If the leader is
-        // probing and has entries to send, `replicate` sends them. Otherwise, send an append without entries
-        // here. The follower's answer shows which entries it has.
+        // If the leader is probing and has entries to send, `replicate` sends them. Otherwise, send an append
+        // without entries here. The follower's answer shows which entries it has.
         if progress.next <= last && !progress.is_streaming() {
             return;
         }
-        let (id, previous) = (peer.id, progress.next.previous());
+        let previous = progress.next.previous();
         let Some(term) = self.log.term_at(previous) else {
             // A snapshot has replaced the last entry that was sent. The follower will get the snapshot.
             progress.unreachable();
@@ -174,7 +146,7 @@ impl Node {
             entries: Entries::EMPTY,
             commit,
         };
-        self.send(id, self.term, message);
+        self.send(follower, self.term, message);
     }
 
     /// Called when the host could not reach a follower. Appends to that follower may be lost.

@@ -2,8 +2,9 @@
 
 use crate::client::forwarding::ReceivedProposals;
 use crate::client::reads::LeaderReads;
+use crate::event::transition::Transitioned;
 use crate::role::progress::Progress;
-use crate::{Index, InputId, Instant, NodeId, Role, Round, WriteId};
+use crate::{Event, Index, InputId, Instant, Node, NodeId, Role, RoleReason, Round, WriteId};
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
@@ -25,6 +26,15 @@ impl RoleState {
             Self::Candidate(_) => Role::Candidate,
             Self::Leader(_) => Role::Leader,
         }
+    }
+}
+
+impl Node {
+    pub(crate) fn change_role(&mut self, state: RoleState, why: RoleReason) {
+        let (from, to, term) = (self.state.role(), state.role(), self.term);
+        self.state = state;
+        self.record(Transitioned::Role { from, to, why });
+        self.emit(|| Event::RoleChanged { from, to, term, why });
     }
 }
 

@@ -76,6 +76,7 @@ impl Node {
 
     /// Called when the leader has chosen this node as its successor. The node campaigns without a pre-vote,
     /// because the other nodes still hear from the leader and would refuse it.
+    #[inline(never)]
     pub(crate) fn on_timeout_now(&mut self, from: NodeId) {
         if self.role() != Role::Follower || self.leader() != Some(from) || !self.may_campaign() {
             self.drop_message(

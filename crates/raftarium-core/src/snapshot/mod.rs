@@ -1,6 +1,6 @@
 //! Snapshots: they replace the start of the log (§7).
 
-mod install;
+mod compaction;
 mod send;
 
 use crate::{Causes, Configuration, LogId, WriteId};

@@ -36,9 +36,7 @@ impl Node {
         let Some(peer) = leader.peer_mut(to) else { return };
         if let Pace::Snapshot { upto } = peer.progress.pace {
             if arrived {
-                if !self.config.rules.arrived_snapshot_is_not_saved() {
-                    peer.progress.matched = peer.progress.matched.max(upto);
-                }
+                if_off!(self.arrived_snapshot_is_not_saved => peer.progress.matched = peer.progress.matched.max(upto));
                 peer.progress.next = upto.next().max(peer.progress.matched.next());
                 peer.progress.pace = Pace::Probe { sent: None };
             } else if self.config.rules.lost_snapshot_is_sent_again() {

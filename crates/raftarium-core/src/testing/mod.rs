@@ -1,5 +1,7 @@
 //! Support for tests and simulators: digests, invariants, and Raft rules that can be switched off.
 
+#[macro_use]
+pub(crate) mod deviations;
 #[cfg(feature = "digest")]
 mod digest;
 mod invariants;
