@@ -69,7 +69,7 @@ impl Exported {
                 let at = cluster.journal().get(event).map(|record| record.at);
                 format!(
                     "{}: {} (event {}, {:?})",
-                    violation.law().name(),
+                    violation.invariant().name(),
                     raft_sim::story::broken(violation),
                     event.0,
                     at

@@ -184,7 +184,7 @@ impl Play {
         let mut names: Vec<_> = self
             .cluster
             .violations()
-            .map(|(_, violation)| violation.law().name())
+            .map(|(_, violation)| violation.invariant().name())
             .collect();
         names.dedup();
         names

@@ -1,6 +1,6 @@
 //! Tests for client sessions: a retried command is applied exactly once (§8; dissertation §6.3).
 
-use raft_sim::{Action, EntryText, Micros, Observed, ParcelKind, SubmissionState};
+use raft_sim::{Action, EntryText, Micros, Observed, PacketKind, SubmissionState};
 use raftarium_tests::Play;
 
 fn impatient(sessions: bool, seed: u64) -> Play {
@@ -25,7 +25,7 @@ fn add_while_answers_are_lost(sessions: bool) -> Option<i64> {
         command: "add 1".into(),
     });
     for _ in 0..1_000 {
-        let is_answer = |kind| matches!(kind, ParcelKind::Answer(_));
+        let is_answer = |kind| matches!(kind, PacketKind::Answer(_));
         let answers: Vec<_> = play
             .cluster
             .messages()

@@ -1,6 +1,6 @@
 //! Tests for snapshots (§7): taking, sending in chunks, installing, and restarting from them.
 
-use raft_sim::{Action, EventKind, Law, Micros, Observed, ParcelKind, SubmissionState};
+use raft_sim::{Action, EventKind, Invariant, Micros, Observed, PacketKind, SubmissionState};
 use raftarium_tests::{A, B, C, Play};
 
 /// Creates a cluster that takes a snapshot after every ten entries, keeps the last two of these entries in
@@ -46,7 +46,7 @@ fn follower_far_behind_receives_a_snapshot_in_chunks() {
         EventKind::Installed { .. }
     )));
     let pieces = play.cluster.journal().iter().filter(
-        |record| matches!(&record.what, EventKind::Delivered(parcel) if parcel.kind == ParcelKind::Chunk),
+        |record| matches!(&record.what, EventKind::Delivered(packet) if packet.kind == PacketKind::Chunk),
     );
     assert!(pieces.count() > 3, "it came in several pieces");
     play.assert_lawful();
@@ -65,7 +65,7 @@ fn snapshot_is_sent_again_after_a_cut_link_is_restored() {
     let begun = |cluster: &raft_sim::Cluster| {
         cluster
             .messages()
-            .any(|message| message.kind == ParcelKind::Chunk)
+            .any(|message| message.kind == PacketKind::Chunk)
     };
     assert!(play.until(2_000, begun));
     play.act(Action::Cut {
@@ -164,6 +164,6 @@ fn crash_while_writing_a_snapshot_loses_only_the_snapshot() {
         play.cluster.machine(node).map(|machine| machine.iter().count()),
         Some(5)
     );
-    assert!(!play.broken().contains(&Law::StateMachineSafety.name()));
+    assert!(!play.broken().contains(&Invariant::StateMachineSafety.name()));
     play.assert_lawful();
 }

@@ -13,14 +13,14 @@ use raft_sim::{Recording, Settings};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-fn folder() -> PathBuf {
+fn directory() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("counterexamples")
 }
 
 /// Stored runs with the names of their rules.
 fn kills() -> Vec<(String, Recording)> {
     let mut kills = Vec::new();
-    for entry in std::fs::read_dir(folder()).expect("the directory of counterexamples") {
+    for entry in std::fs::read_dir(directory()).expect("the directory of counterexamples") {
         let path = entry.expect("an entry").path();
         if path.extension().is_none_or(|extension| extension != "json") {
             continue;
@@ -58,9 +58,12 @@ fn stored_run_violates_expected_invariant_if_its_raft_rule_is_disabled() {
         let cluster = recording
             .replay()
             .unwrap_or_else(|error| panic!("{rule}: {error}"));
-        let first = cluster.violations().next().map(|(_, violation)| violation.law());
+        let first = cluster
+            .violations()
+            .next()
+            .map(|(_, violation)| violation.invariant());
         let expected = mutant(&rule).laws;
-        if !first.is_some_and(|law| expected.contains(&law)) {
+        if !first.is_some_and(|invariant| expected.contains(&invariant)) {
             others.push(format!("{rule} breaks {first:?}, of {expected:?}"));
         }
     }

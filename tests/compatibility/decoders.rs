@@ -18,8 +18,9 @@ fn kept(target: &str) -> PathBuf {
 }
 
 fn inputs(target: &str) -> Vec<(PathBuf, Vec<u8>)> {
-    let folder = kept(target);
-    let entries = std::fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+    let directory = kept(target);
+    let entries =
+        std::fs::read_dir(&directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     let mut files: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
     files.sort();
     files

@@ -16,14 +16,14 @@ use raftarium_tests::{A, B, C, D, E};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-fn folder() -> PathBuf {
+fn directory() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("links")
 }
 
-/// Returns the contents of a folder's files by name. Each file is a list of `key: value` lines.
-fn files(folder: &Path) -> BTreeMap<String, BTreeMap<String, String>> {
+/// Returns the contents of a directory's files by name. Each file is a list of `key: value` lines.
+fn files(directory: &Path) -> BTreeMap<String, BTreeMap<String, String>> {
     let mut found = BTreeMap::new();
-    for entry in std::fs::read_dir(folder).expect("a folder of links") {
+    for entry in std::fs::read_dir(directory).expect("a folder of links") {
         let path = entry.expect("an entry").path();
         if path.extension().is_none_or(|extension| extension != "txt") {
             continue;
@@ -47,7 +47,7 @@ fn stored() -> BTreeMap<String, (Link, BTreeMap<String, String>)> {
         let link = Link::from_address(&lines["link"]).unwrap_or_else(|error| panic!("{name}: {error}"));
         (name, (link, lines))
     };
-    files(&folder()).into_iter().map(read).collect()
+    files(&directory()).into_iter().map(read).collect()
 }
 
 /// Returns the run's fingerprint just after the event that the link points to.
@@ -232,7 +232,7 @@ fn stored_web_links_cover_all_actions_and_special_cases() {
 /// expected error. A link without this line can be opened.
 #[test]
 fn unreadable_web_link_is_refused_with_a_one_sentence_error() {
-    let foreign = files(&folder().join("foreign"));
+    let foreign = files(&directory().join("foreign"));
     for name in [
         "damaged",
         "event-of-letters",
@@ -484,7 +484,7 @@ fn new_links() -> Vec<NewLink> {
 
 /// Stores a link of this version, unless the file exists.
 fn store(name: &str, what: &str, recording: Recording, event: Option<EventId>) {
-    let file = folder().join(format!("core-{}-{name}.txt", Recording::CORE));
+    let file = directory().join(format!("core-{}-{name}.txt", Recording::CORE));
     if file.exists() {
         return;
     }

@@ -6,9 +6,9 @@ use std::path::Path;
 
 #[test]
 fn runs_that_exposed_fixed_bugs_violate_no_invariant() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("regressions");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("regressions");
     let mut played = 0;
-    for entry in std::fs::read_dir(folder).expect("the folder of mended runs") {
+    for entry in std::fs::read_dir(directory).expect("the folder of mended runs") {
         let path = entry.expect("an entry").path();
         let name = path.display();
         let text = std::fs::read_to_string(&path).expect("readable");

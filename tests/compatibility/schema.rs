@@ -54,8 +54,8 @@ fn schema_accepts_random_recordings() {
     schema.check(&value(&recording)).unwrap();
 }
 
-fn json_files(folder: &Path, found: &mut Vec<PathBuf>) {
-    for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
+fn json_files(directory: &Path, found: &mut Vec<PathBuf>) {
+    for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
         let path = entry.path();
         if path.is_dir() && !path.ends_with("node_modules") && !path.ends_with("target") {
             json_files(&path, found);
@@ -70,8 +70,8 @@ fn schema_accepts_every_recording_in_this_repository() {
     let schema = Schema::read();
     let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
     let mut files = Vec::new();
-    for folder in ["crates", "tests", "tools", "web"] {
-        json_files(&root.join(folder), &mut files);
+    for directory in ["crates", "tests", "tools", "web"] {
+        json_files(&root.join(directory), &mut files);
     }
     assert!(!files.is_empty());
     for file in files {

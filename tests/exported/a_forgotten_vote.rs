@@ -9,7 +9,7 @@
 
 use raftarium_tests::exported::Exported;
 
-/// The rules that are off. With none off, no law may break.
+/// The rules that are off. With none off, no invariant may break.
 const OFF: &[&str] = &[];
 
 #[test]

@@ -128,7 +128,7 @@ impl Finder {
 mod tests {
     use super::*;
     use crate::messages::after;
-    use raft_sim::Law;
+    use raft_sim::Invariant;
 
     fn request(goal: &str, rule: &str, first: &str) -> SearchRequest {
         SearchRequest {
@@ -166,9 +166,12 @@ mod tests {
             .replay()
             .unwrap()
             .violations()
-            .map(|(event, violation)| (event, violation.law()))
+            .map(|(event, violation)| (event, violation.invariant()))
             .collect();
-        assert!(broken.contains(&(EventId(report.event.parse().unwrap()), Law::LeaderCompleteness)));
+        assert!(broken.contains(&(
+            EventId(report.event.parse().unwrap()),
+            Invariant::LeaderCompleteness
+        )));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use crate::node_ref::{NoSuchNode, NodeNames, NodeRef};
 use raft_sim::raft::{Change, Step, Transition};
 use raft_sim::{
     Action, ClockSettings, Cluster, DiskSettings, LinkSettings, MessageKind, Micros, NodeId, Observed,
-    ParcelKind, Running, Timing,
+    PacketKind, Running, Timing,
 };
 
 /// An action of a lesson, such as `stop leader`.
@@ -241,7 +241,7 @@ impl LessonAction {
                 let to = find(node_ref)?.into();
                 let in_flight = cluster
                     .messages()
-                    .filter(|message| message.name.to == to && message.kind == ParcelKind::Raft(*kind));
+                    .filter(|message| message.name.to == to && message.kind == PacketKind::Raft(*kind));
                 in_flight
                     .map(|message| Action::DropMessage { name: message.name })
                     .collect()

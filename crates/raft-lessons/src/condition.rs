@@ -4,7 +4,7 @@
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::{NodeNames, NodeRef};
 use raft_sim::goal::Goal;
-use raft_sim::{Cluster, EventId, EventKind, Instant, Law, Micros, NodeId, Observed, Role, Running};
+use raft_sim::{Cluster, EventId, EventKind, Instant, Invariant, Micros, NodeId, Observed, Role, Running};
 use std::fmt;
 
 /// A condition: all of its parts must be true.
@@ -65,7 +65,7 @@ pub enum ConditionPart {
     /// The client waits for a reply.
     ClientWaits,
     /// This invariant was violated.
-    Broken(Law),
+    Broken(Invariant),
     /// No invariant was violated.
     NoneBroken,
     /// The contained part is not true.
@@ -150,7 +150,9 @@ impl ConditionPart {
             Self::Whole => cut_pairs(cluster) == 0,
             Self::ClientIsDone => cluster.submissions().all(|asked| asked.state.is_settled()),
             Self::ClientWaits => cluster.submissions().any(|asked| !asked.state.is_settled()),
-            Self::Broken(law) => cluster.violations().any(|(_, violation)| violation.law() == *law),
+            Self::Broken(invariant) => cluster
+                .violations()
+                .any(|(_, violation)| violation.invariant() == *invariant),
             Self::NoneBroken => cluster.violations().next().is_none(),
             Self::Not(part) => !part.is_so(cluster, since, names),
         }

@@ -2,7 +2,7 @@
 //! an event, add a line to `EVENTS`.
 
 use raft_sim::raft::{CommitReason, MessageKind};
-use raft_sim::{Event, EventKind, ParcelKind, Record, Role};
+use raft_sim::{Event, EventKind, PacketKind, Record, Role};
 
 #[derive(Clone, Copy)]
 pub(crate) struct LessonEvent {
@@ -95,7 +95,7 @@ const fn leader_reported(why: &CommitReason) -> bool {
 }
 
 fn arrives(what: &EventKind, kind: MessageKind) -> bool {
-    matches!(what, EventKind::Delivered(parcel) if parcel.kind == ParcelKind::Raft(kind))
+    matches!(what, EventKind::Delivered(packet) if packet.kind == PacketKind::Raft(kind))
 }
 
 impl LessonEvent {

@@ -5,7 +5,7 @@ use crate::challenge::{Challenge, Referee, Verdict};
 use crate::chapter::Chapter;
 use crate::faults::{Fault, Faults};
 use crate::parse::first_key;
-use raft_sim::story::Told;
+use raft_sim::story::Localized;
 use raft_sim::text_file;
 use raft_sim::{FileError, Recording, Saved};
 
@@ -73,7 +73,7 @@ pub enum OpenError {
     File(FileError),
 }
 
-impl Told for OpenError {
+impl Localized for OpenError {
     fn german(&self) -> String {
         match self {
             Self::Neither { begins } => {

@@ -2,7 +2,7 @@
 //! them.
 
 use crate::node_ref::NodeRef;
-use raft_sim::ParcelKind;
+use raft_sim::PacketKind;
 use raft_sim::raft::MessageKind;
 
 /// A part of the page.
@@ -46,11 +46,11 @@ impl Family {
 
     /// Returns whether a kind of message belongs to this group.
     #[must_use]
-    pub const fn holds(self, kind: ParcelKind) -> bool {
+    pub const fn holds(self, kind: PacketKind) -> bool {
         use MessageKind as Raft;
         match kind {
-            ParcelKind::Chunk | ParcelKind::ChunkReply => matches!(self, Self::Snapshots),
-            ParcelKind::Raft(kind) => match self {
+            PacketKind::Chunk | PacketKind::ChunkReply => matches!(self, Self::Snapshots),
+            PacketKind::Raft(kind) => match self {
                 Self::Votes => matches!(
                     kind,
                     Raft::PreVote
@@ -63,7 +63,7 @@ impl Family {
                 Self::Heartbeats => matches!(kind, Raft::Heartbeat | Raft::HeartbeatReply),
                 Self::Snapshots => matches!(kind, Raft::InstallSnapshot),
             },
-            ParcelKind::Request(_) | ParcelKind::Answer(_) => false,
+            PacketKind::Request(_) | PacketKind::Answer(_) => false,
         }
     }
 }

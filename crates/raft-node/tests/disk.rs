@@ -1,6 +1,6 @@
 //! Tests how a node reacts to a disk that fails, hangs, or is replaced by an old copy, and what it deletes.
 
-use raft::{Change, Envelope, Message, Micros, PeerPace, Step};
+use raft::{Change, Envelope, Message, Micros, ProgressState, Step};
 use raft_node::storage::{Memory, Origin, Segments, SnapshotReader, SnapshotWriter, StorageError, Stored};
 use raft_node::transport::{Inbox, Local, Tcp, TransportError};
 use raft_node::{Command, Ended, Frozen, Index, Node, NodeId, Options, StateMachine, Storage, Transport};
@@ -377,7 +377,7 @@ fn follower_needs_one_snapshot_even_if_the_leader_saves_more_meanwhile() {
             let progress = leader.status().wait().unwrap().progress;
             progress
                 .iter()
-                .any(|peer| peer.peer == NodeId(2) && !matches!(peer.pace, PeerPace::Snapshot { .. }))
+                .any(|peer| peer.peer == NodeId(2) && !matches!(peer.pace, ProgressState::Snapshot { .. }))
         });
         save_snapshot(leader);
         slow.loses_entries.store(false, Ordering::SeqCst);

@@ -4,7 +4,7 @@ use raft::{Change, Config, Instant as At, Micros, Role, Status, Step as Membersh
 use raft_node::storage::Memory;
 use raft_node::transport::Local;
 use raft_node::{Command, Frozen, Node, NodeId, Options, RequestError, StateMachine};
-use raft_tape::{Piece, Place, Step, Tape};
+use raft_tape::{Chunk, Place, Step, Tape};
 use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -160,28 +160,28 @@ fn clients(cluster: &Cluster, stop: &Arc<AtomicBool>, answered: &Arc<AtomicU64>)
     (0..8).map(|number| thread::spawn(client(number))).collect()
 }
 
-/// Returns everything that a tape recorded since a time, and possibly some earlier steps. The first piece
+/// Returns everything that a tape recorded since a time, and possibly some earlier steps. The first chunk
 /// contains the state of the node.
-fn read_since(tape: &Tape, since: At) -> Vec<Piece> {
+fn read_since(tape: &Tape, since: At) -> Vec<Chunk> {
     let (pieces, has_more) = tape.read_on(tape.read_since(since), usize::MAX);
     assert!(!has_more && pieces[0].state.is_some());
     pieces
 }
 
-fn steps(pieces: &[Piece]) -> Vec<u8> {
-    pieces.iter().flat_map(|piece| piece.steps.clone()).collect()
+fn steps(pieces: &[Chunk]) -> Vec<u8> {
+    pieces.iter().flat_map(|chunk| chunk.steps.clone()).collect()
 }
 
-/// Replays pieces, and checks that the replayed node reaches every status in `seen`, which the real node has
+/// Replays chunks, and checks that the replayed node reaches every status in `seen`, which the real node has
 /// reported. Returns the number of these statuses, and the replayed node.
-fn replay(pieces: &[Piece], seen: &[Status]) -> (usize, raft::Node) {
+fn replay(pieces: &[Chunk], seen: &[Status]) -> (usize, raft::Node) {
     let mut node = pieces[0].node().unwrap().unwrap();
     let seen: Vec<_> = seen
         .iter()
         .filter(|status| status.input > node.last_input())
         .collect();
     let mut next = 0;
-    for (now, step) in pieces.iter().flat_map(|piece| piece.steps().unwrap()) {
+    for (now, step) in pieces.iter().flat_map(|chunk| chunk.steps().unwrap()) {
         let is_cut = matches!(step, Step::Cut(..));
         assert!(step.play(&mut node, now) || is_cut, "the replay refuses a step");
         while let Some(expected) = seen.get(next).filter(|status| status.input <= node.last_input()) {
@@ -294,11 +294,11 @@ fn tape_read_in_parts_contains_each_step_exactly_once() {
     while answered.load(Ordering::Relaxed) < 1_000 {
         let until = node.recorded_until();
         let (pieces, _) = tape.read_on(tape.read(place), usize::MAX);
-        for (at, _) in pieces.iter().flat_map(|piece| piece.steps().unwrap()) {
+        for (at, _) in pieces.iter().flat_map(|chunk| chunk.steps().unwrap()) {
             assert!(at >= complete, "a step of {at:?} came after {complete:?}");
         }
-        assert_eq!(pieces.iter().any(|piece| piece.state.is_some()), all.is_empty());
-        place = pieces.last().map_or(place, |piece| piece.next);
+        assert_eq!(pieces.iter().any(|chunk| chunk.state.is_some()), all.is_empty());
+        place = pieces.last().map_or(place, |chunk| chunk.next);
         all.extend(pieces);
         complete = until;
     }
@@ -307,7 +307,7 @@ fn tape_read_in_parts_contains_each_step_exactly_once() {
     cluster.kill(NodeId(1));
     all.extend(tape.read_on(tape.read(place), usize::MAX).0);
     assert!(steps(&all) == steps(&read_since(&tape, At::ZERO)));
-    let recorded: Vec<_> = all.iter().flat_map(|piece| piece.steps().unwrap()).collect();
+    let recorded: Vec<_> = all.iter().flat_map(|chunk| chunk.steps().unwrap()).collect();
     let commands = answered.load(Ordering::Relaxed);
     println!(
         "{} steps, {} bytes, {commands} commands",
@@ -338,7 +338,7 @@ fn node_sends_nothing_to_a_node_that_is_cut_off() {
     sender.cut(other, false).wait().unwrap();
     wait_for(|| (receiver.status().wait().unwrap().commit >= status.commit).then_some(()));
     let tape = read_since(sender.tape().unwrap(), At::ZERO);
-    let recorded = tape.iter().flat_map(|piece| piece.steps().unwrap());
+    let recorded = tape.iter().flat_map(|chunk| chunk.steps().unwrap());
     let cuts = recorded.filter_map(|(_, step)| match step {
         Step::Cut(to, cut) => Some((to, cut)),
         _ => None,
@@ -429,8 +429,8 @@ fn measure_cost_of_recording_a_tape() {
     println!("processor time for a write: {without:.2} µs without a tape, {with:.2} µs with one");
     for node in &clusters[1].1 {
         let pieces = read_since(node.tape().unwrap(), At::ZERO);
-        let (bytes, steps) = pieces.iter().fold((0, 0), |(bytes, steps), piece| {
-            (bytes + piece.steps.len(), steps + piece.steps().unwrap().len())
+        let (bytes, steps) = pieces.iter().fold((0, 0), |(bytes, steps), chunk| {
+            (bytes + chunk.steps.len(), steps + chunk.steps().unwrap().len())
         });
         println!(
             "node {}: {steps} steps with {} bytes each",
@@ -459,7 +459,7 @@ mod http {
     use raft::{NodeId, Role};
     use raft_node::server::{Feed, Server, Settings};
     use raft_node::{Node, Options};
-    use raft_tape::Piece;
+    use raft_tape::Chunk;
     use std::io::{Read, Write};
     use std::net::TcpStream;
     use std::sync::Arc;
@@ -525,7 +525,7 @@ mod http {
         // test.
         assert!(now.abs_diff(earlier) < 10_000_000, "{now} {earlier}");
         assert!(head.contains("x-more: false"), "{head}");
-        let pieces = Piece::decode_all(&body).unwrap();
+        let pieces = Chunk::decode_all(&body).unwrap();
         assert_eq!(replay(&pieces, &[]).1.role(), Role::Leader);
 
         node.submit(b"unknown command").wait().unwrap();
@@ -535,11 +535,11 @@ mod http {
             place.run, place.part, place.byte
         );
         let (_, body) = post(&server, "/v1/tape", "secret", &next);
-        let more = Piece::decode_all(&body).unwrap();
+        let more = Chunk::decode_all(&body).unwrap();
         assert!(more[0].state.is_none() && !more[0].steps.is_empty());
         let last = node.status().wait().unwrap().last;
         let (_, body) = post(&server, "/v1/tape", "secret", &next);
-        let all = [pieces, Piece::decode_all(&body).unwrap()].concat();
+        let all = [pieces, Chunk::decode_all(&body).unwrap()].concat();
         assert!(replay(&all, &[]).1.log().last() >= last);
     }
 

@@ -9,7 +9,7 @@ use raft_sim::raft::RuleSet;
 
 fn main() {
     let (mut scope, mut states, mut rules) = (Scope::USUAL, 1_000_000, Rules::ALL);
-    let (mut table, mut folder, mut only) = (false, None, None);
+    let (mut table, mut directory, mut only) = (false, None, None);
     for word in std::env::args().skip(1) {
         let (key, value) = word.split_once('=').unwrap_or((&word, "1"));
         let number: u64 = value.parse().unwrap_or(0);
@@ -29,13 +29,13 @@ fn main() {
             "depth" => scope.depth = Some(u32::from(small)),
             "off" => rules.set(value, false).expect("a rule of the core"),
             "table" => table = true,
-            "folder" => folder = Some(value.to_owned()),
+            "folder" => directory = Some(value.to_owned()),
             "only" => only = Some(value.to_owned()),
             _ => eprintln!("{word} is not understood"),
         }
     }
     if table {
-        return print_table(states, folder.as_deref(), only.as_deref());
+        return print_table(states, directory.as_deref(), only.as_deref());
     }
     let mut told = 1;
     let report = explore(&scope, rules, states, |report| {
@@ -150,7 +150,7 @@ fn scopes() -> Vec<(&'static str, Scope)> {
     ]
 }
 
-fn print_table(states: u64, folder: Option<&str>, only: Option<&str>) {
+fn print_table(states: u64, directory: Option<&str>, only: Option<&str>) {
     let wanted = |name: &str| only.is_none_or(|only| only.split(',').any(|word| word == name));
     for rule in Rules::RULES.iter().filter(|rule| wanted(rule.name)) {
         let mut rules = Rules::ALL;
@@ -171,8 +171,8 @@ fn print_table(states: u64, folder: Option<&str>, only: Option<&str>) {
                     trace.broken,
                     if played.is_some() { "played" } else { "not played" }
                 );
-                if let (Some(recording), Some(folder)) = (played, &folder) {
-                    let path = std::path::Path::new(folder).join(format!("{}.json", rule.name));
+                if let (Some(recording), Some(directory)) = (played, &directory) {
+                    let path = std::path::Path::new(directory).join(format!("{}.json", rule.name));
                     std::fs::write(&path, recording.to_json()).expect("written");
                 }
             }

@@ -7,7 +7,7 @@
 mod bytes;
 mod serialized;
 
-use crate::id::{MessageName, node_name};
+use crate::id::{MessageId, node_name};
 use crate::kv::CommandError;
 use crate::settings::{ClockSettings, DiskSettings, LinkSettings, NodeSetting, SettingsError, Timing};
 use raft::{Change, ChangeError, InputError, Micros, NodeId, TransferError};
@@ -112,17 +112,17 @@ pub enum Action {
     /// Drop an in-flight message.
     DropMessage {
         /// Name of the message to drop.
-        name: MessageName,
+        name: MessageId,
     },
     /// Deliver an in-flight message immediately.
     DeliverMessage {
         /// Name of the message to deliver.
-        name: MessageName,
+        name: MessageId,
     },
     /// Duplicate an in-flight message.
     DuplicateMessage {
         /// Name of the message to duplicate.
-        name: MessageName,
+        name: MessageId,
     },
     /// Add a node with the next free number and an empty disk. It becomes a member only through a membership
     /// change.
@@ -204,7 +204,7 @@ pub enum Action {
     },
     /// Start a liveness check, which assumes that all faults are repaired. Before `within` has passed, a
     /// leader must commit an entry of its own term, and all open requests must be answered. Otherwise
-    /// [`Law::Liveness`](crate::Law::Liveness) is violated.
+    /// [`Invariant::Liveness`](crate::Invariant::Liveness) is violated.
     AwaitLife {
         /// The time allowed: 1 ms to [`Settings::ELECTION_MAX`](crate::Settings::ELECTION_MAX).
         within: Micros,
@@ -220,7 +220,7 @@ pub enum Action {
     /// Delay an in-flight message.
     DelayMessage {
         /// Name of the message to delay.
-        name: MessageName,
+        name: MessageId,
         /// The extra delay: more than zero, at most [`Settings::DELAY_MAX`](crate::Settings::DELAY_MAX).
         by: Micros,
     },
@@ -307,7 +307,7 @@ pub enum ActError {
     #[error("{name} is not in flight: it has arrived, was lost or was never sent")]
     NotOnItsWay {
         /// The requested name, which no message in flight has.
-        name: MessageName,
+        name: MessageId,
     },
     /// The client's command is invalid.
     #[error(transparent)]

@@ -25,7 +25,7 @@ pub(crate) mod view;
 
 use crate::action::Running;
 use crate::fingerprint::{Fingerprint, Tag};
-use crate::id::{EventId, MessageName, Stamp, SubmissionId};
+use crate::id::{EventId, MessageId, Stamp, SubmissionId};
 use crate::invariants::{InvariantChecker, OnDisk, Violation};
 use crate::kv::Machine;
 use crate::settings::{HostRules, Settings, SettingsError};
@@ -40,7 +40,7 @@ use server::Server;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ScheduledEvent {
-    Arrival(MessageName),
+    Arrival(MessageId),
     /// The first write in a node's disk queue completes.
     Flush(NodeId),
     /// A node's timer expires.

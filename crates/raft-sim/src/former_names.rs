@@ -3,9 +3,12 @@
 //! Former enum names are re-exported with `pub use`, because variants cannot be imported through a type
 //! alias. Re-exports cannot have a deprecation warning.
 
+use crate::exhaustive::Broken;
+use crate::faults::{FaultProfile, FaultRun};
+use crate::goal::Goal;
 use crate::{
-    ClientSettings, ClockSettings, DiskSettings, LinkSettings, LogPosition, MessagePreview, ReadSettings,
-    SnapshotSettings,
+    ClientSettings, ClockSettings, DiskSettings, Invariant, JumpTo, LinkSettings, LogPosition, MessageId,
+    MessagePreview, Packet, ReadSettings, Record, SnapshotSettings, Violation,
 };
 
 /// Former name of `MessagePreview`.
@@ -30,6 +33,9 @@ pub type DiskDials = DiskSettings;
 /// Former name of `MissingProgress`.
 pub use crate::MissingProgress as Lack;
 
+/// Former name of `Invariant`.
+pub use crate::Invariant as Law;
+
 /// Former name of `LinkSettings`.
 #[deprecated(note = "renamed to `LinkSettings`")]
 pub type LinkDials = LinkSettings;
@@ -41,8 +47,19 @@ pub type Mark = LogPosition;
 /// Former name of `MonotonicValue`.
 pub use crate::MonotonicValue as Measure;
 
+/// Former name of `MessageId`.
+#[deprecated(note = "renamed to `MessageId`")]
+pub type MessageName = MessageId;
+
 /// Former name of `UnansweredReason`.
 pub use crate::UnansweredReason as Neglect;
+
+/// Former name of `Packet`.
+#[deprecated(note = "renamed to `Packet`")]
+pub type Parcel = Packet;
+
+/// Former name of `PacketKind`.
+pub use crate::PacketKind as ParcelKind;
 
 /// Former name of `ReadSettings`.
 #[deprecated(note = "renamed to `ReadSettings`")]
@@ -110,4 +127,52 @@ pub mod lenient {
     /// Former name of `Replay`.
     #[deprecated(note = "renamed to `Replay`")]
     pub type Player = crate::Replay;
+}
+
+impl Violation {
+    /// Former name of `invariant`.
+    #[deprecated(note = "renamed to `invariant`")]
+    #[must_use]
+    pub const fn law(&self) -> Invariant {
+        self.invariant()
+    }
+}
+
+impl Broken {
+    /// Former name of `invariant`.
+    #[deprecated(note = "renamed to `invariant`")]
+    #[must_use]
+    pub const fn law(&self) -> Option<Invariant> {
+        self.invariant()
+    }
+}
+
+impl Goal {
+    /// Former name of `is_invariant`.
+    #[deprecated(note = "renamed to `is_invariant`")]
+    #[must_use]
+    pub const fn is_a_law(&self) -> bool {
+        self.is_invariant()
+    }
+}
+
+impl JumpTo {
+    /// Former name of `matches`.
+    #[deprecated(note = "renamed to `matches`")]
+    #[must_use]
+    pub fn is_told_by(self, record: &Record) -> bool {
+        self.matches(record)
+    }
+}
+
+impl FaultRun {
+    /// Former name of `RECOVERY_TIMEOUTS`.
+    #[deprecated(note = "renamed to `RECOVERY_TIMEOUTS`")]
+    pub const PATIENCE: u64 = Self::RECOVERY_TIMEOUTS;
+}
+
+impl FaultProfile {
+    /// Former name of `FIRST_EXTREME_RUN`.
+    #[deprecated(note = "renamed to `FIRST_EXTREME_RUN`")]
+    pub const CORNER_STORMS: u64 = Self::FIRST_EXTREME_RUN;
 }

@@ -19,7 +19,7 @@ pub enum Endpoint {
 /// the same in every replay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct MessageName {
+pub struct MessageId {
     /// The node that sends the message, or the client.
     pub from: Endpoint,
     /// The node that the message is sent to, or the client.
@@ -63,7 +63,7 @@ impl From<NodeId> for Endpoint {
     }
 }
 
-impl MessageName {
+impl MessageId {
     /// Bit that is set in the `count` of an injected message, which comes from a test or another program
     /// instead of a simulated node. Injected messages are counted separately, so they do not change the names
     /// of other messages.
@@ -142,7 +142,7 @@ impl fmt::Display for Endpoint {
     }
 }
 
-impl fmt::Display for MessageName {
+impl fmt::Display for MessageId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (what, count) = match self.count & Self::INJECTED {
             0 => ("message", self.count),
@@ -175,7 +175,7 @@ mod tests {
 
     #[test]
     fn message_name_is_readable_as_text_and_json() {
-        let name = MessageName::new(NodeId(1), NodeId(3), 7);
+        let name = MessageId::new(NodeId(1), NodeId(3), 7);
         assert_eq!(name.to_string(), "message 7 from A to C");
         let json = serde_json::to_string(&name).unwrap();
         assert_eq!(json, r#"{"from":{"node":1},"to":{"node":3},"count":7}"#);

@@ -36,7 +36,7 @@ use serde::Serialize;
 
 /// An invariant of Raft: one of the five of figure 3, or one that follows from the rest of the paper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub enum Law {
+pub enum Invariant {
     /// A term has at most one leader (§5.2).
     ElectionSafety,
     /// A leader never overwrites or deletes entries of its log; it only appends (§5.3).
@@ -70,7 +70,7 @@ pub enum Law {
     RequestsAnswered,
 }
 
-impl Law {
+impl Invariant {
     /// All invariants: those of figure 3 in the order of the paper, then the others.
     pub const ALL: [Self; 14] = [
         Self::ElectionSafety,
@@ -90,7 +90,7 @@ impl Law {
     ];
 
     /// Identifier in JSON output and, in lower case, in the names of goals. It never changes.
-    /// [`law_name`](crate::story::law_name) returns the name to display.
+    /// [`invariant_name`](crate::story::invariant_name) returns the name to display.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -164,15 +164,17 @@ mod tests {
 
     #[test]
     fn every_invariant_has_its_own_name_and_cites_the_raft_paper() {
-        let all = |word: fn(Law) -> &'static str| Law::ALL.map(word).into_iter().collect::<BTreeSet<_>>();
+        let all = |word: fn(Invariant) -> &'static str| {
+            Invariant::ALL.map(word).into_iter().collect::<BTreeSet<_>>()
+        };
         assert_eq!(
-            Law::ALL.into_iter().collect::<BTreeSet<_>>().len(),
-            Law::ALL.len()
+            Invariant::ALL.into_iter().collect::<BTreeSet<_>>().len(),
+            Invariant::ALL.len()
         );
-        assert_eq!(all(Law::name).len(), Law::ALL.len());
-        assert_eq!(all(Law::says).len(), Law::ALL.len());
+        assert_eq!(all(Invariant::name).len(), Invariant::ALL.len());
+        assert_eq!(all(Invariant::says).len(), Invariant::ALL.len());
         assert!(
-            all(Law::section)
+            all(Invariant::section)
                 .iter()
                 .all(|section| section.starts_with('§') || *section == "figure 2")
         );

@@ -1,4 +1,4 @@
-//! Languages of the event descriptions: number formats, and the `told!` macro for translated sentences.
+//! Languages of the event descriptions: number formats, and the `tr!` macro for translated sentences.
 
 use raft::Micros;
 use std::fmt::Display;
@@ -14,7 +14,7 @@ pub enum Language {
 }
 
 impl Language {
-    /// Returns the one of the two texts that is in this language. Use `told!` for sentences that contain
+    /// Returns the one of the two texts that is in this language. Use `tr!` for sentences that contain
     /// values.
     #[must_use]
     pub const fn choose(self, english: &'static str, german: &'static str) -> &'static str {
@@ -90,7 +90,7 @@ fn grouped(digits: &str, between: char) -> String {
 
 /// Formats a sentence in the given language. Takes the English and the German format string, then their
 /// values.
-macro_rules! told {
+macro_rules! tr {
     ($language:expr, $english:literal, $german:literal $(, $value:expr)* $(,)?) => {
         match $language {
             $crate::story::Language::English => format!($english $(, $value)*),

@@ -37,7 +37,7 @@ pub mod story;
 pub mod text_file;
 
 pub use action::{ActError, Action, Lacking, Refusal, Running};
-pub use cluster::journal::{AskReason, Causes, EventKind, Journal, LossReason, Parcel, ParcelKind, Record};
+pub use cluster::journal::{AskReason, Causes, EventKind, Journal, LossReason, Packet, PacketKind, Record};
 pub use cluster::view::{
     EntryText, EntryView, LinkView, MessageContent, MessagePreview, MessageView, NodeView, Observed,
     SnapshotView, StoreEntry, SubmissionState, SubmissionView,
@@ -46,9 +46,9 @@ pub use cluster::{Cluster, Tapes};
 pub use explore::{exhaustive, faults, generate, goal, mutants, search, shrink};
 pub use fingerprint::Fingerprint;
 pub use former_names::*;
-pub use id::{Endpoint, EventId, Letter, MessageName, SubmissionId, letter, node_name, show_node_numbers};
+pub use id::{Endpoint, EventId, Letter, MessageId, SubmissionId, letter, node_name, show_node_numbers};
 pub use invariants::{
-    Law, LogPosition, MissingProgress, MonotonicValue, UnansweredReason, Violation, WrongAnswer,
+    Invariant, LogPosition, MissingProgress, MonotonicValue, UnansweredReason, Violation, WrongAnswer,
     linearizability,
 };
 pub use run::history::Run;

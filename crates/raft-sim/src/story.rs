@@ -13,6 +13,7 @@ mod commits;
 mod environment;
 mod errors;
 pub mod export;
+mod former_names;
 mod invariants;
 mod messages;
 mod node_events;
@@ -27,8 +28,9 @@ pub use crate::language::Language;
 pub use actions::acted;
 use clients::command;
 pub use clients::{answer, entry_text, store_entry};
-pub use errors::Told;
-pub use invariants::{goal_says, law_name, law_says, section};
+pub use errors::Localized;
+pub use former_names::*;
+pub use invariants::{goal_says, invariant_name, invariant_says, section};
 pub use messages::route;
 pub(crate) use reasons::members;
 pub use stepping_down::stepping_down;
@@ -43,7 +45,7 @@ const SLOW_WRITE: Micros = Micros::from_millis(50);
 
 /// The description of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Telling {
+pub struct Description {
     /// The subject: "B", "the client", "the link from A to B".
     pub subject: String,
     /// The predicate: "commits entry 6".
@@ -67,7 +69,7 @@ pub enum Importance {
     Main,
 }
 
-impl Telling {
+impl Description {
     /// The whole sentence: "B commits entry 6".
     #[must_use]
     pub fn title(&self) -> String {
@@ -77,59 +79,61 @@ impl Telling {
 
 /// Describes an event in English.
 #[must_use]
-pub fn tell(record: &Record) -> Telling {
-    tell_in(record, Language::English)
+pub fn describe(record: &Record) -> Description {
+    describe_in(record, Language::English)
 }
 
 /// Describes an event in a given language.
 #[must_use]
-pub fn tell_in(record: &Record, language: Language) -> Telling {
+pub fn describe_in(record: &Record, language: Language) -> Description {
     let who = record
         .node
         .map_or_else(String::new, |node| node_name(node).to_string());
-    let telling = environment::tell(language, &who, &record.what);
+    let description = environment::describe(language, &who, &record.what);
     match record.what {
         // Only the stop of a real node can have no recorded cause.
-        EventKind::Stopped { .. } if record.causes.as_slice().is_empty() => telling.because(language.choose(
-            "its process ended; the recording does not show why",
-            "sein Prozess endete; die Aufzeichnung zeigt nicht, warum",
-        )),
-        _ => telling,
+        EventKind::Stopped { .. } if record.causes.as_slice().is_empty() => {
+            description.because(language.choose(
+                "its process ended; the recording does not show why",
+                "sein Prozess endete; die Aufzeichnung zeigt nicht, warum",
+            ))
+        }
+        _ => description,
     }
 }
 
 /// Describes an event with details from earlier records, such as the command that an answer belongs to.
 #[must_use]
-pub fn tell_from(journal: &Journal, record: &Record, language: Language) -> Telling {
+pub fn describe_from(journal: &Journal, record: &Record, language: Language) -> Description {
     match &record.what {
         EventKind::Superseded { submission, .. } => {
-            let mut telling = tell_in(record, language);
+            let mut description = describe_in(record, language);
             if let Some(command) = clients::asked(journal, record, *submission) {
-                telling.says = told!(
+                description.says = tr!(
                     language,
                     "learns that {command} will never be applied",
                     "erfährt, dass {command} nie angewendet wird"
                 );
             }
-            telling
+            description
         }
-        EventKind::Delivered(parcel) if messages::is_duplicate(journal, record, parcel) => {
-            messages::delivered_again(language, parcel)
+        EventKind::Delivered(packet) if messages::is_duplicate(journal, record, packet) => {
+            messages::delivered_again(language, packet)
         }
         EventKind::Flushed { .. } => {
-            let mut telling = tell_in(record, language);
+            let mut description = describe_in(record, language);
             if let Some(waited) = slow_write(journal, record) {
                 let waited = language.rounded(waited);
-                telling.says = told!(
+                description.says = tr!(
                     language,
                     "confirms a write after {waited}",
                     "bestätigt einen Schreibvorgang nach {waited}"
                 );
-                telling.importance = Importance::Detail;
+                description.importance = Importance::Detail;
             }
-            telling
+            description
         }
-        _ => tell_in(record, language),
+        _ => describe_in(record, language),
     }
 }
 
@@ -145,8 +149,8 @@ pub fn slow_write(journal: &Journal, record: &Record) -> Option<Micros> {
     Some(record.at.since(requested)).filter(|waited| *waited >= SLOW_WRITE)
 }
 
-fn telling(subject: impl Into<String>, says: impl Into<String>, importance: Importance) -> Telling {
-    Telling {
+fn description(subject: impl Into<String>, says: impl Into<String>, importance: Importance) -> Description {
+    Description {
         subject: subject.into(),
         says: says.into(),
         why: None,
@@ -155,7 +159,7 @@ fn telling(subject: impl Into<String>, says: impl Into<String>, importance: Impo
     }
 }
 
-impl Telling {
+impl Description {
     fn because(mut self, why: impl Into<String>) -> Self {
         self.why = Some(why.into());
         self
@@ -173,7 +177,7 @@ pub fn and(language: Language, names: &[String]) -> String {
     match names.split_last() {
         Some((last, rest)) if !rest.is_empty() => {
             let rest = rest.join(", ");
-            told!(language, "{rest} and {last}", "{rest} und {last}")
+            tr!(language, "{rest} and {last}", "{rest} und {last}")
         }
         _ => names.concat(),
     }
@@ -182,7 +186,7 @@ pub fn and(language: Language, names: &[String]) -> String {
 /// Formats an entry: "entry 4 of term 2".
 fn entry(language: Language, entry: LogId) -> String {
     let (index, term) = (entry.index, entry.term);
-    told!(
+    tr!(
         language,
         "entry {index} of term {term}",
         "Eintrag {index} aus Term {term}"
@@ -192,13 +196,13 @@ fn entry(language: Language, entry: LogId) -> String {
 /// Formats a range of entries: "entry 4", "entries 4 and 5", "entries 4 to 6".
 fn entries(language: Language, first: u64, last: u64) -> String {
     match last.saturating_sub(first) {
-        0 => told!(language, "entry {first}", "Eintrag {first}"),
-        1 => told!(
+        0 => tr!(language, "entry {first}", "Eintrag {first}"),
+        1 => tr!(
             language,
             "entries {first} and {last}",
             "die Einträge {first} und {last}"
         ),
-        _ => told!(
+        _ => tr!(
             language,
             "entries {first} to {last}",
             "die Einträge {first} bis {last}"

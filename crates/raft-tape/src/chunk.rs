@@ -1,4 +1,4 @@
-//! Pieces: consecutive steps of a tape, in the form in which they are sent and saved.
+//! Chunks: consecutive steps of a tape, in the form in which they are sent and saved.
 
 use crate::{Life, Step, TapeError, named};
 use raft::{Instant, Micros, Node};
@@ -19,22 +19,22 @@ pub struct Place {
 ///
 /// Never change the order of the fields: the encoding contains no field names, only the values in this order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Piece {
+pub struct Chunk {
     /// The recorded node, and which of its runs this is.
     pub life: Life,
-    /// The encoded state of the node before the first step. `None` if the piece continues an earlier one.
+    /// The encoded state of the node before the first step. `None` if the chunk continues an earlier one.
     #[serde(with = "serde_bytes")]
     pub state: Option<Vec<u8>>,
     /// A time on the node's clock. The times in the encoded steps are relative to this time.
     pub since: Instant,
-    /// The encoded steps: see [`Piece::steps`].
+    /// The encoded steps: see [`Chunk::steps`].
     #[serde(with = "serde_bytes")]
     pub steps: Vec<u8>,
-    /// The place after this piece. Pass it to [`Tape::read`](crate::Tape::read) to get the next piece.
+    /// The place after this chunk. Pass it to [`Tape::read`](crate::Tape::read) to get the next chunk.
     pub next: Place,
 }
 
-impl Piece {
+impl Chunk {
     pub(crate) const fn empty(life: Life) -> Self {
         Self {
             life,
@@ -42,7 +42,7 @@ impl Piece {
             since: Instant::ZERO,
             steps: Vec::new(),
             // No run has the number 0, so this place is on no tape. A reader that continues from here
-            // therefore gets a piece that begins with the node's state.
+            // therefore gets a chunk that begins with the node's state.
             next: Place {
                 run: 0,
                 part: 0,
@@ -56,14 +56,14 @@ impl Piece {
         self.steps.len() + self.state.as_ref().map_or(0, Vec::len)
     }
 
-    /// Encodes the piece in the format of the crate `postcard`.
+    /// Encodes the chunk in the format of the crate `postcard`.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         // Writing to memory cannot fail.
         postcard::to_stdvec(self).unwrap_or_default()
     }
 
-    /// Decodes the output of [`Piece::encode`].
+    /// Decodes the output of [`Chunk::encode`].
     ///
     /// # Errors
     /// The bytes are damaged.
@@ -71,14 +71,14 @@ impl Piece {
         postcard::from_bytes(bytes).map_err(|error| TapeError::unreadable("tape", &error))
     }
 
-    /// Encodes several pieces as one list, in the format of the crate `postcard`.
+    /// Encodes several chunks as one list, in the format of the crate `postcard`.
     #[must_use]
     pub fn encode_all(pieces: &[Self]) -> Vec<u8> {
         // Writing to memory cannot fail.
         postcard::to_stdvec(pieces).unwrap_or_default()
     }
 
-    /// Decodes the output of [`Piece::encode_all`].
+    /// Decodes the output of [`Chunk::encode_all`].
     ///
     /// # Errors
     /// The bytes are damaged.
@@ -86,7 +86,7 @@ impl Piece {
         postcard::from_bytes(bytes).map_err(|error| TapeError::unreadable("tape", &error))
     }
 
-    /// Returns the node as it was before the first step, or `None` if the piece continues an earlier one. The
+    /// Returns the node as it was before the first step, or `None` if the chunk continues an earlier one. The
     /// returned node reports events, even if the recorded node did not.
     ///
     /// # Errors
@@ -116,7 +116,7 @@ impl Piece {
     /// Replaces the commands of clients by zeros of the same length.
     ///
     /// # Errors
-    /// The piece is damaged, or needs a later version.
+    /// The chunk is damaged, or needs a later version.
     pub fn without_commands(&self) -> Result<Self, TapeError> {
         let state = self.state.as_ref().map(|state| {
             let node = named::decode::<Node>("state of a node", state)?;

@@ -1,17 +1,17 @@
 //! Feeds: messages with the latest steps of all nodes, which a program that watches a cluster receives
 //! regularly.
 
-use crate::{Piece, Place, TapeError};
+use crate::{Chunk, Place, TapeError};
 use raft::NodeId;
 use serde::{Deserialize, Serialize};
 
-/// For each node of a cluster, the state of the connection to the node, and the new pieces of the node's
+/// For each node of a cluster, the state of the connection to the node, and the new chunks of the node's
 /// tape.
 ///
 /// Never change the order of the fields: the encoding contains no field names, only the values in this order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Feed {
-    /// The pieces are complete until this time, in microseconds since 1970.
+    /// The chunks are complete until this time, in microseconds since 1970.
     pub now: u64,
     /// All nodes, in the order of their numbers.
     pub nodes: Vec<WatchedNode>,
@@ -24,9 +24,9 @@ pub struct WatchedNode {
     pub node: NodeId,
     /// Whether the node answered the last request for its tape.
     pub contact: Contact,
-    /// The new pieces of the node's tape, in order. Their [`Life::epoch`](crate::Life::epoch) is converted to
+    /// The new chunks of the node's tape, in order. Their [`Life::epoch`](crate::Life::epoch) is converted to
     /// the clock of the program that sends the feed, because the clock of the node's machine may differ.
-    pub pieces: Vec<Piece>,
+    pub pieces: Vec<Chunk>,
 }
 
 /// Whether a node can be reached.
@@ -43,7 +43,7 @@ pub enum Contact {
 /// A request for the steps since the last feed, encoded as JSON.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedRequest {
-    /// The place up to which each tape was read: [`Piece::next`] of its last piece. For a node that is not in
+    /// The place up to which each tape was read: [`Chunk::next`] of its last chunk. For a node that is not in
     /// this list, the feed contains the last minute.
     pub after: Vec<(NodeId, Place)>,
 }

@@ -1,6 +1,6 @@
 //! Incidents: the tapes of all nodes of a cluster in one file, without the commands of clients.
 
-use crate::{Piece, TapeError, named};
+use crate::{Chunk, TapeError, named};
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
 use raft::NodeId;
 use serde::{Deserialize, Serialize};
@@ -29,8 +29,8 @@ pub struct Incident {
     pub core: u32,
     /// The time at which the incident was saved, in microseconds since 1970.
     pub saved: u64,
-    /// The pieces of all tapes. Those of one node are in order.
-    pub pieces: Vec<Piece>,
+    /// The chunks of all tapes. Those of one node are in order.
+    pub pieces: Vec<Chunk>,
     /// The nodes whose tapes could not be saved.
     pub missing: Vec<Missing>,
 }
@@ -52,17 +52,17 @@ impl Incident {
     /// The uncompressed size of the tapes, in bytes. It is slightly smaller than that of the whole incident.
     #[must_use]
     pub fn bytes(&self) -> usize {
-        self.pieces.iter().map(Piece::bytes).sum()
+        self.pieces.iter().map(Chunk::bytes).sum()
     }
 
     /// Encodes the incident for a file. Replace the commands of clients first: see
-    /// [`Piece::without_commands`].
+    /// [`Chunk::without_commands`].
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let written = Written {
             core: self.core,
             saved: self.saved,
-            pieces: self.pieces.iter().map(|piece| piece.encode().into()).collect(),
+            pieces: self.pieces.iter().map(|chunk| chunk.encode().into()).collect(),
             missing: self.missing.clone(),
         };
         let mut bytes = MAGIC.to_vec();
@@ -117,7 +117,7 @@ impl Incident {
         } = named::decode("incident", &bytes)?;
         let pieces = pieces
             .iter()
-            .map(|piece| Piece::decode(piece))
+            .map(|chunk| Chunk::decode(chunk))
             .collect::<Result<_, _>>()?;
         Ok(Self {
             core,

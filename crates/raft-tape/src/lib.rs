@@ -18,9 +18,9 @@
 //! node.handle(Instant(300_000), Input::Campaign)?;
 //! while node.poll_output().is_some() {}
 //!
-//! let piece = tape.read_since(Instant::ZERO);
-//! let mut replayed = piece.node().expect("the first piece begins with the node's state")?;
-//! for (now, step) in piece.steps()? {
+//! let chunk = tape.read_since(Instant::ZERO);
+//! let mut replayed = chunk.node().expect("the first chunk begins with the node's state")?;
+//! for (now, step) in chunk.steps()? {
 //!     step.play(&mut replayed, now);
 //! }
 //! assert_eq!((replayed.term(), replayed.role()), (node.term(), node.role()));
@@ -39,7 +39,7 @@ mod tape;
 #[allow(missing_docs, reason = "the names of the other fields say it all")]
 pub mod trace;
 
-pub use chunk::{Piece, Place};
+pub use chunk::{Chunk, Place};
 pub use error::TapeError;
 pub use feed::{Contact, Feed, FeedRequest, WatchedNode};
 pub use incident::{Incident, Missing};
@@ -47,3 +47,7 @@ pub use recorded::RecordedNode;
 pub use step::Step;
 pub use tape::{Life, Tape};
 pub use trace::Trace;
+
+/// The former name of [`Chunk`].
+#[deprecated(note = "renamed to `Chunk`")]
+pub type Piece = Chunk;

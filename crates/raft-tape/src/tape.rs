@@ -1,7 +1,7 @@
 //! A tape in memory: the recorded inputs of a node. It has several parts, each of which begins with the state
 //! of the node. When the tape is full, its oldest parts are dropped.
 
-use crate::{Piece, Place, Step, named};
+use crate::{Chunk, Place, Step, named};
 use raft::{Envelope, Instant, Micros, Node, NodeId, Ticket};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -115,7 +115,7 @@ impl Tape {
     /// Returns the next steps after `place`, at most up to the end of a part. If they have been dropped, or
     /// `place` is from another run of the node, returns the oldest part instead, with the state of the node.
     #[must_use]
-    pub fn read(&self, place: Place) -> Piece {
+    pub fn read(&self, place: Place) -> Chunk {
         let parts = self.parts();
         let known = parts
             .iter()
@@ -132,59 +132,59 @@ impl Tape {
             _ => (position, place.byte),
         };
         match parts.get(position) {
-            Some(part) => self.piece(part, byte),
-            None => Piece::empty(self.life),
+            Some(part) => self.chunk(part, byte),
+            None => Chunk::empty(self.life),
         }
     }
 
     /// Returns the latest part that started at `since` or earlier, with the state of the node at its
     /// beginning. If all parts started later, returns the oldest one.
     #[must_use]
-    pub fn read_since(&self, since: Instant) -> Piece {
+    pub fn read_since(&self, since: Instant) -> Chunk {
         let parts = self.parts();
         let position = parts.partition_point(|part| part.at <= since).saturating_sub(1);
         self.beginning(parts, position)
     }
 
-    /// Returns `first`, which the caller has just read, and the pieces after it, up to about `bytes_max`
-    /// bytes in total. Skips empty pieces. The flag is `true` if more pieces remain.
+    /// Returns `first`, which the caller has just read, and the chunks after it, up to about `bytes_max`
+    /// bytes in total. Skips empty chunks. The flag is `true` if more chunks remain.
     #[must_use]
-    pub fn read_on(&self, first: Piece, bytes_max: usize) -> (Vec<Piece>, bool) {
-        let (mut pieces, mut bytes, mut piece) = (Vec::new(), 0, first);
+    pub fn read_on(&self, first: Chunk, bytes_max: usize) -> (Vec<Chunk>, bool) {
+        let (mut pieces, mut bytes, mut chunk) = (Vec::new(), 0, first);
         loop {
-            let place = piece.next;
-            bytes += piece.bytes();
-            if piece.bytes() > 0 {
-                pieces.push(piece);
+            let place = chunk.next;
+            bytes += chunk.bytes();
+            if chunk.bytes() > 0 {
+                pieces.push(chunk);
             }
-            piece = self.read(place);
+            chunk = self.read(place);
             // The last part may get new steps faster than a slow reader takes them, so it is read only once.
-            if (piece.next.run, piece.next.part) == (place.run, place.part) {
+            if (chunk.next.run, chunk.next.part) == (place.run, place.part) {
                 return (pieces, false);
             }
-            if bytes + piece.bytes() > bytes_max && !pieces.is_empty() {
+            if bytes + chunk.bytes() > bytes_max && !pieces.is_empty() {
                 return (pieces, true);
             }
         }
     }
 
-    fn beginning(&self, parts: MutexGuard<'_, VecDeque<Part>>, position: usize) -> Piece {
+    fn beginning(&self, parts: MutexGuard<'_, VecDeque<Part>>, position: usize) -> Chunk {
         let Some(part) = parts.get(position) else {
-            return Piece::empty(self.life);
+            return Chunk::empty(self.life);
         };
-        let (node, piece) = (part.node.clone(), self.piece(part, 0));
+        let (node, chunk) = (part.node.clone(), self.chunk(part, 0));
         // Release the lock before encoding the state: this can take long, and the node needs the lock to
         // record its steps.
         drop(parts);
-        Piece {
+        Chunk {
             state: Some(named::encode(&node)),
-            ..piece
+            ..chunk
         }
     }
 
-    fn piece(&self, part: &Part, byte: u64) -> Piece {
+    fn chunk(&self, part: &Part, byte: u64) -> Chunk {
         let from = usize::try_from(byte).unwrap_or(usize::MAX);
-        Piece {
+        Chunk {
             life: self.life,
             state: None,
             since: part.at,

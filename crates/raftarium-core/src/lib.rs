@@ -236,7 +236,7 @@ pub use message::{AppendReply, Envelope, Message, MessageKind};
 pub use node::Node;
 pub use role::Role;
 pub use snapshot::Snapshot;
-pub use status::{PeerPace, PeerStatus, Status, Timer};
+pub use status::{PeerStatus, ProgressState, Status, Timer};
 #[cfg(feature = "mutants")]
 pub use testing::{Rule, RuleSet};
 pub use testing::{Rules, Violation};
@@ -245,6 +245,10 @@ pub use time::{Instant, Micros};
 /// The former name of [`Causes`].
 #[deprecated(note = "renamed to `Causes`")]
 pub type Due = Causes;
+
+/// The former name of [`ProgressState`]. A re-export, because variants cannot be imported through a type alias.
+#[doc(hidden)]
+pub use status::ProgressState as PeerPace;
 
 /// The former name of the module [`random`].
 #[deprecated(note = "renamed to `random`")]

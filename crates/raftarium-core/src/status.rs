@@ -162,11 +162,11 @@ pub struct PeerStatus {
     /// The next entry to send (figure 2: nextIndex).
     pub next: Index,
     /// How the leader sends entries to this member.
-    pub pace: PeerPace,
+    pub pace: ProgressState,
     /// The number of unanswered appends or snapshots.
     pub inflight: u32,
     /// The total size of the entries in unanswered appends, in bytes. Always 0 unless `pace` is
-    /// [`PeerPace::Stream`].
+    /// [`ProgressState::Stream`].
     pub inflight_bytes: u64,
     /// When the member's last message of this term arrived. Before the first one: when the node became
     /// leader, or added the member.
@@ -177,7 +177,7 @@ pub struct PeerStatus {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
-pub enum PeerPace {
+pub enum ProgressState {
     /// Sends one append at a time, to find the last matching entry.
     Probe,
     /// Sends entries without waiting for answers.
@@ -193,6 +193,6 @@ impl PeerStatus {
     /// Returns `true` if entries are sent without waiting for answers.
     #[must_use]
     pub const fn is_streaming(&self) -> bool {
-        matches!(self.pace, PeerPace::Stream)
+        matches!(self.pace, ProgressState::Stream)
     }
 }

@@ -10,7 +10,7 @@ use raft_node::storage::Memory;
 use raft_node::transport::Local;
 use raft_node::{Node, NodeId, Options};
 use raft_sim::{Cluster, Tapes, story};
-use raft_tape::{Incident, Piece, Place};
+use raft_tape::{Chunk, Incident, Place};
 use serde_json::json;
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -67,8 +67,8 @@ fn saved_incident_of_a_healthy_cluster_passes_and_has_no_client_data() {
     let incident = Incident::decode(&fs::read(folder.path.join("monday.incident")).unwrap()).unwrap();
     let has = |bytes: &[u8]| bytes.windows(12).any(|part| part == b"confidential");
     let feed = page.feed(&[]);
-    assert!(feed.nodes[0].pieces.iter().any(|piece| has(&piece.encode())));
-    assert!(!incident.pieces.iter().any(|piece| has(&piece.encode())));
+    assert!(feed.nodes[0].pieces.iter().any(|chunk| has(&chunk.encode())));
+    assert!(!incident.pieces.iter().any(|chunk| has(&chunk.encode())));
     let checked = folder.run("incident check monday.incident");
     let out = text(&checked.stdout);
     assert_eq!(checked.status.code(), Some(0), "{out}{}", text(&checked.stderr));
@@ -141,7 +141,7 @@ fn incident_without(rule: &str) -> Incident {
         core: raft::VERSION,
         saved: u64::try_from(now.as_micros()).unwrap(),
         pieces: pieces
-            .map(|piece| Piece::without_commands(&piece).unwrap())
+            .map(|chunk| Chunk::without_commands(&chunk).unwrap())
             .collect(),
         missing: Vec::new(),
     }

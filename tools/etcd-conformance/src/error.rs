@@ -17,7 +17,7 @@ pub enum ConformanceError {
         /// Line number of the first byte that is not valid UTF-8, counted from 1.
         line: usize,
     },
-    /// The folder contains no test data.
+    /// The directory contains no test data.
     Empty {
         path: PathBuf,
     },

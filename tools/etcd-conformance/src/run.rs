@@ -9,10 +9,10 @@ use crate::script::Script;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Replays all test data in `path`: one file, or all `.txt` files in a folder and its subfolders.
+/// Replays all test data in `path`: one file, or all `.txt` files in a directory and its subfolders.
 ///
 /// # Errors
-/// The path cannot be read, or the folder contains no test data. Errors in a single file are in the report of
+/// The path cannot be read, or the directory contains no test data. Errors in a single file are in the report of
 /// that file.
 pub fn run(path: &Path) -> Result<Report, ConformanceError> {
     fs::metadata(path).map_err(ConformanceError::read(path))?;

@@ -1,10 +1,10 @@
 //! Replays the tests of etcd's raft. They must be in `../shared/peers/etcd-raft` next to the checkout, or in
-//! the folder whose path is in the environment variable RAFTARIUM_PEERS.
+//! the directory whose path is in the environment variable RAFTARIUM_PEERS.
 
 use std::io::Write;
 use std::path::PathBuf;
 
-/// Returns the folder with the tests. If it does not exist, prints that the test is skipped.
+/// Returns the directory with the tests. If it does not exist, prints that the test is skipped.
 fn data() -> Option<PathBuf> {
     let beside = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../../shared/peers/etcd-raft");
     let path = std::env::var_os("RAFTARIUM_PEERS").map_or(beside, PathBuf::from);

@@ -1,11 +1,11 @@
-//! Tests that wrong expectations, invalid files and missing folders are errors.
+//! Tests that wrong expectations, invalid files and missing directories are errors.
 
 use etcd_conformance::{ConformanceError, SyntaxError};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-fn folder(name: &str) -> PathBuf {
+fn directory(name: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = fs::remove_dir_all(&path);
     fs::create_dir_all(path.join("quorum/testdata")).unwrap();
@@ -23,7 +23,7 @@ fn status(path: &Path) -> (bool, String) {
 
 #[test]
 fn wrong_expectation_is_reported_with_the_actual_result() {
-    let path = folder("wrong");
+    let path = directory("wrong");
     let file = path.join("quorum/testdata/any_name.txt");
     fs::write(&file, "vote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteWon\n").unwrap();
     assert!(status(&path).0);
@@ -39,7 +39,7 @@ fn wrong_expectation_is_reported_with_the_actual_result() {
 
 #[test]
 fn invalid_file_is_reported_and_the_others_are_replayed() {
-    let path = folder("garbled");
+    let path = directory("garbled");
     fs::write(path.join("a.txt"), "# fine\nvote\n").unwrap();
     fs::write(path.join("b.txt"), b"vote\n----\nVoteWon\n\n\xff\xfe\n").unwrap();
     fs::write(path.join("c.txt"), "vote\n----\nVoteWon\n").unwrap();
@@ -70,7 +70,7 @@ fn script_with_an_unknown_command_fails() {
 
 #[test]
 fn folder_without_test_data_is_an_error() {
-    let path = folder("empty");
+    let path = directory("empty");
     assert!(matches!(
         etcd_conformance::run(&path),
         Err(ConformanceError::Empty { .. })

@@ -44,19 +44,19 @@ struct Result {
     pipelined_read_rate: f64,
 }
 
-pub(crate) fn run(raftarium: &Path, folder: &Path, rounds: usize) -> std::result::Result<(), Error> {
+pub(crate) fn run(raftarium: &Path, directory: &Path, rounds: usize) -> std::result::Result<(), Error> {
     let programs = SYSTEMS.map(|kind| (kind, raftarium));
-    print(&measure(&programs, folder, rounds)?);
+    print(&measure(&programs, directory, rounds)?);
     Ok(())
 }
 
 /// Compares several builds of our nodes.
-pub(crate) fn builds(folder: &Path, rounds: usize, programs: &[&str]) -> std::result::Result<(), Error> {
+pub(crate) fn builds(directory: &Path, rounds: usize, programs: &[&str]) -> std::result::Result<(), Error> {
     let nodes: Vec<_> = programs
         .iter()
         .map(|program| (Kind::Raftarium, Path::new(*program)))
         .collect();
-    let results = measure(&nodes, folder, rounds)?;
+    let results = measure(&nodes, directory, rounds)?;
     println!(
         "| build | 1 client, median | waits for a write | {CLIENTS} clients | processor time for a write |"
     );
@@ -77,7 +77,7 @@ pub(crate) fn builds(folder: &Path, rounds: usize, programs: &[&str]) -> std::re
 /// Starts all systems, and measures each of them in every round. Returns the results of each round.
 fn measure(
     systems: &[(Kind, &Path)],
-    folder: &Path,
+    directory: &Path,
     rounds: usize,
 ) -> std::result::Result<Vec<Vec<Result>>, Error> {
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -86,7 +86,7 @@ fn measure(
     runtime.block_on(async {
         let mut running = Vec::new();
         for (kind, raftarium) in systems {
-            let system = System::start(*kind, raftarium, folder).await?;
+            let system = System::start(*kind, raftarium, directory).await?;
             load(&system, 1, WARM_UP).await?;
             if !is_floor(*kind) {
                 let every_key = Workload {

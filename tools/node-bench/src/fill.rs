@@ -15,12 +15,12 @@ const PARTS: u64 = 10;
 /// Time limit for each of the [`PARTS`] parts of the run.
 const LIMIT: Duration = Duration::from_secs(600);
 
-pub(crate) fn run(raftarium: &Path, folder: &Path, writes: u64) -> Result<(), Error> {
+pub(crate) fn run(raftarium: &Path, directory: &Path, writes: u64) -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
     runtime.block_on(async {
-        let mut system = System::start(Kind::Raftarium, raftarium, folder).await?;
+        let mut system = System::start(Kind::Raftarium, raftarium, directory).await?;
         println!("| writes | per second | memory of the largest node | disk of the largest node |\n|---:|---:|---:|---:|");
         let mut done = 0;
         for _ in 0..PARTS {
@@ -44,10 +44,10 @@ fn memory(system: &System) -> u64 {
     all.max().unwrap_or(0) >> 10
 }
 
-/// Returns the size of the largest data folder, in MiB.
+/// Returns the size of the largest data directory, in MiB.
 fn disk(system: &System) -> Result<u64, Error> {
     let mut largest = 0;
-    for node in fs::read_dir(system.folder.path())? {
+    for node in fs::read_dir(system.directory.path())? {
         let node = node?.path();
         if node.is_dir() {
             let files = fs::read_dir(node)?.filter_map(|file| file.ok()?.metadata().ok());

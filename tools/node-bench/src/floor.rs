@@ -17,18 +17,18 @@ const FOLLOWERS: usize = 2;
 const OK: &[u8] = b"+OK\r\n";
 
 /// Starts a server that writes each request to a file, syncs it, and answers.
-pub(crate) fn start(folder: &Path) -> Result<SocketAddr, Error> {
-    let mut file = Synced::create(&folder.join("floor"))?;
+pub(crate) fn start(directory: &Path) -> Result<SocketAddr, Error> {
+    let mut file = Synced::create(&directory.join("floor"))?;
     serve(move |request| file.write(request))
 }
 
 /// Starts a server that also sends each request to two others. It answers when it and at least one of them have
 /// synced the request. This is the least work that copies a write to a majority, without elections or retries.
-pub(crate) fn start_replicated(folder: &Path) -> Result<SocketAddr, Error> {
+pub(crate) fn start_replicated(directory: &Path) -> Result<SocketAddr, Error> {
     let (sender, answers) = channel();
     let mut followers = Vec::new();
     for follower in 0..FOLLOWERS {
-        let mut file = Synced::create(&folder.join(format!("follower-{follower}")))?;
+        let mut file = Synced::create(&directory.join(format!("follower-{follower}")))?;
         let stream = TcpStream::connect(serve(move |request| file.write(request))?)?;
         stream.set_nodelay(true)?;
         let (mut incoming, sender) = (stream.try_clone()?, sender.clone());
@@ -38,7 +38,7 @@ pub(crate) fn start_replicated(folder: &Path) -> Result<SocketAddr, Error> {
         });
         followers.push(stream);
     }
-    let mut file = Synced::create(&folder.join("leader"))?;
+    let mut file = Synced::create(&directory.join("leader"))?;
     let (mut requests, mut answered) = (0_u64, [0; FOLLOWERS]);
     serve(move |request| {
         for follower in &mut followers {

@@ -20,14 +20,14 @@ use std::time::Instant;
 const ROUNDS: usize = 5;
 const SYNCS: u64 = 1_000;
 
-pub(crate) fn run(folder: &Path) -> Result<(), Error> {
+pub(crate) fn run(directory: &Path) -> Result<(), Error> {
     println!("| entries in a sync | raftarium, median | raft-log, median | ratio |\n|---:|---:|---:|---:|");
     for entries in [1, 100] {
         let mut rounds = Vec::new();
         for _ in 0..ROUNDS {
-            let folder = tempfile::tempdir_in(folder)?;
-            let ours = Segments::open(&folder.path().join("ours"), NodeId(1), ClusterId(1))?;
-            let theirs = Peer::open(&folder.path().join("theirs"))?;
+            let directory = tempfile::tempdir_in(directory)?;
+            let ours = Segments::open(&directory.path().join("ours"), NodeId(1), ClusterId(1))?;
+            let theirs = Peer::open(&directory.path().join("theirs"))?;
             ours.recover()?;
             rounds.push((measure(&ours, entries)?, measure(&theirs, entries)?));
         }
@@ -89,9 +89,9 @@ impl Types for Kinds {
 }
 
 impl Peer {
-    fn open(folder: &Path) -> Result<Self, Error> {
-        std::fs::create_dir_all(folder)?;
-        let log = RaftLog::open(Arc::new(Config::new(folder.display())))?;
+    fn open(directory: &Path) -> Result<Self, Error> {
+        std::fs::create_dir_all(directory)?;
+        let log = RaftLog::open(Arc::new(Config::new(directory.display())))?;
         Ok(Self(Mutex::new(log)))
     }
 }

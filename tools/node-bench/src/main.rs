@@ -42,18 +42,18 @@ fn main() -> ExitCode {
 fn run(arguments: &[&str]) -> Result<(), Error> {
     match arguments {
         ["child", program, arguments @ ..] => child::become_program(program, arguments),
-        ["compare", raftarium, folder] => compare::run(Path::new(raftarium), Path::new(folder), ROUNDS),
-        ["compare", raftarium, folder, "--rounds", rounds] => {
-            compare::run(Path::new(raftarium), Path::new(folder), rounds.parse()?)
+        ["compare", raftarium, directory] => compare::run(Path::new(raftarium), Path::new(directory), ROUNDS),
+        ["compare", raftarium, directory, "--rounds", rounds] => {
+            compare::run(Path::new(raftarium), Path::new(directory), rounds.parse()?)
         }
-        ["builds", folder, rounds, programs @ ..] => {
-            compare::builds(Path::new(folder), rounds.parse()?, programs)
+        ["builds", directory, rounds, programs @ ..] => {
+            compare::builds(Path::new(directory), rounds.parse()?, programs)
         }
-        ["fill", raftarium, folder, writes] => {
-            fill::run(Path::new(raftarium), Path::new(folder), writes.parse()?)
+        ["fill", raftarium, directory, writes] => {
+            fill::run(Path::new(raftarium), Path::new(directory), writes.parse()?)
         }
-        ["memory", raftarium, folder] => memory::run(Path::new(raftarium), Path::new(folder)),
-        ["log", folder] => log_alone::run(Path::new(folder)),
+        ["memory", raftarium, directory] => memory::run(Path::new(raftarium), Path::new(directory)),
+        ["log", directory] => log_alone::run(Path::new(directory)),
         _ => Err("usage: node-bench compare RAFTARIUM FOLDER [--rounds N] | builds FOLDER ROUNDS RAFTARIUM... | fill RAFTARIUM FOLDER WRITES | memory RAFTARIUM FOLDER | log FOLDER".into()),
     }
 }

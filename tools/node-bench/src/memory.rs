@@ -12,7 +12,7 @@ const KEYS: u64 = 1_000_000;
 /// Time for the followers to catch up, and for the allocator to return memory.
 const SETTLE: Duration = Duration::from_secs(3);
 
-pub(crate) fn run(raftarium: &Path, folder: &Path) -> Result<(), Error> {
+pub(crate) fn run(raftarium: &Path, directory: &Path) -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -27,7 +27,7 @@ pub(crate) fn run(raftarium: &Path, folder: &Path) -> Result<(), Error> {
     ];
     runtime.block_on(async {
         for (name, kind) in systems {
-            let mut system = System::start(kind, raftarium, folder).await?;
+            let mut system = System::start(kind, raftarium, directory).await?;
             let every_key = Workload {
                 reads: false,
                 keys: KEYS,

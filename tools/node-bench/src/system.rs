@@ -1,4 +1,4 @@
-//! Starts the measured systems with an empty folder each, and connects clients to them.
+//! Starts the measured systems with an empty directory each, and connects clients to them.
 
 use crate::child::Running;
 use crate::client::{Client, ask};
@@ -38,14 +38,14 @@ pub(crate) struct System {
     /// The addresses to which clients connect.
     addresses: Vec<SocketAddr>,
     pub(crate) processes: Vec<Running>,
-    pub(crate) folder: TempDir,
+    pub(crate) directory: TempDir,
     raftarium: PathBuf,
 }
 
 impl System {
     /// Starts a system, and waits until it accepts writes.
     pub(crate) async fn start(kind: Kind, raftarium: &Path, parent: &Path) -> Result<Self, Error> {
-        let folder = tempfile::tempdir_in(parent)?;
+        let directory = tempfile::tempdir_in(parent)?;
         let count = if matches!(kind, Kind::Etcd | Kind::Raftarium | Kind::RaftariumWithoutTape) {
             NODES
         } else {
@@ -55,13 +55,13 @@ impl System {
             kind,
             addresses: free_addresses(count)?,
             processes: Vec::new(),
-            folder,
+            directory,
             raftarium: raftarium.to_owned(),
         };
         match kind {
-            Kind::Floor => system.addresses = vec![floor::start(system.folder.path())?],
+            Kind::Floor => system.addresses = vec![floor::start(system.directory.path())?],
             Kind::ReplicatedFloor => {
-                system.addresses = vec![floor::start_replicated(system.folder.path())?];
+                system.addresses = vec![floor::start_replicated(system.directory.path())?];
             }
             Kind::Redis => system.start_redis()?,
             Kind::Etcd => system.start_etcd()?,
@@ -76,7 +76,7 @@ impl System {
 
     fn start_redis(&mut self) -> Result<(), Error> {
         let port = self.addresses[0].port();
-        let data = self.folder.path().display();
+        let data = self.directory.path().display();
         let arguments = format!(
             "--bind 127.0.0.1 --port {port} --dir {data} --appendonly yes --appendfsync always --save"
         );
@@ -97,7 +97,7 @@ impl System {
                 "--name n{node} --data-dir {}/n{node} --initial-cluster {} --listen-peer-urls http://{peer} \
                  --initial-advertise-peer-urls http://{peer} --listen-client-urls http://{address} \
                  --advertise-client-urls http://{address} --log-level error --logger zap",
-                self.folder.path().display(),
+                self.directory.path().display(),
                 members.join(","),
             );
             let arguments: Vec<_> = arguments.split_whitespace().map(str::to_owned).collect();
@@ -120,7 +120,7 @@ impl System {
                 node + 1
             )?;
         }
-        Ok(fs::write(self.folder.path().join("cluster.toml"), text)?)
+        Ok(fs::write(self.directory.path().join("cluster.toml"), text)?)
     }
 
     /// Kills all servers, and waits until they accept writes again. The system still writes its buffers to the disk.
@@ -134,9 +134,9 @@ impl System {
         self.wait_until_ready().await
     }
 
-    /// Starts our nodes. If their data folders already exist, the nodes continue with this data.
+    /// Starts our nodes. If their data directories already exist, the nodes continue with this data.
     fn start_nodes(&mut self) -> Result<(), Error> {
-        let cluster = self.folder.path().join("cluster.toml").display().to_string();
+        let cluster = self.directory.path().join("cluster.toml").display().to_string();
         for node in 1..=NODES {
             let arguments = ["node", "--cluster", &cluster, "--node", &node.to_string()].map(str::to_owned);
             self.run(&self.raftarium.clone(), &arguments)?;
@@ -145,7 +145,7 @@ impl System {
     }
 
     fn run(&mut self, program: &Path, arguments: &[String]) -> Result<(), Error> {
-        let log = self.folder.path().join("output");
+        let log = self.directory.path().join("output");
         self.processes.push(Running::start(program, arguments, &log)?);
         Ok(())
     }
@@ -161,7 +161,7 @@ impl System {
                 Err(_) => "no answer".to_owned(),
             };
             if started.elapsed() > STARTS {
-                let output = fs::read_to_string(self.folder.path().join("output")).unwrap_or_default();
+                let output = fs::read_to_string(self.directory.path().join("output")).unwrap_or_default();
                 return Err(format!("{:?} does not accept writes: {error}\n{output}", self.kind).into());
             }
             sleep(Duration::from_millis(20)).await;

@@ -40,7 +40,7 @@ pub(crate) struct Options<'a> {
     pub(crate) map: Option<&'a Path>,
 }
 
-/// Writes the page into the folder `to`, using Trunk's output in `from`.
+/// Writes the page into the directory `to`, using Trunk's output in `from`.
 pub(crate) fn assemble(from: &Path, to: &Path, options: &Options) -> Result<()> {
     if to.exists() {
         fs::remove_dir_all(to).with_context(|| format!("cannot remove the old page in {}", to.display()))?;
@@ -91,13 +91,13 @@ pub(crate) fn in_place(to: &Path, options: &Options) -> Result<()> {
 }
 
 /// Writes boot.js and the files that it loads later.
-fn boot_script(folder: &Path, page: &Program, later: &[File], offline: bool) -> Result<File> {
-    let mut finder = Program::find(folder, FINDER)?;
+fn boot_script(directory: &Path, page: &Program, later: &[File], offline: bool) -> Result<File> {
+    let mut finder = Program::find(directory, FINDER)?;
     finder.name_by_digest()?;
     // Browsers may cache these files forever, so each new version needs a new name.
     let named = |name: &str, ending: &str, text: &str| {
         let name = format!("{name}-{}.{ending}", short_name(text.as_bytes()));
-        File::write(folder, &name, text)
+        File::write(directory, &name, text)
     };
     let worker = without_comments(WORKER).replace("@GLUE@", &finder.glue.address());
     let worker = named("worker", "js", &worker)?;
@@ -156,10 +156,10 @@ mod tests {
     use super::*;
     use crate::files::source;
 
-    /// Creates a folder with Trunk's output for an empty program.
+    /// Creates a directory with Trunk's output for an empty program.
     fn trunk_output(name: &str) -> (std::path::PathBuf, std::path::PathBuf) {
-        let folder = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
-        let (from, to) = (folder.join("from"), folder.join("to"));
+        let directory = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
+        let (from, to) = (directory.join("from"), directory.join("to"));
         fs::create_dir_all(&from).unwrap();
         for program in [PAGE, FINDER] {
             write(&from.join(format!("{program}_bg.wasm")), "").unwrap();

@@ -24,10 +24,10 @@ pub(crate) fn write(path: &Path, bytes: impl AsRef<[u8]>) -> Result<()> {
     fs::write(path, bytes).with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// Returns the entries of a folder, sorted by name.
-pub(crate) fn list(folder: &Path) -> Result<Vec<PathBuf>> {
+/// Returns the entries of a directory, sorted by name.
+pub(crate) fn list(directory: &Path) -> Result<Vec<PathBuf>> {
     let entries =
-        fs::read_dir(folder).with_context(|| format!("cannot read the folder {}", folder.display()))?;
+        fs::read_dir(directory).with_context(|| format!("cannot read the folder {}", directory.display()))?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     paths.sort();
     Ok(paths)

@@ -70,8 +70,8 @@ fn run(words: &[String]) -> Result<()> {
             assemble::assemble(Path::new(from), Path::new(to), &options)
         }
         ["mark", from, program] if flags.is_empty() => split::mark(Path::new(from), Path::new(program)),
-        ["publish", folder] if flags.is_empty() => publish::publish(Path::new(folder)),
-        ["sizes", folder] if flags.is_empty() => sizes::check(Path::new(folder)),
+        ["publish", directory] if flags.is_empty() => publish::publish(Path::new(directory)),
+        ["sizes", directory] if flags.is_empty() => sizes::check(Path::new(directory)),
         _ => bail!("these arguments are invalid\n{USAGE}"),
     }
 }

@@ -13,22 +13,22 @@ pub(crate) const NAME: &str = "offline.js";
 const KEEP: &str = include_str!("offline.js");
 const REMOVE: &str = include_str!("online.js");
 
-/// Writes the service worker for the finished page in `folder`. If `keeps` is false, the worker deletes the
+/// Writes the service worker for the finished page in `directory`. If `keeps` is false, the worker deletes the
 /// page that an earlier visit has stored, because browsers would continue to show that old page.
-pub(crate) fn write_worker(folder: &Path, keeps: bool) -> Result<()> {
+pub(crate) fn write_worker(directory: &Path, keeps: bool) -> Result<()> {
     let script = if keeps {
-        keeping(folder)?
+        keeping(directory)?
     } else {
         without_comments(REMOVE)
     };
-    write(&folder.join(NAME), script)
+    write(&directory.join(NAME), script)
 }
 
-/// Returns the service worker that stores all files in `folder`. It stores index.html under the address of
-/// the folder.
-fn keeping(folder: &Path) -> Result<String> {
+/// Returns the service worker that stores all files in `directory`. It stores index.html under the address of
+/// the directory.
+fn keeping(directory: &Path) -> Result<String> {
     let mut files = String::from("{");
-    for file in list(folder)? {
+    for file in list(directory)? {
         let name = match name_of(&file).as_str() {
             NAME | PREVIEW => continue,
             "index.html" => String::new(),

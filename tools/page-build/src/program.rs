@@ -20,8 +20,8 @@ pub(crate) struct File {
 }
 
 impl File {
-    pub(crate) fn write(folder: &Path, name: &str, bytes: impl Into<Vec<u8>>) -> Result<Self> {
-        let (path, bytes) = (folder.join(name), bytes.into());
+    pub(crate) fn write(directory: &Path, name: &str, bytes: impl Into<Vec<u8>>) -> Result<Self> {
+        let (path, bytes) = (directory.join(name), bytes.into());
         write(&path, &bytes)?;
         Ok(Self { path, bytes })
     }
@@ -54,14 +54,14 @@ pub(crate) struct Program {
 }
 
 impl Program {
-    pub(crate) fn find(folder: &Path, name: &'static str) -> Result<Self> {
+    pub(crate) fn find(directory: &Path, name: &'static str) -> Result<Self> {
         let ending = "_bg.wasm";
-        let mut found = list(folder)?;
+        let mut found = list(directory)?;
         found.retain(|path| name_of(path).starts_with(name) && name_of(path).ends_with(ending));
         let [wasm] = &found[..] else {
             bail!(
                 "{} must contain one file {name}*{ending}, but has {}. `<link data-trunk rel=\"rust\">` in index.html says what Trunk builds",
-                folder.display(),
+                directory.display(),
                 found.len()
             );
         };

@@ -1,4 +1,4 @@
-//! Adds the release notes and checksums to the published folder.
+//! Adds the release notes and checksums to the published directory.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -10,18 +10,18 @@ use crate::files::{list, read, read_text, source, write};
 
 const CHECKSUMS: &str = "SHA256SUMS";
 
-/// Writes `changes.html` and `SHA256SUMS` into `folder`.
-pub(crate) fn publish(folder: &Path) -> Result<()> {
+/// Writes `changes.html` and `SHA256SUMS` into `directory`.
+pub(crate) fn publish(directory: &Path) -> Result<()> {
     let changes = changes(&read_text(&source("CHANGELOG.md"))?);
-    write(&folder.join("changes.html"), changes)?;
+    write(&directory.join("changes.html"), changes)?;
     let mut sums = String::new();
-    checksums(folder, "", &mut sums)?;
-    write(&folder.join(CHECKSUMS), sums)
+    checksums(directory, "", &mut sums)?;
+    write(&directory.join(CHECKSUMS), sums)
 }
 
-/// Adds a line for each file below `folder`, in the format of `sha256sum`.
-fn checksums(folder: &Path, within: &str, sums: &mut String) -> Result<()> {
-    for path in list(folder)? {
+/// Adds a line for each file below `directory`, in the format of `sha256sum`.
+fn checksums(directory: &Path, within: &str, sums: &mut String) -> Result<()> {
+    for path in list(directory)? {
         let name = format!("{within}{}", crate::files::name_of(&path));
         if path.is_dir() {
             checksums(&path, &format!("{name}/"), sums)?;
@@ -84,12 +84,12 @@ mod tests {
 
     #[test]
     fn checksums_include_files_in_subfolders() {
-        let folder = std::env::temp_dir().join(format!("publish-{}", std::process::id()));
-        std::fs::create_dir_all(folder.join("inner")).unwrap();
-        std::fs::write(folder.join("inner/abc"), "abc").unwrap();
+        let directory = std::env::temp_dir().join(format!("publish-{}", std::process::id()));
+        std::fs::create_dir_all(directory.join("inner")).unwrap();
+        std::fs::write(directory.join("inner/abc"), "abc").unwrap();
         let mut sums = String::new();
-        checksums(&folder, "", &mut sums).unwrap();
-        std::fs::remove_dir_all(&folder).unwrap();
+        checksums(&directory, "", &mut sums).unwrap();
+        std::fs::remove_dir_all(&directory).unwrap();
         let expected = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  inner/abc\n";
         assert_eq!(sums, expected);
     }

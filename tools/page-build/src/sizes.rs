@@ -38,9 +38,9 @@ for (const file of process.argv.slice(1)) {
   console.log(zlib.gzipSync(bytes, { level: 9 }).length, brotli.length);
 }"#;
 
-/// Prints the sizes of the files in `folder`, and fails if they exceed the limits.
-pub(crate) fn check(folder: &Path) -> Result<()> {
-    let sizes = measure(folder)?;
+/// Prints the sizes of the files in `directory`, and fails if they exceed the limits.
+pub(crate) fn check(directory: &Path) -> Result<()> {
+    let sizes = measure(directory)?;
     println!("{}", table(&sizes));
     let sum = |load: Load| load.of(&sizes).map(|size| size.brotli).sum::<u64>();
     let first = sum(Load::First);
@@ -130,8 +130,8 @@ impl Load {
     }
 }
 
-fn measure(folder: &Path) -> Result<Vec<Size>> {
-    let mut files = list(folder)?;
+fn measure(directory: &Path) -> Result<Vec<Size>> {
+    let mut files = list(directory)?;
     files.retain(|file| file.is_file() && name_of(file) != PREVIEW);
     let output = Command::new("node")
         .args(["-e", MEASURE, "--"])

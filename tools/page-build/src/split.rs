@@ -16,7 +16,7 @@ use crate::program::{PAGE, Program};
 /// decides which function belongs to which part.
 pub(crate) const LATER: [&str; 2] = ["watch", "rest"];
 
-/// Writes a version of the page's program that records which functions are called. `from` is the folder with
+/// Writes a version of the page's program that records which functions are called. `from` is the directory with
 /// Trunk's output.
 pub(crate) fn mark(from: &Path, program: &Path) -> Result<()> {
     let page = Program::find(from, PAGE)?;

@@ -10,9 +10,9 @@ use crate::digest::short_name;
 use crate::files::read_text;
 use crate::program::File;
 
-/// Joins the stylesheets that `html` links into one file in `folder`, in the same order. Returns the new
+/// Joins the stylesheets that `html` links into one file in `directory`, in the same order. Returns the new
 /// `html`.
-pub(crate) fn join(folder: &Path, html: &str) -> Result<String> {
+pub(crate) fn join(directory: &Path, html: &str) -> Result<String> {
     let mut sheets = String::new();
     let mut place = None;
     let mut joined = String::new();
@@ -21,7 +21,7 @@ pub(crate) fn join(folder: &Path, html: &str) -> Result<String> {
         joined.push_str(before);
         place.get_or_insert(joined.len());
         let name = address(tag).unwrap_or_default();
-        let file = folder.join(name.trim_start_matches("./"));
+        let file = directory.join(name.trim_start_matches("./"));
         sheets.push_str(&read_text(&file)?);
         fs::remove_file(&file).with_context(|| format!("cannot remove {}", file.display()))?;
         left = after;
@@ -29,7 +29,7 @@ pub(crate) fn join(folder: &Path, html: &str) -> Result<String> {
     joined.push_str(left);
     ensure!(place.is_some(), "index.html links no stylesheet");
     let name = format!("style-{}.css", short_name(sheets.as_bytes()));
-    let file = File::write(folder, &name, sheets)?;
+    let file = File::write(directory, &name, sheets)?;
     let link = format!(
         "<link rel=\"stylesheet\" href=\"{}\" integrity=\"{}\">",
         file.address(),
@@ -67,28 +67,28 @@ mod tests {
 
     #[test]
     fn stylesheets_are_joined_in_the_order_of_their_links() {
-        let folder = std::env::temp_dir().join(format!("raftarium-styles-{}", std::process::id()));
-        fs::create_dir_all(&folder).unwrap();
-        fs::write(folder.join("a.css"), "p{order:1}").unwrap();
-        fs::write(folder.join("b.css"), "p{order:2}").unwrap();
+        let directory = std::env::temp_dir().join(format!("raftarium-styles-{}", std::process::id()));
+        fs::create_dir_all(&directory).unwrap();
+        fs::write(directory.join("a.css"), "p{order:1}").unwrap();
+        fs::write(directory.join("b.css"), "p{order:2}").unwrap();
         let html = "<meta charset=utf-8><link href=./a.css integrity=sha384-x rel=stylesheet><link rel=icon href=./i.svg>\
                     <link rel=\"stylesheet\" href=\"./b.css\"><main>";
-        let joined = join(&folder, html).unwrap();
-        let names: Vec<_> = fs::read_dir(&folder)
+        let joined = join(&directory, html).unwrap();
+        let names: Vec<_> = fs::read_dir(&directory)
             .unwrap()
             .flatten()
             .map(|entry| entry.file_name().into_string().unwrap())
             .collect();
         let [name] = &names[..] else { panic!("{names:?}") };
         assert_eq!(
-            fs::read_to_string(folder.join(name)).unwrap(),
+            fs::read_to_string(directory.join(name)).unwrap(),
             "p{order:1}p{order:2}"
         );
         assert!(joined.starts_with(&format!(
             "<meta charset=utf-8><link rel=\"stylesheet\" href=\"./{name}\" integrity=\"sha384-"
         )));
         assert!(joined.ends_with("\"><link rel=icon href=./i.svg><main>"));
-        assert!(join(&folder, "<main>").is_err());
-        fs::remove_dir_all(&folder).unwrap();
+        assert!(join(&directory, "<main>").is_err());
+        fs::remove_dir_all(&directory).unwrap();
     }
 }

@@ -15,7 +15,7 @@ use std::ops::Range;
 use wasm_encoder::{ConstExpr, DataSection};
 use wasmparser::Operator;
 
-use crate::Fault;
+use crate::SplitError;
 use crate::map::{Chunk, LinkMap};
 use crate::program::{MEMORY, Program, count};
 
@@ -37,7 +37,7 @@ struct Memory<'a> {
 }
 
 impl<'a> Memory<'a> {
-    fn of(program: &Program<'a>) -> Result<Self, Fault> {
+    fn of(program: &Program<'a>) -> Result<Self, SplitError> {
         let segments = program.segments()?;
         let ends = segments.iter().map(|(at, bytes)| at + count(bytes.len()));
         let start = segments.iter().map(|(at, _)| *at).min().unwrap_or_default();
@@ -80,7 +80,7 @@ impl<'a> Data<'a> {
         program: &Program<'a>,
         functions: &[Vec<u32>],
         map: &LinkMap,
-    ) -> Result<Self, Fault> {
+    ) -> Result<Self, SplitError> {
         let memory = Memory::of(program)?;
         let mut data = Self {
             parts: vec![None; memory.bytes.len()],
@@ -198,7 +198,7 @@ impl<'a> Data<'a> {
 
 /// Returns the numbers in these functions that can be addresses: constants, and the fixed offsets of memory
 /// accesses.
-fn numbers(program: &Program, functions: &[u32]) -> Result<Vec<u32>, Fault> {
+fn numbers(program: &Program, functions: &[u32]) -> Result<Vec<u32>, SplitError> {
     let mut numbers = BTreeSet::new();
     for place in functions.iter().filter_map(|function| program.place(*function)) {
         for operator in program.bodies[place].get_operators_reader()? {

@@ -2,7 +2,7 @@
 
 /// The reason why a program cannot be split or instrumented.
 #[derive(Debug, thiserror::Error)]
-pub enum Fault {
+pub enum SplitError {
     #[error("the program cannot be read: {0}")]
     Unreadable(#[from] wasmparser::BinaryReaderError),
     #[error("the program cannot be rewritten: {0}")]
@@ -17,8 +17,8 @@ pub enum Fault {
     OtherProgram { marks: usize, functions: usize },
 }
 
-impl From<wasm_encoder::reencode::Error<Fault>> for Fault {
-    fn from(error: wasm_encoder::reencode::Error<Fault>) -> Self {
+impl From<wasm_encoder::reencode::Error<SplitError>> for SplitError {
+    fn from(error: wasm_encoder::reencode::Error<SplitError>) -> Self {
         match error {
             wasm_encoder::reencode::Error::UserError(fault) => fault,
             wasm_encoder::reencode::Error::ParseError(error) => Self::Unreadable(error),

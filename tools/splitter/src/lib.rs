@@ -19,7 +19,7 @@ mod program;
 mod relink;
 mod split;
 
-pub use error::Fault;
+pub use error::SplitError;
 pub use map::LinkMap;
 pub use mark::{MARKS, mark};
 pub use split::split;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::Fault;
+use crate::SplitError;
 
 /// A constant, or many texts that the linker has joined.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,11 +26,11 @@ impl LinkMap {
     ///
     /// # Errors
     /// The text contains no constants.
-    pub fn read(text: &str) -> Result<Self, Fault> {
+    pub fn read(text: &str) -> Result<Self, SplitError> {
         let mut chunks: Vec<Chunk> = text.lines().filter_map(chunk).collect();
         chunks.sort_by_key(|chunk| (chunk.addresses.start, chunk.addresses.end));
         if chunks.is_empty() {
-            return Err(Fault::Unsupported("a linker's map without constants"));
+            return Err(SplitError::Unsupported("a linker's map without constants"));
         }
         Ok(Self { chunks })
     }

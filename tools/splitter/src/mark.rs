@@ -6,7 +6,7 @@ use wasm_encoder::{
 };
 use wasmparser::{ExportSectionReader, FunctionBody, MemorySectionReader, Parser};
 
-use crate::Fault;
+use crate::SplitError;
 use crate::program::Program;
 
 /// The name of the exported memory that records the called functions. It has one byte for each function that
@@ -22,15 +22,15 @@ struct Marker {
 }
 
 impl Reencode for Marker {
-    type Error = Fault;
+    type Error = SplitError;
 
     fn parse_memory_section(
         &mut self,
         memories: &mut MemorySection,
         section: MemorySectionReader<'_>,
-    ) -> Result<(), Error<Fault>> {
+    ) -> Result<(), Error<SplitError>> {
         if section.count() != MEMORY {
-            return Err(Error::UserError(Fault::Unsupported("more than one memory")));
+            return Err(Error::UserError(SplitError::Unsupported("more than one memory")));
         }
         utils::parse_memory_section(self, memories, section)?;
         let pages = self.functions.div_ceil(PAGE);
@@ -48,7 +48,7 @@ impl Reencode for Marker {
         &mut self,
         exports: &mut ExportSection,
         section: ExportSectionReader<'_>,
-    ) -> Result<(), Error<Fault>> {
+    ) -> Result<(), Error<SplitError>> {
         utils::parse_export_section(self, exports, section)?;
         exports.export(MARKS, ExportKind::Memory, MEMORY);
         Ok(())
@@ -58,7 +58,7 @@ impl Reencode for Marker {
         &mut self,
         code: &mut CodeSection,
         body: FunctionBody<'_>,
-    ) -> Result<(), Error<Fault>> {
+    ) -> Result<(), Error<SplitError>> {
         let mut function = self.new_function_with_parsed_locals(&body)?;
         function.instruction(&Instruction::I32Const(self.next));
         function.instruction(&Instruction::I32Const(1));
@@ -82,7 +82,7 @@ impl Reencode for Marker {
 ///
 /// # Errors
 /// The program contains something that cannot be rewritten.
-pub fn mark(bytes: &[u8]) -> Result<Vec<u8>, Fault> {
+pub fn mark(bytes: &[u8]) -> Result<Vec<u8>, SplitError> {
     let program = Program::read(bytes)?;
     let mut marker = Marker {
         functions: program.bodies.len() as u64,

@@ -8,7 +8,7 @@ use wasmparser::{
     TableSectionReader, TypeRef, TypeSectionReader,
 };
 
-use crate::Fault;
+use crate::SplitError;
 
 /// The index of the table that contains functions for indirect calls. Compilers create only one such table.
 pub(crate) const TABLE: u32 = 0;
@@ -38,7 +38,7 @@ pub(crate) struct Program<'a> {
 }
 
 impl<'a> Program<'a> {
-    pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, Fault> {
+    pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, SplitError> {
         let mut program = Self::default();
         for payload in Parser::new(0).parse_all(bytes) {
             program.take(payload?)?;
@@ -46,7 +46,7 @@ impl<'a> Program<'a> {
         Ok(program)
     }
 
-    fn take(&mut self, payload: Payload<'a>) -> Result<(), Fault> {
+    fn take(&mut self, payload: Payload<'a>) -> Result<(), SplitError> {
         match payload {
             Payload::TypeSection(section) => {
                 self.types = section
@@ -60,8 +60,8 @@ impl<'a> Program<'a> {
                     let import = import?;
                     let kind = match import.ty {
                         TypeRef::Func(kind) => kind,
-                        TypeRef::Tag(_) => return Err(Fault::Unsupported(EXCEPTIONS)),
-                        _ => return Err(Fault::Unsupported("an import that is not a function")),
+                        TypeRef::Tag(_) => return Err(SplitError::Unsupported(EXCEPTIONS)),
+                        _ => return Err(SplitError::Unsupported("an import that is not a function")),
                     };
                     self.import_types.push(kind);
                     self.imports.push(import);
@@ -72,7 +72,7 @@ impl<'a> Program<'a> {
             }
             Payload::TableSection(section) => self.tables = Some(section),
             Payload::MemorySection(section) => self.memories = Some(section),
-            Payload::TagSection(_) => return Err(Fault::Unsupported(EXCEPTIONS)),
+            Payload::TagSection(_) => return Err(SplitError::Unsupported(EXCEPTIONS)),
             Payload::GlobalSection(section) => self.globals = Some(section),
             Payload::ExportSection(section) => {
                 self.exports = section.into_iter().collect::<Result<_, _>>()?;
@@ -121,7 +121,7 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the functions that a function calls directly.
-    pub(crate) fn called_by(&self, function: u32) -> Result<BTreeSet<u32>, Fault> {
+    pub(crate) fn called_by(&self, function: u32) -> Result<BTreeSet<u32>, SplitError> {
         let mut called = BTreeSet::new();
         let Some(place) = self.place(function) else {
             return Ok(called);
@@ -135,7 +135,7 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the address and the bytes of each data segment.
-    pub(crate) fn segments(&self) -> Result<Vec<(u32, &'a [u8])>, Fault> {
+    pub(crate) fn segments(&self) -> Result<Vec<(u32, &'a [u8])>, SplitError> {
         let mut segments = Vec::new();
         for segment in self.data.clone().into_iter().flatten() {
             let segment = segment?;
@@ -144,10 +144,10 @@ impl<'a> Program<'a> {
                 offset_expr,
             } = segment.kind
             else {
-                return Err(Fault::Unsupported("data that is copied at run time"));
+                return Err(SplitError::Unsupported("data that is copied at run time"));
             };
             let Operator::I32Const { value } = offset_expr.get_operators_reader().read()? else {
-                return Err(Fault::Unsupported("data at a computed address"));
+                return Err(SplitError::Unsupported("data at a computed address"));
             };
             segments.push((value.cast_unsigned(), segment.data));
         }
@@ -155,7 +155,7 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the functions in the table, indexed by slot.
-    pub(crate) fn slots(&self) -> Result<BTreeMap<u32, u32>, Fault> {
+    pub(crate) fn slots(&self) -> Result<BTreeMap<u32, u32>, SplitError> {
         let mut slots = BTreeMap::new();
         for element in &self.elements {
             let ElementItems::Functions(functions) = &element.items else {
@@ -166,13 +166,13 @@ impl<'a> Program<'a> {
                 offset_expr,
             } = &element.kind
             else {
-                return Err(Fault::Unsupported("table slots that are filled at run time"));
+                return Err(SplitError::Unsupported("table slots that are filled at run time"));
             };
             if table_index.unwrap_or(TABLE) != TABLE {
-                return Err(Fault::Unsupported("a second table of functions"));
+                return Err(SplitError::Unsupported("a second table of functions"));
             }
             let Operator::I32Const { value } = offset_expr.get_operators_reader().read()? else {
-                return Err(Fault::Unsupported("table slots at a computed index"));
+                return Err(SplitError::Unsupported("table slots at a computed index"));
             };
             for (slot, function) in (value.cast_unsigned()..).zip(functions.clone()) {
                 slots.insert(slot, function?);

@@ -7,7 +7,7 @@ use wasm_encoder::reencode::{Error, Reencode};
 use wasm_encoder::{Function, Instruction};
 use wasmparser::{FunctionBody, Operator};
 
-use crate::Fault;
+use crate::SplitError;
 use crate::program::TABLE;
 
 /// The location of a function, as seen from a module.
@@ -30,21 +30,21 @@ pub(crate) struct Relinker<'p> {
 }
 
 impl Reencode for Relinker<'_> {
-    type Error = Fault;
+    type Error = SplitError;
 
-    fn function_index(&mut self, function: u32) -> Result<u32, Error<Fault>> {
+    fn function_index(&mut self, function: u32) -> Result<u32, Error<SplitError>> {
         let index = match self.places.get(function as usize) {
             Some(Place::Here(index)) => Some(index),
             _ => self.stubs.get(&function),
         };
-        index.copied().ok_or(Error::UserError(Fault::Unsupported(
+        index.copied().ok_or(Error::UserError(SplitError::Unsupported(
             "a reference to a function that the module does not call",
         )))
     }
 }
 
 impl Relinker<'_> {
-    pub(crate) fn body(&mut self, body: &FunctionBody<'_>) -> Result<Function, Fault> {
+    pub(crate) fn body(&mut self, body: &FunctionBody<'_>) -> Result<Function, SplitError> {
         let mut function = self.new_function_with_parsed_locals(body)?;
         for operator in body.get_operators_reader()? {
             match operator? {
@@ -54,8 +54,8 @@ impl Relinker<'_> {
                         function.instruction(&Instruction::Call(self.function_index(function_index)?));
                     }
                 },
-                Operator::RefFunc { .. } => return Err(Fault::Unsupported("a function as a value")),
-                Operator::ReturnCall { .. } => return Err(Fault::Unsupported("a tail call")),
+                Operator::RefFunc { .. } => return Err(SplitError::Unsupported("a function as a value")),
+                Operator::ReturnCall { .. } => return Err(SplitError::Unsupported("a tail call")),
                 operator => {
                     function.instruction(&self.instruction(operator)?);
                 }

@@ -11,7 +11,7 @@ use wasm_encoder::{
 };
 use wasmparser::{Export, ExternalKind, SectionLimited};
 
-use crate::Fault;
+use crate::SplitError;
 use crate::data::Data;
 use crate::map::LinkMap;
 use crate::program::{Program, TABLE, count};
@@ -48,10 +48,10 @@ struct Plan<'w, 'a> {
 ///
 /// # Errors
 /// The program contains something that cannot be split, or `parts` belongs to another program.
-pub fn split(program: &[u8], parts: &[u8], map: &LinkMap) -> Result<Vec<Vec<u8>>, Fault> {
+pub fn split(program: &[u8], parts: &[u8], map: &LinkMap) -> Result<Vec<Vec<u8>>, SplitError> {
     let program = Program::read(program)?;
     if parts.len() < program.bodies.len() {
-        return Err(Fault::OtherProgram {
+        return Err(SplitError::OtherProgram {
             marks: parts.len(),
             functions: program.bodies.len(),
         });
@@ -62,7 +62,7 @@ pub fn split(program: &[u8], parts: &[u8], map: &LinkMap) -> Result<Vec<Vec<u8>>
 }
 
 impl<'w, 'a> Plan<'w, 'a> {
-    fn new(program: &'w Program<'a>, numbers: &[u8], map: &LinkMap) -> Result<Self, Fault> {
+    fn new(program: &'w Program<'a>, numbers: &[u8], map: &LinkMap) -> Result<Self, SplitError> {
         let entry_points: BTreeSet<u32> = program.entry_points().collect();
         // Returns `None` for an imported function.
         let part_of = |function: u32| {
@@ -154,7 +154,7 @@ impl<'w, 'a> Plan<'w, 'a> {
 
     /// Returns the first part. Its functions are numbered in this order: imports, the loaders of the later parts,
     /// functions from the program, stubs.
-    fn first(&self) -> Result<Vec<u8>, Fault> {
+    fn first(&self) -> Result<Vec<u8>, SplitError> {
         let program = self.program;
         let (imports, own) = (&self.imports[0], &self.parts[0]);
         let loaders = count(imports.len());
@@ -173,7 +173,9 @@ impl<'w, 'a> Plan<'w, 'a> {
             .types
             .iter()
             .position(|kind| kind.params().is_empty() && kind.results().is_empty())
-            .ok_or(Fault::Unsupported("no function without parameters and results"))?;
+            .ok_or(SplitError::Unsupported(
+                "no function without parameters and results",
+            ))?;
         module.section(&self.types(&mut relinker)?);
         let mut section = ImportSection::new();
         for import in imports {
@@ -235,7 +237,7 @@ impl<'w, 'a> Plan<'w, 'a> {
             relinker.parse_element(&mut elements, element.clone())?;
         }
         fill(&mut elements, &self.added, |function| {
-            relinker.function_index(function).map_err(Fault::from)
+            relinker.function_index(function).map_err(SplitError::from)
         })?;
         module.section(&elements);
         let (segments, data) = self.data.section(0);
@@ -264,7 +266,7 @@ impl<'w, 'a> Plan<'w, 'a> {
 
     /// Returns a later part. Its functions are numbered in this order: imports, functions of the first part,
     /// functions from the program.
-    fn later(&self, part: usize) -> Result<Vec<u8>, Fault> {
+    fn later(&self, part: usize) -> Result<Vec<u8>, SplitError> {
         let program = self.program;
         let (imports, shared) = (&self.imports[part], &self.shared[part]);
         let numbered = imports.iter().chain(shared).chain(&self.parts[part]);
@@ -312,7 +314,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         module.section(&functions);
         let mut elements = ElementSection::new();
         fill(&mut elements, &self.slots[part], |function| {
-            relinker.function_index(function).map_err(Fault::from)
+            relinker.function_index(function).map_err(SplitError::from)
         })?;
         module.section(&elements);
         module.section(&code);
@@ -325,7 +327,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         &self,
         numbers: &[u32],
         relinker: &mut Relinker,
-    ) -> Result<(FunctionSection, CodeSection), Fault> {
+    ) -> Result<(FunctionSection, CodeSection), SplitError> {
         let (mut functions, mut code) = (FunctionSection::new(), CodeSection::new());
         for function in numbers {
             functions.function(self.program.type_of(*function));
@@ -335,7 +337,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         Ok((functions, code))
     }
 
-    fn types(&self, relinker: &mut Relinker) -> Result<TypeSection, Fault> {
+    fn types(&self, relinker: &mut Relinker) -> Result<TypeSection, SplitError> {
         let mut types = TypeSection::new();
         if let Some(section) = self.program.type_section.clone() {
             relinker.parse_type_section(&mut types, section)?;
@@ -391,20 +393,20 @@ impl<'w, 'a> Plan<'w, 'a> {
     }
 }
 
-fn table_size(program: &Program) -> Result<u32, Fault> {
+fn table_size(program: &Program) -> Result<u32, SplitError> {
     let mut tables = program.tables.clone().into_iter().flatten();
     let table = tables
         .next()
-        .ok_or(Fault::Unsupported("no table of functions"))??;
-    u32::try_from(table.ty.initial).map_err(|_| Fault::Unsupported("a table that is too large"))
+        .ok_or(SplitError::Unsupported("no table of functions"))??;
+    u32::try_from(table.ty.initial).map_err(|_| SplitError::Unsupported("a table that is too large"))
 }
 
 /// Fills the table's slots, with one element segment for each range of adjacent slots.
 fn fill(
     elements: &mut ElementSection,
     slots: &BTreeMap<u32, u32>,
-    mut index: impl FnMut(u32) -> Result<u32, Fault>,
-) -> Result<(), Fault> {
+    mut index: impl FnMut(u32) -> Result<u32, SplitError>,
+) -> Result<(), SplitError> {
     let mut run: Vec<u32> = Vec::new();
     let mut entries = slots.iter().peekable();
     while let Some((slot, function)) = entries.next() {

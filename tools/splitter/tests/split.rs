@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use splitter::{Fault, LinkMap, MARKS, mark, split};
+use splitter::{LinkMap, MARKS, SplitError, mark, split};
 use wasm_encoder::{
     CodeSection, ConstExpr, DataSection, ElementSection, Elements, EntityType, ExportKind, ExportSection,
     Function, FunctionSection, GlobalSection, GlobalType, ImportSection, Instruction, MemorySection,
@@ -321,10 +321,10 @@ fn error_for_program_with_exceptions_explains_the_fix() {
 
 #[test]
 fn invalid_program_and_mismatched_call_record_are_rejected() {
-    assert!(matches!(mark(b"no program"), Err(Fault::Unreadable(_))));
+    assert!(matches!(mark(b"no program"), Err(SplitError::Unreadable(_))));
     assert!(matches!(
         split(&program(), &[1], &map()),
-        Err(Fault::OtherProgram {
+        Err(SplitError::OtherProgram {
             marks: 1,
             functions: 6
         })

@@ -20,7 +20,7 @@ struct Args {
     /// The program `raftarium`.
     #[arg(long, value_name = "PATH")]
     program: PathBuf,
-    /// Folder for the data of the nodes. It is kept after a failure.
+    /// Directory for the data of the nodes. It is kept after a failure.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
     /// Length of the run.
@@ -111,23 +111,23 @@ fn torture(args: &Args, separate: bool) -> Result<ExitCode, String> {
     println!("seed {seed}");
     let plan = Plan {
         program: args.program.clone(),
-        folder: args.data.join(format!("seed-{seed}")),
+        directory: args.data.join(format!("seed-{seed}")),
         seed,
         length: Duration::from_secs(args.seconds),
         faults,
         transport: args.transport.clone(),
         separate,
     };
-    if plan.folder.exists() {
-        std::fs::remove_dir_all(&plan.folder)
-            .map_err(|error| format!("cannot delete {}: {error}", plan.folder.display()))?;
+    if plan.directory.exists() {
+        std::fs::remove_dir_all(&plan.directory)
+            .map_err(|error| format!("cannot delete {}: {error}", plan.directory.display()))?;
     }
     let report = run(&plan, &stop, &mut |line| println!("{line}"))?;
     print(&report);
     if let Some(failure) = &report.failure {
         println!(
             "\nFAILED with seed {seed}: {failure}\n\nThe data is in {}",
-            plan.folder.display()
+            plan.directory.display()
         );
         return Ok(ExitCode::from(1));
     }

@@ -63,7 +63,7 @@ struct Running {
 /// A cluster whose nodes can be started and killed separately. Dropping the cluster kills all of them.
 pub struct Cluster {
     program: PathBuf,
-    folder: PathBuf,
+    directory: PathBuf,
     settings: String,
     addresses: BTreeMap<u32, Address>,
     /// Number of nodes that founded the cluster. All others join later.
@@ -74,27 +74,27 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Creates a folder with the description of a cluster of `nodes` nodes. Does not start the nodes.
+    /// Creates a directory with the description of a cluster of `nodes` nodes. Does not start the nodes.
     ///
     /// # Errors
-    /// The folder cannot be used.
-    pub fn new(program: &Path, folder: &Path, nodes: u32) -> io::Result<Self> {
-        Self::with(program, folder, nodes, "", false)
+    /// The directory cannot be used.
+    pub fn new(program: &Path, directory: &Path, nodes: u32) -> io::Result<Self> {
+        Self::with(program, directory, nodes, "", false)
     }
 
     /// Like [`Cluster::new`], with additional settings for the description, one per line. If `separate` is
     /// true, each node gets its own network.
     pub(crate) fn with(
         program: &Path,
-        folder: &Path,
+        directory: &Path,
         nodes: u32,
         settings: &str,
         separate: bool,
     ) -> io::Result<Self> {
-        fs::create_dir_all(folder)?;
+        fs::create_dir_all(directory)?;
         let mut cluster = Self {
             program: program.to_owned(),
-            folder: folder.to_owned(),
+            directory: directory.to_owned(),
             settings: settings.to_owned(),
             addresses: BTreeMap::new(),
             first: nodes,
@@ -160,17 +160,17 @@ impl Cluster {
     /// Returns the path of the file that describes the cluster.
     #[must_use]
     pub fn description(&self) -> PathBuf {
-        self.folder.join("cluster.toml")
+        self.directory.join("cluster.toml")
     }
 
     /// Returns the data directory of a node.
     #[must_use]
     pub fn data(&self, node: u32) -> PathBuf {
-        self.folder.join("data").join(format!("node-{node}"))
+        self.directory.join("data").join(format!("node-{node}"))
     }
 
-    pub(crate) fn folder(&self) -> &Path {
-        &self.folder
+    pub(crate) fn directory(&self) -> &Path {
+        &self.directory
     }
 
     /// # Panics
@@ -223,7 +223,7 @@ impl Cluster {
     }
 
     fn report_path(&self, node: u32) -> PathBuf {
-        self.folder.join(format!("node-{node}.txt"))
+        self.directory.join(format!("node-{node}.txt"))
     }
 
     /// Returns what a node has printed to standard error since its last start.

@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 const SECTOR: u64 = 512;
 
 /// Returns the newest file of the log.
-pub(crate) fn log_file(folder: &Path) -> Option<PathBuf> {
-    let files = fs::read_dir(folder).ok()?.flatten().map(|file| file.path());
+pub(crate) fn log_file(directory: &Path) -> Option<PathBuf> {
+    let files = fs::read_dir(directory).ok()?.flatten().map(|file| file.path());
     let is_log = |path: &PathBuf| {
         let name = path
             .file_name()

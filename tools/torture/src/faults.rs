@@ -7,7 +7,7 @@ mod outages;
 
 use crate::cluster::LIMIT;
 use crate::links::Cut;
-use crate::rounds::Scene;
+use crate::rounds::Rounds;
 use clocks::{boot_clock, clock, faketime};
 use disks::{
     damage, failed, full_disk, kill_at_sync, old_copy, power_cut, slow_sync, sync_error, torn_tail, wipe,
@@ -23,7 +23,7 @@ pub struct Fault {
     pub name: &'static str,
     pub help: &'static str,
     pub needs: Needs,
-    pub(crate) cause: fn(&mut Scene<'_>) -> Result<bool, String>,
+    pub(crate) cause: fn(&mut Rounds<'_>) -> Result<bool, String>,
 }
 
 /// What a machine needs, so that a fault can be caused on it.
@@ -88,7 +88,7 @@ impl Needs {
     }
 }
 
-fn kill(scene: &mut Scene<'_>) -> Result<bool, String> {
+fn kill(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let mut victims = scene.members.clone();
     scene.random.shuffle(&mut victims);
     victims.truncate(scene.random.usize(1..scene.members.len()));
@@ -105,7 +105,7 @@ fn kill(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(true)
 }
 
-fn kill_all(scene: &mut Scene<'_>) -> Result<bool, String> {
+fn kill_all(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let all = scene.members.clone();
     scene.cluster.kill(&all);
     for node in all {
@@ -115,7 +115,7 @@ fn kill_all(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(true)
 }
 
-fn pause(scene: &mut Scene<'_>) -> Result<bool, String> {
+fn pause(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let leader = scene.cluster.wait_for_leader()?;
     let victim = if scene.random.u32(..4) > 0 {
         leader
@@ -134,7 +134,7 @@ fn pause(scene: &mut Scene<'_>) -> Result<bool, String> {
 }
 
 /// Sends an operator command to the leader, and repeats it until it succeeds.
-fn operate(scene: &mut Scene<'_>, path: &str, body: &str) -> Result<(), String> {
+fn operate(scene: &mut Rounds<'_>, path: &str, body: &str) -> Result<(), String> {
     let until = Instant::now() + LIMIT;
     loop {
         let leader = scene.cluster.wait_for_leader()?;
@@ -146,7 +146,7 @@ fn operate(scene: &mut Scene<'_>, path: &str, body: &str) -> Result<(), String> 
     }
 }
 
-fn members(scene: &mut Scene<'_>) -> Result<bool, String> {
+fn members(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let new = scene.cluster.describe_new_node().map_err(failed)?;
     scene.start(new)?;
     let port = scene.cluster.address(new).raft;
@@ -173,7 +173,7 @@ fn members(scene: &mut Scene<'_>) -> Result<bool, String> {
 }
 
 /// Selects some members, but not all. The leader is among them in most cases.
-fn some(scene: &mut Scene<'_>) -> Vec<u32> {
+fn some(scene: &mut Rounds<'_>) -> Vec<u32> {
     let mut members = scene.members.clone();
     scene.random.shuffle(&mut members);
     if let Some(leader) = scene.cluster.leader()
@@ -186,7 +186,7 @@ fn some(scene: &mut Scene<'_>) -> Vec<u32> {
     members
 }
 
-fn how_to_cut(scene: &mut Scene<'_>) -> Cut {
+fn how_to_cut(scene: &mut Rounds<'_>) -> Cut {
     if scene.random.bool() {
         Cut::Silent
     } else {
@@ -194,7 +194,7 @@ fn how_to_cut(scene: &mut Scene<'_>) -> Cut {
     }
 }
 
-fn cut(scene: &mut Scene<'_>, sends: bool, receives: bool) {
+fn cut(scene: &mut Rounds<'_>, sends: bool, receives: bool) {
     let side = some(scene);
     let how = how_to_cut(scene);
     for inside in &side {
@@ -209,7 +209,7 @@ fn cut(scene: &mut Scene<'_>, sends: bool, receives: bool) {
     }
 }
 
-fn partition(scene: &mut Scene<'_>) -> Result<bool, String> {
+fn partition(scene: &mut Rounds<'_>) -> Result<bool, String> {
     for _ in 0..scene.random.u32(1..4) {
         scene.cluster.links().mend();
         cut(scene, true, true);
@@ -219,7 +219,7 @@ fn partition(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(true)
 }
 
-fn one_way(scene: &mut Scene<'_>) -> Result<bool, String> {
+fn one_way(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let sends = scene.random.bool();
     cut(scene, sends, !sends);
     scene.wait(300..3_000);

@@ -24,8 +24,8 @@ const CHECK_EVERY: Duration = Duration::from_millis(20);
 pub struct Plan {
     /// Path of the program `raftarium`.
     pub program: PathBuf,
-    /// Folder for the cluster. It is deleted after a run without failures.
-    pub folder: PathBuf,
+    /// Directory for the cluster. It is deleted after a run without failures.
+    pub directory: PathBuf,
     pub seed: u64,
     /// After this time, no new round starts, but the current round is completed.
     pub length: Duration,
@@ -65,7 +65,7 @@ pub struct Report {
 }
 
 /// A cluster with its clients.
-pub(crate) struct Scene<'a> {
+pub(crate) struct Rounds<'a> {
     pub(crate) cluster: Cluster,
     /// The nodes that belong to the cluster.
     pub(crate) members: Vec<u32>,
@@ -81,7 +81,7 @@ pub(crate) struct Scene<'a> {
 /// # Errors
 /// The cluster could not be started.
 pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<Report, String> {
-    let failed = |error: std::io::Error| format!("cannot use {}: {error}", plan.folder.display());
+    let failed = |error: std::io::Error| format!("cannot use {}: {error}", plan.directory.display());
     let begun = Instant::now();
     let mut random = Rng::with_seed(plan.seed);
     let nodes = if random.u32(..4) == 0 { 5 } else { 3 };
@@ -90,13 +90,13 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
     say(&format!("{nodes} nodes, {transport}"));
     let settings = format!("transport = \"{transport}\"\n");
     let mut cluster =
-        Cluster::with(&plan.program, &plan.folder, nodes, &settings, plan.separate).map_err(failed)?;
+        Cluster::with(&plan.program, &plan.directory, nodes, &settings, plan.separate).map_err(failed)?;
     for node in 1..=nodes {
         cluster.start(node).map_err(failed)?;
     }
     cluster.wait_for_leader()?;
     let load = Load::start(Nodes::default(), CLIENTS, random.u64(..));
-    let mut scene = Scene {
+    let mut scene = Rounds {
         cluster,
         members: (1..=nodes).collect(),
         reader: Client::new(load.shared.clone(), 0, random.u64(..)),
@@ -149,12 +149,12 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
     }
     drop(scene);
     if report.failure.is_none() {
-        std::fs::remove_dir_all(&plan.folder).map_err(failed)?;
+        std::fs::remove_dir_all(&plan.directory).map_err(failed)?;
     }
     Ok(report)
 }
 
-impl Scene<'_> {
+impl Rounds<'_> {
     /// Numbers of answered, refused and unknown requests.
     fn counts(&self) -> [u64; 3] {
         let counts = &self.load.shared.counts;
@@ -199,7 +199,7 @@ impl Scene<'_> {
         }
         let mut text = "the clients saw something wrong:".to_owned();
         for (key, history) in verdicts.broken {
-            let path = self.cluster.folder().join(format!("{key}.txt"));
+            let path = self.cluster.directory().join(format!("{key}.txt"));
             let written = std::fs::write(&path, history);
             let place = written.map_or_else(|error| error.to_string(), |()| path.display().to_string());
             text += &format!("\n  the history of {key} is not linearizable: {place}");
@@ -321,7 +321,7 @@ impl Scene<'_> {
     /// strace injects `change`, such as `fsync:error=EIO:when=2`, into the node's system calls.
     pub(crate) fn through_strace(&mut self, change: &str) -> (Launch, PathBuf) {
         self.traces += 1;
-        let trace = self.cluster.folder().join(format!("trace-{}", self.traces));
+        let trace = self.cluster.directory().join(format!("trace-{}", self.traces));
         let mut words = vec!["strace", "-D", "-ff", "-y", "-ttt", "-s", "0"];
         // `--seccomp-bpf` makes strace faster, but strace 6.1 then does not deliver the signals that it
         // injects.

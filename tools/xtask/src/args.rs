@@ -71,7 +71,7 @@ impl Args {
     }
 
     /// Returns the only remaining argument, or an error if there is none or more than one. `what` describes
-    /// the argument in the error message, such as `a folder`.
+    /// the argument in the error message, such as `a directory`.
     pub(crate) fn only_word(&mut self, what: &str) -> Result<String, Failure> {
         match std::mem::take(&mut self.words).as_slice() {
             [word] => Ok(word.clone()),

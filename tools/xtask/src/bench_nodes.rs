@@ -27,23 +27,23 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     })?;
     args.finish()?;
     tools::compared_servers()?;
-    // The data must be on a real disk. The system's folder for temporary files can be in memory.
-    let folder = match sync_ms {
+    // The data must be on a real disk. The system's directory for temporary files can be in memory.
+    let directory = match sync_ms {
         // The data is in memory, because `slow_disk.c` imitates the disks.
         Some(_) => PathBuf::from("/dev/shm/raftarium-bench"),
         None => target().join("data"),
     };
-    std::fs::create_dir_all(&folder).map_err(Failure::file("creating", &folder))?;
+    std::fs::create_dir_all(&directory).map_err(Failure::file("creating", &directory))?;
     let mut bench = shell::command(&build_bench()?.to_string_lossy());
     if log {
-        bench.arg("log").arg(folder);
+        bench.arg("log").arg(directory);
         return shell::run(bench);
     }
     let raftarium = build_raftarium()?;
     match fill {
-        Some(writes) => bench.arg("fill").arg(raftarium).arg(folder).arg(writes),
-        None if memory => bench.arg("memory").arg(raftarium).arg(folder),
-        None => bench.arg("compare").arg(raftarium).arg(folder),
+        Some(writes) => bench.arg("fill").arg(raftarium).arg(directory).arg(writes),
+        None if memory => bench.arg("memory").arg(raftarium).arg(directory),
+        None => bench.arg("compare").arg(raftarium).arg(directory),
     };
     if let Some(rounds) = rounds {
         bench.args(["--rounds", &rounds]);

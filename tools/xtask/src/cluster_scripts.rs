@@ -10,15 +10,15 @@ use crate::root;
 /// Returns a `bash` command with a fake version of `program`, such as `srun`. The fake program runs `script`,
 /// and is found first in the `PATH` of the command.
 fn bash(name: &str, program: &str, script: &str) -> std::io::Result<Command> {
-    let folder: PathBuf = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
-    fs::create_dir_all(&folder)?;
-    let file = folder.join(program);
+    let directory: PathBuf = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
+    fs::create_dir_all(&directory)?;
+    let file = directory.join(program);
     fs::write(&file, format!("#!/bin/sh\n{script}\n"))?;
     fs::set_permissions(&file, fs::Permissions::from_mode(0o755))?;
     let path = std::env::var("PATH").unwrap_or_default();
     let mut bash = Command::new("bash");
-    bash.env("PATH", format!("{}:{path}", folder.display()))
-        .current_dir(&folder);
+    bash.env("PATH", format!("{}:{path}", directory.display()))
+        .current_dir(&directory);
     Ok(bash)
 }
 

@@ -7,7 +7,7 @@ use crate::shell;
 pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let path = args.only_word("a folder with test data")?;
     args.finish()?;
-    // The user's path is relative to the current folder, but cargo runs in the top folder of the checkout.
+    // The user's path is relative to the current directory, but cargo runs in the top directory of the checkout.
     let path = std::path::absolute(&path).map_err(Failure::file("finding", path.as_ref()))?;
     let mut cargo = shell::command("cargo");
     cargo

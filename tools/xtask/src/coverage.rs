@@ -18,12 +18,12 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let shows_lines = args.flag("--lines");
     args.finish()?;
     let tools = tools()?;
-    let folder = root::target().join("coverage");
-    let profiles = folder.join("profiles");
+    let directory = root::target().join("coverage");
+    let profiles = directory.join("profiles");
     if profiles.exists() {
         fs::remove_dir_all(&profiles).map_err(Failure::file("removing", &profiles))?;
     }
-    let programs = build(&folder)?;
+    let programs = build(&directory)?;
     for program in &programs {
         println!("Running {}", root::shown(program));
         let mut command = shell::command(&program.to_string_lossy());
@@ -33,7 +33,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
             .arg("--quiet");
         shell::both_outputs(command)?;
     }
-    let merged = folder.join("all.profdata");
+    let merged = directory.join("all.profdata");
     let mut merge = shell::command(&tools.join("llvm-profdata").to_string_lossy());
     merge.args(["merge", "-sparse", "-o"]).arg(&merged).arg(&profiles);
     shell::both_outputs(merge)?;
@@ -49,7 +49,7 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     report(&files, shows_lines)
 }
 
-/// Returns the folder with the LLVM tools of this toolchain. Other LLVM versions may not be able to read its
+/// Returns the directory with the LLVM tools of this toolchain. Other LLVM versions may not be able to read its
 /// coverage profiles.
 fn tools() -> Result<PathBuf, Failure> {
     let mut sysroot = shell::command("rustc");
@@ -57,9 +57,9 @@ fn tools() -> Result<PathBuf, Failure> {
     let sysroot = PathBuf::from(shell::both_outputs(sysroot)?.trim());
     let targets = sysroot.join("lib/rustlib");
     let entries = fs::read_dir(&targets).map_err(Failure::file("reading", &targets))?;
-    let mut folders = entries.flatten().map(|entry| entry.path().join("bin"));
-    folders
-        .find(|folder| folder.join("llvm-cov").exists() && folder.join("llvm-profdata").exists())
+    let mut directories = entries.flatten().map(|entry| entry.path().join("bin"));
+    directories
+        .find(|directory| directory.join("llvm-cov").exists() && directory.join("llvm-profdata").exists())
         .ok_or_else(|| {
             Failure::missing(
                 "the toolchain's llvm-cov and llvm-profdata are not installed",
@@ -69,14 +69,14 @@ fn tools() -> Result<PathBuf, Failure> {
 }
 
 /// Builds the test programs with coverage counters.
-fn build(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+fn build(directory: &Path) -> Result<Vec<PathBuf>, Failure> {
     let mut command = shell::command("cargo");
     command
-        .env("CARGO_TARGET_DIR", folder)
+        .env("CARGO_TARGET_DIR", directory)
         .env("RUSTFLAGS", "-Cinstrument-coverage")
         // Build scripts and macros also write coverage profiles. This variable keeps those files out of the
         // checkout.
-        .env("LLVM_PROFILE_FILE", folder.join("built-with/%p-%m.profraw"))
+        .env("LLVM_PROFILE_FILE", directory.join("built-with/%p-%m.profraw"))
         .args([
             "test",
             "--no-run",

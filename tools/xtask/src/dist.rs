@@ -1,4 +1,4 @@
-//! `cargo xtask dist`: builds the page as a folder of static files.
+//! `cargo xtask dist`: builds the page as a directory of static files.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,17 +20,17 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
     let address = address.map(|given| preview::address(&given)).transpose()?;
     build(address.as_deref())?;
     package::build()?;
-    let folder = root::dist();
+    let directory = root::dist();
     for (from, to) in [
         ("package", "element"),
         ("package/program", "element/program"),
         ("web/element/examples", "examples"),
     ] {
-        let to = folder.join(to);
+        let to = directory.join(to);
         fs::create_dir_all(&to).map_err(Failure::file("making the folder", &to))?;
         package::copy(&root::root().join(from), &to)?;
     }
-    shell::run(page::page_build(&["publish", &folder.to_string_lossy()]))?;
+    shell::run(page::page_build(&["publish", &directory.to_string_lossy()]))?;
     println!(
         "element/ has the element <raft-cluster>, examples/ shows it, and changes.html says what is new."
     );
@@ -58,36 +58,36 @@ pub(crate) fn published() -> Result<PathBuf, Failure> {
 pub(crate) fn build(address: Option<&str>) -> Result<(), Failure> {
     run::install(None)?;
     tools::wasm_opt()?;
-    let folder = root::dist();
+    let directory = root::dist();
     page::build_unassembled()?;
-    page::assemble(&folder, &[])?;
+    page::assemble(&directory, &[])?;
     let parts = root::target().join("parts-of-functions");
-    record_calls(&folder, &parts)?;
+    record_calls(&directory, &parts)?;
     let mut options = vec![
         format!("--parts={}", parts.display()),
         format!("--map={}", page::link_map().display()),
         String::from("--offline"),
     ];
     options.extend(address.map(|address| format!("--address={address}")));
-    page::assemble(&folder, &options)?;
+    page::assemble(&directory, &options)?;
     // Check that the page shows all its texts before the later parts of the program have loaded.
-    shell::run(Visit::of(&folder)?.script(&["first.mjs"]))?;
+    shell::run(Visit::of(&directory)?.script(&["first.mjs"]))?;
     println!();
-    shell::run(page::page_build(&["sizes", &folder.to_string_lossy()]))?;
+    shell::run(page::page_build(&["sizes", &directory.to_string_lossy()]))?;
     println!(
         "The page is in {}/. Any static web server can serve it, under any path.",
-        root::shown(&folder)
+        root::shown(&directory)
     );
     Ok(())
 }
 
 /// Opens the page in Chromium, and records when each function of the program is first needed. From this
 /// record, chooses the part for each function, and writes the numbers of the parts to the file `parts`.
-fn record_calls(folder: &Path, parts: &Path) -> Result<(), Failure> {
+fn record_calls(directory: &Path, parts: &Path) -> Result<(), Failure> {
     let recorder = root::target().join("recorder.wasm");
     let (from, to) = (page::trunk_output(), recorder.to_string_lossy().into_owned());
     shell::run(page::page_build(&["mark", &from.to_string_lossy(), &to]))?;
-    let mut visit = Visit::of(folder)?.script(&["first.mjs"]);
+    let mut visit = Visit::of(directory)?.script(&["first.mjs"]);
     visit
         .env("RAFTARIUM_MARKED", &recorder)
         .env("RAFTARIUM_PARTS", parts);

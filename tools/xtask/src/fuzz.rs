@@ -35,12 +35,12 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
             format!("The targets are: {}", known.join(", ")),
         ));
     }
-    tools::run_lanes(vec![CARGO_FUZZ.job().into_iter().collect()])?;
-    let folder = build()?;
+    tools::run_in_parallel(vec![CARGO_FUZZ.job().into_iter().collect()])?;
+    let directory = build()?;
     println!("| target | inputs | per second | locations reached | failure |\n|---|---:|---:|---:|---|");
     let mut findings = Vec::new();
     for target in if wanted.is_empty() { known } else { wanted } {
-        if let Some(finding) = feed(&folder, &target, seconds)? {
+        if let Some(finding) = feed(&directory, &target, seconds)? {
             findings.push(finding);
         }
     }
@@ -59,8 +59,8 @@ fn ours() -> PathBuf {
 
 /// Returns the names of the targets, sorted.
 fn targets() -> Result<Vec<String>, Failure> {
-    let folder = ours().join("targets");
-    let entries = std::fs::read_dir(&folder).map_err(Failure::file("reading the folder", &folder))?;
+    let directory = ours().join("targets");
+    let entries = std::fs::read_dir(&directory).map_err(Failure::file("reading the folder", &directory))?;
     let mut names: Vec<_> = entries
         .flatten()
         .filter_map(|entry| Some(entry.path().file_stem()?.to_str()?.to_owned()))
@@ -69,7 +69,7 @@ fn targets() -> Result<Vec<String>, Failure> {
     Ok(names)
 }
 
-/// Builds all targets, and returns their folder. The code contains no `unsafe`, so it needs no sanitizer, but
+/// Builds all targets, and returns their directory. The code contains no `unsafe`, so it needs no sanitizer, but
 /// overflow checks and assertions are on.
 fn build() -> Result<PathBuf, Failure> {
     let target = root::target().join("fuzz");
@@ -97,13 +97,13 @@ fn build() -> Result<PathBuf, Failure> {
 
 /// Runs one target, and prints its statistics. Returns the file with the input that made the target fail, if
 /// there is one.
-fn feed(folder: &std::path::Path, target: &str, seconds: u64) -> Result<Option<String>, Failure> {
+fn feed(directory: &std::path::Path, target: &str, seconds: u64) -> Result<Option<String>, Failure> {
     let corpus = root::target().join("fuzz-corpus").join(target);
     let kept = ours().join("regressions").join(target);
-    for folder in [&corpus, &kept] {
-        std::fs::create_dir_all(folder).map_err(Failure::file("making the folder", folder))?;
+    for directory in [&corpus, &kept] {
+        std::fs::create_dir_all(directory).map_err(Failure::file("making the folder", directory))?;
     }
-    let mut fuzz = shell::command(&folder.join(target).to_string_lossy());
+    let mut fuzz = shell::command(&directory.join(target).to_string_lossy());
     fuzz.arg(&corpus).arg(&kept);
     fuzz.arg(format!("-max_total_time={seconds}"));
     fuzz.arg(format!("-timeout={TIMEOUT_SECONDS}"));

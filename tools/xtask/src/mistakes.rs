@@ -89,8 +89,8 @@ pub(crate) fn check(only: &[String]) -> Result<u64, Failure> {
 }
 
 fn read_all(core: &Path) -> Result<Vec<Mistake>, Failure> {
-    let folder = core.join("tests/mistakes");
-    let entries = fs::read_dir(&folder).map_err(Failure::file("reading", &folder))?;
+    let directory = core.join("tests/mistakes");
+    let entries = fs::read_dir(&directory).map_err(Failure::file("reading", &directory))?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     paths.sort();
     let mistakes = paths.iter().map(|path| {
@@ -138,16 +138,16 @@ fn check_table(core: &Path, mistakes: &[Mistake]) -> Result<(), Failure> {
 
 /// A copy of the core, in a workspace without the other crates.
 struct Copy {
-    folder: PathBuf,
-    /// Prevents other runs from using the folder.
+    directory: PathBuf,
+    /// Prevents other runs from using the directory.
     _lock: fs::File,
 }
 
 impl Copy {
     fn make(core: &Path) -> Result<Self, Failure> {
-        let folder = root::target().join("mistakes");
-        let _lock = lock(&folder)?;
-        let copy = folder.join("crates/raftarium-core");
+        let directory = root::target().join("mistakes");
+        let _lock = lock(&directory)?;
+        let copy = directory.join("crates/raftarium-core");
         if copy.exists() {
             fs::remove_dir_all(&copy).map_err(Failure::file("removing", &copy))?;
         }
@@ -162,19 +162,19 @@ impl Copy {
             }
         });
         let alone: Vec<_> = alone.filter(|line| !line.starts_with("exclude")).collect();
-        let manifest = folder.join("Cargo.toml");
+        let manifest = directory.join("Cargo.toml");
         fs::write(&manifest, alone.join("\n")).map_err(Failure::file("writing", &manifest))?;
         let lock = root::root().join("Cargo.lock");
-        let copied = folder.join("Cargo.lock");
+        let copied = directory.join("Cargo.lock");
         fs::copy(&lock, &copied).map_err(Failure::file("copying", &lock))?;
-        Ok(Self { folder, _lock })
+        Ok(Self { directory, _lock })
     }
 
     fn build(&self) -> Result<Built, Failure> {
         let mut command = shell::command("cargo");
         command
-            .current_dir(&self.folder)
-            .env("CARGO_TARGET_DIR", self.folder.join("target"))
+            .current_dir(&self.directory)
+            .env("CARGO_TARGET_DIR", self.directory.join("target"))
             .env("RUSTFLAGS", "-Awarnings")
             .args([
                 "test",
@@ -193,7 +193,7 @@ impl Copy {
                 .lines()
                 .find(|line| line.contains("Executable") && line.contains(of));
             let path = line.and_then(|line| Some(line.rsplit_once('(')?.1.trim_end_matches(')')));
-            path.map(|path| self.folder.join(path)).ok_or_else(|| {
+            path.map(|path| self.directory.join(path)).ok_or_else(|| {
                 Failure::wrong(
                     format!("cargo did not name the test program of {of}"),
                     said.clone(),
@@ -214,7 +214,7 @@ impl Copy {
     ) -> Result<T, Failure> {
         let mut before = Vec::new();
         let made = mistake.changes.iter().try_for_each(|change| {
-            let path = self.folder.join("crates/raftarium-core").join(&change.file);
+            let path = self.directory.join("crates/raftarium-core").join(&change.file);
             let text = fs::read_to_string(&path).map_err(Failure::file("reading", &path))?;
             let changed = make(mistake, change, &text)?;
             before.push((path.clone(), text));
@@ -228,10 +228,10 @@ impl Copy {
     }
 }
 
-/// Locks the folder. If another run uses it, waits until that run has ended.
-fn lock(folder: &Path) -> Result<fs::File, Failure> {
-    fs::create_dir_all(folder).map_err(Failure::file("making the folder", folder))?;
-    let path = folder.join("lock");
+/// Locks the directory. If another run uses it, waits until that run has ended.
+fn lock(directory: &Path) -> Result<fs::File, Failure> {
+    fs::create_dir_all(directory).map_err(Failure::file("making the folder", directory))?;
+    let path = directory.join("lock");
     let file = fs::File::create(&path).map_err(Failure::file("writing", &path))?;
     if file.try_lock().is_err() {
         println!("Waiting for another run of `cargo xtask mistakes` ...");
@@ -336,12 +336,12 @@ mod tests {
 
     #[test]
     fn second_run_of_the_mistakes_check_waits_for_the_first() {
-        let folder = std::env::temp_dir().join(format!("raftarium-lock-{}", std::process::id()));
-        let first = lock(&folder).unwrap();
-        let other = fs::File::open(folder.join("lock")).unwrap();
+        let directory = std::env::temp_dir().join(format!("raftarium-lock-{}", std::process::id()));
+        let first = lock(&directory).unwrap();
+        let other = fs::File::open(directory.join("lock")).unwrap();
         assert!(other.try_lock().is_err());
         drop(first);
         assert!(other.try_lock().is_ok());
-        fs::remove_dir_all(&folder).unwrap();
+        fs::remove_dir_all(&directory).unwrap();
     }
 }

@@ -48,17 +48,20 @@ pub(crate) fn run(args: Args) -> Result<(), Failure> {
 
 pub(crate) fn build() -> Result<(), Failure> {
     tools::wasm_opt()?;
-    let folder = root::root().join("package");
+    let directory = root::root().join("package");
     let mut tsc = prepare("page", "page")?;
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(folder.join("program")).map_err(Failure::file("making the folder", &folder))?;
-    tsc.arg("--rootDir").arg(sources()).arg("--outDir").arg(&folder);
+    let _ = fs::remove_dir_all(&directory);
+    fs::create_dir_all(directory.join("program")).map_err(Failure::file("making the folder", &directory))?;
+    tsc.arg("--rootDir")
+        .arg(sources())
+        .arg("--outDir")
+        .arg(&directory);
     shell::run(tsc)?;
-    copy(&sources().join("program"), &folder.join("program"))?;
+    copy(&sources().join("program"), &directory.join("program"))?;
     // The compiler does not emit declaration files that it was given.
     let react = sources().join("react.d.ts");
-    fs::copy(&react, folder.join("react.d.ts")).map_err(Failure::file("copying", &react))?;
-    let module = folder.join("program/raftarium_bg.wasm");
+    fs::copy(&react, directory.join("react.d.ts")).map_err(Failure::file("copying", &react))?;
+    let module = directory.join("program/raftarium_bg.wasm");
     let mut wasm_opt = shell::command("wasm-opt");
     wasm_opt.args(WASM_OPT).arg(&module).arg("-o").arg(&module);
     shell::run(wasm_opt)
@@ -101,8 +104,8 @@ fn prepare(profile: &str, profile_directory: &str) -> Result<Command, Failure> {
 }
 
 /// Copies the TypeScript sources, and writes the stylesheets as a module, because the element needs them as text.
-fn write_sources(folder: &Path) -> Result<(), Failure> {
-    copy(&root::root().join("web/element/js"), folder)?;
+fn write_sources(directory: &Path) -> Result<(), Failure> {
+    copy(&root::root().join("web/element/js"), directory)?;
     let mut styles = String::new();
     for name in STYLES {
         let path = root::root().join(name);
@@ -111,7 +114,7 @@ fn write_sources(folder: &Path) -> Result<(), Failure> {
     }
     // The page's styles define their variables on `:root`. In the element, they must be on `.raft`.
     let styles = compact(&styles).replace(":root", ".raft");
-    let module = folder.join("style.ts");
+    let module = directory.join("style.ts");
     fs::write(
         &module,
         format!("const css: string = {styles:?};\nexport default css;\n"),
@@ -119,7 +122,7 @@ fn write_sources(folder: &Path) -> Result<(), Failure> {
     .map_err(Failure::file("writing", &module))
 }
 
-/// Copies the files of a folder into another one.
+/// Copies the files of a directory into another one.
 pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
     let files = fs::read_dir(from).map_err(Failure::file("reading", from))?;
     for file in files.flatten().map(|file| file.path()) {

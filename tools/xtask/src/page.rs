@@ -42,12 +42,12 @@ pub(crate) fn build_unassembled() -> Result<(), Failure> {
     shell::run(build)
 }
 
-/// Writes the page into `folder`, using Trunk's output.
-pub(crate) fn assemble(folder: &Path, options: &[String]) -> Result<(), Failure> {
+/// Writes the page into `directory`, using Trunk's output.
+pub(crate) fn assemble(directory: &Path, options: &[String]) -> Result<(), Failure> {
     let mut command = page_build(&[
         "assemble",
         &trunk_output().to_string_lossy(),
-        &folder.to_string_lossy(),
+        &directory.to_string_lossy(),
     ]);
     command.args(options);
     shell::run(command)

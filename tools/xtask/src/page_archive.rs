@@ -52,8 +52,8 @@ fn entry(name: &str, content: &[u8]) -> Vec<u8> {
     [format!("{name} {}\n", content.len()).as_bytes(), content].concat()
 }
 
-fn pack(folder: &Path) -> Result<Vec<u8>, Failure> {
-    let entries = fs::read_dir(folder).map_err(Failure::file("reading", folder))?;
+fn pack(directory: &Path) -> Result<Vec<u8>, Failure> {
+    let entries = fs::read_dir(directory).map_err(Failure::file("reading", directory))?;
     let mut paths: Vec<_> = entries.flatten().map(|entry| entry.path()).collect();
     paths.sort();
     let mut archive = Vec::new();
@@ -71,12 +71,12 @@ mod tests {
 
     #[test]
     fn page_archive_stores_name_and_length_before_content_of_each_file() {
-        let folder = std::env::temp_dir().join(format!("page-archive-{}", std::process::id()));
-        std::fs::create_dir_all(&folder).unwrap();
-        std::fs::write(folder.join("b.txt"), "").unwrap();
-        std::fs::write(folder.join("a.js"), "1\n2").unwrap();
-        let packed = pack(&folder);
-        std::fs::remove_dir_all(&folder).unwrap();
+        let directory = std::env::temp_dir().join(format!("page-archive-{}", std::process::id()));
+        std::fs::create_dir_all(&directory).unwrap();
+        std::fs::write(directory.join("b.txt"), "").unwrap();
+        std::fs::write(directory.join("a.js"), "1\n2").unwrap();
+        let packed = pack(&directory);
+        std::fs::remove_dir_all(&directory).unwrap();
         assert_eq!(packed.unwrap(), b"a.js 3\n1\n2b.txt 0\n");
     }
 }

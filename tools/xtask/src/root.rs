@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-/// Returns the top folder of the checkout.
+/// Returns the top directory of the checkout.
 pub(crate) fn root() -> PathBuf {
     // `cargo run` sets this variable. Without it, the path from compile time is used.
     let here = std::env::var_os("CARGO_MANIFEST_DIR")
@@ -14,23 +14,23 @@ pub(crate) fn root() -> PathBuf {
         .map_or_else(|| here.clone(), Path::to_path_buf)
 }
 
-/// Returns the folder for the tools that `cargo xtask` installs. Git ignores it.
+/// Returns the directory for the tools that `cargo xtask` installs. Git ignores it.
 pub(crate) fn tools() -> PathBuf {
     root().join(".tools")
 }
 
-/// Returns the folder of the published page.
+/// Returns the directory of the published page.
 pub(crate) fn dist() -> PathBuf {
     root().join("dist")
 }
 
-/// Returns the folder for build output: `CARGO_TARGET_DIR`, or `target` if this variable is not set. Ignores
+/// Returns the directory for build output: `CARGO_TARGET_DIR`, or `target` if this variable is not set. Ignores
 /// Cargo's configuration files.
 pub(crate) fn target() -> PathBuf {
     std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), |dir| root().join(dir))
 }
 
-/// Returns the folder of the browser tests.
+/// Returns the directory of the browser tests.
 pub(crate) fn e2e() -> PathBuf {
     root().join("tests/e2e")
 }

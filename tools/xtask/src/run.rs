@@ -30,18 +30,18 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
 /// Installs the missing tools for building the page. If one is missing and `compile_release` is set, also
 /// compiles the page in parallel, for release or not.
 pub(crate) fn install(compile_release: Option<bool>) -> Result<(), Failure> {
-    let (trunk, mut other) = lanes()?;
+    let (trunk, mut other) = queues()?;
     // Compile the page here only if tools are installed at the same time. Otherwise, the caller compiles it,
     // with visible progress.
     if let Some(release) = compile_release.filter(|_| !trunk.is_empty() || !other.is_empty()) {
         other.push(page::compile_job(release));
     }
-    tools::run_lanes(vec![trunk, other])
+    tools::run_in_parallel(vec![trunk, other])
 }
 
 /// Returns the jobs that install missing tools, in two lists that run in parallel. Compiling Trunk takes
 /// longest, so it has a separate list.
-fn lanes() -> Result<(Vec<Job>, Vec<Job>), Failure> {
+fn queues() -> Result<(Vec<Job>, Vec<Job>), Failure> {
     tools::install_compiled(&[TRUNK])?;
     Ok((TRUNK.job().into_iter().collect(), wasm_jobs()?))
 }
@@ -55,5 +55,5 @@ fn wasm_jobs() -> Result<Vec<Job>, Failure> {
 
 /// Installs the missing tools for building the npm package, which needs no Trunk.
 pub(crate) fn install_for_package() -> Result<(), Failure> {
-    tools::run_lanes(vec![wasm_jobs()?])
+    tools::run_in_parallel(vec![wasm_jobs()?])
 }

@@ -1,4 +1,4 @@
-//! A web server for a folder of static files, for this machine only.
+//! A web server for a directory of static files, for this machine only.
 //!
 //! Like most static hosts, it sends no `Content-Security-Policy` header, so that the page is tested with only
 //! the policy in index.html.
@@ -14,9 +14,9 @@ use crate::args::Args;
 use crate::failure::Failure;
 use crate::root;
 
-/// A folder, and the path under which it is served.
+/// A directory, and the path under which it is served.
 pub(crate) struct Site {
-    folder: PathBuf,
+    directory: PathBuf,
     base: String,
 }
 
@@ -31,14 +31,14 @@ enum Answer {
 
 impl Site {
     /// Creates a site. `base` is a path, with or without slashes at its beginning and end.
-    pub(crate) fn new(folder: PathBuf, base: &str) -> Self {
+    pub(crate) fn new(directory: PathBuf, base: &str) -> Self {
         let inner = base.trim_matches('/');
         let base = if inner.is_empty() {
             String::from("/")
         } else {
             format!("/{inner}/")
         };
-        Self { folder, base }
+        Self { directory, base }
     }
 
     fn answer(&self, method: &str, target: &str) -> Answer {
@@ -62,7 +62,7 @@ impl Site {
         {
             return Answer::Missing;
         }
-        let file = self.folder.join(relative);
+        let file = self.directory.join(relative);
         let file = if file.is_dir() {
             file.join("index.html")
         } else {
@@ -200,23 +200,23 @@ pub(crate) fn port_of(listener: &TcpListener) -> u16 {
 }
 
 pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let folder = args
+    let directory = args
         .value("--dir")?
-        .map_or_else(root::dist, |folder| root::root().join(folder));
+        .map_or_else(root::dist, |directory| root::root().join(directory));
     let base = args.value("--base")?.unwrap_or_else(|| String::from("/"));
     let port = args.port()?.unwrap_or(8080);
     args.finish()?;
-    if !folder.join("index.html").is_file() {
+    if !directory.join("index.html").is_file() {
         return Err(Failure::missing(
-            format!("there is no page in {}", root::shown(&folder)),
+            format!("there is no page in {}", root::shown(&directory)),
             "`cargo xtask dist` builds one.",
         ));
     }
     let listener = listen(port)?;
-    let site = Site::new(folder, &base);
+    let site = Site::new(directory, &base);
     println!(
         "Serving {} at http://127.0.0.1:{}{}",
-        root::shown(&site.folder),
+        root::shown(&site.directory),
         port_of(&listener),
         site.base
     );

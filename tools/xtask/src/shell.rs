@@ -9,7 +9,7 @@ use std::thread;
 use crate::failure::Failure;
 use crate::root;
 
-/// Creates a command that runs in the top folder of the checkout. This project's tools come first on its
+/// Creates a command that runs in the top directory of the checkout. This project's tools come first on its
 /// PATH.
 pub(crate) fn command(program: &str) -> Command {
     // On Windows, `Command` finds a batch file such as `npm.cmd` only by its full name.
@@ -21,15 +21,15 @@ pub(crate) fn command(program: &str) -> Command {
 
 /// Returns PATH with this project's tools first.
 pub(crate) fn path_with_tools() -> std::ffi::OsString {
-    let mut folders = vec![
+    let mut directories = vec![
         root::tools().join("bin"),
         root::tools().join("conda/bin"),
         root::tools().join("npm/node_modules/.bin"),
     ];
     if let Some(path) = std::env::var_os("PATH") {
-        folders.extend(std::env::split_paths(&path));
+        directories.extend(std::env::split_paths(&path));
     }
-    std::env::join_paths(&folders).unwrap_or_else(|_| std::env::var_os("PATH").unwrap_or_default())
+    std::env::join_paths(&directories).unwrap_or_else(|_| std::env::var_os("PATH").unwrap_or_default())
 }
 
 /// Returns the command line, for messages.
@@ -93,8 +93,8 @@ pub(crate) fn hand_over(command: Command) -> Result<(), Failure> {
 
 /// Runs the command with its output in `log`. The error contains the end of the log.
 pub(crate) fn run_logged(mut command: Command, log: &Path) -> Result<(), Failure> {
-    if let Some(folder) = log.parent() {
-        std::fs::create_dir_all(folder).map_err(Failure::file("making the folder", folder))?;
+    if let Some(directory) = log.parent() {
+        std::fs::create_dir_all(directory).map_err(Failure::file("making the folder", directory))?;
     }
     let file = File::create(log).map_err(Failure::file("writing", log))?;
     let copy = file.try_clone().map_err(Failure::file("writing", log))?;

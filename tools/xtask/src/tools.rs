@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 pub(crate) use cargo_tools::{CARGO_FUZZ, CARGO_TOOLS, TRUNK, WASM_BINDGEN, WASM_PACK};
 pub(crate) use checkers::{CARGO_DENY, TYPOS, checkers, wasm_pack};
 pub(crate) use conda::install_compiled;
-pub(crate) use jobs::{Job, run_lanes};
+pub(crate) use jobs::{Job, run_in_parallel};
 pub(crate) use packages::{Need, remedy};
 pub(crate) use system::{
     browser, checked_languages, compared_servers, cpp_compiler, driver, e2e_packages, fault_tools, ffmpeg,
@@ -41,7 +41,7 @@ pub(crate) const TYPESCRIPT_VERSION: &str = "7.1.2";
 /// Only `measure-page` needs Lighthouse.
 pub(crate) const LIGHTHOUSE_VERSION: &str = "12.8.2";
 
-/// Looks for `program` in this project's own folders, then on PATH.
+/// Looks for `program` in this project's own directories, then on PATH.
 pub(crate) fn find(program: &str) -> Option<PathBuf> {
     // On Windows, npm and the tools that it installs are batch files.
     let suffixes: &[&str] = if cfg!(windows) { &[".exe", ".cmd"] } else { &[""] };

@@ -11,7 +11,7 @@ use crate::shell;
 use crate::tools;
 
 pub(crate) struct Visit {
-    folder: PathBuf,
+    directory: PathBuf,
     url: String,
     browser: PathBuf,
 }
@@ -22,27 +22,30 @@ impl Visit {
         Self::of(&dist::published()?)
     }
 
-    pub(crate) fn of(folder: &Path) -> Result<Self, Failure> {
+    pub(crate) fn of(directory: &Path) -> Result<Self, Failure> {
         let browser = tools::browser()?;
         tools::e2e_packages()?;
         let listener = serve::listen(0)?;
         let url = format!("http://127.0.0.1:{}/", serve::port_of(&listener));
-        Site::new(folder.to_path_buf(), "/").serve_in_background(listener);
+        Site::new(directory.to_path_buf(), "/").serve_in_background(listener);
         Ok(Self {
-            folder: folder.to_path_buf(),
+            directory: directory.to_path_buf(),
             url,
             browser,
         })
     }
 
-    /// Returns a command that runs a Node.js script, with the folder, the address and the browser in
+    /// Returns a command that runs a Node.js script, with the directory, the address and the browser in
     /// environment variables.
     pub(crate) fn script(&self, words: &[&str]) -> Command {
         let mut node = shell::command("node");
         node.args(words).current_dir(root::e2e());
         node.env("RAFTARIUM_URL", &self.url)
             .env("RAFTARIUM_BROWSER", &self.browser)
-            .env("RAFTARIUM_FOLDER", format!("file://{}/", self.folder.display()));
+            .env(
+                "RAFTARIUM_FOLDER",
+                format!("file://{}/", self.directory.display()),
+            );
         node
     }
 }

@@ -1,4 +1,4 @@
-//! Texts for recordings, links to runs, laws (the Raft invariants that are checked) and the search for runs.
+//! Texts for recordings, links to runs, invariants (the Raft invariants that are checked) and the search for runs.
 
 use crate::i18n::{Text, language};
 use crate::say;
@@ -65,7 +65,7 @@ pub fn link_too_long(most_kib: usize) -> String {
     )
 }
 
-// ---- laws ----
+// ---- invariants ----
 
 #[must_use]
 pub fn invariants_hold(count: usize) -> String {

@@ -1,30 +1,30 @@
-//! Texts of the simulator in the current language: events, laws, goals, rules and errors.
+//! Texts of the simulator in the current language: events, invariants, goals, rules and errors.
 
 use crate::i18n::language;
 use raft_sim::goal::Goal;
 use raft_sim::kv::Answer;
 use raft_sim::mutants::Mutant;
-use raft_sim::story::{self, Telling, Told};
-use raft_sim::{EntryText, EntryView, Law, Record, StoreEntry, Violation};
+use raft_sim::story::{self, Description, Localized};
+use raft_sim::{EntryText, EntryView, Invariant, Record, StoreEntry, Violation};
 
 #[must_use]
-pub fn told(record: &Record) -> Telling {
-    story::tell_in(record, language())
+pub fn told(record: &Record) -> Description {
+    story::describe_in(record, language())
 }
 
 #[must_use]
-pub fn told_broken(violation: &Violation) -> String {
+pub fn describe_violation(violation: &Violation) -> String {
     story::broken_in(violation, language())
 }
 
 #[must_use]
-pub fn invariant_name(invariant: Law) -> &'static str {
-    story::law_name(invariant, language())
+pub fn invariant_name(invariant: Invariant) -> &'static str {
+    story::invariant_name(invariant, language())
 }
 
 #[must_use]
-pub fn invariant_says(invariant: Law) -> &'static str {
-    story::law_says(invariant, language())
+pub fn invariant_says(invariant: Invariant) -> &'static str {
+    story::invariant_says(invariant, language())
 }
 
 #[must_use]
@@ -41,7 +41,7 @@ pub fn rule_says(rule: &Mutant) -> &'static str {
 }
 
 #[must_use]
-pub fn complaint(error: &dyn Told) -> String {
+pub fn complaint(error: &dyn Localized) -> String {
     error.told(language())
 }
 

@@ -2,7 +2,7 @@
 
 use crate::i18n::{Text, language};
 use crate::say;
-use raft_sim::{Letter, LossReason, MessageKind, MessageName, ParcelKind, Role, story};
+use raft_sim::{Letter, LossReason, MessageId, MessageKind, PacketKind, Role, story};
 
 // ---- nodes, links and messages ----
 
@@ -115,17 +115,17 @@ pub fn client_label(command: &str, open: usize) -> String {
 }
 
 #[must_use]
-pub fn message(kind: ParcelKind, name: MessageName, refusal: bool, entries: u64) -> String {
+pub fn message(kind: PacketKind, name: MessageId, refusal: bool, entries: u64) -> String {
     let what = match kind {
-        ParcelKind::Request(_) => Text::new("request", "Anfrage").into(),
-        ParcelKind::Answer(_) => Text::new("answer", "Antwort").into(),
-        ParcelKind::Chunk => Text::new("part of a snapshot", "Teil eines Snapshots").into(),
-        ParcelKind::ChunkReply => Text::new(
+        PacketKind::Request(_) => Text::new("request", "Anfrage").into(),
+        PacketKind::Answer(_) => Text::new("answer", "Antwort").into(),
+        PacketKind::Chunk => Text::new("part of a snapshot", "Teil eines Snapshots").into(),
+        PacketKind::ChunkReply => Text::new(
             "confirmation of a snapshot part",
             "Bestätigung für einen Snapshot-Teil",
         )
         .into(),
-        ParcelKind::Raft(kind) => raft_message(kind, refusal, entries),
+        PacketKind::Raft(kind) => raft_message(kind, refusal, entries),
     };
     format!("{what} {}", story::route(language(), name))
 }

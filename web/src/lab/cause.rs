@@ -9,7 +9,7 @@ pub use crate::lab::cause::past::{effects, past};
 
 use crate::lab::why::Why;
 use raft_sim::raft::AppendSource;
-use raft_sim::{Event, EventId, EventKind, Index, Journal, MessageName, NodeId};
+use raft_sim::{Event, EventId, EventKind, Index, Journal, MessageId, NodeId};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -22,7 +22,7 @@ pub enum Pointed {
     /// A line of the feed, a dot of the diagram, or a step of an explanation.
     Event(EventId),
     /// A message on the stage or in the diagram.
-    Message(MessageName),
+    Message(MessageId),
     Node(NodeId),
     Entry(NodeId, Index),
 }
@@ -32,7 +32,7 @@ pub enum Pointed {
 pub struct Lit {
     pub events: BTreeSet<EventId>,
     pub nodes: BTreeSet<NodeId>,
-    pub messages: BTreeSet<MessageName>,
+    pub messages: BTreeSet<MessageId>,
     pub entries: BTreeSet<(NodeId, Index)>,
 }
 
@@ -147,12 +147,12 @@ impl Lit {
             .iter()
             .filter_map(|cause| journal.get(*cause));
         for what in [record].into_iter().chain(brought).map(|record| &record.what) {
-            if let EventKind::Sent(parcel)
-            | EventKind::Delivered(parcel)
-            | EventKind::Waits(parcel)
-            | EventKind::Lost(parcel, _) = what
+            if let EventKind::Sent(packet)
+            | EventKind::Delivered(packet)
+            | EventKind::Waits(packet)
+            | EventKind::Lost(packet, _) = what
             {
-                self.messages.insert(parcel.name);
+                self.messages.insert(packet.name);
             }
         }
         let Some(node) = record.node else { return };
@@ -171,7 +171,7 @@ impl Lit {
         self.entries.extend(entries);
     }
 
-    fn message(&mut self, name: MessageName, journal: &Journal) {
+    fn message(&mut self, name: MessageId, journal: &Journal) {
         self.messages.insert(name);
         self.nodes.extend(
             [name.from, name.to]
@@ -180,7 +180,7 @@ impl Lit {
         );
         // Only recent messages can be under the pointer, so their events are near the end of the journal.
         let near = journal.iter().rev().take(6_000).filter(|record| {
-            matches!(&record.what, EventKind::Sent(parcel) | EventKind::Delivered(parcel) | EventKind::Lost(parcel, _) if parcel.name == name)
+            matches!(&record.what, EventKind::Sent(packet) | EventKind::Delivered(packet) | EventKind::Lost(packet, _) if packet.name == name)
         });
         self.events.extend(near.take(3).map(|record| record.id));
     }

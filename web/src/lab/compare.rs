@@ -95,7 +95,7 @@ impl Lab {
             other,
             side: Side::Current,
             first: First::None,
-            feed: Feed::telling(self.feed_details),
+            feed: Feed::description(self.feed_details),
         });
         self.keep_pace();
         self.compare_anew();

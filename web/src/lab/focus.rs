@@ -5,7 +5,7 @@ use crate::i18n::language;
 use crate::lab::Lab;
 use crate::lab::lesson::OpenLesson;
 use raft_lessons::{Detail, Family, Look, NodeRef, Progress};
-use raft_sim::{Endpoint, MessageName, NodeId, Observed, ParcelKind};
+use raft_sim::{Endpoint, MessageId, NodeId, Observed, PacketKind};
 
 /// Focus of the stage. If it is empty, nothing is dimmed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -106,7 +106,7 @@ impl Focus {
     }
 
     #[must_use]
-    pub fn sees_message(&self, name: MessageName, kind: ParcelKind) -> bool {
+    pub fn sees_message(&self, name: MessageId, kind: PacketKind) -> bool {
         let ends = [name.from, name.to];
         let of_family = |family: &Option<Family>| family.is_none_or(|family| family.holds(kind));
         let on_link = match ends {
@@ -208,12 +208,12 @@ mod tests {
         lab
     }
 
-    fn message(from: u32, to: u32) -> MessageName {
-        MessageName::new(NodeId(from), NodeId(to), 1)
+    fn message(from: u32, to: u32) -> MessageId {
+        MessageId::new(NodeId(from), NodeId(to), 1)
     }
 
-    const HEARTBEAT: ParcelKind = ParcelKind::Raft(MessageKind::Heartbeat);
-    const VOTE: ParcelKind = ParcelKind::Raft(MessageKind::RequestVote);
+    const HEARTBEAT: PacketKind = PacketKind::Raft(MessageKind::Heartbeat);
+    const VOTE: PacketKind = PacketKind::Raft(MessageKind::RequestVote);
 
     #[test]
     fn lesson_step_without_a_focus_dims_nothing_on_the_stage() {

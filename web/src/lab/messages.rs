@@ -1,12 +1,12 @@
 //! Finds the in-flight messages, so that the user can select them in order of arrival.
 
 use crate::lab::{Lab, Selection};
-use raft_sim::{Instant, MessageName, Observed, sort_few};
+use raft_sim::{Instant, MessageId, Observed, sort_few};
 
 impl Lab {
     /// Returns the selected message if it is still in flight.
     #[must_use]
-    pub fn message(&self) -> Option<MessageName> {
+    pub fn message(&self) -> Option<MessageId> {
         let Some(Selection::Message(name)) = self.selection else {
             return None;
         };
@@ -15,7 +15,7 @@ impl Lab {
 
     /// Returns the in-flight messages with their arrival times. Messages that have arrived at a paused node
     /// are not included.
-    fn in_flight(&self) -> impl Iterator<Item = (Instant, MessageName)> {
+    fn in_flight(&self) -> impl Iterator<Item = (Instant, MessageId)> {
         let now = self.now();
         let messages = self.cluster().messages();
         messages
@@ -32,7 +32,7 @@ impl Lab {
     /// message follows the last one. If no message is selected, returns the first message, or the last one if
     /// `forward` is `false`.
     #[must_use]
-    pub fn next_message(&self, forward: bool) -> Option<MessageName> {
+    pub fn next_message(&self, forward: bool) -> Option<MessageId> {
         let mut messages: Vec<_> = self.in_flight().collect();
         sort_few(&mut messages, |message| *message);
         let count = messages.len();

@@ -58,7 +58,7 @@ use crate::lab::story::caption::Caption;
 use crate::lab::story::feed::{Feed, FeedView};
 use crate::ui::geometry::Line;
 use raft_sim::{
-    Cluster, Direction, EventId, Index, Instant, MessageName, Micros, NodeId, Observed, Recording, Role, Run,
+    Cluster, Direction, EventId, Index, Instant, MessageId, Micros, NodeId, Observed, Recording, Role, Run,
     Settings, Timeline,
 };
 
@@ -74,7 +74,7 @@ pub enum Selection {
     /// The node with the lower id comes first.
     Link(NodeId, NodeId),
     Client,
-    Message(MessageName),
+    Message(MessageId),
     Entry(NodeId, Index),
 }
 
@@ -513,7 +513,7 @@ impl Lab {
         self.feed_details = details;
         self.feed.tell_every(details, self.run.cluster().journal());
         if let Some(compare) = &mut self.compare {
-            compare.feed = Feed::telling(details);
+            compare.feed = Feed::description(details);
         }
         self.feed_most = FEED_LINES;
     }

@@ -4,7 +4,7 @@
 //! A recording that was edited by hand, or made by another version of the core, is played twice: first to
 //! compute the run that it leads to in this version, then to open that run.
 
-use raft_sim::story::Told;
+use raft_sim::story::Localized;
 use raft_sim::{Difference, EventId, Instant, Observed, Player, Recording, ReplayError, Run};
 
 /// A recording that is being played to its end.
@@ -48,7 +48,7 @@ pub enum OpenError {
     NoSuchEvent { event: u64, last: u64 },
 }
 
-impl Told for OpenError {
+impl Localized for OpenError {
     fn german(&self) -> String {
         match self {
             Self::Replay(error) => error.german(),
@@ -224,7 +224,7 @@ mod tests {
         let recording = Recording::from_json(include_str!("../../../tests/e2e/broken.json")).unwrap();
         let run = open(recording, None, 1_000).unwrap();
         let (_, violation) = run.cluster().violations().next().unwrap();
-        assert_eq!(violation.law(), raft_sim::Law::LeaderCompleteness);
+        assert_eq!(violation.invariant(), raft_sim::Invariant::LeaderCompleteness);
         assert_eq!(run.cluster().violations().count(), 1);
     }
 

@@ -4,7 +4,7 @@
 use crate::lab::texts;
 use crate::ui::format::seconds;
 use raft_sim::{
-    Cluster, EventKind, LossReason, Observed, ParcelKind, Running, SubmissionState, SubmissionView, node_name,
+    Cluster, EventKind, LossReason, Observed, PacketKind, Running, SubmissionState, SubmissionView, node_name,
 };
 
 /// Maximum number of journal records to search for a lost message.
@@ -24,8 +24,8 @@ pub enum Silence {
 /// or if one may still arrive.
 pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<Silence> {
     let (request, answer) = (
-        ParcelKind::Request(submission.id),
-        ParcelKind::Answer(submission.id),
+        PacketKind::Request(submission.id),
+        PacketKind::Answer(submission.id),
     );
     let now = cluster.now();
     // Messages that wait for a paused node have already arrived, so they are not in flight.
@@ -51,11 +51,11 @@ pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<S
 }
 
 /// Returns why the latest message of this kind was lost, or `None` if it was not lost.
-fn lost(cluster: &Cluster, kind: ParcelKind) -> Option<LossReason> {
+fn lost(cluster: &Cluster, kind: PacketKind) -> Option<LossReason> {
     let mut records = cluster.journal().iter().rev().take(RECORDS_MAX);
     let latest = records.find_map(|record| match &record.what {
-        EventKind::Lost(parcel, why) if parcel.kind == kind => Some(Some(*why)),
-        EventKind::Sent(parcel) | EventKind::Delivered(parcel) if parcel.kind == kind => Some(None),
+        EventKind::Lost(packet, why) if packet.kind == kind => Some(Some(*why)),
+        EventKind::Sent(packet) | EventKind::Delivered(packet) if packet.kind == kind => Some(None),
         _ => None,
     });
     latest.flatten()
@@ -148,7 +148,7 @@ mod tests {
         ask(&mut cluster, leader);
         let mut messages = cluster.messages();
         let name = messages
-            .find(|message| matches!(message.kind, ParcelKind::Request(_)))
+            .find(|message| matches!(message.kind, PacketKind::Request(_)))
             .unwrap()
             .name;
         drop(messages);

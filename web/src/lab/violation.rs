@@ -3,7 +3,7 @@
 //! The journal drops old events, so the cause of a violation is stored when the violation is first seen.
 
 use crate::i18n;
-use raft_sim::{Cluster, EventId, Instant, Law, Run, Timeline, Violation};
+use raft_sim::{Cluster, EventId, Instant, Invariant, Run, Timeline, Violation};
 
 /// The maximum number of violations that [`last_broken`] examines in each of its two searches: forward from
 /// the start of the run, and back from the current time.
@@ -14,20 +14,20 @@ const VIOLATIONS_MAX: usize = 256;
 #[must_use]
 pub fn last_broken(run: &Run) -> Option<&Violation> {
     let (all, next) = (&run.timeline().broken, run.cluster().journal().end());
-    let goes_back = |violation: &Violation| violation.law() == Law::NothingGoesBack;
+    let goes_back = |violation: &Violation| violation.invariant() == Invariant::NothingGoesBack;
     let only_back = all
         .iter()
         .take(VIOLATIONS_MAX)
         .all(|(.., violation)| goes_back(violation));
     let by_now = &all[..all.partition_point(|(_, event, _)| *event < next)];
-    let mut telling = by_now
+    let mut description = by_now
         .iter()
         .rev()
         .take(VIOLATIONS_MAX)
         .filter(|(.., violation)| only_back || !goes_back(violation));
-    let (at, _, last) = telling.next()?;
+    let (at, _, last) = description.next()?;
     // If several violations happened at the same instant, take the first.
-    let at_once = telling.take_while(|(other, ..)| other == at).last();
+    let at_once = description.take_while(|(other, ..)| other == at).last();
     Some(at_once.map_or(last, |(.., first)| first))
 }
 
@@ -52,7 +52,7 @@ pub struct BrokenRow {
 #[derive(Debug, Default)]
 pub struct Invariants {
     /// One row per violated invariant, ordered by first violation.
-    broken: Vec<(Law, BrokenRow)>,
+    broken: Vec<(Invariant, BrokenRow)>,
     /// The number of violations processed so far.
     looked: usize,
 }
@@ -72,7 +72,7 @@ impl Invariants {
             *self = Self::default();
         }
         for (at, event, violation) in timeline.broken.iter().skip(self.looked) {
-            let invariant = violation.law();
+            let invariant = violation.invariant();
             match self.broken.iter_mut().find(|(other, _)| *other == invariant) {
                 Some((_, row)) => row.times += 1,
                 None => self.broken.push((
@@ -80,7 +80,7 @@ impl Invariants {
                     BrokenRow {
                         event: *event,
                         at: *at,
-                        what: i18n::told_broken(violation),
+                        what: i18n::describe_violation(violation),
                         by: None,
                         ahead: false,
                         times: 1,
@@ -101,7 +101,7 @@ impl Invariants {
 
     /// Returns the violated invariants, ordered by first violation.
     #[must_use]
-    pub fn broken(&self) -> &[(Law, BrokenRow)] {
+    pub fn broken(&self) -> &[(Invariant, BrokenRow)] {
         &self.broken
     }
 }

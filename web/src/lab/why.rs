@@ -14,7 +14,7 @@ use crate::lab::texts;
 use crate::ui::format::with_capital;
 use raft_sim::raft::quorum::majority;
 use raft_sim::raft::{Configuration, RoleReason};
-use raft_sim::story::{Importance, slow_write, stepping_down, tell_from};
+use raft_sim::story::{Importance, describe_from, slow_write, stepping_down};
 use raft_sim::{
     Cluster, EntryView, Event, EventId, EventKind, Index, Instant, Journal, NodeId, Observed, Record, Role,
     Running, SubmissionId, SubmissionState, SubmissionView, node_name,
@@ -155,14 +155,14 @@ impl Why {
                 ..Self::default()
             };
         };
-        let telling = tell_from(journal, record, i18n::language());
-        numbers.extend(telling.why.as_deref().map(with_capital));
+        let description = describe_from(journal, record, i18n::language());
+        numbers.extend(description.why.as_deref().map(with_capital));
         let (steps, more) = chain(journal, record);
         Self {
-            title: with_capital(&telling.title()),
+            title: with_capital(&description.title()),
             rule: rule(&record.what, question).to_owned(),
             numbers,
-            section: telling.section.or(section(&record.what, question)),
+            section: description.section.or(section(&record.what, question)),
             steps,
             more,
             at: None,
@@ -174,7 +174,7 @@ impl Why {
 fn rule(what: &EventKind, question: Question) -> &'static str {
     match what {
         EventKind::Stopped { .. } | EventKind::Started { .. } if forgets(question) => texts::VOLATILE.now(),
-        EventKind::Broken(violation) => i18n::invariant_says(violation.law()),
+        EventKind::Broken(violation) => i18n::invariant_says(violation.invariant()),
         EventKind::Node(Event::RoleChanged {
             to: Role::Follower,
             why,
@@ -210,12 +210,12 @@ pub fn chain(journal: &Journal, last: &Record) -> (Vec<Step>, bool) {
     let mut steps: Vec<Step> = Vec::new();
     let (mut messages, mut writes) = (0, 0);
     let step = |record: &Record, messages: &mut u32, writes: &mut u32| {
-        let telling = tell_from(journal, record, i18n::language());
+        let description = describe_from(journal, record, i18n::language());
         Step {
             event: record.id,
             at: record.at,
-            title: with_capital(&telling.title()),
-            why: telling.why.unwrap_or_default(),
+            title: with_capital(&description.title()),
+            why: description.why.unwrap_or_default(),
             messages: std::mem::take(messages),
             writes: std::mem::take(writes),
         }

@@ -21,7 +21,7 @@ use crate::stage::scene::Scene;
 use crate::stage::svg::{Drawn, add, clear, set, set_flag};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
-use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageName, NodeId, Observed};
+use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
@@ -111,7 +111,7 @@ impl BoardArt {
     }
 
     /// The append whose previous entry is framed, and that entry.
-    pub(crate) fn compared(&self) -> Option<(MessageName, LogId)> {
+    pub(crate) fn compared(&self) -> Option<(MessageId, LogId)> {
         self.table.comparison.as_ref()?.append
     }
 

@@ -13,7 +13,7 @@ use crate::stage::scene::{Cargo, MessageMark, Scene, Shape, hue};
 use crate::stage::svg::{Drawn, add, append, move_to, push_number, set, set_flag, set_number};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
-use raft_sim::{Endpoint, LogId, LossReason, MessageName, ParcelKind};
+use raft_sim::{Endpoint, LogId, LossReason, MessageId, PacketKind};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
@@ -41,7 +41,7 @@ pub(crate) struct Messages {
     crowded: Option<f64>,
     /// The last value of the `data-crowd` attribute, which is the number of messages in the crowd.
     counted: Drawn<usize>,
-    drawn: BTreeMap<MessageName, MessageArt>,
+    drawn: BTreeMap<MessageId, MessageArt>,
     spare: Vec<MessageArt>,
     round: u64,
     text: String,
@@ -51,11 +51,11 @@ pub(crate) struct Messages {
     /// True if a message is in flight, not counting heartbeats and appends without entries.
     busy: Drawn<bool>,
     /// The message that the Tab key reaches. From there, the arrow keys move the focus to the others.
-    stop: Option<MessageName>,
+    stop: Option<MessageId>,
 }
 
 /// What the label of a message depends on. Its name is not enough: in another run, another message has that name.
-type Described = (MessageName, ParcelKind, bool, u64, Option<LossReason>);
+type Described = (MessageId, PacketKind, bool, u64, Option<LossReason>);
 
 struct MessageArt {
     group: Element,
@@ -101,7 +101,7 @@ impl Messages {
         self.drawn.values().map(|art| &art.group)
     }
 
-    pub(crate) fn element(&self, name: MessageName) -> Option<&Element> {
+    pub(crate) fn element(&self, name: MessageId) -> Option<&Element> {
         self.drawn.get(&name).map(|art| &art.group)
     }
 
@@ -112,7 +112,7 @@ impl Messages {
         scene: &Scene,
         layout: &Layout,
         focus: &Focus,
-        (selected, compared): (Option<MessageName>, Option<(MessageName, LogId)>),
+        (selected, compared): (Option<MessageId>, Option<(MessageId, LogId)>),
         hurry: bool,
     ) {
         let marks = &scene.messages;
@@ -182,7 +182,7 @@ impl Messages {
 
     /// Makes one message reachable with the Tab key: the selected one. If none is selected, keeps the
     /// previous one, or takes the first.
-    fn place_stop(&mut self, selected: Option<MessageName>) {
+    fn place_stop(&mut self, selected: Option<MessageId>) {
         let kept = self.stop.filter(|name| self.drawn.contains_key(name));
         let stop = selected.or(kept).or_else(|| self.drawn.keys().next().copied());
         if stop == self.stop {
@@ -369,7 +369,7 @@ impl MessageArt {
 
 /// The message nearest to a point, up to the distance `reach`. If two are equally near, one in flight is
 /// preferred to a lost one.
-pub(crate) fn nearest(scene: &Scene, layout: &Layout, point: Point, reach: f64) -> Option<MessageName> {
+pub(crate) fn nearest(scene: &Scene, layout: &Layout, point: Point, reach: f64) -> Option<MessageId> {
     let near = scene.messages.iter().filter_map(|mark| {
         let distance = place(mark, scene.cargo_of(mark.name), layout)?.distance(point);
         (distance <= reach).then_some((distance, mark))
@@ -555,11 +555,11 @@ mod tests {
     use crate::stage::layout::{Insets, Place};
     use crate::stage::scene::CargoKind;
     use crate::ui::geometry::{Rect, Size};
-    use raft_sim::{MessageKind, NodeId, ParcelKind};
+    use raft_sim::{MessageKind, NodeId, PacketKind};
 
     fn mark(count: u64, along: f64) -> MessageMark {
         MessageMark {
-            name: MessageName::new(NodeId(1), NodeId(2), count),
+            name: MessageId::new(NodeId(1), NodeId(2), count),
             shape: Shape::Append,
             reply: false,
             refusal: false,
@@ -567,7 +567,7 @@ mod tests {
             strength: 1.0,
             lost: None,
             entries: 0,
-            kind: ParcelKind::Raft(MessageKind::AppendEntries),
+            kind: PacketKind::Raft(MessageKind::AppendEntries),
             hue: 1,
         }
     }
@@ -582,7 +582,7 @@ mod tests {
         };
         let body = Rect::new(-width(&cargo) / 2.0, -HALF_HIGH, width(&cargo) / 2.0, HALF_HIGH);
         for (from, to) in (1..=5).flat_map(|from| (1..=5).map(move |to| (from, to))) {
-            let name = MessageName::new(NodeId(from), NodeId(to), 1);
+            let name = MessageId::new(NodeId(from), NodeId(to), 1);
             let at = |along| {
                 place(
                     &MessageMark {

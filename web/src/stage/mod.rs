@@ -38,7 +38,7 @@ use crate::stage::scene::{Fact, NodeMark, Pace, Scene};
 use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
 use crate::stage::wall::WallArt;
 use crate::ui::geometry::{Line, Point, Rect, Size};
-use raft_sim::{Cluster, MessageName, NodeId, Running};
+use raft_sim::{Cluster, MessageId, NodeId, Running};
 use std::collections::BTreeMap;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -550,11 +550,11 @@ impl Stage {
     /// The message nearest to a point on the stage. `reach` is the maximum distance without zoom. It is
     /// divided by the camera's zoom factor.
     #[must_use]
-    pub fn message_near(&self, scene: &Scene, point: Point, reach: f64) -> Option<MessageName> {
+    pub fn message_near(&self, scene: &Scene, point: Point, reach: f64) -> Option<MessageId> {
         message::nearest(scene, &self.layout, point, reach / self.camera.shown().scale)
     }
 
-    pub fn focus_message(&mut self, name: MessageName) {
+    pub fn focus_message(&mut self, name: MessageId) {
         if let Some(element) = self.messages.element(name) {
             focus(element);
         }

@@ -2,7 +2,7 @@
 //! its element.
 
 use crate::lab::Selection;
-use raft_sim::{Endpoint, Index, MessageName, NodeId};
+use raft_sim::{Endpoint, Index, MessageId, NodeId};
 use web_sys::Element;
 
 /// The target of a click or a key press.
@@ -70,7 +70,7 @@ fn pair(name: &str) -> Option<(NodeId, NodeId)> {
 
 /// Parses the name of a message, such as `1-2-34`: sender, receiver, and sequence number. The client is 0.
 #[must_use]
-pub fn message(name: &str) -> Option<MessageName> {
+pub fn message(name: &str) -> Option<MessageId> {
     let mut parts = name.split('-');
     let mut number = || parts.next()?.parse::<u64>().ok();
     let (from, to, count) = (number()?, number()?, number()?);
@@ -78,7 +78,7 @@ pub fn message(name: &str) -> Option<MessageName> {
         0 => Some(Endpoint::Client),
         node => Some(Endpoint::Node(NodeId(node))),
     };
-    Some(MessageName {
+    Some(MessageId {
         from: end(from)?,
         to: end(to)?,
         count,
@@ -87,7 +87,7 @@ pub fn message(name: &str) -> Option<MessageName> {
 
 /// The name of a message for the `data-message` attribute. [`message`] parses it.
 #[must_use]
-pub fn name_of(message: MessageName) -> String {
+pub fn name_of(message: MessageId) -> String {
     let end = |end: Endpoint| end.node().map_or(0, |node| node.0);
     format!("{}-{}-{}", end(message.from), end(message.to), message.count)
 }
@@ -104,7 +104,7 @@ mod tests {
         assert_eq!(pair("A-B"), Some((NodeId(1), NodeId(2))));
         assert_eq!(
             message("0-3-12"),
-            Some(MessageName::new(Endpoint::Client, NodeId(3), 12))
+            Some(MessageId::new(Endpoint::Client, NodeId(3), 12))
         );
         assert_eq!(message("1-2"), None);
         for name in ["0-3-12", "11-1-7"] {

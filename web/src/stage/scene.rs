@@ -19,8 +19,8 @@ pub use of_lab::Pace;
 pub(crate) use of_lab::recent_records;
 
 use raft_sim::{
-    Instant, LossReason, MessageKind, MessageName, MessageView, Micros, NodeId, NodeView, Observed,
-    ParcelKind, Role, Running, SubmissionState, SubmissionView,
+    Instant, LossReason, MessageId, MessageKind, MessageView, Micros, NodeId, NodeView, Observed, PacketKind,
+    Role, Running, SubmissionState, SubmissionView,
 };
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -36,7 +36,7 @@ pub struct Scene {
     /// The groups of a split network.
     pub islands: Vec<IslandMark>,
     /// What the messages in flight carry. Empty while they move too fast to be read.
-    pub cargo: Vec<(MessageName, Cargo)>,
+    pub cargo: Vec<(MessageId, Cargo)>,
     /// The index of the entry that violates an invariant.
     pub broken_entry: Option<u64>,
     /// The simulated time for which an event stays visible.
@@ -128,7 +128,7 @@ pub enum Fact {
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct MessageMark {
-    pub name: MessageName,
+    pub name: MessageId,
     pub shape: Shape,
     pub reply: bool,
     pub refusal: bool,
@@ -139,7 +139,7 @@ pub struct MessageMark {
     pub lost: Option<LossReason>,
     /// The number of entries that the message carries.
     pub entries: u64,
-    pub kind: ParcelKind,
+    pub kind: PacketKind,
     /// The colour of the message's term.
     pub hue: u64,
 }
@@ -239,7 +239,7 @@ impl Scene {
         }
     }
 
-    pub(crate) fn cargo_of(&self, message: MessageName) -> Option<&Cargo> {
+    pub(crate) fn cargo_of(&self, message: MessageId) -> Option<&Cargo> {
         let found = self.cargo.iter().find(|(carrier, _)| *carrier == message);
         found.map(|(_, cargo)| cargo)
     }
@@ -358,9 +358,9 @@ impl MessageMark {
 
     /// A message of this kind halfway between two nodes, for the legend.
     #[must_use]
-    pub fn sample(kind: ParcelKind, refusal: bool) -> Self {
+    pub fn sample(kind: PacketKind, refusal: bool) -> Self {
         let view = MessageView {
-            name: MessageName::new(NodeId(1), NodeId(2), 1),
+            name: MessageId::new(NodeId(1), NodeId(2), 1),
             kind,
             refusal,
             entries: 1,
@@ -375,13 +375,13 @@ impl MessageMark {
 
 /// The shape for a message of this kind, and `true` if the message is a reply.
 #[must_use]
-pub const fn shape_of(kind: ParcelKind) -> (Shape, bool) {
+pub const fn shape_of(kind: PacketKind) -> (Shape, bool) {
     match kind {
-        ParcelKind::Raft(kind) => (Shape::of(kind), kind.is_reply()),
-        ParcelKind::Request(_) => (Shape::Client, false),
-        ParcelKind::Answer(_) => (Shape::Client, true),
-        ParcelKind::Chunk => (Shape::Snapshot, false),
-        ParcelKind::ChunkReply => (Shape::Snapshot, true),
+        PacketKind::Raft(kind) => (Shape::of(kind), kind.is_reply()),
+        PacketKind::Request(_) => (Shape::Client, false),
+        PacketKind::Answer(_) => (Shape::Client, true),
+        PacketKind::Chunk => (Shape::Snapshot, false),
+        PacketKind::ChunkReply => (Shape::Snapshot, true),
     }
 }
 

@@ -11,7 +11,7 @@ const FINGERPRINTS: &str = include_str!("../../../crates/raft-sim/tests/fingerpr
 fn runs_have_the_same_fingerprints_as_in_the_native_build() {
     assert_eq!(FINGERPRINTS.lines().count() as u64, generate::KEPT);
     for (number, line) in (0..).zip(FINGERPRINTS.lines()) {
-        let recording = generate::kept(number);
+        let recording = generate::reference_recording(number);
         assert_eq!(format!("{number} {}", recording.fingerprint), line);
         let cluster = recording.replay().expect("a new recording replays");
         assert_eq!(cluster.fingerprint(), recording.fingerprint);

@@ -6,7 +6,7 @@ use crate::condition::{Condition, ConditionPart, Membership};
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::NodeRef;
 use raft_sim::goal::Goal;
-use raft_sim::{Law, Role, Running};
+use raft_sim::{Invariant, Role, Running};
 
 /// The first words of the conditions about the whole cluster. The error for an unknown condition uses them to
 /// suggest a correction.
@@ -121,10 +121,10 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
         let name = name
             .strip_suffix(" broken")
             .ok_or("write the whole condition: `law election-safety broken`")?;
-        let law = Law::ALL
+        let invariant = Invariant::ALL
             .into_iter()
-            .find(|law| Goal::Law(*law).to_string() == name);
-        ConditionPart::Broken(law.ok_or_else(|| unknown_law(name))?)
+            .find(|invariant| Goal::Law(*invariant).to_string() == name);
+        ConditionPart::Broken(invariant.ok_or_else(|| unknown_law(name))?)
     } else if words.take("found") {
         ConditionPart::Situation(Goal::parse(&words.rest()).map_err(|error| error.to_string())?)
     } else if let Some(count) = words.number() {
@@ -140,9 +140,9 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
 
 /// Returns the error message for an unknown invariant.
 fn unknown_law(name: &str) -> String {
-    let laws = Law::ALL.map(|law| Goal::Law(law).to_string());
-    let meant = suggest::closest(name, laws.iter().map(String::as_str));
-    let all = format!("the laws are {}", laws.join(", "));
+    let invariants = Invariant::ALL.map(|invariant| Goal::Law(invariant).to_string());
+    let meant = suggest::closest(name, invariants.iter().map(String::as_str));
+    let all = format!("the laws are {}", invariants.join(", "));
     format!("unknown law \"{name}\"{}", suggest::or_else(meant, &all))
 }
 

@@ -8,8 +8,8 @@ use std::fs;
 use std::path::Path;
 
 fn challenges() -> Vec<Challenge> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
-    let mut files: Vec<_> = fs::read_dir(folder)
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
+    let mut files: Vec<_> = fs::read_dir(directory)
         .expect("the folder exists")
         .flatten()
         .map(|entry| entry.path())

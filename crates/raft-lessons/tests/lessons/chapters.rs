@@ -11,8 +11,8 @@ use std::path::Path;
 const SEEDS: u64 = 20;
 
 fn files() -> Vec<(String, String)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("chapters");
-    let mut files: Vec<_> = fs::read_dir(folder)
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("chapters");
+    let mut files: Vec<_> = fs::read_dir(directory)
         .expect("the folder exists")
         .flatten()
         .map(|entry| {

@@ -10,8 +10,8 @@ use std::path::Path;
 type Try = Vec<(u64, Action)>;
 
 fn named(name: &str) -> Challenge {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
-    let files = fs::read_dir(folder).expect("the folder exists");
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
+    let files = fs::read_dir(directory).expect("the folder exists");
     let texts = files
         .flatten()
         .map(|entry| fs::read_to_string(entry.path()).expect("a challenge is text"));

@@ -1,7 +1,7 @@
 //! The result of the run on this thread. The panic hook and the state machines write to it, too.
 
 use crate::simulation::host::START;
-use raft_tape::{Incident, Piece};
+use raft_tape::{Chunk, Incident};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io;
@@ -20,9 +20,9 @@ pub(super) struct Report {
     pub(super) duration: Duration,
     /// A hash of all answers and their times.
     pub(super) fingerprint: u64,
-    pub(super) tapes: Vec<Piece>,
+    pub(super) tapes: Vec<Chunk>,
     /// The tapes of the cluster with the finding, if a later one has replaced it.
-    pub(super) failed_tapes: Option<Vec<Piece>>,
+    pub(super) failed_tapes: Option<Vec<Chunk>>,
 }
 
 thread_local! {
@@ -77,7 +77,7 @@ impl Report {
     /// Writes the tapes to a file in the temporary directory.
     pub(super) fn save_incident(&self, seed: u64) -> io::Result<PathBuf> {
         let mut pieces = self.failed_tapes.as_ref().unwrap_or(&self.tapes).clone();
-        pieces.sort_by_key(|piece| (piece.life.node, piece.life.epoch));
+        pieces.sort_by_key(|chunk| (chunk.life.node, chunk.life.epoch));
         let incident = Incident {
             core: raft::VERSION,
             saved: u64::try_from((START + self.duration).as_micros()).unwrap_or(u64::MAX),

@@ -1,7 +1,7 @@
 //! Tests the monitor with a state machine that is not our store.
 
 use crate::{Counter, submit};
-use raft_node::raft_tape::Piece;
+use raft_node::raft_tape::Chunk;
 use raft_node::server::{ServeError, Server, Settings};
 use raft_node::storage::Memory;
 use raft_node::transport::Local;
@@ -54,7 +54,7 @@ async fn monitor_shows_status_metrics_and_tape_and_can_start_in_async_code() {
         );
     }
     let (_, tape) = request(&server, "POST /v1/tape", r#"{"seconds": 60}"#);
-    assert!(Piece::decode_all(&tape).unwrap()[0].node().unwrap().is_ok());
+    assert!(Chunk::decode_all(&tape).unwrap()[0].node().unwrap().is_ok());
     assert_eq!(request(&server, "POST /v1/members", r#"{"remove": 1}"#).0, 404);
     assert_eq!(
         request(&server, "POST /v1/cut", r#"{"to": 2, "cut": true}"#).0,

@@ -4,7 +4,7 @@
 use super::Action;
 use super::serialized::{ActionKind, SerializedAction};
 use crate::encoding::{PackError, Packer, Unpacker};
-use crate::id::{Endpoint, MessageName};
+use crate::id::{Endpoint, MessageId};
 use crate::kv::COMMAND_BYTES_MAX;
 use crate::settings::{NodeSetting, Row, Settings};
 use raft::{Change, Micros, NodeId, Step, Transition};
@@ -111,7 +111,7 @@ impl Action {
         for node in [node, from, to].into_iter().flatten() {
             packer.node(node);
         }
-        if let Some(MessageName { from, to, count }) = message {
+        if let Some(MessageId { from, to, count }) = message {
             endpoint(packer, from);
             endpoint(packer, to);
             packer.number(count);
@@ -203,8 +203,8 @@ fn unpack_endpoint(from: &mut Unpacker<'_>) -> Result<Endpoint, PackError> {
     })
 }
 
-fn unpack_message(from: &mut Unpacker<'_>) -> Result<MessageName, PackError> {
-    Ok(MessageName {
+fn unpack_message(from: &mut Unpacker<'_>) -> Result<MessageId, PackError> {
+    Ok(MessageId {
         from: unpack_endpoint(from)?,
         to: unpack_endpoint(from)?,
         count: from.number()?,

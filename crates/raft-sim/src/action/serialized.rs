@@ -2,7 +2,7 @@
 //! page's wasm file small: one deserializer for each kind would add more code than the whole simulator.
 
 use super::Action;
-use crate::id::{Endpoint, MessageName};
+use crate::id::{Endpoint, MessageId};
 use crate::settings::{ClockSettings, DiskSettings, LinkSettings, NodeSetting, Timing};
 use raft::{Change, Micros, NodeId, Step};
 use serde::{Deserialize, Serialize};
@@ -86,7 +86,7 @@ pub(super) struct SerializedAction {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) command: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) message: Option<MessageName>,
+    pub(super) message: Option<MessageId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) change: Option<Change>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -148,7 +148,7 @@ impl SerializedAction {
         }
     }
 
-    fn about(deed: ActionKind, message: MessageName) -> Self {
+    fn about(deed: ActionKind, message: MessageId) -> Self {
         Self {
             message: Some(message),
             ..Self::of(deed)
@@ -310,7 +310,7 @@ fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError>
     fn to(written: &mut SerializedAction) -> Result<NodeId, SerializedActionError> {
         need(&mut written.to, "to")
     }
-    fn message(written: &mut SerializedAction) -> Result<MessageName, SerializedActionError> {
+    fn message(written: &mut SerializedAction) -> Result<MessageId, SerializedActionError> {
         need(&mut written.message, "message")
     }
     Ok(match written.deed {

@@ -9,7 +9,7 @@ mod checks;
 use super::Cluster;
 use super::journal::{Causes, EventKind, LossReason};
 use crate::action::{ActError, Action, Running};
-use crate::id::{EventId, MessageName};
+use crate::id::{EventId, MessageId};
 use crate::kv::ClientRequest;
 use raft::{Envelope, Input, InputError, NodeId};
 
@@ -109,7 +109,7 @@ impl Cluster {
     /// Delivers a message to its receiver as if it had arrived from the network.
     ///
     /// This is for tests, and for programs that play the role of a node. The message gets a unique name
-    /// ([`MessageName::INJECTED`]).
+    /// ([`MessageId::INJECTED`]).
     ///
     /// # Errors
     /// Fails if the sender is not another node of this cluster, if the message has a different cluster id, or
@@ -140,8 +140,8 @@ impl Cluster {
         }
         let name = self.network.name_injected(from.into(), node.into());
         let content = super::network::Content::Raft(envelope.clone());
-        let parcel = super::network::parcel(name, &content);
-        let event = self.record(Some(node), EventKind::Delivered(parcel), Causes::NONE);
+        let packet = super::network::packet(name, &content);
+        let event = self.record(Some(node), EventKind::Delivered(packet), Causes::NONE);
         self.input(node, Input::Message(envelope), event);
         Ok(event)
     }
@@ -157,7 +157,7 @@ impl Cluster {
         }
     }
 
-    fn lose_on_cut(&mut self, name: MessageName, event: EventId) {
+    fn lose_on_cut(&mut self, name: MessageId, event: EventId) {
         // A message that waits for a paused node has already left the link, so the cut does not affect it.
         let arrived = self.network.get(name).is_some_and(|flight| flight.arrived);
         if !arrived && let Some(flight) = self.network.take(name) {

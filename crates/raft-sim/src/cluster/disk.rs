@@ -71,12 +71,12 @@ pub(crate) struct Disk {
     /// Last entry that was dropped from the log. The snapshot covers at least the log up to this entry.
     base: LogId,
     base_hash: u64,
-    /// Consecutive entries after `base`, in the pieces in which they were written. The first piece may
+    /// Consecutive entries after `base`, in the chunks in which they were written. The first chunk may
     /// contain dropped entries too.
-    pieces: AppendList<Entries>,
+    chunks: AppendList<Entries>,
     /// Hash of the log up to each entry. The hash for index n has position n - 1.
     hashes: AppendList<u64>,
-    /// Indices of the entries in `pieces` that hold a configuration, in ascending order. The page asks for
+    /// Indices of the entries in `chunks` that hold a configuration, in ascending order. The page asks for
     /// the members of a stopped node in every frame, which must not scan the log.
     configurations: Vec<Index>,
     pub(crate) queue: VecDeque<Flushing>,
@@ -100,7 +100,7 @@ impl Disk {
             snapshot: None,
             base: LogId::ZERO,
             base_hash: 0,
-            pieces: AppendList::default(),
+            chunks: AppendList::default(),
             hashes: AppendList::default(),
             configurations: Vec::new(),
             queue: VecDeque::new(),
@@ -124,7 +124,7 @@ impl Disk {
         let (term, vote) = (node.term(), node.vote());
         self.hard_state = HardState { term, vote };
         (self.base, self.base_hash) = (base, base_hash);
-        self.pieces = AppendList::default();
+        self.chunks = AppendList::default();
         self.hashes = AppendList::starting_at(base.index.0);
         self.queue.clear();
         let mut entries = EntriesBuilder::starting_at(base.index.next());
@@ -183,8 +183,8 @@ impl Disk {
     pub(crate) fn read(&self, first: Index, last: Index, bytes_max: u64) -> Entries {
         let (mut builder, mut bytes, mut next) = (EntriesBuilder::starting_at(first), 0, first);
         let held = first.max(self.base.index.next());
-        let pieces = self.pieces.iter_from(self.piece_of(held));
-        let wanted = pieces
+        let chunks = self.chunks.iter_from(self.piece_of(held));
+        let wanted = chunks
             .flat_map(Entries::iter)
             .take_while(|entry| entry.id.index <= last);
         for entry in wanted.filter(|entry| entry.id.index >= held) {
@@ -211,7 +211,7 @@ impl Disk {
 
     /// Last entry in the log.
     pub(crate) fn last(&self) -> LogId {
-        let last = self.pieces.last().and_then(Entries::last);
+        let last = self.chunks.last().and_then(Entries::last);
         last.filter(|last| last.index > self.base.index)
             .unwrap_or(self.base)
     }
@@ -224,13 +224,13 @@ impl Disk {
         if index <= self.base.index {
             return None;
         }
-        self.pieces.get(self.piece_of(index))?.get(index)
+        self.chunks.get(self.piece_of(index))?.get(index)
     }
 
-    /// Position of the first piece that ends at `index` or later.
+    /// Position of the first chunk that ends at `index` or later.
     fn piece_of(&self, index: Index) -> u64 {
-        self.pieces
-            .partition_point(|piece| piece.last().is_some_and(|last| last.index < index))
+        self.chunks
+            .partition_point(|chunk| chunk.last().is_some_and(|last| last.index < index))
     }
 
     pub(crate) fn store(&mut self, write: &Write, saved: Option<&Saved>) {
@@ -240,7 +240,7 @@ impl Disk {
         if let Some(saved) = saved {
             self.base = saved.snapshot.last;
             self.base_hash = saved.hash;
-            self.pieces = AppendList::default();
+            self.chunks = AppendList::default();
             self.hashes = AppendList::starting_at(self.base.index.0);
             self.snapshot = Some(saved.clone());
         }
@@ -252,13 +252,13 @@ impl Disk {
         } else if let Some(first) = write.truncate_from {
             let place = self.piece_of(first);
             let cut = self
-                .pieces
+                .chunks
                 .get(place)
-                .map(|piece| piece.ending_at(first.previous()));
-            self.pieces.truncate(place);
+                .map(|chunk| chunk.ending_at(first.previous()));
+            self.chunks.truncate(place);
             cut.into_iter()
-                .filter(|piece| !piece.is_empty())
-                .for_each(|piece| self.pieces.push(piece));
+                .filter(|chunk| !chunk.is_empty())
+                .for_each(|chunk| self.chunks.push(chunk));
             self.hashes.truncate(first.previous().0);
         }
         for entry in entries.iter() {
@@ -276,7 +276,7 @@ impl Disk {
             .filter(|entry| matches!(entry.payload, Payload::Configuration(_)));
         self.configurations.extend(changes.map(|entry| entry.id.index));
         if !entries.is_empty() {
-            self.pieces.push(entries);
+            self.chunks.push(entries);
         }
     }
 
@@ -309,7 +309,7 @@ impl Disk {
         let Some(entry) = self.get(upto) else { return };
         (self.base, self.base_hash) = (entry.id, hash);
         let place = self.piece_of(upto.next());
-        self.pieces.forget_before(place, 0);
+        self.chunks.forget_before(place, 0);
         self.hashes
             .drop_oldest(self.hashes.end().saturating_sub(self.base.index.0));
     }
@@ -420,7 +420,7 @@ impl Disk {
         self.hard_state = HardState::default();
         self.snapshot = None;
         (self.base, self.base_hash) = (LogId::ZERO, 0);
-        self.pieces = AppendList::default();
+        self.chunks = AppendList::default();
         self.hashes = AppendList::default();
         self.configurations.clear();
         self.torn = None;
@@ -435,8 +435,8 @@ impl Disk {
             .max(self.base.index)
             .next();
         let mut builder = EntriesBuilder::starting_at(first);
-        for piece in self.pieces.iter_from(self.piece_of(first)) {
-            builder.extend(&piece.starting_at(first));
+        for chunk in self.chunks.iter_from(self.piece_of(first)) {
+            builder.extend(&chunk.starting_at(first));
         }
         builder.finish()
     }

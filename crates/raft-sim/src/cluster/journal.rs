@@ -9,7 +9,7 @@ pub(crate) mod samples;
 
 use crate::action::Action;
 use crate::append_list::AppendList;
-use crate::id::{EventId, MessageName, SubmissionId};
+use crate::id::{EventId, MessageId, SubmissionId};
 use crate::invariants::Violation;
 use crate::kv::Answer;
 use raft::{
@@ -43,19 +43,19 @@ pub enum EventKind {
     /// The core of a node reported an event.
     Node(Event),
     /// A message was sent.
-    Sent(Parcel),
+    Sent(Packet),
     /// A message arrived and was handled.
-    Delivered(Parcel),
+    Delivered(Packet),
     /// A message arrived at a paused node and waits there.
-    Waits(Parcel),
+    Waits(Packet),
     /// A message was lost.
-    Lost(Parcel, LossReason),
+    Lost(Packet, LossReason),
     /// A message was duplicated, and its copy will arrive too.
     Duplicated {
         /// The original message.
-        original: Parcel,
+        original: Packet,
         /// Name of the copy.
-        copy: MessageName,
+        copy: MessageId,
     },
     /// A node's timer expired.
     TimerFired,
@@ -250,11 +250,11 @@ fn as_sentence<S: Serializer>(error: &RecoverError, serializer: S) -> Result<S::
 
 /// Summary of a message for the journal and the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Parcel {
+pub struct Packet {
     /// Name of the message, which includes its sender and receiver.
-    pub name: MessageName,
+    pub name: MessageId,
     /// Raft message, client request, answer, or part of a snapshot transfer.
-    pub kind: ParcelKind,
+    pub kind: PacketKind,
     /// `true` if the message refuses a request, or answers a client's request without a result.
     pub refusal: bool,
     /// Number of log entries in the message. A client's write counts as one.
@@ -268,7 +268,7 @@ pub struct Parcel {
 
 /// Kind of message, between nodes or with the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub enum ParcelKind {
+pub enum PacketKind {
     /// A Raft message between nodes.
     Raft(MessageKind),
     /// A client's request.

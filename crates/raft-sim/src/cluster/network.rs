@@ -9,9 +9,9 @@ mod in_flight;
 mod preview;
 pub(super) mod snapshot_transfer;
 
-use super::journal::{LossReason, Parcel, ParcelKind};
+use super::journal::{LossReason, Packet, PacketKind};
 use super::view::MessageView;
-use crate::id::{Endpoint, EventId, MessageName, SubmissionId};
+use crate::id::{Endpoint, EventId, MessageId, SubmissionId};
 use crate::kv::{Answer, ApplyOutcome};
 use crate::settings::LinkSettings;
 use in_flight::{InFlightMessages, PLACES, place};
@@ -81,7 +81,7 @@ pub(crate) enum RequestOutcome {
 
 #[derive(Clone, Debug)]
 pub(crate) struct InFlightMessage {
-    pub(crate) parcel: Parcel,
+    pub(crate) packet: Packet,
     pub(crate) content: Content,
     pub(crate) sent: Instant,
     pub(crate) arrives: Instant,
@@ -155,7 +155,7 @@ impl Network {
     }
 
     /// Event that cut the link on which a message travels; `None` if the link is open or connects the client.
-    pub(crate) fn cut_by(&self, name: MessageName) -> Option<EventId> {
+    pub(crate) fn cut_by(&self, name: MessageId) -> Option<EventId> {
         self.link(name.from.node()?, name.to.node()?).cut
     }
 
@@ -165,10 +165,10 @@ impl Network {
     }
 
     /// Creates the name of the next message on a link.
-    pub(crate) fn name(&mut self, from: Endpoint, to: Endpoint) -> MessageName {
+    pub(crate) fn name(&mut self, from: Endpoint, to: Endpoint) -> MessageId {
         let way = place(from, to);
         self.counts[way] += 1;
-        MessageName {
+        MessageId {
             from,
             to,
             count: self.counts[way],
@@ -176,21 +176,21 @@ impl Network {
     }
 
     /// Creates a name for an injected message, which no node sent.
-    pub(crate) fn name_injected(&mut self, from: Endpoint, to: Endpoint) -> MessageName {
+    pub(crate) fn name_injected(&mut self, from: Endpoint, to: Endpoint) -> MessageId {
         self.injected += 1;
-        MessageName {
+        MessageId {
             from,
             to,
-            count: MessageName::INJECTED | self.injected,
+            count: MessageId::INJECTED | self.injected,
         }
     }
 
-    fn draw(&self, name: MessageName, about: u64) -> u64 {
+    fn draw(&self, name: MessageId, about: u64) -> u64 {
         let way = mix(mix(mix(self.seed, about), name.from.number()), name.to.number());
         mix(way, name.count)
     }
 
-    fn latency(&self, name: MessageName, dials: LinkSettings) -> Micros {
+    fn latency(&self, name: MessageId, dials: LinkSettings) -> Micros {
         let (latency, jitter) = (dials.latency.0, dials.jitter.0.min(dials.latency.0));
         Micros(within(
             self.draw(name, LATENCY),
@@ -200,7 +200,7 @@ impl Network {
     }
 
     /// Decides at random whether and when a message sent at `now` arrives.
-    pub(crate) fn fate(&self, name: MessageName, now: Instant) -> Fate {
+    pub(crate) fn fate(&self, name: MessageId, now: Instant) -> Fate {
         let (Endpoint::Node(from), Endpoint::Node(to)) = (name.from, name.to) else {
             return Fate::Arrives {
                 at: now.plus(self.client_latency),
@@ -238,24 +238,24 @@ impl Network {
         self.flights.insert(flight);
     }
 
-    pub(crate) fn get(&self, name: MessageName) -> Option<&InFlightMessage> {
+    pub(crate) fn get(&self, name: MessageId) -> Option<&InFlightMessage> {
         self.flights.get(name)
     }
 
-    pub(crate) fn take(&mut self, name: MessageName) -> Option<InFlightMessage> {
+    pub(crate) fn take(&mut self, name: MessageId) -> Option<InFlightMessage> {
         self.flights.remove(name)
     }
 
     /// Names of the messages in flight from one node to another.
-    pub(crate) fn on_link(&self, from: NodeId, to: NodeId) -> Vec<MessageName> {
+    pub(crate) fn on_link(&self, from: NodeId, to: NodeId) -> Vec<MessageId> {
         let flights = self.flights.on_way(from.into(), to.into());
-        flights.map(|flight| flight.parcel.name).collect()
+        flights.map(|flight| flight.packet.name).collect()
     }
 
     /// Keeps a lost message for display.
     pub(crate) fn remember_lost(
         &mut self,
-        parcel: Parcel,
+        packet: Packet,
         sent: Instant,
         arrives: Instant,
         at: Instant,
@@ -264,13 +264,13 @@ impl Network {
         if self.lost.len() == LOST_MAX {
             self.lost.pop_front();
         }
-        self.lost.push_back(view(parcel, sent, arrives, Some((at, why))));
+        self.lost.push_back(view(packet, sent, arrives, Some((at, why))));
     }
 
     /// Raft messages in flight, with their names.
-    pub(crate) fn envelopes(&self) -> impl Iterator<Item = (MessageName, &Envelope)> {
+    pub(crate) fn envelopes(&self) -> impl Iterator<Item = (MessageId, &Envelope)> {
         let flights = self.flights.iter();
-        flights.filter_map(|flight| Some((flight.parcel.name, flight.content.envelope()?)))
+        flights.filter_map(|flight| Some((flight.packet.name, flight.content.envelope()?)))
     }
 
     /// Raft messages in flight from one node to another.
@@ -282,7 +282,7 @@ impl Network {
     pub(crate) fn flights(&self) -> impl Iterator<Item = MessageView> {
         self.flights
             .iter()
-            .map(|flight| view(flight.parcel, flight.sent, flight.arrives, None))
+            .map(|flight| view(flight.packet, flight.sent, flight.arrives, None))
     }
 
     pub(crate) fn lost(&self) -> impl Iterator<Item = MessageView> {
@@ -291,19 +291,19 @@ impl Network {
 }
 
 const fn view(
-    parcel: Parcel,
+    packet: Packet,
     sent: Instant,
     arrives: Instant,
     lost: Option<(Instant, LossReason)>,
 ) -> MessageView {
-    let Parcel {
+    let Packet {
         name,
         kind,
         refusal,
         entries,
         term,
         bytes: _,
-    } = parcel;
+    } = packet;
     MessageView {
         name,
         kind,
@@ -317,7 +317,7 @@ const fn view(
 }
 
 /// Summarizes a message for the journal.
-pub(crate) fn parcel(name: MessageName, content: &Content) -> Parcel {
+pub(crate) fn packet(name: MessageId, content: &Content) -> Packet {
     let (kind, refusal, entries, term) = match content {
         Content::Raft(envelope) => {
             let entries = match &envelope.message {
@@ -326,7 +326,7 @@ pub(crate) fn parcel(name: MessageName, content: &Content) -> Parcel {
             };
             let message = &envelope.message;
             (
-                ParcelKind::Raft(message.kind()),
+                PacketKind::Raft(message.kind()),
                 message.is_refusal(),
                 entries,
                 envelope.term,
@@ -334,10 +334,10 @@ pub(crate) fn parcel(name: MessageName, content: &Content) -> Parcel {
         }
         Content::Request { submission, kind, .. } => {
             let entries = u64::from(matches!(kind, RequestKind::Entry(_)));
-            (ParcelKind::Request(*submission), false, entries, Term::ZERO)
+            (PacketKind::Request(*submission), false, entries, Term::ZERO)
         }
-        Content::Chunk(chunk) => (ParcelKind::Chunk, false, 0, chunk.term()),
-        Content::ChunkReply { .. } => (ParcelKind::ChunkReply, false, 0, Term::ZERO),
+        Content::Chunk(chunk) => (PacketKind::Chunk, false, 0, chunk.term()),
+        Content::ChunkReply { .. } => (PacketKind::ChunkReply, false, 0, Term::ZERO),
         Content::Answer {
             submission, outcome, ..
         } => {
@@ -345,10 +345,10 @@ pub(crate) fn parcel(name: MessageName, content: &Content) -> Parcel {
                 outcome,
                 RequestOutcome::Applied { .. } | RequestOutcome::Read { .. }
             );
-            (ParcelKind::Answer(*submission), refusal, 0, Term::ZERO)
+            (PacketKind::Answer(*submission), refusal, 0, Term::ZERO)
         }
     };
-    Parcel {
+    Packet {
         name,
         kind,
         refusal,

@@ -91,7 +91,7 @@ fn node_that_cannot_start_stays_stopped_and_reports_why() {
     let record = cluster.journal().last().unwrap();
     assert!(matches!(record.what, EventKind::CannotStart { .. }), "{record:?}");
     assert_eq!(record.causes.as_slice(), [act]);
-    assert_eq!(story::tell(record).title(), "B cannot start");
+    assert_eq!(story::describe(record).title(), "B cannot start");
     cluster.run_until(ms(3_000));
     assert!(cluster.leader().is_some(), "the others go on");
     assert_eq!(cluster.violations().count(), 0);
@@ -135,7 +135,7 @@ fn places_held(cluster: &Cluster) -> Vec<(super::QueueKey, ScheduledEvent)> {
         .flights()
         .filter_map(|view| cluster.network.get(view.name));
     let on_their_way = flights.filter(|flight| !flight.arrived || cluster.queue.contains(flight.key));
-    held.extend(on_their_way.map(|flight| (flight.key, ScheduledEvent::Arrival(flight.parcel.name))));
+    held.extend(on_their_way.map(|flight| (flight.key, ScheduledEvent::Arrival(flight.packet.name))));
     for (id, one) in cluster.client.all() {
         held.extend(one.timer.map(|key| (key, ScheduledEvent::ClientTimer(*id))));
     }

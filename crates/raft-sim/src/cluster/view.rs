@@ -2,9 +2,9 @@
 
 mod simulated;
 
-use super::journal::{LossReason, ParcelKind};
+use super::journal::{LossReason, PacketKind};
 use crate::action::Running;
-use crate::id::{EventId, MessageName, SubmissionId};
+use crate::id::{EventId, MessageId, SubmissionId};
 use crate::kv::{Answer, ApplyOutcome, ClientRequest, Command};
 use crate::settings::{ClockSettings, LinkSettings};
 use raft::{Configuration, Index, Instant, LogId, NodeId, Status, Term};
@@ -133,9 +133,9 @@ pub struct LinkView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageView {
     /// Name of the message, which includes its sender and receiver.
-    pub name: MessageName,
+    pub name: MessageId,
     /// Raft message, client request, answer, or part of a snapshot transfer.
-    pub kind: ParcelKind,
+    pub kind: PacketKind,
     /// `true` for a negative reply: a refused vote or append, or an answer to the client without a result.
     pub refusal: bool,
     /// Number of entries in the message.

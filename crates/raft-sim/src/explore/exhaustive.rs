@@ -30,7 +30,7 @@ pub use explorer::Explorer;
 pub use scope::Scope;
 pub use trace::{Move, Moved, Trace};
 
-use crate::invariants::{Law, Violation};
+use crate::invariants::{Invariant, Violation};
 use raft::{HaltReason, RecoverError, Rules};
 
 /// A violation that the search found.
@@ -49,9 +49,9 @@ pub enum Broken {
 impl Broken {
     /// The violated invariant, or `None` for other kinds of violations.
     #[must_use]
-    pub const fn law(&self) -> Option<Law> {
+    pub const fn invariant(&self) -> Option<Invariant> {
         match self {
-            Self::Law(violation) => Some(violation.law()),
+            Self::Law(violation) => Some(violation.invariant()),
             Self::Invariant(_) | Self::Unrecoverable(_) | Self::Halted(_) => None,
         }
     }
@@ -60,7 +60,7 @@ impl Broken {
     /// must also be the same.
     fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Law(this), Self::Law(that)) => this.law() == that.law(),
+            (Self::Law(this), Self::Law(that)) => this.invariant() == that.invariant(),
             (this, that) => std::mem::discriminant(this) == std::mem::discriminant(that),
         }
     }

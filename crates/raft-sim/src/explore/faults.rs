@@ -2,7 +2,7 @@
 //! repaired, and the cluster must recover.
 //!
 //! A fault run has several rounds. In each round, faults and membership changes happen for some seconds, at
-//! random or in reaction to events. Then all faults are repaired. Within [`FaultRun::PATIENCE`] election
+//! random or in reaction to events. Then all faults are repaired. Within [`FaultRun::RECOVERY_TIMEOUTS`] election
 //! timeouts, the cluster must have a leader and answer a new write and a new read. After that, membership
 //! changes continue for a while without faults, because some of them complete only then. At the end of the
 //! run, sometimes only a majority is repaired, and the other nodes stay broken. The invariants are checked
@@ -120,7 +120,7 @@ const EVENTS_MAX: u64 = 100_000;
 
 impl FaultRun {
     /// Time limit for the recovery of a cluster, in multiples of the longest election timeout.
-    pub const PATIENCE: u64 = 10;
+    pub const RECOVERY_TIMEOUTS: u64 = 10;
 
     /// Returns the time limit for the recovery of this cluster. It is three times as long without pre-vote,
     /// because a node that lacks entries can then depose leaders several times although it cannot win an
@@ -128,7 +128,7 @@ impl FaultRun {
     pub(crate) fn recovery_time(&self) -> Micros {
         let settings = self.cluster.settings();
         let times = if settings.pre_vote { 1 } else { 3 };
-        Micros(settings.election_timeout_max.0 * Self::PATIENCE * times)
+        Micros(settings.election_timeout_max.0 * Self::RECOVERY_TIMEOUTS * times)
     }
     /// Usual length of a run in a search for failures. Such a run has thousands of events.
     pub const LENGTH: Micros = Micros::from_millis(10_000);

@@ -7,7 +7,7 @@
 use crate::cluster::Cluster;
 use crate::cluster::journal::{EventKind, Record};
 use crate::id::EventId;
-use crate::invariants::{Law, Violation};
+use crate::invariants::{Invariant, Violation};
 use raft::{Event, LogId, NodeId, Role, RoleReason, Term};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -19,7 +19,7 @@ pub enum Goal {
     /// At least one invariant is violated, no matter which.
     AnyLaw,
     /// This invariant is violated.
-    Law(Law),
+    Law(Invariant),
     /// Several candidates split the votes of a term, and none of them wins (§5.2).
     SplitVote,
     /// A leader is elected while another node is still leader of an earlier term (§8).
@@ -88,7 +88,7 @@ impl Goal {
     pub fn all() -> impl Iterator<Item = Self> {
         Self::SITUATIONS
             .into_iter()
-            .chain(Law::ALL.into_iter().map(Self::Law))
+            .chain(Invariant::ALL.into_iter().map(Self::Law))
     }
 
     /// Parses the name of a goal, for example `split-vote` or `election-safety`.
@@ -115,7 +115,7 @@ impl Goal {
     pub const fn says(&self) -> &'static str {
         match self {
             Self::AnyLaw => "a law is broken",
-            Self::Law(law) => law.says(),
+            Self::Law(invariant) => invariant.says(),
             Self::SplitVote => "several candidates split the votes, and none of them wins",
             Self::TwoLeaders => "a leader is elected while another node still thinks that it is the leader",
             Self::Rollback => "a node removes entries from its log",
@@ -138,7 +138,7 @@ impl Goal {
 
     /// Returns `true` if the goal is a violated invariant.
     #[must_use]
-    pub const fn is_a_law(&self) -> bool {
+    pub const fn is_invariant(&self) -> bool {
         matches!(self, Self::AnyLaw | Self::Law(_))
     }
 
@@ -147,7 +147,7 @@ impl Goal {
     pub fn is_met_by(&self, violation: &Violation) -> bool {
         match self {
             Self::AnyLaw => true,
-            Self::Law(law) => violation.law() == *law,
+            Self::Law(invariant) => violation.invariant() == *invariant,
             _ => false,
         }
     }
@@ -158,7 +158,7 @@ impl Goal {
     /// records.
     #[must_use]
     pub fn met(&self, cluster: &Cluster, since: EventId) -> Option<EventId> {
-        if self.is_a_law() {
+        if self.is_invariant() {
             let mut new = cluster.violations().filter(|(event, _)| *event >= since);
             return new
                 .find(|(_, violation)| self.is_met_by(violation))
@@ -330,7 +330,9 @@ fn was_on_a_majority(cluster: &Cluster, record: &Record, first: LogId, last: Log
 impl fmt::Display for Goal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Law(law) => return f.write_str(&law.name().to_ascii_lowercase().replace(' ', "-")),
+            Self::Law(invariant) => {
+                return f.write_str(&invariant.name().to_ascii_lowercase().replace(' ', "-"));
+            }
             Self::AnyLaw => "any-law",
             Self::SplitVote => "split-vote",
             Self::TwoLeaders => "two-leaders",

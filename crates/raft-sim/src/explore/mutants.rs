@@ -7,7 +7,7 @@
 mod table;
 
 use crate::language::Language;
-use crate::{HostRules, Law, Settings};
+use crate::{HostRules, Invariant, Settings};
 use raft::{Rule, RuleSet, Rules};
 
 /// Part of the system that a rule belongs to.
@@ -37,7 +37,7 @@ pub struct Mutant {
     pub says: &'static str,
     german: &'static str,
     /// Invariants that may be violated without the rule, the most likely first. Empty if `equivalent` is set.
-    pub laws: &'static [Law],
+    pub laws: &'static [Invariant],
     /// Reason why no invariant can be violated without the rule, if that is the case.
     pub equivalent: Option<&'static str>,
 }
@@ -48,7 +48,7 @@ type Row = (
     &'static str,
     RuleOwner,
     &'static str,
-    &'static [Law],
+    &'static [Invariant],
     Option<&'static str>,
 );
 

@@ -248,7 +248,7 @@ impl Shrink {
             if self.events >= until {
                 return None;
             }
-            trial.keep_place(self.goal.is_a_law());
+            trial.keep_place(self.goal.is_invariant());
             let (before, since) = (
                 trial.replay.cluster().events(),
                 trial.replay.cluster().journal().end(),
@@ -338,7 +338,7 @@ impl Shrink {
         let Some(given) = came_of_it else { return false };
         self.before = given.sizes();
         if let Some((violation, first)) = given.violation {
-            self.goal = Goal::Law(violation.law());
+            self.goal = Goal::Law(violation.invariant());
             // If other violations come before this one in the given run, `kind` is `None`: the smaller run
             // may violate the invariant in any way, and may also have earlier violations.
             self.kind = first.then(|| discriminant(&violation));
@@ -398,14 +398,14 @@ impl Trial {
 
     /// Stores a checkpoint before the next action if there were enough events since the last checkpoint.
     /// Later trials can start from it.
-    fn keep_place(&mut self, law: bool) {
+    fn keep_place(&mut self, invariant: bool) {
         if self.met.is_some() || !self.replay.acts_next() {
             return;
         }
         let (events, done) = (self.replay.cluster().events(), self.replay.done().len());
         let last = self.places.last().map_or(0, |(_, cluster)| cluster.events());
         if events >= last + self.spacing {
-            let records = if law { 1 } else { RECORDS };
+            let records = if invariant { 1 } else { RECORDS };
             self.places
                 .push((done, self.replay.cluster().checkpoint(records)));
         }

@@ -1,6 +1,6 @@
 //! Violations of invariants, each with its details, such as the nodes and entries involved.
 
-use super::{Law, LogPosition, MissingProgress, MonotonicValue, UnansweredReason, WrongAnswer};
+use super::{Invariant, LogPosition, MissingProgress, MonotonicValue, UnansweredReason, WrongAnswer};
 use crate::id::SubmissionId;
 use raft::{ClientId, Index, Instant, NodeId, Serial, Term};
 use serde::Serialize;
@@ -251,22 +251,24 @@ impl Violation {
 
     /// The violated invariant.
     #[must_use]
-    pub const fn law(&self) -> Law {
+    pub const fn invariant(&self) -> Invariant {
         match self {
-            Self::TwoLeaders { .. } => Law::ElectionSafety,
-            Self::LeaderRewrote { .. } => Law::LeaderAppendOnly,
-            Self::LogsDiffer { .. } => Law::LogMatching,
-            Self::LeaderLacks { .. } => Law::LeaderCompleteness,
-            Self::AppliedDiffers { .. } | Self::MachinesDiffer { .. } => Law::StateMachineSafety,
-            Self::NotDurable { .. } | Self::NeverCommitted { .. } => Law::CommittedIsDurable,
-            Self::StaleRead { .. } => Law::ReadIsCurrent,
-            Self::CommittedAgain { .. } | Self::CommittedLost { .. } => Law::CommittedStays,
-            Self::WentBack { .. } | Self::Unsaved { .. } => Law::NothingGoesBack,
-            Self::OutOfOrder { .. } => Law::IndexOrder,
-            Self::Misled { .. } => Law::Linearizable,
-            Self::DoneTwice { .. } | Self::AnsweredTwice { .. } | Self::NeverAsked { .. } => Law::ExactlyOnce,
-            Self::NotAlive { .. } => Law::Liveness,
-            Self::Unanswered { .. } => Law::RequestsAnswered,
+            Self::TwoLeaders { .. } => Invariant::ElectionSafety,
+            Self::LeaderRewrote { .. } => Invariant::LeaderAppendOnly,
+            Self::LogsDiffer { .. } => Invariant::LogMatching,
+            Self::LeaderLacks { .. } => Invariant::LeaderCompleteness,
+            Self::AppliedDiffers { .. } | Self::MachinesDiffer { .. } => Invariant::StateMachineSafety,
+            Self::NotDurable { .. } | Self::NeverCommitted { .. } => Invariant::CommittedIsDurable,
+            Self::StaleRead { .. } => Invariant::ReadIsCurrent,
+            Self::CommittedAgain { .. } | Self::CommittedLost { .. } => Invariant::CommittedStays,
+            Self::WentBack { .. } | Self::Unsaved { .. } => Invariant::NothingGoesBack,
+            Self::OutOfOrder { .. } => Invariant::IndexOrder,
+            Self::Misled { .. } => Invariant::Linearizable,
+            Self::DoneTwice { .. } | Self::AnsweredTwice { .. } | Self::NeverAsked { .. } => {
+                Invariant::ExactlyOnce
+            }
+            Self::NotAlive { .. } => Invariant::Liveness,
+            Self::Unanswered { .. } => Invariant::RequestsAnswered,
         }
     }
 }

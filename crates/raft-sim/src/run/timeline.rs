@@ -103,7 +103,7 @@ pub enum Direction {
 impl JumpTo {
     /// Returns `true` if a record is an event of this kind.
     #[must_use]
-    pub fn is_told_by(self, record: &Record) -> bool {
+    pub fn matches(self, record: &Record) -> bool {
         match (self, &record.what) {
             (Self::Election, EventKind::Node(Event::RoleChanged { from, to, .. })) => match to {
                 Role::Leader | Role::PreCandidate => true,
@@ -170,7 +170,7 @@ impl Timeline {
         }
         let told = |what: JumpTo| {
             let mut records = cluster.journal().since(since);
-            records.any(|record| what.is_told_by(record))
+            records.any(|record| what.matches(record))
         };
         if told(JumpTo::Election) {
             self.elections.push(mark);

@@ -2,7 +2,7 @@
 //! the run may come from a file, a link or the gallery.
 
 use super::messages::message;
-use super::{Importance, Language, Telling, and, command, telling};
+use super::{Description, Importance, Language, and, command, description};
 use crate::action::Action;
 use crate::id::node_name;
 use crate::settings::{LinkSettings, NodeSetting, Timing, ValueKind};
@@ -10,9 +10,9 @@ use raft::{Change, Micros, NodeId, Step};
 
 /// Describes an action.
 #[must_use]
-pub fn acted(action: &Action, language: Language) -> Telling {
+pub fn acted(action: &Action, language: Language) -> Description {
     let (what, says) = says(language, action);
-    telling(what, says, Importance::Main)
+    description(what, says, Importance::Main)
 }
 
 /// Returns the subject and the predicate of the sentence.
@@ -21,7 +21,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
     let name = |node: &NodeId| node_name(*node).to_string();
     let link = |from: &NodeId, to: &NodeId| {
         let (from, to) = (node_name(*from), node_name(*to));
-        told!(
+        tr!(
             language,
             "the link from {from} to {to}",
             "die Verbindung von {from} nach {to}"
@@ -29,14 +29,14 @@ fn says(language: Language, action: &Action) -> (String, String) {
     };
     let pair = |a: &NodeId, b: &NodeId| {
         let (a, b) = (node_name(*a), node_name(*b));
-        told!(
+        tr!(
             language,
             "the link between {a} and {b}",
             "die Verbindung zwischen {a} und {b}"
         )
     };
-    let clock = |node: &NodeId| told!(language, "{}'s clock", "die Uhr von {}", name(node));
-    let disk = |node: &NodeId| told!(language, "{}'s disk", "die Platte von {}", name(node));
+    let clock = |node: &NodeId| tr!(language, "{}'s clock", "die Uhr von {}", name(node));
+    let disk = |node: &NodeId| tr!(language, "{}'s disk", "die Platte von {}", name(node));
     match action {
         Action::Cut { from, to } => (link(from, to), say("is cut", "wird getrennt")),
         Action::Mend { from, to } => (link(from, to), say("is mended", "wird wiederhergestellt")),
@@ -49,7 +49,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         ),
         Action::SetLink { from, to, dials } => (
             link(from, to),
-            told!(
+            tr!(
                 language,
                 "is set to {}",
                 "bekommt {}",
@@ -58,7 +58,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         ),
         Action::SetAllLinks { dials } => (
             say("all links", "alle Verbindungen"),
-            told!(
+            tr!(
                 language,
                 "are set to {}",
                 "bekommen {}",
@@ -67,7 +67,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         ),
         Action::Submit { node, command: said } => (
             command(said),
-            told!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
+            tr!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
         ),
         Action::DropMessage { name } => (message(language, *name), say("is dropped", "wird verworfen")),
         Action::DeliverMessage { name } => (
@@ -79,7 +79,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         }
         Action::DelayMessage { name, by } => {
             let by = language.number(by);
-            let says = told!(language, "is delayed by {by}", "wird um {by} verzögert");
+            let says = tr!(language, "is delayed by {by}", "wird um {by} verzögert");
             (message(language, *name), says)
         }
         Action::AddNode => (say("a node", "ein Knoten"), say("is added", "kommt hinzu")),
@@ -87,12 +87,12 @@ fn says(language: Language, action: &Action) -> (String, String) {
             let changes = changes(language, change);
             (
                 name(node),
-                told!(language, "is asked to {changes}", "soll {changes}"),
+                tr!(language, "is asked to {changes}", "soll {changes}"),
             )
         }
         Action::Transfer { node, to } => {
             let to = node_name(*to);
-            let says = told!(
+            let says = tr!(
                 language,
                 "is asked to transfer leadership to {to}",
                 "soll die Führung an {to} übergeben"
@@ -103,7 +103,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
             let within = language.number(within);
             (
                 say("the cluster", "der Cluster"),
-                told!(
+                tr!(
                     language,
                     "must recover within {within}",
                     "muss sich binnen {within} erholen"
@@ -154,7 +154,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         Action::Configure { node, setting, value } => (name(node), new_setting(language, *setting, *value)),
         Action::SetClock { node, dial } => {
             let percent = percent(language, dial.per_million);
-            let says = told!(
+            let says = tr!(
                 language,
                 "runs at {percent}% speed",
                 "läuft mit {percent} % Geschwindigkeit"
@@ -163,7 +163,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         }
         Action::JumpClock { node, by } => {
             let by = language.number(by);
-            let says = told!(language, "jumps ahead by {by}", "springt um {by} vor");
+            let says = tr!(language, "jumps ahead by {by}", "springt um {by} vor");
             (clock(node), says)
         }
         Action::SetDisk { node, .. } => (disk(node), say("gets new settings", "bekommt neue Einstellungen")),
@@ -185,8 +185,8 @@ fn link_dials(language: Language, dials: &LinkSettings) -> String {
     let [latency, jitter] = [dials.latency, dials.jitter].map(|time| language.number(&time));
     let share = |per_million: u32| percent(language, per_million);
     let mut says = match dials.jitter.0 {
-        0 => told!(language, "{latency} latency", "{latency} Latenz"),
-        _ => told!(
+        0 => tr!(language, "{latency} latency", "{latency} Latenz"),
+        _ => tr!(
             language,
             "{latency} ± {jitter} latency",
             "{latency} ± {jitter} Latenz"
@@ -194,10 +194,10 @@ fn link_dials(language: Language, dials: &LinkSettings) -> String {
     };
     says += &match dials.loss_per_million {
         0 => language.choose(", no loss", ", ohne Verlust").to_owned(),
-        loss => told!(language, ", {}% loss", ", {} % Verlust", share(loss)),
+        loss => tr!(language, ", {}% loss", ", {} % Verlust", share(loss)),
     };
     if dials.duplicate_per_million > 0 {
-        says += &told!(
+        says += &tr!(
             language,
             ", {}% duplicated",
             ", {} % Duplikate",
@@ -279,12 +279,12 @@ const fn setting_name(language: Language, setting: NodeSetting) -> &'static str 
 fn new_setting(language: Language, setting: NodeSetting, value: u64) -> String {
     let name = setting_name(language, setting);
     let value = match setting.kind() {
-        ValueKind::Flag if value == 0 => return told!(language, "turns {name} off", "schaltet {name} aus"),
-        ValueKind::Flag => return told!(language, "turns {name} on", "schaltet {name} ein"),
+        ValueKind::Flag if value == 0 => return tr!(language, "turns {name} off", "schaltet {name} aus"),
+        ValueKind::Flag => return tr!(language, "turns {name} on", "schaltet {name} ein"),
         ValueKind::Duration => language.number(&Micros(value)),
         ValueKind::Number { .. } => language.number(&value),
     };
-    told!(language, "sets {name} to {value}", "setzt {name} auf {value}")
+    tr!(language, "sets {name} to {value}", "setzt {name} auf {value}")
 }
 
 fn patience(language: Language, timing: &Timing) -> String {
@@ -293,13 +293,13 @@ fn patience(language: Language, timing: &Timing) -> String {
     // The core requires the maximum to be greater than the minimum, so a difference of 1 means a fixed
     // timeout.
     if max.0 <= min.0.saturating_add(1) {
-        told!(
+        tr!(
             language,
             "will use an election timeout of {shortest} and heartbeats every {every}",
             "nutzt künftig ein Wahl-Timeout von {shortest} und Heartbeats alle {every}"
         )
     } else {
-        told!(
+        tr!(
             language,
             "will use election timeouts from {shortest} to {longest} and heartbeats every {every}",
             "nutzt künftig Wahl-Timeouts von {shortest} bis {longest} und Heartbeats alle {every}"
@@ -337,7 +337,7 @@ fn parted(language: Language, groups: &[Vec<NodeId>]) -> (String, String) {
             let groups = groups.join(" | ");
             (
                 word("the network", "das Netz"),
-                told!(language, "is split: {groups}", "wird getrennt: {groups}"),
+                tr!(language, "is split: {groups}", "wird getrennt: {groups}"),
             )
         }
     }
@@ -353,19 +353,19 @@ fn changes(language: Language, change: &Change) -> String {
             .into();
     };
     let told = steps.iter().map(|step| match step {
-        Step::AddVoter(node) => told!(
+        Step::AddVoter(node) => tr!(
             language,
             "make {} a voter",
             "{} zum Stimmberechtigten machen",
             node_name(*node)
         ),
-        Step::AddLearner(node) => told!(
+        Step::AddLearner(node) => tr!(
             language,
             "make {} a learner",
             "{} zum Lernenden machen",
             node_name(*node)
         ),
-        Step::Remove(node) => told!(language, "remove {}", "{} entfernen", node_name(*node)),
+        Step::Remove(node) => tr!(language, "remove {}", "{} entfernen", node_name(*node)),
     });
     and(language, &told.collect::<Vec<_>>())
 }

@@ -1,6 +1,6 @@
 //! Descriptions of client requests and of the answers to them.
 
-use super::{Importance, Language, Telling, members, telling};
+use super::{Description, Importance, Language, description, members};
 use crate::cluster::journal::{AskReason, EventKind, Journal, Record};
 use crate::cluster::view::{EntryText, StoreEntry};
 use crate::id::{Letter, SubmissionId, node_name};
@@ -63,7 +63,7 @@ pub fn answer(answer: &Answer, language: Language) -> String {
 pub fn entry_text(text: &EntryText, language: Language) -> String {
     match text {
         EntryText::Configuration(configuration) => members(language, configuration),
-        EntryText::Bytes(bytes) => told!(language, "{bytes} bytes", "{bytes} Byte"),
+        EntryText::Bytes(bytes) => tr!(language, "{bytes} bytes", "{bytes} Byte"),
         // Commands are the same in every language.
         EntryText::Blank | EntryText::Command(_) | EntryText::Register => text.to_string(),
     }
@@ -104,15 +104,15 @@ pub fn store_entry(entry: &StoreEntry, language: Language) -> String {
 }
 
 /// Describes how a real node answers a client's command.
-pub(super) fn command_decided(language: Language, who: &str, outcome: &Outcome) -> Telling {
-    let say = |english, german, importance| telling(who, language.choose(english, german), importance);
+pub(super) fn command_decided(language: Language, who: &str, outcome: &Outcome) -> Description {
+    let say = |english, german, importance| description(who, language.choose(english, german), importance);
     match outcome {
         Outcome::Applied(entry) => say(
             "answers a command",
             "beantwortet einen Befehl",
             Importance::Detail,
         )
-        .because(told!(
+        .because(tr!(
             language,
             "it applied entry {}",
             "er hat Eintrag {} angewendet",
@@ -123,7 +123,7 @@ pub(super) fn command_decided(language: Language, who: &str, outcome: &Outcome) 
             "muss einen Befehl erneut einreichen",
             Importance::Detail,
         )
-        .because(told!(
+        .because(tr!(
             language,
             "an entry of term {by} replaced it",
             "ein Eintrag aus Term {by} hat ihn ersetzt"
@@ -149,10 +149,10 @@ pub(super) fn command_decided(language: Language, who: &str, outcome: &Outcome) 
     }
 }
 
-pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
-    let node = |says: String, importance| telling(who, says, importance);
+pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Description {
+    let node = |says: String, importance| description(who, says, importance);
     let word = |english, german| language.choose(english, german);
-    let client = |says: String| telling(word("the client", "der Client"), says, Importance::Main);
+    let client = |says: String| description(word("the client", "der Client"), says, Importance::Main);
     match what {
         EventKind::Asked {
             node,
@@ -167,24 +167,24 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
             };
             let node = node_name(*node);
             let says = if said == REGISTER {
-                told!(
+                tr!(
                     language,
                     "asks {node} for a session",
                     "bittet {node} um eine Sitzung"
                 )
             } else {
                 let command = command(said);
-                told!(
+                tr!(
                     language,
                     "sends {command} to {node}",
                     "sendet {command} an {node}"
                 )
             };
-            telling(word("the client", "der Client"), says, importance)
+            description(word("the client", "der Client"), says, importance)
                 .because(ask_reason(language, *why, said))
         }
         EventKind::Accepted { entry, .. } => node(
-            told!(
+            tr!(
                 language,
                 "accepts the command as entry {}",
                 "nimmt den Befehl als Eintrag {} an",
@@ -192,7 +192,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
             ),
             Importance::Main,
         )
-        .because(told!(
+        .because(tr!(
             language,
             "it is the leader of term {}",
             "er ist Leader in Term {}",
@@ -213,7 +213,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         } => {
             let leader = node_name(*leader);
             node(
-                told!(
+                tr!(
                     language,
                     "refers the client to {leader}",
                     "verweist den Client an {leader}"
@@ -224,7 +224,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
             .by("§8")
         }
         EventKind::PassedOn { to, .. } => node(
-            told!(
+            tr!(
                 language,
                 "forwards the command to {}",
                 "leitet den Befehl an {} weiter",
@@ -243,7 +243,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         ))
         .by("§8"),
         EventKind::Read { upto, .. } => node(
-            told!(
+            tr!(
                 language,
                 "answers a read with its state after entry {upto}",
                 "beantwortet eine Leseanfrage mit seinem Zustand nach Eintrag {upto}"
@@ -252,13 +252,13 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         ),
         EventKind::Answered {
             entry, answer: heard, ..
-        } => client(told!(
+        } => client(tr!(
             language,
             "gets an answer: {}",
             "bekommt eine Antwort: {}",
             shortened(&answer(heard, language))
         ))
-        .because(told!(
+        .because(tr!(
             language,
             "it is the result of the command in entry {}",
             "das ist das Ergebnis des Befehls in Eintrag {}",
@@ -266,13 +266,13 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         )),
         EventKind::ReadAnswered {
             upto, answer: heard, ..
-        } => client(told!(
+        } => client(tr!(
             language,
             "reads: {}",
             "liest: {}",
             shortened(&answer(heard, language))
         ))
-        .because(told!(
+        .because(tr!(
             language,
             "the node had applied all entries up to {upto}",
             "der Knoten hatte alle Einträge bis {upto} angewendet"
@@ -284,7 +284,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
 
 /// Reason why a node refuses or forwards a request: another node is the leader.
 fn leader_known(language: Language, leader: Letter) -> String {
-    told!(
+    tr!(
         language,
         "as far as it knows, the leader is {leader}",
         "soweit er weiß, ist {leader} der Leader"
@@ -293,10 +293,10 @@ fn leader_known(language: Language, leader: Letter) -> String {
 
 /// Describes a response without a result: the command was replaced, its outcome is unknown, or the session
 /// was opened or has expired.
-fn hears(language: Language, what: &EventKind) -> Telling {
+fn hears(language: Language, what: &EventKind) -> Description {
     let word = |english, german| language.choose(english, german);
     let client = |english, german| {
-        telling(
+        description(
             word("the client", "der Client"),
             word(english, german),
             Importance::Main,
@@ -309,7 +309,7 @@ fn hears(language: Language, what: &EventKind) -> Telling {
                 "learns that one of its commands will never be applied",
                 "erfährt, dass einer seiner Befehle nie angewendet wird",
             )
-            .because(told!(
+            .because(tr!(
                 language,
                 "according to a node, an entry of term {by} replaced entry {index} of term {term}",
                 "laut einem Knoten hat ein Eintrag aus Term {by} den Eintrag {index} aus Term {term} ersetzt"
@@ -317,7 +317,7 @@ fn hears(language: Language, what: &EventKind) -> Telling {
         }
         EventKind::Registered { client: session } => {
             let mut told = client("gets a session", "bekommt eine Sitzung")
-                .because(told!(
+                .because(tr!(
                     language,
                     "entry {} created it",
                     "Eintrag {} hat sie angelegt",

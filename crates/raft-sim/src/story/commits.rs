@@ -1,16 +1,16 @@
 //! Descriptions of commits and their reasons, such as the number of disks that store the entry (§5.3,
 //! §5.4.2).
 
-use super::{Importance, Language, Telling, entries, telling};
+use super::{Description, Importance, Language, description, entries};
 use crate::id::{Letter, node_name};
 use raft::{CommitReason, Event, Index};
 
 /// Describes a change of the commit index, or the reason why it cannot change yet.
-pub(super) fn committed(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String, importance| telling(who, says, importance);
+pub(super) fn committed(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String, importance| description(who, says, importance);
     match event {
         Event::Committed { from, upto, .. } if upto < from => say(
-            told!(
+            tr!(
                 language,
                 "lowers its commit index from {from} to {upto}",
                 "senkt seinen Commit-Index von {from} auf {upto}"
@@ -25,7 +25,7 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Telling
             let which = entries(language, from.next().0, upto.0);
             match why {
                 CommitReason::LeaderSaid { leader, verified, .. } => say(
-                    told!(
+                    tr!(
                         language,
                         "marks {which} as committed",
                         "markiert {which} als committet"
@@ -34,12 +34,12 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Telling
                 )
                 .because(leader_said(language, node_name(*leader), *verified, *upto)),
                 CommitReason::Majority { .. } => say(
-                    told!(language, "commits {which}", "committet {which}"),
+                    tr!(language, "commits {which}", "committet {which}"),
                     Importance::Main,
                 )
                 .because(by_counting(language, *from, *upto, *why)),
                 _ => say(
-                    told!(language, "commits {which}", "committet {which}"),
+                    tr!(language, "commits {which}", "committet {which}"),
                     Importance::Main,
                 ),
             }
@@ -47,14 +47,14 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Telling
         Event::CommitHeldBack { entry, term } => {
             let (index, older) = (entry.index, entry.term);
             say(
-                told!(
+                tr!(
                     language,
                     "cannot commit entry {index} yet",
                     "kann Eintrag {index} noch nicht committen"
                 ),
                 Importance::Main,
             )
-            .because(told!(
+            .because(tr!(
                 language,
                 "it counts enough disks, but the entry is from term {older}: an entry of term {term} must be committed first",
                 "er zählt genug Platten, aber der Eintrag ist aus Term {older}: Erst muss ein Eintrag aus Term {term} committet sein"
@@ -67,13 +67,13 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Telling
 /// Reason why a follower accepts its leader's commit index (§5.3).
 fn leader_said(language: Language, leader: Letter, verified: Index, upto: Index) -> String {
     if verified < upto {
-        return told!(
+        return tr!(
             language,
             "{leader} has reported this, but the logs may differ after entry {verified}: correct Raft would wait",
             "{leader} hat das gemeldet, aber nach Eintrag {verified} können die Logs abweichen: Korrektes Raft würde warten"
         );
     }
-    told!(
+    tr!(
         language,
         "{leader} has reported this, and as far as this node knows, both logs match up to there",
         "{leader} hat das gemeldet, und soweit dieser Knoten weiß, stimmen beide Logs bis dahin überein"
@@ -92,27 +92,27 @@ fn by_counting(language: Language, from: Index, upto: Index, why: CommitReason) 
         return String::new();
     };
     if entry != term {
-        return told!(
+        return tr!(
             language,
             "by its count, entry {upto} is on {holders} of {voters} disks, but it is from the older term {entry}: correct Raft would wait",
             "soweit er weiß, ist Eintrag {upto} auf {holders} von {voters} Platten, aber aus dem alten Term {entry}: Korrektes Raft würde warten"
         );
     }
     if holders * 2 <= voters {
-        return told!(
+        return tr!(
             language,
             "by its count, entry {upto} is on {holders} of {voters} disks: correct Raft would wait for a majority",
             "soweit er weiß, ist Eintrag {upto} auf {holders} von {voters} Platten: Korrektes Raft würde auf eine Mehrheit warten"
         );
     }
     if from.next() < upto {
-        return told!(
+        return tr!(
             language,
             "by its count, entry {upto} is on {holders} of {voters} disks; this also commits earlier entries",
             "soweit er weiß, ist Eintrag {upto} auf {holders} von {voters} Platten; damit sind auch frühere Einträge committet"
         );
     }
-    told!(
+    tr!(
         language,
         "by its count, the entry is on {holders} of {voters} disks",
         "soweit er weiß, ist der Eintrag auf {holders} von {voters} Platten"

@@ -1,20 +1,20 @@
 //! Descriptions of the events that no other module describes: starts, stops, pauses, timers, disks,
 //! snapshots, finished membership changes and violations.
 
-use super::{Importance, Language, Telling, acted, clients, entries, messages, node_events, telling};
+use super::{Description, Importance, Language, acted, clients, description, entries, messages, node_events};
 use crate::cluster::journal::EventKind;
 use crate::id::node_name;
 use raft::{Outcome, RecoverError};
 
-pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
-    let say = |english, german, importance| telling(who, language.choose(english, german), importance);
+pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Description {
+    let say = |english, german, importance| description(who, language.choose(english, german), importance);
     match what {
         EventKind::Acted(action) => acted(action, language),
-        EventKind::Node(event) => node_events::tell(language, who, event),
-        EventKind::Sent(parcel) => messages::sent(language, parcel),
-        EventKind::Delivered(parcel) => messages::delivered(language, parcel),
-        EventKind::Waits(parcel) => messages::waits(language, who, parcel),
-        EventKind::Lost(parcel, why) => messages::lost(language, parcel, *why),
+        EventKind::Node(event) => node_events::describe(language, who, event),
+        EventKind::Sent(packet) => messages::sent(language, packet),
+        EventKind::Delivered(packet) => messages::delivered(language, packet),
+        EventKind::Waits(packet) => messages::waits(language, who, packet),
+        EventKind::Lost(packet, why) => messages::lost(language, packet, *why),
         EventKind::Duplicated { original, .. } => messages::duplicated(language, original),
         EventKind::Asked { .. }
         | EventKind::Accepted { .. }
@@ -27,12 +27,12 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         | EventKind::Read { .. }
         | EventKind::ReadAnswered { .. }
         | EventKind::Registered { .. }
-        | EventKind::SessionExpired { .. } => clients::tell(language, who, what),
+        | EventKind::SessionExpired { .. } => clients::describe(language, who, what),
         EventKind::SnapshotSaved { .. } | EventKind::Installed { .. } | EventKind::SnapshotGivenUp { .. } => {
             snapshot(language, who, what)
         }
-        EventKind::TimerFired => telling(
-            told!(language, "{who}'s timer", "der Timer von {who}"),
+        EventKind::TimerFired => description(
+            tr!(language, "{who}'s timer", "der Timer von {who}"),
             language.choose("runs out", "läuft ab"),
             Importance::Noise,
         ),
@@ -41,14 +41,14 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
                 0 => language
                     .choose("the log on disk is empty", "das Log auf der Platte ist leer")
                     .to_owned(),
-                upto => told!(
+                upto => tr!(
                     language,
                     "the log on disk ends with entry {upto}",
                     "das Log auf der Platte endet mit Eintrag {upto}"
                 ),
             };
-            telling(
-                told!(language, "{who}'s disk", "die Platte von {who}"),
+            description(
+                tr!(language, "{who}'s disk", "die Platte von {who}"),
                 language.choose("confirms a write", "bestätigt einen Schreibvorgang"),
                 Importance::Noise,
             )
@@ -56,9 +56,9 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         }
         EventKind::Applied { first, upto } => {
             let which = entries(language, first.0, upto.0);
-            telling(
+            description(
                 who,
-                told!(language, "applies {which}", "wendet {which} an"),
+                tr!(language, "applies {which}", "wendet {which} an"),
                 Importance::Detail,
             )
         }
@@ -66,13 +66,13 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         EventKind::Started { term, last, .. } => {
             let log = match last.index.0 {
                 0 => language.choose("an empty log", "ein leeres Log").to_owned(),
-                upto => told!(
+                upto => tr!(
                     language,
                     "the log up to entry {upto}",
                     "das Log bis Eintrag {upto}"
                 ),
             };
-            say("restarts", "startet neu", Importance::Main).because(told!(
+            say("restarts", "startet neu", Importance::Main).because(tr!(
                 language,
                 "its disk stores term {term} and {log}",
                 "auf seiner Platte sind Term {term} und {log}"
@@ -92,7 +92,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
                         "1 Schreibvorgang hat seine Platte nicht erreicht und ist verloren",
                     )
                     .to_owned(),
-                lost => told!(
+                lost => tr!(
                     language,
                     "{lost} writes did not reach its disk and are lost",
                     "{lost} Schreibvorgänge haben seine Platte nicht erreicht und sind verloren"
@@ -112,7 +112,7 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
                 1 => language
                     .choose("1 event was waiting for it", "1 Ereignis hat auf ihn gewartet")
                     .to_owned(),
-                waiting => told!(
+                waiting => tr!(
                     language,
                     "{waiting} events were waiting for it",
                     "{waiting} Ereignisse haben auf ihn gewartet"
@@ -138,8 +138,8 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         EventKind::Requested { read: false } => {
             say("receives a command", "erhält einen Befehl", Importance::Detail)
         }
-        EventKind::Unobserved => telling(
-            told!(language, "the recording of {who}", "die Aufzeichnung von {who}"),
+        EventKind::Unobserved => description(
+            tr!(language, "the recording of {who}", "die Aufzeichnung von {who}"),
             language.choose("has a gap", "hat eine Lücke"),
             Importance::Detail,
         )
@@ -149,9 +149,9 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
         )),
         EventKind::Unreachable { peer } => {
             let peer = node_name(*peer);
-            telling(
+            description(
                 who,
-                told!(
+                tr!(
                     language,
                     "loses its connection to {peer}",
                     "verliert die Verbindung zu {peer}"
@@ -174,9 +174,9 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
                 first.0,
                 first.0.saturating_add(*count).saturating_sub(1),
             );
-            telling(
+            description(
                 who,
-                told!(
+                tr!(
                     language,
                     "reads {which} from its disk",
                     "liest {which} von seiner Platte"
@@ -192,24 +192,24 @@ pub(super) fn tell(language: Language, who: &str, what: &EventKind) -> Telling {
             say("cannot start", "kann nicht starten", Importance::Main).because(recovery(language, why))
         }
         EventKind::Broken(violation) => {
-            let law = violation.law();
-            telling(
-                super::law_name(law, language),
+            let invariant = violation.invariant();
+            description(
+                super::invariant_name(invariant, language),
                 language.choose("is broken", "ist gebrochen"),
                 Importance::Main,
             )
             .because(super::broken_in(violation, language))
-            .by(law.section())
+            .by(invariant.section())
         }
     }
 }
 
 /// Describes the outcome of a membership change (§6).
-fn change_decided(language: Language, who: &str, outcome: &Outcome) -> Telling {
-    let say = |english, german| telling(who, language.choose(english, german), Importance::Main);
+fn change_decided(language: Language, who: &str, outcome: &Outcome) -> Description {
+    let say = |english, german| description(who, language.choose(english, german), Importance::Main);
     match outcome {
         Outcome::Applied(entry) => {
-            say("has changed the members", "hat die Mitglieder geändert").because(told!(
+            say("has changed the members", "hat die Mitglieder geändert").because(tr!(
                 language,
                 "it applied entry {}",
                 "er hat Eintrag {} angewendet",
@@ -220,7 +220,7 @@ fn change_decided(language: Language, who: &str, outcome: &Outcome) -> Telling {
             "could not change the members",
             "konnte die Mitglieder nicht ändern",
         )
-        .because(told!(
+        .because(tr!(
             language,
             "an entry of term {by} replaced the change",
             "ein Eintrag aus Term {by} hat die Änderung ersetzt"
@@ -233,11 +233,11 @@ fn change_decided(language: Language, who: &str, outcome: &Outcome) -> Telling {
 }
 
 /// Describes a snapshot that a node has saved, has installed, or gives up sending (§7).
-fn snapshot(language: Language, who: &str, what: &EventKind) -> Telling {
-    let say = |says, importance| telling(who, says, importance);
+fn snapshot(language: Language, who: &str, what: &EventKind) -> Description {
+    let say = |says, importance| description(who, says, importance);
     match what {
         EventKind::SnapshotSaved { upto } => say(
-            told!(
+            tr!(
                 language,
                 "has a snapshot up to entry {upto} on its disk",
                 "hat einen Snapshot bis Eintrag {upto} auf seiner Platte"
@@ -246,7 +246,7 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Telling {
         )
         .by("§7"),
         EventKind::Installed { upto } => say(
-            told!(
+            tr!(
                 language,
                 "replaces its state with the leader's snapshot up to entry {upto}",
                 "ersetzt seinen Zustand durch den Snapshot des Leaders bis Eintrag {upto}"
@@ -255,7 +255,7 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Telling {
         )
         .by("§7"),
         EventKind::SnapshotGivenUp { to } => say(
-            told!(
+            tr!(
                 language,
                 "gives up sending its snapshot to {}",
                 "bricht das Senden seines Snapshots an {} ab",

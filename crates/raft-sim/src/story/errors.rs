@@ -14,7 +14,7 @@ use crate::text_file::NotText;
 use std::fmt::Display;
 
 /// An error with a text in every language.
-pub trait Told: Display {
+pub trait Localized: Display {
     /// Returns the German text.
     fn german(&self) -> String;
 
@@ -34,7 +34,7 @@ fn count(number: usize) -> String {
     DE.grouped(number as u64)
 }
 
-impl Told for CommandError {
+impl Localized for CommandError {
     fn german(&self) -> String {
         match self {
             Self::Empty => {
@@ -66,7 +66,7 @@ impl Told for CommandError {
     }
 }
 
-impl Told for SettingsError {
+impl Localized for SettingsError {
     fn german(&self) -> String {
         match self {
             Self::Nodes { nodes, most } => {
@@ -99,7 +99,7 @@ impl Told for SettingsError {
     }
 }
 
-impl Told for ActError {
+impl Localized for ActError {
     fn german(&self) -> String {
         match self {
             Self::UnknownNode { node, nodes } => {
@@ -158,13 +158,13 @@ impl Told for ActError {
     }
 }
 
-impl Told for Refusal {
+impl Localized for Refusal {
     fn german(&self) -> String {
         refusals::refusal(DE, self)
     }
 }
 
-impl Told for ReplayError {
+impl Localized for ReplayError {
     fn german(&self) -> String {
         match self {
             Self::TooLarge { bytes, most } => format!(
@@ -225,7 +225,7 @@ impl Told for ReplayError {
     }
 }
 
-impl Told for LinkError {
+impl Localized for LinkError {
     fn german(&self) -> String {
         match self {
             Self::TooLong { letters, most } => format!(
@@ -246,7 +246,7 @@ impl Told for LinkError {
     }
 }
 
-impl Told for NotText {
+impl Localized for NotText {
     fn german(&self) -> String {
         match self {
             Self::Binary => "das ist keine Textdatei".into(),
@@ -258,7 +258,7 @@ impl Told for NotText {
     }
 }
 
-impl Told for FileError {
+impl Localized for FileError {
     fn german(&self) -> String {
         match self {
             Self::Empty => "die Datei ist leer".into(),
@@ -270,7 +270,7 @@ impl Told for FileError {
     }
 }
 
-impl Told for Difference {
+impl Localized for Difference {
     fn german(&self) -> String {
         let mut text = match self.cause {
             DifferenceCause::OtherVersion => {

@@ -10,7 +10,7 @@ use crate::explore::goal::Goal;
 use crate::id::EventId;
 use crate::run::recording::Recording;
 use crate::settings::Settings;
-use crate::story::{Importance, Language, law_name, tell};
+use crate::story::{Importance, Language, describe, invariant_name};
 use std::fmt::Write as _;
 
 /// Maximum number of lines in a summary. A longer summary loses its first lines.
@@ -99,8 +99,8 @@ fn story_of(cluster: &Cluster) -> Vec<String> {
 }
 
 fn told(record: &Record) -> Option<String> {
-    let telling = tell(record);
-    if telling.importance != Importance::Main
+    let description = describe(record);
+    if description.importance != Importance::Main
         && !matches!(record.what, EventKind::Acted(_) | EventKind::Broken(_))
     {
         return None;
@@ -109,12 +109,12 @@ fn told(record: &Record) -> Option<String> {
         "{:>6}.{:03} ms  {}",
         record.at.0 / 1_000,
         record.at.0 % 1_000,
-        telling.title()
+        description.title()
     );
-    if let Some(why) = telling.why {
+    if let Some(why) = description.why {
         let _ = write!(line, ": {why}");
     }
-    if let Some(section) = telling.section {
+    if let Some(section) = description.section {
         let _ = write!(line, " ({section})");
     }
     // Commands come from people, so they may contain control characters.
@@ -146,7 +146,7 @@ pub fn rust_test(recording: &Recording, goal: &Goal, name: &str) -> String {
     let quoted: Vec<_> = off.iter().map(|rule| format!("\"{rule}\"")).collect();
     let text = text(recording);
     let hashes = hashes(&text);
-    let shows = if goal.is_a_law() {
+    let shows = if goal.is_invariant() {
         String::new()
     } else {
         format!("run.assert_shows(\"{goal}\");\n    ")
@@ -181,13 +181,13 @@ fn headline(cluster: Option<&Cluster>, goal: &Goal, off: &[String]) -> String {
         [one] => format!(" without the rule `{one}`"),
         more => format!(" without the rules `{}`", more.join("`, `")),
     };
-    match cluster.filter(|_| goal.is_a_law()).map(first_broken) {
-        Some(Some(law)) => {
+    match cluster.filter(|_| goal.is_invariant()).map(first_broken) {
+        Some(Some(invariant)) => {
             format!(
                 "A run{without} that breaks {} ({}): {}.",
-                law_name(law, Language::English),
-                law.section(),
-                law.says()
+                invariant_name(invariant, Language::English),
+                invariant.section(),
+                invariant.says()
             )
         }
         Some(None) => format!("A run{without} that breaks no law."),
@@ -195,8 +195,11 @@ fn headline(cluster: Option<&Cluster>, goal: &Goal, off: &[String]) -> String {
     }
 }
 
-fn first_broken(cluster: &Cluster) -> Option<crate::Law> {
-    cluster.violations().next().map(|(_, violation)| violation.law())
+fn first_broken(cluster: &Cluster) -> Option<crate::Invariant> {
+    cluster
+        .violations()
+        .next()
+        .map(|(_, violation)| violation.invariant())
 }
 
 /// Returns the names of the rules that are off.

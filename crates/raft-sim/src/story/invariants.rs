@@ -1,74 +1,76 @@
 //! Names and texts of the invariants, and texts of the goals of a search, in each language. The English texts
-//! come from `Law::says` and `Goal::says`.
+//! come from `Invariant::says` and `Goal::says`.
 
 use super::Language;
 use crate::explore::goal::Goal;
-use crate::invariants::Law;
+use crate::invariants::Invariant;
 
 /// Returns the name of an invariant. The first five names are from figure 3 of the Raft paper. The other
 /// names have the same style.
 #[must_use]
-pub const fn law_name(law: Law, language: Language) -> &'static str {
-    let (english, german) = match law {
-        Law::ElectionSafety => ("Election Safety", "Wahlsicherheit"),
-        Law::LeaderAppendOnly => ("Leader Append-Only", "Append-only-Log des Leaders"),
-        Law::LogMatching => ("Log Matching", "Übereinstimmung der Logs"),
-        Law::LeaderCompleteness => ("Leader Completeness", "Vollständigkeit des Leader-Logs"),
-        Law::StateMachineSafety => ("State Machine Safety", "Sicherheit der Zustandsmaschine"),
-        Law::CommittedIsDurable => ("Commit Durability", "Dauerhaftigkeit von Commits"),
-        Law::ReadIsCurrent => ("Read Freshness", "Aktualität beim Lesen"),
-        Law::CommittedStays => ("Commit Finality", "Endgültigkeit von Commits"),
-        Law::NothingGoesBack => ("Monotonic State", "Monotoner Zustand"),
-        Law::IndexOrder => ("Index Order", "Reihenfolge der Indizes"),
-        Law::Linearizable => ("Linearizability", "Linearisierbarkeit"),
-        Law::ExactlyOnce => ("Single Execution", "Einmalige Ausführung"),
-        Law::Liveness => ("Liveness", "Lebendigkeit"),
-        Law::RequestsAnswered => ("One Answer per Request", "Eine Antwort pro Anfrage"),
+pub const fn invariant_name(invariant: Invariant, language: Language) -> &'static str {
+    let (english, german) = match invariant {
+        Invariant::ElectionSafety => ("Election Safety", "Wahlsicherheit"),
+        Invariant::LeaderAppendOnly => ("Leader Append-Only", "Append-only-Log des Leaders"),
+        Invariant::LogMatching => ("Log Matching", "Übereinstimmung der Logs"),
+        Invariant::LeaderCompleteness => ("Leader Completeness", "Vollständigkeit des Leader-Logs"),
+        Invariant::StateMachineSafety => ("State Machine Safety", "Sicherheit der Zustandsmaschine"),
+        Invariant::CommittedIsDurable => ("Commit Durability", "Dauerhaftigkeit von Commits"),
+        Invariant::ReadIsCurrent => ("Read Freshness", "Aktualität beim Lesen"),
+        Invariant::CommittedStays => ("Commit Finality", "Endgültigkeit von Commits"),
+        Invariant::NothingGoesBack => ("Monotonic State", "Monotoner Zustand"),
+        Invariant::IndexOrder => ("Index Order", "Reihenfolge der Indizes"),
+        Invariant::Linearizable => ("Linearizability", "Linearisierbarkeit"),
+        Invariant::ExactlyOnce => ("Single Execution", "Einmalige Ausführung"),
+        Invariant::Liveness => ("Liveness", "Lebendigkeit"),
+        Invariant::RequestsAnswered => ("One Answer per Request", "Eine Antwort pro Anfrage"),
     };
     language.choose(english, german)
 }
 
 /// Returns an invariant in words, as part of a sentence.
 #[must_use]
-pub const fn law_says(law: Law, language: Language) -> &'static str {
-    let german = match law {
-        Law::ElectionSafety => "jeder Term hat höchstens einen Leader",
-        Law::LeaderAppendOnly => "ein Leader ändert oder entfernt nie Einträge in seinem eigenen Log",
-        Law::LogMatching => {
+pub const fn invariant_says(invariant: Invariant, language: Language) -> &'static str {
+    let german = match invariant {
+        Invariant::ElectionSafety => "jeder Term hat höchstens einen Leader",
+        Invariant::LeaderAppendOnly => "ein Leader ändert oder entfernt nie Einträge in seinem eigenen Log",
+        Invariant::LogMatching => {
             "zwei Logs, die einen Eintrag mit gleichem Index und Term haben, sind bis dahin identisch"
         }
-        Law::LeaderCompleteness => "jeder spätere Leader hat alle committeten Einträge in seinem Log",
-        Law::StateMachineSafety => "keine zwei Knoten wenden am selben Index verschiedene Einträge an",
-        Law::CommittedIsDurable => "jeder committete Eintrag ist auf einer Mehrheit der Platten gespeichert",
-        Law::ReadIsCurrent => {
+        Invariant::LeaderCompleteness => "jeder spätere Leader hat alle committeten Einträge in seinem Log",
+        Invariant::StateMachineSafety => "keine zwei Knoten wenden am selben Index verschiedene Einträge an",
+        Invariant::CommittedIsDurable => {
+            "jeder committete Eintrag ist auf einer Mehrheit der Platten gespeichert"
+        }
+        Invariant::ReadIsCurrent => {
             "eine Leseanfrage berücksichtigt alles, was committet war, als der Client gefragt hat"
         }
-        Law::CommittedStays => "ein committeter Eintrag geht nie verloren und wird nie ersetzt",
-        Law::NothingGoesBack => {
+        Invariant::CommittedStays => "ein committeter Eintrag geht nie verloren und wird nie ersetzt",
+        Invariant::NothingGoesBack => {
             "ein Knoten vergisst nie seinen Term oder seine Stimme, auch nicht nach einem Absturz, und sein Commit-Index sinkt nie, solange er läuft"
         }
-        Law::IndexOrder => {
+        Invariant::IndexOrder => {
             "ein Knoten kürzt sein Log nur um angewendete Einträge, wendet nur committete an und committet nur, was er hat"
         }
-        Law::Linearizable => {
+        Invariant::Linearizable => {
             "jede Anfrage wirkt in einem Moment zwischen Senden und Antwort, wie auf einem einzigen Rechner"
         }
-        Law::ExactlyOnce => "ein Befehl wirkt höchstens einmal, egal wie oft er gesendet wird",
-        Law::Liveness => {
+        Invariant::ExactlyOnce => "ein Befehl wirkt höchstens einmal, egal wie oft er gesendet wird",
+        Invariant::Liveness => {
             "sind alle Fehler behoben, committet der Cluster bald wieder Einträge und antwortet Clients"
         }
-        Law::RequestsAnswered => {
+        Invariant::RequestsAnswered => {
             "ein Knoten beantwortet jede Anfrage genau einmal, es sei denn, er stürzt ab"
         }
     };
-    language.choose(law.says(), german)
+    language.choose(invariant.says(), german)
 }
 
 /// Describes a goal in a few words.
 #[must_use]
 pub const fn goal_says(goal: Goal, language: Language) -> &'static str {
     let german = match goal {
-        Goal::Law(law) => return law_says(law, language),
+        Goal::Law(invariant) => return invariant_says(invariant, language),
         Goal::AnyLaw => "ein Gesetz wird gebrochen",
         Goal::SplitVote => "die Stimmen verteilen sich auf mehrere Kandidaten, und keiner gewinnt",
         Goal::TwoLeaders => {

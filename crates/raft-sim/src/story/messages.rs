@@ -1,8 +1,8 @@
 //! Names of messages, and descriptions of what happens to them in the network.
 
-use super::{Importance, Language, Telling, telling};
-use crate::cluster::journal::{EventKind, Journal, LossReason, Parcel, ParcelKind, Record};
-use crate::id::{Endpoint, MessageName};
+use super::{Description, Importance, Language, description};
+use crate::cluster::journal::{EventKind, Journal, LossReason, Packet, PacketKind, Record};
+use crate::id::{Endpoint, MessageId};
 use raft::MessageKind;
 
 /// Returns the name of a kind of message. All German names are feminine, so the same grammar fits all of
@@ -35,25 +35,25 @@ pub(super) const fn called(language: Language, kind: MessageKind) -> &'static st
 }
 
 /// Returns the name of a message, with the number of its entries.
-fn named(language: Language, parcel: &Parcel) -> String {
-    let entries = parcel.entries;
-    let (english, german) = match parcel.kind {
-        ParcelKind::Raft(MessageKind::AppendEntries) if entries > 1 => {
-            return told!(
+fn named(language: Language, packet: &Packet) -> String {
+    let entries = packet.entries;
+    let (english, german) = match packet.kind {
+        PacketKind::Raft(MessageKind::AppendEntries) if entries > 1 => {
+            return tr!(
                 language,
                 "{entries} entries",
                 "eine Append-Nachricht mit {entries} Einträgen"
             );
         }
-        ParcelKind::Raft(MessageKind::AppendEntries) if entries == 1 => {
+        PacketKind::Raft(MessageKind::AppendEntries) if entries == 1 => {
             ("an entry", "eine Append-Nachricht mit 1 Eintrag")
         }
-        ParcelKind::Raft(kind) => return called(language, kind).into(),
-        ParcelKind::Request(_) if entries == 0 => ("a read", "eine Leseanfrage"),
-        ParcelKind::Request(_) => ("a command", "eine Anfrage"),
-        ParcelKind::Answer(_) => ("an answer", "eine Antwort"),
-        ParcelKind::Chunk => ("part of a snapshot", "eine Nachricht mit einem Snapshot-Teil"),
-        ParcelKind::ChunkReply => ("a snapshot reply", "eine Snapshot-Antwort"),
+        PacketKind::Raft(kind) => return called(language, kind).into(),
+        PacketKind::Request(_) if entries == 0 => ("a read", "eine Leseanfrage"),
+        PacketKind::Request(_) => ("a command", "eine Anfrage"),
+        PacketKind::Answer(_) => ("an answer", "eine Antwort"),
+        PacketKind::Chunk => ("part of a snapshot", "eine Nachricht mit einem Snapshot-Teil"),
+        PacketKind::ChunkReply => ("a snapshot reply", "eine Snapshot-Antwort"),
     };
     language.choose(english, german).into()
 }
@@ -70,7 +70,7 @@ fn end(language: Language, end: Endpoint) -> String {
 fn from(language: Language, end: Endpoint) -> String {
     match (language, end) {
         (Language::German, Endpoint::Client) => "vom Client".into(),
-        _ => told!(language, "from {end}", "von {end}"),
+        _ => tr!(language, "from {end}", "von {end}"),
     }
 }
 
@@ -84,18 +84,18 @@ fn to(language: Language, end: Endpoint) -> String {
 
 /// Returns the sender and the receiver of a message: "from A to the client".
 #[must_use]
-pub fn route(language: Language, name: MessageName) -> String {
+pub fn route(language: Language, name: MessageId) -> String {
     let (from, to) = (from(language, name.from), to(language, name.to));
-    told!(language, "{from} to {to}", "{from} an {to}")
+    tr!(language, "{from} to {to}", "{from} an {to}")
 }
 
 /// Returns the full name of a message: "message 7 from A to C".
-pub(super) fn message(language: Language, name: MessageName) -> String {
+pub(super) fn message(language: Language, name: MessageId) -> String {
     if language == Language::English {
         return name.to_string();
     }
-    let count = name.count & !MessageName::INJECTED;
-    let what = match name.count & MessageName::INJECTED {
+    let count = name.count & !MessageId::INJECTED;
+    let what = match name.count & MessageId::INJECTED {
         0 => "Nachricht",
         _ => "eingeschleuste Nachricht",
     };
@@ -103,52 +103,52 @@ pub(super) fn message(language: Language, name: MessageName) -> String {
 }
 
 /// Importance of a message. Heartbeats are routine.
-const fn weight(parcel: &Parcel) -> Importance {
-    match parcel.kind {
-        ParcelKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply) => Importance::Noise,
-        ParcelKind::Raft(_)
-        | ParcelKind::Request(_)
-        | ParcelKind::Answer(_)
-        | ParcelKind::Chunk
-        | ParcelKind::ChunkReply => Importance::Detail,
+const fn weight(packet: &Packet) -> Importance {
+    match packet.kind {
+        PacketKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply) => Importance::Noise,
+        PacketKind::Raft(_)
+        | PacketKind::Request(_)
+        | PacketKind::Answer(_)
+        | PacketKind::Chunk
+        | PacketKind::ChunkReply => Importance::Detail,
     }
 }
 
-pub(super) fn sent(language: Language, parcel: &Parcel) -> Telling {
-    let (what, to) = (named(language, parcel), to(language, parcel.name.to));
-    telling(
-        end(language, parcel.name.from),
-        told!(language, "sends {what} to {to}", "sendet {what} an {to}"),
-        weight(parcel),
+pub(super) fn sent(language: Language, packet: &Packet) -> Description {
+    let (what, to) = (named(language, packet), to(language, packet.name.to));
+    description(
+        end(language, packet.name.from),
+        tr!(language, "sends {what} to {to}", "sendet {what} an {to}"),
+        weight(packet),
     )
 }
 
-pub(super) fn delivered(language: Language, parcel: &Parcel) -> Telling {
-    let (what, from) = (named(language, parcel), from(language, parcel.name.from));
-    telling(
-        end(language, parcel.name.to),
-        told!(language, "receives {what} {from}", "erhält {what} {from}"),
+pub(super) fn delivered(language: Language, packet: &Packet) -> Description {
+    let (what, from) = (named(language, packet), from(language, packet.name.from));
+    description(
+        end(language, packet.name.to),
+        tr!(language, "receives {what} {from}", "erhält {what} {from}"),
         Importance::Noise,
     )
 }
 
 /// Returns `true` if a delivered message is a duplicate.
-pub(super) fn is_duplicate(journal: &Journal, record: &Record, parcel: &Parcel) -> bool {
+pub(super) fn is_duplicate(journal: &Journal, record: &Record, packet: &Packet) -> bool {
     let mut causes = record
         .causes
         .as_slice()
         .iter()
         .filter_map(|cause| journal.get(*cause));
-    causes.any(|cause| matches!(cause.what, EventKind::Duplicated { copy, .. } if copy == parcel.name))
+    causes.any(|cause| matches!(cause.what, EventKind::Duplicated { copy, .. } if copy == packet.name))
 }
 
 /// Describes the delivery of a duplicate. It is more important than other deliveries, because the node may
 /// handle the same message twice.
-pub(super) fn delivered_again(language: Language, parcel: &Parcel) -> Telling {
-    let (what, from) = (named(language, parcel), from(language, parcel.name.from));
-    telling(
-        end(language, parcel.name.to),
-        told!(
+pub(super) fn delivered_again(language: Language, packet: &Packet) -> Description {
+    let (what, from) = (named(language, packet), from(language, packet.name.from));
+    description(
+        end(language, packet.name.to),
+        tr!(
             language,
             "receives a duplicate: {what} {from}",
             "erhält ein Duplikat: {what} {from}"
@@ -157,27 +157,27 @@ pub(super) fn delivered_again(language: Language, parcel: &Parcel) -> Telling {
     )
 }
 
-pub(super) fn waits(language: Language, who: &str, parcel: &Parcel) -> Telling {
-    let (what, from) = (named(language, parcel), from(language, parcel.name.from));
-    let says = told!(
+pub(super) fn waits(language: Language, who: &str, packet: &Packet) -> Description {
+    let (what, from) = (named(language, packet), from(language, packet.name.from));
+    let says = tr!(
         language,
         "is paused, so {what} {from} must wait",
         "ist angehalten, also wartet {what} {from}"
     );
-    telling(who, says, weight(parcel))
+    description(who, says, weight(packet))
 }
 
-pub(super) fn duplicated(language: Language, parcel: &Parcel) -> Telling {
-    let (what, route) = (named(language, parcel), route(language, parcel.name));
-    telling(
+pub(super) fn duplicated(language: Language, packet: &Packet) -> Description {
+    let (what, route) = (named(language, packet), route(language, packet.name));
+    description(
         language.choose("the network", "das Netz"),
-        told!(language, "duplicates {what} {route}", "dupliziert {what} {route}"),
+        tr!(language, "duplicates {what} {route}", "dupliziert {what} {route}"),
         Importance::Detail,
     )
 }
 
-pub(super) fn lost(language: Language, parcel: &Parcel, why: LossReason) -> Telling {
-    let (sender, receiver) = (parcel.name.from, parcel.name.to);
+pub(super) fn lost(language: Language, packet: &Packet, why: LossReason) -> Description {
+    let (sender, receiver) = (packet.name.from, packet.name.to);
     let (from, to) = (from(language, sender), to(language, receiver));
     let reason = match why {
         LossReason::Chance => language
@@ -186,12 +186,12 @@ pub(super) fn lost(language: Language, parcel: &Parcel, why: LossReason) -> Tell
                 "diese Verbindung verliert manche Nachrichten",
             )
             .into(),
-        LossReason::Cut => told!(
+        LossReason::Cut => tr!(
             language,
             "the link {from} to {to} is cut",
             "die Verbindung ist in dieser Richtung getrennt"
         ),
-        LossReason::Stopped => told!(
+        LossReason::Stopped => tr!(
             language,
             "{} is stopped",
             "{} ist gestoppt",
@@ -200,19 +200,19 @@ pub(super) fn lost(language: Language, parcel: &Parcel, why: LossReason) -> Tell
         LossReason::Dropped => language
             .choose("the message was dropped", "die Nachricht wurde verworfen")
             .into(),
-        LossReason::Overflow => told!(
+        LossReason::Overflow => tr!(
             language,
             "too many messages are waiting for {}",
             "{} hat zu viele wartende Nachrichten",
             end(language, receiver)
         ),
-        LossReason::NotReceived => told!(
+        LossReason::NotReceived => tr!(
             language,
             "the message did not reach {} in time",
             "{} hat sie nicht rechtzeitig erhalten",
             end(language, receiver)
         ),
-        LossReason::NotRecorded => told!(
+        LossReason::NotRecorded => tr!(
             language,
             "the recording of {} does not cover this time",
             "die Aufzeichnung von {} umfasst diese Zeit nicht",
@@ -220,14 +220,14 @@ pub(super) fn lost(language: Language, parcel: &Parcel, why: LossReason) -> Tell
         ),
     };
     let is_known = why != LossReason::NotRecorded;
-    let many = parcel.kind == ParcelKind::Raft(MessageKind::AppendEntries) && parcel.entries > 1;
+    let many = packet.kind == PacketKind::Raft(MessageKind::AppendEntries) && packet.entries > 1;
     let importance = match why {
         LossReason::Dropped => Importance::Main,
-        _ => weight(parcel),
+        _ => weight(packet),
     };
-    let what = named(language, parcel);
-    telling(
-        told!(language, "{what} {from} to {to}", "{what} {from} an {to}"),
+    let what = named(language, packet);
+    description(
+        tr!(language, "{what} {from} to {to}", "{what} {from} an {to}"),
         match (is_known, many) {
             (false, _) => language.choose("may have arrived", "kam vielleicht an"),
             (true, true) => language.choose("are lost", "geht verloren"),
@@ -248,8 +248,8 @@ mod tests {
 
     #[test]
     fn message_route_mentions_the_client_in_english_and_german() {
-        let request = MessageName::new(Endpoint::Client, A, 7);
-        let answer = MessageName::new(A, Endpoint::Client, 7);
+        let request = MessageId::new(Endpoint::Client, A, 7);
+        let answer = MessageId::new(A, Endpoint::Client, 7);
         assert_eq!(route(Language::English, request), "from the client to A");
         assert_eq!(route(Language::German, request), "vom Client an A");
         assert_eq!(route(Language::German, answer), "von A an den Client");
@@ -258,15 +258,15 @@ mod tests {
     #[test]
     fn description_of_waiting_message_contains_number_of_entries() {
         let waiting = |entries| {
-            let parcel = Parcel {
-                name: MessageName::new(C, A, 7),
-                kind: ParcelKind::Raft(MessageKind::AppendEntries),
+            let packet = Packet {
+                name: MessageId::new(C, A, 7),
+                kind: PacketKind::Raft(MessageKind::AppendEntries),
                 refusal: false,
                 entries,
                 term: Term(3),
                 bytes: 40,
             };
-            waits(Language::English, "A", &parcel).title()
+            waits(Language::English, "A", &packet).title()
         };
         assert_eq!(waiting(1), "A is paused, so an entry from C must wait");
         assert_eq!(waiting(2), "A is paused, so 2 entries from C must wait");

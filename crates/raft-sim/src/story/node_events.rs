@@ -4,25 +4,25 @@
 use super::commits::committed;
 use super::messages::called;
 use super::reasons::{compared, dropped, halted, heard_as_leader, members, refusal, role, timer};
-use super::{Importance, Language, Telling, entries, telling};
+use super::{Description, Importance, Language, description, entries};
 use crate::id::node_name;
 use raft::{AppendSource, DropReason, Event, LogId, NodeId, RoleReason};
 
-pub(super) fn tell(language: Language, who: &str, event: &Event) -> Telling {
-    let telling = inside(language, who, event);
+pub(super) fn describe(language: Language, who: &str, event: &Event) -> Description {
+    let description = inside(language, who, event);
     match event {
         // In the paper, a candidate does not give up when too many voters refuse, so there is no section to
         // cite.
         Event::RoleChanged {
             why: RoleReason::LostElection { .. },
             ..
-        } => telling,
-        _ => telling.by(event.section()),
+        } => description,
+        _ => description.by(event.section()),
     }
 }
 
-fn inside(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String, importance| telling(who, says, importance);
+fn inside(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String, importance| description(who, says, importance);
     let word = |english, german| language.choose(english, german);
     let is_itself = |node: NodeId| node_name(node).to_string() == who;
     match event {
@@ -30,7 +30,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
         Event::FollowsLeader { leader, term } => {
             let name = node_name(*leader);
             if is_itself(*leader) {
-                let says = told!(
+                let says = tr!(
                     language,
                     "is the leader of term {term}",
                     "ist der Leader in Term {term}"
@@ -38,7 +38,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
                 return say(says, Importance::Detail);
             }
             say(
-                told!(
+                tr!(
                     language,
                     "follows {name} in term {term}",
                     "folgt {name} in Term {term}"
@@ -48,7 +48,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
             .because(heard_as_leader(language, *leader))
         }
         Event::TermRaised { from, to, .. } if from == to => say(
-            told!(language, "stays in term {to}", "bleibt in Term {to}"),
+            tr!(language, "stays in term {to}", "bleibt in Term {to}"),
             Importance::Detail,
         )
         .because(word(
@@ -63,7 +63,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
                 )
                 .into()
             } else {
-                told!(
+                tr!(
                     language,
                     "a message from {} has that term",
                     "eine Nachricht von {} hat diesen Term",
@@ -71,7 +71,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
                 )
             };
             say(
-                told!(language, "enters term {to}", "wechselt in Term {to}"),
+                tr!(language, "enters term {to}", "wechselt in Term {to}"),
                 Importance::Detail,
             )
             .because(why)
@@ -94,7 +94,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
         Event::Withheld { kind, to, .. } => {
             let (what, to) = (called(language, *kind), node_name(*to));
             say(
-                told!(
+                tr!(
                     language,
                     "holds back {what} to {to}",
                     "hält {what} an {to} noch zurück"
@@ -120,8 +120,8 @@ fn inside(language: Language, who: &str, event: &Event) -> Telling {
 
 /// Describes conflicts between logs (§5.3).
 #[inline(never)]
-fn conflict(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String, importance| telling(who, says, importance);
+fn conflict(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String, importance| description(who, says, importance);
     match event {
         Event::Truncated {
             first,
@@ -132,20 +132,20 @@ fn conflict(language: Language, who: &str, event: &Event) -> Telling {
             let which = entries(language, first.index.0, last.index.0);
             let (index, term, leader) = (first.index, first.term, node_name(*leader));
             let why = if term == *theirs {
-                told!(
+                tr!(
                     language,
                     "the append from {leader} ends before entry {index}: correct Raft would keep the rest",
                     "die Append-Nachricht von {leader} endet vor Eintrag {index}: Korrektes Raft würde den Rest behalten"
                 )
             } else {
-                told!(
+                tr!(
                     language,
                     "entry {index} has term {theirs} on {leader}, but term {term} here",
                     "Eintrag {index} hat bei {leader} Term {theirs}, hier aber Term {term}"
                 )
             };
             say(
-                told!(language, "removes {which}", "entfernt {which}"),
+                tr!(language, "removes {which}", "entfernt {which}"),
                 Importance::Main,
             )
             .because(why)
@@ -158,19 +158,19 @@ fn conflict(language: Language, who: &str, event: &Event) -> Telling {
         } => {
             let (index, theirs, name) = (previous.index, previous.term, node_name(*leader));
             let why = match found {
-                Some(term) => told!(
+                Some(term) => tr!(
                     language,
                     "the append follows entry {index} of term {theirs}, but entry {index} here has term {term}",
                     "die Nachricht schließt an Eintrag {index} aus Term {theirs} an, der hier aber Term {term} hat"
                 ),
-                None => told!(
+                None => tr!(
                     language,
                     "the append follows entry {index}, which is missing here",
                     "die Nachricht schließt an Eintrag {index} an, und der fehlt hier"
                 ),
             };
             say(
-                told!(
+                tr!(
                     language,
                     "refuses an append from {name}",
                     "lehnt eine Append-Nachricht von {name} ab"
@@ -185,20 +185,20 @@ fn conflict(language: Language, who: &str, event: &Event) -> Telling {
 
 /// Describes messages that are cancelled before they are sent, or ignored when they arrive.
 #[inline(never)]
-fn ignored(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String, importance| telling(who, says, importance);
+fn ignored(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String, importance| description(who, says, importance);
     match event {
         Event::Discarded { kind, to, term } => {
             let (what, to) = (called(language, *kind), node_name(*to));
             say(
-                told!(
+                tr!(
                     language,
                     "cancels {what} to {to}",
                     "sendet {what} an {to} nicht mehr"
                 ),
                 Importance::Detail,
             )
-            .because(told!(language, "term {term} is over", "Term {term} ist vorbei"))
+            .because(tr!(language, "term {term} is over", "Term {term} ist vorbei"))
         }
         Event::MessageDropped { kind, from, why } => {
             let importance = match why {
@@ -207,7 +207,7 @@ fn ignored(language: Language, who: &str, event: &Event) -> Telling {
             };
             let (what, sender) = (called(language, *kind), node_name(*from));
             say(
-                told!(
+                tr!(
                     language,
                     "ignores {what} from {sender}",
                     "ignoriert {what} von {sender}"
@@ -222,12 +222,12 @@ fn ignored(language: Language, who: &str, event: &Event) -> Telling {
 
 /// Describes leadership transfers, halts and suspensions, and events that this version does not know.
 #[inline(never)]
-fn told_to(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String, importance| telling(who, says, importance);
+fn told_to(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String, importance| description(who, says, importance);
     let word = |english, german| language.choose(english, german);
     match event {
         Event::TransferBegun { to, .. } => say(
-            told!(
+            tr!(
                 language,
                 "starts to transfer leadership to {}",
                 "beginnt, die Führung an {} zu übergeben",
@@ -237,7 +237,7 @@ fn told_to(language: Language, who: &str, event: &Event) -> Telling {
         )
         .because(word("it was asked to", "er wurde dazu aufgefordert")),
         Event::TransferGivenUp { to } => say(
-            told!(
+            tr!(
                 language,
                 "gives up the leadership transfer to {}",
                 "bricht die Übergabe der Führung an {} ab",
@@ -250,7 +250,7 @@ fn told_to(language: Language, who: &str, event: &Event) -> Telling {
             "er hat nicht rechtzeitig von einem neuen Leader gehört",
         )),
         Event::ForgotLeader { leader } => say(
-            told!(
+            tr!(
                 language,
                 "forgets that {} is the leader",
                 "vergisst, dass {} der Leader ist",
@@ -295,7 +295,7 @@ fn told_to(language: Language, who: &str, event: &Event) -> Telling {
 }
 
 /// Describes votes (§5.2, §5.4.1).
-fn vote(language: Language, who: &str, event: &Event) -> Telling {
+fn vote(language: Language, who: &str, event: &Event) -> Description {
     match event {
         Event::VoteGranted {
             candidate,
@@ -306,9 +306,9 @@ fn vote(language: Language, who: &str, event: &Event) -> Telling {
         } => {
             let name = node_name(*candidate);
             let says = if *pre {
-                told!(language, "would vote for {name}", "würde für {name} stimmen")
+                tr!(language, "would vote for {name}", "würde für {name} stimmen")
             } else {
-                told!(
+                tr!(
                     language,
                     "votes for {name} in term {term}",
                     "stimmt in Term {term} für {name}"
@@ -319,27 +319,28 @@ fn vote(language: Language, who: &str, event: &Event) -> Telling {
             } else {
                 Importance::Main
             };
-            telling(who, says, importance).because(compared(language, who, *candidate, *theirs, *ours, true))
+            description(who, says, importance)
+                .because(compared(language, who, *candidate, *theirs, *ours, true))
         }
         Event::VoteRefused {
             candidate, pre, why, ..
         } => {
             let name = node_name(*candidate);
             let says = if *pre {
-                told!(
+                tr!(
                     language,
                     "would not vote for {name}",
                     "würde nicht für {name} stimmen"
                 )
             } else {
-                told!(
+                tr!(
                     language,
                     "refuses {name}'s vote request",
                     "lehnt die Stimmanfrage von {name} ab"
                 )
             };
             // Refusals are important because they explain why an election or a pre-vote fails.
-            telling(who, says, Importance::Main).because(refusal(language, who, *candidate, *why))
+            description(who, says, Importance::Main).because(refusal(language, who, *candidate, *why))
         }
         Event::VoteCounted {
             from,
@@ -354,10 +355,10 @@ fn vote(language: Language, who: &str, event: &Event) -> Telling {
                 _ if from == who => language
                     .choose("counts its own vote", "zählt seine eigene Stimme")
                     .into(),
-                true => told!(language, "counts a yes from {from}", "zählt ein Ja von {from}"),
-                false => told!(language, "counts a no from {from}", "zählt ein Nein von {from}"),
+                true => tr!(language, "counts a yes from {from}", "zählt ein Ja von {from}"),
+                false => tr!(language, "counts a no from {from}", "zählt ein Nein von {from}"),
             };
-            telling(who, says, Importance::Detail).because(told!(
+            description(who, says, Importance::Detail).because(tr!(
                 language,
                 "{yes} yes and {no} no so far; it needs at least {needed} yes",
                 "bisher {yes} Ja und {no} Nein; nötig sind mindestens {needed} Ja"
@@ -368,13 +369,13 @@ fn vote(language: Language, who: &str, event: &Event) -> Telling {
 }
 
 /// Describes new entries in a log (§5.3).
-fn appended(language: Language, who: &str, first: LogId, last: LogId, source: AppendSource) -> Telling {
-    let say = |says: String, importance| telling(who, says, importance);
+fn appended(language: Language, who: &str, first: LogId, last: LogId, source: AppendSource) -> Description {
+    let say = |says: String, importance| description(who, says, importance);
     let (index, term) = (last.index, last.term);
     let which = entries(language, first.index.0, index.0);
     match source {
         AppendSource::TermStart => say(
-            told!(
+            tr!(
                 language,
                 "starts its term with the empty entry {index}",
                 "beginnt seinen Term mit dem leeren Eintrag {index}"
@@ -386,14 +387,14 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
             "mit einem Eintrag seines eigenen Terms committet er auch alle früheren",
         )),
         AppendSource::Proposal => say(
-            told!(
+            tr!(
                 language,
                 "adds entry {index} to its log",
                 "hängt Eintrag {index} an sein Log an"
             ),
             Importance::Detail,
         )
-        .because(told!(
+        .because(tr!(
             language,
             "it is the leader of term {term}",
             "er ist Leader in Term {term}"
@@ -401,20 +402,20 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
         AppendSource::Leader(leader) => {
             let leader = node_name(leader);
             let why = if first == last {
-                told!(
+                tr!(
                     language,
                     "leader {leader} sent it",
                     "Leader {leader} hat ihn gesendet"
                 )
             } else {
-                told!(
+                tr!(
                     language,
                     "leader {leader} sent them",
                     "Leader {leader} hat sie gesendet"
                 )
             };
             say(
-                told!(
+                tr!(
                     language,
                     "stores {which} in its log",
                     "speichert {which} in seinem Log"
@@ -424,7 +425,7 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
             .because(why)
         }
         _ => say(
-            told!(
+            tr!(
                 language,
                 "adds {which} to its log",
                 "hängt {which} an sein Log an"
@@ -435,34 +436,34 @@ fn appended(language: Language, who: &str, first: LogId, last: LogId, source: Ap
 }
 
 /// Describes what a leader knows about another node's log, and how it sends entries there (§5.3).
-fn peer(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String| telling(who, says, Importance::Detail);
+fn peer(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String| description(who, says, Importance::Detail);
     match event {
         Event::Matched { peer, matched } => {
             let name = node_name(*peer);
-            say(told!(
+            say(tr!(
                 language,
                 "counts entries up to {matched} as stored on {name}",
                 "zählt alle Einträge bis {matched} bei {name} als gespeichert"
             ))
-            .because(told!(
+            .because(tr!(
                 language,
                 "this follows from {name}'s reply",
                 "das folgt aus der Antwort von {name}"
             ))
         }
-        Event::SteppedBack { peer, from, to } => say(told!(
+        Event::SteppedBack { peer, from, to } => say(tr!(
             language,
             "tries again from entry {to} instead of entry {from}",
             "versucht es noch einmal ab Eintrag {to} statt ab Eintrag {from}"
         ))
-        .because(told!(
+        .because(tr!(
             language,
             "{} refused its append",
             "{} hat seine Append-Nachricht abgelehnt",
             node_name(*peer)
         )),
-        Event::Probing { peer, next } => say(told!(
+        Event::Probing { peer, next } => say(tr!(
             language,
             "sends {} one append at a time, from entry {next} on",
             "sendet {} Append-Nachrichten einzeln, ab Eintrag {next}",
@@ -472,7 +473,7 @@ fn peer(language: Language, who: &str, event: &Event) -> Telling {
             "it must first find the last entry that both logs share",
             "er muss erst den letzten Eintrag finden, den beide Logs gemeinsam haben",
         )),
-        Event::Streaming { peer, next } => say(told!(
+        Event::Streaming { peer, next } => say(tr!(
             language,
             "sends entries to {} without waiting for replies, from entry {next} on",
             "sendet Einträge an {}, ohne auf Antworten zu warten, ab Eintrag {next}",
@@ -488,12 +489,12 @@ fn peer(language: Language, who: &str, event: &Event) -> Telling {
 
 /// Describes membership changes (§6).
 #[inline(never)]
-fn membership(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String| telling(who, says, Importance::Main);
+fn membership(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String| description(who, says, Importance::Main);
     match event {
         Event::MembershipAppended { index, configuration } => {
             let members = members(language, configuration);
-            say(told!(
+            say(tr!(
                 language,
                 "stores entry {index}: {members}",
                 "speichert Eintrag {index}: {members}"
@@ -501,12 +502,12 @@ fn membership(language: Language, who: &str, event: &Event) -> Telling {
         }
         Event::MembershipCommitted { index, configuration } => {
             let members = members(language, configuration);
-            say(told!(
+            say(tr!(
                 language,
                 "commits entry {index}: {members}",
                 "committet Eintrag {index}: {members}"
             ))
-            .because(told!(
+            .because(tr!(
                 language,
                 "its commit index has reached entry {index}, which lists the members",
                 "sein Commit-Index hat Eintrag {index} erreicht, der die Mitglieder nennt"
@@ -516,12 +517,12 @@ fn membership(language: Language, who: &str, event: &Event) -> Telling {
             from, configuration, ..
         } => {
             let members = members(language, configuration);
-            say(told!(
+            say(tr!(
                 language,
                 "returns to {members}",
                 "verwendet wieder {members}"
             ))
-            .because(told!(
+            .because(tr!(
                 language,
                 "entry {from}, which changed the members, was removed from its log",
                 "Eintrag {from}, der die Mitglieder geändert hat, wurde aus seinem Log entfernt"
@@ -533,10 +534,10 @@ fn membership(language: Language, who: &str, event: &Event) -> Telling {
 
 /// Describes snapshots and log compaction (§7).
 #[inline(never)]
-fn snapshot(language: Language, who: &str, event: &Event) -> Telling {
-    let say = |says: String| telling(who, says, Importance::Main);
+fn snapshot(language: Language, who: &str, event: &Event) -> Description {
+    let say = |says: String| description(who, says, Importance::Main);
     match event {
-        Event::SnapshotTaken { last } => say(told!(
+        Event::SnapshotTaken { last } => say(tr!(
             language,
             "takes a snapshot up to entry {}",
             "legt einen Snapshot bis Eintrag {} an",
@@ -546,7 +547,7 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Telling {
             "a snapshot keeps the result of applied entries, so the log can be shortened",
             "ein Snapshot bewahrt das Ergebnis angewendeter Einträge, sodass das Log kürzer werden kann",
         )),
-        Event::Compacted { base } => say(told!(
+        Event::Compacted { base } => say(tr!(
             language,
             "compacts its log up to entry {}",
             "kürzt sein Log bis Eintrag {}",
@@ -558,12 +559,12 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Telling {
         )),
         Event::SnapshotSent { peer, upto } => {
             let name = node_name(*peer);
-            say(told!(
+            say(tr!(
                 language,
                 "sends {name} a snapshot up to entry {upto}",
                 "sendet {name} einen Snapshot bis Eintrag {upto}"
             ))
-            .because(told!(
+            .because(tr!(
                 language,
                 "its log no longer has the entries that {name} needs",
                 "sein Log hat die Einträge nicht mehr, die {name} braucht"
@@ -571,12 +572,12 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Telling {
         }
         Event::SnapshotReceived { leader, last } => {
             let (name, upto) = (node_name(*leader), last.index);
-            say(told!(
+            say(tr!(
                 language,
                 "replaces its log with {name}'s snapshot up to entry {upto}",
                 "ersetzt sein Log durch den Snapshot von {name} bis Eintrag {upto}"
             ))
-            .because(told!(
+            .because(tr!(
                 language,
                 "{name} sent the snapshot instead of entries",
                 "{name} hat den Snapshot statt der Einträge gesendet"

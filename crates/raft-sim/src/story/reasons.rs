@@ -1,6 +1,6 @@
 //! Descriptions of the reasons that the core reports for its events, with the values that it compared.
 
-use super::{Importance, Language, Telling, and, entry, telling};
+use super::{Description, Importance, Language, and, description, entry};
 use crate::id::node_name;
 use raft::{
     Configuration, DropReason, HaltReason, LogId, MessageKind, NodeId, Role, RoleReason, TimerReason,
@@ -25,38 +25,38 @@ pub(super) fn compared(
     let (their_end, our_end) = (entry(language, theirs), entry(language, ours));
     let is_correct = (theirs >= ours) == granted;
     let log = match (is_correct, theirs < ours) {
-        (true, true) => told!(
+        (true, true) => tr!(
             language,
             "{name}'s log is behind: it",
             "das Log von {name} ist im Rückstand: Es"
         ),
-        (true, false) => told!(
+        (true, false) => tr!(
             language,
             "{name}'s log is ahead: it",
             "das Log von {name} ist weiter: Es"
         ),
-        (false, _) => told!(language, "{name}'s log", "das Log von {name}"),
+        (false, _) => tr!(language, "{name}'s log", "das Log von {name}"),
     };
     let ends = match (theirs == LogId::ZERO, ours == LogId::ZERO) {
         (true, true) => language
             .choose("both logs are empty", "beide Logs sind leer")
             .into(),
-        _ if theirs == ours => told!(
+        _ if theirs == ours => tr!(
             language,
             "both logs end with {our_end}",
             "beide Logs enden mit {our_end}"
         ),
-        (false, true) => told!(
+        (false, true) => tr!(
             language,
             "{log} ends with {their_end}, {voter}'s is empty",
             "{log} endet mit {their_end}, das von {voter} ist leer"
         ),
-        (true, false) => told!(
+        (true, false) => tr!(
             language,
             "{log} is empty, {voter}'s ends with {our_end}",
             "{log} ist leer, das von {voter} endet mit {our_end}"
         ),
-        (false, false) => told!(
+        (false, false) => tr!(
             language,
             "{log} ends with {their_end}, {voter}'s with {our_end}",
             "{log} endet mit {their_end}, das von {voter} mit {our_end}"
@@ -82,12 +82,12 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
     let mut said = if configuration.is_joint() {
         let old = names(configuration.outgoing());
         let new = match is_one {
-            true => told!(
+            true => tr!(
                 language,
                 "the new voter {voters}",
                 "das neue stimmberechtigte Mitglied {voters}"
             ),
-            false => told!(
+            false => tr!(
                 language,
                 "the new voters {voters}",
                 "die neuen Stimmberechtigten {voters}"
@@ -98,12 +98,12 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
             _ => ",",
         };
         match configuration.outgoing() {
-            [_] => told!(
+            [_] => tr!(
                 language,
                 "{new}{then} the old voter {old}",
                 "{new}{then} das alte stimmberechtigte Mitglied {old}"
             ),
-            _ => told!(
+            _ => tr!(
                 language,
                 "{new}{then} the old voters {old}",
                 "{new}{then} die alten Stimmberechtigten {old}"
@@ -111,14 +111,14 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
         }
     } else {
         match (configuration.learners().is_empty(), is_one) {
-            (true, true) => told!(language, "the member {voters}", "das Mitglied {voters}"),
-            (true, false) => told!(language, "the members {voters}", "die Mitglieder {voters}"),
-            (false, true) => told!(
+            (true, true) => tr!(language, "the member {voters}", "das Mitglied {voters}"),
+            (true, false) => tr!(language, "the members {voters}", "die Mitglieder {voters}"),
+            (false, true) => tr!(
                 language,
                 "the voter {voters}",
                 "das stimmberechtigte Mitglied {voters}"
             ),
-            (false, false) => told!(language, "the voters {voters}", "die Stimmberechtigten {voters}"),
+            (false, false) => tr!(language, "the voters {voters}", "die Stimmberechtigten {voters}"),
         }
     };
     if !configuration.learners().is_empty() {
@@ -138,7 +138,7 @@ pub(super) fn timer(language: Language, why: TimerReason) -> String {
             return heard_as_leader(language, leader);
         }
         TimerReason::GaveVote { candidate } => {
-            return told!(
+            return tr!(
                 language,
                 "it voted for {}",
                 "er hat für {} gestimmt",
@@ -168,23 +168,23 @@ pub(super) fn role(
     to: Role,
     term: u64,
     why: RoleReason,
-) -> Telling {
+) -> Description {
     let importance = match (from, to) {
         (Role::Follower, Role::Follower) => Importance::Detail,
         _ => Importance::Main,
     };
     let says = match (from, to) {
-        (_, Role::Leader) => told!(
+        (_, Role::Leader) => tr!(
             language,
             "becomes leader of term {term}",
             "wird Leader in Term {term}"
         ),
-        (_, Role::Candidate) => told!(
+        (_, Role::Candidate) => tr!(
             language,
             "starts an election for term {term}",
             "startet eine Wahl für Term {term}"
         ),
-        (_, Role::PreCandidate) => told!(
+        (_, Role::PreCandidate) => tr!(
             language,
             "starts a pre-vote for term {}",
             "startet eine Vorabstimmung für Term {}",
@@ -201,20 +201,20 @@ pub(super) fn role(
             .choose("starts as a follower", "startet als Follower")
             .into(),
     };
-    telling(who, says, importance).because(role_reason(language, why))
+    description(who, says, importance).because(role_reason(language, why))
 }
 
 /// Describes the number of votes that a node counted, and the smallest number that can be a majority. In a
 /// joint configuration, a majority may need more votes than that (§6).
 fn counted(language: Language, yes: u32, what: &str, needed: u32) -> String {
     if yes < needed {
-        return told!(
+        return tr!(
             language,
             "it counted {yes} {what}, but needs at least {needed}: correct Raft would wait",
             "er hat {yes} {what} gezählt, braucht aber mindestens {needed}: Korrektes Raft würde warten"
         );
     }
-    told!(
+    tr!(
         language,
         "it counted {yes} {what} and needs at least {needed}",
         "er hat {yes} {what} gezählt und braucht mindestens {needed}"
@@ -225,7 +225,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
     let why = match why {
         RoleReason::ElectionTimeout { timeout } => {
             let timeout = language.rounded(timeout);
-            return told!(
+            return tr!(
                 language,
                 "its election timeout of {timeout} ran out",
                 "sein Wahl-Timeout von {timeout} ist abgelaufen"
@@ -247,14 +247,14 @@ fn role_reason(language: Language, why: RoleReason) -> String {
             "er hat 1 Absage gezählt und kann nicht mehr gewinnen",
         ),
         RoleReason::LostElection { no, .. } => {
-            return told!(
+            return tr!(
                 language,
                 "it counted {no} refusals and can no longer win",
                 "er hat {no} Absagen gezählt und kann nicht mehr gewinnen"
             );
         }
         RoleReason::HigherTerm { from, theirs, ours } => {
-            return told!(
+            return tr!(
                 language,
                 "a message from {} has term {theirs}, newer than its own term {ours}",
                 "eine Nachricht von {} hat Term {theirs}, neuer als sein eigener Term {ours}",
@@ -264,14 +264,14 @@ fn role_reason(language: Language, why: RoleReason) -> String {
         RoleReason::HeardLeader { leader } => return heard_as_leader(language, leader),
         RoleReason::NoQuorum { silence, .. } => {
             let silence = language.rounded(silence);
-            return told!(
+            return tr!(
                 language,
                 "it has not heard from a majority for {silence} by its own clock",
                 "er hat nach seiner eigenen Uhr seit {silence} von keiner Mehrheit gehört"
             );
         }
         RoleReason::HandedOver { leader } => {
-            return told!(
+            return tr!(
                 language,
                 "{} asked it to take over",
                 "{} hat ihn aufgefordert zu übernehmen",
@@ -280,7 +280,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
         }
         RoleReason::DiskStalled { stalled } => {
             let stalled = language.rounded(stalled);
-            return told!(
+            return tr!(
                 language,
                 "its disk has been stalled for {stalled} by its own clock",
                 "nach seiner eigenen Uhr hängt seine Platte seit {stalled}"
@@ -303,7 +303,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
 
 /// Reason why a node accepts `leader` as its leader.
 pub(super) fn heard_as_leader(language: Language, leader: NodeId) -> String {
-    told!(
+    tr!(
         language,
         "it heard from leader {}",
         "er hat von Leader {} gehört",
@@ -315,7 +315,7 @@ pub(super) fn heard_as_leader(language: Language, leader: NodeId) -> String {
 pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: VoteRefusal) -> String {
     let is_itself = |node: NodeId| node_name(node).to_string() == voter;
     match why {
-        VoteRefusal::TermOver { ours } => told!(
+        VoteRefusal::TermOver { ours } => tr!(
             language,
             "the request is from an old term; this node is in term {ours}",
             "die Anfrage ist aus einem alten Term; dieser Knoten ist in Term {ours}"
@@ -326,7 +326,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
                 "er hat in diesem Term schon für sich selbst gestimmt",
             )
             .into(),
-        VoteRefusal::AlreadyVoted { vote } => told!(
+        VoteRefusal::AlreadyVoted { vote } => tr!(
             language,
             "it already voted for {} in this term",
             "er hat in diesem Term schon für {} gestimmt",
@@ -338,7 +338,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
                 "er ist selbst Leader dieses Terms",
             )
             .into(),
-        VoteRefusal::LeaderKnown { leader } => told!(
+        VoteRefusal::LeaderKnown { leader } => tr!(
             language,
             "it already follows leader {}",
             "er folgt schon Leader {}",
@@ -347,7 +347,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
         VoteRefusal::LogBehind { theirs, ours } => compared(language, voter, candidate, theirs, ours, false),
         VoteRefusal::HearsLeader { leader, heard, .. } if is_itself(leader) => {
             let heard = language.rounded(heard);
-            told!(
+            tr!(
                 language,
                 "it is the leader and heard from a majority {heard} ago by its own clock",
                 "er ist Leader und hat nach seiner eigenen Uhr vor {heard} von einer Mehrheit gehört"
@@ -355,7 +355,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
         }
         VoteRefusal::HearsLeader { leader, heard, .. } => {
             let (leader, heard) = (node_name(leader), language.rounded(heard));
-            told!(
+            tr!(
                 language,
                 "it heard from leader {leader} {heard} ago by its own clock",
                 "er hat nach seiner eigenen Uhr vor {heard} von Leader {leader} gehört"
@@ -381,7 +381,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
 pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: DropReason) -> String {
     let why = match why {
         DropReason::TermOver { theirs, ours } => {
-            return told!(
+            return tr!(
                 language,
                 "the message is from term {theirs}, and this node is in term {ours}",
                 "die Nachricht ist aus Term {theirs}, und dieser Knoten ist in Term {ours}"
@@ -392,7 +392,7 @@ pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: 
             "die Nachricht würde einen committeten Eintrag überschreiben",
         ),
         DropReason::NotAsked { .. } if kind == MessageKind::TimeoutNow => {
-            return told!(
+            return tr!(
                 language,
                 "it does not follow {}, or is not a voter",
                 "er folgt {} nicht oder ist nicht stimmberechtigt",
@@ -407,7 +407,7 @@ pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: 
             "er wartet nicht auf diese Antwort",
         ),
         DropReason::NotAMember => {
-            return told!(
+            return tr!(
                 language,
                 "as far as it knows, {} is not a member",
                 "soweit er weiß, ist {} kein Mitglied",
@@ -446,12 +446,12 @@ pub(super) fn halted(language: Language, why: HaltReason) -> String {
                 "ein Schreibvorgang auf seine Platte ist gescheitert",
             )
             .into(),
-        HaltReason::LogLost { commit, last } => told!(
+        HaltReason::LogLost { commit, last } => tr!(
             language,
             "a heartbeat says that entry {commit} is stored here, but the log ends with entry {last}: data may be lost",
             "laut Heartbeat ist Eintrag {commit} hier gespeichert, aber das Log endet mit Eintrag {last}: Vielleicht fehlen Daten"
         ),
-        HaltReason::OtherFirstMembers { leader } => told!(
+        HaltReason::OtherFirstMembers { leader } => tr!(
             language,
             "leader {} is not in this node's member list: the nodes may have started with different members",
             "Leader {} fehlt in der Mitgliederliste dieses Knotens: Vielleicht starteten die Knoten mit verschiedenen Mitgliedern",

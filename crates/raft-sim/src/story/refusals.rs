@@ -29,7 +29,7 @@ impl fmt::Display for Refusal {
 
 fn not_leader(language: Language, hint: Option<NodeId>) -> String {
     match hint {
-        Some(leader) => told!(
+        Some(leader) => tr!(
             language,
             "it is not the leader; ask {}",
             "Er ist nicht der Leader; frage {}",
@@ -45,7 +45,7 @@ fn not_leader(language: Language, hint: Option<NodeId>) -> String {
 }
 
 fn handed_to(language: Language, to: NodeId) -> String {
-    told!(
+    tr!(
         language,
         "it is transferring leadership to {}",
         "Er übergibt gerade die Führung an {}",
@@ -54,7 +54,7 @@ fn handed_to(language: Language, to: NodeId) -> String {
 }
 
 fn has_halted(language: Language, why: HaltReason) -> String {
-    told!(
+    tr!(
         language,
         "it has halted: {}",
         "Er hat die Arbeit eingestellt ({})",
@@ -89,12 +89,12 @@ fn input(language: Language, error: &InputError) -> String {
             "it is not a voter, so it cannot start an election",
             "Er ist nicht stimmberechtigt und kann deshalb keine Wahl starten",
         ),
-        InputError::NotApplied { upto, applied } => told!(
+        InputError::NotApplied { upto, applied } => tr!(
             language,
             "it cannot take a snapshot up to entry {upto}; the last entry that it has applied is {applied}",
             "Ein Snapshot bis Eintrag {upto} ist nicht möglich; angewendet ist erst Eintrag {applied}"
         ),
-        InputError::NotInSnapshot { upto, snapshot } => told!(
+        InputError::NotInSnapshot { upto, snapshot } => tr!(
             language,
             "it cannot compact its log up to entry {upto}; its snapshot only goes up to entry {snapshot}",
             "Das Log lässt sich nicht bis Eintrag {upto} kürzen; der letzte Snapshot reicht nur bis Eintrag {snapshot}"
@@ -113,12 +113,12 @@ fn change(language: Language, error: &ChangeError) -> String {
         ChangeError::NotLeader { hint } => not_leader(language, *hint),
         ChangeError::Transferring { to } => handed_to(language, *to),
         ChangeError::Halted { why } => has_halted(language, *why),
-        ChangeError::Pending { index } => told!(
+        ChangeError::Pending { index } => tr!(
             language,
             "the last membership change, entry {index}, is not committed yet: wait until it is",
             "Die letzte Änderung der Mitglieder, Eintrag {index}, ist noch nicht committet: Warte, bis sie es ist"
         ),
-        ChangeError::TermNotCommitted { term } => told!(
+        ChangeError::TermNotCommitted { term } => tr!(
             language,
             "no entry of term {term} is committed yet, so earlier changes may still be undone: try again later",
             "Noch ist kein Eintrag aus Term {term} committet, frühere Änderungen können also noch wegfallen: Versuche es später noch einmal"
@@ -127,13 +127,13 @@ fn change(language: Language, error: &ChangeError) -> String {
             node,
             matched,
             wanted,
-        } => told!(
+        } => tr!(
             language,
             "{} has the log only up to entry {matched}: it can vote once it has entry {wanted}",
             "{} hat das Log erst bis Eintrag {matched}; stimmberechtigt werden kann er ab Eintrag {wanted}",
             node_name(*node)
         ),
-        ChangeError::NoMajorityAnswers { answering, needed } => told!(
+        ChangeError::NoMajorityAnswers { answering, needed } => tr!(
             language,
             "after this change, only {answering} voters would answer, and a majority is {needed}: add new nodes as \
              learners until they have the log",
@@ -148,7 +148,7 @@ fn change(language: Language, error: &ChangeError) -> String {
             "there is no joint configuration to end",
             "Es gibt keine gemeinsame Konfiguration, die man beenden könnte",
         ),
-        ChangeError::SeveralVoters { voters } => told!(
+        ChangeError::SeveralVoters { voters } => tr!(
             language,
             "{voters} voters are too many for one step: change them one by one, or through a joint configuration",
             "{voters} Stimmberechtigte auf einmal sind zu viele: Ändere sie einzeln oder über eine gemeinsame Konfiguration"
@@ -161,7 +161,7 @@ fn change(language: Language, error: &ChangeError) -> String {
             "there is no node 0; nodes are numbered from 1",
             "Knoten 0 gibt es nicht; Knoten sind ab 1 nummeriert",
         ),
-        ChangeError::TooMany { members, most } => told!(
+        ChangeError::TooMany { members, most } => tr!(
             language,
             "{members} members of one kind are too many; the limit is {most}",
             "{members} Mitglieder einer Art sind zu viele; möglich sind höchstens {most}"
@@ -181,19 +181,19 @@ fn change(language: Language, error: &ChangeError) -> String {
 fn transfer(language: Language, error: &TransferError) -> String {
     match error {
         TransferError::NotLeader { hint } => not_leader(language, *hint),
-        TransferError::LeadsAlready { node } => told!(
+        TransferError::LeadsAlready { node } => tr!(
             language,
             "{} is already the leader",
             "{} ist schon Leader",
             node_name(*node)
         ),
-        TransferError::NotAVoter { node } => told!(
+        TransferError::NotAVoter { node } => tr!(
             language,
             "{} is not a voter, so it cannot become leader",
             "{} ist nicht stimmberechtigt und kann deshalb nicht Leader werden",
             node_name(*node)
         ),
-        TransferError::UnderWay { to } => told!(
+        TransferError::UnderWay { to } => tr!(
             language,
             "{}: wait until that is done",
             "{}: Warte, bis das fertig ist",
@@ -249,7 +249,7 @@ pub(super) fn config(error: &ConfigError) -> String {
 mod tests {
     use super::*;
     use crate::action::ActError;
-    use crate::story::Told;
+    use crate::story::Localized;
     use raft::Index;
 
     #[test]

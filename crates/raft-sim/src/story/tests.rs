@@ -5,7 +5,8 @@ mod outside;
 mod truth;
 
 use super::{
-    Importance, Language, Telling, acted, clients, goal_says, law_name, law_says, tell, tell_from, tell_in,
+    Description, Importance, Language, acted, clients, describe, describe_from, describe_in, goal_says,
+    invariant_name, invariant_says,
 };
 use crate::action::Action;
 use crate::cluster::journal::{Causes, EventKind, Record};
@@ -13,7 +14,7 @@ use crate::explore::generate;
 use crate::explore::goal::Goal;
 use crate::explore::mutants::{Mutant, RuleOwner};
 use crate::id::EventId;
-use crate::invariants::Law;
+use crate::invariants::Invariant;
 use proptest::prelude::*;
 use raft::{
     CommitReason, Configuration, Event, Index, Instant, LogId, MessageKind, Micros, NodeId, Role, RoleReason,
@@ -59,11 +60,11 @@ fn record(what: EventKind) -> Record {
     }
 }
 
-fn told(what: EventKind) -> Telling {
-    tell(&record(what))
+fn told(what: EventKind) -> Description {
+    describe(&record(what))
 }
 
-fn telling_of(event: Event) -> Telling {
+fn description_of(event: Event) -> Description {
     told(EventKind::Node(event))
 }
 
@@ -112,9 +113,9 @@ fn words(text: &str) -> usize {
 }
 
 /// Returns a problem with a description, or `None` if it is fine.
-fn fault(language: Language, telling: &Telling) -> Option<String> {
-    let title = telling.title();
-    let sentences = [(Some(&title), 12), (telling.why.as_ref(), 20)];
+fn fault(language: Language, description: &Description) -> Option<String> {
+    let title = description.title();
+    let sentences = [(Some(&title), 12), (description.why.as_ref(), 20)];
     for (text, words_max) in sentences {
         let Some(text) = text else { continue };
         if words(text) > words_max {
@@ -135,8 +136,8 @@ fn fault(language: Language, telling: &Telling) -> Option<String> {
             ],
         };
         // Ignore the names of invariants, because they may contain these words, as in "Index Order".
-        let plain = Law::ALL.into_iter().fold(text.clone(), |text, law| {
-            text.replace(law_name(law, language), "")
+        let plain = Invariant::ALL.into_iter().fold(text.clone(), |text, invariant| {
+            text.replace(invariant_name(invariant, language), "")
         });
         if let Some(mark) = debug
             .iter()
@@ -165,10 +166,10 @@ fn fault(language: Language, telling: &Telling) -> Option<String> {
             return Some(format!("nothing is said by {text:?}"));
         }
     }
-    if telling.subject.is_empty() || telling.says.is_empty() {
-        return Some(format!("nobody, or nothing: {telling:?}"));
+    if description.subject.is_empty() || description.says.is_empty() {
+        return Some(format!("nobody, or nothing: {description:?}"));
     }
-    telling
+    description
         .section
         .filter(|section| !section.contains(['§', 'f']))
         .map(str::to_owned)
@@ -176,7 +177,7 @@ fn fault(language: Language, telling: &Telling) -> Option<String> {
 
 /// Texts of invariants, goals and rules.
 fn principles(language: Language) -> Vec<&'static str> {
-    let laws = Law::ALL.map(|law| law_says(law, language));
+    let laws = Invariant::ALL.map(|invariant| invariant_says(invariant, language));
     let goals = Goal::SITUATIONS.map(|goal| goal_says(goal, language));
     // The English texts of the core's rules are in the crate `raft`, so they are not checked here.
     let rules = Mutant::ALL
@@ -198,7 +199,7 @@ fn texts_of_invariants_goals_and_rules_are_short_and_plain() {
 
 /// Returns a problem with the German translation of a description, or `None` if it is fine.
 fn untranslated(record: &Record) -> Option<String> {
-    let [english, german] = LANGUAGES.map(|language| tell_in(record, language));
+    let [english, german] = LANGUAGES.map(|language| describe_in(record, language));
     if english.says == german.says || (english.why.is_some() && english.why == german.why) {
         return Some(format!("alike: {german:?}"));
     }
@@ -206,11 +207,11 @@ fn untranslated(record: &Record) -> Option<String> {
         return Some(format!("of another weight: {german:?}"));
     }
     // German numbers have a decimal comma, so English ones must not appear in the German text.
-    let words = |telling: &Telling| {
+    let words = |description: &Description| {
         format!(
             "{} {}",
-            telling.title(),
-            telling.why.as_deref().unwrap_or_default()
+            description.title(),
+            description.why.as_deref().unwrap_or_default()
         )
     };
     let (english, german) = (words(&english), words(&german));
@@ -228,7 +229,7 @@ fn untranslated(record: &Record) -> Option<String> {
 fn every_event_is_described_in_every_language() {
     for language in LANGUAGES {
         let faults: Vec<_> = everything()
-            .filter_map(|record| fault(language, &tell_in(&record, language)))
+            .filter_map(|record| fault(language, &describe_in(&record, language)))
             .collect();
         assert_eq!(faults, Vec::<String>::new());
     }
@@ -247,7 +248,7 @@ proptest! {
     fn every_event_of_a_random_run_is_described(number in any::<u64>()) {
         for record in generate::run(number).cluster().journal().iter() {
             for language in LANGUAGES {
-                prop_assert_eq!(fault(language, &tell_in(record, language)), None, "{:?}", record);
+                prop_assert_eq!(fault(language, &describe_in(record, language)), None, "{:?}", record);
             }
             prop_assert_eq!(untranslated(record), None, "{:?}", record);
         }
@@ -256,7 +257,7 @@ proptest! {
 
 #[test]
 fn event_titles_are_correct_sentences() {
-    let title = |event| telling_of(event).title();
+    let title = |event| description_of(event).title();
     let range = |from, upto| Event::Committed {
         from: Index(from),
         upto: Index(upto),
@@ -291,7 +292,7 @@ fn event_titles_are_correct_sentences() {
 
 #[test]
 fn event_titles_are_correct_german_sentences() {
-    let title = |what| tell_in(&record(what), Language::German).title();
+    let title = |what| describe_in(&record(what), Language::German).title();
     let range = |from, upto| {
         EventKind::Node(Event::Committed {
             from: Index(from),
@@ -331,7 +332,7 @@ fn event_titles_are_correct_german_sentences() {
 #[test]
 fn reason_for_a_vote_compares_both_logs() {
     let why = |theirs, ours| {
-        telling_of(Event::VoteGranted {
+        description_of(Event::VoteGranted {
             candidate: A,
             term: Term(3),
             pre: false,
@@ -363,7 +364,7 @@ fn vote_for_a_candidate_whose_log_is_behind_is_described_as_wrong() {
             theirs,
             ours,
         };
-        telling_of(vote).why.unwrap()
+        description_of(vote).why.unwrap()
     };
     assert_eq!(
         why(LogId::ZERO, entry(1, 1)),
@@ -392,7 +393,7 @@ fn commit_reason_contains_number_of_disks_that_store_the_entry() {
             entry: Term(entry),
         };
         let (from, upto) = (Index(from), Index(upto));
-        telling_of(Event::Committed { from, upto, why }).why.unwrap()
+        description_of(Event::Committed { from, upto, why }).why.unwrap()
     };
     assert_eq!(
         why(1, 3, 2, 2, 3),
@@ -420,7 +421,7 @@ fn reason_for_vote_refusal_by_leader_mentions_majority() {
             timeout: Micros(150_000),
         };
         let (candidate, term) = (A, Term(2));
-        telling_of(Event::VoteRefused {
+        description_of(Event::VoteRefused {
             candidate,
             term,
             pre: true,
@@ -442,7 +443,7 @@ fn reason_for_vote_refusal_by_leader_mentions_majority() {
 /// §5.2: in the paper, a candidate gives up only when it hears from a leader or times out.
 #[test]
 fn description_of_a_lost_election_cites_no_section_of_the_paper() {
-    let told = telling_of(Event::RoleChanged {
+    let told = description_of(Event::RoleChanged {
         from: Role::Candidate,
         to: Role::Follower,
         term: Term(2),
@@ -460,7 +461,7 @@ fn event_descriptions_use_earlier_events_of_the_journal() {
     for run in recordings {
         let journal = run.cluster().journal();
         for record in journal.iter() {
-            let telling = tell_from(journal, record, Language::English);
+            let description = describe_from(journal, record, Language::English);
             match &record.what {
                 EventKind::Superseded { submission, .. } => {
                     let asked = journal.iter().find_map(|earlier| match &earlier.what {
@@ -472,15 +473,15 @@ fn event_descriptions_use_earlier_events_of_the_journal() {
                         _ => None,
                     });
                     assert_eq!(
-                        telling.says,
+                        description.says,
                         format!("learns that {} will never be applied", asked.unwrap())
                     );
                     superseded += 1;
                 }
-                EventKind::Delivered(parcel) if telling.importance == Importance::Detail => {
-                    let name = parcel.name;
+                EventKind::Delivered(packet) if description.importance == Importance::Detail => {
+                    let name = packet.name;
                     let copied = |earlier: &Record| matches!(earlier.what, EventKind::Duplicated { copy, .. } if copy == name);
-                    assert!(journal.iter().any(copied), "{telling:?}");
+                    assert!(journal.iter().any(copied), "{description:?}");
                     duplicates += 1;
                 }
                 _ => {}
@@ -508,7 +509,7 @@ fn action_descriptions_do_not_mention_the_user() {
             for language in [Language::English, Language::German] {
                 let told = said(&done.action, language);
                 let word = |word: &str| personal.contains(&word.to_lowercase().as_str());
-                assert!(!told.split_whitespace().any(word), "{told}");
+                assert!(!told.split_whitespace().any(word), "{tr}");
             }
         }
     }

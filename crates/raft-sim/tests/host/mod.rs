@@ -4,7 +4,7 @@ use raft_sim::raft::{
     Config, Configuration, EntriesBuilder, Envelope, Index, Input, Instant, Node, NodeId, Output, Recovered,
     Role, Ticket, Write, WriteId,
 };
-use raft_tape::{Life, Piece, RecordedNode, Tape};
+use raft_tape::{Chunk, Life, RecordedNode, Tape};
 use std::collections::BTreeMap;
 
 pub(crate) const EPOCH: u64 = 1_797_000_000_000_000;
@@ -190,7 +190,7 @@ impl Host {
         taken.is_ok()
     }
 
-    pub(crate) fn pieces(&self, since: u64) -> Vec<Piece> {
+    pub(crate) fn pieces(&self, since: u64) -> Vec<Chunk> {
         let tapes = self.nodes.values().map(|(_, tape)| tape);
         tapes.map(|tape| tape.read_since(Instant(since))).collect()
     }

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use raft_sim::{
-    Action, Cluster, Endpoint, EventKind, Instant, LogId, MessageName, Micros, NodeId, Observed, ParcelKind,
+    Action, Cluster, Endpoint, EventKind, Instant, LogId, MessageId, Micros, NodeId, Observed, PacketKind,
     Settings, SubmissionState, generate,
 };
 
@@ -50,7 +50,7 @@ fn superseded_attempt_does_not_hide_success_of_a_retry() {
         cluster.run_until(Instant(cluster.now().0 + 500));
         assert!(cluster.now() < ms(6_000), "the majority never answered");
         let answer = cluster.messages().find(|message| {
-            matches!(message.kind, ParcelKind::Answer(_))
+            matches!(message.kind, PacketKind::Answer(_))
                 && !message.refusal
                 && message.name.from != Endpoint::Node(old)
         });
@@ -106,7 +106,7 @@ proptest! {
         let cluster = run.cluster();
         let records = || cluster.journal().iter().map(|record| &record.what);
         let doubled = records().any(|what| {
-            matches!(what, EventKind::Duplicated { original, .. } if matches!(original.kind, ParcelKind::Request(_)))
+            matches!(what, EventKind::Duplicated { original, .. } if matches!(original.kind, PacketKind::Request(_)))
         });
         prop_assume!(!doubled);
         for what in records() {
@@ -163,7 +163,7 @@ fn command_sent_twice_has_unknown_outcome_when_its_session_expires() {
     let mut cluster = Cluster::new(settings, 3).unwrap();
     let node = NodeId(1);
     let (client, server) = (Endpoint::Client, Endpoint::Node(node));
-    let message = |from, to, count| MessageName { from, to, count };
+    let message = |from, to, count| MessageId { from, to, count };
     let delay = |cluster: &mut Cluster, name, millis| {
         let by = Micros::from_millis(millis);
         cluster.act(Action::DelayMessage { name, by }).unwrap();

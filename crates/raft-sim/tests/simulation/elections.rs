@@ -1,7 +1,7 @@
 //! Tests for elections: only a node with all committed entries can win, whichever node starts the election
 //! (§5.4.1).
 
-use raft_sim::Law;
+use raft_sim::Invariant;
 use raft_sim::faults::{Failure, FaultProfile, FaultRun};
 
 /// Normally, a node that is not a voter in its own configuration may start an election only if other nodes
@@ -9,7 +9,7 @@ use raft_sim::faults::{Failure, FaultProfile, FaultRun};
 /// must not violate safety.
 #[test]
 fn safety_holds_if_any_node_may_start_an_election() {
-    for number in (0..60).chain(FaultProfile::CORNER_STORMS..FaultProfile::CORNER_STORMS + 20) {
+    for number in (0..60).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 20) {
         let dials = FaultProfile::swarm(number);
         let mut storm = FaultRun::begin(number, FaultRun::LENGTH, dials, |settings| {
             settings.rules.only_voters_campaign = false;
@@ -17,7 +17,7 @@ fn safety_holds_if_any_node_may_start_an_election() {
         .unwrap();
         while !storm.advance(u64::MAX) {}
         let is_harmless = |lapse: &&Failure| match lapse {
-            Failure::Law { violation, .. } => violation.law() == Law::Liveness,
+            Failure::Law { violation, .. } => violation.invariant() == Invariant::Liveness,
             Failure::Dead { .. } => true,
             _ => false,
         };

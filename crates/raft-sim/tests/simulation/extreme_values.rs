@@ -13,7 +13,7 @@ fn submit(cluster: &mut Cluster, command: &str) {
 
 fn tell_everything(cluster: &Cluster) {
     for record in cluster.journal().since(cluster.journal().start()) {
-        assert!(!story::tell(record).title().is_empty());
+        assert!(!story::describe(record).title().is_empty());
     }
 }
 

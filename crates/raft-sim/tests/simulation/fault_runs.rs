@@ -4,7 +4,7 @@
 //! These runs are short; `cargo xtask soak` performs more and longer ones.
 
 use raft_sim::faults::{CoverageMark, Failure, FaultProfile, FaultRun, FaultRunOutcome, FaultRunSummary};
-use raft_sim::{Law, Micros, Rules, Settings};
+use raft_sim::{Invariant, Micros, Rules, Settings};
 
 const MINUTE: Micros = Micros::from_millis(60_000);
 
@@ -28,7 +28,7 @@ fn cluster_keeps_all_invariants_and_recovers_from_faults() {
 #[test]
 fn varied_fault_runs_keep_all_invariants_and_cover_every_situation() {
     let mut tally = FaultRunSummary::default();
-    for number in (0..200).chain(FaultProfile::CORNER_STORMS..FaultProfile::CORNER_STORMS + 100) {
+    for number in (0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100) {
         let storm = swarm(number, |_| {});
         assert_eq!(storm.failures(), [], "storm {number}");
         tally.count(&storm);
@@ -84,31 +84,31 @@ fn fault_rate_out_of_range_is_rejected() {
 }
 
 /// Performs 40 fault runs with a rule switched off, and returns the invariants that they violated.
-fn broken(off: fn(&mut Rules)) -> Vec<Law> {
+fn broken(off: fn(&mut Rules)) -> Vec<Invariant> {
     let storms = (0..40).map(|number| swarm(number, |settings| off(&mut settings.rules)));
     let lapses: Vec<_> = storms.flat_map(|storm| storm.failures().to_vec()).collect();
-    let laws = lapses.iter().filter_map(|lapse| match lapse {
-        Failure::Law { violation, .. } => Some(violation.law()),
+    let invariants = lapses.iter().filter_map(|lapse| match lapse {
+        Failure::Law { violation, .. } => Some(violation.invariant()),
         _ => None,
     });
-    laws.collect()
+    invariants.collect()
 }
 
 #[test]
 fn vote_that_ignores_the_log_is_detected() {
-    assert!(broken(|rules| rules.vote_checks_log = false).contains(&Law::LeaderCompleteness));
+    assert!(broken(|rules| rules.vote_checks_log = false).contains(&Invariant::LeaderCompleteness));
 }
 
 #[test]
 fn reply_sent_before_its_write_is_on_disk_is_detected() {
     // A node's first reply in a new term is usually its vote. If the vote is not on disk yet, a crash can
     // erase it, and a node that forgets its vote violates `NothingGoesBack`.
-    assert!(broken(|rules| rules.replies_wait_for_disk = false).contains(&Law::NothingGoesBack));
+    assert!(broken(|rules| rules.replies_wait_for_disk = false).contains(&Invariant::NothingGoesBack));
 }
 
 #[test]
 fn read_answered_too_early_by_a_new_leader_is_detected() {
-    assert!(broken(|rules| rules.reads_wait_for_own_term = false).contains(&Law::ReadIsCurrent));
+    assert!(broken(|rules| rules.reads_wait_for_own_term = false).contains(&Invariant::ReadIsCurrent));
 }
 
 /// Fault runs check that no command is applied twice. Without sessions, some commands must be applied twice,

@@ -53,6 +53,13 @@ fn deprecated_methods_return_the_same_as_their_replacements() {
     assert_eq!(storm.lapses(), storm.failures());
     assert_eq!(storm.verdict(), storm.outcome());
     assert_eq!(storm.dials(), storm.profile());
+    assert_eq!(storm::Storm::PATIENCE, storm::Storm::RECOVERY_TIMEOUTS);
+    assert_eq!(
+        storm::StormDials::CORNER_STORMS,
+        storm::StormDials::FIRST_EXTREME_RUN
+    );
+    assert!(goal::Goal::Law(Law::Liveness).is_a_law());
+    let _ = (Violation::law, exhaustive::Broken::law, JumpTo::is_told_by);
     let cluster = storm.cluster();
     assert_eq!(cluster.disk_dials(NodeId(1)), cluster.disk_settings(NodeId(1)));
     for message in cluster.messages() {

@@ -2,8 +2,8 @@
 
 use raft_sim::raft::{ClusterId, EntriesBuilder, Envelope, Message, Payload};
 use raft_sim::{
-    Cluster, Endpoint, EventKind, Index, Instant, Law, LogId, MessageName, NodeId, Observed, Settings, Term,
-    kv,
+    Cluster, Endpoint, EventKind, Index, Instant, Invariant, LogId, MessageId, NodeId, Observed, Settings,
+    Term, kv,
 };
 
 /// An append as node C would send it if it were the leader of term 1.
@@ -46,28 +46,34 @@ fn told(a: &str, b: &str) -> Cluster {
     cluster
 }
 
-fn broken(cluster: &Cluster) -> Vec<Law> {
-    let mut laws: Vec<_> = cluster
+fn broken(cluster: &Cluster) -> Vec<Invariant> {
+    let mut invariants: Vec<_> = cluster
         .violations()
-        .map(|(_, violation)| violation.law())
+        .map(|(_, violation)| violation.invariant())
         .collect();
-    laws.sort_unstable();
-    laws.dedup();
-    laws
+    invariants.sort_unstable();
+    invariants.dedup();
+    invariants
 }
 
 #[test]
 fn different_commands_at_the_same_index_and_term_are_detected() {
-    let laws = broken(&told("set 1", "set 2"));
-    assert!(laws.contains(&Law::LogMatching), "{laws:?}");
-    assert!(laws.contains(&Law::StateMachineSafety), "{laws:?}");
-    assert!(laws.contains(&Law::CommittedIsDurable), "{laws:?}");
+    let invariants = broken(&told("set 1", "set 2"));
+    assert!(invariants.contains(&Invariant::LogMatching), "{invariants:?}");
+    assert!(
+        invariants.contains(&Invariant::StateMachineSafety),
+        "{invariants:?}"
+    );
+    assert!(
+        invariants.contains(&Invariant::CommittedIsDurable),
+        "{invariants:?}"
+    );
 }
 
 /// The false leader marked the entry as committed before a majority had it on disk.
 #[test]
 fn entry_committed_before_majority_stores_it_violates_only_durability() {
-    assert_eq!(broken(&told("set 1", "set 1")), [Law::CommittedIsDurable]);
+    assert_eq!(broken(&told("set 1", "set 1")), [Invariant::CommittedIsDurable]);
 }
 
 #[test]
@@ -75,19 +81,19 @@ fn injected_message_does_not_change_the_names_of_later_messages() {
     let mut cluster = Cluster::new(Settings::plain(), 3).unwrap();
     let event = cluster.inject(append(NodeId(1), "set 1")).unwrap();
     let name = match cluster.journal().get(event).map(|record| &record.what) {
-        Some(EventKind::Delivered(parcel)) => parcel.name,
+        Some(EventKind::Delivered(packet)) => packet.name,
         other => panic!("{other:?}"),
     };
     assert_eq!(
         name,
-        MessageName::new(NodeId(3), NodeId(1), MessageName::INJECTED | 1)
+        MessageId::new(NodeId(3), NodeId(1), MessageId::INJECTED | 1)
     );
     assert_eq!(name.to_string(), "injected message 1 from C to A");
     cluster.run_until(Instant(2_000_000));
     let (from, to) = (Endpoint::Node(NodeId(3)), Endpoint::Node(NodeId(1)));
     let first = cluster.journal().iter().find_map(|record| match record.what {
-        EventKind::Sent(parcel) if parcel.name.from == from && parcel.name.to == to => {
-            Some(parcel.name.count)
+        EventKind::Sent(packet) if packet.name.from == from && packet.name.to == to => {
+            Some(packet.name.count)
         }
         _ => None,
     });

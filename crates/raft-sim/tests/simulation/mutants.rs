@@ -32,7 +32,7 @@ fn fault_run_fingerprints_detect_all_mutants_except_three() {
     let corners = || {
         (0..20)
             .chain([41])
-            .map(|corner| FaultProfile::CORNER_STORMS + corner)
+            .map(|corner| FaultProfile::FIRST_EXTREME_RUN + corner)
     };
     let numbers = || (0..STORMS).chain(corners());
     let sound: Vec<_> = numbers().map(|number| fingerprint(number, None)).collect();

@@ -4,18 +4,18 @@ use raft_sim::faults::{Failure, FaultProfile, FaultRun};
 use raft_sim::mutants::Mutant;
 use raft_sim::raft::{Change, ChangeError, Config, Step};
 use raft_sim::{
-    ActError, Action, Cluster, Instant, Law, Micros, NodeId, NodeSetting, Observed, Refusal, Settings,
+    ActError, Action, Cluster, Instant, Invariant, Micros, NodeId, NodeSetting, Observed, Refusal, Settings,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The nth of the corner runs with a busy operator.
 fn busy_run(n: u64, change: impl FnOnce(&mut Settings)) -> FaultRun {
-    let number = FaultProfile::CORNER_STORMS + n * 3 + 2;
+    let number = FaultProfile::FIRST_EXTREME_RUN + n * 3 + 2;
     FaultRun::begin(number, FaultRun::LENGTH, FaultProfile::swarm(number), change).unwrap()
 }
 
 /// Searches from run `first` on until one fails without the rule, and checks that it passes with the rule.
-fn assert_found(rule: &str, first: u64, law: Law) {
+fn assert_found(rule: &str, first: u64, invariant: Invariant) {
     let failures = |n, is_off: bool| {
         let mut run = busy_run(n, |settings| {
             if is_off {
@@ -28,23 +28,23 @@ fn assert_found(rule: &str, first: u64, law: Law) {
     let found = (first..first + 1_000).find_map(|n| Some((n, failures(n, true).first()?.clone())));
     let (n, failure) = found.expect("a run fails");
     println!("run {n}: {failure:?}");
-    assert!(matches!(failure, Failure::Law { violation, .. } if violation.law() == law));
+    assert!(matches!(failure, Failure::Law { violation, .. } if violation.invariant() == invariant));
     assert_eq!(failures(n, false), []);
 }
 
 #[test]
 fn fault_runs_find_a_campaign_that_breaks_a_promise() {
-    assert_found("promise_outlasts_lease_setting", 107, Law::ReadIsCurrent);
+    assert_found("promise_outlasts_lease_setting", 107, Invariant::ReadIsCurrent);
 }
 
 #[test]
 fn fault_runs_find_a_change_that_counts_a_dead_voter() {
-    assert_found("change_counts_only_answers", 13, Law::Liveness);
+    assert_found("change_counts_only_answers", 13, Invariant::Liveness);
 }
 
 #[test]
 fn fault_runs_find_a_timer_that_outlives_its_settings() {
-    assert_found("new_timeouts_apply_at_once", 3, Law::Liveness);
+    assert_found("new_timeouts_apply_at_once", 3, Invariant::Liveness);
 }
 
 fn fields(config: &Config) -> serde_json::Map<String, serde_json::Value> {
@@ -175,9 +175,9 @@ fn outage_after_a_checked_change_violates_liveness() {
 
     let mut cluster = cluster_of_three(|settings| settings.rules.change_counts_only_answers = false);
     assert_eq!(retire_leader_next_to_dead_node(&mut cluster), Ok(()));
-    let laws: Vec<_> = cluster
+    let invariants: Vec<_> = cluster
         .violations()
-        .map(|(_, violation)| violation.law())
+        .map(|(_, violation)| violation.invariant())
         .collect();
-    assert_eq!(laws, [Law::Liveness]);
+    assert_eq!(invariants, [Invariant::Liveness]);
 }

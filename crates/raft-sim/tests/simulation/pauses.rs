@@ -65,14 +65,14 @@ fn messages_held_for_a_paused_node_survive_a_later_link_cut() {
     let lost_in_hand = cluster
         .journal()
         .since(begin)
-        .filter(|record| matches!(&record.what, EventKind::Lost(parcel, _) if parcel.name.to == other.into()))
+        .filter(|record| matches!(&record.what, EventKind::Lost(packet, _) if packet.name.to == other.into()))
         .count();
     cluster.run_until(cluster.now());
     let delivered = cluster
         .journal()
         .since(begin)
         .filter(
-            |record| matches!(&record.what, EventKind::Delivered(parcel) if parcel.name.to == other.into()),
+            |record| matches!(&record.what, EventKind::Delivered(packet) if packet.name.to == other.into()),
         )
         .count();
     assert!(delivered > 0, "{lost_in_hand} lost");

@@ -3,7 +3,7 @@
 use crate::host::{EPOCH, Host};
 use raft_sim::raft::{Index, Input, Instant, Micros, Node, NodeId, Role, Ticket};
 use raft_sim::{Action, Cluster, Event, EventKind, Observed, Run, Running, StoreEntry, Tapes};
-use raft_tape::{Piece, TapeError};
+use raft_tape::{Chunk, TapeError};
 
 fn replayed(host: &Host) -> Cluster {
     let tapes = Tapes::new(&host.pieces(0), EPOCH + host.now).unwrap();
@@ -140,9 +140,9 @@ fn replay_shows_a_cut_off_node_and_a_restart() {
         "the end of the tapes may still grow"
     );
     tapes.ended(restarted);
-    for piece in &before {
-        let (_, tape) = &host.nodes[&piece.life.node];
-        tapes.add(&tape.read(piece.next)).unwrap();
+    for chunk in &before {
+        let (_, tape) = &host.nodes[&chunk.life.node];
+        tapes.add(&tape.read(chunk.next)).unwrap();
     }
     tapes.complete_until(EPOCH + host.now);
     cluster.run_until(Instant(ended + 20_000));
@@ -169,11 +169,11 @@ fn replay_can_begin_long_after_the_nodes_have_started() {
     host.write(5);
     host.run_for(100);
     let pieces = host.pieces(host.now - 10_000_000);
-    assert!(pieces.iter().all(|piece| piece.next.part > 0));
+    assert!(pieces.iter().all(|chunk| chunk.next.part > 0));
     let mut pieces_and_rest = pieces.clone();
-    for piece in pieces {
-        let (_, tape) = &host.nodes[&piece.life.node];
-        let mut next = piece.next;
+    for chunk in pieces {
+        let (_, tape) = &host.nodes[&chunk.life.node];
+        let mut next = chunk.next;
         loop {
             let more = tape.read(next);
             if more.next == next {
@@ -196,8 +196,8 @@ fn tapes_of_a_node_with_too_high_a_number_are_refused() {
     let mut host = Host::new(12, |_| {});
     host.run_for(1_000);
     let mut pieces = host.pieces(0);
-    pieces.retain(|piece| [1, 2, 12].contains(&piece.life.node.0));
-    let refused = |pieces: &[Piece]| Tapes::new(pieces, EPOCH + host.now).map(drop);
+    pieces.retain(|chunk| [1, 2, 12].contains(&chunk.life.node.0));
+    let refused = |pieces: &[Chunk]| Tapes::new(pieces, EPOCH + host.now).map(drop);
     let (node, highest) = (NodeId(12), 11);
     let error = TapeError::HighNumber { node, highest };
     assert_eq!(refused(&pieces), Err(error.clone()));
@@ -261,9 +261,9 @@ fn replay_can_go_back_in_time_while_the_tapes_grow() {
     assert!(run.cluster().commit_of_leader() < commit);
     host.write(5);
     host.run_for(500);
-    for piece in &pieces {
+    for chunk in &pieces {
         tapes
-            .add(&host.nodes[&piece.life.node].1.read(piece.next))
+            .add(&host.nodes[&chunk.life.node].1.read(chunk.next))
             .unwrap();
     }
     tapes.complete_until(EPOCH + host.now);
@@ -340,9 +340,9 @@ fn cut_link_is_one_event_and_ends_with_a_restart_of_the_sender() {
     host.run_for(60_000);
     let before = host.pieces(0);
     let mut pieces = before.clone();
-    for piece in before {
-        let (_, tape) = &host.nodes[&piece.life.node];
-        pieces.extend(tape.read_on(tape.read(piece.next), usize::MAX).0);
+    for chunk in before {
+        let (_, tape) = &host.nodes[&chunk.life.node];
+        pieces.extend(tape.read_on(tape.read(chunk.next), usize::MAX).0);
     }
     let tapes = Tapes::new(&pieces, EPOCH + host.now).unwrap();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
@@ -371,8 +371,8 @@ fn changed_clock_of_a_node_does_not_look_like_a_restart() {
     host.run_for(1_000);
     // After the machine has slept for an hour, the times of its nodes are an hour behind.
     let slept = 3_600_000_000;
-    for piece in &before {
-        let mut later = host.nodes[&piece.life.node].1.read(piece.next);
+    for chunk in &before {
+        let mut later = host.nodes[&chunk.life.node].1.read(chunk.next);
         later.life.epoch += slept;
         tapes.add(&later).unwrap();
     }

@@ -4,7 +4,7 @@
 use crate::host::{EPOCH, Host};
 use raft_sim::raft::{Index, Instant, NodeId, Outcome, Role};
 use raft_sim::{Action, Cluster, Event, EventKind, LossReason, Record, Tapes, story};
-use raft_tape::Piece;
+use raft_tape::Chunk;
 
 fn assert_healthy(cluster: &Cluster) {
     let violations: Vec<_> = cluster.violations().collect();
@@ -20,9 +20,9 @@ fn unsent(cluster: &Cluster) -> usize {
         .count()
 }
 
-fn with_clock(mut piece: Piece, ahead: u64) -> Piece {
-    piece.life.epoch += ahead;
-    piece
+fn with_clock(mut chunk: Chunk, ahead: u64) -> Chunk {
+    chunk.life.epoch += ahead;
+    chunk
 }
 
 #[test]
@@ -38,7 +38,7 @@ fn messages_arrive_after_they_were_sent_even_if_clocks_differ() {
         host.run_for(500);
         host.write(50);
         let pieces = host.pieces(0).into_iter().zip(ahead);
-        let pieces: Vec<_> = pieces.map(|(piece, ahead)| with_clock(piece, ahead)).collect();
+        let pieces: Vec<_> = pieces.map(|(chunk, ahead)| with_clock(chunk, ahead)).collect();
         let tapes = Tapes::new(&pieces, EPOCH + host.now).unwrap();
         tapes.close();
         let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
@@ -56,7 +56,7 @@ fn messages_arrive_after_they_were_sent_even_if_clocks_differ() {
 struct Reader {
     tapes: Tapes,
     cluster: Cluster,
-    pieces: Vec<Piece>,
+    pieces: Vec<Chunk>,
 }
 
 impl Reader {
@@ -73,13 +73,13 @@ impl Reader {
 
     /// Reads the new steps of all nodes except `silent`, and replays them.
     fn read(&mut self, host: &Host, silent: Option<NodeId>) {
-        for piece in &mut self.pieces {
-            let node = piece.life.node;
+        for chunk in &mut self.pieces {
+            let node = chunk.life.node;
             if Some(node) != silent
                 && let Some((_, tape)) = host.nodes.get(&node)
             {
-                *piece = tape.read(piece.next);
-                self.tapes.add(piece).unwrap();
+                *chunk = tape.read(chunk.next);
+                self.tapes.add(chunk).unwrap();
             }
         }
         self.tapes.complete_until(EPOCH + host.now);
@@ -207,10 +207,10 @@ fn crashed_leader(host: &mut Host, before_crash: impl FnOnce(&mut Host, NodeId))
     before_crash(host, leader);
     host.nodes.remove(&leader);
     host.run_for(50);
-    for piece in &mut reader.pieces {
-        if let Some((_, tape)) = host.nodes.get(&piece.life.node) {
-            *piece = tape.read(piece.next);
-            reader.tapes.add(piece).unwrap();
+    for chunk in &mut reader.pieces {
+        if let Some((_, tape)) = host.nodes.get(&chunk.life.node) {
+            *chunk = tape.read(chunk.next);
+            reader.tapes.add(chunk).unwrap();
         }
     }
     reader.tapes.ended(leader);
@@ -232,14 +232,14 @@ fn replay_stops_crashed_node_after_its_last_message_has_arrived() {
         match &record.what {
             EventKind::Stopped { .. } if record.node == Some(leader) => {
                 stopped = true;
-                let why = story::tell_in(record, story::Language::English).why.unwrap();
+                let why = story::describe_in(record, story::Language::English).why.unwrap();
                 assert!(why.starts_with("its process ended"), "{why}");
             }
-            EventKind::Delivered(parcel) if parcel.name.from.node() == Some(leader) => {
+            EventKind::Delivered(packet) if packet.name.from.node() == Some(leader) => {
                 assert!(!stopped, "{record:?}");
             }
-            EventKind::Lost(parcel, LossReason::NotRecorded) => {
-                assert!(!stopped && parcel.name.to.node() == Some(leader), "{record:?}");
+            EventKind::Lost(packet, LossReason::NotRecorded) => {
+                assert!(!stopped && packet.name.to.node() == Some(leader), "{record:?}");
                 unsure += 1;
             }
             _ => {}

@@ -2,8 +2,8 @@
 //! is violated.
 
 use raft_sim::{
-    Action, Cluster, Instant, Law, Micros, MissingProgress, NodeId, Observed, Run, Settings, SubmissionId,
-    Violation,
+    Action, Cluster, Instant, Invariant, Micros, MissingProgress, NodeId, Observed, Run, Settings,
+    SubmissionId, Violation,
 };
 
 const A: NodeId = NodeId(1);
@@ -65,7 +65,7 @@ fn missing_progress_at_the_deadline_violates_liveness() {
     assert!(
         cluster
             .violations()
-            .all(|(_, violation)| violation.law() == Law::Liveness)
+            .all(|(_, violation)| violation.invariant() == Invariant::Liveness)
     );
 }
 

@@ -4,7 +4,7 @@ use raft_sim::Replay;
 use raft_sim::goal::Goal;
 use raft_sim::search::{self, Found, Search};
 use raft_sim::shrink::{self, Shrink};
-use raft_sim::{Action, Instant, Law, Micros, NodeId, Rules, Run, Settings};
+use raft_sim::{Action, Instant, Invariant, Micros, NodeId, Rules, Run, Settings};
 
 const HALF_A_MINUTE: Micros = Micros::from_millis(30_000);
 
@@ -40,7 +40,7 @@ fn run_found_by_search_ends_at_the_violation_and_replays_exactly() {
 fn search_finds_every_common_situation() {
     // Rare situations are skipped: figure 8 needs a crash at the right moment, and a session expires only
     // when too many others are opened.
-    let rare = |goal: &Goal| goal.is_a_law() || matches!(goal, Goal::Overwritten | Goal::SessionExpired);
+    let rare = |goal: &Goal| goal.is_invariant() || matches!(goal, Goal::Overwritten | Goal::SessionExpired);
     for goal in Goal::SITUATIONS.into_iter().filter(|goal| !rare(goal)) {
         let Some(found) = find(Search::new(goal, 0..60, HALF_A_MINUTE), u64::MAX) else {
             panic!("no {goal} in 60 storms");
@@ -70,7 +70,7 @@ fn shrunk_run_violates_invariant_only_with_raft_rule_switched_off() {
     let replayed = shrink.recording().replay().unwrap();
     let (event, violation) = replayed.violations().next().expect("broken");
     assert_eq!(
-        (Some(event), Goal::Law(violation.law())),
+        (Some(event), Goal::Law(violation.invariant())),
         (shrink.event(), shrink.goal())
     );
     let mut sound = Replay::of(shrink.recording(), |settings| settings.rules = Rules::ALL).unwrap();
@@ -102,7 +102,7 @@ fn shrinking_in_steps_gives_the_same_recording() {
 #[test]
 fn run_that_does_not_meet_the_goal_is_not_shrunk() {
     let recording = raft_sim::generate::recording(3);
-    let mut shrink = Shrink::new(recording.clone(), Goal::Law(Law::ElectionSafety)).unwrap();
+    let mut shrink = Shrink::new(recording.clone(), Goal::Law(Invariant::ElectionSafety)).unwrap();
     assert_eq!(shrink.run(), shrink::ShrinkProgress::NotMet);
     assert_eq!(shrink.recording(), &recording);
 }
@@ -151,7 +151,7 @@ fn shrinking_a_run_with_liveness_violation_keeps_all_nodes_running() {
         let (running, _) = cluster.running_and_majority();
         assert_eq!(running, cluster.settings().nodes, "{actions:?}");
     }
-    assert_eq!(shrink.goal(), Goal::Law(Law::Liveness));
+    assert_eq!(shrink.goal(), Goal::Law(Invariant::Liveness));
     assert!(actions.len() < 5, "{actions:?}");
 }
 

@@ -1,6 +1,6 @@
 //! Tests for faults of one node or one message: a torn write, a wiped disk, a delayed message, a clock jump.
 
-use raft_sim::{Action, Cluster, EventKind, Instant, Law, Micros, NodeId, Observed, Role, Settings};
+use raft_sim::{Action, Cluster, EventKind, Instant, Invariant, Micros, NodeId, Observed, Role, Settings};
 
 const A: NodeId = NodeId(1);
 
@@ -68,7 +68,7 @@ fn wiped_node_starts_without_term_vote_log_and_snapshot() {
 /// The leader and one follower store a write. The follower loses its disk and elects the third node.
 #[test]
 fn wiped_disk_loses_a_committed_write_that_a_restart_keeps() {
-    let laws_after = |comes_back: fn(NodeId) -> Action| {
+    let violations_after = |comes_back: fn(NodeId) -> Action| {
         let mut cluster = cluster(3);
         let leader = cluster.leader().unwrap();
         let [witness, behind] = [1, 2].map(|step| NodeId((leader.0 - 1 + step) % 3 + 1));
@@ -91,13 +91,16 @@ fn wiped_disk_loses_a_committed_write_that_a_restart_keeps() {
             cluster.act(action).unwrap();
         }
         cluster.run_until(Instant(4_000_000));
-        let laws = cluster.violations().map(|(_, violation)| violation.law());
-        laws.collect::<Vec<_>>()
+        let invariants = cluster.violations().map(|(_, violation)| violation.invariant());
+        invariants.collect::<Vec<_>>()
     };
-    assert_eq!(laws_after(|node| Action::Restart { node }), []);
-    let laws = laws_after(|node| Action::WipeDisk { node });
-    assert!(laws.contains(&Law::CommittedStays), "{laws:?}");
-    assert!(laws.contains(&Law::LeaderCompleteness), "{laws:?}");
+    assert_eq!(violations_after(|node| Action::Restart { node }), []);
+    let invariants = violations_after(|node| Action::WipeDisk { node });
+    assert!(invariants.contains(&Invariant::CommittedStays), "{invariants:?}");
+    assert!(
+        invariants.contains(&Invariant::LeaderCompleteness),
+        "{invariants:?}"
+    );
 }
 
 #[test]

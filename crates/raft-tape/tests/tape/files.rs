@@ -1,11 +1,11 @@
-//! Tests the encodings of tapes: pieces of a tape, incident files, and live feeds.
+//! Tests the encodings of tapes: chunks of a tape, incident files, and live feeds.
 
 use crate::cluster::Cluster;
 use crate::{LARGE, read_since};
 use raft::{Instant, NodeId};
-use raft_tape::{Contact, Feed, Incident, Missing, Piece, TapeError, WatchedNode};
+use raft_tape::{Chunk, Contact, Feed, Incident, Missing, TapeError, WatchedNode};
 
-fn pieces() -> Vec<Piece> {
+fn pieces() -> Vec<Chunk> {
     let mut cluster = Cluster::start(2, LARGE);
     cluster.run(25);
     read_since(&cluster.host(1).tape, Instant::ZERO)
@@ -14,11 +14,11 @@ fn pieces() -> Vec<Piece> {
 #[test]
 fn encoded_tape_pieces_can_be_decoded() {
     let pieces = pieces();
-    assert!(Piece::decode_all(&Piece::encode_all(&pieces)) == Ok(pieces.clone()));
-    assert!(Piece::decode(&pieces[0].encode()).as_ref() == Ok(&pieces[0]));
-    let bytes = Piece::encode_all(&pieces);
+    assert!(Chunk::decode_all(&Chunk::encode_all(&pieces)) == Ok(pieces.clone()));
+    assert!(Chunk::decode(&pieces[0].encode()).as_ref() == Ok(&pieces[0]));
+    let bytes = Chunk::encode_all(&pieces);
     assert!(matches!(
-        Piece::decode_all(&bytes[..bytes.len() / 2]),
+        Chunk::decode_all(&bytes[..bytes.len() / 2]),
         Err(TapeError::Unreadable { .. })
     ));
 }

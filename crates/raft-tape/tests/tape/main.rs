@@ -5,23 +5,23 @@ mod files;
 
 use cluster::{Cluster, SECRET};
 use raft::{Input, Instant, Node, NodeId};
-use raft_tape::{Piece, Place, Step, Tape};
+use raft_tape::{Chunk, Place, Step, Tape};
 
 const SEEDS: std::ops::Range<u64> = 0..4;
 /// The size in bytes of a tape that keeps all steps of a test.
 const LARGE: usize = 1 << 30;
 
-/// Returns all pieces since a time. The first one contains a state.
-fn read_since(tape: &Tape, since: Instant) -> Vec<Piece> {
+/// Returns all chunks since a time. The first one contains a state.
+fn read_since(tape: &Tape, since: Instant) -> Vec<Chunk> {
     let (pieces, has_more) = tape.read_on(tape.read_since(since), usize::MAX);
     assert!(!has_more && pieces[0].state.is_some());
     pieces
 }
 
-fn replay(pieces: &[Piece], events: bool) -> Node {
+fn replay(pieces: &[Chunk], events: bool) -> Node {
     let mut node = pieces[0].node().unwrap().unwrap().with_events(events);
-    for piece in pieces {
-        for (now, step) in piece.steps().unwrap() {
+    for chunk in pieces {
+        for (now, step) in chunk.steps().unwrap() {
             let is_cut = matches!(step, Step::Cut(..));
             assert!(step.play(&mut node, now) || is_cut, "the replay refuses a step");
             // `Step::Reconfigure` always turns events on during a replay, so restore the requested setting.
@@ -36,8 +36,8 @@ fn written(node: &Node) -> Vec<u8> {
     rmp_serde::to_vec_named(node).unwrap()
 }
 
-fn steps(pieces: &[Piece]) -> Vec<u8> {
-    pieces.iter().flat_map(|piece| piece.steps.clone()).collect()
+fn steps(pieces: &[Chunk]) -> Vec<u8> {
+    pieces.iter().flat_map(|chunk| chunk.steps.clone()).collect()
 }
 
 #[test]
@@ -80,10 +80,10 @@ fn tape_reader_gets_every_step_exactly_once() {
     let mut cluster = Cluster::start(3, LARGE);
     let (mut place, mut pieces) = (Place::default(), Vec::new());
     for round in 0..60 {
-        let piece = cluster.host(1).tape.read(place);
-        assert_eq!(piece.state.is_some(), round == 0);
-        place = piece.next;
-        pieces.push(piece);
+        let chunk = cluster.host(1).tape.read(place);
+        assert_eq!(chunk.state.is_some(), round == 0);
+        place = chunk.next;
+        pieces.push(chunk);
         cluster.run(round % 3);
     }
     let tape = &cluster.host(1).tape;
@@ -138,8 +138,8 @@ fn tape_can_be_read_in_several_parts_of_limited_size() {
 fn replay_of_tape_with_erased_commands_ends_in_same_status() {
     let mut cluster = Cluster::start(11, LARGE);
     cluster.run(50);
-    let has_secret = |pieces: &[Piece]| {
-        let bytes = Piece::encode_all(pieces);
+    let has_secret = |pieces: &[Chunk]| {
+        let bytes = Chunk::encode_all(pieces);
         bytes.windows(SECRET.len()).any(|bytes| bytes == SECRET)
     };
     let mut secrets = 0;
@@ -149,7 +149,7 @@ fn replay_of_tape_with_erased_commands_ends_in_same_status() {
             secrets += u32::from(has_secret(&pieces));
             let erased: Vec<_> = pieces
                 .iter()
-                .map(|piece| piece.without_commands().unwrap())
+                .map(|chunk| chunk.without_commands().unwrap())
                 .collect();
             assert!(!has_secret(&erased));
             assert_eq!(replay(&erased, true).status(), host.node.status());
@@ -187,7 +187,7 @@ fn tape_counts_as_incomplete_until_all_outputs_are_polled() {
     assert_eq!(host.tape.complete_until(Instant(50)), Instant(50));
 }
 
-/// Places and pieces come from other processes and from files, so they can contain any number.
+/// Places and chunks come from other processes and from files, so they can contain any number.
 #[test]
 fn largest_times_places_and_limits_do_not_overflow() {
     let (mut cluster, end) = (Cluster::start(1, usize::MAX), Instant(u64::MAX));
@@ -203,7 +203,7 @@ fn largest_times_places_and_limits_do_not_overflow() {
     assert!(host.tape.read(Place { byte, ..next }).state.is_none());
     assert!(host.tape.read(Place { part, ..next }).state.is_some());
 
-    let late = Piece {
+    let late = Chunk {
         since: end,
         ..pieces[0].clone()
     };

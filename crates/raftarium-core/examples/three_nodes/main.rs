@@ -2,7 +2,7 @@
 //!
 //! `run` is a complete host: copy this file, and replace `State` with your state machine. Each write has its
 //! own file, which is simple and safe; one file with checksums is faster. On Windows, remove the calls that
-//! flush a folder, because they fail there.
+//! flush a directory, because they fail there.
 #![allow(clippy::style)] // clippy.toml forbids clocks, threads and output in the core, but a host needs them.
 
 use raftarium_core::{
@@ -51,10 +51,10 @@ fn read_part(from: &mut impl Read) -> io::Result<Vec<u8>> {
 }
 
 /// Returns the number of the last file, the data of the latest snapshot, and all writes.
-fn load(folder: &Path) -> Result<(u64, Vec<u8>, Vec<Write>)> {
-    fs::create_dir_all(folder)?;
+fn load(directory: &Path) -> Result<(u64, Vec<u8>, Vec<Write>)> {
+    fs::create_dir_all(directory)?;
     let (mut number, mut data, mut writes) = (0, b"{}".to_vec(), Vec::new());
-    let mut files = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
+    let mut files = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
     files.sort_by_key(fs::DirEntry::file_name);
     for entry in files {
         let mut file = File::open(entry.path())?;
@@ -65,21 +65,21 @@ fn load(folder: &Path) -> Result<(u64, Vec<u8>, Vec<Write>)> {
         writes.push(write);
         number = entry.file_name().to_string_lossy().parse()?;
     }
-    // The last run may have crashed before it flushed the folder.
-    File::open(folder)?.sync_all()?;
+    // The last run may have crashed before it flushed the directory.
+    File::open(directory)?.sync_all()?;
     Ok((number, data, writes))
 }
 
 /// Flushes a write to disk. After an error the host must exit, because the state of the disk is unknown.
-fn save(folder: &Path, number: u64, write: &Write, data: &[u8]) -> Result<()> {
-    let (new, name) = (folder.with_added_extension("new"), format!("{number:020}"));
+fn save(directory: &Path, number: u64, write: &Write, data: &[u8]) -> Result<()> {
+    let (new, name) = (directory.with_added_extension("new"), format!("{number:020}"));
     let mut file = File::create(&new)?;
     file.write_all(&join(&write.encode(), data))?;
     file.sync_all()?;
-    // Renaming is atomic: after a crash, the folder contains either the whole write or nothing.
-    fs::rename(&new, folder.join(&name))?;
-    File::open(folder)?.sync_all()?;
-    for old in fs::read_dir(folder)?.flatten() {
+    // Renaming is atomic: after a crash, the directory contains either the whole write or nothing.
+    fs::rename(&new, directory.join(&name))?;
+    File::open(directory)?.sync_all()?;
+    for old in fs::read_dir(directory)?.flatten() {
         // A write with a snapshot, a term and a vote replaces all earlier writes.
         if write.snapshot.is_some() && write.hard_state.is_some() && old.file_name() < *name {
             fs::remove_file(old.path())?;
@@ -117,13 +117,13 @@ fn connect(address: SocketAddr) -> SyncSender<Vec<u8>> {
     queue
 }
 
-fn run(id: NodeId, folder: &Path, nodes: &[SocketAddr], inbox: &Receiver<Event>) -> Result<HaltReason> {
+fn run(id: NodeId, directory: &Path, nodes: &[SocketAddr], inbox: &Receiver<Event>) -> Result<HaltReason> {
     // The first members of the cluster. They must be the same on every node, and at every start.
     let first = Configuration::of([1, 2].map(NodeId))?;
     // Use a new seed at every start, or the node repeats its election timeouts.
     let mut config = Config::new(id, UNIX_EPOCH.elapsed()?.subsec_nanos().into());
     config.cluster = ClusterId::founded_by(&first);
-    let (mut number, mut data, writes) = load(folder)?;
+    let (mut number, mut data, writes) = load(directory)?;
     let mut node = Node::recover(config, Recovered::from_writes(first, writes)?, Instant::ZERO)?;
     // Start from the snapshot: the node returns all later entries again.
     let mut state: State = serde_json::from_slice(&data)?;
@@ -136,7 +136,7 @@ fn run(id: NodeId, folder: &Path, nodes: &[SocketAddr], inbox: &Receiver<Event>)
             match output {
                 Output::Persist(write) => {
                     number += 1;
-                    save(folder, number, &write, &received)?;
+                    save(directory, number, &write, &received)?;
                     node.handle(now(), Input::Persisted { upto: write.id })?;
                 }
                 Output::Send(message) => drop(queues[&message.to].try_send(join(&message.encode(), &[]))),
@@ -177,7 +177,7 @@ fn run(id: NodeId, folder: &Path, nodes: &[SocketAddr], inbox: &Receiver<Event>)
         if upto.since(node.log().base().index) >= 20 {
             let write = node.checkpoint(upto).ok_or("entries are missing")?;
             (number, data) = (number + 1, serde_json::to_vec(&state)?);
-            save(folder, number, &write, &data)?;
+            save(directory, number, &write, &data)?;
             node.handle(now(), Input::SnapshotTaken { upto })?;
             node.handle(now(), Input::Compact { upto })?;
         }
@@ -216,15 +216,15 @@ fn ask(nodes: &[Sender<Event>], event: impl Fn(Client) -> Event) -> State {
 }
 
 fn story() -> Result<String> {
-    let folder = env::temp_dir().join(format!("three_nodes-{}", process::id()));
+    let directory = env::temp_dir().join(format!("three_nodes-{}", process::id()));
     let ports = [1, 2, 3].map(|_| TcpListener::bind("127.0.0.1:0").unwrap());
     let nodes = ports.each_ref().map(|port| port.local_addr().unwrap());
     let mut inboxes = Vec::new();
     for (id, port) in (1..).map(NodeId).zip(ports) {
-        let (folder, (sender, inbox)) = (folder.join(id.to_string()), channel());
+        let (directory, (sender, inbox)) = (directory.join(id.to_string()), channel());
         inboxes.push(sender.clone());
         thread::spawn(move || listen(&port, &sender));
-        thread::spawn(move || while run(id, &folder, &nodes, &inbox).unwrap() == HaltReason::Stopped {});
+        thread::spawn(move || while run(id, &directory, &nodes, &inbox).unwrap() == HaltReason::Stopped {});
     }
     for key in 0..50 {
         let command = serde_json::to_vec(&(key.to_string(), "value"))?;
@@ -239,7 +239,7 @@ fn story() -> Result<String> {
         let keys = ask(slice::from_ref(inbox), Event::Read).len();
         report += &format!("Node {id} has restarted, and has {keys} keys.\n");
     }
-    fs::remove_dir_all(&folder)?;
+    fs::remove_dir_all(&directory)?;
     Ok(report)
 }
 

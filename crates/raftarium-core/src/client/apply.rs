@@ -53,11 +53,11 @@ impl Node {
             return;
         }
         let (first, bytes_max) = (self.handed_out.next(), self.config.apply_bytes_max);
-        // Fast path: usually, the last piece of the log has exactly these entries.
-        if let Some(piece) = self.log.last_piece(first, upto, bytes_max) {
+        // Fast path: usually, the last chunk of the log has exactly these entries.
+        if let Some(chunk) = self.log.last_chunk(first, upto, bytes_max) {
             self.handed_out = upto;
             let causes = self.and_current_input(self.commit_causes.clone());
-            self.outbox.push_back((Output::Apply(piece.clone()), causes));
+            self.outbox.push_back((Output::Apply(chunk.clone()), causes));
             return;
         }
         let mut page = self.log.view_among(first, upto, bytes_max);

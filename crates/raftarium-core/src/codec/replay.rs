@@ -95,10 +95,10 @@ impl Recovered {
                 gap = None;
             }
             if let Some(first) = write.truncate_from {
-                let kept = log.partition_point(|piece| piece.first().is_some_and(|id| id.index < first));
+                let kept = log.partition_point(|chunk| chunk.first().is_some_and(|id| id.index < first));
                 log.truncate(kept);
-                if let Some(piece) = log.last_mut() {
-                    *piece = piece.ending_at(first.previous());
+                if let Some(chunk) = log.last_mut() {
+                    *chunk = chunk.ending_at(first.previous());
                 }
                 last = last.min(first.previous());
             }
@@ -120,11 +120,11 @@ impl Recovered {
 fn joined(log: &[Entries]) -> Result<Entries, RecoverError> {
     let first = log.first().and_then(Entries::first).unwrap_or_default();
     let mut entries = EntriesBuilder::starting_at(first.index);
-    for piece in log {
-        if !usize::try_from(piece.bytes()).is_ok_and(|bytes| entries.has_room_for(bytes)) {
+    for chunk in log {
+        if !usize::try_from(chunk.bytes()).is_ok_and(|bytes| entries.has_room_for(bytes)) {
             return Err(RecoverError::TooLong);
         }
-        entries.extend(piece);
+        entries.extend(chunk);
     }
     Ok(entries.finish())
 }

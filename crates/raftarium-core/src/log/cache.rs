@@ -28,7 +28,7 @@ pub(crate) struct Load {
 pub(crate) struct Loads {
     pub(crate) issued: LoadId,
     pub(crate) under_way: VecDeque<Load>,
-    #[cfg_attr(feature = "serde", serde(with = "crate::log::columns::pieces"))]
+    #[cfg_attr(feature = "serde", serde(with = "crate::log::columns::chunks"))]
     pub(crate) loaded: VecDeque<Entries>,
 }
 

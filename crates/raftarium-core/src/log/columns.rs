@@ -74,9 +74,9 @@ impl Columns<OwnedBytes> {
     }
 }
 
-struct Piece(Entries);
+struct Chunk(Entries);
 
-impl<'de> Deserialize<'de> for Piece {
+impl<'de> Deserialize<'de> for Chunk {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let entries = Columns::deserialize(deserializer)?.entries();
         let entries = entries.filter(|entries| !entries.is_empty());
@@ -88,20 +88,20 @@ impl<'de> Deserialize<'de> for Piece {
 
 /// For `#[serde(with)]` on a list of [`Entries`]. The deserialized list has the same items: they are not
 /// joined.
-pub(crate) mod pieces {
-    use super::{Columns, Deserialize, Deserializer, Entries, Piece, Serializer, VecDeque};
+pub(crate) mod chunks {
+    use super::{Chunk, Columns, Deserialize, Deserializer, Entries, Serializer, VecDeque};
 
     pub(crate) fn serialize<S: Serializer>(
-        pieces: &VecDeque<Entries>,
+        chunks: &VecDeque<Entries>,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(pieces.iter().map(Columns::from))
+        serializer.collect_seq(chunks.iter().map(Columns::from))
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<VecDeque<Entries>, D::Error> {
-        let pieces = VecDeque::<Piece>::deserialize(deserializer)?;
-        Ok(pieces.into_iter().map(|Piece(entries)| entries).collect())
+        let chunks = VecDeque::<Chunk>::deserialize(deserializer)?;
+        Ok(chunks.into_iter().map(|Chunk(entries)| entries).collect())
     }
 }

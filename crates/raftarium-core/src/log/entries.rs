@@ -254,20 +254,20 @@ impl Entries {
         to: 0,
     };
 
-    /// Copies consecutive pieces into one. `entries` and `bytes` are the totals of all pieces, so that memory
+    /// Copies consecutive chunks into one. `entries` and `bytes` are the totals of all chunks, so that memory
     /// is allocated only once.
     pub(crate) fn joined<'a>(
         first: Index,
         entries: u64,
         bytes: u64,
-        pieces: impl Iterator<Item = &'a Self>,
+        chunks: impl Iterator<Item = &'a Self>,
     ) -> Self {
         let room = |count: u64| usize::try_from(count).unwrap_or(0);
         let mut joined = Segment::new(first);
         joined.heads.reserve_exact(room(entries));
         joined.bytes.reserve_exact(room(bytes));
-        for piece in pieces {
-            joined.extend(piece);
+        for chunk in chunks {
+            joined.extend(chunk);
         }
         Self::sealed(joined)
     }
@@ -564,20 +564,20 @@ mod tests {
 
     #[test]
     fn joined_entries_report_decreasing_terms_and_configuration_entries() {
-        let piece = |first, term, payload| {
+        let chunk = |first, term, payload| {
             let mut builder = EntriesBuilder::starting_at(Index(first));
             builder.push(Term(term), payload);
             builder.finish()
         };
         let command = Payload::Command(b"c");
-        let one = [piece(1, 2, command), piece(2, 3, command)];
+        let one = [chunk(1, 2, command), chunk(2, 3, command)];
         let joined = Entries::joined(Index(1), 2, 2, one.iter());
         assert!(joined.are_in_order() && !joined.may_configure());
         assert_eq!(joined.last(), Some(LogId::new(Term(3), Index(2))));
-        let falling = [piece(1, 2, command), piece(2, 1, Payload::Configuration(b"x"))];
+        let falling = [chunk(1, 2, command), chunk(2, 1, Payload::Configuration(b"x"))];
         let joined = Entries::joined(Index(1), 2, 2, falling.iter());
         assert!(!joined.are_in_order() && joined.may_configure());
-        assert!(!piece(1, 0, command).are_in_order());
+        assert!(!chunk(1, 0, command).are_in_order());
     }
 
     #[test]

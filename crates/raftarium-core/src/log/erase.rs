@@ -163,8 +163,8 @@ impl Log {
             revision: _,
             unjoined: _,
         } = self;
-        for piece in sealed {
-            *piece = piece.without_commands();
+        for chunk in sealed {
+            *chunk = chunk.without_commands();
         }
         *open = erased(
             open.first(),

@@ -2,7 +2,7 @@
 //!
 //! The log does not know which entries are committed, or whether new entries are already on disk. A leader
 //! adds entries one by one to an open segment, which is sealed when its entries are sent or written. A
-//! follower adds whole segments. Sealed entries are stored in *pieces*: each is a view of one segment.
+//! follower adds whole segments. Sealed entries are stored in *chunks*: each is a view of one segment.
 
 pub(crate) mod cache;
 #[cfg(feature = "serde")]
@@ -23,11 +23,11 @@ use crate::{Config, Index, LogId, Term};
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-/// The number of consecutive small pieces that are joined into one. Every entry is copied at most twice, and
-/// a million entries need only a few hundred pieces.
-const JOIN_PIECES: usize = 64;
+/// The number of consecutive small chunks that are joined into one. Every entry is copied at most twice, and
+/// a million entries need only a few hundred chunks.
+const JOIN_CHUNKS: usize = 64;
 /// Pieces with this many entries or more are not joined.
-const JOIN_ENTRIES: u64 = (JOIN_PIECES * JOIN_PIECES) as u64;
+const JOIN_ENTRIES: u64 = (JOIN_CHUNKS * JOIN_CHUNKS) as u64;
 /// Pieces with this many bytes or more are not joined: that would save little.
 const JOIN_BYTES: u64 = 1 << 16;
 /// Pieces are also not joined if the average size of their entries is at least this many bytes.
@@ -55,7 +55,7 @@ pub struct Log {
     last: LogId,
     runs: Vec<TermRun>,
     revision: u64,
-    /// The number of pieces that were added since the log last tried to join small pieces.
+    /// The number of chunks that were added since the log last tried to join small chunks.
     unjoined: usize,
 }
 
@@ -91,13 +91,13 @@ impl Log {
         self.seal();
         self.base = LogId::new(term, upto);
         self.dropped = self.dropped.max(upto);
-        while let Some(piece) = self.sealed.pop_front_if(|piece| piece.last_index() <= upto) {
-            self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(&piece));
+        while let Some(chunk) = self.sealed.pop_front_if(|chunk| chunk.last_index() <= upto) {
+            self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(&chunk));
         }
-        if let Some(piece) = self.sealed.front_mut() {
-            self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(piece));
-            *piece = piece.starting_at(upto.next());
-            self.sealed_bytes += memory_of(piece);
+        if let Some(chunk) = self.sealed.front_mut() {
+            self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(chunk));
+            *chunk = chunk.starting_at(upto.next());
+            self.sealed_bytes += memory_of(chunk);
         }
         self.unjoined = self.unjoined.min(self.sealed.len());
         let kept = self
@@ -125,16 +125,16 @@ impl Log {
         log
     }
 
-    /// Drops the oldest pieces from memory, until at most `bytes_max` bytes are left. Keeps all pieces that
+    /// Drops the oldest chunks from memory, until at most `bytes_max` bytes are left. Keeps all chunks that
     /// have entries after `upto`.
     pub(crate) fn drop_entries(&mut self, upto: Index, bytes_max: u64) {
         let open = self.open.bytes_from(self.open.first());
         let mut has_dropped = false;
         while open + self.sealed_bytes > bytes_max
-            && let Some(piece) = self.sealed.pop_front_if(|piece| piece.last_index() <= upto)
+            && let Some(chunk) = self.sealed.pop_front_if(|chunk| chunk.last_index() <= upto)
         {
-            self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(&piece));
-            self.dropped = piece.last_index();
+            self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(&chunk));
+            self.dropped = chunk.last_index();
             has_dropped = true;
         }
         if has_dropped {
@@ -157,8 +157,8 @@ impl Log {
             .sealed
             .iter()
             .rev()
-            .take_while(|piece| piece.last_index() > index);
-        let bytes: u64 = sealed.map(|piece| piece.starting_at(index.next()).bytes()).sum();
+            .take_while(|chunk| chunk.last_index() > index);
+        let bytes: u64 = sealed.map(|chunk| chunk.starting_at(index.next()).bytes()).sum();
         bytes + self.open.bytes_from(index.next())
     }
 
@@ -212,21 +212,21 @@ impl Log {
                 .get(usize::try_from(index.since(self.open.first())).ok()?);
         }
         self.sealed
-            .get(self.piece_of(index))
-            .and_then(|piece| piece.get(index))
+            .get(self.chunk_of(index))
+            .and_then(|chunk| chunk.get(index))
     }
 
-    fn piece_of(&self, index: Index) -> usize {
-        // Fast path for the usual case: the last piece.
+    fn chunk_of(&self, index: Index) -> usize {
+        // Fast path for the usual case: the last chunk.
         let last = self.sealed.len().saturating_sub(1);
         if self
             .sealed
             .back()
-            .is_some_and(|piece| piece.first_index() <= index && index <= piece.last_index())
+            .is_some_and(|chunk| chunk.first_index() <= index && index <= chunk.last_index())
         {
             return last;
         }
-        self.sealed.partition_point(|piece| piece.last_index() < index)
+        self.sealed.partition_point(|chunk| chunk.last_index() < index)
     }
 
     /// Returns the last entry at or before `index` whose term is not later than `term`. Later entries cannot
@@ -294,7 +294,7 @@ impl Log {
             }
         }
         self.open.restart(last.index.next());
-        self.add_piece(entries);
+        self.add_chunk(entries);
     }
 
     /// Removes the entry at `first` and all later ones.
@@ -309,14 +309,14 @@ impl Log {
             let position = usize::try_from(first.since(self.open.first())).unwrap_or(usize::MAX);
             self.open.truncate(position);
         } else {
-            while let Some(piece) = self.sealed.pop_back_if(|piece| piece.first_index() > keep) {
-                self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(&piece));
+            while let Some(chunk) = self.sealed.pop_back_if(|chunk| chunk.first_index() > keep) {
+                self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(&chunk));
                 self.unjoined = self.unjoined.saturating_sub(1);
             }
-            if let Some(piece) = self.sealed.back_mut() {
-                self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(piece));
-                *piece = piece.between(piece.first_index(), keep);
-                self.sealed_bytes += memory_of(piece);
+            if let Some(chunk) = self.sealed.back_mut() {
+                self.sealed_bytes = self.sealed_bytes.saturating_sub(memory_of(chunk));
+                *chunk = chunk.between(chunk.first_index(), keep);
+                self.sealed_bytes += memory_of(chunk);
             }
             self.open.restart(first);
         }
@@ -335,44 +335,44 @@ impl Log {
             return;
         }
         let sealed = self.open.seal(self.last.index.next());
-        self.add_piece(sealed);
+        self.add_chunk(sealed);
     }
 
     #[inline(always)]
-    fn add_piece(&mut self, piece: Entries) {
-        self.sealed_bytes += memory_of(&piece);
-        self.sealed.push_back(piece);
+    fn add_chunk(&mut self, chunk: Entries) {
+        self.sealed_bytes += memory_of(&chunk);
+        self.sealed.push_back(chunk);
         self.unjoined += 1;
-        if self.unjoined == JOIN_PIECES {
-            self.join_last_pieces();
-            // The joined piece may complete a group of larger pieces, which can then be joined as well.
-            self.join_last_pieces();
+        if self.unjoined == JOIN_CHUNKS {
+            self.join_last_chunks();
+            // The joined chunk may complete a group of larger chunks, which can then be joined as well.
+            self.join_last_chunks();
             self.unjoined = 0;
         }
     }
 
-    /// Joins the last pieces if there are many small ones of a similar size.
+    /// Joins the last chunks if there are many small ones of a similar size.
     #[inline(never)]
-    fn join_last_pieces(&mut self) {
+    fn join_last_chunks(&mut self) {
         let Some(size) = self.sealed.back().map(Entries::len) else {
             return;
         };
-        let small = if size < JOIN_PIECES as u64 {
-            JOIN_PIECES as u64
+        let small = if size < JOIN_CHUNKS as u64 {
+            JOIN_CHUNKS as u64
         } else {
             JOIN_ENTRIES
         };
-        let Some(start) = self.sealed.len().checked_sub(JOIN_PIECES) else {
+        let Some(start) = self.sealed.len().checked_sub(JOIN_CHUNKS) else {
             return;
         };
         let (mut entries, mut bytes) = (0, 0);
-        for piece in self.sealed.range(start..) {
-            let (piece_entries, piece_bytes) = (piece.len(), piece.bytes());
-            if piece_entries >= small || piece_bytes >= JOIN_BYTES {
+        for chunk in self.sealed.range(start..) {
+            let (chunk_entries, chunk_bytes) = (chunk.len(), chunk.bytes());
+            if chunk_entries >= small || chunk_bytes >= JOIN_BYTES {
                 return;
             }
-            entries += piece_entries;
-            bytes += piece_bytes;
+            entries += chunk_entries;
+            bytes += chunk_bytes;
         }
         if bytes >= entries * JOIN_ENTRY_BYTES {
             return;
@@ -386,24 +386,24 @@ impl Log {
     /// Returns sealed entries from `first` to `last`: at most `bytes_max` bytes, but at least one entry.
     /// Empty if `first` is not in memory.
     ///
-    /// The result may end early, because a view cannot span several pieces. Small pieces are joined to avoid
+    /// The result may end early, because a view cannot span several chunks. Small chunks are joined to avoid
     /// that.
     pub(crate) fn view(&self, first: Index, last: Index, bytes_max: u64) -> Entries {
         debug_assert!(
             last < self.open.first() || self.open.len() == 0,
             "seal before taking views"
         );
-        match self.last_piece(first, last, bytes_max) {
-            Some(piece) => piece.clone(),
+        match self.last_chunk(first, last, bytes_max) {
+            Some(chunk) => chunk.clone(),
             None => self.view_among(first, last, bytes_max),
         }
     }
 
-    /// Returns the last piece if it has exactly the requested entries, which is the usual case.
+    /// Returns the last chunk if it has exactly the requested entries, which is the usual case.
     #[inline]
-    pub(crate) fn last_piece(&self, first: Index, last: Index, bytes_max: u64) -> Option<&Entries> {
-        self.sealed.back().filter(|piece| {
-            piece.first_index() == first && piece.last_index() == last && piece.surely_within(bytes_max)
+    pub(crate) fn last_chunk(&self, first: Index, last: Index, bytes_max: u64) -> Option<&Entries> {
+        self.sealed.back().filter(|chunk| {
+            chunk.first_index() == first && chunk.last_index() == last && chunk.surely_within(bytes_max)
         })
     }
 
@@ -413,19 +413,19 @@ impl Log {
         if first <= self.dropped || first > last {
             return Entries::EMPTY;
         }
-        let position = self.piece_of(first);
-        let Some(piece) = self.sealed.get(position) else {
+        let position = self.chunk_of(first);
+        let Some(chunk) = self.sealed.get(position) else {
             return Entries::EMPTY;
         };
-        let view = piece.between(first, last).within(bytes_max);
-        let ends_early = view.last_index() == piece.last_index() && view.last_index() < last;
-        if !ends_early || view.len() >= JOIN_PIECES as u64 || view.bytes() >= JOIN_BYTES {
+        let view = chunk.between(first, last).within(bytes_max);
+        let ends_early = view.last_index() == chunk.last_index() && view.last_index() < last;
+        if !ends_early || view.len() >= JOIN_CHUNKS as u64 || view.bytes() >= JOIN_BYTES {
             return view;
         }
-        let end = (position + JOIN_PIECES).min(self.sealed.len());
+        let end = (position + JOIN_CHUNKS).min(self.sealed.len());
         let (mut entries, mut bytes, mut parts) = (0, 0, Vec::new());
-        for piece in self.sealed.range(position..end) {
-            let part = piece.between(first, last);
+        for chunk in self.sealed.range(position..end) {
+            let part = chunk.between(first, last);
             let part_bytes = part.bytes();
             let full = bytes + part_bytes > bytes_max.min(JOIN_BYTES)
                 || entries + part.len() > Config::entries_within(bytes_max);
@@ -440,9 +440,9 @@ impl Log {
     }
 }
 
-/// The memory of a piece, in bytes.
-fn memory_of(piece: &Entries) -> u64 {
-    piece.bytes() + piece.len() * Config::ENTRY_BYTES
+/// The memory of a chunk, in bytes.
+fn memory_of(chunk: &Entries) -> u64 {
+    chunk.bytes() + chunk.len() * Config::ENTRY_BYTES
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
 //! Serde format of the log in a serialized [`crate::Node`], for `#[serde(with)]`.
 //!
-//! The deserialized log has the same pieces as the original, because the pieces determine how many entries
+//! The deserialized log has the same chunks as the original, because the chunks determine how many entries
 //! one append message contains, and which entries the cache drops.
 
-use super::{JOIN_PIECES, memory_of};
+use super::{JOIN_CHUNKS, memory_of};
 use crate::node::recovery::{check_entries, check_unloaded};
 use crate::{Entries, Index, Log, LogId, Unloaded};
 use alloc::collections::VecDeque;
@@ -19,8 +19,8 @@ struct Written {
     dropped: Index,
     /// The first entry of each term among the entries that are only on disk.
     dropped_terms: Vec<LogId>,
-    #[serde(with = "super::columns::pieces")]
-    pieces: VecDeque<Entries>,
+    #[serde(rename = "pieces", with = "super::columns::chunks")]
+    chunks: VecDeque<Entries>,
     revision: u64,
     unjoined: usize,
 }
@@ -53,7 +53,7 @@ impl From<&Log> for Written {
             base: *base,
             dropped: *dropped,
             dropped_terms,
-            pieces: sealed.clone(),
+            chunks: sealed.clone(),
             revision: *revision,
             unjoined: *unjoined,
         }
@@ -69,7 +69,7 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
         base,
         dropped,
         dropped_terms,
-        pieces,
+        chunks,
         revision,
         unjoined,
     } = Written::deserialize(deserializer)?;
@@ -84,15 +84,15 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
     };
     let mut last = check_unloaded(base, &unloaded).map_err(D::Error::custom)?;
     let mut log = Log::dropped_upto(base, &unloaded.terms, unloaded.upto);
-    for piece in pieces {
-        last = check_entries(last, &piece).map_err(D::Error::custom)?;
-        for entry in piece.iter() {
+    for chunk in chunks {
+        last = check_entries(last, &chunk).map_err(D::Error::custom)?;
+        for entry in chunk.iter() {
             log.note(entry.id);
         }
-        log.sealed_bytes += memory_of(&piece);
-        log.sealed.push_back(piece);
+        log.sealed_bytes += memory_of(&chunk);
+        log.sealed.push_back(chunk);
     }
-    if last.index > Index::LAST || revision > Index::LAST.0 || unjoined >= JOIN_PIECES {
+    if last.index > Index::LAST || revision > Index::LAST.0 || unjoined >= JOIN_CHUNKS {
         return Err(D::Error::custom("a number of the log is too high"));
     }
     log.open.restart(last.index.next());

@@ -1,9 +1,9 @@
 //! Read access to a node's state.
 
-use crate::role::progress::Pace;
+use crate::role::progress::Flow;
 use crate::role::state::{Leader, RoleState};
 use crate::{
-    Config, Configuration, HaltReason, Index, InputId, Log, Node, NodeId, PeerPace, PeerStatus, Role,
+    Config, Configuration, HaltReason, Index, InputId, Log, Node, NodeId, PeerStatus, ProgressState, Role,
     Snapshot, Status, Term, Timer, TransitionRecord,
 };
 
@@ -188,9 +188,9 @@ impl Node {
             matched: peer.progress.matched,
             next: peer.progress.next,
             pace: match peer.progress.pace {
-                Pace::Probe { .. } => PeerPace::Probe,
-                Pace::Stream(_) => PeerPace::Stream,
-                Pace::Snapshot { upto } => PeerPace::Snapshot { upto },
+                Flow::Probe { .. } => ProgressState::Probe,
+                Flow::Stream(_) => ProgressState::Stream,
+                Flow::Snapshot { upto } => ProgressState::Snapshot { upto },
             },
             inflight: count(peer.progress.inflight()),
             inflight_bytes: peer.progress.inflight_bytes(),

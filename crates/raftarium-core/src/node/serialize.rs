@@ -12,7 +12,7 @@ use crate::log::cache::Loads;
 use crate::log::persistence::Durable;
 use crate::membership::history::Membership;
 use crate::role::lease::Promises;
-use crate::role::progress::Pace;
+use crate::role::progress::Flow;
 use crate::role::state::{Leader, RoleState};
 use crate::snapshot::Installing;
 use crate::{
@@ -176,12 +176,12 @@ impl Node {
     }
 
     fn has_ordered_peers(&self, leader: &Leader) -> bool {
-        let knows_window = |pace: &Pace| match pace {
-            Pace::Stream(window) => {
+        let knows_window = |pace: &Flow| match pace {
+            Flow::Stream(window) => {
                 let bytes = window.flights.iter().map(|flight| u128::from(flight.bytes));
                 bytes.sum::<u128>() == u128::from(window.bytes) && window.bytes <= COUNTER_MAX
             }
-            Pace::Probe { .. } | Pace::Snapshot { .. } => true,
+            Flow::Probe { .. } | Flow::Snapshot { .. } => true,
         };
         leader.peers.is_sorted_by(|before, after| before.id < after.id)
             && leader

@@ -21,7 +21,7 @@ pub(crate) struct Flight {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) enum Pace {
+pub(crate) enum Flow {
     /// Sends one append at a time. `sent` is the heartbeat round in which the unanswered append was sent. If
     /// it is `None`, the next append can be sent.
     Probe { sent: Option<Round> },
@@ -62,7 +62,7 @@ pub(crate) struct Progress {
     pub(crate) matched: Index,
     /// The next entry to send (figure 2: nextIndex). Always greater than `matched`.
     pub(crate) next: Index,
-    pub(crate) pace: Pace,
+    pub(crate) pace: Flow,
     /// When the follower's last message of this term arrived. Before the first one: when this progress was
     /// created, which gives the follower one election timeout to answer before check-quorum misses it.
     pub(crate) heard: Instant,
@@ -85,7 +85,7 @@ impl Progress {
         Self {
             matched: Index::ZERO,
             next,
-            pace: Pace::Probe { sent: None },
+            pace: Flow::Probe { sent: None },
             heard: now,
             sent_commit: Index::ZERO,
             sent_at: Instant::ZERO,
@@ -93,32 +93,32 @@ impl Progress {
     }
 
     pub(crate) const fn is_streaming(&self) -> bool {
-        matches!(self.pace, Pace::Stream(_))
+        matches!(self.pace, Flow::Stream(_))
     }
 
     /// The number of unanswered appends or snapshots.
     pub(crate) fn inflight(&self) -> usize {
         match &self.pace {
-            Pace::Probe { sent } => usize::from(sent.is_some()),
-            Pace::Stream(window) => window.flights.len(),
-            Pace::Snapshot { .. } => 1,
+            Flow::Probe { sent } => usize::from(sent.is_some()),
+            Flow::Stream(window) => window.flights.len(),
+            Flow::Snapshot { .. } => 1,
         }
     }
 
     /// The total size of the entries in unanswered appends, in bytes. 0 unless the leader is streaming.
     pub(crate) const fn inflight_bytes(&self) -> u64 {
         match &self.pace {
-            Pace::Stream(window) => window.bytes,
-            Pace::Probe { .. } | Pace::Snapshot { .. } => 0,
+            Flow::Stream(window) => window.bytes,
+            Flow::Probe { .. } | Flow::Snapshot { .. } => 0,
         }
     }
 
     /// Returns `true` if the leader may send the follower another append with entries.
     pub(crate) fn may_send(&self, limits: Limits) -> bool {
         match &self.pace {
-            Pace::Probe { sent } => sent.is_none(),
-            Pace::Snapshot { .. } => false,
-            Pace::Stream(window) => {
+            Flow::Probe { sent } => sent.is_none(),
+            Flow::Snapshot { .. } => false,
+            Flow::Stream(window) => {
                 let last = window.flights.back().map_or(self.matched, |flight| flight.last);
                 window.flights.len() < limits.messages as usize
                     && window.bytes < limits.bytes
@@ -132,8 +132,8 @@ impl Progress {
     pub(crate) fn sent(&mut self, last: Option<Index>, bytes: u64, round: Round, now: Instant) {
         self.sent_at = now;
         match (&mut self.pace, last) {
-            (Pace::Probe { sent }, _) => *sent = Some(round),
-            (Pace::Stream(window), Some(last)) => {
+            (Flow::Probe { sent }, _) => *sent = Some(round),
+            (Flow::Stream(window), Some(last)) => {
                 self.next = last.next();
                 window.sent(Flight {
                     last,
@@ -142,7 +142,7 @@ impl Progress {
                     sent_at: now,
                 });
             }
-            (Pace::Stream(_), None) | (Pace::Snapshot { .. }, _) => {}
+            (Flow::Stream(_), None) | (Flow::Snapshot { .. }, _) => {}
         }
     }
 
@@ -155,23 +155,23 @@ impl Progress {
         match &mut self.pace {
             // Start streaming if the answer belongs to the current probe, or confirms new entries. Any other
             // answer is outdated.
-            Pace::Probe { .. } if news || matched.next() >= self.next => {
+            Flow::Probe { .. } if news || matched.next() >= self.next => {
                 self.next = self.matched.next();
-                self.pace = Pace::Stream(Window::default());
+                self.pace = Flow::Stream(Window::default());
             }
             // The follower has everything in the snapshot.
-            Pace::Snapshot { upto } if self.matched >= *upto => {
+            Flow::Snapshot { upto } if self.matched >= *upto => {
                 // A snapshot contains only committed entries, so the follower already has this commit index.
                 self.sent_commit = self.sent_commit.max(*upto);
-                self.pace = Pace::Stream(Window::default());
+                self.pace = Flow::Stream(Window::default());
             }
             // The follower has enough entries to continue without the snapshot.
-            Pace::Snapshot { .. } if news && self.matched >= base => {
+            Flow::Snapshot { .. } if news && self.matched >= base => {
                 self.next = self.matched.next();
-                self.pace = Pace::Stream(Window::default());
+                self.pace = Flow::Stream(Window::default());
             }
-            Pace::Probe { .. } | Pace::Snapshot { .. } => {}
-            Pace::Stream(window) => window.free_upto(self.matched),
+            Flow::Probe { .. } | Flow::Snapshot { .. } => {}
+            Flow::Stream(window) => window.free_upto(self.matched),
         }
         news
     }
@@ -181,21 +181,21 @@ impl Progress {
     /// probe, or the follower has acknowledged that entry since.
     pub(crate) fn refused(&mut self, previous: Index, next: Index) -> bool {
         match &self.pace {
-            Pace::Snapshot { .. } => false,
-            Pace::Stream(_) => {
+            Flow::Snapshot { .. } => false,
+            Flow::Stream(_) => {
                 if previous <= self.matched || previous >= self.next {
                     return false;
                 }
                 self.next = next.min(previous).max(self.matched.next());
-                self.pace = Pace::Probe { sent: None };
+                self.pace = Flow::Probe { sent: None };
                 true
             }
-            Pace::Probe { .. } => {
+            Flow::Probe { .. } => {
                 if previous <= self.matched || previous.next() != self.next {
                     return false;
                 }
                 self.next = next.min(previous).max(self.matched.next());
-                self.pace = Pace::Probe { sent: None };
+                self.pace = Flow::Probe { sent: None };
                 true
             }
         }
@@ -214,9 +214,9 @@ impl Progress {
         let overdue =
             |sent: Round, at: Instant| sent.0.saturating_add(rounds) < round.0 && now.since(at) >= delay;
         match &self.pace {
-            Pace::Probe { sent } => sent.is_some_and(|sent| overdue(sent, self.sent_at)),
-            Pace::Snapshot { .. } => false,
-            Pace::Stream(window) => {
+            Flow::Probe { sent } => sent.is_some_and(|sent| overdue(sent, self.sent_at)),
+            Flow::Snapshot { .. } => false,
+            Flow::Stream(window) => {
                 let oldest = window.flights.front();
                 oldest.is_some_and(|flight| overdue(flight.round, flight.sent_at))
             }
@@ -229,7 +229,7 @@ impl Progress {
         let streamed = self.is_streaming();
         if streamed {
             self.next = self.matched.next();
-            self.pace = Pace::Probe { sent: None };
+            self.pace = Flow::Probe { sent: None };
         }
         streamed
     }
@@ -237,11 +237,11 @@ impl Progress {
     /// Returns `true` if the follower needs a probe although there are no entries to send. Then a heartbeat
     /// reply must trigger the probe.
     pub(crate) const fn is_idle_probe(&self, last: Index) -> bool {
-        matches!(self.pace, Pace::Probe { sent: None }) && self.next.0 > last.0
+        matches!(self.pace, Flow::Probe { sent: None }) && self.next.0 > last.0
     }
 
     pub(crate) const fn retry_probe(&mut self) {
-        if let Pace::Probe { sent } = &mut self.pace {
+        if let Flow::Probe { sent } = &mut self.pace {
             *sent = None;
         }
     }
@@ -288,7 +288,7 @@ mod tests {
         assert!(!progress.may_send(LIMITS));
         progress.accepted(Index(6), Index(0));
         assert!(progress.may_send(LIMITS));
-        assert_eq!(progress.pace, Pace::Stream(Window::default()));
+        assert_eq!(progress.pace, Flow::Stream(Window::default()));
     }
 
     #[test]

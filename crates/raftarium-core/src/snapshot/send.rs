@@ -1,6 +1,6 @@
 //! Sending the leader's snapshot to followers that need entries which the log no longer contains (§7).
 
-use crate::role::progress::Pace;
+use crate::role::progress::Flow;
 use crate::role::state::RoleState;
 use crate::{Causes, Event, Message, Node, NodeId, Output};
 use alloc::boxed::Box;
@@ -19,7 +19,7 @@ impl Node {
             return false;
         };
         let (to, upto) = (peer.id, snapshot.last.index);
-        peer.progress.pace = Pace::Snapshot { upto };
+        peer.progress.pace = Flow::Snapshot { upto };
         self.emit(|| Event::SnapshotSent { peer: to, upto });
         let envelope = self.envelope(to, self.term, Message::InstallSnapshot(Box::new(snapshot)));
         self.output(Output::SendSnapshot(envelope), causes.clone());
@@ -34,15 +34,15 @@ impl Node {
         };
         let round = leader.round();
         let Some(peer) = leader.peer_mut(to) else { return };
-        if let Pace::Snapshot { upto } = peer.progress.pace {
+        if let Flow::Snapshot { upto } = peer.progress.pace {
             if arrived {
                 if_off!(self.arrived_snapshot_is_not_saved => peer.progress.matched = peer.progress.matched.max(upto));
                 peer.progress.next = upto.next().max(peer.progress.matched.next());
-                peer.progress.pace = Pace::Probe { sent: None };
+                peer.progress.pace = Flow::Probe { sent: None };
             } else if self.config.rules.lost_snapshot_is_sent_again() {
                 // The follower may be unreachable. With this value, the next append waits until the follower
                 // answers heartbeats again.
-                peer.progress.pace = Pace::Probe { sent: Some(round) };
+                peer.progress.pace = Flow::Probe { sent: Some(round) };
             }
             let next = peer.progress.next;
             self.emit(|| Event::Probing { peer: to, next });

@@ -15,7 +15,7 @@ use crate::client::reads::{LeaderReads, PendingRead, Reads, Requester};
 use crate::log::cache::{Load, Loads};
 use crate::log::persistence::{Durable, Outstanding, Withheld};
 use crate::membership::history::Membership;
-use crate::role::progress::{Flight, Pace, Progress, Window};
+use crate::role::progress::{Flight, Flow, Progress, Window};
 use crate::role::state::{Campaign, Follower, Leader, Peer, RoleState, Transfer};
 use crate::snapshot::Installing;
 use crate::{
@@ -207,7 +207,7 @@ impl Digest<'_> {
         }
     }
 
-    /// Hashes the entries, but not how they are divided into pieces.
+    /// Hashes the entries, but not how they are divided into chunks.
     fn log(&mut self, log: &Log) {
         self.id(log.base());
         self.index(log.dropped());
@@ -468,11 +468,11 @@ impl Digest<'_> {
             self.index(index);
         }
         match pace {
-            Pace::Probe { sent } => {
+            Flow::Probe { sent } => {
                 self.word(0);
                 self.option(*sent, |digest, round| digest.word(round.0));
             }
-            Pace::Stream(Window { flights, bytes }) => {
+            Flow::Stream(Window { flights, bytes }) => {
                 self.word(1);
                 self.word(*bytes);
                 self.each(
@@ -490,7 +490,7 @@ impl Digest<'_> {
                     },
                 );
             }
-            Pace::Snapshot { upto } => {
+            Flow::Snapshot { upto } => {
                 self.word(2);
                 self.index(*upto);
             }

@@ -6,8 +6,8 @@ use crate::support::*;
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 use raftarium_core::{
-    Change, ClusterId, Config, Envelope, Index, Input, Instant, MessageKind, Micros, Node, NodeId, PeerPace,
-    Role, Step as Member, Ticket, Transition,
+    Change, ClusterId, Config, Envelope, Index, Input, Instant, MessageKind, Micros, Node, NodeId,
+    ProgressState, Role, Step as Member, Ticket, Transition,
 };
 use std::cell::RefCell;
 
@@ -30,7 +30,7 @@ enum Step {
     Timeout(u8),
     Campaign(u8),
     Propose(u8),
-    /// Proposes 70 commands one by one. The log stores new entries in small pieces, and joins 64 small pieces
+    /// Proposes 70 commands one by one. The log stores new entries in small chunks, and joins 64 small chunks
     /// into one.
     ProposeMany(u8),
     Read(u8),
@@ -157,7 +157,7 @@ impl Run {
         copied.withheld += usize::from(status.withheld > 0);
         copied.dropped_entries += usize::from(status.dropped > status.base.index);
         copied.installing += usize::from(status.installing);
-        let is_snapshot = |pace| matches!(pace, PeerPace::Snapshot { .. });
+        let is_snapshot = |pace| matches!(pace, ProgressState::Snapshot { .. });
         copied.sending_snapshot += usize::from(status.progress.iter().any(|peer| is_snapshot(peer.pace)));
         copied.joint += usize::from(status.configuration.is_joint());
         copied.commands += usize::from(contains_command(&bytes));

@@ -3,7 +3,7 @@
 use crate::support::*;
 use raftarium_core::{
     Change, Config, Configuration, Event, HaltReason, HardState, Index, Input, InputId, Instant, LogId,
-    Message, NodeId, PeerPace, Role, Snapshot, Status, Step, Term,
+    Message, NodeId, ProgressState, Role, Snapshot, Status, Step, Term,
 };
 
 /// Returns a cluster whose leader N1 has all kinds of work in progress: writes, proposals, reads, a
@@ -63,9 +63,9 @@ fn status_of_leader_shows_all_work_in_progress() {
         .map(|peer| (peer.peer, peer.pace))
         .collect();
     let expected = [
-        (N2, PeerPace::Stream),
-        (N3, PeerPace::Stream),
-        (NodeId(4), PeerPace::Probe),
+        (N2, ProgressState::Stream),
+        (N3, ProgressState::Stream),
+        (NodeId(4), ProgressState::Probe),
     ];
     assert_eq!(paces, expected);
     let known = cluster.progress(N1, N2);
@@ -108,7 +108,7 @@ fn status_of_leader_shows_which_follower_receives_snapshot() {
         });
     }
     let upto = Index(2);
-    assert_eq!(cluster.progress(N1, N3).pace, PeerPace::Snapshot { upto });
+    assert_eq!(cluster.progress(N1, N3).pace, ProgressState::Snapshot { upto });
     assert_eq!(cluster.progress(N1, N3).inflight, 1);
 }
 

@@ -211,7 +211,7 @@ fn print(report: &Report, seconds: f64, stop: &Stop) {
 
 fn printed(broken: &Broken) -> String {
     if let Broken::Law(violation) = broken {
-        let title = invariant_title(violation.law().name());
+        let title = invariant_title(violation.invariant().name());
         return format!("{title}: {}", raft_sim::story::broken(violation));
     }
     describe(broken)
@@ -222,7 +222,7 @@ fn describe(broken: &Broken) -> String {
     match broken {
         Broken::Law(violation) => format!(
             "{} is broken: {}",
-            violation.law().name(),
+            violation.invariant().name(),
             raft_sim::story::broken(violation)
         ),
         Broken::Halted(why) => format!("a node has halted: {why}"),

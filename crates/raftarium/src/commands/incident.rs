@@ -14,7 +14,7 @@ use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, note, say};
 use crate::{Common, Outcome};
 use raft_node::raft::{self, Event, Instant, NodeId, Role};
 use raft_sim::{Action, Cluster, EventId, EventKind, Observed, Record, Tapes, Violation, letter};
-use raft_tape::{Incident, Piece};
+use raft_tape::{Chunk, Incident};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::{self, Duration};
@@ -90,7 +90,7 @@ fn check(args: &Check, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
             "since": replay.tapes.origin(),
             "elections": played.elections,
             "leader": played.leader.map(|leader| leader.0),
-            "broken": played.broken.iter().map(|(law, says)| json!({ "law": law, "says": says })).collect::<Vec<_>>(),
+            "broken": played.broken.iter().map(|(invariant, says)| json!({ "law": invariant, "says": says })).collect::<Vec<_>>(),
             "story": lines,
         }));
     } else {
@@ -139,7 +139,7 @@ impl Replay {
         }
         let tapes = Tapes::new(&incident.pieces, incident.saved).map_err(|error| wrong(error.to_string()))?;
         tapes.close();
-        let nodes = incident.pieces.iter().map(|piece| piece.life.node.0).max();
+        let nodes = incident.pieces.iter().map(|chunk| chunk.life.node.0).max();
         Ok(Self {
             tapes,
             nodes: nodes.ok_or_else(|| wrong("it contains no nodes".to_owned()))?,
@@ -179,9 +179,9 @@ impl Replay {
             for record in cluster.journal().since(shown) {
                 elections += u64::from(elects_leader(record));
                 let is_repeated = match &record.what {
-                    EventKind::Broken(violation) if broken.contains(&violation.law()) => true,
+                    EventKind::Broken(violation) if broken.contains(&violation.invariant()) => true,
                     EventKind::Broken(violation) => {
-                        broken.push(violation.law());
+                        broken.push(violation.invariant());
                         false
                     }
                     _ => false,
@@ -211,7 +211,7 @@ impl Replay {
             progress.clear();
         }
         let explain = |(_, violation): (EventId, &Violation)| {
-            (violation.law().name(), raft_sim::story::broken(violation))
+            (violation.invariant().name(), raft_sim::story::broken(violation))
         };
         Ok(Played {
             elections,
@@ -228,8 +228,8 @@ impl Played {
             |leader| format!("{} is leader at the end", letter(leader)),
         );
         say!("{}; {leader}", many(self.elections, "election"));
-        for (position, (law, says)) in self.broken.iter().enumerate() {
-            let is_same = |(other, _): &&(&str, String)| other == law;
+        for (position, (invariant, says)) in self.broken.iter().enumerate() {
+            let is_same = |(other, _): &&(&str, String)| other == invariant;
             if self.broken[..position].iter().any(|broken| is_same(&broken)) {
                 continue;
             }
@@ -241,7 +241,7 @@ impl Played {
             };
             say!(
                 "{BAD}violated{BAD:#}  {BOLD}{}{BOLD:#}: {says}{again}",
-                invariant_title(law)
+                invariant_title(invariant)
             );
         }
         if self.broken.is_empty() {
@@ -280,13 +280,13 @@ fn is_important(record: &Record) -> bool {
 }
 
 /// Returns the time between the first and the last step of all tapes, such as "2m 3s".
-fn span(pieces: &[Piece]) -> String {
-    let since_1970 = |piece: &Piece, at: Instant| piece.life.epoch.saturating_add(at.0);
-    let first = pieces.iter().filter(|piece| piece.state.is_some());
-    let first = first.map(|piece| since_1970(piece, piece.since)).min();
-    let last = pieces.iter().filter_map(|piece| {
-        let steps = piece.steps().ok()?;
-        steps.last().map(|(at, _)| since_1970(piece, *at))
+fn span(pieces: &[Chunk]) -> String {
+    let since_1970 = |chunk: &Chunk, at: Instant| chunk.life.epoch.saturating_add(at.0);
+    let first = pieces.iter().filter(|chunk| chunk.state.is_some());
+    let first = first.map(|chunk| since_1970(chunk, chunk.since)).min();
+    let last = pieces.iter().filter_map(|chunk| {
+        let steps = chunk.steps().ok()?;
+        steps.last().map(|(at, _)| since_1970(chunk, *at))
     });
     let length = last.max().unwrap_or(0).saturating_sub(first.unwrap_or(0));
     crate::output::format::brief(Duration::from_micros(length))

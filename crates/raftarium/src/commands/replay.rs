@@ -11,7 +11,7 @@ use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
 use crate::recording::load::{Loaded, RECORDING, load};
 use crate::recording::play::Playback;
 use crate::{Common, Outcome};
-use raft_sim::{EventId, EventKind, Instant, Law, Observed, Player, Record, letter};
+use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, letter};
 use serde::Serialize;
 use story::Detail;
 
@@ -147,7 +147,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     }
     playback.clear();
     let cluster = playback.cluster();
-    let is_held = |law: &&Law| violations.iter().all(|found| found.invariant != law.name());
+    let is_held = |law: &&Invariant| violations.iter().all(|found| found.invariant != law.name());
     let document = Document {
         command: "replay",
         fingerprint: cluster.fingerprint().to_string(),
@@ -162,7 +162,11 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         actions: recording.actions.len(),
         events: cluster.events(),
         at: cluster.now().0,
-        held: Law::ALL.iter().filter(is_held).map(|law| law.name()).collect(),
+        held: Invariant::ALL
+            .iter()
+            .filter(is_held)
+            .map(|law| law.name())
+            .collect(),
         violations,
         story: lines,
     };
@@ -185,7 +189,7 @@ fn violation(record: &Record) -> Option<Violation> {
         return None;
     };
     Some(Violation {
-        invariant: violation.law().name(),
+        invariant: violation.invariant().name(),
         says: explanation(record),
         event: record.id.0,
         at: record.at.0,

@@ -178,11 +178,11 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 /// Returns the corner cases to add to a batch: one for every two runs. There are none if the whole range has
 /// fewer than 100 runs or already contains corner cases, or if the profile is not `Swarm`.
 fn corner_cases(whole: &Range<u64>, batch: &Batch) -> Range<u64> {
-    let few = whole.end - whole.start < 100 || whole.end > FaultProfile::CORNER_STORMS;
+    let few = whole.end - whole.start < 100 || whole.end > FaultProfile::FIRST_EXTREME_RUN;
     if few || batch.plan.profile != Profile::Swarm {
         return 0..0;
     }
-    let corner = |number: u64| FaultProfile::CORNER_STORMS + number / 2;
+    let corner = |number: u64| FaultProfile::FIRST_EXTREME_RUN + number / 2;
     corner(batch.numbers.start)..corner(batch.numbers.end)
 }
 
@@ -211,7 +211,7 @@ impl Args {
             },
         };
         let whole = if self.corners {
-            let corner = |number: u64| FaultProfile::CORNER_STORMS.saturating_add(number);
+            let corner = |number: u64| FaultProfile::FIRST_EXTREME_RUN.saturating_add(number);
             corner(whole.start)..corner(whole.end)
         } else {
             whole

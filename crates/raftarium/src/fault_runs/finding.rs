@@ -32,8 +32,8 @@ pub(crate) struct Finding {
 
 /// Returns the sentence that explains an event, or its title if it has no explanation.
 pub(crate) fn explanation(record: &Record) -> String {
-    let telling = raft_sim::story::tell(record);
-    telling.why.clone().unwrap_or_else(|| telling.title())
+    let description = raft_sim::story::describe(record);
+    description.why.clone().unwrap_or_else(|| description.title())
 }
 
 fn describe(lapse: &Failure) -> String {
@@ -64,7 +64,7 @@ impl Finding {
         };
         match lapse {
             Failure::Law { event, violation } => {
-                finding.invariant = violation.law().name().to_owned();
+                finding.invariant = violation.invariant().name().to_owned();
                 finding.event = Some(event.0);
                 if let Some(record) = cluster.journal().get(*event) {
                     finding.says = explanation(record);

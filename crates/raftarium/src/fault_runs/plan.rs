@@ -109,7 +109,7 @@ impl Plan {
     pub(crate) fn nth(&self, n: u64) -> u64 {
         let corners = n / 3;
         match self.profile {
-            Profile::Swarm if n % 3 == 2 => FaultProfile::CORNER_STORMS + corners,
+            Profile::Swarm if n % 3 == 2 => FaultProfile::FIRST_EXTREME_RUN + corners,
             Profile::Swarm => n - corners,
             Profile::Usual | Profile::Calm => n,
         }

@@ -10,7 +10,7 @@ use crate::nodes::client::Client;
 use crate::nodes::config::Config;
 use crate::output::terminal::note;
 use raft_node::NodeId;
-use raft_tape::{Contact, Feed, FeedRequest, Piece, Place, WatchedNode};
+use raft_tape::{Chunk, Contact, Feed, FeedRequest, Place, WatchedNode};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -56,8 +56,8 @@ struct Reading {
     /// The time of the latest request with the limit [`DISTANT`].
     waited_at: Option<Instant>,
     next: Option<Place>,
-    /// The pieces after `next`, read just before the node was stopped or paused.
-    last: Vec<Piece>,
+    /// The chunks after `next`, read just before the node was stopped or paused.
+    last: Vec<Chunk>,
     /// The reason why the node did not send its tape, although it runs.
     refusal: Option<String>,
 }
@@ -309,7 +309,7 @@ mod tests {
         let cluster = LiveCluster::new(PathBuf::new(), config, None);
         let (first, _) = cluster.watch(1, None);
         assert_eq!(first.contact, Contact::Answers);
-        let (second, _) = cluster.watch(1, first.pieces.last().map(|piece| piece.next));
+        let (second, _) = cluster.watch(1, first.pieces.last().map(|chunk| chunk.next));
         assert_eq!(second.contact, Contact::Answers);
     }
 }

@@ -3,7 +3,7 @@
 use crate::nodes::client::{problem, refusal};
 use crate::nodes::client_tls;
 use crate::nodes::config::Config;
-use raft_tape::{Piece, Place};
+use raft_tape::{Chunk, Place};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -87,8 +87,8 @@ struct Clock {
 /// What a node has done since an earlier reading.
 #[derive(Clone, Debug)]
 pub(crate) struct News {
-    pub(crate) pieces: Vec<Piece>,
-    /// The pieces contain all steps until this time, in microseconds since 1970.
+    pub(crate) pieces: Vec<Chunk>,
+    /// The chunks contain all steps until this time, in microseconds since 1970.
     pub(crate) until: u64,
 }
 
@@ -160,8 +160,8 @@ impl TapeReader {
             known => self.measure_clock(node, &mut news, known, limit)?,
         };
         let shift = |time: u64| time.saturating_add_signed(ahead.saturating_neg());
-        for piece in &mut news.pieces {
-            piece.life.epoch = shift(piece.life.epoch);
+        for chunk in &mut news.pieces {
+            chunk.life.epoch = shift(chunk.life.epoch);
         }
         news.until = shift(news.until);
         Ok(news)
@@ -239,7 +239,7 @@ impl TapeReader {
             .and_then(|until| until.parse().ok())
             .unwrap_or(asked);
         let bytes = response.body_mut().with_config().limit(BYTES_MAX).read_to_vec()?;
-        let pieces = Piece::decode_all(&bytes).map_err(|error| ReadError::Refused(error.to_string()))?;
+        let pieces = Chunk::decode_all(&bytes).map_err(|error| ReadError::Refused(error.to_string()))?;
         Ok(Answer {
             news: News { pieces, until },
             has_more,
@@ -326,7 +326,7 @@ pub(super) mod tests {
             for stream in listener.incoming() {
                 let mut reader = BufReader::new(stream.unwrap());
                 while is_asked(&mut reader) {
-                    let body = Piece::encode_all(&[piece(requests)]);
+                    let body = Chunk::encode_all(&[chunk(requests)]);
                     let (length, until) = (body.len(), answer(requests));
                     requests += 1;
                     let head =
@@ -344,9 +344,9 @@ pub(super) mod tests {
         config
     }
 
-    /// A piece without steps of a node that started in 1970.
-    fn piece(byte: u64) -> Piece {
-        Piece {
+    /// A chunk without steps of a node that started in 1970.
+    fn chunk(byte: u64) -> Chunk {
+        Chunk {
             life: Life {
                 node: NodeId(1),
                 run: 1,
@@ -375,9 +375,9 @@ pub(super) mod tests {
         assert!(differs < HOUR / 2 && first.life.epoch == 0);
         read(Start::After(first.next));
         for _ in 0..2 {
-            let (differs, piece) = read(Start::After(first.next));
+            let (differs, chunk) = read(Start::After(first.next));
             assert!(differs < HOUR / 2, "{differs} µs");
-            assert!(piece.life.epoch.abs_diff(HOUR) < HOUR / 2);
+            assert!(chunk.life.epoch.abs_diff(HOUR) < HOUR / 2);
         }
     }
 

@@ -1,7 +1,7 @@
 //! Formats numbers and durations for people.
 
-use raft_sim::story::{Language, law_name};
-use raft_sim::{Instant, Law, Micros};
+use raft_sim::story::{Language, invariant_name};
+use raft_sim::{Instant, Invariant, Micros};
 use std::time::Duration;
 
 /// Formats a number with thousands separators: "1,234,567".
@@ -46,8 +46,10 @@ pub(crate) fn many(count: u64, one: &str) -> String {
 
 /// Returns the title of an invariant for printed text. `name` is its name in JSON, which never changes.
 pub(crate) fn invariant_title(name: &str) -> &str {
-    let law = Law::ALL.into_iter().find(|law| law.name() == name);
-    law.map_or(name, |law| law_name(law, Language::English))
+    let invariant = Invariant::ALL
+        .into_iter()
+        .find(|invariant| invariant.name() == name);
+    invariant.map_or(name, |invariant| invariant_name(invariant, Language::English))
 }
 
 #[cfg(test)]

@@ -30,13 +30,13 @@ fn violation_is_printed_with_its_event_and_gives_exit_status_1() {
     assert_eq!(json["fingerprint"], recording.fingerprint.to_string());
     assert_eq!(json["agrees"], true);
     let event = json["broken"][0]["event"].as_u64().expect("an event");
-    let law = json["broken"][0]["law"].as_str().expect("a law");
+    let invariant = json["broken"][0]["law"].as_str().expect("a law");
     assert!(
         !json["held"]
             .as_array()
             .expect("laws")
             .iter()
-            .any(|held| held == law)
+            .any(|held| held == invariant)
     );
 
     // A replay that stops at this event shows the violation, and one that stops an event earlier does not.

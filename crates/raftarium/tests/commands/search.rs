@@ -49,12 +49,12 @@ fn unsuccessful_search_gives_exit_status_1() {
 #[test]
 fn shrunk_run_violates_the_same_invariant() {
     let run = broken();
-    let law = run
+    let invariant = run
         .replay()
         .expect("it replays")
         .violations()
         .next()
-        .map(|(_, violation)| violation.law());
+        .map(|(_, violation)| violation.invariant());
     let path = written("shrink", &run);
     let out = path.with_file_name("small.json");
     let ran = raftarium(&format!(
@@ -72,7 +72,7 @@ fn shrunk_run_violates_the_same_invariant() {
     assert!(
         cluster
             .violations()
-            .any(|(_, violation)| Some(violation.law()) == law)
+            .any(|(_, violation)| Some(violation.invariant()) == invariant)
     );
     let ran = raftarium(&format!("replay {} --story none", out.display()));
     assert_eq!(ran.status, Some(1));

@@ -4,7 +4,7 @@ use super::facts::{Happened, Progress, Shown, Standing};
 use super::ours;
 use super::peer::Peer;
 use super::ticks::Clock;
-use raft::{Envelope, Input, PeerPace, Role};
+use raft::{Envelope, Input, ProgressState, Role};
 
 /// The log level, which determines which output a script prints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -209,8 +209,8 @@ impl Cluster {
             .map(|other| {
                 let inflight = u64::from(other.inflight);
                 let (pace, inflight, paused, pending) = match other.pace {
-                    PeerPace::Stream => ("Replicate", inflight, inflight >= inflight_max, 0),
-                    PeerPace::Snapshot { upto } => ("Snapshot", 0, true, upto.get()),
+                    ProgressState::Stream => ("Replicate", inflight, inflight >= inflight_max, 0),
+                    ProgressState::Snapshot { upto } => ("Snapshot", 0, true, upto.get()),
                     _ => ("Probe", 0, inflight > 0, 0),
                 };
                 Progress {

@@ -3,7 +3,7 @@
 use super::disks::failed;
 use crate::cluster::{LIMIT, Launch};
 use crate::redis::Reply;
-use crate::rounds::Scene;
+use crate::rounds::Rounds;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
@@ -25,22 +25,22 @@ pub(super) fn faketime() -> Option<&'static str> {
 }
 
 /// Lets the clock of a running node jump twice.
-pub(super) fn clock(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn clock(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let mut offsets = OFFSETS;
     scene.random.shuffle(&mut offsets);
     with_clock(scene, &["+0", offsets[0], offsets[1]])
 }
 
-pub(super) fn boot_clock(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn boot_clock(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let offset = OFFSETS[scene.random.usize(..OFFSETS.len())];
     with_clock(scene, &[offset])
 }
 
 /// Restarts a node with the first offset, goes through the others, and restarts it with the right time. Returns
 /// true if the node has warned about its clock.
-fn with_clock(scene: &mut Scene<'_>, offsets: &[&str]) -> Result<bool, String> {
+fn with_clock(scene: &mut Rounds<'_>, offsets: &[&str]) -> Result<bool, String> {
     let victim = scene.a_member();
-    let file = scene.cluster.folder().join(format!("clock-{victim}"));
+    let file = scene.cluster.directory().join(format!("clock-{victim}"));
     // The node reads the file whenever it reads its clock, so it must never see a half-written one.
     let set = |offset: &str| {
         let new = file.with_extension("new");
@@ -82,7 +82,7 @@ fn with_clock(scene: &mut Scene<'_>, offsets: &[&str]) -> Result<bool, String> {
     Ok(warned.is_ok())
 }
 
-fn make_leader(scene: &mut Scene<'_>, node: u32) -> Result<(), String> {
+fn make_leader(scene: &mut Rounds<'_>, node: u32) -> Result<(), String> {
     let body = format!("{{\"to\":{node}}}");
     scene.wait_until(&format!("node {node} did not become leader"), LIMIT, |scene| {
         let leader = scene.cluster.leader();
@@ -93,7 +93,7 @@ fn make_leader(scene: &mut Scene<'_>, node: u32) -> Result<(), String> {
 }
 
 /// Checks that a key with a short TTL, written at `node`, expires, and that all members still have the probes.
-fn check(scene: &mut Scene<'_>, node: u32, probes: &[Probe]) -> Result<(), String> {
+fn check(scene: &mut Rounds<'_>, node: u32, probes: &[Probe]) -> Result<(), String> {
     expect(scene, node, "SET clock-short 1 PX 1000", |reply| {
         matches!(reply, Reply::Word(_))
     })?;
@@ -111,7 +111,7 @@ fn check(scene: &mut Scene<'_>, node: u32, probes: &[Probe]) -> Result<(), Strin
 struct Probe(u64);
 
 impl Probe {
-    fn write(scene: &mut Scene<'_>, node: u32) -> Result<Self, String> {
+    fn write(scene: &mut Rounds<'_>, node: u32) -> Result<Self, String> {
         let probe = Self(scene.random.u64(..));
         let set = format!("SET clock-long-{} 1 EX {LONG_TTL_SECONDS}", probe.0);
         expect(scene, node, &set, |reply| matches!(reply, Reply::Word(_)))?;
@@ -119,7 +119,7 @@ impl Probe {
         Ok(probe)
     }
 
-    fn check(&self, scene: &mut Scene<'_>, node: u32) -> Result<(), String> {
+    fn check(&self, scene: &mut Rounds<'_>, node: u32) -> Result<(), String> {
         let Self(id) = self;
         let plausible = LONG_TTL_SECONDS - 600..LONG_TTL_SECONDS + 60;
         let ttl = format!("TTL clock-long-{id}");
@@ -136,7 +136,7 @@ impl Probe {
 
 /// Sends a command that is safe to repeat until it gets a definite reply, which must be right.
 fn expect(
-    scene: &mut Scene<'_>,
+    scene: &mut Rounds<'_>,
     node: u32,
     line: &str,
     is_right: impl Fn(&Reply) -> bool,

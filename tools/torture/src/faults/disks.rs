@@ -2,7 +2,7 @@
 
 use crate::cluster::{LIMIT, Launch};
 use crate::disk;
-use crate::rounds::Scene;
+use crate::rounds::Rounds;
 use rustix::process::Signal;
 use std::fs;
 use std::os::unix::process::ExitStatusExt;
@@ -17,7 +17,7 @@ const HAPPENS: Duration = Duration::from_secs(8);
 /// Exit status of a node whose disk failed.
 const DISK_FAILED: i32 = 4;
 
-fn log_of(scene: &Scene<'_>, node: u32) -> Result<PathBuf, String> {
+fn log_of(scene: &Rounds<'_>, node: u32) -> Result<PathBuf, String> {
     disk::log_file(&scene.cluster.data(node)).ok_or_else(|| format!("node {node} has no log"))
 }
 
@@ -26,7 +26,7 @@ pub(super) fn failed(error: std::io::Error) -> String {
     format!("the fault could not be caused: {error}")
 }
 
-pub(super) fn torn_tail(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn torn_tail(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     scene.cluster.kill(&[victim]);
     disk::tear(&log_of(scene, victim)?, &mut scene.random).map_err(failed)?;
@@ -34,7 +34,7 @@ pub(super) fn torn_tail(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(true)
 }
 
-pub(super) fn damage(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn damage(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     scene.cluster.kill(&[victim]);
     let path = log_of(scene, victim)?;
@@ -61,9 +61,9 @@ pub(super) fn damage(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(true)
 }
 
-/// Starts a node whose data was replaced with an empty folder or an old copy. The other nodes must refuse it,
+/// Starts a node whose data was replaced with an empty directory or an old copy. The other nodes must refuse it,
 /// and must not count it towards a majority.
-fn refuse(scene: &mut Scene<'_>, victim: u32) -> Result<(), String> {
+fn refuse(scene: &mut Rounds<'_>, victim: u32) -> Result<(), String> {
     scene.start(victim)?;
     let refusals = ["another disk", "old copy", "its disk was wiped"];
     let what = format!("node {victim} was not refused");
@@ -99,13 +99,16 @@ fn refuse(scene: &mut Scene<'_>, victim: u32) -> Result<(), String> {
     Ok(())
 }
 
-pub(super) fn wipe(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn wipe(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     // Soon after its first start, a node writes the id of its disk to the cluster's log. Before that, the
     // other nodes cannot recognize a wiped disk.
     scene.wait(1_500..2_000);
     scene.cluster.kill(&[victim]);
-    let (data, aside) = (scene.cluster.data(victim), scene.cluster.folder().join("aside"));
+    let (data, aside) = (
+        scene.cluster.data(victim),
+        scene.cluster.directory().join("aside"),
+    );
     fs::rename(&data, &aside).map_err(failed)?;
     refuse(scene, victim)?;
     fs::remove_dir_all(&data)
@@ -132,18 +135,21 @@ fn shell(program: &str, words: &[&str], paths: &[&Path]) -> Result<(), String> {
 }
 
 /// Counts the entries after `last` in which a node has announced the id of its disk, or its progress.
-fn announcements(scene: &mut Scene<'_>, node: u32, last: u64) -> Result<usize, String> {
+fn announcements(scene: &mut Rounds<'_>, node: u32, last: u64) -> Result<usize, String> {
     let leader = scene.cluster.wait_for_leader()?;
     let log = scene.cluster.print_log(leader, last + 1).map_err(failed)?;
     let announced = format!("node {node} is at ");
     Ok(log.lines().filter(|line| line.contains(&announced)).count())
 }
 
-pub(super) fn old_copy(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn old_copy(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     scene.cluster.kill(&[victim]);
-    let (data, aside) = (scene.cluster.data(victim), scene.cluster.folder().join("aside"));
-    let copy = scene.cluster.folder().join("copy");
+    let (data, aside) = (
+        scene.cluster.data(victim),
+        scene.cluster.directory().join("aside"),
+    );
+    let copy = scene.cluster.directory().join("copy");
     shell("cp", &["-a"], &[&data, &copy])?;
     for _ in 0..scene.random.u32(1..3) {
         let leader = scene.cluster.wait_for_leader()?;
@@ -210,7 +216,7 @@ fn traces(path: &Path) -> Vec<String> {
 
 /// Overwrites part of the data that a killed node had written but not synced, as if a power failure had lost
 /// it. Returns true if data was lost.
-fn lose_unsynced(scene: &mut Scene<'_>, trace: &Path) -> Result<bool, String> {
+fn lose_unsynced(scene: &mut Rounds<'_>, trace: &Path) -> Result<bool, String> {
     let Some((path, part)) = disk::unsynced(&traces(trace)) else {
         return Ok(false);
     };
@@ -224,7 +230,7 @@ fn lose_unsynced(scene: &mut Scene<'_>, trace: &Path) -> Result<bool, String> {
 
 /// Returns options that start a node under strace, and the common beginning of the trace files' paths. strace
 /// injects `change`, a signal or an error, into one random sync.
-fn at_a_sync(scene: &mut Scene<'_>, change: &str) -> (Launch, PathBuf) {
+fn at_a_sync(scene: &mut Rounds<'_>, change: &str) -> (Launch, PathBuf) {
     // strace counts the syncs of each thread separately. The first few syncs happen while the node starts,
     // when it also syncs its data directory.
     let (call, numbers) = match scene.random.u32(..4) {
@@ -236,7 +242,7 @@ fn at_a_sync(scene: &mut Scene<'_>, change: &str) -> (Launch, PathBuf) {
     scene.through_strace(&format!("{call}:{change}:when={number}"))
 }
 
-pub(super) fn kill_at_sync(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn kill_at_sync(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     let mut happened = false;
     for _ in 0..scene.random.u32(1..4) {
@@ -257,7 +263,7 @@ pub(super) fn kill_at_sync(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(happened)
 }
 
-pub(super) fn power_cut(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn power_cut(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let mut traces = Vec::new();
     for node in scene.members.clone() {
         // A slow disk makes it likely that the power fails during a sync.
@@ -280,7 +286,7 @@ pub(super) fn power_cut(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(loaded.is_ok() && lost > 0)
 }
 
-pub(super) fn sync_error(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn sync_error(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     let (launch, trace) = at_a_sync(scene, "error=EIO");
     scene.restart_with(victim, &launch)?;
@@ -306,7 +312,7 @@ pub(super) fn sync_error(scene: &mut Scene<'_>) -> Result<bool, String> {
     }
 }
 
-pub(super) fn slow_sync(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn slow_sync(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     let delay = scene.random.u32(50..1_500);
     let (launch, trace) = scene.through_strace(&format!("fdatasync:delay_enter={delay}ms:when=8+"));
@@ -324,10 +330,13 @@ pub(super) fn slow_sync(scene: &mut Scene<'_>) -> Result<bool, String> {
     Ok(disk::unsynced(&traces).is_some() || traces.iter().any(|trace| trace.contains("DELAYED")))
 }
 
-pub(super) fn full_disk(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn full_disk(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let victim = scene.a_member();
     scene.cluster.kill(&[victim]);
-    let (data, aside) = (scene.cluster.data(victim), scene.cluster.folder().join("aside"));
+    let (data, aside) = (
+        scene.cluster.data(victim),
+        scene.cluster.directory().join("aside"),
+    );
     fs::rename(&data, &aside)
         .and_then(|()| fs::create_dir(&data))
         .map_err(failed)?;

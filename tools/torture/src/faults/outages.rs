@@ -2,14 +2,14 @@
 
 use super::{cut, how_to_cut};
 use crate::redis::Reply;
-use crate::rounds::Scene;
+use crate::rounds::Rounds;
 use rustix::process::Signal;
 use std::ops::Range;
 
 const OUTAGE_MS: Range<u64> = 12_000..40_000;
 
 /// Kills or pauses a majority. In half of the cases the leader is among the nodes that remain.
-pub(super) fn outage(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn outage(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let leader = scene.cluster.wait_for_leader()?;
     let mut nodes = scene.members.clone();
     nodes.retain(|node| *node != leader);
@@ -35,7 +35,7 @@ pub(super) fn outage(scene: &mut Scene<'_>) -> Result<bool, String> {
 }
 
 /// Cuts all links, or in a third of the cases those between two groups of nodes.
-pub(super) fn long_cut(scene: &mut Scene<'_>) -> Result<bool, String> {
+pub(super) fn long_cut(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let members = scene.members.clone();
     if scene.random.u32(..3) == 0 {
         cut(scene, true, true);
@@ -56,7 +56,7 @@ pub(super) fn long_cut(scene: &mut Scene<'_>) -> Result<bool, String> {
 
 /// Waits for the length of an outage. The `remaining` nodes must keep running, acknowledge no write, and still
 /// answer with an error at the end.
-fn wait_without_majority(scene: &mut Scene<'_>, remaining: &[u32]) -> Result<(), String> {
+fn wait_without_majority(scene: &mut Rounds<'_>, remaining: &[u32]) -> Result<(), String> {
     // A signal takes a moment to stop all threads of a node.
     scene.wait(500..600);
     scene.begin_phase();

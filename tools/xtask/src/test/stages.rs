@@ -337,7 +337,7 @@ fn install_tools(_: &mut Run) -> Result<(), Failure> {
 }
 
 fn install_target(target: &'static str) -> Result<(), Failure> {
-    tools::run_lanes(vec![tools::target_job(target)?.into_iter().collect()])
+    tools::run_in_parallel(vec![tools::target_job(target)?.into_iter().collect()])
 }
 
 fn wasm(run: &mut Run) -> Result<(), Failure> {
@@ -430,8 +430,8 @@ fn with_page(program: &str, words: &[&str], browser: &Path) -> Result<Command, F
     with_site(&dist::published()?, program, words, browser)
 }
 
-/// Serves `site` in a subfolder, so that the tests detect links that work only if the page is in
-/// the top folder of a site. Returns a command that passes the page's address to `program`.
+/// Serves `site` in a subdirectory, so that the tests detect links that work only if the page is in
+/// the top directory of a site. Returns a command that passes the page's address to `program`.
 fn with_site(site: &Path, program: &str, words: &[&str], browser: &Path) -> Result<Command, Failure> {
     let listener = serve::listen(0)?;
     let url = format!("http://127.0.0.1:{}/some/where/", serve::port_of(&listener));

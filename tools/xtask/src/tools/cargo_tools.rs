@@ -92,7 +92,7 @@ impl CargoTool {
         cargo
             .args(["install", self.package, "--version", self.version, "--root"])
             .arg(&tools);
-        // Uses a fixed folder, so that an interrupted installation can continue.
+        // Uses a fixed directory, so that an interrupted installation can continue.
         cargo
             .arg("--target-dir")
             .arg(tools.join("build").join(self.package));

@@ -1,7 +1,7 @@
 //! Installs the tools that only the tests need.
 
 use super::cargo_tools::{CargoTool, WASM_PACK};
-use super::{install_compiled, run_lanes};
+use super::{install_compiled, run_in_parallel};
 use crate::failure::Failure;
 
 /// conda.rs installs this version from conda-forge, so it must be available there.
@@ -35,5 +35,5 @@ pub(crate) fn wasm_pack() -> Result<(), Failure> {
 
 fn install(tools: &[CargoTool]) -> Result<(), Failure> {
     install_compiled(tools)?;
-    run_lanes(vec![tools.iter().filter_map(CargoTool::job).collect()])
+    run_in_parallel(vec![tools.iter().filter_map(CargoTool::job).collect()])
 }

@@ -2,12 +2,12 @@
 
 use super::cargo_tools::{CargoTool, TRUNK, WASM_PACK};
 use super::checkers::{CARGO_DENY, TYPOS};
-use super::{Job, find, run_lanes};
+use super::{Job, find, run_in_parallel};
 use crate::failure::Failure;
 use crate::root;
 use crate::shell;
 
-/// The tools that are installed from conda-forge. They share a folder, so all of them are installed together.
+/// The tools that are installed from conda-forge. They share a directory, so all of them are installed together.
 const TOOLS: [&CargoTool; 4] = [&TYPOS, &CARGO_DENY, &TRUNK, &WASM_PACK];
 
 /// Installs compiled tools if one of `wanted` is missing and micromamba is on PATH. Tools that are still
@@ -32,7 +32,7 @@ pub(crate) fn install_compiled(wanted: &[CargoTool]) -> Result<(), Failure> {
             .iter()
             .map(|tool| format!("{}={}", tool.program, tool.version)),
     );
-    if let Err(failure) = run_lanes(vec![vec![Job::new("compiled-tools", 10, micromamba)]]) {
+    if let Err(failure) = run_in_parallel(vec![vec![Job::new("compiled-tools", 10, micromamba)]]) {
         println!("{failure}\nCompiling the tools instead.");
     }
     Ok(())

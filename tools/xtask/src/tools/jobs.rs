@@ -1,6 +1,6 @@
-//! Runs installations in parallel lanes, and prints their progress. Each lane runs its jobs one by one.
+//! Runs installations in parallel queues, and prints their progress. Each queue runs its jobs one by one.
 //!
-//! Callers use at most two lanes. One lane would leave processor cores idle while a tool is linked, and more
+//! Callers use at most two queues. One queue would leave processor cores idle while a tool is linked, and more
 //! than two would need too much memory.
 
 use std::process::Command;
@@ -49,24 +49,24 @@ impl Job {
     }
 }
 
-/// The current job of a lane, and its start time.
+/// The current job of a queue, and its start time.
 type Busy = Mutex<Option<(String, Instant)>>;
 
-/// Runs the lanes in parallel, and the jobs of each lane in order. If a job fails, the later jobs of its lane
+/// Runs the queues in parallel, and the jobs of each queue in order. If a job fails, the later jobs of its queue
 /// do not run.
-pub(crate) fn run_lanes(lanes: Vec<Vec<Job>>) -> Result<(), Failure> {
-    let lanes: Vec<Vec<Job>> = lanes.into_iter().filter(|lane| !lane.is_empty()).collect();
-    if lanes.is_empty() {
+pub(crate) fn run_in_parallel(queues: Vec<Vec<Job>>) -> Result<(), Failure> {
+    let queues: Vec<Vec<Job>> = queues.into_iter().filter(|queue| !queue.is_empty()).collect();
+    if queues.is_empty() {
         return Ok(());
     }
-    announce(&lanes);
-    let busy: Vec<Busy> = lanes.iter().map(|_| Mutex::new(None)).collect();
+    announce(&queues);
+    let busy: Vec<Busy> = queues.iter().map(|_| Mutex::new(None)).collect();
     let started = Instant::now();
     thread::scope(|scope| {
-        let workers: Vec<_> = lanes
+        let workers: Vec<_> = queues
             .into_iter()
             .zip(&busy)
-            .map(|(lane, busy)| scope.spawn(move || run_lane(lane, busy)))
+            .map(|(queue, busy)| scope.spawn(move || run_lane(queue, busy)))
             .collect();
         let mut said = Instant::now();
         while workers.iter().any(|worker| !worker.is_finished()) {
@@ -86,16 +86,16 @@ pub(crate) fn run_lanes(lanes: Vec<Vec<Job>>) -> Result<(), Failure> {
     })
 }
 
-fn announce(lanes: &[Vec<Job>]) {
+fn announce(queues: &[Vec<Job>]) {
     let cores = thread::available_parallelism().map_or(1, |count| count.get() as u64);
-    let names: Vec<&str> = lanes.iter().flatten().map(|job| job.name.as_str()).collect();
-    let total: u64 = lanes.iter().flatten().map(|job| job.cpu_seconds).sum();
-    let longest = lanes
+    let names: Vec<&str> = queues.iter().flatten().map(|job| job.name.as_str()).collect();
+    let total: u64 = queues.iter().flatten().map(|job| job.cpu_seconds).sum();
+    let longest = queues
         .iter()
-        .map(|lane| lane.iter().map(|job| job.cpu_seconds).sum::<u64>())
+        .map(|queue| queue.iter().map(|job| job.cpu_seconds).sum::<u64>())
         .max()
         .unwrap_or(0);
-    // A lane uses at most about four processor cores, because cargo compiles a crate only after its
+    // A queue uses at most about four processor cores, because cargo compiles a crate only after its
     // dependencies.
     let seconds = (total / cores).max(longest / 4);
     println!("Installing once: {}", names.join(", "));
@@ -114,15 +114,15 @@ fn minutes(seconds: u64) -> String {
     }
 }
 
-fn run_lane(lane: Vec<Job>, busy: &Busy) -> Result<(), Failure> {
-    for job in lane {
+fn run_lane(queue: Vec<Job>, busy: &Busy) -> Result<(), Failure> {
+    for job in queue {
         let started = Instant::now();
         let name = job.name.clone();
         set(busy, Some((name.clone(), started)));
         let result = job.run();
         set(busy, None);
         result?;
-        // The build folder can contain hundreds of megabytes, which are not needed after the installation.
+        // The build directory can contain hundreds of megabytes, which are not needed after the installation.
         let _ = std::fs::remove_dir_all(root::tools().join("build").join(&name));
         println!("  {name} is installed ({} s)", started.elapsed().as_secs());
     }
@@ -158,7 +158,7 @@ fn report(busy: &[Busy], started: Instant) {
 
 #[cfg(all(test, unix))]
 mod tests {
-    use super::{Job, run_lanes};
+    use super::{Job, run_in_parallel};
     use crate::shell;
 
     #[test]
@@ -169,7 +169,7 @@ mod tests {
             command
         };
         let job = |said: &str| Job::new("test-of-lanes", 1, echo(said, 1)).or("withdrawn", echo("done", 0));
-        assert!(run_lanes(vec![vec![job("a version was withdrawn")]]).is_ok());
-        assert!(run_lanes(vec![vec![job("no network")]]).is_err());
+        assert!(run_in_parallel(vec![vec![job("a version was withdrawn")]]).is_ok());
+        assert!(run_in_parallel(vec![vec![job("no network")]]).is_err());
     }
 }

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use super::packages::{Need, remedy};
 use super::{
-    Job, LIGHTHOUSE_VERSION, TYPESCRIPT_VERSION, WASM_OPT_VERSION, find, log_of, run_lanes, version_of,
+    Job, LIGHTHOUSE_VERSION, TYPESCRIPT_VERSION, WASM_OPT_VERSION, find, log_of, run_in_parallel, version_of,
 };
 use crate::failure::Failure;
 use crate::root;
@@ -45,48 +45,48 @@ pub(crate) fn wasm_opt() -> Result<(), Failure> {
         return Ok(());
     }
     need_npm("wasm-opt, which makes the page small")?;
-    let folder = root::tools().join("npm");
-    std::fs::create_dir_all(&folder).map_err(Failure::file("making the folder", &folder))?;
+    let directory = root::tools().join("npm");
+    std::fs::create_dir_all(&directory).map_err(Failure::file("making the folder", &directory))?;
     let mut npm = shell::command("npm");
     npm.args(["install", "--no-audit", "--no-fund", "--no-save", "--prefix"])
-        .arg(&folder);
+        .arg(&directory);
     npm.arg(format!("binaryen@{WASM_OPT_VERSION}"));
-    run_lanes(vec![vec![Job::new("binaryen", 15, npm)]])
+    run_in_parallel(vec![vec![Job::new("binaryen", 15, npm)]])
 }
 
 /// Installs Lighthouse, which only `measure-page` needs. Returns its script for node.
 pub(crate) fn lighthouse() -> Result<PathBuf, Failure> {
-    let folder = root::tools().join("npm");
-    let program = folder.join("node_modules/lighthouse/cli/index.js");
+    let directory = root::tools().join("npm");
+    let program = directory.join("node_modules/lighthouse/cli/index.js");
     if program.is_file() {
         return Ok(program);
     }
     need_npm("Lighthouse, which judges the page")?;
-    std::fs::create_dir_all(&folder).map_err(Failure::file("making the folder", &folder))?;
+    std::fs::create_dir_all(&directory).map_err(Failure::file("making the folder", &directory))?;
     let mut npm = shell::command("npm");
     npm.args(["install", "--no-audit", "--no-fund", "--no-save", "--prefix"])
-        .arg(&folder);
+        .arg(&directory);
     // Also name `binaryen`, because npm removes all packages that are not named.
     npm.arg(format!("lighthouse@{LIGHTHOUSE_VERSION}"))
         .arg(format!("binaryen@{WASM_OPT_VERSION}"));
-    run_lanes(vec![vec![Job::new("lighthouse", 30, npm)]])?;
+    run_in_parallel(vec![vec![Job::new("lighthouse", 30, npm)]])?;
     Ok(program)
 }
 
 /// Installs the TypeScript compiler. Returns its script for node.
 pub(crate) fn typescript() -> Result<PathBuf, Failure> {
-    let folder = root::tools().join(format!("typescript-{TYPESCRIPT_VERSION}"));
-    let program = folder.join("node_modules/typescript/bin/tsc");
+    let directory = root::tools().join(format!("typescript-{TYPESCRIPT_VERSION}"));
+    let program = directory.join("node_modules/typescript/bin/tsc");
     if program.is_file() {
         return Ok(program);
     }
     need_npm("TypeScript, which checks the element for web pages")?;
-    std::fs::create_dir_all(&folder).map_err(Failure::file("making the folder", &folder))?;
+    std::fs::create_dir_all(&directory).map_err(Failure::file("making the folder", &directory))?;
     let mut npm = shell::command("npm");
     npm.args(["install", "--no-audit", "--no-fund", "--no-save", "--prefix"])
-        .arg(&folder)
+        .arg(&directory)
         .arg(format!("typescript@{TYPESCRIPT_VERSION}"));
-    run_lanes(vec![vec![Job::new("typescript", 10, npm)]])?;
+    run_in_parallel(vec![vec![Job::new("typescript", 10, npm)]])?;
     Ok(program)
 }
 
@@ -103,7 +103,7 @@ pub(crate) fn e2e_packages() -> Result<(), Failure> {
     npm.args(["ci", "--no-audit", "--no-fund", "--prefix"])
         .arg(root::e2e());
     npm.env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1");
-    run_lanes(vec![vec![Job::new("playwright", 15, npm)]])
+    run_in_parallel(vec![vec![Job::new("playwright", 15, npm)]])
 }
 
 /// Installs npm and node with apt-get if they are missing. Returns an error if node is too old. `what_for`
@@ -219,14 +219,19 @@ pub(crate) fn webkit() -> Result<(PathBuf, PathBuf), Failure> {
     })
 }
 
-/// Finds MiniBrowser. Debian installs it in a folder that is not on PATH. The folder's name depends on the
+/// Finds MiniBrowser. Debian installs it in a directory that is not on PATH. The directory's name depends on the
 /// architecture and the API version.
 fn mini_browser() -> Option<PathBuf> {
-    let folders = |folder: PathBuf| std::fs::read_dir(folder).into_iter().flatten().flatten();
-    folders(PathBuf::from("/usr/lib"))
-        .flat_map(|architecture| folders(architecture.path()))
-        .filter(|folder| folder.file_name().to_string_lossy().starts_with("webkit2gtk-4"))
-        .map(|folder| folder.path().join("MiniBrowser"))
+    let directories = |directory: PathBuf| std::fs::read_dir(directory).into_iter().flatten().flatten();
+    directories(PathBuf::from("/usr/lib"))
+        .flat_map(|architecture| directories(architecture.path()))
+        .filter(|directory| {
+            directory
+                .file_name()
+                .to_string_lossy()
+                .starts_with("webkit2gtk-4")
+        })
+        .map(|directory| directory.path().join("MiniBrowser"))
         .find(|file| file.is_file())
 }
 

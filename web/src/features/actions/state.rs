@@ -23,7 +23,7 @@ use crate::stage::pointer;
 use crate::ui::geometry::{Point, Rect};
 use crate::ui::widgets::focus;
 use raft_lessons::Kind;
-use raft_sim::{Instant, MessageName, NodeId, Observed};
+use raft_sim::{Instant, MessageId, NodeId, Observed};
 use web_sys::Document;
 use yew::prelude::*;
 
@@ -228,7 +228,7 @@ impl Popovers {
         }
     }
 
-    fn message_card(&self, page: &Page, stage: &Stage, message: MessageName) -> Html {
+    fn message_card(&self, page: &Page, stage: &Stage, message: MessageId) -> Html {
         let name = pointer::name_of(message);
         let commands = MESSAGE_COMMANDS.into_iter();
         let commands = commands.filter(|command| *command != Command::DelayMessageMore);

@@ -186,7 +186,7 @@ impl State {
             leader: cluster.leader().map(|node| letter(node).to_string()),
             term: cores().map(|core| core.term().0).max().unwrap_or(0),
             commit_index: cores().map(|core| core.commit_index().0).max().unwrap_or(0),
-            broken_law: broken.map(|(_, violation)| violation.law().name()),
+            broken_law: broken.map(|(_, violation)| violation.invariant().name()),
             broken_by_event: broken.map(|(event, _)| event.0),
         }
     }

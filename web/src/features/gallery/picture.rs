@@ -5,7 +5,9 @@ use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::scene::{Cut, links};
 use raft_lessons::{Challenge, Referee};
 use raft_sim::raft::Event;
-use raft_sim::{Cluster, EventKind, Law, NodeId, NodeView, Observed, Role, Run, Running, Violation, letter};
+use raft_sim::{
+    Cluster, EventKind, Invariant, NodeId, NodeView, Observed, Role, Run, Running, Violation, letter,
+};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Picture {
@@ -46,7 +48,7 @@ pub struct Vote {
 pub struct Moment {
     pub picture: Picture,
     /// The invariant that is violated, if any.
-    pub invariant: Option<Law>,
+    pub invariant: Option<Invariant>,
 }
 
 impl Moment {
@@ -57,13 +59,13 @@ impl Moment {
         let mut run = Run::open(&recording).ok()?;
         run.advance_to(recording.end.at);
         let mut all = run.timeline().broken.iter().copied();
-        let broken = all.find(|(.., violation)| Some(violation.law()) == card.breaks);
+        let broken = all.find(|(.., violation)| Some(violation.invariant()) == card.breaks);
         let violation = broken.map(|(.., violation)| violation);
         broken
             .is_none_or(|(_, event, _)| run.seek_event(event))
             .then(|| Self {
                 picture: Picture::of(run.cluster(), violation.as_ref()),
-                invariant: violation.as_ref().map(Violation::law),
+                invariant: violation.as_ref().map(Violation::invariant),
             })
     }
 

@@ -14,7 +14,7 @@ use crate::lab::lesson::Where;
 use crate::ui::dialogs::Dialog;
 use crate::ui::format::with_capital;
 use raft_sim::goal::Goal;
-use raft_sim::{EventId, Law, Recording};
+use raft_sim::{EventId, Invariant, Recording};
 use raftarium_finder::SearchRequest;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -206,10 +206,10 @@ impl Component for CardDialog {
 
 /// Names the invariants that can be violated without the card's rule, the card's own first.
 fn invariants(card: &Card) -> Vec<&'static str> {
-    let possible: &[Law] = match card.off {
+    let possible: &[Invariant] = match card.off {
         Off::Rule(rule) => rule.laws,
         Off::PreVote => return vec![words::NO_INVARIANT.now()],
-        Off::KeepDisk => &[Law::LeaderCompleteness, Law::ElectionSafety],
+        Off::KeepDisk => &[Invariant::LeaderCompleteness, Invariant::ElectionSafety],
     };
     let others = possible
         .iter()

@@ -3,7 +3,7 @@
 
 use crate::lab::{BrokenRow, Invariants};
 use raft_sim::mutants::{Mutant, off_in};
-use raft_sim::{Cluster, Law, Observed};
+use raft_sim::{Cluster, Invariant, Observed};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InvariantsView {
@@ -15,7 +15,7 @@ pub struct InvariantsView {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InvariantRow {
-    pub invariant: Law,
+    pub invariant: Invariant,
     /// The first violation, if there is one.
     pub broken: Option<BrokenRow>,
 }
@@ -40,11 +40,14 @@ impl InvariantsView {
                 ..row.clone()
             }),
         });
-        let holds = |invariant: &Law| invariants.broken().iter().all(|(other, _)| other != invariant);
-        let held = Law::ALL.into_iter().filter(holds).map(|invariant| InvariantRow {
-            invariant,
-            broken: None,
-        });
+        let holds = |invariant: &Invariant| invariants.broken().iter().all(|(other, _)| other != invariant);
+        let held = Invariant::ALL
+            .into_iter()
+            .filter(holds)
+            .map(|invariant| InvariantRow {
+                invariant,
+                broken: None,
+            });
         Self {
             rows: broken.chain(held).collect(),
             off: off_in(cluster.settings()).collect(),
@@ -109,7 +112,7 @@ mod tests {
         assert_eq!(view.broken(), 0);
         assert_eq!(view.off, Vec::<&Mutant>::new());
         let order: Vec<_> = view.rows.iter().map(|row| row.invariant).collect();
-        assert_eq!(order, Law::ALL);
+        assert_eq!(order, Invariant::ALL);
     }
 
     #[test]
@@ -119,8 +122,8 @@ mod tests {
         invariants.follow(&timeline(&[(50, 9, 1), (70, 12, 1), (90, 15, 2)]), &cluster());
         let view = InvariantsView::of(&invariants, &cluster_at(60));
         assert_eq!(view.broken(), 1);
-        assert_eq!(view.rows.len(), Law::ALL.len());
-        assert_eq!(view.rows[0].invariant, Law::ElectionSafety);
+        assert_eq!(view.rows.len(), Invariant::ALL.len());
+        assert_eq!(view.rows[0].invariant, Invariant::ElectionSafety);
         let row = view.rows[0].broken.as_ref().unwrap();
         assert_eq!((row.event, row.times, row.ahead), (EventId(9), 3, false));
         let before = InvariantsView::of(&invariants, &cluster_at(40));

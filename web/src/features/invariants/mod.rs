@@ -1,4 +1,4 @@
-//! The laws panel: the invariants of Raft, and their first violations.
+//! The invariants panel: the invariants of Raft, and their first violations.
 
 pub mod content;
 pub mod texts;

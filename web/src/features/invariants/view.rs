@@ -1,4 +1,4 @@
-//! The laws panel: every invariant with its state, and buttons that show and explain its first violation.
+//! The invariants panel: every invariant with its state, and buttons that show and explain its first violation.
 
 use crate::features::invariants::content::{InvariantRow, InvariantsView};
 use crate::features::invariants::texts;

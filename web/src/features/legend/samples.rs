@@ -9,7 +9,7 @@ use crate::stage::node::NodeArt;
 use crate::stage::scene::{Cargo, CargoKind, Cut, Fact, LinkMark, Membership, MessageMark, NodeMark, Votes};
 use crate::stage::svg::{add, add_text, make, move_to, set, set_line, set_number};
 use crate::ui::geometry::{Point, Rect};
-use raft_sim::{MessageKind, NodeId, ParcelKind, Role, Running};
+use raft_sim::{MessageKind, NodeId, PacketKind, Role, Running};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
@@ -171,7 +171,7 @@ fn candidate(svg: &Element) {
 }
 
 fn messages(svg: &Element) {
-    let mark = |kind| MessageMark::sample(ParcelKind::Raft(kind), false);
+    let mark = |kind| MessageMark::sample(PacketKind::Raft(kind), false);
     let entry = Cargo {
         text: "x=5".to_owned(),
         kind: CargoKind::Uncommitted,

@@ -7,7 +7,7 @@ use crate::stage::Stage;
 use crate::stage::pointer::Target;
 use crate::stage::scene::{Motion, Scene};
 use crate::ui::geometry::Point;
-use raft_sim::{MessageKind, NodeId, ParcelKind};
+use raft_sim::{MessageKind, NodeId, PacketKind};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
@@ -100,9 +100,9 @@ impl Aim {
     }
 }
 
-const fn is_heartbeat(kind: ParcelKind) -> bool {
+const fn is_heartbeat(kind: PacketKind) -> bool {
     matches!(
         kind,
-        ParcelKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply)
+        PacketKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply)
     )
 }

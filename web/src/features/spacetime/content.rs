@@ -14,8 +14,8 @@ pub use crate::features::spacetime::content::lanes::{Manner, Stretch};
 use crate::stage::scene::{Shape, shape_of};
 use raft_sim::raft::{AppendSource, CommitReason};
 use raft_sim::{
-    Cluster, Endpoint, Event, EventId, EventKind, Instant, Journal, MessageKind, MessageName, Micros,
-    Observed, Parcel, ParcelKind, Record, node_name,
+    Cluster, Endpoint, Event, EventId, EventKind, Instant, Journal, MessageId, MessageKind, Micros, Observed,
+    Packet, PacketKind, Record, node_name,
 };
 use std::collections::BTreeMap;
 
@@ -63,8 +63,8 @@ pub struct Lane {
 /// A message, drawn as a line between two lanes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Travel {
-    pub name: MessageName,
-    pub kind: ParcelKind,
+    pub name: MessageId,
+    pub kind: PacketKind,
     pub shape: Shape,
     pub reply: bool,
     pub refusal: bool,
@@ -241,7 +241,7 @@ fn begins_at(journal: &Journal, at: Instant) -> EventId {
 /// The messages, dots and user actions found in the records examined so far.
 #[derive(Default)]
 struct Seen {
-    travels: BTreeMap<MessageName, Travel>,
+    travels: BTreeMap<MessageId, Travel>,
     dots: BTreeMap<(usize, Instant), Dot>,
     acts: Vec<(EventId, Instant)>,
 }
@@ -249,17 +249,17 @@ struct Seen {
 impl Seen {
     fn look(&mut self, record: &Record, lanes: &[Lane], inside: bool) {
         match &record.what {
-            EventKind::Sent(parcel) => self.leaves(*parcel, record, lanes),
+            EventKind::Sent(packet) => self.leaves(*packet, record, lanes),
             EventKind::Duplicated { original, copy } => {
-                let parcel = Parcel {
+                let packet = Packet {
                     name: *copy,
                     ..*original
                 };
-                self.leaves(parcel, record, lanes);
+                self.leaves(packet, record, lanes);
             }
-            EventKind::Delivered(parcel) | EventKind::Lost(parcel, _) => {
+            EventKind::Delivered(packet) | EventKind::Lost(packet, _) => {
                 let lost = matches!(record.what, EventKind::Lost(..));
-                if let Some(travel) = self.travels.get_mut(&parcel.name) {
+                if let Some(travel) = self.travels.get_mut(&packet.name) {
                     travel.until = record.at;
                     travel.ended = Some(record.id);
                     travel.lost = lost;
@@ -289,19 +289,19 @@ impl Seen {
         dot.events.push(record.id);
     }
 
-    fn leaves(&mut self, parcel: Parcel, record: &Record, lanes: &[Lane]) {
+    fn leaves(&mut self, packet: Packet, record: &Record, lanes: &[Lane]) {
         let lane = |end| lanes.iter().position(|lane| lane.end == end);
-        let (Some(from), Some(to)) = (lane(parcel.name.from), lane(parcel.name.to)) else {
+        let (Some(from), Some(to)) = (lane(packet.name.from), lane(packet.name.to)) else {
             return;
         };
-        let (shape, reply) = shape_of(parcel.kind);
+        let (shape, reply) = shape_of(packet.kind);
         let travel = Travel {
-            name: parcel.name,
-            kind: parcel.kind,
+            name: packet.name,
+            kind: packet.kind,
             shape,
             reply,
-            refusal: parcel.refusal,
-            entries: parcel.entries,
+            refusal: packet.refusal,
+            entries: packet.entries,
             from,
             to,
             sent: record.at,
@@ -311,7 +311,7 @@ impl Seen {
             left: record.id,
             ended: None,
         };
-        self.travels.insert(parcel.name, travel);
+        self.travels.insert(packet.name, travel);
     }
 
     /// Returns the messages that overlap the window. The lines of messages in flight end at the current time.
@@ -370,8 +370,8 @@ fn thin(travels: &mut Vec<Travel>) -> bool {
 fn lane_of(record: &Record) -> Option<Endpoint> {
     match (&record.what, record.node) {
         (_, Some(node)) => Some(Endpoint::Node(node)),
-        (EventKind::Sent(parcel), None) => Some(parcel.name.from),
-        (EventKind::Lost(parcel, _), None) => Some(parcel.name.to),
+        (EventKind::Sent(packet), None) => Some(packet.name.from),
+        (EventKind::Lost(packet, _), None) => Some(packet.name.to),
         (
             EventKind::Asked { .. }
             | EventKind::Answered { .. }
@@ -389,14 +389,14 @@ fn lane_of(record: &Record) -> Option<Endpoint> {
 /// Returns the importance of an event, or `None` for routine events.
 #[must_use]
 pub fn weight(what: &EventKind) -> Option<Weight> {
-    let beats = |parcel: &Parcel| {
+    let beats = |packet: &Packet| {
         matches!(
-            parcel.kind,
-            ParcelKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply)
+            packet.kind,
+            PacketKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply)
         )
     };
     match what {
-        EventKind::Sent(parcel) | EventKind::Delivered(parcel) => (!beats(parcel)).then_some(Weight::Step),
+        EventKind::Sent(packet) | EventKind::Delivered(packet) => (!beats(packet)).then_some(Weight::Step),
         EventKind::Lost(..) | EventKind::Waits(_) | EventKind::TimerFired => None,
         EventKind::Flushed { .. } | EventKind::Duplicated { .. } => Some(Weight::Step),
         EventKind::Broken(_) => Some(Weight::Broken),

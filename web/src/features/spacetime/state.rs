@@ -199,7 +199,7 @@ impl DiagramPanel {
             Some(Rc::new(Line {
                 id: event,
                 at: record.at,
-                telling: i18n::told(record),
+                description: i18n::told(record),
             }))
         };
         let beside = self.view.dot_of(picked.event).map(|dot| dot.events.as_slice());
@@ -209,7 +209,7 @@ impl DiagramPanel {
             .filter(|event| **event != picked.event);
         let others = others.filter_map(|event| line(*event));
         let main = others
-            .filter(|line| line.telling.importance > Importance::Noise)
+            .filter(|line| line.description.importance > Importance::Noise)
             .take(2);
         PickedView {
             lines: line(picked.event).into_iter().chain(main).collect(),

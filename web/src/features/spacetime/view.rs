@@ -96,13 +96,13 @@ fn said(props: &SpacetimeProps) -> Html {
 }
 
 fn told(line: &Line, picked: EventId) -> Html {
-    let telling = &line.telling;
-    let why = crate::features::story::view::why(telling.why.as_deref(), telling.section);
+    let description = &line.description;
+    let why = crate::features::story::view::why(description.why.as_deref(), description.section);
     let main = line.id == picked;
     html! {
         <p key={line.id.0} class={classes!(main.then_some("st-picked"))}>
             if main { <span class="st-time">{ seconds(line.at) }</span>{ " " } }
-            <b>{ with_capital(&telling.subject) }</b>{ " " }{ &telling.says }
+            <b>{ with_capital(&description.subject) }</b>{ " " }{ &description.says }
             if main && !why.is_empty() { <small>{ why }</small> }
         </p>
     }

@@ -150,10 +150,10 @@ impl PartialEq for FeedLineProps {
 
 #[component]
 fn FeedLine(props: &FeedLineProps) -> Html {
-    let Line { id, at, telling } = &*props.line;
+    let Line { id, at, description } = &*props.line;
     let id = *id;
     let onclick = props.onseek.reform(move |_| id);
-    let importance = match telling.importance {
+    let importance = match description.importance {
         Importance::Main => "main",
         Importance::Detail => "detail",
         Importance::Noise => "noise",
@@ -161,9 +161,9 @@ fn FeedLine(props: &FeedLineProps) -> Html {
     html! {
         <li data-importance={importance} data-event={id.0.to_string()}>
             <button type="button" class="feed-time" {onclick} title={i18n::GO_THERE}>{ seconds(*at) }</button>
-            <p class="feed-title"><b>{ &telling.subject }</b>{ " " }{ &telling.says }</p>
-            if telling.why.is_some() || telling.section.is_some() {
-                <p class="feed-why">{ why(telling.why.as_deref(), telling.section) }</p>
+            <p class="feed-title"><b>{ &description.subject }</b>{ " " }{ &description.says }</p>
+            if description.why.is_some() || description.section.is_some() {
+                <p class="feed-why">{ why(description.why.as_deref(), description.section) }</p>
             }
             <button type="button" class="why-link" data-command="why" data-why={id.0.to_string()}>{ why_texts::WHY_BUTTON }</button>
         </li>

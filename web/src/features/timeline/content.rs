@@ -6,7 +6,7 @@ use crate::i18n;
 use crate::lab::Lab;
 use crate::lab::span::Span;
 use crate::ui::format::seconds;
-use raft_sim::{Action, EventId, Instant, Law, Reign, Stamped, Term, Timeline, node_name};
+use raft_sim::{Action, EventId, Instant, Invariant, Reign, Stamped, Term, Timeline, node_name};
 
 /// The maximum number of lanes for simultaneous leaders. Further leaders share the last lane.
 const LANES_MAX: usize = 3;
@@ -220,10 +220,10 @@ impl TimelineView {
 }
 
 /// Returns the first violation of each invariant. Later violations of it usually have the same cause.
-fn flags(timeline: &Timeline) -> Vec<(Instant, EventId, Law)> {
-    let mut flags: Vec<(Instant, EventId, Law)> = Vec::new();
+fn flags(timeline: &Timeline) -> Vec<(Instant, EventId, Invariant)> {
+    let mut flags: Vec<(Instant, EventId, Invariant)> = Vec::new();
     for (at, event, violation) in &timeline.broken {
-        let invariant = violation.law();
+        let invariant = violation.invariant();
         if flags.iter().all(|(_, _, other)| *other != invariant) {
             flags.push((*at, *event, invariant));
         }

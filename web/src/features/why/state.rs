@@ -142,7 +142,7 @@ pub fn question(lab: &Lab, in_caption: Option<EventId>) -> Option<Question> {
         Some(Selection::Message(name)) => {
             let mut records = cluster.journal().iter().rev();
             let sent =
-                records.find(|record| matches!(&record.what, EventKind::Sent(parcel) if parcel.name == name));
+                records.find(|record| matches!(&record.what, EventKind::Sent(packet) if packet.name == name));
             sent.map(|record| Question::Event(record.id))
         }
         Some(Selection::Link(..)) | None => None,

@@ -247,10 +247,10 @@ fn silence(journal: &Journal, record: &Record) -> Vec<EventId> {
                 return vec![other.id];
             }
             EventKind::Started { .. } | EventKind::Resumed { .. } if other.node == Some(leader) => break,
-            EventKind::Lost(parcel, why)
+            EventKind::Lost(packet, why)
                 if other.id > since
-                    && parcel.name.from.node() == Some(leader)
-                    && parcel.name.to.node() == Some(node)
+                    && packet.name.from.node() == Some(leader)
+                    && packet.name.to.node() == Some(node)
                     && *why != LossReason::Stopped =>
             {
                 lost = Some(other.id);
@@ -280,13 +280,13 @@ fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) ->
                     }
                 }
             }
-            EventKind::Delivered(parcel) if record.node == Some(leader) => {
-                if let Some(from) = parcel.name.from.node() {
+            EventKind::Delivered(packet) if record.node == Some(leader) => {
+                if let Some(from) = packet.name.from.node() {
                     peers.entry(from).or_default().1 = true;
                 }
             }
-            EventKind::Lost(parcel, _) => {
-                let peer = match (parcel.name.from.node(), parcel.name.to.node()) {
+            EventKind::Lost(packet, _) => {
+                let peer = match (packet.name.from.node(), packet.name.to.node()) {
                     (Some(from), Some(to)) if from == leader => to,
                     (Some(from), Some(to)) if to == leader => from,
                     _ => continue,

@@ -6,7 +6,7 @@ use crate::lab::texts;
 use raft_lessons::Chapter;
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
-use raft_sim::{Law, Recording, Settings};
+use raft_sim::{Invariant, Recording, Settings};
 use std::rc::Rc;
 
 /// Defaults of all cards. The timeouts are long, so that only the script starts elections.
@@ -70,7 +70,7 @@ pub struct Card {
     pub name: String,
     pub off: Off,
     /// The invariant that the card is about. Its run may violate others too, even earlier.
-    pub breaks: Option<Law>,
+    pub breaks: Option<Invariant>,
     /// The texts and the settings, without a run.
     pub(super) chapter: Chapter,
     /// The script of each step.
@@ -181,8 +181,8 @@ impl Card {
     }
 }
 
-fn invariant(name: &str) -> Result<Law, String> {
-    let is_named = |invariant: &Law| Goal::Law(*invariant).to_string() == name;
-    let found = Law::ALL.into_iter().find(is_named);
+fn invariant(name: &str) -> Result<Invariant, String> {
+    let is_named = |invariant: &Invariant| Goal::Law(*invariant).to_string() == name;
+    let found = Invariant::ALL.into_iter().find(is_named);
     found.ok_or_else(|| format!("\"{name}\" is not an invariant"))
 }

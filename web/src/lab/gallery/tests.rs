@@ -5,7 +5,7 @@ use super::*;
 use crate::i18n::Language;
 use crate::lab::clock::Speed;
 use raft_lessons::{Guide, NodeNames, Progress};
-use raft_sim::{Law, Observed, Settings, letter};
+use raft_sim::{Invariant, Observed, Settings, letter};
 
 pub(crate) fn cards() -> Vec<Rc<Card>> {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/cards.txt");
@@ -36,8 +36,15 @@ fn state(lab: &Lab) -> String {
             let (term, last, commit) = (status.term.0, status.last.index.0, status.commit.0);
             format!("{} {:?} t{term} {commit}/{last}", letter(node.id), status.role)
         });
-    let laws: Vec<Law> = cluster.violations().map(|(_, broken)| broken.law()).collect();
-    format!("{} {} {laws:?}", lab.now(), nodes.collect::<Vec<_>>().join(", "))
+    let invariants: Vec<Invariant> = cluster
+        .violations()
+        .map(|(_, broken)| broken.invariant())
+        .collect();
+    format!(
+        "{} {} {invariants:?}",
+        lab.now(),
+        nodes.collect::<Vec<_>>().join(", ")
+    )
 }
 
 #[test]
@@ -85,10 +92,10 @@ fn invariant_of_the_card_is_violated_when_the_bet_is_decided() {
         if guide(&lab).progress() == Progress::Waits {
             lab.go_on();
         }
-        let violated: Vec<Law> = lab
+        let violated: Vec<Invariant> = lab
             .cluster()
             .violations()
-            .map(|(_, broken)| broken.law())
+            .map(|(_, broken)| broken.invariant())
             .collect();
         if !card
             .breaks

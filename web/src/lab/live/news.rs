@@ -2,7 +2,7 @@
 //! the periods in which a node did not answer.
 
 use raft_sim::{Instant, Micros, NodeId, Run, Settings, Tapes};
-use raft_tape::{Contact, Feed, FeedRequest, Piece, Place, TapeError};
+use raft_tape::{Chunk, Contact, Feed, FeedRequest, Place, TapeError};
 use std::collections::BTreeMap;
 
 /// After this many events, the page begins a new run, because tapes and checkpoints need memory.
@@ -53,7 +53,7 @@ pub(crate) enum Reason {
 impl News {
     /// Starts with the first report, which contains the states of all nodes.
     pub(crate) fn begin(feed: &Feed) -> Result<Self, TapeError> {
-        let pieces: Vec<Piece> = pieces(feed).cloned().collect();
+        let pieces: Vec<Chunk> = pieces(feed).cloned().collect();
         let tapes = Tapes::new(&pieces, feed.now)?;
         let nodes = feed.nodes.iter().map(|watched| watched.node.0).max();
         let mut news = Self {
@@ -69,7 +69,7 @@ impl News {
     }
 
     pub(crate) fn add(&mut self, feed: &Feed) -> Result<(), TapeError> {
-        pieces(feed).try_for_each(|piece| self.tapes.add(piece))?;
+        pieces(feed).try_for_each(|chunk| self.tapes.add(chunk))?;
         self.note(feed);
         self.tapes.complete_until(feed.now);
         Ok(())
@@ -137,15 +137,15 @@ impl News {
             let (node, contact) = (watched.node, watched.contact);
             let known = self.readings.get(&node).copied();
             if let Some(known) = known {
-                // The node has not restarted, but the new piece of its tape begins with the node's state
+                // The node has not restarted, but the new chunk of its tape begins with the node's state
                 // instead of the next step. This means that the steps in between were lost.
-                let goes_on = |piece: &&Piece| piece.state.is_some() && piece.life.run == known.next.run;
-                if let Some(piece) = watched.pieces.iter().find(goes_on) {
+                let goes_on = |chunk: &&Chunk| chunk.state.is_some() && chunk.life.run == known.next.run;
+                if let Some(chunk) = watched.pieces.iter().find(goes_on) {
                     self.absences.push(Absence {
                         node,
                         why: Reason::NoTape,
                         from: known.answered,
-                        to: Some(at(piece.life.epoch.saturating_add(piece.since.0))),
+                        to: Some(at(chunk.life.epoch.saturating_add(chunk.since.0))),
                         is_recorded: false,
                     });
                 }
@@ -156,7 +156,7 @@ impl News {
             if contact == Contact::Silent && known.is_some_and(|known| known.contact != contact) {
                 self.tapes.silent(node);
             }
-            let next = watched.pieces.last().map(|piece| piece.next);
+            let next = watched.pieces.last().map(|chunk| chunk.next);
             if let Some(next) = next.or(known.map(|known| known.next)) {
                 let answered = match (contact, known) {
                     (Contact::Silent | Contact::Ended, Some(known)) => known.answered,
@@ -174,7 +174,7 @@ impl News {
                 Contact::Answers if !self.readings.contains_key(&node) => Some(Reason::NoTape),
                 Contact::Answers | Contact::Ended => None,
             };
-            let goes_on = watched.pieces.iter().all(|piece| piece.state.is_none());
+            let goes_on = watched.pieces.iter().all(|chunk| chunk.state.is_none());
             self.set_absent(node, why, before, goes_on);
         }
     }
@@ -204,6 +204,6 @@ impl News {
     }
 }
 
-fn pieces(feed: &Feed) -> impl Iterator<Item = &Piece> {
+fn pieces(feed: &Feed) -> impl Iterator<Item = &Chunk> {
     feed.nodes.iter().flat_map(|watched| &watched.pieces)
 }

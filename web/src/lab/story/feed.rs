@@ -5,7 +5,7 @@
 
 use crate::i18n;
 use crate::lab::story::lines::{self, Lines};
-use raft_sim::story::{Importance, Telling, tell_from};
+use raft_sim::story::{Description, Importance, describe_from};
 use raft_sim::{Cluster, EventId, Instant, Journal, Record};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -19,7 +19,7 @@ const KEPT_MAX: usize = 1_000;
 pub struct Line {
     pub id: EventId,
     pub at: Instant,
-    pub telling: Telling,
+    pub description: Description,
 }
 
 /// The story and, on request, a sentence for every event.
@@ -51,7 +51,7 @@ pub struct FeedView {
 impl Feed {
     /// Creates a feed for every event, or only for the story.
     #[must_use]
-    pub fn telling(every: bool) -> Self {
+    pub fn description(every: bool) -> Self {
         Self {
             every,
             ..Self::default()
@@ -63,7 +63,7 @@ impl Feed {
         let by_user = std::mem::take(&mut self.by_user);
         *self = Self {
             by_user,
-            ..Self::telling(self.every)
+            ..Self::description(self.every)
         };
     }
 
@@ -104,12 +104,12 @@ impl Feed {
             self.next = journal.start();
         }
         for record in journal.since(self.next.max(journal.start())) {
-            let telling = tell_from(journal, record, i18n::language());
-            if telling.importance > Importance::Noise {
+            let description = describe_from(journal, record, i18n::language());
+            if description.importance > Importance::Noise {
                 self.lines.push_back(Rc::new(Line {
                     id: record.id,
                     at: record.at,
-                    telling,
+                    description,
                 }));
             }
         }
@@ -157,7 +157,7 @@ mod tests {
     use raft_sim::{Observed, Run, Settings};
 
     fn every() -> Feed {
-        Feed::telling(true)
+        Feed::description(true)
     }
 
     #[test]

@@ -227,7 +227,7 @@ fn explanation_of_figure_8_leads_from_the_commit_to_the_violation() {
         &[
             "commits entries 1 and 2",
             "A becomes leader of term 5",
-            i18n::invariant_name(violation.law()),
+            i18n::invariant_name(violation.invariant()),
         ],
     );
     assert!(why.steps.len() > 4, "{:#?}", titles(&why));
@@ -314,8 +314,8 @@ fn violated_invariant_is_explained_by_its_definition_and_paper_section() {
     let cluster = Recording::from_json(text).unwrap().replay().unwrap();
     let (event, violation) = cluster.violations().next().unwrap();
     let why = Why::of(&cluster, Question::Event(event));
-    assert_eq!(why.rule, i18n::invariant_says(violation.law()));
-    assert_eq!(why.section, Some(violation.law().section()));
+    assert_eq!(why.rule, i18n::invariant_says(violation.invariant()));
+    assert_eq!(why.section, Some(violation.invariant().section()));
 }
 
 /// Figure 2: commit index and applied index are volatile.

@@ -6,7 +6,7 @@ use crate::stage::scene::{Counted, asked_for, recent_records};
 use crate::stage::texts;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};
 use raft_sim::{
-    Cluster, Endpoint, EntryText, EventKind, Index, LogId, MessageContent, MessageName, Micros, NodeId,
+    Cluster, Endpoint, EntryText, EventKind, Index, LogId, MessageContent, MessageId, Micros, NodeId,
     NodeView, Observed, Running, Term, node_name,
 };
 use std::cmp::Ordering;
@@ -18,7 +18,7 @@ pub(crate) struct Comparison {
     pub(crate) cells: [(NodeId, u64); 2],
     pub(crate) result: String,
     /// The append in flight that asks for the comparison, and the entry that it names.
-    pub(crate) append: Option<(MessageName, LogId)>,
+    pub(crate) append: Option<(MessageId, LogId)>,
 }
 
 /// The copies of an entry that a leader knows of.

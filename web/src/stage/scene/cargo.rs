@@ -6,7 +6,7 @@ use crate::stage::texts;
 use crate::ui::format::shortened;
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::Message;
-use raft_sim::{Cluster, EntryText, MessageContent, MessageView, Observed, ParcelKind};
+use raft_sim::{Cluster, EntryText, MessageContent, MessageView, Observed, PacketKind};
 
 /// The longest text of one command, in characters.
 const LETTERS_MAX: usize = 11;
@@ -57,7 +57,7 @@ impl Cargo {
             let text = format!("{} {}", texts::SNAPSHOT, texts::range(1, upto));
             cargo(CargoKind::Snapshot, text)
         };
-        if let ParcelKind::Request(id) = message.kind {
+        if let PacketKind::Request(id) = message.kind {
             let asked = cluster.submissions().find(|submission| submission.id == id);
             return request(asked.map_or_else(
                 || entry::short(&EntryText::Register),

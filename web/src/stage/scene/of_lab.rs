@@ -101,15 +101,15 @@ pub(crate) fn recent_records(cluster: &Cluster, span: Micros) -> impl Iterator<I
 fn delivered(cluster: &Cluster, span: Micros) -> impl Iterator<Item = MessageMark> {
     let records = recent_records(cluster, span);
     records.filter_map(move |record| {
-        let EventKind::Delivered(parcel) = &record.what else {
+        let EventKind::Delivered(packet) = &record.what else {
             return None;
         };
         let message = MessageView {
-            name: parcel.name,
-            kind: parcel.kind,
-            refusal: parcel.refusal,
-            entries: parcel.entries,
-            term: parcel.term,
+            name: packet.name,
+            kind: packet.kind,
+            refusal: packet.refusal,
+            entries: packet.entries,
+            term: packet.term,
             sent: record.at,
             arrives: record.at,
             lost: None,

@@ -10,8 +10,8 @@ const SMOOTH: Manner = Manner {
 
 fn message(lost: Option<(Instant, LossReason)>) -> MessageView {
     MessageView {
-        name: MessageName::new(NodeId(1), NodeId(2), 1),
-        kind: ParcelKind::Raft(MessageKind::AppendEntries),
+        name: MessageId::new(NodeId(1), NodeId(2), 1),
+        kind: PacketKind::Raft(MessageKind::AppendEntries),
         refusal: false,
         entries: 1,
         term: Term(1),

@@ -9,7 +9,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use raft::{Instant, NodeId};
-use raft_tape::{Piece, Place};
+use raft_tape::{Chunk, Place};
 use serde::Deserialize;
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ pub(super) enum Since {
     Seconds(u64),
 }
 
-/// Responds with the pieces of the tape since a place or a time. If the header `x-more` is `true`, the pieces
+/// Responds with the chunks of the tape since a place or a time. If the header `x-more` is `true`, the chunks
 /// did not all fit into the response: send another request for the rest. Otherwise, the response is complete
 /// until the time in the header `x-now`, in microseconds since 1970 by the clock of this node.
 pub(super) async fn read<M: StateMachine>(
@@ -51,7 +51,7 @@ pub(super) async fn read<M: StateMachine>(
             }
         };
         let (pieces, has_more) = tape.read_on(first, BYTES_MAX);
-        (Piece::encode_all(&pieces), has_more)
+        (Chunk::encode_all(&pieces), has_more)
     };
     // Encode on another thread: a state has up to 16 MiB of entries, which would delay other requests.
     let encoded = tokio::task::spawn_blocking(encode).await;

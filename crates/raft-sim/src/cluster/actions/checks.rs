@@ -3,7 +3,7 @@
 use super::administration::propose_change;
 use crate::action::{ActError, Action, Lacking, Refusal, Running};
 use crate::cluster::Cluster;
-use crate::id::MessageName;
+use crate::id::MessageId;
 use crate::kv::ClientRequest;
 use crate::settings::{NodeSetting, Settings, SettingsError, check_span};
 use raft::{Change, Index, Input, InputError, Micros, NodeId, Ticket};
@@ -217,7 +217,7 @@ impl Cluster {
         try_on(&mut core, server.clock.local(self.now)).map_err(|error| ActError::Refused { node, error })
     }
 
-    fn check_on_its_way(&self, name: MessageName) -> Result<(), ActError> {
+    fn check_on_its_way(&self, name: MessageId) -> Result<(), ActError> {
         match self.network.get(name) {
             Some(flight) if !flight.arrived => Ok(()),
             _ => Err(ActError::NotOnItsWay { name }),

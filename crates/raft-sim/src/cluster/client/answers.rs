@@ -22,10 +22,10 @@ impl Cluster {
         else {
             return;
         };
-        let (now, parcel, submission) = (self.now, flight.parcel, *submission);
-        let row = [now.0, parcel.name.from.number(), 0, parcel.name.count, 101];
+        let (now, packet, submission) = (self.now, flight.packet, *submission);
+        let row = [now.0, packet.name.from.number(), 0, packet.name.count, 101];
         self.fingerprint.row(Tag::Delivery, row);
-        let event = self.record(None, EventKind::Delivered(parcel), causes);
+        let event = self.record(None, EventKind::Delivered(packet), causes);
         // With sessions, the client can safely retry until it has a result: no command is applied twice.
         let retries = self.settings.client.sessions && self.settings.client.retry_after.is_some();
         let Some(asked) = self.client.get_mut(submission) else {

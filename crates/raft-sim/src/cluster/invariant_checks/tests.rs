@@ -5,7 +5,7 @@ use crate::cluster::network::{Content, RequestKind, RequestOutcome};
 use crate::cluster::server::PendingRequest;
 use crate::cluster::view::{Observed, SubmissionState};
 use crate::id::SubmissionId;
-use crate::invariants::{Law, LogPosition, MonotonicValue, UnansweredReason, Violation, WrongAnswer};
+use crate::invariants::{Invariant, LogPosition, MonotonicValue, UnansweredReason, Violation, WrongAnswer};
 use crate::kv::{Answer, ApplyOutcome, ClientRequest, Command};
 use crate::{Action, Cluster, Settings};
 use raft::{Index, Instant, LogId, NodeId, Term, Ticket};
@@ -173,8 +173,8 @@ fn wrong_state_machine_is_detected_when_it_applies_an_entry() {
     cluster.servers[place(node)].machine = machine;
     ask(&mut cluster, "add 1");
     on(&mut cluster, 500);
-    let laws: Vec<_> = violations(&cluster).iter().map(Violation::law).collect();
-    assert!(laws.contains(&Law::StateMachineSafety), "{laws:?}");
+    let laws: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
+    assert!(laws.contains(&Invariant::StateMachineSafety), "{laws:?}");
 }
 
 /// Tries two wrong snapshots: an empty one, and one that has the values but not the client sessions.
@@ -264,7 +264,7 @@ fn tampered(cluster: &mut Cluster, command: &str, change: impl Fn(&mut RequestOu
         assert!(cluster.step());
         let answer = cluster
             .messages()
-            .find(|message| matches!(message.kind, crate::ParcelKind::Answer(_)) && !message.refusal);
+            .find(|message| matches!(message.kind, crate::PacketKind::Answer(_)) && !message.refusal);
         if let Some(answer) = answer {
             break answer.name;
         }
@@ -423,8 +423,12 @@ fn command_that_takes_effect_twice_is_detected() {
     ask(&mut cluster, "get");
     cluster.request(leader, SubmissionId(99), 1, kind, event);
     on(&mut cluster, 500);
-    let laws: Vec<_> = violations(&cluster).iter().map(Violation::law).collect();
-    assert!(laws.contains(&Law::ExactlyOnce), "{:?}", violations(&cluster));
+    let laws: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
+    assert!(
+        laws.contains(&Invariant::ExactlyOnce),
+        "{:?}",
+        violations(&cluster)
+    );
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Measures how long elections, commits and answers take, and counts messages, while events are recorded.
 
 use super::samples::{Kind, Sample};
-use super::{EventKind, ParcelKind, Record};
+use super::{EventKind, PacketKind, Record};
 use crate::id::SubmissionId;
 use crate::sorted::{SortedMap, SortedSet};
 use raft::{AppendSource, CommitReason, Event, Index, Instant, NodeId, Role, TimerReason};
@@ -55,14 +55,14 @@ impl Measurement {
             EventKind::Node(event) => self.take_event(node, at, event, &mut sample),
             EventKind::Started { .. } => drop(self.nodes.insert(node)),
             EventKind::Stopped { .. } => self.lost(node, at),
-            EventKind::Sent(parcel) => {
+            EventKind::Sent(packet) => {
                 let between_nodes = matches!(
-                    parcel.kind,
-                    ParcelKind::Raft(_) | ParcelKind::Chunk | ParcelKind::ChunkReply
+                    packet.kind,
+                    PacketKind::Raft(_) | PacketKind::Chunk | PacketKind::ChunkReply
                 );
                 if between_nodes {
                     self.messages += 1;
-                    self.bytes += u64::from(parcel.bytes);
+                    self.bytes += u64::from(packet.bytes);
                 }
             }
             EventKind::Asked { submission, .. } => {

@@ -1,11 +1,11 @@
 //! Delivery of messages: sending, duplication, delay, loss and arrival.
 
-use super::{Content, Fate, InFlightMessage, parcel};
+use super::{Content, Fate, InFlightMessage, packet};
 use crate::action::Running;
-use crate::cluster::journal::{Causes, EventKind, LossReason, Parcel, ParcelKind};
+use crate::cluster::journal::{Causes, EventKind, LossReason, Packet, PacketKind};
 use crate::cluster::{Cluster, ScheduledEvent};
 use crate::fingerprint::Tag;
-use crate::id::{Endpoint, EventId, MessageName};
+use crate::id::{Endpoint, EventId, MessageId};
 use raft::{Envelope, Input, Instant, Micros};
 
 /// Maximum number of events that can wait for a paused node. Messages that arrive after that are lost.
@@ -15,12 +15,12 @@ impl Cluster {
     /// Sends a message, and decides at random whether and when it will arrive.
     pub(crate) fn send(&mut self, from: Endpoint, to: Endpoint, content: Content, causes: Causes) {
         let name = self.network.name(from, to);
-        let parcel = parcel(name, &content);
-        let event = self.record(from.node(), EventKind::Sent(parcel), causes);
-        let fate = self.real_fate(&content, parcel, event);
+        let packet = packet(name, &content);
+        let event = self.record(from.node(), EventKind::Sent(packet), causes);
+        let fate = self.real_fate(&content, packet, event);
         match fate.unwrap_or_else(|| self.network.fate(name, self.now)) {
             Fate::Lost { at, arrives, why } => {
-                self.network.remember_lost(parcel, self.now, arrives, at, why);
+                self.network.remember_lost(packet, self.now, arrives, at, why);
                 let mut causes = Causes::one(event);
                 if why == LossReason::Cut {
                     self.network
@@ -28,10 +28,10 @@ impl Cluster {
                         .into_iter()
                         .for_each(|cut| causes.add(cut));
                 }
-                self.record(to.node(), EventKind::Lost(parcel, why), causes);
+                self.record(to.node(), EventKind::Lost(packet, why), causes);
             }
             Fate::Arrives { at, twice } => {
-                self.launch(parcel, content, at, event);
+                self.launch(packet, content, at, event);
                 if twice {
                     self.duplicate(name, None);
                 }
@@ -45,11 +45,11 @@ impl Cluster {
         self.send(from, to, Content::Raft(envelope), causes);
     }
 
-    fn launch(&mut self, parcel: Parcel, content: Content, arrives: Instant, event: EventId) {
-        let key = self.schedule(arrives, ScheduledEvent::Arrival(parcel.name));
+    fn launch(&mut self, packet: Packet, content: Content, arrives: Instant, event: EventId) {
+        let key = self.schedule(arrives, ScheduledEvent::Arrival(packet.name));
         let sent = self.now;
         self.network.launch(InFlightMessage {
-            parcel,
+            packet,
             content,
             sent,
             arrives,
@@ -61,9 +61,9 @@ impl Cluster {
 
     /// Duplicates a message in flight, and returns the event of the duplication. The copy gets its own name.
     /// `by` is the user action that duplicated the message, if any.
-    pub(crate) fn duplicate(&mut self, name: MessageName, by: Option<EventId>) -> Option<EventId> {
+    pub(crate) fn duplicate(&mut self, name: MessageId, by: Option<EventId>) -> Option<EventId> {
         let InFlightMessage {
-            parcel: original,
+            packet: original,
             content,
             sent,
             event,
@@ -79,13 +79,13 @@ impl Cluster {
             EventKind::Duplicated { original, copy },
             [event].into_iter().chain(by).collect(),
         );
-        let parcel = Parcel {
+        let packet = Packet {
             name: copy,
             ..original
         };
         let key = self.schedule(arrives, ScheduledEvent::Arrival(copy));
         self.network.launch(InFlightMessage {
-            parcel,
+            packet,
             content,
             sent,
             arrives,
@@ -96,7 +96,7 @@ impl Cluster {
         Some(event)
     }
 
-    pub(crate) fn delay(&mut self, name: MessageName, by: Micros) {
+    pub(crate) fn delay(&mut self, name: MessageId, by: Micros) {
         let Some(mut flight) = self.network.take(name) else {
             return;
         };
@@ -109,7 +109,7 @@ impl Cluster {
     /// Handles the arrival of a message. `by` is the user action that delivered it, if any.
     pub(crate) fn arrive(&mut self, mut flight: InFlightMessage, by: Option<EventId>) {
         let causes: Causes = [flight.event].into_iter().chain(by).collect();
-        let name = flight.parcel.name;
+        let name = flight.packet.name;
         let Endpoint::Node(node) = name.to else {
             self.client_hears(&flight, causes);
             return;
@@ -125,8 +125,8 @@ impl Cluster {
                     return;
                 }
                 server.waiting.push_back(ScheduledEvent::Arrival(name));
-                let parcel = flight.parcel;
-                self.record(Some(node), EventKind::Waits(parcel), causes);
+                let packet = flight.packet;
+                self.record(Some(node), EventKind::Waits(packet), causes);
                 flight.arrived = true;
                 self.network.launch(flight);
                 return;
@@ -137,13 +137,13 @@ impl Cluster {
                 return;
             }
         }
-        let event = self.record(Some(node), EventKind::Delivered(flight.parcel), causes);
-        let kind = match flight.parcel.kind {
-            ParcelKind::Raft(kind) => kind as u64,
-            ParcelKind::Request(_) => 100,
-            ParcelKind::Answer(_) => 101,
-            ParcelKind::Chunk => 102,
-            ParcelKind::ChunkReply => 103,
+        let event = self.record(Some(node), EventKind::Delivered(flight.packet), causes);
+        let kind = match flight.packet.kind {
+            PacketKind::Raft(kind) => kind as u64,
+            PacketKind::Request(_) => 100,
+            PacketKind::Answer(_) => 101,
+            PacketKind::Chunk => 102,
+            PacketKind::ChunkReply => 103,
         };
         let row = [self.now.0, name.from.number(), name.to.number(), name.count, kind];
         self.fingerprint.row(Tag::Delivery, row);
@@ -170,9 +170,9 @@ impl Cluster {
     /// the event `by`.
     pub(crate) fn lose(&mut self, flight: &InFlightMessage, why: LossReason, by: Option<EventId>) {
         self.network
-            .remember_lost(flight.parcel, flight.sent, flight.arrives, self.now, why);
-        let node = flight.parcel.name.to.node();
+            .remember_lost(flight.packet, flight.sent, flight.arrives, self.now, why);
+        let node = flight.packet.name.to.node();
         let causes = [flight.event].into_iter().chain(by).collect();
-        self.record(node, EventKind::Lost(flight.parcel, why), causes);
+        self.record(node, EventKind::Lost(flight.packet, why), causes);
     }
 }

@@ -1,7 +1,7 @@
 //! Messages in flight: one queue for each link, sorted by message number.
 
 use super::InFlightMessage;
-use crate::id::{Endpoint, MessageName};
+use crate::id::{Endpoint, MessageId};
 use crate::settings::Settings;
 use std::collections::VecDeque;
 
@@ -36,12 +36,12 @@ impl Default for InFlightMessages {
 impl InFlightMessages {
     /// Finds the position of a message in the queue of its link. If the message is not there, returns the
     /// position at which to insert it as an error.
-    fn find(way: &VecDeque<InFlightMessage>, name: MessageName) -> Result<usize, usize> {
-        way.binary_search_by_key(&name.count, |flight| flight.parcel.name.count)
+    fn find(way: &VecDeque<InFlightMessage>, name: MessageId) -> Result<usize, usize> {
+        way.binary_search_by_key(&name.count, |flight| flight.packet.name.count)
     }
 
     pub(crate) fn insert(&mut self, flight: InFlightMessage) {
-        let name = flight.parcel.name;
+        let name = flight.packet.name;
         let Some(way) = self.0.get_mut(place(name.from, name.to)) else {
             return;
         };
@@ -53,16 +53,16 @@ impl InFlightMessages {
 
     /// Returns the message with this name. Links of nodes whose numbers are out of range share a queue, so
     /// the whole name is compared.
-    pub(crate) fn get(&self, name: MessageName) -> Option<&InFlightMessage> {
+    pub(crate) fn get(&self, name: MessageId) -> Option<&InFlightMessage> {
         let way = self.0.get(place(name.from, name.to))?;
         let flight = way.get(Self::find(way, name).ok()?);
-        flight.filter(|flight| flight.parcel.name == name)
+        flight.filter(|flight| flight.packet.name == name)
     }
 
-    pub(crate) fn remove(&mut self, name: MessageName) -> Option<InFlightMessage> {
+    pub(crate) fn remove(&mut self, name: MessageId) -> Option<InFlightMessage> {
         let way = self.0.get_mut(place(name.from, name.to))?;
         let position = Self::find(way, name).ok()?;
-        if way.get(position)?.parcel.name != name {
+        if way.get(position)?.packet.name != name {
             return None;
         }
         way.remove(position)
@@ -71,7 +71,7 @@ impl InFlightMessages {
     /// Messages on one link, in the order in which they were sent.
     pub(crate) fn on_way(&self, from: Endpoint, to: Endpoint) -> impl Iterator<Item = &InFlightMessage> {
         let way = self.0[place(from, to)].iter();
-        way.filter(move |flight| flight.parcel.name.from == from && flight.parcel.name.to == to)
+        way.filter(move |flight| flight.packet.name.from == from && flight.packet.name.to == to)
     }
 
     /// All messages, sorted by name.
@@ -83,7 +83,7 @@ impl InFlightMessages {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::network::{Content, parcel};
+    use crate::cluster::network::{Content, packet};
     use raft::{Instant, NodeId};
 
     fn flight(from: u32, to: u32, count: u64) -> InFlightMessage {
@@ -92,7 +92,7 @@ mod tests {
             received: 0,
         };
         InFlightMessage {
-            parcel: parcel(MessageName::new(NodeId(from), NodeId(to), count), &content),
+            packet: packet(MessageId::new(NodeId(from), NodeId(to), count), &content),
             content,
             sent: Instant::ZERO,
             arrives: Instant::ZERO,
@@ -109,7 +109,7 @@ mod tests {
             flights.insert(flight(from, to, count));
         }
         let names = |flights: &InFlightMessages| -> Vec<_> {
-            let names = flights.iter().map(|flight| flight.parcel.name);
+            let names = flights.iter().map(|flight| flight.packet.name);
             names
                 .map(|name| (name.from.number(), name.to.number(), name.count))
                 .collect()
@@ -118,16 +118,8 @@ mod tests {
             names(&flights),
             [(1, 2, 2), (1, 2, 3), (1, 2, 4), (2, 1, 1), (11, 10, 1)]
         );
-        assert!(
-            flights
-                .remove(MessageName::new(NodeId(1), NodeId(2), 3))
-                .is_some()
-        );
-        assert!(
-            flights
-                .remove(MessageName::new(NodeId(1), NodeId(2), 3))
-                .is_none()
-        );
+        assert!(flights.remove(MessageId::new(NodeId(1), NodeId(2), 3)).is_some());
+        assert!(flights.remove(MessageId::new(NodeId(1), NodeId(2), 3)).is_none());
         assert_eq!(flights.on_way(NodeId(1).into(), NodeId(2).into()).count(), 2);
         // If a message is inserted again, for example after a pause, it replaces the old one.
         flights.insert(flight(1, 2, 4));
@@ -139,7 +131,7 @@ mod tests {
         let mut flights = InFlightMessages::default();
         flights.insert(flight(2, 1, 1));
         for (from, to) in [(1, 13), (u32::MAX, 1), (0, 25), (u32::MAX, u32::MAX)] {
-            let name = MessageName::new(NodeId(from), NodeId(to), 1);
+            let name = MessageId::new(NodeId(from), NodeId(to), 1);
             assert!(
                 flights.get(name).is_none() && flights.remove(name).is_none(),
                 "{name}"
@@ -156,6 +148,6 @@ mod tests {
         flights.insert(flight(1, 20, 2));
         assert_eq!(flights.on_way(high.into(), low.into()).count(), 1);
         assert_eq!(flights.on_way(NodeId(2).into(), NodeId(8).into()).count(), 0);
-        assert!(flights.remove(MessageName::new(high, low, 1)).is_some());
+        assert!(flights.remove(MessageId::new(high, low, 1)).is_some());
     }
 }

@@ -7,7 +7,7 @@ use crate::action::Action;
 use crate::cluster::Cluster;
 use crate::cluster::journal::{EventKind, Record};
 use crate::cluster::view::{EntryText, EntryView, MessageContent, MessagePreview};
-use crate::id::{EventId, MessageName};
+use crate::id::{EventId, MessageId};
 use crate::sorted::SortedSet;
 use raft::{Entries, LogId, Micros};
 
@@ -17,7 +17,7 @@ const EVENTS_MAX: u32 = 300;
 impl Cluster {
     /// Content of a message, or `None` if the message is not in flight.
     #[must_use]
-    pub fn carried(&self, name: MessageName) -> Option<MessagePreview<'_>> {
+    pub fn carried(&self, name: MessageId) -> Option<MessagePreview<'_>> {
         let flight = self.network.get(name)?;
         let says = match &flight.content {
             Content::Raft(envelope) => MessageContent::Raft(&envelope.message),
@@ -68,7 +68,7 @@ impl Cluster {
     /// The preview leaves out timers that expire in this time, and their effects, because they would also
     /// expire without the message.
     #[must_use]
-    pub fn preview(&self, name: MessageName, within: Micros) -> Option<Vec<Record>> {
+    pub fn preview(&self, name: MessageId, within: Micros) -> Option<Vec<Record>> {
         let mut copy = self.checkpoint(0);
         let delivered = copy.act(Action::DeliverMessage { name }).ok()?;
         let until = self.now.plus(within);
@@ -94,7 +94,7 @@ impl Cluster {
     /// Former name of `preview`.
     #[deprecated(note = "renamed to `preview`")]
     #[must_use]
-    pub fn foresee(&self, name: MessageName, within: Micros) -> Option<Vec<Record>> {
+    pub fn foresee(&self, name: MessageId, within: Micros) -> Option<Vec<Record>> {
         self.preview(name, within)
     }
 }
@@ -198,7 +198,7 @@ mod tests {
         assert_eq!(previous.index.0 + 1, entries.first().unwrap().index.0);
         assert_eq!(cluster.texts(entries, 5)[0].1.to_string(), "set y 5");
         assert!(
-            matches!(&cluster.journal().get(event).unwrap().what, EventKind::Sent(parcel) if parcel.name == append.name)
+            matches!(&cluster.journal().get(event).unwrap().what, EventKind::Sent(packet) if packet.name == append.name)
         );
         cluster.act(Action::DropMessage { name: append.name }).unwrap();
         assert_eq!(cluster.carried(append.name), None);

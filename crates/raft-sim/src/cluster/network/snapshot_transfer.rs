@@ -16,7 +16,7 @@ use std::sync::Arc;
 /// Maximum number of times that a chunk is sent before the transfer is aborted.
 const TRIES_MAX: u32 = 3;
 /// Time to wait for a confirmation, in addition to two round trips.
-const PATIENCE: Micros = Micros::from_millis(20);
+const CONFIRMATION_TIMEOUT: Micros = Micros::from_millis(20);
 
 /// State of a snapshot transfer on the sender's side.
 #[derive(Clone, Debug)]
@@ -114,7 +114,7 @@ impl Cluster {
     fn send_chunk(&mut self, node: NodeId, to: NodeId) {
         let size = u64::from(self.settings.snapshots.chunk_bytes);
         let way = self.network.dials(node, to).latency.0 + self.network.dials(to, node).latency.0;
-        let again = self.now.plus(Micros(2 * way)).plus(PATIENCE);
+        let again = self.now.plus(Micros(2 * way)).plus(CONFIRMATION_TIMEOUT);
         let Some(sending) = self
             .server_mut(node)
             .and_then(|server| server.sending.get_mut(&to))

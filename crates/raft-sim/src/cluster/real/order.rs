@@ -3,7 +3,7 @@
 
 use super::tapes::{Happening, Merged, Reel, is_same};
 use crate::cluster::Cluster;
-use crate::cluster::journal::Parcel;
+use crate::cluster::journal::Packet;
 use crate::id::EventId;
 use raft::{Envelope, Instant, Micros, NodeId};
 use raft_tape::Step;
@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 const CLOCKS_DIFFER: Micros = Micros::from_millis(50);
 
 /// A message that counts as lost but may still arrive, with the event that sent it.
-pub(super) type Late = (Envelope, Parcel, EventId);
+pub(super) type Late = (Envelope, Packet, EventId);
 
 impl Reel {
     /// Returns the position of the event to play next, and its time. `late` contains messages that were sent

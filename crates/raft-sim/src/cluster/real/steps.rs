@@ -5,8 +5,8 @@ use super::{Applying, LATE_MAX, tapes};
 use crate::action::Action;
 use crate::cluster::Cluster;
 use crate::cluster::disk::Flushing;
-use crate::cluster::journal::{Causes, EventKind, LossReason, Parcel};
-use crate::cluster::network::{Content, Fate, parcel};
+use crate::cluster::journal::{Causes, EventKind, LossReason, Packet};
+use crate::cluster::network::{Content, Fate, packet};
 use crate::cluster::server::Server;
 use crate::fingerprint::chain;
 use crate::id::EventId;
@@ -145,39 +145,39 @@ impl Cluster {
             matches!(flight, Some(Content::Raft(sent)) if tapes::is_same(envelope, sent))
         });
         let flight = on_its_way.and_then(|name| self.network.take(name));
-        let sent = flight.map(|flight| (flight.parcel, flight.event));
-        let (parcel, causes) = if let Some((parcel, event)) = sent.or_else(|| self.take_late(envelope)) {
-            (parcel, Causes::one(event))
+        let sent = flight.map(|flight| (flight.packet, flight.event));
+        let (packet, causes) = if let Some((packet, event)) = sent.or_else(|| self.take_late(envelope)) {
+            (packet, Causes::one(event))
         } else {
             // The replay of the sender did not send this message, for example because of a gap in its tape.
             self.fell_behind(from);
             let name = self.network.name_injected(from.into(), to.into());
-            (parcel(name, &Content::Raft(envelope.clone())), Causes::NONE)
+            (packet(name, &Content::Raft(envelope.clone())), Causes::NONE)
         };
-        self.record(Some(to), EventKind::Delivered(parcel), causes)
+        self.record(Some(to), EventKind::Delivered(packet), causes)
     }
 
-    fn take_late(&mut self, envelope: &Envelope) -> Option<(Parcel, EventId)> {
+    fn take_late(&mut self, envelope: &Envelope) -> Option<(Packet, EventId)> {
         let late = &mut self.real.as_mut()?.late;
         let place = late
             .iter()
             .position(|(sent, ..)| tapes::is_same(envelope, sent))?;
-        late.remove(place).map(|(_, parcel, event)| (parcel, event))
+        late.remove(place).map(|(_, packet, event)| (packet, event))
     }
 
     /// Finds out from the tapes whether and when a message of a real node arrived. `None` in a simulation.
     pub(in crate::cluster) fn real_fate(
         &mut self,
         content: &Content,
-        parcel: Parcel,
+        packet: Packet,
         event: EventId,
     ) -> Option<Fate> {
         self.real.as_ref()?;
-        self.fate_on_tapes(content, parcel, event)
+        self.fate_on_tapes(content, packet, event)
     }
 
     #[inline(never)]
-    fn fate_on_tapes(&mut self, content: &Content, parcel: Parcel, event: EventId) -> Option<Fate> {
+    fn fate_on_tapes(&mut self, content: &Content, packet: Packet, event: EventId) -> Option<Fate> {
         let now = self.now;
         let real = self.real.as_mut()?;
         let (reel, Content::Raft(envelope)) = (real.reel.as_mut()?, content) else {
@@ -188,14 +188,14 @@ impl Cluster {
             return Some(Fate::Arrives { at, twice: false });
         }
         let is_recorded = real.observed.contains(&envelope.to) && reel.covers(envelope.to);
-        real.late.push_back((envelope.clone(), parcel, event));
+        real.late.push_back((envelope.clone(), packet, event));
         if real.late.len() > LATE_MAX {
             real.late.pop_front();
         }
         let to = envelope.to;
         let why = if self.core(to).is_none() {
             LossReason::Stopped
-        } else if self.network.cut_by(parcel.name).is_some() {
+        } else if self.network.cut_by(packet.name).is_some() {
             LossReason::Cut
         } else if !is_recorded {
             LossReason::NotRecorded

@@ -2,7 +2,7 @@
 
 use crate::settings::Settings;
 use raft::{Envelope, Instant, Message, Micros, Node, NodeId};
-use raft_tape::{Life, Piece, Step, TapeError};
+use raft_tape::{Chunk, Life, Step, TapeError};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -88,27 +88,27 @@ impl std::fmt::Debug for State {
 }
 
 impl Tapes {
-    /// Merges the first pieces of the tapes of all nodes. They must contain all events before `now`, which is
+    /// Merges the first chunks of the tapes of all nodes. They must contain all events before `now`, which is
     /// in microseconds since 1970.
     ///
     /// The run begins at the first time for which the state of every running node is known. Nodes that
     /// started later join the run at their start.
     ///
     /// # Errors
-    /// A piece is damaged, or was written by a later version. Or the cluster has a node with a higher number
+    /// A chunk is damaged, or was written by a later version. Or the cluster has a node with a higher number
     /// than [`Settings::NODES_MAX`].
-    pub fn new(pieces: &[Piece], now: u64) -> Result<Self, TapeError> {
+    pub fn new(pieces: &[Chunk], now: u64) -> Result<Self, TapeError> {
         let tapes = Self::default();
-        let begins = |piece: &&Piece| piece.state.is_some() && !begins_life(piece);
+        let begins = |chunk: &&Chunk| chunk.state.is_some() && !begins_life(chunk);
         let beginnings = pieces
             .iter()
-            .map(|piece| (begins(&piece), since_1970(piece.life, piece.since)));
+            .map(|chunk| (begins(&chunk), since_1970(chunk.life, chunk.since)));
         let (known, started): (Vec<_>, Vec<_>) = beginnings.partition(|(is_known, _)| *is_known);
         let origin = known.iter().map(|(_, at)| *at).max();
         let origin = origin.or_else(|| started.iter().map(|(_, at)| *at).min());
         tapes.merged().origin = origin.unwrap_or(now);
-        for piece in pieces {
-            tapes.add(piece)?;
+        for chunk in pieces {
+            tapes.add(chunk)?;
         }
         tapes.complete_until(now);
         Ok(tapes)
@@ -124,15 +124,15 @@ impl Tapes {
         self.merged().origin
     }
 
-    /// Adds a later piece of a node's tape. Its events can be played after the next call of
+    /// Adds a later chunk of a node's tape. Its events can be played after the next call of
     /// [`Tapes::complete_until`].
     ///
     /// # Errors
     /// The same as those of [`Tapes::new`].
-    pub fn add(&self, piece: &Piece) -> Result<(), TapeError> {
-        let (state, steps) = (piece.node().transpose()?, piece.steps()?);
-        check_numbers(piece.life.node, state.as_ref(), &steps)?;
-        self.merged().add(piece, state, steps);
+    pub fn add(&self, chunk: &Chunk) -> Result<(), TapeError> {
+        let (state, steps) = (chunk.node().transpose()?, chunk.steps()?);
+        check_numbers(chunk.life.node, state.as_ref(), &steps)?;
+        self.merged().add(chunk, state, steps);
         Ok(())
     }
 
@@ -223,7 +223,7 @@ impl Tapes {
     }
 }
 
-/// Checks that the replay can show all nodes that a piece of a tape mentions: the recorded node, the members
+/// Checks that the replay can show all nodes that a chunk of a tape mentions: the recorded node, the members
 /// of the cluster, and the senders of messages.
 fn check_numbers(node: NodeId, state: Option<&Node>, steps: &[(Instant, Step)]) -> Result<(), TapeError> {
     let members = state.map(|state| state.configuration().members());
@@ -243,9 +243,9 @@ fn since_1970(life: Life, at: Instant) -> u64 {
     life.epoch.saturating_add(at.0)
 }
 
-/// Returns `true` if a piece begins with the start of its node.
-fn begins_life(piece: &Piece) -> bool {
-    piece.next.part == 0 && piece.state.is_some()
+/// Returns `true` if a chunk begins with the start of its node.
+fn begins_life(chunk: &Chunk) -> bool {
+    chunk.next.part == 0 && chunk.state.is_some()
 }
 
 impl Merged {
@@ -274,13 +274,13 @@ impl Merged {
         });
     }
 
-    fn add(&mut self, piece: &Piece, state: Option<Node>, steps: Vec<(Instant, Step)>) {
-        let (life, node) = (piece.life, piece.life.node);
+    fn add(&mut self, chunk: &Chunk, state: Option<Node>, steps: Vec<(Instant, Step)>) {
+        let (life, node) = (chunk.life, chunk.life.node);
         let (origin, complete) = (self.origin, self.complete);
         // A replay may already have reached `complete`. So an event that happened earlier but is added only
         // now is played at `complete`.
         let time = |local| Instant(since_1970(life, local).saturating_sub(origin));
-        let starts = begins_life(piece);
+        let starts = begins_life(chunk);
         // The epoch of a run changes if the clocks were compared again, for example after the machine has
         // slept.
         if self
@@ -299,7 +299,7 @@ impl Merged {
         let mut steps = steps.into_iter().peekable();
         if let Some(mut state) = state {
             let started = (starts || is_new).then(|| life.run.saturating_sub(1));
-            let mut local = piece.since;
+            let mut local = chunk.since;
             if started.is_none() {
                 // Apply the steps that happened before the beginning of the run to `state` immediately. Stop
                 // only after a `Polled` step, when the node has no pending outputs.

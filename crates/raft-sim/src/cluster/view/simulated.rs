@@ -4,7 +4,7 @@ use super::{EntryText, EntryView, LinkView, MessageView, NodeView, Observed, Sna
 use crate::cluster::network::snapshot_transfer::OutgoingSnapshot;
 use crate::cluster::server::Server;
 use crate::cluster::{Cluster, real};
-use crate::id::MessageName;
+use crate::id::MessageId;
 use crate::kv::{DecodedEntry, Replica};
 use raft::{Configuration, Entry, Envelope, Index, Instant, Micros, NodeId, Payload, Status};
 
@@ -123,7 +123,7 @@ impl Observed for Cluster {
 
 impl Cluster {
     /// Raft messages in flight, with their content.
-    pub(crate) fn envelopes(&self) -> impl Iterator<Item = (MessageName, &Envelope)> {
+    pub(crate) fn envelopes(&self) -> impl Iterator<Item = (MessageId, &Envelope)> {
         self.network.envelopes()
     }
 

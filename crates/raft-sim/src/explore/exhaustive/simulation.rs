@@ -10,7 +10,7 @@ use super::trace::{Move, Moved, Trace};
 use crate::action::Action;
 use crate::cluster::Cluster;
 use crate::cluster::view::Observed;
-use crate::id::{Endpoint, MessageName};
+use crate::id::{Endpoint, MessageId};
 use crate::run::recording::{Recording, Stamped};
 use crate::settings::{ClientSettings, DiskSettings, Limits, LinkSettings, Settings};
 use raft::{Envelope, Micros, Node, NodeId, Rules};
@@ -25,7 +25,7 @@ impl Trace {
     /// leaders send heartbeats every half second even if the trace has none.
     #[must_use]
     pub fn play(&self) -> Option<Recording> {
-        self.broken.law()?;
+        self.broken.invariant()?;
         let mut player = Simulation {
             cluster: Cluster::new(settings(&self.scope, self.rules), 0).ok()?,
             actions: Vec::new(),
@@ -131,7 +131,7 @@ impl Simulation {
     }
 
     fn hear(&mut self, envelope: &Envelope, later: &[Moved]) -> Option<()> {
-        let copies: Vec<MessageName> = self
+        let copies: Vec<MessageId> = self
             .cluster
             .envelopes()
             .filter(|(_, sent)| says_the_same(sent, envelope))
@@ -161,7 +161,7 @@ impl Simulation {
     fn ask(&mut self, node: NodeId, command: String) -> Option<()> {
         self.act(Action::Submit { node, command })?;
         let to = Endpoint::Node(node);
-        let is_it = |name: &MessageName| name.from == Endpoint::Client && name.to == to;
+        let is_it = |name: &MessageId| name.from == Endpoint::Client && name.to == to;
         let name = self.cluster.messages().map(|message| message.name).find(is_it);
         let name = name?;
         self.act(Action::DeliverMessage { name })

@@ -1,7 +1,7 @@
 //! Tests that explore every state of small clusters, with correct Raft and with rules switched off.
 
 use super::*;
-use crate::invariants::Law;
+use crate::invariants::Invariant;
 use raft::RuleSet;
 
 /// Scope that a test can explore completely: three nodes, two terms.
@@ -114,22 +114,26 @@ fn found(rule: &str, scope: Scope) -> Trace {
 #[test]
 fn vote_without_log_check_violates_leader_completeness() {
     let trace = found("vote_checks_log", SMALL);
-    assert_eq!(trace.broken.law(), Some(Law::LeaderCompleteness), "{trace}");
+    assert_eq!(
+        trace.broken.invariant(),
+        Some(Invariant::LeaderCompleteness),
+        "{trace}"
+    );
     assert!(trace.moves.len() <= 12, "{trace}");
 }
 
 /// Checks that the search finds a violation of this invariant if the rule is off, and that the trace violates
 /// the same invariant in the simulator.
-fn plays(rule: &str, scope: Scope, law: Law) {
+fn plays(rule: &str, scope: Scope, invariant: Invariant) {
     let trace = found(rule, scope);
-    assert_eq!(trace.broken.law(), Some(law), "{trace}");
+    assert_eq!(trace.broken.invariant(), Some(invariant), "{trace}");
     let recording = trace.play().unwrap_or_else(|| panic!("not played: {trace}"));
     let cluster = recording.replay().unwrap();
-    let laws: Vec<Law> = cluster
+    let laws: Vec<Invariant> = cluster
         .violations()
-        .map(|(_, violation)| violation.law())
+        .map(|(_, violation)| violation.invariant())
         .collect();
-    assert!(laws.contains(&law), "{laws:?}, not by {trace}");
+    assert!(laws.contains(&invariant), "{laws:?}, not by {trace}");
 }
 
 /// §5.1: a leader ignores replies to appends from an old term. Random runs rarely find this violation,
@@ -142,7 +146,11 @@ fn entry_commits_without_majority_if_stale_append_reply_is_accepted() {
         writes_wait: true,
         ..SMALL
     };
-    plays("stale_append_replies_ignored", scope, Law::CommittedIsDurable);
+    plays(
+        "stale_append_replies_ignored",
+        scope,
+        Invariant::CommittedIsDurable,
+    );
 }
 
 /// Random runs rarely find this violation, because an entry is rarely replaced while its write is still
@@ -155,7 +163,11 @@ fn late_write_of_old_entry_wrongly_commits_new_entry() {
         writes_wait: true,
         ..SMALL
     };
-    plays("late_write_vouches_for_its_own", scope, Law::CommittedIsDurable);
+    plays(
+        "late_write_vouches_for_its_own",
+        scope,
+        Invariant::CommittedIsDurable,
+    );
 }
 
 /// §8: a leader must contact a majority before it answers a read.
@@ -166,5 +178,5 @@ fn leader_that_contacts_no_majority_returns_stale_read() {
         commands: 0,
         ..SMALL
     };
-    plays("reads_ask_a_majority", scope, Law::ReadIsCurrent);
+    plays("reads_ask_a_majority", scope, Invariant::ReadIsCurrent);
 }

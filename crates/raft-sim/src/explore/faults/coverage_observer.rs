@@ -2,7 +2,7 @@
 
 use super::coverage::{CoverageMark, CoverageMarks};
 use crate::cluster::Cluster;
-use crate::cluster::journal::{EventKind, LossReason, Parcel, ParcelKind, Record};
+use crate::cluster::journal::{EventKind, LossReason, Packet, PacketKind, Record};
 use crate::id::SubmissionId;
 use crate::settings::Settings;
 use crate::sorted::{SortedMap, SortedSet};
@@ -31,10 +31,10 @@ impl CoverageObserver {
                 let node = record.node.unwrap_or_default();
                 return self.look_inside(marks, cluster, node, event);
             }
-            EventKind::Delivered(parcel) if self.is_overtaken(parcel) => CoverageMark::MessageOvertaken,
+            EventKind::Delivered(packet) if self.is_overtaken(packet) => CoverageMark::MessageOvertaken,
             EventKind::Stopped { writes_lost: 1.. } => CoverageMark::CrashLostWrites,
-            EventKind::Lost(parcel, _)
-                if matches!(parcel.kind, ParcelKind::Chunk | ParcelKind::ChunkReply) =>
+            EventKind::Lost(packet, _)
+                if matches!(packet.kind, PacketKind::Chunk | PacketKind::ChunkReply) =>
             {
                 CoverageMark::SnapshotPieceLost
             }
@@ -68,12 +68,12 @@ impl CoverageObserver {
                     CoverageMark::ReadByFollower
                 }
             }
-            EventKind::Sent(parcel) => {
-                let ParcelKind::Answer(submission) = parcel.kind else {
+            EventKind::Sent(packet) => {
+                let PacketKind::Answer(submission) = packet.kind else {
                     return;
                 };
                 let begun = self.reads.remove(&submission);
-                if begun != Some(record.at) || parcel.refusal || !cluster.settings().reads.lease {
+                if begun != Some(record.at) || packet.refusal || !cluster.settings().reads.lease {
                     return;
                 }
                 CoverageMark::ReadUnderLease
@@ -85,17 +85,17 @@ impl CoverageObserver {
 
     /// Records that a message has arrived. Returns `true` if a message that was sent later on the same link
     /// arrived before it.
-    fn is_overtaken(&mut self, parcel: &Parcel) -> bool {
+    fn is_overtaken(&mut self, packet: &Packet) -> bool {
         if self.arrived.is_empty() {
             self.arrived = vec![0; ENDS * ENDS];
         }
-        let place = parcel.name.from.number() * ENDS as u64 + parcel.name.to.number();
+        let place = packet.name.from.number() * ENDS as u64 + packet.name.to.number();
         let last = usize::try_from(place)
             .ok()
             .and_then(|place| self.arrived.get_mut(place));
         last.is_some_and(|last| {
-            let overtaken = parcel.name.count < *last;
-            *last = parcel.name.count.max(*last);
+            let overtaken = packet.name.count < *last;
+            *last = packet.name.count.max(*last);
             overtaken
         })
     }

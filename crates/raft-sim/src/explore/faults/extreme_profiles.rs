@@ -1,7 +1,7 @@
 //! Extreme profiles: six random parameters get an extreme value, the others are drawn as usual. Some failures
 //! occur only if several faults are very frequent at the same time, which is rare in other profiles.
 //!
-//! Runs with numbers from [`FaultProfile::CORNER_STORMS`] on have an extreme profile. They also use the last
+//! Runs with numbers from [`FaultProfile::FIRST_EXTREME_RUN`] on have an extreme profile. They also use the last
 //! parameters of the profile, which are 0 in all other runs.
 
 use super::FaultProfile;
@@ -16,7 +16,7 @@ const EXTREMES: usize = 6;
 
 impl FaultProfile {
     /// Number of the first run with an extreme profile.
-    pub const CORNER_STORMS: u64 = 1_000_000_000_000;
+    pub const FIRST_EXTREME_RUN: u64 = 1_000_000_000_000;
     /// Consecutive runs use different sets of extreme parameters. After this many runs, the sets repeat in
     /// the same order, but the remaining parameters get other values.
     pub const CORNERS: u64 = 1_000;
@@ -26,7 +26,7 @@ impl FaultProfile {
 
     /// Sets the extreme parameters of the run with this number.
     pub(super) fn set_extremes(&mut self, number: u64) {
-        let place = number - Self::CORNER_STORMS;
+        let place = number - Self::FIRST_EXTREME_RUN;
         let corner = place / Self::CORNERS_LAST * Self::CORNERS + place % Self::CORNERS;
         let mut draws = Draws::new(mix(corner, CORNER));
         // Leases are on in most of these runs, because many of the parameters below are for faults that test
@@ -87,7 +87,8 @@ mod tests {
 
     #[test]
     fn profiles_with_equal_extreme_parameters_differ_in_other_parameters() {
-        let of = |round| FaultProfile::swarm(FaultProfile::CORNER_STORMS + 7 + round * FaultProfile::CORNERS);
+        let of =
+            |round| FaultProfile::swarm(FaultProfile::FIRST_EXTREME_RUN + 7 + round * FaultProfile::CORNERS);
         let extreme = |(_, value): &(&str, u16)| [FaultProfile::MAX / 2, FaultProfile::MAX].contains(value);
         let (one, other) = (of(0), of(1));
         let shared = one
@@ -101,7 +102,7 @@ mod tests {
 
     #[test]
     fn parameters_for_extreme_profiles_are_zero_in_other_profiles() {
-        for number in (0..100).chain([FaultProfile::CORNER_STORMS - 1]) {
+        for number in (0..100).chain([FaultProfile::FIRST_EXTREME_RUN - 1]) {
             let profile = FaultProfile::swarm(number);
             assert_eq!(
                 (profile.late_order, profile.unaware_leader, profile.last_request),

@@ -5,7 +5,7 @@
 
 use super::{CoverageMark, FaultRun};
 use crate::action::Action;
-use crate::id::MessageName;
+use crate::id::MessageId;
 use crate::settings::{DiskSettings, LinkSettings, Timing};
 use raft::{Micros, NodeId, Role};
 
@@ -17,7 +17,7 @@ const READ_EVERY: u64 = 6_000;
 impl FaultRun {
     /// Delays the request to take over leadership by up to twice the time after which the leader gives up the
     /// transfer.
-    pub(super) fn delay_transfer_order(&mut self, name: MessageName) {
+    pub(super) fn delay_transfer_order(&mut self, name: MessageId) {
         let most = self.cluster.settings().election_timeout_min.0 * 2;
         let by = Micros(1_000 + self.draws.up_to(most));
         self.act_and_mark(Action::DelayMessage { name, by }, CoverageMark::OrderLate);
@@ -44,7 +44,7 @@ impl FaultRun {
 
     /// If this vote request is sent to a leader, cuts that leader off before the request arrives, with the
     /// probability from the profile.
-    pub(super) fn cut_off_from_successor(&mut self, name: MessageName) {
+    pub(super) fn cut_off_from_successor(&mut self, name: MessageId) {
         let leader = name.to.node();
         if let Some(leader) = leader.filter(|node| self.cluster.role(*node) == Some(Role::Leader))
             && self.chance(self.profile.unaware_leader)

@@ -13,7 +13,7 @@ impl FaultProfile {
     /// and the client requests. A run with only a few kinds of fault reaches states that a run with all of
     /// them never reaches (Groce and others, "Swarm Testing", 2012).
     ///
-    /// If the number is at least [`FaultProfile::CORNER_STORMS`], some of the values are extreme.
+    /// If the number is at least [`FaultProfile::FIRST_EXTREME_RUN`], some of the values are extreme.
     #[must_use]
     pub fn swarm(number: u64) -> Self {
         let mut draws = Draws::new(mix(number, SWARM));
@@ -41,7 +41,7 @@ impl FaultProfile {
             };
             *dial = u16::try_from(drawn.min(Self::MAX.into())).unwrap_or(Self::MAX);
         }
-        if number >= Self::CORNER_STORMS {
+        if number >= Self::FIRST_EXTREME_RUN {
             profile.set_extremes(number);
         }
         profile

@@ -14,7 +14,7 @@ use super::triggers::Trigger;
 use super::{CoverageMark, FaultRun};
 use crate::action::Action;
 use crate::cluster::view::Observed;
-use crate::id::{Endpoint, MessageName};
+use crate::id::{Endpoint, MessageId};
 use crate::settings::{DiskSettings, LinkSettings};
 use raft::{Change, Instant, Micros, NodeId, Role, Step as ChangeStep, Transition};
 use std::collections::VecDeque;
@@ -249,7 +249,7 @@ impl FaultRun {
         self.hold_message(name, kind);
     }
 
-    fn hold_message(&mut self, name: MessageName, kind: HeldMessages) {
+    fn hold_message(&mut self, name: MessageId, kind: HeldMessages) {
         if let Some((held, from, to, by)) = self.scenario.hold
             && held == kind
             && (name.from, name.to) == (Endpoint::Node(from), Endpoint::Node(to))

@@ -6,7 +6,7 @@
 
 use super::{FaultRun, Phase};
 use crate::action::Action;
-use crate::cluster::journal::ParcelKind;
+use crate::cluster::journal::PacketKind;
 use crate::cluster::view::Observed;
 use raft::{Instant, MessageKind, Micros};
 
@@ -62,7 +62,7 @@ impl FaultRun {
             || self
                 .cluster
                 .messages()
-                .any(|message| message.kind == ParcelKind::Raft(MessageKind::TimeoutNow));
+                .any(|message| message.kind == PacketKind::Raft(MessageKind::TimeoutNow));
         let left_behind = self.cluster.messages().any(|message| message.term > term)
             || self
                 .cluster

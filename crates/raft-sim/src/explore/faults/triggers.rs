@@ -5,8 +5,8 @@
 
 use super::{CoverageMark, FaultRun};
 use crate::action::Action;
-use crate::cluster::journal::{EventKind, Parcel, ParcelKind, Record};
-use crate::id::MessageName;
+use crate::cluster::journal::{EventKind, Packet, PacketKind, Record};
+use crate::id::MessageId;
 use raft::{Event, Index, MessageKind, Micros, NodeId, Role, Term};
 
 /// Event that can cause a fault.
@@ -25,11 +25,11 @@ pub(super) enum Trigger {
     /// A leader started to send a snapshot.
     SnapshotSent { from: NodeId, to: NodeId },
     /// The reply to an accepted append is in flight.
-    Accepted(MessageName),
+    Accepted(MessageId),
     /// The reply that grants a vote is in flight.
-    Granted(MessageName),
+    Granted(MessageId),
     /// An append with entries is in flight.
-    Appended(MessageName),
+    Appended(MessageId),
     /// A vote from this node is in flight. Scenarios wait for this event instead of `Granted`, because they
     /// cannot know the name of the message in advance.
     GrantedBy(NodeId),
@@ -38,18 +38,18 @@ pub(super) enum Trigger {
     /// A leader started to transfer leadership to this node.
     HandsOver(NodeId),
     /// A request to take over leadership is in flight.
-    Ordered(MessageName),
+    Ordered(MessageId),
     /// A vote request is in flight.
-    Asked(MessageName),
+    Asked(MessageId),
 }
 
 /// Returns the trigger for a journal record, or `None` if no fault or scenario reacts to this kind of record.
 pub(super) fn trigger(record: &Record) -> Option<Trigger> {
     match &record.what {
         EventKind::Node(event) => inside(record.node?, event),
-        EventKind::Sent(Parcel {
+        EventKind::Sent(Packet {
             name,
-            kind: ParcelKind::Raft(kind),
+            kind: PacketKind::Raft(kind),
             refusal: false,
             entries,
             ..
@@ -295,7 +295,7 @@ impl FaultRun {
     }
 
     /// Delays a message by 50 ms to 3 s, long enough for one or two elections.
-    fn hold(&mut self, name: MessageName) {
+    fn hold(&mut self, name: MessageId) {
         let by = Micros(50_000 + self.draws.up_to(2_950_000));
         self.act_and_mark(Action::DelayMessage { name, by }, CoverageMark::MessageDelayed);
     }

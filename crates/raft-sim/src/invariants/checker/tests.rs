@@ -1,7 +1,7 @@
 //! Tests of the checker: nodes with prepared logs, and the violations that they cause.
 
 use super::*;
-use crate::invariants::{Law, MonotonicValue, WrongAnswer};
+use crate::invariants::{Invariant, MonotonicValue, WrongAnswer};
 use raft::{Config, Configuration, EntriesBuilder, Input, Instant, Output, Payload, Recovered, Term};
 
 /// Returns a node that is the only voter in its configuration, so that it can become leader without other
@@ -35,7 +35,7 @@ fn node(id: u32, commands: &[&[u8]], leads: bool) -> Node {
 
 /// Invariants that these nodes violate when they are observed in order. The disks of nodes 1 to `holders`
 /// have every entry.
-fn broken(nodes: &[Node], holders: u32) -> Vec<Law> {
+fn broken(nodes: &[Node], holders: u32) -> Vec<Invariant> {
     let (mut ledger, mut broken) = (InvariantChecker::new(3, false), Vec::new());
     for node in nodes {
         ledger.observe(
@@ -45,7 +45,7 @@ fn broken(nodes: &[Node], holders: u32) -> Vec<Law> {
             &mut broken,
         );
     }
-    broken.iter().map(Violation::law).collect()
+    broken.iter().map(Violation::invariant).collect()
 }
 
 #[test]
@@ -61,13 +61,13 @@ fn growing_log_violates_no_invariant() {
 #[test]
 fn second_leader_in_a_term_is_reported() {
     let nodes = [node(1, &[b"a"], true), node(2, &[b"a"], true)];
-    assert_eq!(broken(&nodes, 3), [Law::ElectionSafety]);
+    assert_eq!(broken(&nodes, 3), [Invariant::ElectionSafety]);
 }
 
 #[test]
 fn different_commands_with_same_index_and_term_are_reported() {
     let nodes = [node(1, &[b"a"], false), node(2, &[b"b"], false)];
-    assert_eq!(broken(&nodes, 3), [Law::LogMatching]);
+    assert_eq!(broken(&nodes, 3), [Invariant::LogMatching]);
 }
 
 /// The changed entry has the same index and term as before. Only its content shows the change.
@@ -75,7 +75,7 @@ fn different_commands_with_same_index_and_term_are_reported() {
 fn leader_that_replaces_an_entry_in_its_log_is_reported() {
     let longer = node(1, &[b"b", b"c"], true);
     let broken = broken(&[node(1, &[b"a"], true), longer], 3);
-    assert!(broken.contains(&Law::LeaderAppendOnly), "{broken:?}");
+    assert!(broken.contains(&Invariant::LeaderAppendOnly), "{broken:?}");
 }
 
 #[test]
@@ -99,7 +99,10 @@ fn common_part_of_two_logs_ends_before_first_different_entry() {
 #[test]
 fn committed_entry_on_too_few_disks_is_reported() {
     assert_eq!(broken(&[node(1, &[b"a"], true)], 1), []);
-    assert_eq!(broken(&[node(1, &[b"a"], true)], 0), [Law::CommittedIsDurable]);
+    assert_eq!(
+        broken(&[node(1, &[b"a"], true)], 0),
+        [Invariant::CommittedIsDurable]
+    );
 }
 
 fn shown(ledger: &mut InvariantChecker, node: &Node, snapshot: u64) -> Vec<Violation> {
@@ -244,9 +247,9 @@ fn different_entry_at_committed_index_is_reported() {
     assert_eq!(shown(&mut ledger, &node(1, &[b"a"], true), 0), []);
     let laws: Vec<_> = shown(&mut ledger, &node(2, &[b"b"], true), 0)
         .iter()
-        .map(Violation::law)
+        .map(Violation::invariant)
         .collect();
-    assert!(laws.contains(&Law::CommittedStays), "{laws:?}");
+    assert!(laws.contains(&Invariant::CommittedStays), "{laws:?}");
     // A longer log is compared only up to the last entry that is already committed.
     let mut longer = InvariantChecker::new(3, false);
     shown(&mut longer, &node(1, &[b"a"], true), 0);
@@ -258,9 +261,9 @@ fn different_entry_at_committed_index_is_reported() {
     // A leader that commits the same entries violates nothing.
     let laws: Vec<_> = shown(&mut ledger, &node(3, &[b"a"], true), 0)
         .iter()
-        .map(Violation::law)
+        .map(Violation::invariant)
         .collect();
-    assert!(!laws.contains(&Law::CommittedStays), "{laws:?}");
+    assert!(!laws.contains(&Invariant::CommittedStays), "{laws:?}");
 }
 
 #[test]
@@ -412,6 +415,6 @@ fn log_is_not_compared_after_its_hashes_were_discarded() {
     assert!(
         shown(&mut ledger, &old, 501)
             .iter()
-            .any(|one| one.law() == Law::IndexOrder)
+            .any(|one| one.invariant() == Invariant::IndexOrder)
     );
 }

@@ -197,6 +197,6 @@ impl Run {
     /// Returns `true` if the journal has an event of this kind at or after `since`.
     fn tells(&self, of: JumpTo, since: EventId) -> bool {
         let mut records = self.present.journal().since(since);
-        records.any(|record| of.is_told_by(record))
+        records.any(|record| of.matches(record))
     }
 }

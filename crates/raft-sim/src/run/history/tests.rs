@@ -83,7 +83,7 @@ fn scan(run: &Run) -> Vec<(JumpTo, Vec<Place>)> {
                 .present
                 .journal()
                 .since(since)
-                .any(|record| kind.is_told_by(record));
+                .any(|record| kind.matches(record));
             if told {
                 places.push(run.place());
             }

@@ -2,8 +2,8 @@
 
 use super::{A, B, KINDS, entry};
 use crate::action::Action;
-use crate::cluster::journal::{AskReason, EventKind, LossReason, Parcel, ParcelKind};
-use crate::id::{Endpoint, MessageName, SubmissionId};
+use crate::cluster::journal::{AskReason, EventKind, LossReason, Packet, PacketKind};
+use crate::id::{Endpoint, MessageId, SubmissionId};
 use crate::invariants::{LogPosition, MissingProgress, MonotonicValue, Violation, WrongAnswer};
 use crate::kv::Answer;
 use crate::{ClockSettings, DiskSettings, LinkSettings, Settings};
@@ -11,7 +11,7 @@ use raft::{Change, ClientId, Index, Instant, Micros, Outcome, Serial, Step, Term
 
 fn actions() -> Vec<Action> {
     let (node, from, to) = (A, A, B);
-    let name = MessageName::new(A, B, 7);
+    let name = MessageId::new(A, B, 7);
     let all = |command: &str| Action::Submit {
         node,
         command: command.into(),
@@ -130,24 +130,24 @@ fn every_action_is_the_same_after_writing_and_reading_json() {
 pub(super) fn all() -> Vec<EventKind> {
     let (submission, answered) = (SubmissionId(1), entry(5, 2));
     let mut all: Vec<_> = actions().into_iter().map(EventKind::Acted).collect();
-    let kinds = KINDS.map(ParcelKind::Raft).into_iter();
+    let kinds = KINDS.map(PacketKind::Raft).into_iter();
     let others = [
-        ParcelKind::Request(submission),
-        ParcelKind::Answer(submission),
-        ParcelKind::Chunk,
-        ParcelKind::ChunkReply,
+        PacketKind::Request(submission),
+        PacketKind::Answer(submission),
+        PacketKind::Chunk,
+        PacketKind::ChunkReply,
     ];
     for kind in kinds.chain(others) {
         let (from, to) = match kind {
-            ParcelKind::Request(_) => (Endpoint::Client, Endpoint::Node(B)),
-            ParcelKind::Answer(_) => (Endpoint::Node(B), Endpoint::Client),
-            ParcelKind::Raft(_) | ParcelKind::Chunk | ParcelKind::ChunkReply => {
+            PacketKind::Request(_) => (Endpoint::Client, Endpoint::Node(B)),
+            PacketKind::Answer(_) => (Endpoint::Node(B), Endpoint::Client),
+            PacketKind::Raft(_) | PacketKind::Chunk | PacketKind::ChunkReply => {
                 (Endpoint::Node(A), Endpoint::Node(B))
             }
         };
         for entries in 0..3 {
-            let parcel = Parcel {
-                name: MessageName::new(from, to, 7),
+            let packet = Packet {
+                name: MessageId::new(from, to, 7),
                 kind,
                 refusal: false,
                 entries,
@@ -164,14 +164,14 @@ pub(super) fn all() -> Vec<EventKind> {
                 LossReason::NotRecorded,
             ];
             all.extend([
-                EventKind::Sent(parcel),
-                EventKind::Delivered(parcel),
-                EventKind::Waits(parcel),
+                EventKind::Sent(packet),
+                EventKind::Delivered(packet),
+                EventKind::Waits(packet),
             ]);
-            all.extend(whys.map(|why| EventKind::Lost(parcel, why)));
-            let copy = MessageName::new(from, to, 8);
+            all.extend(whys.map(|why| EventKind::Lost(packet, why)));
+            let copy = MessageId::new(from, to, 8);
             all.push(EventKind::Duplicated {
-                original: parcel,
+                original: packet,
                 copy,
             });
         }

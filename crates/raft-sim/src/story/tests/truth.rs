@@ -7,13 +7,13 @@
 mod claims;
 
 use crate::cluster::Cluster;
-use crate::cluster::journal::{EventKind, Parcel, ParcelKind, Record};
+use crate::cluster::journal::{EventKind, Packet, PacketKind, Record};
 use crate::cluster::view::MessageContent;
 use crate::explore::faults::{FaultProfile, FaultRun};
-use crate::id::{EventId, MessageName};
+use crate::id::{EventId, MessageId};
 use crate::run::player::Player;
 use crate::run::recording::Recording;
-use crate::story::tell;
+use crate::story::describe;
 use claims::Said;
 use raft::{Event, Instant, Message, MessageKind, Micros, Node, NodeId, Role, Term, TimerReason};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +24,7 @@ use std::path::Path;
 #[derive(Default)]
 struct Past {
     /// Messages that nodes sent.
-    messages: BTreeMap<MessageName, Message>,
+    messages: BTreeMap<MessageId, Message>,
     /// Nodes that became leader, each with the term.
     led: BTreeSet<(NodeId, Term)>,
     /// Last time that the first node heard from the second node as its leader, on the first node's clock.
@@ -43,7 +43,7 @@ struct Scene<'a> {
     cluster: &'a Cluster,
     past: &'a Past,
     /// Message that the node received just before the event.
-    received: Option<(Parcel, Option<&'a Message>)>,
+    received: Option<(Packet, Option<&'a Message>)>,
 }
 
 impl Scene<'_> {
@@ -68,8 +68,8 @@ impl Scene<'_> {
 
     /// The message that the node received, if it came from this sender.
     fn message_of(&self, from: NodeId) -> Option<(Term, &Message)> {
-        let (parcel, message) = self.received.as_ref()?;
-        (parcel.name.from.node() == Some(from)).then_some((parcel.term, (*message)?))
+        let (packet, message) = self.received.as_ref()?;
+        (packet.name.from.node() == Some(from)).then_some((packet.term, (*message)?))
     }
 
     fn after_at(&self, node: NodeId) -> Option<&Node> {
@@ -102,11 +102,11 @@ impl Report {
         // is unknown, and their reasons cannot be checked.
         let inputs = records.iter().filter(|record| is_input(&record.what)).count();
         if inputs <= 1 {
-            let parcel = records.iter().find_map(|record| match record.what {
-                EventKind::Delivered(parcel) => Some(parcel),
+            let packet = records.iter().find_map(|record| match record.what {
+                EventKind::Delivered(packet) => Some(packet),
                 _ => None,
             });
-            let received = parcel.map(|parcel| (parcel, past.messages.get(&parcel.name)));
+            let received = packet.map(|packet| (packet, past.messages.get(&packet.name)));
             for record in &records {
                 let scene = Scene {
                     record,
@@ -128,8 +128,8 @@ impl Report {
         ) {
             return;
         }
-        let telling = tell(scene.record);
-        let Some(why) = &telling.why else { return };
+        let description = describe(scene.record);
+        let Some(why) = &description.why else { return };
         let claim = claims::all().find_map(|(words, holds)| Some((*words, holds, Said::read(words, why)?)));
         let fault = match claim {
             None => format!("no claim has the words of {why:?}"),
@@ -145,7 +145,7 @@ impl Report {
             "{run}, event {}, {}: {}: {why}",
             scene.record.id.0,
             scene.record.at,
-            telling.title()
+            description.title()
         );
         let known = self.faults.entry(fault).or_insert((0, example));
         known.0 += 1;
@@ -180,7 +180,7 @@ impl Past {
     fn remember(&mut self, cluster: &Cluster, records: &[Record]) {
         for record in records {
             let name = match &record.what {
-                EventKind::Sent(parcel) => parcel.name,
+                EventKind::Sent(packet) => packet.name,
                 EventKind::Duplicated { copy, .. } => *copy,
                 EventKind::Node(Event::RoleChanged {
                     to: Role::Leader,
@@ -219,13 +219,13 @@ impl Past {
             {
                 self.heard.insert((node, *leader), core.status().now);
             }
-            if let EventKind::Delivered(parcel) = &record.what
-                && let Some(from) = parcel.name.from.node()
+            if let EventKind::Delivered(packet) = &record.what
+                && let Some(from) = packet.name.from.node()
                 && let Some(core) = cluster.core(node)
                 && core.leader() == Some(from)
                 && matches!(
-                    parcel.kind,
-                    ParcelKind::Raft(
+                    packet.kind,
+                    PacketKind::Raft(
                         MessageKind::AppendEntries | MessageKind::Heartbeat | MessageKind::InstallSnapshot
                     )
                 )
@@ -246,11 +246,11 @@ impl Past {
     }
 }
 
-/// Reads all recordings in a folder.
-fn kept(folder: &str) -> Vec<(String, Recording)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
+/// Reads all recordings in a directory.
+fn kept(directory: &str) -> Vec<(String, Recording)> {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
     let mut runs = Vec::new();
-    for file in fs::read_dir(&folder).unwrap() {
+    for file in fs::read_dir(&directory).unwrap() {
         let path = file.unwrap().path();
         if path.extension().is_some_and(|extension| extension == "json") {
             let name = path.file_stem().unwrap().to_string_lossy().into_owned();

@@ -10,7 +10,7 @@ use crate::output::file::Destination;
 use crate::output::terminal::{self, note, say};
 use crate::{Common, Outcome};
 use raft_node::{NodeId, raft};
-use raft_tape::{Incident, Missing, Piece};
+use raft_tape::{Chunk, Incident, Missing};
 use std::path::PathBuf;
 use std::thread;
 use std::time::Duration;
@@ -44,7 +44,7 @@ pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     if incident.bytes() > Incident::BYTES_MAX {
         note("the incident is too large for the page: use `raftarium incident check` to replay it");
     }
-    let mut nodes: Vec<_> = incident.pieces.iter().map(|piece| piece.life.node.0).collect();
+    let mut nodes: Vec<_> = incident.pieces.iter().map(|chunk| chunk.life.node.0).collect();
     nodes.dedup();
     let bytes = incident.encode();
     let (length, span) = (bytes.len(), span(&incident.pieces));
@@ -105,12 +105,12 @@ fn read(config: Config) -> Incident {
     incident
 }
 
-fn read_one(reader: &TapeReader, node: u32) -> Result<Vec<Piece>, String> {
+fn read_one(reader: &TapeReader, node: u32) -> Result<Vec<Chunk>, String> {
     let news = reader
         .check(node, ANSWERS)
         .and_then(|()| reader.read(node, Start::Beginning, LIMIT))
         .map_err(|error| error.to_string())?;
-    let pieces = news.pieces.iter().map(Piece::without_commands);
+    let pieces = news.pieces.iter().map(Chunk::without_commands);
     pieces
         .collect::<Result<_, _>>()
         .map_err(|error| error.to_string())

@@ -8,7 +8,7 @@ use crate::output::format::seconds;
 use crate::output::terminal::{self, say};
 use crate::{Common, Outcome};
 use raft_sim::Record;
-use raft_sim::story::tell;
+use raft_sim::story::describe;
 use std::fs;
 use std::path::PathBuf;
 
@@ -52,9 +52,9 @@ pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 }
 
 fn sentence(record: &Record) -> String {
-    let telling = tell(record);
-    let mut line = format!("{:>14}  {}", seconds(record.at), telling.title());
-    if let Some(why) = &telling.why {
+    let description = tell(record);
+    let mut line = format!("{:>14}  {}", seconds(record.at), description.title());
+    if let Some(why) = &description.why {
         line = format!("{line}: {why}");
     }
     line.replace(char::is_control, " ")

@@ -16,7 +16,7 @@ use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
 use raft_sim::shrink::{Shrink, ShrinkProgress};
-use raft_sim::{EventId, Law};
+use raft_sim::{EventId, Invariant};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
@@ -153,7 +153,7 @@ impl<'a> Hunt<'a> {
         progress: &mut Progress,
     ) -> Result<Results, Error> {
         let third = budget / 3;
-        let corners = FaultProfile::CORNER_STORMS;
+        let corners = FaultProfile::FIRST_EXTREME_RUN;
         let parts = match self.plan.profile {
             Profile::Swarm => vec![(0..corners, budget - third), (corners..u64::MAX, third)],
             Profile::Usual | Profile::Calm => vec![(0..corners, budget)],
@@ -184,7 +184,9 @@ impl<'a> Hunt<'a> {
     fn save(&self, run: &FaultRun, finding: &Finding, place: (&RunFolder, &str)) -> SavedRun {
         let recording = run.recording();
         let event = finding.event.map(EventId);
-        let law = Law::ALL.into_iter().find(|law| law.name() == finding.invariant);
+        let law = Invariant::ALL
+            .into_iter()
+            .find(|law| law.name() == finding.invariant);
         let shrink = law
             .filter(|_| event.is_some())
             .and_then(|law| Shrink::new(recording.clone(), Goal::Law(law)).ok());

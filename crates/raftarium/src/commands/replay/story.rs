@@ -39,35 +39,35 @@ pub(crate) struct Line {
 }
 
 pub(crate) fn line(record: &Record) -> Line {
-    let telling = tell(record);
+    let description = tell(record);
     Line {
         event: record.id.0,
         at: record.at.0,
         node: record.node.map(|node| node.0),
-        says: telling.title(),
-        why: telling.why,
-        section: telling.section,
+        says: description.title(),
+        why: description.why,
+        section: description.section,
         causes: record.causes.as_slice().iter().map(|cause| cause.0).collect(),
     }
 }
 
 pub(crate) fn print(record: &Record) {
-    let telling = tell(record);
+    let description = tell(record);
     let style = if matches!(record.what, EventKind::Broken(_)) {
         BAD
     } else if matches!(record.what, EventKind::Acted(_)) {
         BOLD
     } else {
-        match telling.importance {
+        match description.importance {
             Importance::Noise => DIM,
             Importance::Detail | Importance::Main => anstyle::Style::new(),
         }
     };
-    let mut words = telling.title();
-    if let Some(why) = &telling.why {
+    let mut words = description.title();
+    if let Some(why) = &description.why {
         words.push_str(&format!(": {why}"));
     }
-    let section = telling
+    let section = description
         .section
         .map_or_else(String::new, |section| format!("  {DIM}{section}{DIM:#}"));
     say!(

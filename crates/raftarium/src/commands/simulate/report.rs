@@ -8,7 +8,7 @@ use crate::fault_runs::shard::MissingRuns;
 use crate::output::format::{exact, grouped, invariant_title, many};
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_sim::faults::{self, CoverageMark, FaultRunOutcome};
-use raft_sim::{Law, Micros};
+use raft_sim::{Invariant, Micros};
 use std::collections::BTreeSet;
 
 /// With fewer runs than this, some situations usually do not occur, so the report advises more runs.
@@ -82,7 +82,7 @@ fn print_summary(results: &Results) {
         many(results.storms.storms, "run"),
         grouped(results.storms.events),
         exact(Micros(results.storms.simulated)),
-        Law::ALL.len()
+        Invariant::ALL.len()
     );
     let at = |part| results.recoveries.per_thousand(part).unwrap_or_default();
     let timeouts = |part| format!("{}.{:03}", at(part) / 1_000, at(part) % 1_000);

@@ -4,7 +4,7 @@
 
 use crate::features::client::texts;
 use raft_sim::{
-    Cluster, EventId, EventKind, Journal, MessageKind, NodeId, Parcel, ParcelKind, SubmissionId, node_name,
+    Cluster, EventId, EventKind, Journal, MessageKind, NodeId, Packet, PacketKind, SubmissionId, node_name,
 };
 
 /// Explains why each of these reads was answered. Reads whose answer is not in the journal are omitted.
@@ -14,8 +14,8 @@ pub(crate) fn rights(cluster: &Cluster, reads: &[SubmissionId]) -> Vec<(Submissi
     }
     let journal = cluster.journal();
     let answers = journal.iter().rev().filter_map(|record| match &record.what {
-        EventKind::Sent(Parcel {
-            kind: ParcelKind::Answer(id),
+        EventKind::Sent(Packet {
+            kind: PacketKind::Answer(id),
             ..
         }) if reads.contains(id) => Some((*id, record.node?, record.causes.as_slice())),
         _ => None,
@@ -39,8 +39,8 @@ fn right(cluster: &Cluster, node: NodeId, causes: &[EventId]) -> String {
         causes.iter().find_map(|cause| {
             let record = journal.get(*cause)?;
             match &record.what {
-                EventKind::Delivered(parcel) if parcel.kind == ParcelKind::Raft(kind) => {
-                    Some((parcel.name.from.node()?, record.causes.as_slice()))
+                EventKind::Delivered(packet) if packet.kind == PacketKind::Raft(kind) => {
+                    Some((packet.name.from.node()?, record.causes.as_slice()))
                 }
                 _ => None,
             }

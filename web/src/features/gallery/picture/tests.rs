@@ -45,7 +45,7 @@ fn figure_8_shows_the_committed_entry_that_the_new_leader_lacks() {
             "C leads: start start?! start?"
         ]
     );
-    assert_eq!(moment("figure-8").invariant, Some(Law::LeaderCompleteness));
+    assert_eq!(moment("figure-8").invariant, Some(Invariant::LeaderCompleteness));
 }
 
 #[test]

@@ -7,10 +7,10 @@ use crate::i18n as all;
 use crate::i18n::Text;
 use crate::ui::format::{seconds, span};
 use raft_sim::raft::{AppendReply, LogId, Message};
-use raft_sim::story::{Importance, Telling};
+use raft_sim::story::{Description, Importance};
 use raft_sim::{
-    Cluster, EntryText, EntryView, EventId, EventKind, Instant, MessageContent, MessageName, MessagePreview,
-    MessageView, Micros, Observed, ParcelKind, Record, node_name,
+    Cluster, EntryText, EntryView, EventId, EventKind, Instant, MessageContent, MessageId, MessagePreview,
+    MessageView, Micros, Observed, PacketKind, Record, node_name,
 };
 
 /// Maximum number of entries listed for an `AppendEntries` message.
@@ -27,7 +27,7 @@ pub type Field = (Text, String);
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessageCard {
-    pub name: MessageName,
+    pub name: MessageId,
     pub title: String,
     /// True if the message is in flight.
     pub travels: bool,
@@ -48,7 +48,7 @@ pub struct MessageCard {
 pub struct Cause {
     pub event: EventId,
     pub at: Instant,
-    pub telling: Telling,
+    pub description: Description,
 }
 
 /// An effect of a message in the preview.
@@ -56,11 +56,11 @@ pub struct Cause {
 pub struct Consequence {
     /// Text with the delay after the arrival.
     pub when: String,
-    pub telling: Telling,
+    pub description: Description,
 }
 
 /// Creates the details of a message that is in flight, has arrived or was lost.
-pub(crate) fn message_card(cluster: &Cluster, name: MessageName) -> MessageCard {
+pub(crate) fn message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
     let travelling = cluster.messages().find(|message| message.name == name);
     let lost = || cluster.lost_messages().find(|message| message.name == name);
     let Some(message) = travelling.or_else(lost) else {
@@ -92,11 +92,11 @@ pub(crate) fn message_card(cluster: &Cluster, name: MessageName) -> MessageCard 
 
 /// Describes a message that has already arrived. Contains its type and arrival time only if the arrival is
 /// among the latest [`LOOK_BACK`] journal records.
-fn gone(cluster: &Cluster, name: MessageName) -> MessageCard {
+fn gone(cluster: &Cluster, name: MessageId) -> MessageCard {
     let mut lately = cluster.journal().iter().rev().take(LOOK_BACK);
     let arrival = lately.find_map(|record| match &record.what {
-        EventKind::Delivered(parcel) | EventKind::Waits(parcel) if parcel.name == name => {
-            Some((record.at, *parcel))
+        EventKind::Delivered(packet) | EventKind::Waits(packet) if packet.name == name => {
+            Some((record.at, *packet))
         }
         _ => None,
     });
@@ -104,7 +104,7 @@ fn gone(cluster: &Cluster, name: MessageName) -> MessageCard {
         name,
         title: arrival.map_or_else(
             || texts::MESSAGE_OVER.to_string(),
-            |(_, parcel)| all::message(parcel.kind, name, parcel.refusal, parcel.entries),
+            |(_, packet)| all::message(packet.kind, name, packet.refusal, packet.entries),
         ),
         travels: false,
         rows: arrival
@@ -164,7 +164,7 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
         ],
         MessageContent::Received(bytes) => vec![(texts::BYTES, bytes.to_string())],
         MessageContent::Request => {
-            let ParcelKind::Request(asked) = message.kind else {
+            let PacketKind::Request(asked) = message.kind else {
                 return Vec::new();
             };
             let submission = cluster.submissions().find(|submission| submission.id == asked);
@@ -274,7 +274,7 @@ fn causes(cluster: &Cluster, carried: MessagePreview<'_>) -> Vec<Cause> {
         .map(|record| Cause {
             event: record.id,
             at: record.at,
-            telling: all::told(record),
+            description: all::told(record),
         })
         .collect()
 }
@@ -286,21 +286,21 @@ fn consequences(records: &[Record], now: Instant) -> Vec<Consequence> {
         .iter()
         .map(|record| (record.at, all::told(record)))
         .collect();
-    let weight = |telling: &Telling| telling.importance;
-    let most = told.iter().map(|(_, telling)| weight(telling)).max();
+    let weight = |description: &Description| description.importance;
+    let most = told.iter().map(|(_, description)| weight(description)).max();
     // Include the steps at the time of arrival, because they explain the events that follow.
-    let shown = |at: Instant, telling: &Telling| {
-        Some(weight(telling)) == most || (at == now && weight(telling) > Importance::Noise)
+    let shown = |at: Instant, description: &Description| {
+        Some(weight(description)) == most || (at == now && weight(description) > Importance::Noise)
     };
     told.into_iter()
-        .filter(|(at, telling)| shown(*at, telling))
+        .filter(|(at, description)| shown(*at, description))
         .take(FOLLOWS_SHOWN)
-        .map(|(at, telling)| Consequence {
+        .map(|(at, description)| Consequence {
             when: match at.since(now) {
                 Micros::ZERO => texts::AT_ONCE.to_string(),
                 later => texts::later(&span(Micros(later.0.div_ceil(1_000) * 1_000))),
             },
-            telling,
+            description,
         })
         .collect()
 }
@@ -310,11 +310,11 @@ mod tests {
     use super::*;
     use raft_sim::{Action, MessageKind, NodeId, Settings};
 
-    fn first(cluster: &mut Cluster, kind: MessageKind) -> MessageName {
+    fn first(cluster: &mut Cluster, kind: MessageKind) -> MessageId {
         loop {
             let found = cluster
                 .messages()
-                .find(|view| view.kind == ParcelKind::Raft(kind));
+                .find(|view| view.kind == PacketKind::Raft(kind));
             if let Some(view) = found {
                 return view.name;
             }
@@ -333,12 +333,16 @@ mod tests {
         let vote = first(&mut cluster, MessageKind::RequestVoteReply);
         let card = message_card(&cluster, vote);
         assert!(card.travels && card.says.contains(&(texts::GRANTED, "yes".to_owned())));
-        let why: Vec<_> = card.causes.iter().map(|cause| cause.telling.title()).collect();
+        let why: Vec<_> = card
+            .causes
+            .iter()
+            .map(|cause| cause.description.title())
+            .collect();
         assert!(why.iter().any(|title| title.contains("vote")), "{why:?}");
         let all: Vec<_> = card
             .follows
             .iter()
-            .map(|next| (next.when.as_str(), next.telling.title()))
+            .map(|next| (next.when.as_str(), next.description.title()))
             .collect();
         assert!(
             all.iter()
@@ -379,7 +383,7 @@ mod tests {
         cluster.act(Action::DeliverMessage { name: vote }).unwrap();
         let card = message_card(&cluster, vote);
         assert_eq!(card.rows, [(texts::ARRIVED_AT, seconds(at))]);
-        let never = MessageName::new(NodeId(1), NodeId(2), 9_999);
+        let never = MessageId::new(NodeId(1), NodeId(2), 9_999);
         assert_eq!(message_card(&cluster, never).title, texts::MESSAGE_OVER.now());
     }
 }

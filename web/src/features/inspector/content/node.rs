@@ -9,7 +9,7 @@ use crate::lab::texts as lab_texts;
 use crate::lab::why::Question;
 use crate::ui::format::span;
 use crate::ui::geometry::decimal;
-use raft_sim::raft::{PeerPace, PeerStatus};
+use raft_sim::raft::{PeerStatus, ProgressState};
 use raft_sim::{
     Cluster, Instant, LogId, Micros, NodeId, NodeView, Observed, Role, Running, Status, node_name,
 };
@@ -101,8 +101,8 @@ fn peer(progress: &PeerStatus, now: Instant) -> Peer {
         matched: progress.matched.0,
         next: progress.next.0,
         mode: match progress.pace {
-            PeerPace::Stream => texts::ENTRIES.now(),
-            PeerPace::Snapshot { .. } => texts::SENDS_SNAPSHOT.now(),
+            ProgressState::Stream => texts::ENTRIES.now(),
+            ProgressState::Snapshot { .. } => texts::SENDS_SNAPSHOT.now(),
             _ => texts::TESTS.now(),
         },
         inflight: progress.inflight,

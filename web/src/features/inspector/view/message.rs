@@ -9,7 +9,7 @@ use crate::features::settings::texts as settings_texts;
 use crate::features::story::view::why;
 use crate::lab::command::Command;
 use crate::ui::format::seconds;
-use raft_sim::story::Telling;
+use raft_sim::story::Description;
 use yew::prelude::*;
 
 /// Commands for a message in flight.
@@ -31,11 +31,11 @@ fn fields(fields: &[Field]) -> Html {
     }
 }
 
-fn told(telling: &Telling) -> Html {
+fn told(description: &Description) -> Html {
     html! {
         <>
-            <span class="told">{ telling.title() }</span>
-            <span class="told-why">{ why(telling.why.as_deref(), telling.section) }</span>
+            <span class="told">{ description.title() }</span>
+            <span class="told-why">{ why(description.why.as_deref(), description.section) }</span>
         </>
     }
 }
@@ -70,7 +70,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
                     }
                     <ol class="chain">
                         { for card.follows.iter().map(|next| html! {
-                            <li><span class="chain-when">{ &next.when }</span><span>{ told(&next.telling) }</span></li>
+                            <li><span class="chain-when">{ &next.when }</span><span>{ told(&next.description) }</span></li>
                         }) }
                     </ol>
                     <p class="quiet">{ texts::PREVIEW }</p>
@@ -87,7 +87,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
                                 <li>
                                     <button type="button" class="feed-time" data-event={event.0.to_string()}
                                             title={texts::GO_TO_CAUSE} {onclick}>{ seconds(cause.at) }</button>
-                                    <span>{ told(&cause.telling) }</span>
+                                    <span>{ told(&cause.description) }</span>
                                 </li>
                             }
                         }) }

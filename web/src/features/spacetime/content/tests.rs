@@ -243,7 +243,7 @@ fn message_lines_run_from_sending_to_arrival() {
                     continue;
                 };
                 let record = journal.get(ended).unwrap();
-                assert!(matches!(&record.what, EventKind::Delivered(parcel) if parcel.name == travel.name));
+                assert!(matches!(&record.what, EventKind::Delivered(packet) if packet.name == travel.name));
                 assert_eq!((record.at, travel.along), (travel.until, 1.0));
                 arrived += 1;
             }

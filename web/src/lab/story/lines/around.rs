@@ -9,7 +9,7 @@ use crate::i18n;
 use crate::lab::story::texts::{leads, names, was_leader};
 use crate::ui::format::with_capital;
 use raft_sim::raft::{Configuration, HaltReason, Outcome, RoleReason};
-use raft_sim::{Event, EventKind, Index, Law, Micros, NodeId, Record, Role, Term, Violation};
+use raft_sim::{Event, EventKind, Index, Invariant, Micros, NodeId, Record, Role, Term, Violation};
 
 /// The story reports a late answer if a node answers a command at least this long after the commit.
 const LATE: Micros = Micros::from_millis(100);
@@ -66,7 +66,7 @@ pub(super) enum Happening {
         over: bool,
     },
     /// An invariant is violated. Later violations of the same invariant belong to the same line.
-    Broken { invariant: Law, first: Violation },
+    Broken { invariant: Invariant, first: Violation },
     /// Another important event, described as in the list of all events.
     Other(Box<Told>),
 }
@@ -75,7 +75,7 @@ impl Happening {
     pub(super) fn begins(record: &Record, network: &Network) -> Option<Self> {
         if let EventKind::Broken(first) = &record.what {
             return Some(Self::Broken {
-                invariant: first.law(),
+                invariant: first.invariant(),
                 first: *first,
             });
         }
@@ -166,11 +166,11 @@ impl Happening {
     }
 
     fn describe(record: &Record) -> Told {
-        let telling = i18n::told(record);
+        let description = i18n::told(record);
         Told {
-            subject: with_capital(&telling.subject),
-            says: telling.says,
-            why: telling.why.map(|why| with_capital(&why)).unwrap_or_default(),
+            subject: with_capital(&description.subject),
+            says: description.says,
+            why: description.why.map(|why| with_capital(&why)).unwrap_or_default(),
             ..Told::default()
         }
     }
@@ -191,7 +191,7 @@ impl Happening {
     #[inline(never)]
     pub(super) fn take(&mut self, record: &Record, network: &Network, taken: &mut bool) -> Effect {
         match (self, &record.what) {
-            (Self::Broken { invariant, .. }, EventKind::Broken(again)) if again.law() == *invariant => {
+            (Self::Broken { invariant, .. }, EventKind::Broken(again)) if again.invariant() == *invariant => {
                 *taken = true;
             }
             (Self::Snapshot { nodes, upto, over }, EventKind::Node(Event::SnapshotTaken { last })) => {
@@ -340,7 +340,7 @@ impl Happening {
             Self::Broken { invariant, first } => Told {
                 subject: i18n::invariant_name(*invariant).to_owned(),
                 says: texts::IS_BROKEN.into(),
-                why: with_capital(&i18n::told_broken(first)),
+                why: with_capital(&i18n::describe_violation(first)),
                 state: State::Bad,
                 ..told
             },

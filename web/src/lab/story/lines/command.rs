@@ -9,7 +9,7 @@ use crate::lab::story::texts::{CLIENT, names};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Outcome};
 use raft_sim::{
-    Action, AskReason, Event, EventId, EventKind, LogId, MessageKind, NodeId, ParcelKind, Record, Role,
+    Action, AskReason, Event, EventId, EventKind, LogId, MessageKind, NodeId, PacketKind, Record, Role,
     SubmissionId, Term,
 };
 use std::rc::Rc;
@@ -262,7 +262,7 @@ impl Command {
                 self.entries.push(Entry::of(*first, node));
                 return true;
             }
-            EventKind::Sent(parcel) if parcel.kind == ParcelKind::Raft(MessageKind::Propose) => {
+            EventKind::Sent(packet) if packet.kind == PacketKind::Raft(MessageKind::Propose) => {
                 self.passed_on = Some(record.id);
             }
             EventKind::Delivered(_) => (self.passed_on, self.node) = (Some(record.id), node),

@@ -3,7 +3,7 @@
 use crate::lab::islands::groups;
 use raft_sim::raft::{AppendSource, CommitReason, Configuration, RoleReason};
 use raft_sim::{
-    Action, Event, EventKind, Index, Instant, Journal, LossReason, Micros, NodeId, ParcelKind, Record, Role,
+    Action, Event, EventKind, Index, Instant, Journal, LossReason, Micros, NodeId, PacketKind, Record, Role,
     Term,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -46,7 +46,7 @@ impl Network {
     /// Notes how long a delivered message took, or which election timeout ran out.
     pub(super) fn measure(&mut self, record: &Record, journal: &Journal) {
         match &record.what {
-            EventKind::Delivered(parcel) if matches!(parcel.kind, ParcelKind::Raft(_)) => {
+            EventKind::Delivered(packet) if matches!(packet.kind, PacketKind::Raft(_)) => {
                 let cause = record.causes.as_slice().first().and_then(|id| journal.get(*id));
                 if let Some(sent) = cause.filter(|cause| matches!(cause.what, EventKind::Sent(_))) {
                     self.transits = [self.transits[1], self.transits[2], record.at.since(sent.at)];
@@ -82,8 +82,8 @@ impl Network {
         }
         match &record.what {
             EventKind::Acted(action) => return self.act(action),
-            EventKind::Lost(parcel, why) => {
-                return self.lost(parcel.name.from.node(), parcel.name.to.node(), *why);
+            EventKind::Lost(packet, why) => {
+                return self.lost(packet.name.from.node(), packet.name.to.node(), *why);
             }
             _ => {}
         }

@@ -6,7 +6,7 @@ use super::command::{Entry, texts::command};
 use super::network::Network;
 use super::{Line, OPEN_MAX, Told};
 use raft_sim::kv::ClientRequest;
-use raft_sim::{AskReason, EventId, EventKind, Index, NodeId, ParcelKind, Record, SubmissionId};
+use raft_sim::{AskReason, EventId, EventKind, Index, NodeId, PacketKind, Record, SubmissionId};
 use std::collections::BTreeMap;
 use texts::{answered, repeated, retried};
 
@@ -106,8 +106,8 @@ impl Attempts {
                 self.first_leader.get_or_insert(leader);
                 self.pending.push((record.id, Entry::of(*entry, leader)));
             }
-            EventKind::Delivered(parcel) if parcel.kind == ParcelKind::Answer(mine) => {
-                self.node = parcel.name.from.node()?;
+            EventKind::Delivered(packet) if packet.kind == PacketKind::Answer(mine) => {
+                self.node = packet.name.from.node()?;
             }
             EventKind::Answered { submission, .. } if *submission == mine => {
                 self.is_answered = true;

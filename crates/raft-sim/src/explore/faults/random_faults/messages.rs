@@ -3,11 +3,11 @@
 use crate::action::Action;
 use crate::cluster::view::Observed;
 use crate::explore::faults::{CoverageMark, FaultRun};
-use crate::id::MessageName;
+use crate::id::MessageId;
 use raft::Micros;
 
 impl FaultRun {
-    fn any_message(&mut self) -> Option<MessageName> {
+    fn any_message(&mut self) -> Option<MessageId> {
         let count = self.cluster.messages().count() as u64;
         let place = self.draws.up_to(count.saturating_sub(1));
         let message = self.cluster.messages().nth(usize::try_from(place).unwrap_or(0));

@@ -6,7 +6,7 @@ mod logs;
 
 use super::Scene;
 use crate::action::{Action, Running};
-use crate::cluster::journal::{EventKind, LossReason, ParcelKind};
+use crate::cluster::journal::{EventKind, LossReason, PacketKind};
 use crate::cluster::view::{EntryText, Observed};
 use crate::id::letter;
 use crate::story::Language;
@@ -109,8 +109,8 @@ fn compared(
 fn heard_as_leader(scene: &Scene<'_>, leader: NodeId) -> Option<bool> {
     // `None` means that the message is not one of the core's Raft messages. Of these other messages, only a
     // part of a snapshot comes from a leader.
-    if let Some((parcel, None)) = scene.received {
-        return Some(parcel.kind == ParcelKind::Chunk && parcel.name.from.node() == Some(leader));
+    if let Some((packet, None)) = scene.received {
+        return Some(packet.kind == PacketKind::Chunk && packet.name.from.node() == Some(leader));
     }
     let (term, message) = scene.message_of(leader)?;
     let kinds = [

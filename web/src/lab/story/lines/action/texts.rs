@@ -4,7 +4,7 @@ use crate::i18n::{Language, Text, language};
 use crate::lab::story::texts::{names, was_leader};
 use crate::say;
 use crate::ui::format::with_capital;
-use raft_sim::{Action, MessageName, NodeId, Term, node_name, story};
+use raft_sim::{Action, MessageId, NodeId, Term, node_name, story};
 
 /// Describes an action and its effect. `count` is the number of nodes, links or messages that were
 /// changed, `sides` are the groups of a split network, and `led` is the term in which the node was leader.
@@ -91,8 +91,8 @@ pub(super) fn scripted(action: &Action, count: usize) -> (String, String) {
             say!("change", "ändern sich"),
         ),
         _ => {
-            let telling = story::acted(action, language());
-            (with_capital(&telling.subject), telling.says)
+            let description = story::acted(action, language());
+            (with_capital(&description.subject), description.says)
         }
     }
 }
@@ -280,7 +280,7 @@ fn messages(count: usize, done: Text) -> String {
 
 /// Names the link on which a message was in flight. Returns an empty text for several messages, because they
 /// can be on different links.
-fn on_its_way(name: MessageName, count: usize) -> String {
+fn on_its_way(name: MessageId, count: usize) -> String {
     if count > 1 {
         return String::new();
     }

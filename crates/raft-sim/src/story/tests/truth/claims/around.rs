@@ -143,10 +143,10 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("its memory holds only part of the log", so),
     // Messages.
     ("this link loses some messages", |scene, _| {
-        let EventKind::Lost(parcel, LossReason::Chance) = &scene.record.what else {
+        let EventKind::Lost(packet, LossReason::Chance) = &scene.record.what else {
             return None;
         };
-        let (from, to) = (parcel.name.from.node()?, parcel.name.to.node()?);
+        let (from, to) = (packet.name.from.node()?, packet.name.to.node()?);
         let mut links = scene.cluster.links();
         Some(links.any(|link| (link.from, link.to) == (from, to) && link.dials.loss_per_million > 0))
     }),
