@@ -4,6 +4,7 @@
 mod browser_recording;
 mod counterexamples;
 mod decoders;
+mod figure_2;
 mod links;
 mod regressions;
 mod schema;
