@@ -331,8 +331,21 @@ impl Built {
 
 #[cfg(test)]
 mod tests {
-    use super::lock;
+    use super::{lock, make, read_all};
+    use crate::root;
     use std::fs;
+
+    /// Building each mistake takes too long for the daily tests, but one that no longer fits should not wait.
+    #[test]
+    fn every_mistake_fits_the_current_core() {
+        let core = root::root().join("crates/raftarium-core");
+        for mistake in read_all(&core).unwrap() {
+            for change in &mistake.changes {
+                let text = fs::read_to_string(core.join(&change.file)).expect(&mistake.name);
+                make(&mistake, change, &text).unwrap();
+            }
+        }
+    }
 
     #[test]
     fn second_run_of_the_mistakes_check_waits_for_the_first() {

@@ -5,7 +5,7 @@
 //! trap: 16
 //! test: elections::duplicate_vote_counts_once
 //! broken: a second answer of a voter counts again
-//! file: src/role/campaign.rs
+//! file: src/role/candidate.rs
 //! - if campaign.answer_of(from).is_some() {
 //! + if false {
 //! ```
