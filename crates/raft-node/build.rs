@@ -5,8 +5,9 @@
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
+    // Clippy links nothing, and compiling Luau takes over a minute.
     #[cfg(feature = "scripts")]
-    {
+    if !cfg!(clippy) {
         let mut build = luau0_src::Build::new();
         // The other two settings are those that `mlua-sys` expects.
         let built = build
