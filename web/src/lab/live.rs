@@ -10,7 +10,7 @@ mod orders;
 #[cfg(test)]
 mod tests;
 
-pub use crate::lab::live::orders::{Errand, Order};
+pub use crate::lab::live::orders::Errand;
 
 use crate::lab::Lab;
 use crate::lab::branches::{BranchId, Branches};
@@ -222,7 +222,6 @@ impl Lab {
     }
 
     /// Returns `true` while a replay is being prepared in the background.
-    #[must_use]
     pub const fn prepares(&self) -> bool {
         self.real.preparing.is_some()
     }
@@ -307,20 +306,17 @@ impl Lab {
     }
 
     /// Returns `true` if the run shows the present of a running cluster.
-    #[must_use]
     pub fn follows_present(&self) -> bool {
         let live = self.real.live.as_ref();
         live.is_some_and(|live| live.follows && self.playing && self.cluster().follows_tapes())
     }
 
     /// Returns `true` if the page watches a running cluster.
-    #[must_use]
     pub const fn is_live(&self) -> bool {
         self.real.live.is_some()
     }
 
     /// Returns `true` if the page should request the next report soon.
-    #[must_use]
     pub fn needs_news(&self) -> bool {
         let Some(live) = &self.real.live else { return false };
         let near = self.cluster().playable().since(self.now()) < NEAR;
@@ -400,7 +396,6 @@ impl Lab {
     }
 
     /// Returns which time of a real cluster the stage shows, or `None` for an ordinary simulation.
-    #[must_use]
     pub fn moment(&self) -> Option<Moment> {
         let replays = self.cluster().follows_tapes();
         let second = |origin: u64| origin.saturating_add(self.now().0) / 1_000_000 * 1_000;
@@ -424,13 +419,11 @@ impl Lab {
 
     /// Returns the recording of the run. `None` if the run began with a real cluster, because such a
     /// recording cannot be replayed without the tapes.
-    #[must_use]
     pub fn useful_recording(&self) -> Option<Recording> {
         (!self.cluster().is_real()).then(|| self.recording())
     }
 
     /// Returns the facts that decide which commands are possible in a run of a real cluster.
-    #[must_use]
     pub fn real_facts(&self) -> RealFacts {
         RealFacts {
             replays: self.cluster().is_real(),
@@ -482,7 +475,6 @@ impl Lab {
     // ---- acting on the real nodes ----
 
     /// Returns `true` if actions apply to the real nodes.
-    #[must_use]
     pub fn acts(&self) -> bool {
         self.real.live.as_ref().is_some_and(|live| live.acts)
     }

@@ -1,26 +1,4 @@
-//! The actions with which a visitor of the live page controls the real nodes.
-
-use serde::Deserialize;
-
-/// An action, as JSON in the request: `{"stop":2}`, `{"cut":[1,2]}`.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum Action {
-    /// Kill the process of a node.
-    Stop(u32),
-    Start(u32),
-    /// Pause the process of a node.
-    Pause(u32),
-    Resume(u32),
-    /// The first node stops sending messages to the second one.
-    Cut(u32, u32),
-    /// The first node sends messages to the second one again.
-    Mend(u32, u32),
-    Submit {
-        node: u32,
-        command: String,
-    },
-}
+//! Translates the commands of the live page for the real nodes.
 
 /// Translates a command of the page into a Redis command: `add x 1` becomes `INCRBY x 1`.
 pub(super) fn redis_command(line: &str) -> String {
@@ -36,16 +14,17 @@ pub(super) fn redis_command(line: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use raft_tape::LiveAction;
 
     #[test]
     fn live_actions_are_parsed_from_compact_json() {
-        let read = |text| serde_json::from_str::<Action>(text).unwrap();
-        assert_eq!(read(r#"{"stop":2}"#), Action::Stop(2));
-        assert_eq!(read(r#"{"cut":[1,2]}"#), Action::Cut(1, 2));
+        let read = |text| serde_json::from_str::<LiveAction>(text).unwrap();
+        assert_eq!(read(r#"{"stop":2}"#), LiveAction::Stop(2));
+        assert_eq!(read(r#"{"cut":[1,2]}"#), LiveAction::Cut(1, 2));
         let command = "set x 5".to_owned();
         assert_eq!(
             read(r#"{"submit":{"node":1,"command":"set x 5"}}"#),
-            Action::Submit { node: 1, command }
+            LiveAction::Submit { node: 1, command }
         );
     }
 

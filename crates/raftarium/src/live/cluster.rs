@@ -3,13 +3,14 @@
 
 use crate::commands::shell;
 use crate::error::Error;
-use crate::live::action::{Action, redis_command};
+use crate::live::action::redis_command;
 use crate::live::processes::{Processes, State};
 use crate::live::tapes::{News, ReadError, Start, TapeReader, now};
 use crate::nodes::client::Client;
 use crate::nodes::config::Config;
 use crate::output::terminal::note;
 use raft_node::NodeId;
+use raft_tape::LiveAction;
 use raft_tape::{Chunk, Contact, Feed, FeedRequest, Place, WatchedNode};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -207,27 +208,27 @@ impl LiveCluster {
     }
 
     /// Carries out an action of a visitor. If the action is a command, returns its answer.
-    pub(crate) fn act(&self, action: Action) -> Result<Option<String>, Error> {
+    pub(crate) fn act(&self, action: LiveAction) -> Result<Option<String>, Error> {
         match action {
-            Action::Stop(node) => {
+            LiveAction::Stop(node) => {
                 self.read_last_pieces(node);
                 self.processes()?.kill(node)?;
             }
-            Action::Start(node) => self.start(node)?,
-            Action::Pause(node) => {
+            LiveAction::Start(node) => self.start(node)?,
+            LiveAction::Pause(node) => {
                 self.read_last_pieces(node);
                 self.processes()?.pause(node)?;
             }
-            Action::Resume(node) => self.processes()?.resume(node)?,
-            Action::Cut(from, to) => {
+            LiveAction::Resume(node) => self.processes()?.resume(node)?,
+            LiveAction::Cut(from, to) => {
                 self.set_cut(from, to, true)?;
                 self.cuts().insert((from, to));
             }
-            Action::Mend(from, to) => {
+            LiveAction::Mend(from, to) => {
                 self.cuts().remove(&(from, to));
                 self.set_cut(from, to, false)?;
             }
-            Action::Submit { node, command } => {
+            LiveAction::Submit { node, command } => {
                 let config = self.tapes.config();
                 return shell::ask_node(&config, node, &redis_command(&command)).map(Some);
             }

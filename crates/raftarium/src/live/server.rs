@@ -2,7 +2,6 @@
 //! in its address can watch or change a real cluster.
 
 use crate::error::{Error, reason};
-use crate::live::action::Action;
 use crate::live::{LiveCluster, german, page_files};
 use axum::body::Bytes;
 use axum::extract::{Request, State};
@@ -16,6 +15,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use raft_tape::FeedRequest;
+use raft_tape::LiveAction;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::net::{Ipv4Addr, TcpListener};
@@ -237,7 +237,7 @@ async fn feed(State(served): State<Arc<Served>>, body: Bytes) -> Result<Response
 }
 
 async fn act(State(served): State<Arc<Served>>, body: Bytes) -> Result<Response, Failure> {
-    let action: Action = read(&body)?;
+    let action: LiveAction = read(&body)?;
     let Shown::Cluster(cluster) = &served.shown else {
         let text = "this page shows an incident, not a running cluster".to_owned();
         return Err(Failure(StatusCode::CONFLICT, text));

@@ -3,57 +3,39 @@
 use crate::i18n;
 use crate::ui::format::with_capital;
 use raft_sim::{Action, Cluster, NodeId, Observed};
-use serde::Serialize;
+use raft_tape::LiveAction;
 
 /// An action of the user on the real nodes. It may need several requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Errand {
     /// A description of the action. For a client's command, this is the command itself.
     pub says: String,
-    pub orders: Vec<Order>,
-}
-
-/// A request to the program that serves the page, as JSON: `{"stop":2}`, `{"cut":[1,2]}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Order {
-    Stop(u32),
-    Start(u32),
-    Pause(u32),
-    Resume(u32),
-    /// Drop all messages from the first node to the second one.
-    Cut(u32, u32),
-    Mend(u32, u32),
-    Submit {
-        node: u32,
-        command: String,
-    },
+    pub orders: Vec<LiveAction>,
 }
 
 impl Errand {
     /// Converts an action to requests. Returns `None` if the action is impossible on real nodes. `cluster` is
     /// the current state of the real cluster.
-    #[must_use]
     pub fn of(action: &Action, cluster: &Cluster) -> Option<Self> {
-        let each_link = |order: fn(u32, u32) -> Order, fits: &dyn Fn(NodeId, NodeId, bool) -> bool| {
+        let each_link = |order: fn(u32, u32) -> LiveAction, fits: &dyn Fn(NodeId, NodeId, bool) -> bool| {
             let links = cluster.links().filter(|link| fits(link.from, link.to, link.cut));
             links.map(|link| order(link.from.0, link.to.0)).collect()
         };
         let orders = match action {
-            Action::Stop { node } => vec![Order::Stop(node.0)],
-            Action::Restart { node } => vec![Order::Start(node.0)],
-            Action::Pause { node } => vec![Order::Pause(node.0)],
-            Action::Resume { node } => vec![Order::Resume(node.0)],
-            Action::Cut { from, to } => vec![Order::Cut(from.0, to.0)],
-            Action::Mend { from, to } => vec![Order::Mend(from.0, to.0)],
-            Action::CutBoth { a, b } => vec![Order::Cut(a.0, b.0), Order::Cut(b.0, a.0)],
-            Action::MendBoth { a, b } => vec![Order::Mend(a.0, b.0), Order::Mend(b.0, a.0)],
+            Action::Stop { node } => vec![LiveAction::Stop(node.0)],
+            Action::Restart { node } => vec![LiveAction::Start(node.0)],
+            Action::Pause { node } => vec![LiveAction::Pause(node.0)],
+            Action::Resume { node } => vec![LiveAction::Resume(node.0)],
+            Action::Cut { from, to } => vec![LiveAction::Cut(from.0, to.0)],
+            Action::Mend { from, to } => vec![LiveAction::Mend(from.0, to.0)],
+            Action::CutBoth { a, b } => vec![LiveAction::Cut(a.0, b.0), LiveAction::Cut(b.0, a.0)],
+            Action::MendBoth { a, b } => vec![LiveAction::Mend(a.0, b.0), LiveAction::Mend(b.0, a.0)],
             Action::Partition { groups } => {
                 let side = |node: NodeId| groups.iter().position(|group| group.contains(&node));
-                each_link(Order::Cut, &|from, to, cut| !cut && side(from) != side(to))
+                each_link(LiveAction::Cut, &|from, to, cut| !cut && side(from) != side(to))
             }
-            Action::MendAll => each_link(Order::Mend, &|_, _, cut| cut),
-            Action::Submit { node, command } => vec![Order::Submit {
+            Action::MendAll => each_link(LiveAction::Mend, &|_, _, cut| cut),
+            Action::Submit { node, command } => vec![LiveAction::Submit {
                 node: node.0,
                 command: command.clone(),
             }],
@@ -67,8 +49,9 @@ impl Errand {
     }
 
     /// Returns `true` if the answer can take seconds, because a node has to start.
-    #[must_use]
     pub fn takes_long(&self) -> bool {
-        self.orders.iter().any(|order| matches!(order, Order::Start(_)))
+        self.orders
+            .iter()
+            .any(|order| matches!(order, LiveAction::Start(_)))
     }
 }

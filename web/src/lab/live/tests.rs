@@ -9,6 +9,7 @@ use super::*;
 use crate::lab::command::Allowed;
 use host::{EPOCH, Host};
 use raft_sim::{Settings, raft};
+use raft_tape::LiveAction;
 use raft_tape::{Contact, Incident, Missing, WatchedNode};
 use std::collections::BTreeMap;
 
@@ -260,7 +261,7 @@ fn partition_of_real_nodes_cuts_each_link_between_the_groups() {
     let watched = Watched::new();
     let groups = vec![vec![NodeId(1)], vec![NodeId(2), NodeId(3)]];
     let errand = Errand::of(&Action::Partition { groups }, watched.lab.cluster()).unwrap();
-    let cuts = [(1, 2), (1, 3), (2, 1), (3, 1)].map(|(from, to)| Order::Cut(from, to));
+    let cuts = [(1, 2), (1, 3), (2, 1), (3, 1)].map(|(from, to)| LiveAction::Cut(from, to));
     assert_eq!(errand.orders, cuts);
 }
 
