@@ -62,7 +62,6 @@ pub fn search_begin(order: Vec<String>, tells: Function) {
 /// Runs one step of the search. Returns `true` if there is more to do. The page can stop the worker between
 /// two calls. If the page stops it during a call, some browsers let it run for several more seconds.
 #[wasm_bindgen]
-#[must_use]
 pub fn search_step() -> bool {
     WORK.with(|work| work.borrow_mut().as_mut().is_some_and(Work::step))
 }

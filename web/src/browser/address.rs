@@ -6,14 +6,12 @@ use std::cell::Cell;
 use wasm_bindgen::JsValue;
 
 /// Returns the fragment, without the `#`.
-#[must_use]
 pub fn fragment() -> String {
     let hash = window().location().hash().unwrap_or_default();
     hash.trim_start_matches('#').to_owned()
 }
 
 /// Returns the address of the page without query and fragment.
-#[must_use]
 pub fn page() -> String {
     let location = window().location();
     location.origin().unwrap_or_default() + &location.pathname().unwrap_or_default()

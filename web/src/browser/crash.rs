@@ -30,7 +30,6 @@ pub fn keep(recording: Option<Recording>) {
 }
 
 /// Returns `true` if the program has panicked. Its state is then unreliable.
-#[must_use]
 pub fn is_dead() -> bool {
     DEAD.with(Cell::get)
 }

@@ -7,7 +7,6 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, DragEvent, File, HtmlElement, Url};
 
 /// Returns the dragged files, or `None` if something else is dragged.
-#[must_use]
 pub fn dragged(event: &DragEvent) -> Option<web_sys::DataTransfer> {
     let transfer = event.data_transfer()?;
     transfer
@@ -22,7 +21,6 @@ pub async fn read(file: File) -> Option<Vec<u8>> {
 }
 
 /// Creates a file with this text and MIME type.
-#[must_use]
 pub fn blob(kind: &str, text: &str) -> Option<Blob> {
     let options = BlobPropertyBag::new();
     options.set_type(kind);
@@ -31,7 +29,6 @@ pub fn blob(kind: &str, text: &str) -> Option<Blob> {
 }
 
 /// Downloads a file under this name. Returns `None` if the browser refuses.
-#[must_use]
 pub fn save(name: &str, blob: &Blob) -> Option<()> {
     let address = Url::create_object_url_with_blob(blob).ok()?;
     let link = window().document()?.create_element("a").ok()?;

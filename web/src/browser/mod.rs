@@ -21,24 +21,20 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{CustomEvent, CustomEventInit, Window};
 
 /// Returns the browser's window. A page always has one.
-#[must_use]
 pub fn window() -> Window {
     web_sys::window().expect("the page runs in a window")
 }
 
 /// Returns the query of the address, with its question mark.
-#[must_use]
 pub fn query() -> String {
     window().location().search().unwrap_or_default()
 }
 
 /// Returns `true` if the tab is visible.
-#[must_use]
 pub fn is_visible() -> bool {
     window().document().is_none_or(|document| !document.hidden())
 }
 
-#[must_use]
 pub fn has_dialog() -> bool {
     let document = window().document();
     document.is_some_and(|document| {
@@ -49,12 +45,10 @@ pub fn has_dialog() -> bool {
 }
 
 /// Returns `true` if the user prefers reduced motion.
-#[must_use]
 pub fn wants_stillness() -> bool {
     matches("(prefers-reduced-motion: reduce)")
 }
 
-#[must_use]
 pub fn matches(query: &str) -> bool {
     window()
         .match_media(query)
@@ -63,7 +57,6 @@ pub fn matches(query: &str) -> bool {
         .is_some_and(|list| list.matches())
 }
 
-#[must_use]
 pub fn window_width() -> f64 {
     window()
         .inner_width()
@@ -72,7 +65,6 @@ pub fn window_width() -> f64 {
         .unwrap_or(1_280.0)
 }
 
-#[must_use]
 pub fn window_height() -> f64 {
     window()
         .inner_height()
@@ -85,19 +77,16 @@ pub fn window_height() -> f64 {
 const STAGE_LEAST: f64 = 900.0;
 
 /// Returns the maximum height of the stage, in pixels: the window's height, but at least `STAGE_LEAST`.
-#[must_use]
 pub fn stage_height_most() -> f64 {
     window_height().max(STAGE_LEAST)
 }
 
 /// Returns a random seed, or `None` if the browser has no source of random numbers.
-#[must_use]
 pub fn new_seed() -> Option<u64> {
     getrandom::u64().ok()
 }
 
 /// Returns the time since the page was opened, in milliseconds.
-#[must_use]
 pub fn now() -> f64 {
     window()
         .performance()

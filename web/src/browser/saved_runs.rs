@@ -12,7 +12,6 @@ const RECENT: &str = "raftarium.recent";
 const TRIAL: &str = "raftarium.trial";
 
 /// Returns the run from the last visit.
-#[must_use]
 pub fn run() -> Option<String> {
     storage::read(RUN).filter(|text| !text.is_empty())
 }
@@ -22,7 +21,6 @@ pub fn save_run(text: Option<&str>) -> bool {
     storage::write(RUN, text)
 }
 
-#[must_use]
 pub fn recent() -> String {
     storage::read(RECENT).unwrap_or_default()
 }
@@ -37,7 +35,6 @@ pub fn set_trial(on: bool) {
 }
 
 /// Returns `true` if the crash mark is set, and clears it.
-#[must_use]
 pub fn take_trial() -> bool {
     let tried = storage::read(TRIAL).is_some();
     if tried {
@@ -46,7 +43,6 @@ pub fn take_trial() -> bool {
     tried
 }
 
-#[must_use]
 pub fn is_reload() -> bool {
     let Some(performance) = window().performance() else {
         return false;
@@ -58,7 +54,6 @@ pub fn is_reload() -> bool {
 }
 
 /// Returns the current date and time, in milliseconds since 1970.
-#[must_use]
 #[allow(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
@@ -70,7 +65,6 @@ pub fn clock() -> u64 {
 
 /// Formats the local date and time for a language, such as `en`. `millis` is a time in milliseconds since
 /// 1970.
-#[must_use]
 #[allow(clippy::cast_precision_loss, reason = "a number of milliseconds")]
 pub fn written(millis: u64, language: &str) -> String {
     let date = js_sys::Date::new(&wasm_bindgen::JsValue::from_f64(millis as f64));

@@ -45,7 +45,6 @@ pub(crate) fn write(name: &str, value: Option<&str>) -> bool {
 }
 
 /// Returns the chosen theme, `light` or `dark`, or `None` for the system's theme.
-#[must_use]
 pub fn theme() -> Option<String> {
     read(THEME).filter(|theme| theme == "light" || theme == "dark")
 }
@@ -60,7 +59,6 @@ pub fn save_language(language: &str) {
     write(LANGUAGE, Some(language));
 }
 
-#[must_use]
 pub fn speed() -> Option<String> {
     read(SPEED)
 }
@@ -70,7 +68,6 @@ pub fn save_speed(speed: &str) {
 }
 
 /// Returns `true` if single letters work as shortcuts.
-#[must_use]
 pub fn letters() -> bool {
     read(LETTERS).as_deref() != Some("off")
 }
@@ -80,7 +77,6 @@ pub fn save_letters(letters: bool) {
 }
 
 /// Returns `true` if screen readers announce what happens.
-#[must_use]
 pub fn narration() -> bool {
     read(NARRATION).as_deref() != Some("off")
 }
@@ -90,7 +86,6 @@ pub fn save_narration(narration: bool) {
 }
 
 /// Returns `true` if the cluster is shown as a table.
-#[must_use]
 pub fn table_view() -> bool {
     read(VIEW).as_deref() == Some("table")
 }
@@ -101,7 +96,6 @@ pub fn save_table_view(table: bool) {
 
 /// Returns the run to reopen after a crash and removes it from storage, because it might crash the page
 /// again.
-#[must_use]
 pub fn take_reopened() -> Option<String> {
     let storage = window().session_storage().ok().flatten()?;
     let text = storage.get_item(REOPEN).ok().flatten()?;
@@ -113,7 +107,6 @@ const TOUR: &str = "raftarium.tour";
 const SOLVED: &str = "raftarium.solved.";
 
 /// Returns the step of the tour that the user visited last, as a fragment of the page's address.
-#[must_use]
 pub fn tour() -> Option<String> {
     read(TOUR)
 }
@@ -124,7 +117,6 @@ pub fn save_tour(at: &str) {
 
 /// Returns the smallest number of moves with which the user solved this challenge, or `None` if it is
 /// unsolved.
-#[must_use]
 pub fn solved(challenge: &str) -> Option<u32> {
     read(&format!("{SOLVED}{challenge}"))?.parse().ok()
 }
@@ -137,7 +129,6 @@ pub fn save_solved(challenge: &str, moves: u32) {
 }
 
 /// Returns `true` if the storage is empty, as on a first visit.
-#[must_use]
 pub fn is_new() -> bool {
     local().is_some_and(|storage| storage.length().is_ok_and(|length| length == 0))
 }

@@ -12,7 +12,6 @@ pub enum Theme {
 
 impl Theme {
     /// Returns the theme saved in an earlier visit.
-    #[must_use]
     pub fn remembered() -> Self {
         match storage::theme().as_deref() {
             Some("light") => Self::Light,
@@ -23,7 +22,6 @@ impl Theme {
 
     /// Returns the value of the root element's `data-theme` attribute for this theme. `None` for the system's
     /// theme, which needs no attribute.
-    #[must_use]
     pub const fn name(self) -> Option<&'static str> {
         match self {
             Self::System => None,
@@ -33,7 +31,6 @@ impl Theme {
     }
 
     /// Returns `true` if the page is dark with this theme.
-    #[must_use]
     pub fn is_dark(self) -> bool {
         match self {
             Self::System => matches("(prefers-color-scheme: dark)"),
@@ -43,7 +40,6 @@ impl Theme {
     }
 
     /// Returns the opposite theme: light if the page is dark, else dark.
-    #[must_use]
     pub fn flipped(self) -> Self {
         if self.is_dark() { Self::Light } else { Self::Dark }
     }

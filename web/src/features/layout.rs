@@ -11,7 +11,6 @@ const COMPACT_BELOW: f64 = 760.0;
 const COMPACT_ON_ITS_SIDE: (f64, f64) = (960.0, 480.0);
 
 /// Returns `true` if the window gets the phone layout.
-#[must_use]
 pub fn is_compact() -> bool {
     let (width, height) = (browser::window_width(), browser::window_height());
     width < COMPACT_BELOW || (width < COMPACT_ON_ITS_SIDE.0 && height < COMPACT_ON_ITS_SIDE.1)
@@ -19,7 +18,6 @@ pub fn is_compact() -> bool {
 
 /// Returns `true` on a phone in landscape orientation, where the caption is beside the stage.
 /// app/sideways.css has the same query.
-#[must_use]
 pub fn is_sideways() -> bool {
     browser::matches("(640px <= width < 960px) and (height < 480px)")
 }
@@ -90,7 +88,6 @@ pub struct Layout {
 }
 
 impl Layout {
-    #[must_use]
     pub const fn new(compact: bool) -> Self {
         Self {
             compact,
@@ -102,7 +99,6 @@ impl Layout {
         }
     }
 
-    #[must_use]
     pub fn shows(&self, panel: Panel) -> bool {
         if self.compact {
             self.sheet == Some(panel)
@@ -140,7 +136,6 @@ impl Layout {
 
     /// Returns `true` if a dialog covers the stage. The run then pauses, because the user cannot see it. The
     /// search dialog does not count: a search takes a long time, and the stage stays visible.
-    #[must_use]
     pub const fn is_covered(&self) -> bool {
         !matches!(self.overlay, None | Some(Overlay::Find))
     }

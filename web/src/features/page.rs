@@ -25,7 +25,6 @@ impl Page<'_> {
     }
 
     /// Returns the callback that closes a dialog.
-    #[must_use]
     pub fn onclose(&self) -> Callback<()> {
         self.on(|()| Request::CancelOverlay)
     }

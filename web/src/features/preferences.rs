@@ -25,7 +25,6 @@ pub struct Preferences {
 }
 
 impl Preferences {
-    #[must_use]
     pub fn load() -> Self {
         Self {
             theme: Theme::remembered(),
@@ -59,7 +58,6 @@ impl Preferences {
 }
 
 /// Returns the motion that the system asks for.
-#[must_use]
 pub fn motion() -> Motion {
     if browser::wants_stillness() {
         Motion::Stepped

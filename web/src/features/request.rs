@@ -66,7 +66,6 @@ pub enum Request {
 
 /// The result of a feature's `update`. The shell handles the requests in order.
 #[derive(Debug)]
-#[must_use]
 pub struct Reply {
     pub render: bool,
     pub requests: Vec<Request>,

@@ -14,7 +14,6 @@ pub const OPENED_OF_ANOTHER_CORE: Text = Text::new(
     "This run was recorded with another version of Raftarium, so it may play differently here.",
     "Dieser Lauf wurde mit einer anderen Version von Raftarium aufgezeichnet und kann hier anders verlaufen.",
 );
-#[must_use]
 pub fn opening(percent: u64) -> String {
     say!(
         "Opening the recording: {percent}%.",
@@ -38,7 +37,6 @@ pub const ONE_FILE: Text = Text::new(
     "Zieh immer nur eine Datei auf die Seite.",
 );
 
-#[must_use]
 pub fn file_too_large(bytes: u64, most: u64) -> String {
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
     let (has, most) = (mebibytes(bytes), mebibytes(most));
@@ -57,7 +55,6 @@ pub const LINK_HELP: Text = Text::new(
 );
 pub const LINK_FIELD: Text = Text::same("Link");
 
-#[must_use]
 pub fn link_too_long(most_kib: usize) -> String {
     say!(
         "This run is too long for a link of {most_kib} KiB. Save it as a file instead.",
@@ -67,12 +64,10 @@ pub fn link_too_long(most_kib: usize) -> String {
 
 // ---- invariants ----
 
-#[must_use]
 pub fn invariants_hold(count: usize) -> String {
     say!("{count} invariants hold", "{count} Invarianten gelten")
 }
 
-#[must_use]
 pub fn invariants_broken(count: usize) -> String {
     if count == 1 {
         say!("1 invariant broken", "1 Invariante verletzt")
@@ -81,12 +76,10 @@ pub fn invariants_broken(count: usize) -> String {
     }
 }
 
-#[must_use]
 pub fn so_many_broken(count: usize) -> String {
     say!("{count} broken", "{count} verletzt")
 }
 
-#[must_use]
 pub fn invariants_help(broken: usize, count: usize) -> String {
     match broken {
         0 => say!(
@@ -105,7 +98,6 @@ pub const BROKEN: Text = Text::new("broken", "gebrochen");
 pub const SEE_IT: Text = Text::new("See it at", "Ansehen bei");
 /// Describes when an invariant is violated. `ahead` is true if that is later in the run, and `times` is the
 /// number of violations. Returns an empty text for a single violation that has already happened.
-#[must_use]
 pub fn when_broken(ahead: bool, times: u64) -> String {
     match (ahead, times > 1) {
         (false, false) => String::new(),
@@ -121,14 +113,12 @@ pub fn when_broken(ahead: bool, times: u64) -> String {
     }
 }
 
-#[must_use]
 pub fn broken_by(event: &str) -> String {
     // German writes a sentence after a colon with a capital letter.
     let sentence = with_capital(event);
     say!("when {event}", "Auslöser: {sentence}")
 }
 
-#[must_use]
 pub fn rule_off(says: &str, section: &str) -> String {
     let section = crate::i18n::section(section);
     // German writes a sentence after a colon with a capital letter.
@@ -179,7 +169,6 @@ pub const WORKER_STOPPED: Text = Text::new(
     "Die Suche ist auf einen Fehler im Programm gestoßen und läuft nicht mehr. Suche noch einmal oder wähle ein anderes Ziel.",
 );
 
-#[must_use]
 pub fn find_progress(tried: u32, kilo_events: u32, a_second: u64) -> String {
     let storms = if tried == 1 {
         Text::new("1 run", "1 Lauf").now().to_owned()
@@ -199,7 +188,6 @@ pub fn find_progress(tried: u32, kilo_events: u32, a_second: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn found(number: &str, before: u32, now: u32, shrinks: bool) -> String {
     const SHORTER: Text = Text::new(", still removing more", ", es wird noch gekürzt");
     let still = if shrinks { SHORTER.now() } else { "" };
@@ -224,7 +212,6 @@ pub fn found(number: &str, before: u32, now: u32, shrinks: bool) -> String {
 }
 
 /// Formats a number with thousands separators: `12,345`, in German `12.345`.
-#[must_use]
 pub fn grouped(number: u64) -> String {
     language().grouped(number)
 }

@@ -12,7 +12,6 @@ use yew::virtual_dom::VNode;
 
 static SPOKEN: AtomicU8 = AtomicU8::new(0);
 
-#[must_use]
 pub fn language() -> Language {
     match SPOKEN.load(Ordering::Relaxed) {
         0 => Language::English,
@@ -33,30 +32,25 @@ pub struct Text {
 }
 
 impl Text {
-    #[must_use]
     pub const fn new(english: &'static str, german: &'static str) -> Self {
         Self { english, german }
     }
 
     /// Creates a text that is the same in every language.
-    #[must_use]
     pub const fn same(text: &'static str) -> Self {
         Self::new(text, text)
     }
 
     /// Returns the text in the current language.
-    #[must_use]
     pub fn to_owned(self) -> String {
         self.now().to_owned()
     }
 
     /// Returns the text in the current language.
-    #[must_use]
     pub fn now(self) -> &'static str {
         self.of(language())
     }
 
-    #[must_use]
     pub const fn of(self, language: Language) -> &'static str {
         match language {
             Language::English => self.english,

@@ -8,7 +8,6 @@ pub const CRASH_TEXT: Text = Text::new(
     "Diese Seite ist auf einen Fehler im Programm gestoßen und läuft nicht mehr. Ein echter Cluster läuft weiter: Lade die Seite neu, um ihn wieder zu sehen. Der Bericht zeigt, was schiefging.",
 );
 
-#[must_use]
 pub fn silent(seconds: u64) -> String {
     say!("silent for {seconds} s", "stumm seit {seconds} s")
 }

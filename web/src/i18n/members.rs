@@ -11,7 +11,6 @@ pub const OUTSIDE: Text = Text::new("not a member", "kein Mitglied");
 pub const SUSPENDED: Text = Text::new("suspended", "setzt aus");
 pub const HALTED: Text = Text::new("halted", "außer Betrieb");
 
-#[must_use]
 pub fn joint_entry(entry: Option<u64>, compact: bool) -> String {
     match entry {
         Some(entry) if compact => say!("entry {entry}", "Eintrag {entry}"),
@@ -21,7 +20,6 @@ pub fn joint_entry(entry: Option<u64>, compact: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn quorum_has(name: &str, have: usize, of: usize, enough: bool, compact: bool) -> String {
     let sign = if enough { " \u{2713}" } else { "" };
     if compact {
@@ -31,17 +29,14 @@ pub fn quorum_has(name: &str, have: usize, of: usize, enough: bool, compact: boo
     }
 }
 
-#[must_use]
 pub fn quorum_of(name: &str, of: usize) -> String {
     say!("{name}: {of}", "{name}: {of}")
 }
 
-#[must_use]
 pub fn hands_over(to: Letter) -> String {
     say!("transfer to {to}", "übergibt an {to}")
 }
 
-#[must_use]
 pub fn receives(percent: u8) -> String {
     say!("snapshot {percent}%", "Snapshot {percent} %")
 }

@@ -55,7 +55,6 @@ pub const CAPTION_START_WHY: Text = Text::new(
     "The first node whose election timer runs out starts an election",
     "Der erste Knoten, dessen Wahl-Timer abläuft, startet eine Wahl",
 );
-#[must_use]
 pub fn leads_on(leader: raft_sim::Letter) -> String {
     say!("{leader} is still the leader.", "{leader} ist weiterhin Leader.")
 }
@@ -70,7 +69,6 @@ pub const NO_MAJORITY_WHY: Text = Text::new(
 
 /// Returns the number of voters as text, such as "5 nodes". If some nodes are not voters (`all` is false),
 /// the text is "5 voters".
-#[must_use]
 pub fn voters(count: u32, all: bool) -> String {
     match (all, count) {
         (true, 1) => say!("1 node", "1 Knoten"),
@@ -80,7 +78,6 @@ pub fn voters(count: u32, all: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn no_majority(running: u32, group: &str, needed: u32) -> String {
     let one = running == 1;
     let run = Text::new(
@@ -93,7 +90,6 @@ pub fn no_majority(running: u32, group: &str, needed: u32) -> String {
     )
 }
 
-#[must_use]
 pub fn no_majority_reached(reach: u32, group: &str, needed: u32) -> String {
     say!(
         "No majority: no node reaches more than {reach} of {group}, including itself; needed: {needed}.",
@@ -103,7 +99,6 @@ pub fn no_majority_reached(reach: u32, group: &str, needed: u32) -> String {
 
 // ---- addresses ----
 
-#[must_use]
 pub fn address_too_long(most: usize) -> String {
     say!(
         "The part of this address after \u{201c}?\u{201d} is longer than {most} bytes, so it was ignored.",
@@ -111,7 +106,6 @@ pub fn address_too_long(most: usize) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_place(name: &str) -> String {
     say!(
         "There is no page called \u{201c}{name}\u{201d}. Check the address for typos.",
@@ -119,7 +113,6 @@ pub fn bad_place(name: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_seed(value: &str) -> String {
     say!(
         "The seed in the address must be up to 16 hexadecimal digits, not \u{201c}{value}\u{201d}.",
@@ -127,7 +120,6 @@ pub fn bad_seed(value: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_nodes(value: &str, most: u32) -> String {
     say!(
         "The number of nodes in the address must be from 1 to {most}, not \u{201c}{value}\u{201d}.",
@@ -135,7 +127,6 @@ pub fn bad_nodes(value: &str, most: u32) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_speed(value: &str) -> String {
     say!(
         "The speed in the address must be a number or a fraction such as 1/50, not \u{201c}{value}\u{201d}.",
@@ -143,7 +134,6 @@ pub fn bad_speed(value: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn speed_range(value: &str) -> String {
     say!(
         "The speed in the address must be from 1/1000 to 10, not \u{201c}{value}\u{201d}.",

@@ -20,7 +20,6 @@ pub const UNFLUSHED: Text = Text::new(
     "noch nicht auf der Platte, nicht committet",
 );
 
-#[must_use]
 pub fn entry(index: u64, term: u64, text: &str, state: &str) -> String {
     say!(
         "Entry {index} of term {term}: {text}, {state}",
@@ -34,7 +33,6 @@ pub const EARLIER: Text = Text::new("Show earlier", "Früheres zeigen");
 
 pub const GO_THERE: Text = Text::new("Go to this moment", "Zu diesem Zeitpunkt gehen");
 
-#[must_use]
 pub fn committed_unheard(node: Letter, commit: u64) -> String {
     say!(
         "committed, but {node} does not know yet: its commit index is {commit}",
@@ -42,7 +40,6 @@ pub fn committed_unheard(node: Letter, commit: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn committed_while_stopped(node: Letter) -> String {
     say!(
         "committed, but {node} is stopped: it learns this from the leader after a restart",
@@ -69,7 +66,6 @@ pub const NO_VOTE: Text = Text::new("none", "keinen");
 pub const CUT: Text = Text::new("Cut the link", "Verbindung trennen");
 pub const HEAL: Text = Text::new("Mend", "Wieder verbinden");
 
-#[must_use]
 pub fn one_way(from: Letter, to: Letter, cut: bool) -> String {
     if cut {
         say!("Mend {from} \u{2192} {to}", "{from} \u{2192} {to} verbinden")
@@ -78,12 +74,10 @@ pub fn one_way(from: Letter, to: Letter, cut: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn node_title(name: &str) -> String {
     say!("Node {name}", "Knoten {name}")
 }
 
-#[must_use]
 pub fn link_title(a: Letter, b: Letter) -> String {
     say!("Link {a}\u{2013}{b}", "Verbindung {a}\u{2013}{b}")
 }
@@ -91,22 +85,18 @@ pub fn link_title(a: Letter, b: Letter) -> String {
 pub const CLIENT_TITLE: Text = Text::same("Client");
 pub const MESSAGE_TITLE: Text = Text::new("Message", "Nachricht");
 
-#[must_use]
 pub fn role_of_term(role: &str, term: u64) -> String {
     say!("{role}, term {term}", "{role}, Term {term}")
 }
 
-#[must_use]
 pub fn paused(role: &str) -> String {
     format!("{role}, {}", crate::i18n::PAUSED)
 }
 
-#[must_use]
 pub fn timer(left: &str) -> String {
     format!("in {left}")
 }
 
-#[must_use]
 pub fn entry_of_term(index: u64, term: u64) -> String {
     if index == 0 {
         Text::new("none", "keiner").into()
@@ -122,12 +112,10 @@ pub const PAUSE: Text = Text::new("Pause", "Anhalten");
 pub const SPEED: Text = Text::new("Speed", "Tempo");
 
 /// Returns the current time on the timeline as a text for screen readers.
-#[must_use]
 pub fn time_of(at: &str, end: &str) -> String {
     say!("{at} of {end}", "{at} von {end}")
 }
 
-#[must_use]
 pub fn reign(leader: Letter, term: u64) -> String {
     say!(
         "{leader} is leader of term {term}",
@@ -135,12 +123,10 @@ pub fn reign(leader: Letter, term: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn broken(invariant: &str) -> String {
     say!("{invariant} is broken", "{invariant} ist verletzt")
 }
 
-#[must_use]
 pub fn action(action: &Action) -> String {
     raft_sim::story::acted(action, language()).title()
 }
@@ -176,7 +162,6 @@ pub const SEED_WRONG: Text = Text::new(
     "Gib bis zu 16 hexadezimale Ziffern ein.",
 );
 
-#[must_use]
 pub fn nodes(count: u32) -> String {
     if count == 1 {
         Text::new("1 node", "1 Knoten").into()
@@ -195,7 +180,6 @@ pub const PARTITION_HELP: Text = Text::new(
 pub const PARTITION_APPLY: Text = Text::new("Split the network", "Netz trennen");
 
 /// Returns the label, for screen readers, of the button that assigns a node to one side of a partition.
-#[must_use]
 pub fn side_label(name: Letter) -> String {
     say!("{name} on this side", "{name} auf dieser Seite")
 }

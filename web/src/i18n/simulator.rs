@@ -7,27 +7,22 @@ use raft_sim::mutants::Mutant;
 use raft_sim::story::{self, Description, Localized};
 use raft_sim::{EntryText, EntryView, Invariant, Record, StoreEntry, Violation};
 
-#[must_use]
 pub fn told(record: &Record) -> Description {
     story::describe_in(record, language())
 }
 
-#[must_use]
 pub fn describe_violation(violation: &Violation) -> String {
     story::broken_in(violation, language())
 }
 
-#[must_use]
 pub fn invariant_name(invariant: Invariant) -> &'static str {
     story::invariant_name(invariant, language())
 }
 
-#[must_use]
 pub fn invariant_says(invariant: Invariant) -> &'static str {
     story::invariant_says(invariant, language())
 }
 
-#[must_use]
 pub fn goal(goal: Goal) -> &'static str {
     match goal {
         Goal::Law(invariant) => invariant_name(invariant),
@@ -35,29 +30,24 @@ pub fn goal(goal: Goal) -> &'static str {
     }
 }
 
-#[must_use]
 pub fn rule_says(rule: &Mutant) -> &'static str {
     rule.says_in(language())
 }
 
-#[must_use]
 pub fn complaint(error: &dyn Localized) -> String {
     error.told(language())
 }
 
 /// Translates a reference to the paper, such as `§5.2` or `figure 2`.
-#[must_use]
 pub fn section(section: &str) -> String {
     story::section(section, language())
 }
 
-#[must_use]
 pub fn carried(text: &EntryText) -> String {
     story::entry_text(text, language())
 }
 
 /// Describes the content of an entry in a node's log.
-#[must_use]
 pub fn content(entry: &EntryView) -> String {
     match &entry.store {
         Some(store) => story::store_entry(store, language()),
@@ -66,7 +56,6 @@ pub fn content(entry: &EntryView) -> String {
 }
 
 /// Returns a short name for a log entry of a real node: the command itself, or the kind of any other entry.
-#[must_use]
 pub fn short_name(entry: &StoreEntry) -> &str {
     let (english, german) = match entry {
         StoreEntry::Command(command) => return command,
@@ -81,7 +70,6 @@ pub fn short_name(entry: &StoreEntry) -> &str {
     language().choose(english, german)
 }
 
-#[must_use]
 pub fn answered(answer: &Answer) -> String {
     story::answer(answer, language())
 }

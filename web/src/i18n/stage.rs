@@ -16,7 +16,6 @@ pub const CANDIDATE: Text = Text::new("candidate", "Kandidat");
 pub const LEADER_ROLE: Text = Text::new("leader", "Leader");
 
 /// The role's name in the current language.
-#[must_use]
 pub fn role(role: Role) -> &'static str {
     match role {
         Role::Follower => FOLLOWER.now(),
@@ -26,14 +25,12 @@ pub fn role(role: Role) -> &'static str {
     }
 }
 
-#[must_use]
 pub fn term(term: u64) -> String {
     say!("term {term}", "Term {term}")
 }
 
 /// Returns the label of one side of a partition. `voters` is the number of running voters there, and `of` the
 /// number of all voters.
-#[must_use]
 pub fn island(voters: usize, of: usize, decides: bool) -> String {
     if decides {
         say!("{voters} of {of}: a majority", "{voters} von {of}: eine Mehrheit")
@@ -45,13 +42,11 @@ pub fn island(voters: usize, of: usize, decides: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn follows(leader: Letter) -> String {
     say!("follows {leader}", "folgt {leader}")
 }
 
 /// Returns the label of a node for screen readers.
-#[must_use]
 pub fn node_label(name: Letter, standing: &str, term: u64, value: Option<i64>) -> String {
     let value = value.map_or_else(String::new, |value| say!(", value {value}", ", Wert {value}"));
     say!(
@@ -61,7 +56,6 @@ pub fn node_label(name: Letter, standing: &str, term: u64, value: Option<i64>) -
 }
 
 /// Returns the screen-reader label for the network link between two nodes.
-#[must_use]
 pub fn link_label(a: Letter, b: Letter, a_to_b: bool, b_to_a: bool) -> String {
     match (a_to_b, b_to_a) {
         (false, false) => say!(
@@ -83,7 +77,6 @@ pub fn link_label(a: Letter, b: Letter, a_to_b: bool, b_to_a: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn link_end(from: Letter, to: Letter, cut: bool) -> String {
     if cut {
         say!(
@@ -99,7 +92,6 @@ pub fn link_end(from: Letter, to: Letter, cut: bool) -> String {
 }
 
 /// Returns the label of the client for screen readers.
-#[must_use]
 pub fn client_label(command: &str, open: usize) -> String {
     match (command.is_empty(), open) {
         (true, _) => Text::new("The client", "Der Client").into(),
@@ -114,7 +106,6 @@ pub fn client_label(command: &str, open: usize) -> String {
     }
 }
 
-#[must_use]
 pub fn message(kind: PacketKind, name: MessageId, refusal: bool, entries: u64) -> String {
     let what = match kind {
         PacketKind::Request(_) => Text::new("request", "Anfrage").into(),
@@ -161,7 +152,6 @@ fn raft_message(kind: MessageKind, refusal: bool, entries: u64) -> String {
     text.into()
 }
 
-#[must_use]
 pub fn lost_message(message: &str, why: LossReason) -> String {
     if matches!(why, LossReason::NotRecorded) {
         return say!(
@@ -173,7 +163,6 @@ pub fn lost_message(message: &str, why: LossReason) -> String {
     say!("{message}: lost, {why}", "{message}: verloren, {why}")
 }
 
-#[must_use]
 pub const fn loss(why: LossReason) -> Text {
     match why {
         LossReason::Chance => Text::new(
@@ -217,7 +206,6 @@ pub const UNKNOWN_FATE: Text = Text::new(
 );
 pub const IGNORED: Text = Text::new("not a command", "kein gültiger Befehl");
 
-#[must_use]
 pub fn travelling(node: Letter, attempts: u32) -> String {
     if attempts > 1 {
         say!(
@@ -229,7 +217,6 @@ pub fn travelling(node: Letter, attempts: u32) -> String {
     }
 }
 
-#[must_use]
 pub fn waiting(node: Letter, index: u64) -> String {
     say!(
         "entry {index} on {node}, waiting for a majority",
@@ -237,17 +224,14 @@ pub fn waiting(node: Letter, index: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn answering(node: Letter) -> String {
     say!("{node} answers", "{node} antwortet")
 }
 
-#[must_use]
 pub fn forwarded(node: Letter, to: Letter) -> String {
     say!("{node} forwards it to {to}", "{node} leitet ihn an {to} weiter")
 }
 
-#[must_use]
 pub fn sent_away(node: Letter, hint: Option<Letter>) -> String {
     match hint {
         Some(hint) => say!(
@@ -261,7 +245,6 @@ pub fn sent_away(node: Letter, hint: Option<Letter>) -> String {
     }
 }
 
-#[must_use]
 pub fn done(index: u64, answer: &str) -> String {
     say!(
         "applied as entry {index}: {answer}",
@@ -269,7 +252,6 @@ pub fn done(index: u64, answer: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn read(index: u64, answer: &str) -> String {
     say!(
         "read after entry {index}: {answer}",
@@ -277,7 +259,6 @@ pub fn read(index: u64, answer: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn reading(node: Letter) -> String {
     say!(
         "{node} checks that its data is up to date",
@@ -287,7 +268,6 @@ pub fn reading(node: Letter) -> String {
 
 pub const REGISTERING: Text = Text::new("waiting for a session", "wartet auf eine Sitzung");
 
-#[must_use]
 pub fn superseded(by: u64) -> String {
     say!(
         "lost: an entry of term {by} replaced it",
@@ -295,17 +275,14 @@ pub fn superseded(by: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn deleted(key: &str) -> String {
     say!("{key} was deleted", "{key} wurde gelöscht")
 }
 
-#[must_use]
 pub fn was_not_there(key: &str) -> String {
     say!("{key} did not exist", "{key} gab es nicht")
 }
 
-#[must_use]
 pub fn unequal(key: &str, value: i64) -> String {
     say!(
         "not the expected value, {key} is still {value}",
@@ -313,7 +290,6 @@ pub fn unequal(key: &str, value: i64) -> String {
     )
 }
 
-#[must_use]
 pub fn overflow(key: &str, value: i64) -> String {
     say!(
         "too large, {key} is still {value}",

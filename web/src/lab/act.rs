@@ -74,7 +74,6 @@ impl Lab {
 
     /// Returns the node to which the client sends a command by default: the node that received the last
     /// command if it is running, or else the first running node. If no node is running, returns node 1.
-    #[must_use]
     pub fn client_choice(&self) -> NodeId {
         let runs = |node: &NodeId| self.cluster().running(*node) == Some(Running::Running);
         let last = self
@@ -87,7 +86,6 @@ impl Lab {
     }
 
     /// Returns the disk settings of the first node, which the page shows for all disks.
-    #[must_use]
     pub fn disk(&self) -> DiskSettings {
         let first = self.cluster().disk_settings(NodeId(1));
         first.unwrap_or(self.cluster().settings().disk)

@@ -14,7 +14,6 @@ pub enum Whom {
 impl Lab {
     /// Returns the node that `whom` describes. If there is none, for example because the cluster has no
     /// leader, returns the default node ([`Lab::client_choice`]).
-    #[must_use]
     pub fn asked_first(&self, whom: Whom) -> NodeId {
         let cluster = self.cluster();
         let follows = |node: &NodeId| {

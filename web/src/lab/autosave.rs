@@ -50,7 +50,6 @@ pub struct SavedBranch {
 impl Lab {
     /// Returns `true` if the lab is not in its initial state: it has a different seed, different settings, an
     /// action or a second branch.
-    #[must_use]
     pub fn is_worth_keeping(&self) -> bool {
         let cluster = self.cluster();
         let is = |seed, settings| cluster.seed() == seed && *cluster.settings() == settings;
@@ -63,7 +62,6 @@ impl Lab {
     /// While a chapter, a challenge or a gallery card is open, writes the state of the lab before it was
     /// opened. Returns `None` if the user had not used the lab before that, if the current branch is too
     /// long, or if it comes from a real cluster.
-    #[must_use]
     pub fn to_saved(&self, begun: u64, address: &str) -> Option<String> {
         let here = || Own {
             current: self.branches.current(),
@@ -170,7 +168,6 @@ impl Lab {
 }
 
 impl SavedRun {
-    #[must_use]
     pub fn read(text: &str) -> Option<Self> {
         let mut lines = text.lines();
         let mut head = lines.next()?.splitn(8, ' ');
@@ -205,7 +202,6 @@ impl SavedRun {
     }
 
     /// Returns the recording of the current branch.
-    #[must_use]
     pub fn recording(&self) -> Option<&Recording> {
         self.branches.get(self.current).map(|branch| &branch.recording)
     }
@@ -255,7 +251,6 @@ pub struct Recent {
 
 impl Recent {
     /// Creates an entry. Returns `None` if the recording is too long.
-    #[must_use]
     pub fn of(recording: &Recording, begun: u64) -> Option<Self> {
         let letters = recording.to_letters();
         (letters.len() <= RECENT_LETTERS_MAX).then_some(Self {
@@ -268,14 +263,12 @@ impl Recent {
     }
 
     /// Parses the recording. Returns `None` if it is invalid.
-    #[must_use]
     pub fn recording(&self) -> Option<Recording> {
         Recording::from_letters(&self.letters).ok()
     }
 }
 
 /// Parses the list of recent runs, latest first. Invalid lines are skipped.
-#[must_use]
 pub fn read_recent(text: &str) -> Vec<Recent> {
     let line = |line: &str| {
         let mut parts = line.split(' ');
@@ -293,7 +286,6 @@ pub fn read_recent(text: &str) -> Vec<Recent> {
     text.lines().filter_map(line).take(RECENT_MAX).collect()
 }
 
-#[must_use]
 pub fn write_recent(list: &[Recent]) -> String {
     let mut text = String::new();
     for run in list {

@@ -59,12 +59,10 @@ pub struct Cause {
 }
 
 impl Cause {
-    #[must_use]
     pub const fn lit(&self) -> &Lit {
         &self.lit
     }
 
-    #[must_use]
     pub const fn picked(&self) -> Option<&Picked> {
         self.picked.as_ref()
     }
@@ -116,13 +114,11 @@ impl Cause {
 }
 
 impl Lit {
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 
     /// Returns everything that is highlighted together with an element.
-    #[must_use]
     pub fn of(pointed: Pointed, journal: &Journal) -> Self {
         let mut lit = Self::default();
         match pointed {

@@ -42,13 +42,11 @@ impl Speed {
         Self { simulated, real }
     }
 
-    #[must_use]
     pub fn at_stop(stop: usize) -> Self {
         STOPS[stop.min(Self::LAST_STOP)]
     }
 
     /// Returns the index of the slider position with the nearest speed.
-    #[must_use]
     pub fn stop(self) -> usize {
         let faster = STOPS.iter().position(|stop| !stop.slower_than(self));
         let Some(above) = faster else {
@@ -82,7 +80,6 @@ impl Speed {
         Ok(speed)
     }
 
-    #[must_use]
     pub fn slower_than(self, other: Self) -> bool {
         self.wide().0 * other.wide().1 < other.wide().0 * self.wide().1
     }
@@ -124,13 +121,11 @@ pub struct Clock {
 }
 
 impl Clock {
-    #[must_use]
     pub const fn at(speed: Speed) -> Self {
         Self { speed, remainder: 0 }
     }
 
     /// Converts any wall time, without the limit that [`Self::advance`] applies.
-    #[must_use]
     pub const fn span_of(&self, wall_micros: u64) -> Micros {
         Micros(wall_micros.saturating_mul(self.speed.simulated as u64) / self.speed.real as u64)
     }

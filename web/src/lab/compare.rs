@@ -42,7 +42,6 @@ pub enum First {
 }
 
 impl First {
-    #[must_use]
     pub fn found(&self) -> Option<&Difference> {
         match self {
             Self::Found(difference) => Some(difference),
@@ -52,27 +51,23 @@ impl First {
 }
 
 impl Lab {
-    #[must_use]
     pub const fn compared(&self) -> Option<&Compare> {
         self.compare.as_ref()
     }
 
     /// Returns the cluster of the other branch.
-    #[must_use]
     pub fn other(&self) -> Option<&Cluster> {
         let compare = self.compare.as_ref()?;
         self.branches.get(compare.other)?.run().map(Run::cluster)
     }
 
     /// Returns the cluster that the panels show.
-    #[must_use]
     pub fn viewed(&self) -> &Cluster {
         let other = self.other().filter(|_| self.side() == Side::Other);
         other.unwrap_or_else(|| self.cluster())
     }
 
     /// Returns the branch that the panels show.
-    #[must_use]
     pub fn side(&self) -> Side {
         self.compare
             .as_ref()
@@ -80,7 +75,6 @@ impl Lab {
     }
 
     /// Returns the run of the other branch, which the second stage shows.
-    #[must_use]
     pub fn other_run(&self) -> Option<&Run> {
         self.branches.get(self.compare.as_ref()?.other)?.run()
     }
@@ -159,7 +153,6 @@ impl Lab {
         more
     }
 
-    #[must_use]
     pub fn seeks_difference(&self) -> bool {
         let first = self.compare.as_ref().map(|compare| &compare.first);
         matches!(first, Some(First::Sought(_)))

@@ -5,7 +5,6 @@ use raft_sim::{Action, Cluster, NodeId, Observed};
 
 /// Returns the actions that copy the conditions set by the user from `from` to `to`. A node that `from` lacks
 /// gets the conditions of node 1.
-#[must_use]
 pub(crate) fn carried(from: &Cluster, to: &Cluster) -> Vec<Action> {
     let usual = from.settings();
     let mut actions = Vec::new();
@@ -46,7 +45,6 @@ pub(crate) fn carried(from: &Cluster, to: &Cluster) -> Vec<Action> {
 }
 
 /// Returns `true` if an action only sets conditions.
-#[must_use]
 pub(crate) const fn sets(action: &Action) -> bool {
     matches!(
         action,

@@ -54,7 +54,6 @@ impl Rule {
     /// All rules, in the order of the settings.
     pub const ALL: [Self; 4] = [Self::PreVote, Self::CheckQuorum, Self::LeaseReads, Self::Forward];
 
-    #[must_use]
     pub const fn is_on(self, settings: &Settings) -> bool {
         match self {
             Self::PreVote => settings.pre_vote,
@@ -84,14 +83,12 @@ impl Rule {
 }
 
 impl Lab {
-    #[must_use]
     pub fn has_stalled_disk(&self) -> bool {
         let mut nodes = self.cluster().node_ids();
         nodes.any(|node| self.cluster().is_stalled(node))
     }
 
     /// Returns `true` if any node's timeouts differ from the settings of the run.
-    #[must_use]
     pub fn is_of_other_patience(&self) -> bool {
         let usual = self.cluster().settings().timing();
         let mut nodes = self.cluster().node_ids();
@@ -291,7 +288,6 @@ impl Lab {
     }
 
     /// Returns `true` if the branch of the scene is the current one.
-    #[must_use]
     pub fn shows(&self, shown: &Showing) -> bool {
         self.branches.current() == shown.run
     }

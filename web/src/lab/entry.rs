@@ -13,7 +13,6 @@ const LETTERS_MAX: usize = 5;
 const NAME_MAX: usize = 16;
 
 /// An entry in short notation, such as `x=5`. The no-op entry at the beginning of a term is "start".
-#[must_use]
 pub fn short(text: &EntryText) -> String {
     match text {
         EntryText::Blank => i18n::BLANK.into(),
@@ -28,7 +27,6 @@ pub fn short(text: &EntryText) -> String {
 }
 
 /// Like [`short`], but also for the entries that only real nodes write.
-#[must_use]
 pub fn short_content(entry: &EntryView) -> String {
     match &entry.store {
         Some(store) => shortened(i18n::short_name(store), NAME_MAX),
@@ -37,7 +35,6 @@ pub fn short_content(entry: &EntryView) -> String {
 }
 
 /// An entry in full. The no-op and a session have the names that the log board shows.
-#[must_use]
 pub fn content(entry: &EntryView) -> String {
     match (&entry.store, &entry.text) {
         (None, EntryText::Blank | EntryText::Register) => short(&entry.text),
@@ -55,7 +52,6 @@ fn who(voters: &[NodeId]) -> String {
 }
 
 /// A command in its short form, such as `x=5`.
-#[must_use]
 pub fn command_text(command: &Command) -> String {
     match command {
         Command::Set { key, value } => format!("{key}={value}"),
@@ -67,12 +63,10 @@ pub fn command_text(command: &Command) -> String {
 
 /// Returns true if a leader has committed an entry but this node does not know that. For example, a restarted
 /// node has lost its commit index.
-#[must_use]
 pub const fn is_elsewhere(entry: &EntryView) -> bool {
     entry.committed_by_leader && !entry.committed
 }
 
-#[must_use]
 pub fn state(entry: &EntryView, node: &NodeView) -> String {
     let stopped = node.running == Running::Stopped;
     match (entry.applied, entry.committed, entry.durable) {

@@ -75,7 +75,6 @@ impl Focus {
 
     /// Returns `true` if the step of the tour names no elements to focus on. The whole stage is then in
     /// focus.
-    #[must_use]
     pub const fn rests(&self) -> bool {
         let none = self.nodes.is_empty() && self.links.is_empty() && self.messages.is_empty();
         none && !(self.timers || self.client || self.logs)
@@ -94,18 +93,15 @@ impl Focus {
         self.links.contains(&(a, b)) || self.links.contains(&(b, a))
     }
 
-    #[must_use]
     pub fn sees_node(&self, node: NodeId) -> bool {
         let linked = self.links.iter().any(|(a, b)| [*a, *b].contains(&node));
         self.rests() || self.timers || self.names(node) || self.circles(node) || linked
     }
 
-    #[must_use]
     pub fn sees_link(&self, a: NodeId, b: NodeId) -> bool {
         self.rests() || self.means_link(a, b) || !self.messages.is_empty() || self.names(a) || self.names(b)
     }
 
-    #[must_use]
     pub fn sees_message(&self, name: MessageId, kind: PacketKind) -> bool {
         let ends = [name.from, name.to];
         let of_family = |family: &Option<Family>| family.is_none_or(|family| family.holds(kind));
@@ -122,7 +118,6 @@ impl Focus {
             })
     }
 
-    #[must_use]
     pub const fn sees_client(&self) -> bool {
         self.client || self.rests()
     }
@@ -130,7 +125,6 @@ impl Focus {
 
 impl Lab {
     /// Returns the current focus. Outside the tour, it is the whole stage.
-    #[must_use]
     pub fn focus(&self) -> Focus {
         let mut focus = Focus::default();
         let Some(OpenLesson::Tour { guide, .. }) = self.followed() else {

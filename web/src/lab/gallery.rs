@@ -16,13 +16,11 @@ use std::rc::Rc;
 
 impl Lab {
     /// Returns the open card.
-    #[must_use]
     pub const fn card(&self) -> Option<&Rc<Card>> {
         self.card.as_ref()
     }
 
     /// Returns the address of the open card, without the `#`. It names the step, except for the first one.
-    #[must_use]
     pub fn card_address(&self) -> Option<String> {
         let name = &self.card.as_ref()?.name;
         Some(match &self.lesson {
@@ -76,7 +74,6 @@ impl Lab {
 
     /// Returns `true` if the current run has the settings, the seed and the actions of this recording, and is
     /// at least as long.
-    #[must_use]
     pub fn has_run_of(&self, recording: &Recording) -> bool {
         let cluster = self.cluster();
         !cluster.is_real()

@@ -54,7 +54,6 @@ impl Home {
 
 impl Lab {
     /// Returns `true` if a chapter, a challenge or a gallery card is open.
-    #[must_use]
     pub const fn visits(&self) -> bool {
         self.lesson.is_some()
     }

@@ -27,7 +27,6 @@ const HURRY: usize = 4;
 /// Index of the first write. The leader's no-op and the client's session come before it.
 const FIRST_WRITE_INDEX: u64 = 3;
 
-#[must_use]
 pub fn settings() -> Settings {
     let mut settings = Settings {
         pre_vote: false,
@@ -40,7 +39,6 @@ pub fn settings() -> Settings {
 }
 
 /// Returns a lab with the run of the opening.
-#[must_use]
 pub fn lab(speed: Speed) -> Lab {
     Lab::new(settings(), SEED, speed).expect("the settings of the opening are valid")
 }
@@ -59,7 +57,6 @@ pub enum Step {
 }
 
 /// Returns the key and the value of a write. Only the first one sets `x`.
-#[must_use]
 pub const fn assignment(write: u64) -> (char, u64) {
     if write == 0 { ('x', 5) } else { ('y', write) }
 }
@@ -80,7 +77,6 @@ impl Invitation {
     pub const ALL: [Self; 3] = [Self::StopLeader, Self::CutLink, Self::SendCommand];
 
     /// Returns what the invitation's button does now. After a fault, it repairs the fault.
-    #[must_use]
     pub fn action(self, lab: &Lab) -> Option<Action> {
         let cluster = lab.cluster();
         let is = |state, node: &NodeId| cluster.running(*node) == Some(state);
@@ -114,7 +110,6 @@ impl Invitation {
 }
 
 /// Returns the action that sends [`EXAMPLE`] to the leader, or to any running node if there is none.
-#[must_use]
 pub fn example(lab: &Lab) -> Action {
     Action::Submit {
         node: lab.cluster().leader().unwrap_or_else(|| lab.client_choice()),
@@ -137,7 +132,6 @@ pub struct Intro {
 
 impl Intro {
     /// Returns `true` if the run contains nothing but the script.
-    #[must_use]
     pub fn is_untouched(&self, lab: &Lab) -> bool {
         self.visitor_actions(lab).next().is_none() && lab.branches.all().len() == 1
     }
@@ -206,13 +200,11 @@ impl Intro {
         }
     }
 
-    #[must_use]
     pub const fn offered(&self) -> Option<Invitation> {
         self.offered
     }
 
     /// Returns `true` if the visitor has done what the invitation asks, with its button or on the stage.
-    #[must_use]
     pub fn has_accepted(&self, invitation: Invitation, lab: &Lab) -> bool {
         self.visitor_actions(lab)
             .any(|action| invitation.is_accepted_by(action))
@@ -220,7 +212,6 @@ impl Intro {
 
     /// Returns the step that the cluster is in. Once the visitor has acted, the story takes over, unless all
     /// nodes are stopped.
-    #[must_use]
     pub fn step(&self, lab: &Lab) -> Option<Step> {
         let is_stopped = |node| lab.cluster().running(node) == Some(Running::Stopped);
         if lab.cluster().node_ids().all(is_stopped) {

@@ -77,19 +77,16 @@ pub struct Where {
 
 impl OpenLesson {
     /// Parses a chapter of the tour. Returns `None` before the chapters are fetched ([`crate::lab::tour`]).
-    #[must_use]
     pub fn chapter(number: usize) -> Option<Chapter> {
         tour::text(number, |text| Chapter::parse(text).ok())
     }
 
-    #[must_use]
     pub fn challenge(number: usize) -> Option<Challenge> {
         Challenge::parse(CHALLENGES.get(number)?).ok()
     }
 
     /// Returns the address of the current step or of the challenge, without the `#`. `None` for the user's
     /// own lesson: its address contains the whole text.
-    #[must_use]
     pub fn address(&self) -> Option<String> {
         match self {
             Self::Tour { guide, number, .. } => {
@@ -103,7 +100,6 @@ impl OpenLesson {
 }
 
 impl Lab {
-    #[must_use]
     pub const fn followed(&self) -> Option<&OpenLesson> {
         self.lesson.as_ref()
     }
@@ -174,7 +170,6 @@ impl Lab {
     }
 
     /// Returns the state of the open chapter or challenge.
-    #[must_use]
     pub fn whereabouts(&self) -> Option<Where> {
         Some(match self.lesson.as_ref()? {
             OpenLesson::Tour {
@@ -209,7 +204,6 @@ impl Lab {
     }
 
     /// Returns the actions that the user may perform. Only challenges and real clusters restrict them.
-    #[must_use]
     pub fn allowed(&self) -> Allowed {
         match &self.lesson {
             Some(OpenLesson::Challenge { referee, .. }) => Allowed::only(&referee.challenge().allowed),
@@ -219,7 +213,6 @@ impl Lab {
     }
 
     /// Returns `true` if the open challenge is lost. Restarting it or going back in time reopens it.
-    #[must_use]
     pub fn has_lost(&self) -> bool {
         matches!(&self.lesson, Some(OpenLesson::Challenge { referee, .. }) if matches!(referee.verdict(), Verdict::Foul(_)))
     }
@@ -409,7 +402,6 @@ impl Lab {
 
     /// Finds the challenge with the settings and the seed of a recording, and checks whether the recording
     /// solves it. Returns the index of the challenge and the verdict.
-    #[must_use]
     pub fn judged(recording: &Recording) -> Option<(usize, Verdict)> {
         (0..CHALLENGES.len()).find_map(|number| {
             let challenge = OpenLesson::challenge(number)?;
@@ -462,7 +454,6 @@ impl Lab {
     }
 }
 
-#[must_use]
 pub const fn foul(foul: Foul) -> Text {
     match foul {
         Foul::NotAllowed(_) => texts::NOT_ALLOWED,

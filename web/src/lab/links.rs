@@ -23,13 +23,11 @@ pub enum Cut {
 
 impl LinkMark {
     /// The link's name in the `data-link` attribute, such as `A-B`.
-    #[must_use]
     pub fn name(&self) -> String {
         format!("{}-{}", raft_sim::letter(self.a), raft_sim::letter(self.b))
     }
 
     /// Returns true if messages that `from` sends over this link are lost.
-    #[must_use]
     pub fn cuts_from(&self, from: NodeId) -> bool {
         match self.cut {
             Cut::None => false,
@@ -51,7 +49,6 @@ impl Cut {
 }
 
 /// Returns one link for each pair of nodes. `ways` contains one item for each direction of a link.
-#[must_use]
 pub fn links(ways: impl Iterator<Item = LinkView>) -> Vec<LinkMark> {
     let mut pairs = std::collections::BTreeMap::new();
     for way in ways {

@@ -41,7 +41,6 @@ impl Lab {
 
     /// Returns the leader's configuration. Without a leader, returns that of the running node with the latest
     /// log.
-    #[must_use]
     pub fn members(&self) -> Configuration {
         self.cluster().configuration()
     }
@@ -80,7 +79,6 @@ impl Lab {
 /// If the cluster has no leader, returns the node that the largest number of running nodes still follow, for
 /// example a leader that was stopped. Returns `None` if the cluster has a leader or if no running node
 /// follows one.
-#[must_use]
 pub(crate) fn followed(cluster: &Cluster) -> Option<Followed> {
     if cluster.leader().is_some() {
         return None;
@@ -99,7 +97,6 @@ pub(crate) fn followed(cluster: &Cluster) -> Option<Followed> {
 
 /// Returns the change that gives the nodes in `wanted` their new membership. Nodes that already have it are
 /// left out.
-#[must_use]
 pub fn change(from: &Configuration, wanted: &[(NodeId, Membership)], manner: JointManner) -> Change {
     let differ = |wanted: &&(NodeId, Membership)| Membership::within(from, wanted.0) != wanted.1;
     let steps = wanted

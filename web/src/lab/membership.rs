@@ -16,7 +16,6 @@ pub enum Membership {
 
 /// The node whose configuration is shown: the leader, or the running node with the latest log if there is no
 /// leader.
-#[must_use]
 pub fn authority<'a>(nodes: impl IntoIterator<Item = &'a NodeView>) -> Option<&'a NodeView> {
     nodes.into_iter().max_by_key(|node| {
         let runs = node.running == Running::Running;
@@ -28,14 +27,12 @@ pub fn authority<'a>(nodes: impl IntoIterator<Item = &'a NodeView>) -> Option<&'
 impl Membership {
     /// The membership of `node` in the configuration that `knows` uses. If `knows` is `None`, every node
     /// counts as a voter.
-    #[must_use]
     pub fn of(knows: Option<&NodeView>, node: NodeId) -> Self {
         knows.map_or(Self::Voter, |knows| {
             Self::within(&knows.status.configuration, node)
         })
     }
 
-    #[must_use]
     pub fn within(configuration: &Configuration, node: NodeId) -> Self {
         if configuration.is_voter(node) {
             Self::Voter
@@ -47,7 +44,6 @@ impl Membership {
     }
 
     /// The value of the `data-member` attribute.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Voter => "voter",

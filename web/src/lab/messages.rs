@@ -5,7 +5,6 @@ use raft_sim::{Instant, MessageId, Observed, sort_few};
 
 impl Lab {
     /// Returns the selected message if it is still in flight.
-    #[must_use]
     pub fn message(&self) -> Option<MessageId> {
         let Some(Selection::Message(name)) = self.selection else {
             return None;
@@ -23,7 +22,6 @@ impl Lab {
             .map(|message| (message.arrives, message.name))
     }
 
-    #[must_use]
     pub fn has_messages(&self) -> bool {
         self.in_flight().next().is_some()
     }
@@ -31,7 +29,6 @@ impl Lab {
     /// Returns the next message in order of arrival, or the previous one if `forward` is `false`. The first
     /// message follows the last one. If no message is selected, returns the first message, or the last one if
     /// `forward` is `false`.
-    #[must_use]
     pub fn next_message(&self, forward: bool) -> Option<MessageId> {
         let mut messages: Vec<_> = self.in_flight().collect();
         sort_few(&mut messages, |message| *message);

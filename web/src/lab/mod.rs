@@ -159,24 +159,20 @@ impl Lab {
     }
 
     /// Returns the run of the current branch.
-    #[must_use]
     pub const fn run(&self) -> &Run {
         &self.run
     }
 
-    #[must_use]
     pub const fn cluster(&self) -> &Cluster {
         self.run.cluster()
     }
 
-    #[must_use]
     pub fn now(&self) -> Instant {
         self.cluster().now()
     }
 
     /// Returns the latest instant that the run has reached. For a running cluster, this is the latest instant
     /// that the page can show, even if it has not played that far yet.
-    #[must_use]
     pub fn end(&self) -> Instant {
         let end = self.run.end().max(self.now());
         match self.cluster().playable() {
@@ -185,50 +181,41 @@ impl Lab {
         }
     }
 
-    #[must_use]
     pub const fn playing(&self) -> bool {
         self.playing
     }
 
-    #[must_use]
     pub const fn speed(&self) -> Speed {
         self.clock.speed
     }
 
-    #[must_use]
     pub fn has_acted(&self) -> bool {
         !self.run.actions().is_empty()
     }
 
     /// Returns the simulated time that passes in this wall time at the current speed.
-    #[must_use]
     pub fn span_of(&self, wall_micros: u64) -> Micros {
         Clock::at(self.speed()).span_of(wall_micros)
     }
 
-    #[must_use]
     pub const fn selection(&self) -> Option<Selection> {
         self.selection
     }
 
-    #[must_use]
     pub const fn notice(&self) -> Option<&Notice> {
         self.notice.as_ref()
     }
 
-    #[must_use]
     pub fn recording(&self) -> Recording {
         self.run.recording()
     }
 
     /// Returns the latest event so far.
-    #[must_use]
     pub fn event(&self) -> Option<EventId> {
         self.cluster().journal().end().0.checked_sub(1).map(EventId)
     }
 
     /// Returns the facts that decide which commands are available.
-    #[must_use]
     pub fn facts(&self) -> Facts {
         self.facts_about(match self.selection {
             Some(Selection::Node(node)) => Some(node),
@@ -237,7 +224,6 @@ impl Lab {
     }
 
     /// Returns the facts as if this node were selected.
-    #[must_use]
     pub fn facts_about(&self, node: Option<NodeId>) -> Facts {
         Facts {
             at_start: self.run.place() == raft_sim::Place::default(),
@@ -283,7 +269,6 @@ impl Lab {
     // ---- views ----
 
     /// Returns the wall if all links that it cut are still cut.
-    #[must_use]
     pub fn wall(&self) -> Option<&Wall> {
         let wall = self.wall.as_ref()?;
         let pairs = links(self.cluster().links());
@@ -310,19 +295,16 @@ impl Lab {
     }
 
     /// Returns the sentence under the stage.
-    #[must_use]
     pub fn caption(&self) -> Caption {
         Caption::of(self.cluster(), &self.feed)
     }
 
     /// Returns the story (a short summary of the run), newest line first.
-    #[must_use]
     pub fn story(&self) -> &[std::rc::Rc<story::lines::Line>] {
         self.feed.story()
     }
 
     /// Returns the feed (the list of all events) of the branch that the panels show.
-    #[must_use]
     pub fn feed(&self) -> FeedView {
         let feed = match &self.compare {
             Some(compare) if compare.side == Side::Other => &compare.feed,
@@ -332,19 +314,16 @@ impl Lab {
     }
 
     /// Returns the invariants that the run violates.
-    #[must_use]
     pub const fn invariants(&self) -> &Invariants {
         &self.invariants
     }
 
     /// Returns the terms, leaders, actions and violations of the whole run.
-    #[must_use]
     pub fn timeline(&self) -> &Timeline {
         self.run.timeline()
     }
 
     /// Returns the part of the run that the timeline shows.
-    #[must_use]
     pub const fn shown_span(&self) -> Span {
         self.shown
     }
@@ -431,7 +410,6 @@ impl Lab {
     }
 
     /// Returns the highlights, the picked event and the explanation, which all views of the page share.
-    #[must_use]
     pub const fn cause(&self) -> &Cause {
         &self.cause
     }
@@ -489,7 +467,6 @@ impl Lab {
     }
 
     /// Returns the index of the previous or the next step of the explanation, or `None` if there is none.
-    #[must_use]
     pub fn why_step(&self, direction: Direction) -> Option<usize> {
         let why = self.cause.why.as_deref()?;
         let last = why.steps.len().checked_sub(1)?;

@@ -29,7 +29,6 @@ pub(crate) struct Remarks {
 
 impl Lab {
     /// Returns the note for links, which may be empty.
-    #[must_use]
     pub fn note(&self) -> &str {
         &self.remarks.note
     }
@@ -40,7 +39,6 @@ impl Lab {
     }
 
     /// Returns the saved moments of the current run, in order of time.
-    #[must_use]
     pub fn moments(&self) -> &[Moment] {
         if self.remarks.run == Some(self.present_run()) {
             &self.remarks.moments
@@ -54,7 +52,6 @@ impl Lab {
     }
 
     /// Returns `true` if another moment can be saved.
-    #[must_use]
     pub fn keeps_moments(&self) -> bool {
         self.moments().len() < Chapter::STOPS_MAX
     }

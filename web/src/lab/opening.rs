@@ -82,7 +82,6 @@ impl Opening {
     }
 
     /// Returns the played part of the simulated time, in percent.
-    #[must_use]
     pub fn percent(&self) -> u64 {
         let now = match &self.player {
             Some(player) => player.cluster().now(),

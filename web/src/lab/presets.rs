@@ -59,7 +59,6 @@ impl Preset {
     /// All presets, from the mildest to the harshest.
     pub const ALL: [Self; 4] = [Self::Lan, Self::Wan, Self::Flaky, Self::Hostile];
 
-    #[must_use]
     pub const fn conditions(self) -> Conditions {
         match self {
             Self::Lan => conditions([1_000, 300, 0, 0], [1_000, 300], None, 1_000),
@@ -83,7 +82,6 @@ impl Preset {
 
     /// Returns the preset that matches the current links, disks and timeouts of a cluster, or `None` if no
     /// preset does.
-    #[must_use]
     pub fn of(cluster: &Cluster) -> Option<Self> {
         Self::ALL
             .into_iter()
@@ -91,7 +89,6 @@ impl Preset {
     }
 
     /// Returns the actions that apply the preset, without those that would change nothing.
-    #[must_use]
     pub fn actions(self, cluster: &Cluster) -> Vec<Action> {
         let Conditions {
             link, disk, timing, ..

@@ -62,7 +62,6 @@ fn lost(cluster: &Cluster, kind: PacketKind) -> Option<LossReason> {
 }
 
 /// Explains why the client gets no answer. `None` if it is not waiting for one, or if one may still arrive.
-#[must_use]
 pub fn silent(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<String> {
     let silence = of(cluster, submission)?;
     let again = submission.asks_again.map(seconds);

@@ -18,7 +18,6 @@ pub struct Span {
 
 impl Span {
     /// Returns the range of the whole timeline for a run that has reached `end`.
-    #[must_use]
     pub fn whole(end: Instant) -> Self {
         Self {
             from: Instant::ZERO,
@@ -27,7 +26,6 @@ impl Span {
     }
 
     /// Returns a range of `width` microseconds. It starts earlier than `from` if its end would overflow.
-    #[must_use]
     pub fn starting_at(from: u64, width: u64) -> Self {
         let from = from.min(u64::MAX - width);
         Self {
@@ -37,21 +35,18 @@ impl Span {
     }
 
     /// Returns this range, moved back if necessary so that it does not end after `whole`.
-    #[must_use]
     pub fn within(self, whole: Self) -> Self {
         let width = self.to.0 - self.from.0;
         Self::starting_at(self.from.0.min(whole.to.0.saturating_sub(width)), width)
     }
 
     /// Returns the position of a moment: below 0 or above 1 if the moment is outside the range.
-    #[must_use]
     #[allow(clippy::cast_precision_loss, reason = "a pixel is far coarser")]
     pub fn place(self, at: Instant) -> f64 {
         (at.0 as f64 - self.from.0 as f64) / (self.to.0 - self.from.0).max(1) as f64
     }
 
     /// Returns the moment at a position. Positions outside the range are clamped to it.
-    #[must_use]
     #[allow(
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,
@@ -66,7 +61,6 @@ impl Span {
 
 /// Returns the length of the timeline for a run that has reached `end`: the first of `LENGTHS_MS` that is
 /// long enough, or a whole number of hours for longer runs.
-#[must_use]
 pub fn length(end: Instant) -> Instant {
     let millis = end.0.div_ceil(1_000);
     let fitting = LENGTHS_MS.into_iter().find(|length| *length >= millis);

@@ -18,7 +18,6 @@ pub fn keep(file: &str) -> bool {
 }
 
 /// Returns `true` if the chapters have been fetched.
-#[must_use]
 pub fn is_here() -> bool {
     TEXTS.with(|texts| texts.get().is_some())
 }

@@ -11,7 +11,6 @@ const VIOLATIONS_MAX: usize = 256;
 
 /// Returns the latest violation up to the current time. Ignores violations of `NothingGoesBack` if another
 /// invariant is also violated: they cause the other violation, and the user should see this effect.
-#[must_use]
 pub fn last_broken(run: &Run) -> Option<&Violation> {
     let (all, next) = (&run.timeline().broken, run.cluster().journal().end());
     let goes_back = |violation: &Violation| violation.invariant() == Invariant::NothingGoesBack;
@@ -100,7 +99,6 @@ impl Invariants {
     }
 
     /// Returns the violated invariants, ordered by first violation.
-    #[must_use]
     pub fn broken(&self) -> &[(Invariant, BrokenRow)] {
         &self.broken
     }

@@ -32,13 +32,11 @@ pub struct Difference {
 
 impl Difference {
     /// Returns the time of the earlier record.
-    #[must_use]
     pub fn at(&self) -> Instant {
         self.first_side().map_or(Instant::ZERO, |(_, record)| record.at)
     }
 
     /// Returns the earlier record, with the index of its run.
-    #[must_use]
     pub fn first_side(&self) -> Option<(usize, &Record)> {
         let sides = self.sides.iter().enumerate();
         sides
@@ -50,7 +48,6 @@ impl Difference {
 impl Walk {
     /// Starts comparing two runs, which may have different settings and seeds. Skips the part that is known
     /// to be equal.
-    #[must_use]
     pub fn new(first: &Run, second: &Run) -> Self {
         let until = first.end().max(second.end());
         let shared = match parting(first, second) {
@@ -82,7 +79,6 @@ impl Walk {
     }
 
     /// Compares up to `records_max` records of each run.
-    #[must_use]
     pub fn step(mut self, records_max: u64) -> Walked {
         for _ in 0..records_max {
             let (next, until) = (self.next, self.until);

@@ -53,7 +53,6 @@ pub enum Question {
 
 impl Question {
     /// Returns the value of the attribute `data-ask` on the page.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Event(_) => "event",
@@ -75,7 +74,6 @@ impl Question {
         }
     }
 
-    #[must_use]
     pub const fn node(self) -> Option<NodeId> {
         match self {
             Self::Event(_) | Self::Answer(_) => None,
@@ -133,7 +131,6 @@ pub struct Step {
 }
 
 impl Why {
-    #[must_use]
     pub fn of(cluster: &Cluster, question: Question) -> Self {
         let journal = cluster.journal();
         let mut numbers = missing(cluster, question);
@@ -204,7 +201,6 @@ const fn section(what: &EventKind, question: Question) -> Option<&'static str> {
 
 /// Returns the steps that lead to an event, starting with the first cause, and `true` if earlier ones are
 /// omitted.
-#[must_use]
 pub fn chain(journal: &Journal, last: &Record) -> (Vec<Step>, bool) {
     let all = past(journal, last.id);
     let mut steps: Vec<Step> = Vec::new();

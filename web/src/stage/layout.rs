@@ -34,7 +34,6 @@ const FORM: Size = Size::new(148.0, 36.0);
 const FORM_FROM: f64 = 500.0;
 
 /// The number of page pixels per stage pixel. It is above 1 on large pages, where everything is drawn larger.
-#[must_use]
 pub fn scale(page: Size) -> f64 {
     let room = (page.width / 1_280.0).min(page.height / 640.0);
     room.clamp(1.0, 1.6)
@@ -107,7 +106,6 @@ pub enum Side {
 
 impl Side {
     /// The `text-anchor` of the label's rows.
-    #[must_use]
     pub const fn anchor(self) -> &'static str {
         match self {
             Self::Left => "end",
@@ -119,7 +117,6 @@ impl Side {
 
 impl Place {
     /// The x coordinate at which the rows of the label are anchored.
-    #[must_use]
     pub const fn anchor(&self) -> f64 {
         match self.side {
             Side::Left => self.label.right,
@@ -132,7 +129,6 @@ impl Place {
 impl Layout {
     /// Places `count` nodes. `groups` are the islands of a split network, as node indices from 0. If the
     /// islands do not fit, all nodes share one ring.
-    #[must_use]
     pub fn new(count: usize, size: Size, areas: Areas, groups: &[Vec<usize>]) -> Self {
         let network = areas.network;
         let compact = network.width() < COMPACT_BELOW || network.height() < 300.0;
@@ -180,7 +176,6 @@ impl Layout {
     }
 
     /// The layout of a single node in the legend.
-    #[must_use]
     pub fn sample(radius: f64) -> Self {
         let mut layout = Self::new(1, Size::default(), Areas::default(), &[]);
         layout.nodes[0].centre = Point::default();
@@ -245,7 +240,6 @@ impl Layout {
     }
 
     /// The client's rounded box.
-    #[must_use]
     pub fn client_body(&self) -> Rect {
         let (across, down) = (self.font * 2.9, self.client_radius);
         Rect::new(-across, -down, across, down).moved(self.client.centre)
@@ -253,7 +247,6 @@ impl Layout {
 
     /// The layout during a move from another layout. `part` is the completed part of the move, from 0 to 1.
     /// Added nodes start in the middle of the ring. Sizes change immediately.
-    #[must_use]
     pub fn between(&self, from: &Self, part: f64) -> Self {
         let count = count_as_f64(self.nodes.len().max(1));
         let sum = self.nodes.iter().fold(Point::default(), |sum, place| {
@@ -272,7 +265,6 @@ impl Layout {
     }
 
     /// The points on the rims of two discs where messages leave and arrive.
-    #[must_use]
     pub fn span(&self, from: Point, from_radius: f64, to: Point, to_radius: f64) -> (Point, Point) {
         let (a, b) = (
             from.step_towards(to, from_radius),
@@ -281,13 +273,11 @@ impl Layout {
         (a, b)
     }
 
-    #[must_use]
     pub fn place(&self, node: NodeId) -> Option<&Place> {
         self.nodes.get(usize::try_from(node.0).ok()?.checked_sub(1)?)
     }
 
     /// The island of a node. Both are indices from 0.
-    #[must_use]
     pub fn island(&self, node: usize) -> Option<usize> {
         self.islands
             .iter()
@@ -295,7 +285,6 @@ impl Layout {
     }
 
     /// Returns true if two nodes are on different islands.
-    #[must_use]
     pub fn is_apart(&self, a: NodeId, b: NodeId) -> bool {
         let island = |node: NodeId| self.island(usize::try_from(node.0).ok()?.checked_sub(1)?);
         !self.islands.is_empty() && island(a) != island(b)

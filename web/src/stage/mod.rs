@@ -104,7 +104,6 @@ struct Layers {
 
 impl Stage {
     /// Creates an empty stage. Its element is not yet part of the page.
-    #[must_use]
     pub fn new() -> Self {
         let svg = make("svg", "stage-svg");
         set(&svg, "role", "group");
@@ -159,7 +158,6 @@ impl Stage {
 
     /// Converts page pixels, relative to the corner of the stage, to a point on the stage. The two differ on
     /// large pages and while the camera is zoomed in.
-    #[must_use]
     pub fn inside(&self, Point { x, y }: Point) -> Point {
         self.camera
             .shown()
@@ -167,23 +165,19 @@ impl Stage {
     }
 
     /// Converts a point on the stage to page pixels, relative to the corner of the stage.
-    #[must_use]
     pub fn outside(&self, point: Point) -> Point {
         let Point { x, y } = self.camera.shown().seen(point);
         Point::new(x * self.scale, y * self.scale)
     }
 
-    #[must_use]
     pub const fn element(&self) -> &Element {
         &self.svg
     }
 
-    #[must_use]
     pub const fn layout(&self) -> &Layout {
         &self.layout
     }
 
-    #[must_use]
     pub const fn insets(&self) -> Insets {
         self.insets
     }
@@ -305,7 +299,6 @@ impl Stage {
 
     /// Returns true if nodes or the camera are moving. The stage then needs new frames even while time is
     /// paused.
-    #[must_use]
     pub const fn moves(&self) -> bool {
         self.moving.is_some() || self.camera.moves()
     }
@@ -549,7 +542,6 @@ impl Stage {
 
     /// The message nearest to a point on the stage. `reach` is the maximum distance without zoom. It is
     /// divided by the camera's zoom factor.
-    #[must_use]
     pub fn message_near(&self, scene: &Scene, point: Point, reach: f64) -> Option<MessageId> {
         message::nearest(scene, &self.layout, point, reach / self.camera.shown().scale)
     }

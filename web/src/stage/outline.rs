@@ -14,7 +14,6 @@ const BEND: f64 = 12.0;
 
 /// The outline around the discs at `places`, as an SVG path. `beside` is the distance of its straight parts
 /// from the line between two centres. If it is negative, they run on the inner side of that line.
-#[must_use]
 pub fn outline(places: &[Point], radius: f64, beside: f64) -> String {
     // With two nodes, both straight parts follow the same line, and a negative distance would make them swap
     // sides.
@@ -24,7 +23,6 @@ pub fn outline(places: &[Point], radius: f64, beside: f64) -> String {
 
 /// The outline around the discs at `places`, as a polygon. `places` must be in clockwise order. `room`
 /// returns the distance of the outline from the line between two centres.
-#[must_use]
 pub(crate) fn around(places: &[Point], radius: f64, room: impl Fn(Point, Point) -> f64) -> Vec<Point> {
     let mut corners = Vec::new();
     let next = places.iter().cycle().skip(1);
@@ -148,7 +146,6 @@ fn arc(corners: &mut Vec<Point>, middle: Point, from: Point, to: Point, clockwis
 }
 
 /// A closed polygon as an SVG path.
-#[must_use]
 pub(crate) fn path(corners: &[Point]) -> String {
     let mut path = String::new();
     for (at, corner) in corners.iter().enumerate() {
@@ -164,7 +161,6 @@ pub(crate) fn path(corners: &[Point]) -> String {
 }
 
 /// Returns true if a point is inside a closed polygon.
-#[must_use]
 pub(crate) fn holds(corners: &[Point], point: Point) -> bool {
     let next = corners.iter().cycle().skip(1);
     let crossed = corners.iter().zip(next).filter(|(a, b)| {

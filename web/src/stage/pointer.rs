@@ -20,7 +20,6 @@ pub enum Target {
 
 impl Target {
     /// The target that `element` belongs to.
-    #[must_use]
     pub fn of(element: &Element) -> Self {
         let named = |name: &str| {
             let found = element.closest(&format!("[{name}]")).ok().flatten()?;
@@ -52,7 +51,6 @@ impl Target {
 }
 
 /// Parses the letter of a node: `A` is node 1.
-#[must_use]
 pub fn node(name: &str) -> Option<NodeId> {
     let mut letters = name.chars();
     let letter = letters.next().filter(char::is_ascii_uppercase)?;
@@ -69,7 +67,6 @@ fn pair(name: &str) -> Option<(NodeId, NodeId)> {
 }
 
 /// Parses the name of a message, such as `1-2-34`: sender, receiver, and sequence number. The client is 0.
-#[must_use]
 pub fn message(name: &str) -> Option<MessageId> {
     let mut parts = name.split('-');
     let mut number = || parts.next()?.parse::<u64>().ok();
@@ -86,7 +83,6 @@ pub fn message(name: &str) -> Option<MessageId> {
 }
 
 /// The name of a message for the `data-message` attribute. [`message`] parses it.
-#[must_use]
 pub fn name_of(message: MessageId) -> String {
     let end = |end: Endpoint| end.node().map_or(0, |node| node.0);
     format!("{}-{}-{}", end(message.from), end(message.to), message.count)

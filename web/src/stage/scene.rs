@@ -192,7 +192,6 @@ pub enum ClientState {
 
 impl Scene {
     /// The contents of the stage for the current instant of `observed`.
-    #[must_use]
     pub fn at(observed: &impl Observed, manner: Manner) -> Self {
         Self::with_islands(observed, manner, &[])
     }
@@ -246,7 +245,6 @@ impl Scene {
 }
 
 /// The number of a term's colour: 1 to 5, or 0 before the first term.
-#[must_use]
 pub const fn hue(term: u64) -> u64 {
     if term == 0 { 0 } else { (term - 1) % 5 + 1 }
 }
@@ -357,7 +355,6 @@ impl MessageMark {
     }
 
     /// A message of this kind halfway between two nodes, for the legend.
-    #[must_use]
     pub fn sample(kind: PacketKind, refusal: bool) -> Self {
         let view = MessageView {
             name: MessageId::new(NodeId(1), NodeId(2), 1),
@@ -374,7 +371,6 @@ impl MessageMark {
 }
 
 /// The shape for a message of this kind, and `true` if the message is a reply.
-#[must_use]
 pub const fn shape_of(kind: PacketKind) -> (Shape, bool) {
     match kind {
         PacketKind::Raft(kind) => (Shape::of(kind), kind.is_reply()),

@@ -22,12 +22,10 @@ pub const OVERWRITTEN: Text = Text::new("overwritten", "überschrieben");
 pub const MATCH: Text = Text::new("same term: match", "gleicher Term: passt");
 pub const SAME_LAST: Text = Text::new("same last entry: vote", "gleicher letzter Eintrag: Stimme");
 
-#[must_use]
 pub fn short_term(term: u64) -> String {
     format!("t{term}")
 }
 
-#[must_use]
 pub fn range(from: u64, upto: u64) -> String {
     if from == upto {
         return from.to_string();
@@ -39,12 +37,10 @@ pub fn log_of(node: impl Display) -> String {
     say!("Log of {node}", "Log von {node}")
 }
 
-#[must_use]
 pub fn entries(range: &str) -> String {
     say!("Show entries {range}", "Einträge {range} zeigen")
 }
 
-#[must_use]
 pub fn with_term(fact: &str, term: u64) -> String {
     say!("{fact}, term {term}", "{fact}, Term {term}")
 }
@@ -53,7 +49,6 @@ pub fn voted(term: u64, candidate: impl Display) -> String {
     say!("t{term}, voted for {candidate}", "t{term}, wählte {candidate}")
 }
 
-#[must_use]
 pub fn after(index: u64, term: u64) -> String {
     say!(
         "after entry {index}, term {term}",
@@ -78,7 +73,6 @@ pub fn copies(leader: impl Display, stored: usize, needed: usize) -> String {
     }
 }
 
-#[must_use]
 pub fn old_copies(stored: usize) -> String {
     say!(
         "{stored} copies, but of an old term",
@@ -86,7 +80,6 @@ pub fn old_copies(stored: usize) -> String {
     )
 }
 
-#[must_use]
 pub fn committed(holders: u32, voters: u32) -> String {
     say!(
         "{holders} of {voters}: committed",
@@ -101,7 +94,6 @@ pub fn missing(node: impl Display, index: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn other_term(leaders: u64, followers: u64) -> String {
     say!(
         "term {followers} is not term {leaders}: no match",
@@ -109,7 +101,6 @@ pub fn other_term(leaders: u64, followers: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn newer(newer: u64, older: u64) -> String {
     say!(
         "term {newer} is newer than term {older}",

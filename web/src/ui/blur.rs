@@ -13,7 +13,6 @@ use web_sys::{Element, Event, HtmlElement};
 const KEEPS: &str =
     "input:not([type=range]):not([type=checkbox]):not([type=radio]), textarea, dialog, [role=gridcell]";
 
-#[must_use]
 pub fn listen() -> Vec<Listener<Event>> {
     // `true` if the latest input came from a pointer and not from a key. The focus must stay where it is when
     // a key or a screen reader causes the click.

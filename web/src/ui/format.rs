@@ -15,7 +15,6 @@ pub fn set_clock_origin(origin: Option<u64>) -> bool {
 }
 
 /// Formats an instant, such as `3.412 s`. For a real cluster it is `14:03:27.412`, in UTC as the nodes log it.
-#[must_use]
 pub fn seconds(at: Instant) -> String {
     if let Some(origin) = ORIGIN.get() {
         let millis = origin.saturating_add(at.0) / 1_000;
@@ -27,14 +26,12 @@ pub fn seconds(at: Instant) -> String {
 }
 
 /// Formats milliseconds since 1970 as `14:03:27`, in UTC.
-#[must_use]
 pub fn time_of_day(millis: u64) -> String {
     let (hours, minutes) = (millis / 3_600_000 % 24, millis / 60_000 % 60);
     format!("{hours:02}:{minutes:02}:{:02}", millis / 1_000 % 60)
 }
 
 /// Formats a number with its unit. In English, no space separates a number from the percent sign.
-#[must_use]
 pub fn with_unit(number: f64, unit: &str) -> String {
     let number = number.to_string().replace('.', &language().point().to_string());
     match (language(), unit) {
@@ -44,7 +41,6 @@ pub fn with_unit(number: f64, unit: &str) -> String {
 }
 
 /// Formats a duration, such as `900 µs`, `1.2 ms`, `143 ms` or `61.5 s`.
-#[must_use]
 pub fn span(span: Micros) -> String {
     match span.0 {
         0..1_000 => format!("{} \u{b5}s", span.0),
@@ -65,7 +61,6 @@ pub fn span(span: Micros) -> String {
 }
 
 /// Shortens a text to at most `most` characters, ending in an ellipsis.
-#[must_use]
 pub fn shortened(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
@@ -76,7 +71,6 @@ pub fn shortened(text: &str, most: usize) -> String {
 
 /// Changes the first letter to upper case. Only the letters of English and German are supported, because the
 /// Unicode tables would make the download larger.
-#[must_use]
 pub fn with_capital(text: &str) -> String {
     let mut text = text.to_owned();
     if let Some(first) = text.get_mut(..1) {

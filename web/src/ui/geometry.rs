@@ -10,18 +10,15 @@ pub struct Point {
 }
 
 impl Point {
-    #[must_use]
     pub const fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
 
-    #[must_use]
     pub fn distance(self, other: Self) -> f64 {
         (self.x - other.x).hypot(self.y - other.y)
     }
 
     /// The point at a fraction of the way to `other`.
-    #[must_use]
     pub fn towards(self, other: Self, fraction: f64) -> Self {
         Self::new(
             self.x + (other.x - self.x) * fraction,
@@ -30,7 +27,6 @@ impl Point {
     }
 
     /// The point `pixels` further towards `other`, or this point if both are equal.
-    #[must_use]
     pub fn step_towards(self, other: Self, pixels: f64) -> Self {
         let distance = self.distance(other);
         if distance == 0.0 {
@@ -48,7 +44,6 @@ pub struct Size {
 }
 
 impl Size {
-    #[must_use]
     pub const fn new(width: f64, height: f64) -> Self {
         Self { width, height }
     }
@@ -64,7 +59,6 @@ pub struct Rect {
 }
 
 impl Rect {
-    #[must_use]
     pub const fn new(left: f64, top: f64, right: f64, bottom: f64) -> Self {
         Self {
             left,
@@ -75,7 +69,6 @@ impl Rect {
     }
 
     /// The bounding box of a disc.
-    #[must_use]
     pub const fn around(centre: Point, radius: f64) -> Self {
         Self::new(
             centre.x - radius,
@@ -86,13 +79,11 @@ impl Rect {
     }
 
     /// The same box, extended by this distance on every side.
-    #[must_use]
     pub const fn grown(self, by: f64) -> Self {
         Self::new(self.left - by, self.top - by, self.right + by, self.bottom + by)
     }
 
     /// The smallest box that contains both.
-    #[must_use]
     pub const fn and(self, other: Self) -> Self {
         Self::new(
             self.left.min(other.left),
@@ -102,7 +93,6 @@ impl Rect {
         )
     }
 
-    #[must_use]
     pub const fn centre(self) -> Point {
         Point::new(
             f64::midpoint(self.left, self.right),
@@ -110,7 +100,6 @@ impl Rect {
         )
     }
 
-    #[must_use]
     pub const fn moved(self, by: Point) -> Self {
         Self::new(
             self.left + by.x,
@@ -120,18 +109,15 @@ impl Rect {
         )
     }
 
-    #[must_use]
     pub const fn width(self) -> f64 {
         self.right - self.left
     }
 
-    #[must_use]
     pub const fn height(self) -> f64 {
         self.bottom - self.top
     }
 
     /// Returns true if the two boxes overlap. Boxes that only touch do not overlap.
-    #[must_use]
     pub fn overlaps(self, other: Self) -> bool {
         self.left < other.right
             && other.left < self.right
@@ -140,7 +126,6 @@ impl Rect {
     }
 
     /// Returns true if `other` is inside this box. The edges may touch.
-    #[must_use]
     pub fn holds(self, other: Self) -> bool {
         self.left <= other.left
             && other.right <= self.right
@@ -149,7 +134,6 @@ impl Rect {
     }
 
     /// The distance from `point` to the box, which is zero inside.
-    #[must_use]
     pub fn distance(self, point: Point) -> f64 {
         let nearest = Point::new(
             point.x.clamp(self.left, self.right),
@@ -159,7 +143,6 @@ impl Rect {
     }
 
     /// Returns true if a part of the line segment from `a` to `b` is inside the box.
-    #[must_use]
     pub fn crossed_by(self, a: Point, b: Point) -> bool {
         self.clip(a, b).is_some()
     }
@@ -201,13 +184,11 @@ pub struct Line {
 impl Line {
     /// Returns true if `point` is on the right when looking from `a` to `b`. On the screen, y grows
     /// downwards.
-    #[must_use]
     pub fn has_on_its_right(self, point: Point) -> bool {
         (self.b.x - self.a.x) * (point.y - self.a.y) - (self.b.y - self.a.y) * (point.x - self.a.x) > 0.0
     }
 
     /// The part of the line inside `bounds`, if there is one.
-    #[must_use]
     pub fn within(self, bounds: Rect) -> Option<(Point, Point)> {
         let length = self.a.distance(self.b);
         if length == 0.0 {
@@ -241,7 +222,6 @@ pub fn push_decimal(text: &mut String, value: f64, decimals: u32) {
 
 /// The sine and the cosine of an angle. The browser version calls JavaScript, because Rust's functions would
 /// make the download larger.
-#[must_use]
 pub fn sin_cos(angle: f64) -> (f64, f64) {
     #[cfg(target_arch = "wasm32")]
     return (js_sys::Math::sin(angle), js_sys::Math::cos(angle));
@@ -250,7 +230,6 @@ pub fn sin_cos(angle: f64) -> (f64, f64) {
 }
 
 /// Formats a number with at most `decimals` decimals.
-#[must_use]
 pub fn decimal(value: f64, decimals: u32) -> String {
     let mut text = String::new();
     push_decimal(&mut text, value, decimals);

@@ -10,13 +10,11 @@ pub const PRESSES: &str = "button, a, summary, label, input, dfn";
 /// Controls that react to the arrow keys.
 pub const SLIDES: &str = "input, [role=slider], .log-scroll, .scroll[tabindex]";
 
-#[must_use]
 pub fn target(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
 
 /// Returns `true` if the event's target is inside an element that matches `selector`.
-#[must_use]
 pub fn within(event: &Event, selector: &str) -> bool {
     target(event).is_some_and(|target| target.closest(selector).ok().flatten().is_some())
 }

@@ -140,7 +140,6 @@ fn use_draft(value: String, onchange: Callback<String>) -> Draft {
 }
 
 /// Returns the input element that caused an event.
-#[must_use]
 pub fn input(event: &Event) -> Option<HtmlInputElement> {
     event.target()?.dyn_into().ok()
 }
@@ -150,7 +149,6 @@ fn checked(event: &Event) -> bool {
 }
 
 /// Returns the button that was the target of an event, or that contains the target, such as an icon.
-#[must_use]
 pub fn element_of(event: &Event) -> Option<Element> {
     let target = event.target()?.dyn_into::<Element>().ok()?;
     target.closest("button").ok().flatten()
@@ -168,7 +166,6 @@ pub fn show_nearest(element: &Element) {
 }
 
 /// Returns all elements in `root` that match a selector, and the position of the focused one.
-#[must_use]
 pub fn focused_among(root: &Element, selector: &str) -> (Vec<Element>, Option<usize>) {
     let found = root.query_selector_all(selector).ok();
     let all: Vec<Element> = (0..found.as_ref().map_or(0, NodeList::length))

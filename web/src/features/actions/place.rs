@@ -27,7 +27,6 @@ pub struct Surroundings {
 
 impl Surroundings {
     /// Returns the best position for the top left corner of a card of this size.
-    #[must_use]
     pub fn place(&self, size: Size) -> Point {
         let (width, height) = (size.width, size.height);
         let mut best = (f64::INFINITY, Point::default());

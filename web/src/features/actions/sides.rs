@@ -31,7 +31,6 @@ pub struct SidesProps {
 
 /// Proposes one side: the leader and as many neighbors as possible, while a majority remains on the other
 /// side. That majority can then elect a new leader.
-#[must_use]
 pub fn proposed(nodes: &[NodeId], leader: Option<NodeId>) -> Vec<NodeId> {
     let first = nodes.iter().position(|node| Some(*node) == leader).unwrap_or(0);
     let count = (nodes.len().saturating_sub(1) / 2).max(1);

@@ -75,7 +75,6 @@ pub struct Popovers {
 }
 
 impl Popovers {
-    #[must_use]
     pub const fn new(send: Callback<Msg>) -> Self {
         Self {
             menu: None,
@@ -110,7 +109,6 @@ impl Popovers {
     }
 
     /// Returns the message for a shortcut such as S. While a menu is open, it applies to the menu's node.
-    #[must_use]
     pub fn menu_shortcut(&self, key: &str, letters: bool, lab: &Lab) -> Option<Msg> {
         let node = self.menu?;
         let command = Command::of_key(key, letters, &lab.facts_about(Some(node)))?;

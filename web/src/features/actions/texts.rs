@@ -10,19 +10,16 @@ pub const SEND_COMMAND: Text = Text::new("Send it a command", "Befehl senden");
 pub const DETAILS: Text = Text::same("Details");
 pub const MESSAGE_ACTIONS: Text = Text::new("Actions for this message", "Aktionen für diese Nachricht");
 
-#[must_use]
 pub fn node_actions(node: Letter) -> String {
     say!("Actions for node {node}", "Aktionen für Knoten {node}")
 }
 
-#[must_use]
 pub fn with_menu_key(label: &str) -> String {
     say!("{label} (Shift+Enter)", "{label} (Umschalt+Eingabe)")
 }
 
 pub const CUT_LINK_TO: Text = Text::new("Cut the link to", "Verbindung trennen zu");
 
-#[must_use]
 pub fn cut_link_to(node: Letter) -> String {
     say!("Cut the link to {node}", "Verbindung zu {node} trennen")
 }
@@ -38,7 +35,6 @@ pub const FIRST_TAP: Text = Text::new(
     "Antippen stoppt Knoten und trennt Verbindungen.",
 );
 
-#[must_use]
 pub fn click_link(a: Letter, b: Letter, is_cut: bool) -> String {
     if is_cut {
         say!(
@@ -53,7 +49,6 @@ pub fn click_link(a: Letter, b: Letter, is_cut: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn click_way(from: Letter, to: Letter, is_cut: bool) -> String {
     if is_cut {
         say!(
@@ -79,17 +74,14 @@ pub const BOTH_SIDES: Text = Text::new(
 );
 pub const NO_LEADER: Text = Text::new("There is no leader.", "Es gibt keinen Leader.");
 
-#[must_use]
 pub fn leader_is(leader: Letter) -> String {
     say!("{leader} is the leader.", "{leader} ist der Leader.")
 }
 
-#[must_use]
 pub fn on_this_side(node: Letter) -> String {
     say!("{node} on this side", "{node} auf dieser Seite")
 }
 
-#[must_use]
 pub fn votes(count: usize, of: usize, majority: bool) -> String {
     if majority {
         say!("{count} of {of}: a majority", "{count} von {of}: eine Mehrheit")

@@ -81,7 +81,6 @@ impl Autosave {
     }
 
     /// Returns `true` if there is a run from the last visit to restore.
-    #[must_use]
     pub const fn has_last(&self) -> bool {
         self.last.is_some()
     }
@@ -166,7 +165,6 @@ impl Autosave {
 
     /// Returns the run from the last visit and its event. If the page crashes from now on, the next visit
     /// does not restore this run.
-    #[must_use]
     pub fn try_last(&self) -> Option<(Recording, Option<EventId>)> {
         let last = self.last.as_ref()?;
         let recording = last.recording()?.clone();
@@ -211,7 +209,6 @@ fn recent() -> Vec<Recent> {
 }
 
 /// Returns the recording of the recent run with this start time.
-#[must_use]
 pub fn recent_run(begun: u64) -> Option<Recording> {
     recent().into_iter().find(|run| run.begun == begun)?.recording()
 }

@@ -21,7 +21,6 @@ pub struct BranchRow {
 
 /// Returns the rows of the list, in the order in which the branches were created. `current` is the run of the
 /// current branch.
-#[must_use]
 pub fn rows(lab: &Lab) -> Vec<BranchRow> {
     let (branches, current) = (lab.branches(), lab.run());
     let of = |id: BranchId| {
@@ -61,7 +60,6 @@ pub fn rows(lab: &Lab) -> Vec<BranchRow> {
 
 /// Describes how `run` differs from `other`. If their settings or seeds differ, names the number of nodes and
 /// the seed of `run`. Otherwise names the first action that differs, or states that the runs are the same.
-#[must_use]
 pub fn differs(run: &Run, other: &Run) -> String {
     if let Some(parting) = parting_so_far(run, other) {
         let at = seconds(parting.at.at);

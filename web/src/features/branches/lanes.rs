@@ -69,7 +69,6 @@ pub struct Lane {
 }
 
 /// Returns the branches as lanes of the timeline. `place` converts an instant to a position on it.
-#[must_use]
 pub fn lanes_of(lab: &Lab, place: impl Fn(Instant) -> f64) -> LanesView {
     let compare = lab.compared();
     let difference = compare.and_then(|compare| compare.first.found());
@@ -86,7 +85,6 @@ pub fn lanes_of(lab: &Lab, place: impl Fn(Instant) -> f64) -> LanesView {
 impl LanesView {
     /// Creates the lanes. `current` is the run of the current branch. `beside` is the branch that is compared
     /// with it. `place` converts a time to a position on the timeline.
-    #[must_use]
     pub fn of(
         branches: &Branches,
         current: &Run,

@@ -60,7 +60,6 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    #[must_use]
     pub const fn new(send: Callback<Msg>) -> Self {
         Self {
             beside: None,
@@ -70,7 +69,6 @@ impl Comparison {
     }
 
     /// Returns `true` while there is a second stage.
-    #[must_use]
     pub const fn is_open(&self) -> bool {
         self.beside.is_some()
     }

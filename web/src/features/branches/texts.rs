@@ -12,18 +12,15 @@ pub const BRANCHES_HELP: Text = Text::new(
 pub const BRANCH_HERE: Text = Text::new("current", "aktuell");
 pub const BRANCH_SWITCH: Text = Text::new("Open", "Öffnen");
 pub const BRANCH_DELETE: Text = Text::new("Delete", "Löschen");
-#[must_use]
 pub fn branch_name_field(name: &str) -> String {
     say!("Name of {name}", "Name von {name}")
 }
 
 /// Button label for screen readers.
-#[must_use]
 pub fn branch_button(does: &str, name: &str) -> String {
     format!("{does}: {name}")
 }
 
-#[must_use]
 pub fn branch_span(parent: Option<(&str, &str)>, end: &str) -> String {
     match parent {
         Some((parent, at)) => say!(
@@ -34,12 +31,10 @@ pub fn branch_span(parent: Option<(&str, &str)>, end: &str) -> String {
     }
 }
 
-#[must_use]
 pub fn branch_differs(at: &str, action: &str) -> String {
     say!("differs at {at}: {action}", "anders ab {at}: {action}")
 }
 
-#[must_use]
 pub fn branch_lacks(at: &str, action: &str) -> String {
     say!(
         "differs at {at}: without \u{201c}{action}\u{201d}",
@@ -49,7 +44,6 @@ pub fn branch_lacks(at: &str, action: &str) -> String {
 
 pub const BRANCH_SAME: Text = Text::new("same actions", "gleiche Aktionen");
 
-#[must_use]
 pub fn branch_cluster(nodes: u32, seed: u64) -> String {
     let nodes = crate::i18n::nodes(nodes);
     say!(
@@ -59,7 +53,6 @@ pub fn branch_cluster(nodes: u32, seed: u64) -> String {
 }
 
 pub const LANES: Text = Text::new("Branches", "Zweige");
-#[must_use]
 pub fn lanes_more(count: usize) -> String {
     say!("+{count} more", "noch {count}")
 }
@@ -70,7 +63,6 @@ pub const DIFFERENCE_SOUGHT: Text = Text::new(
     "Looking for the first difference \u{2026}",
     "Der erste Unterschied wird gesucht \u{2026}",
 );
-#[must_use]
 pub fn alike_until(at: &str) -> String {
     say!(
         "Both are the same up to {at}. Then:",
@@ -85,7 +77,6 @@ pub const SHOWN_IN_PANELS: Text = Text::new("shown in the side panel", "in der S
 pub const LEAVE_COMPARE: Text = Text::new("Close", "Schließen");
 pub const SWAP_COMPARED: Text = Text::new("Make active", "Aktivieren");
 pub const OTHER_STAGE: Text = Text::new("The other branch", "Der andere Zweig");
-#[must_use]
 pub fn acts_elsewhere(name: &str) -> String {
     say!(
         "View only. Your actions apply to \u{201c}{name}\u{201d}.",
@@ -120,7 +111,6 @@ pub const RECENT_OPEN: Text = Text::new("Open", "Öffnen");
 pub const RECENT_FORGET: Text = Text::new("Delete", "Löschen");
 pub const RECENT_FORGET_ALL: Text = Text::new("Delete all", "Alle löschen");
 
-#[must_use]
 pub fn recent_run(seed: u64, nodes: u32, actions: usize) -> String {
     let done = match actions {
         1 => say!("1 action", "1 Aktion"),

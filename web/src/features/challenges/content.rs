@@ -14,7 +14,6 @@ pub enum Difficulty {
 }
 
 impl Difficulty {
-    #[must_use]
     pub const fn of(challenge: &Challenge) -> Self {
         match challenge.par {
             0 | 1 => Self::Easy,
@@ -24,7 +23,6 @@ impl Difficulty {
     }
 
     /// Difficulty as a number from 1 (easy) to 3 (hard).
-    #[must_use]
     pub const fn level(self) -> usize {
         self as usize + 1
     }

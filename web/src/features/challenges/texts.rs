@@ -11,7 +11,6 @@ pub const SAYS: Text = Text::new(
 );
 pub const START: Text = Text::new("Start", "Starten");
 
-#[must_use]
 pub const fn difficulty(difficulty: Difficulty) -> Text {
     match difficulty {
         Difficulty::Easy => Text::new("Easy", "Leicht"),
@@ -20,7 +19,6 @@ pub const fn difficulty(difficulty: Difficulty) -> Text {
     }
 }
 
-#[must_use]
 pub fn best(par: u32) -> String {
     if par == 1 {
         say!("1 move solves it", "1 Zug genügt")
@@ -29,7 +27,6 @@ pub fn best(par: u32) -> String {
     }
 }
 
-#[must_use]
 pub fn solved(moves: u32, par: u32) -> String {
     let count = if moves == 1 {
         say!("1 move", "1 Zug")

@@ -40,7 +40,6 @@ pub enum Mood {
 
 impl Mood {
     /// Value of the element's `data-mood` attribute.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Open => "open",
@@ -51,7 +50,6 @@ impl Mood {
 }
 
 /// The latest commands of the client, newest first.
-#[must_use]
 pub fn submissions(cluster: &Cluster) -> Vec<Submission> {
     let all: Vec<_> = cluster.submissions().collect();
     let latest = all.iter().rev().take(LISTED_MAX);
@@ -59,7 +57,6 @@ pub fn submissions(cluster: &Cluster) -> Vec<Submission> {
 }
 
 /// Like [`submissions`], but also explains why the node was allowed to answer each read.
-#[must_use]
 pub fn submissions_told(cluster: &Cluster) -> Vec<Submission> {
     let mut all = submissions(cluster);
     let read = |submission: &SubmissionView<'_>| matches!(submission.state, SubmissionState::Read { .. });

@@ -27,7 +27,6 @@ pub struct CommandForm {
 }
 
 impl CommandForm {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             field: NodeRef::default(),

@@ -10,12 +10,10 @@ pub const TO_FOLLOWER: Text = Text::new("to: follower", "an: Follower");
 pub const SEND: Text = Text::new("Send", "Senden");
 pub const WAITS_FOR_MAJORITY: Text = Text::new("waiting for a majority", "wartet auf eine Mehrheit");
 
-#[must_use]
 pub fn to_node(node: Letter) -> String {
     say!("to: {node}", "an: {node}")
 }
 
-#[must_use]
 pub fn no_answer(node: Letter, silence: Silence, again: Option<&str>) -> String {
     let why = match silence {
         Silence::Stopped => say!("{node} is stopped", "{node} ist gestoppt"),
@@ -29,7 +27,6 @@ pub fn no_answer(node: Letter, silence: Silence, again: Option<&str>) -> String 
     }
 }
 
-#[must_use]
 pub fn committed(answer: &str) -> String {
     say!("committed: {answer}", "committet: {answer}")
 }
@@ -38,7 +35,6 @@ pub const KIND_FIELD: Text = Text::new("Write or read", "Schreiben oder lesen");
 pub const WRITES_CHOICE: Text = Text::new("write", "schreiben");
 pub const READS_CHOICE: Text = Text::new("read", "lesen");
 
-#[must_use]
 pub fn read_by_round(node: Letter) -> String {
     say!(
         "a majority confirmed that {node} is still leader",
@@ -46,7 +42,6 @@ pub fn read_by_round(node: Letter) -> String {
     )
 }
 
-#[must_use]
 pub fn read_by_lease(node: Letter) -> String {
     say!(
         "{node} has a lease, so it answered without asking the others",
@@ -54,7 +49,6 @@ pub fn read_by_lease(node: Letter) -> String {
     )
 }
 
-#[must_use]
 pub fn read_by_leader(leader: Letter, leased: bool) -> String {
     if leased {
         say!(
@@ -69,7 +63,6 @@ pub fn read_by_leader(leader: Letter, leased: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn read_alone(node: Letter) -> String {
     say!(
         "{node} did not need to ask other nodes",
@@ -77,7 +70,6 @@ pub fn read_alone(node: Letter) -> String {
     )
 }
 
-#[must_use]
 pub fn read_once_applied(right: &str) -> String {
     say!(
         "{right}; the answer came once the node had applied everything that was committed before the read",

@@ -5,7 +5,6 @@ const HEIGHT: u32 = 520;
 
 /// Builds the `<iframe>` element. `page` is the address of this page without query and fragment, `fragment`
 /// the fragment of a link to the run, and `title` the description for screen readers.
-#[must_use]
 pub fn code(page: &str, fragment: &str, title: &str) -> String {
     let mut code = String::from("<iframe src=\"");
     push_escaped(&mut code, page);

@@ -92,7 +92,6 @@ fn is_origin(text: &str) -> bool {
 
 /// Returns true for commands that work in a frame: those that play or pause the run, change its speed or jump
 /// to another time.
-#[must_use]
 pub const fn allows(command: Command) -> bool {
     matches!(
         command,
@@ -110,7 +109,6 @@ pub const fn allows(command: Command) -> bool {
 
 /// Returns true if browsers scroll when this key is pressed. In a frame that cannot scroll, the host page
 /// would scroll instead.
-#[must_use]
 pub fn scrolls(key: &str) -> bool {
     matches!(
         key,

@@ -54,7 +54,6 @@ pub struct Embedded {
 
 impl Embedded {
     /// Starts to listen to the host page if the address names its origin.
-    #[must_use]
     pub fn new(embed: &Embed, send: Callback<Msg>) -> Self {
         let heard = send.reform(Msg::Heard);
         let host = embed

@@ -171,7 +171,6 @@ pub struct State {
 impl State {
     /// Reads the state from the cluster at the current time. `end` is the latest time up to which the run has
     /// been simulated.
-    #[must_use]
     pub fn of(cluster: &Cluster, end: Instant, playing: bool, speed: Speed) -> Self {
         let cores = || cluster.node_ids().filter_map(|node| cluster.core(node));
         #[allow(clippy::cast_precision_loss, reason = "below 2^53 for some hundred years")]
@@ -212,7 +211,6 @@ pub enum Fault {
 
 impl Fault {
     /// Error code for programs.
-    #[must_use]
     pub const fn code(&self) -> &'static str {
         match self {
             Self::NoMessage => "no-message",
@@ -225,7 +223,6 @@ impl Fault {
     }
 
     /// Error text for people.
-    #[must_use]
     pub fn says(&self) -> String {
         match self {
             Self::NoMessage => texts::NO_MESSAGE.to_owned(),

@@ -10,7 +10,6 @@ pub const OPEN_HELP: Text = Text::new(
 );
 
 /// Description of a node for screen readers.
-#[must_use]
 pub fn node(name: &str, role: &str, term: &str, state: &str) -> String {
     say!(
         "Node {name}: {role}, term {term}, {state}.",
@@ -18,7 +17,6 @@ pub fn node(name: &str, role: &str, term: &str, state: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_choice(name: &str, value: &str) -> String {
     say!(
         "The value of {name} in the address must be 0 or 1, not \u{201c}{value}\u{201d}.",
@@ -26,7 +24,6 @@ pub fn bad_choice(name: &str, value: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_theme(value: &str) -> String {
     say!(
         "The theme in the address must be light or dark, not \u{201c}{value}\u{201d}.",
@@ -34,7 +31,6 @@ pub fn bad_theme(value: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_host(value: &str) -> String {
     say!(
         "The host in the address must be an origin such as https://example.org, not \u{201c}{value}\u{201d}.",
@@ -57,7 +53,6 @@ pub const NOT_READY: Text = Text::new(
     "Der Lauf wird noch geladen. Warte auf die Nachricht \u{201e}ready\u{201c}.",
 );
 
-#[must_use]
 pub fn unknown_message(kind: &str) -> String {
     say!(
         "Unknown message \u{201c}{kind}\u{201d}. Use play, pause, seek, speed or state.",
@@ -65,7 +60,6 @@ pub fn unknown_message(kind: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn bad_speed(speed: &str) -> String {
     say!(
         "The speed must be from 1/1000 to 10, not \u{201c}{speed}\u{201d}.",
@@ -73,7 +67,6 @@ pub fn bad_speed(speed: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn no_such_event(event: u64) -> String {
     say!(
         "This run ends before event {event}.",

@@ -24,7 +24,6 @@ fn key(name: &str) -> (usize, String) {
 }
 
 /// Returns a card's picture, or `None` if it has not been created.
-#[must_use]
 pub fn made(name: &str) -> Option<Rc<Moment>> {
     MADE.with_borrow(|made| made.get(&key(name)).cloned().flatten())
 }

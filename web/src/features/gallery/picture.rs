@@ -53,7 +53,6 @@ pub struct Moment {
 
 impl Moment {
     /// Replays a card's run up to the event that violates its invariant, or to its end if it names none.
-    #[must_use]
     pub fn of(card: &Card) -> Option<Self> {
         let recording = card.recording()?;
         let mut run = Run::open(&recording).ok()?;
@@ -70,7 +69,6 @@ impl Moment {
     }
 
     /// Shows the cluster at the start of a challenge.
-    #[must_use]
     pub fn before(challenge: Challenge) -> Option<Self> {
         let (_, run) = Referee::open(challenge).ok()?;
         Some(Self {
@@ -83,7 +81,6 @@ impl Moment {
 impl Picture {
     /// Shows the votes if two leaders were elected in one term, and the logs for any other violation. Without
     /// a violation, shows the nodes and links.
-    #[must_use]
     pub fn of(cluster: &Cluster, violation: Option<&Violation>) -> Self {
         let views = cluster.node_ids().filter_map(|node| cluster.node(node));
         let nodes = views.map(|node| Disc::of(&node)).collect();

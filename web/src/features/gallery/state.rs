@@ -27,7 +27,6 @@ pub struct Gallery {
 }
 
 impl Gallery {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             cache: GalleryCache::default(),

@@ -29,7 +29,6 @@ pub const BESIDE: Text = Text::new("Compare with correct Raft", "Mit korrektem R
 pub const WATCH: Text = Text::new("Watch", "Ansehen");
 pub const NOTHING_BREAKS: Text = Text::new("No invariant is broken", "Keine Invariante wird verletzt");
 
-#[must_use]
 pub fn broken(invariant: &str) -> String {
     say!(
         "Invariant broken: {invariant}",

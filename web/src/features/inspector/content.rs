@@ -55,7 +55,6 @@ impl Row {
 }
 
 impl Inspector {
-    #[must_use]
     pub fn of(cluster: &Cluster, selection: Option<Selection>) -> Self {
         selection.map_or(Self::Nothing, |selection| Self::of_selected(cluster, selection))
     }

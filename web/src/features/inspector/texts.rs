@@ -50,18 +50,15 @@ pub const OTHERS_COLUMNS: [Text; 6] = [
 pub const ENTRIES: Text = Text::new("entries", "Einträge");
 pub const TESTS: Text = Text::new("probes", "testweise");
 
-#[must_use]
 pub fn within(span: &str) -> String {
     say!("within {span}", "binnen {span}")
 }
 
 /// Text for a real node that does not answer. `standing` is its last known role and term.
-#[must_use]
 pub fn last_known(standing: &str) -> String {
     say!("last known: {standing}", "zuletzt bekannt: {standing}")
 }
 
-#[must_use]
 pub fn halted(why: HaltReason) -> String {
     match why {
         HaltReason::Stopped => say!("it was stopped", "er wurde gestoppt"),
@@ -97,7 +94,6 @@ pub const CRASH_IN_WRITE: Text = Text::new("Crash during a write", "Beim Schreib
 pub const CLOCK_SPEED: Text = Text::new("Clock speed", "Tempo der Uhr");
 pub const HEARTBEAT_INTERVAL: Text = Text::new("Heartbeat interval", "Heartbeat-Intervall");
 
-#[must_use]
 pub fn set_clock_ahead(by: &str) -> String {
     say!("Set the clock {by} ahead", "Uhr {by} vorstellen")
 }
@@ -167,12 +163,10 @@ pub const MESSAGE_OVER: Text = Text::new(
 /// Label for screen readers.
 pub const MESSAGE_ACTIONS: Text = Text::new("Actions for this message", "Aktionen für diese Nachricht");
 
-#[must_use]
 pub fn more_entries(count: u64) -> String {
     say!("and {count} more", "und noch {count}")
 }
 
-#[must_use]
 pub fn entry_in_term(index: u64, term: u64) -> String {
     if index == 0 {
         return NONE.now().to_owned();
@@ -180,7 +174,6 @@ pub fn entry_in_term(index: u64, term: u64) -> String {
     say!("{index}, term {term}", "{index}, Term {term}")
 }
 
-#[must_use]
 pub fn later(by: &str) -> String {
     say!("after {by}", "nach {by}")
 }
@@ -193,7 +186,6 @@ pub const CLOCK: Text = Text::new("Clock", "Uhr");
 pub const TIMEOUT_MIN: Text = Text::new("Shortest election timeout", "Kürzestes Wahl-Timeout");
 pub const TIMEOUT_MAX: Text = Text::new("Longest election timeout", "Längstes Wahl-Timeout");
 
-#[must_use]
 pub fn struck(why: &str) -> String {
     say!("Crossed out: {why}", "Durchgestrichen: {why}")
 }
@@ -217,23 +209,19 @@ pub const SESSIONS: Text = Text::new("Sessions", "Sitzungen");
 pub const YES: Text = Text::new("yes", "ja");
 pub const HAND_OVER_TO: Text = Text::new("Transfer leadership to", "Führung übergeben an");
 
-#[must_use]
 pub fn hand_over_to(name: &str) -> String {
     say!("Transfer leadership to {name}", "Führung an {name} übergeben")
 }
 
-#[must_use]
 pub fn part_of(part: u64, whole: u64) -> String {
     say!("{part} of {whole} bytes", "{part} von {whole} Byte")
 }
 
-#[must_use]
 pub fn bytes(count: u64) -> String {
     say!("{count} bytes", "{count} Byte")
 }
 
 /// The commit index of a stopped node whose log contains later committed entries.
-#[must_use]
 pub fn commit_forgotten(commit: u64) -> String {
     say!(
         "reset to {commit} when stopped",
@@ -241,7 +229,6 @@ pub fn commit_forgotten(commit: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn since_entry(index: u64, committed: bool) -> String {
     if committed {
         index.to_string()
@@ -269,27 +256,22 @@ pub const HOLDS_IN_MEMORY: Text = Text::new("not on disk yet", "noch nicht auf d
 pub const HOLDS_IN_SNAPSHOT: Text = Text::new("in its snapshot", "in seinem Snapshot");
 pub const HOLDS_NOTHING: Text = Text::new("missing", "fehlt");
 
-#[must_use]
 pub fn holds_another(term: u64) -> String {
     say!("different entry, term {term}", "anderer Eintrag, Term {term}")
 }
 
-#[must_use]
 pub fn at_node(at: &str, node: Letter) -> String {
     say!("{at} on {node}", "{at} auf {node}")
 }
 
-#[must_use]
 pub fn request(number: u64) -> String {
     say!("client, request {number}", "Client, Anfrage {number}")
 }
 
-#[must_use]
 pub fn entry_title(index: u64) -> String {
     say!("Entry {index}", "Eintrag {index}")
 }
 
-#[must_use]
 pub fn copies_title(index: u64) -> String {
     say!("Entry {index} in each log", "Eintrag {index} in jedem Log")
 }

@@ -55,7 +55,6 @@ pub fn InspectorPanel(props: &InspectorProps) -> Html {
     html! { <div class="inspector" data-inspector="">{ body }</div> }
 }
 
-#[must_use]
 pub fn title(view: &Inspector) -> String {
     match view {
         Inspector::Nothing => i18n::INSPECTOR.to_owned(),

@@ -22,7 +22,6 @@ pub struct InvariantRow {
 
 impl InvariantRow {
     /// Returns true if the invariant was violated at or before the current time.
-    #[must_use]
     pub fn is_broken(&self) -> bool {
         self.broken.as_ref().is_some_and(|row| !row.ahead)
     }
@@ -30,7 +29,6 @@ impl InvariantRow {
 
 impl InvariantsView {
     /// The content of the panel at the cluster's current time.
-    #[must_use]
     pub fn of(invariants: &Invariants, cluster: &Cluster) -> Self {
         let now = cluster.now();
         let broken = invariants.broken().iter().map(|(invariant, row)| InvariantRow {
@@ -55,7 +53,6 @@ impl InvariantsView {
     }
 
     /// Returns the number of invariants that were violated at or before the current time.
-    #[must_use]
     pub fn broken(&self) -> usize {
         self.rows.iter().filter(|row| row.is_broken()).count()
     }

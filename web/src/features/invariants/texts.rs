@@ -2,7 +2,6 @@
 
 use crate::say;
 
-#[must_use]
 pub fn invariants(count: usize) -> String {
     say!("{count} invariants", "{count} Invarianten")
 }

@@ -48,7 +48,6 @@ pub fn InvariantsPanel(props: &InvariantsProps) -> Html {
 }
 
 /// A summary such as "12 invariants hold" or "1 invariant broken".
-#[must_use]
 pub fn standing(view: &InvariantsView) -> String {
     match view.broken() {
         0 => i18n::invariants_hold(view.rows.len()),
@@ -57,7 +56,6 @@ pub fn standing(view: &InvariantsView) -> String {
 }
 
 /// A shorter summary, shown next to the tick or cross of [`sign`].
-#[must_use]
 pub fn short_standing(view: &InvariantsView) -> String {
     match view.broken() {
         0 => texts::invariants(view.rows.len()),

@@ -90,7 +90,6 @@ const FOLLOWER: NodeMark = NodeMark {
     vote: None,
 };
 
-#[must_use]
 pub fn picture(draw: fn(&Element)) -> Element {
     let svg = make("svg", "legend-picture");
     set(&svg, "viewBox", "-4 -32 128 58");

@@ -83,7 +83,6 @@ pub struct Live {
 
 impl Live {
     /// With a token, the page watches a real cluster.
-    #[must_use]
     pub fn new(token: Option<String>, send: Callback<Msg>) -> Self {
         Self {
             connection: token.map(Connection::new),
@@ -91,7 +90,6 @@ impl Live {
         }
     }
 
-    #[must_use]
     pub const fn watches(&self) -> bool {
         self.connection.is_some()
     }
@@ -290,7 +288,6 @@ impl Live {
     }
 
     /// Returns the content of the strip above the stage, or `None` if the page shows no real cluster.
-    #[must_use]
     pub fn view_data(&self, lab: &Lab) -> Option<LiveView> {
         if self.connection.is_none() && !lab.cluster().is_real() {
             return None;

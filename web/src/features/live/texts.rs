@@ -18,7 +18,6 @@ pub const WHAT_IF: Text = Text::new(
 pub const WHAT_IF_SHORT: Text = Text::new("What if? (simulated)", "Was wäre, wenn? (simuliert)");
 
 /// Returns the text that says what the page shows. `time` is the time of day of a past moment or an incident.
-#[must_use]
 pub fn says(moment: Moment, time: &str, compact: bool) -> String {
     match moment {
         Moment::Opening => OPENING.to_owned(),
@@ -35,7 +34,6 @@ pub fn says(moment: Moment, time: &str, compact: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn local_time(time: &str) -> String {
     say!("In your time zone: {time}", "In deiner Zeitzone: {time}")
 }
@@ -53,7 +51,6 @@ pub const OLD_ADDRESS: Text = Text::new(
     "Diese Adresse ist abgelaufen. Öffne die, die das Programm bei seinem letzten Start ausgegeben hat.",
 );
 
-#[must_use]
 pub fn unreadable_news(error: &str) -> String {
     say!(
         "This page cannot read the updates from the cluster. Reload it. ({error})",
@@ -77,7 +74,6 @@ pub const ACTING_HELP: Text = Text::new(
 pub const ACTS: Text = Text::new("You change the real cluster", "Du änderst den echten Cluster");
 pub const ACTS_SHORT: Text = Text::new("Real cluster!", "Echter Cluster!");
 
-#[must_use]
 pub fn starting(what: &str) -> String {
     say!(
         "{what}. This can take some seconds.",

@@ -24,7 +24,6 @@ pub struct LiveView {
 
 impl LiveView {
     /// Returns what the page shows, as the value of the attributes `data-real` and `data-strip`.
-    #[must_use]
     pub const fn name(&self) -> &'static str {
         match self.moment {
             Moment::Opening => "opening",

@@ -25,7 +25,6 @@ pub const NO_VOTERS: Text = Text::new(
     "Mindestens ein Knoten muss abstimmen.",
 );
 
-#[must_use]
 pub fn members_chosen(voters: usize, learners: usize) -> String {
     let majority = voters / 2 + 1;
     say!(

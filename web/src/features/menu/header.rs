@@ -9,7 +9,6 @@ use crate::ui::icons::{Icon, mark};
 use yew::prelude::*;
 
 /// Returns the title of the browser's tab.
-#[must_use]
 pub fn title(place: Place) -> String {
     match place {
         Place::Lab => i18n::TITLE.to_owned(),

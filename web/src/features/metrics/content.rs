@@ -74,7 +74,6 @@ pub struct Column {
 }
 
 /// Returns the metrics of the branch that the panels show, up to the current instant.
-#[must_use]
 pub fn metrics_of(lab: &Lab) -> MetricsView {
     let samples = lab.viewed().journal().samples();
     samples.map_or_else(MetricsView::default, |samples| {
@@ -143,14 +142,12 @@ impl Plot {
     }
 
     /// Number of values above [`Plot::end`].
-    #[must_use]
     pub fn beyond(&self) -> u64 {
         let last = self.columns.last().filter(|column| column.place == COLUMNS);
         last.map_or(0, |column| column.count)
     }
 
     /// Total width in columns, including the gap and the column beyond the end.
-    #[must_use]
     pub fn width(&self) -> u64 {
         if self.beyond() == 0 {
             COLUMNS
@@ -160,14 +157,12 @@ impl Plot {
     }
 
     /// Highest count of any column.
-    #[must_use]
     pub fn tallest(&self) -> u64 {
         let counts = self.columns.iter().map(|column| column.count);
         counts.max().unwrap_or_default()
     }
 
     /// Horizontal position of a value, in columns from the left.
-    #[must_use]
     #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
     pub fn x(&self, value: u64) -> f64 {
         if value > self.end {
@@ -178,7 +173,6 @@ impl Plot {
 
     /// Lower and upper bound of the values in a column, both rounded down to whole numbers. The column for
     /// the values beyond the end has no upper bound.
-    #[must_use]
     pub fn bounds(&self, column: &Column) -> (u64, Option<u64>) {
         let at = |place: u64| u64::try_from(u128::from(self.end) * u128::from(place) / u128::from(COLUMNS));
         let from = at(column.place).unwrap_or(u64::MAX);
@@ -190,7 +184,6 @@ impl Plot {
 
     /// Event to jump to after a click on the histogram: the most recent one of the nearest column. `part` is
     /// the horizontal position of the click, as a fraction of the width.
-    #[must_use]
     #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
     pub fn nearest(&self, part: f64) -> Option<EventId> {
         let x = part * self.width() as f64;
@@ -201,7 +194,6 @@ impl Plot {
 }
 
 /// Left edge of a column, in columns from the left.
-#[must_use]
 #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
 pub fn left(column: &Column) -> f64 {
     let gap = if column.place == COLUMNS { GAP } else { 0 };

@@ -7,7 +7,6 @@ use crate::lab::Lab;
 use raft_sim::metrics::Samples;
 
 /// Returns the request that saves the measurements as a CSV file.
-#[must_use]
 pub fn download(lab: &Lab) -> Request {
     let name = format!("raftarium-{:x}.csv", lab.viewed().seed());
     let samples = lab.viewed().journal().samples();

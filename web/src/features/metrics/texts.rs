@@ -12,7 +12,6 @@ pub const WORST: Text = Text::new("worst", "Maximum");
 pub const LATEST: Text = Text::new("latest", "zuletzt");
 pub const COUNT: Text = Text::new("measured", "gemessen");
 
-#[must_use]
 pub const fn title(kind: Kind) -> Text {
     match kind {
         Kind::Election => Text::new("Election time", "Wahldauer"),
@@ -24,7 +23,6 @@ pub const fn title(kind: Kind) -> Text {
     }
 }
 
-#[must_use]
 pub const fn meaning(kind: Kind) -> Text {
     match kind {
         Kind::Election => Text::new("time without a leader", "Zeit ohne Leader"),
@@ -43,7 +41,6 @@ pub const fn meaning(kind: Kind) -> Text {
     }
 }
 
-#[must_use]
 pub const fn empty(kind: Kind) -> Text {
     match kind {
         Kind::Election => Text::new(
@@ -62,7 +59,6 @@ pub const fn empty(kind: Kind) -> Text {
 }
 
 /// A value with its unit. Values are in thousandths of a millisecond, message or byte.
-#[must_use]
 pub fn number(kind: Kind, value: u64) -> String {
     let mut text = thousandths(value);
     if is_time(kind) {
@@ -86,7 +82,6 @@ fn thousandths(value: u64) -> String {
 }
 
 /// Description of a histogram for screen readers.
-#[must_use]
 pub fn plotted(kind: Kind, numbers: &[(Text, String)], count: u64) -> String {
     let count = grouped(count);
     let title = title(kind);
@@ -100,7 +95,6 @@ pub fn plotted(kind: Kind, numbers: &[(Text, String)], count: u64) -> String {
     text
 }
 
-#[must_use]
 pub fn column(kind: Kind, from: u64, to: Option<u64>, count: u64) -> String {
     let (from, count) = (number(kind, from), grouped(count));
     match to.map(|to| number(kind, to)) {
@@ -109,7 +103,6 @@ pub fn column(kind: Kind, from: u64, to: Option<u64>, count: u64) -> String {
     }
 }
 
-#[must_use]
 pub fn forgotten(count: u64) -> String {
     let count = grouped(count);
     say!(

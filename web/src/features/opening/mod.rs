@@ -25,7 +25,6 @@ pub struct Opening {
 impl Opening {
     /// Returns the state at the start of a visit. `names` is `true` if the address names a run or a part of
     /// the page. `is_fresh` is `true` if no earlier run is restored.
-    #[must_use]
     pub fn new(names: bool, is_fresh: bool) -> Self {
         if names {
             return Self::default();
@@ -43,7 +42,6 @@ impl Opening {
     }
 
     /// Returns `true` if the lab has the run of the opening.
-    #[must_use]
     pub const fn opens(self) -> bool {
         self.intro.is_some()
     }
@@ -57,7 +55,6 @@ impl Opening {
         }
     }
 
-    #[must_use]
     pub const fn is_newcomer(self) -> bool {
         self.newcomer
     }
@@ -89,7 +86,6 @@ impl Opening {
     }
 
     /// Returns the caption of the script, which first-time visitors see until they act.
-    #[must_use]
     pub fn caption(self, lab: &Lab) -> Option<Caption> {
         let intro = self.intro.filter(|_| self.newcomer && !lab.visits())?;
         let (says, why) = texts::step(intro.step(lab)?);
@@ -100,7 +96,6 @@ impl Opening {
         })
     }
 
-    #[must_use]
     pub fn invitations(self, lab: &Lab) -> view::Invitations {
         let intro = self.intro.filter(|_| self.newcomer);
         intro.map_or_else(view::Invitations::default, |intro| {
@@ -109,14 +104,12 @@ impl Opening {
     }
 
     /// Returns `true` if the run contains only the script. Every visit starts with it, so it is not saved.
-    #[must_use]
     pub fn has_only_opened(self, lab: &Lab) -> bool {
         self.intro.is_some_and(|intro| intro.is_untouched(lab))
     }
 }
 
 /// Returns `true` if a command needs controls that the introduction hides.
-#[must_use]
 pub const fn needs_full_page(command: Command) -> bool {
     matches!(
         command,

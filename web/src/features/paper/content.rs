@@ -7,7 +7,6 @@ use crate::i18n::{self, Text};
 use crate::ui::format::{span, with_unit};
 use raft_sim::{Cluster, EventId, Observed};
 
-#[must_use]
 pub fn settings(cluster: &Cluster, event: Option<EventId>) -> Vec<(Text, String)> {
     let settings = cluster.settings();
     let about = |middle, jitter| format!("{} \u{b1} {}", span(middle), span(jitter));

@@ -62,7 +62,6 @@ pub struct Pointer {
 }
 
 impl Pointer {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             host: NodeRef::default(),
@@ -257,7 +256,6 @@ pub fn details(of: Selection) -> Reply {
 }
 
 /// Returns `true` during a step of the tour that is not an exercise. Its script needs the nodes as they are.
-#[must_use]
 pub fn is_narrated(lab: &Lab) -> bool {
     tour::in_chapter(lab) && !tour::in_exercise(lab)
 }
@@ -283,7 +281,6 @@ fn refuses_walls(lab: &Lab) -> Option<String> {
 }
 
 /// Returns a straight wall with exactly these nodes on one side, if one exists.
-#[must_use]
 pub fn wall_around(stage: &Stage, group: &[NodeId]) -> Option<Line> {
     let line = stage.layout().wall_around(group)?;
     Some(in_parts(stage, line))

@@ -19,7 +19,6 @@ use raft_sim::Direction;
 use yew::prelude::*;
 
 /// Returns true if a command is allowed during a presentation.
-#[must_use]
 pub const fn allows(command: Command) -> bool {
     embed::allows(command)
         || matches!(
@@ -43,7 +42,6 @@ pub fn toggle(lab: &mut Lab, layout: &mut Layout) -> Reply {
 }
 
 /// Returns true if the stage ignores clicks.
-#[must_use]
 pub const fn is_inert(page: &Page) -> bool {
     page.layout.slides && page.lab.followed().is_none()
 }

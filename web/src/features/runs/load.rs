@@ -17,13 +17,11 @@ use raft_sim::{DifferenceCause, EventId, Recording, Run};
 const SLICE: u64 = 20_000;
 
 impl Runs {
-    #[must_use]
     pub const fn is_loading(&self) -> bool {
         self.loading.is_some()
     }
 
     /// Returns `true` once the lab has its first run, and no other one is being loaded.
-    #[must_use]
     pub const fn is_ready(&self) -> bool {
         !self.starting && !self.is_loading()
     }

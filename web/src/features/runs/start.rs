@@ -30,14 +30,12 @@ const QUERY_BYTES_MAX: usize = 8 * 1024;
 impl Start {
     /// Returns `true` if the address contains parameters for the run or the embedding. Language and theme do
     /// not count.
-    #[must_use]
     pub const fn names(&self) -> bool {
         let runs = self.asks || self.live.is_some();
         runs || self.speed.is_some() || self.embed.is_some() || !self.faults.is_empty()
     }
 
     /// Parses the query of an address, with or without the question mark.
-    #[must_use]
     pub fn from_query(query: &str) -> Self {
         let mut start = Self {
             settings: Settings::plain(),
@@ -96,7 +94,6 @@ impl Start {
 }
 
 /// Parses a seed: up to 16 hexadecimal digits, with or without `0x`.
-#[must_use]
 pub fn parse_seed(text: &str) -> Option<u64> {
     let digits = text.trim();
     let digits = digits.strip_prefix("0x").unwrap_or(digits);

@@ -51,14 +51,12 @@ impl ScenePlayer {
     }
 
     /// Returns the current scene, and true if there is an earlier run to return to.
-    #[must_use]
     pub fn current(&self, lab: &Lab) -> Option<(Scene, bool)> {
         let showing = self.showing.filter(|showing| lab.shows(showing))?;
         Some((showing.scene, showing.back.is_some()))
     }
 
     /// Returns the hint of the current scene.
-    #[must_use]
     pub fn hint(&self, lab: &Lab) -> Option<&str> {
         self.current(lab).and(self.hint.as_deref())
     }

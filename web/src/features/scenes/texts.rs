@@ -15,7 +15,6 @@ pub const FAILED: Text = Text::new(
     "Diese Szene ließ sich nicht abspielen.",
 );
 
-#[must_use]
 pub fn watch(cast: &Cast) -> String {
     match *cast {
         Cast::StopLeader { leader } => {
@@ -61,7 +60,6 @@ pub fn watch(cast: &Cast) -> String {
 }
 
 /// Returns the sentence that tells the user that a scene has replaced a cluster of another size.
-#[must_use]
 pub fn other_size(nodes: u32) -> String {
     say!(
         "This scene uses {nodes} nodes.",

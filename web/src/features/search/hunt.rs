@@ -30,7 +30,6 @@ pub struct Hunt {
 
 impl Hunt {
     /// Creates a search without starting it.
-    #[must_use]
     pub const fn new(order: SearchRequest) -> Self {
         Self {
             order,
@@ -98,18 +97,15 @@ impl Hunt {
         self.worker = None;
     }
 
-    #[must_use]
     pub const fn running(&self) -> bool {
         self.running
     }
 
-    #[must_use]
     pub const fn has_found(&self) -> bool {
         self.recording.is_some()
     }
 
     /// Returns the run that was found, and the event to show.
-    #[must_use]
     pub fn found(&self) -> Option<(Recording, EventId)> {
         let event = self.report.as_ref().and_then(Report::event)?;
         let recording = Recording::from_json(self.recording.as_deref()?).ok()?;
@@ -117,7 +113,6 @@ impl Hunt {
     }
 
     /// Returns the state of the search, for the browser tests.
-    #[must_use]
     pub fn state(&self) -> &'static str {
         match (self.report.as_ref().map(|report| report.stage), self.running) {
             (Some(Stage::Failed), _) => "failed",
@@ -131,7 +126,6 @@ impl Hunt {
     }
 
     /// Describes the state of the search in a sentence.
-    #[must_use]
     pub fn says(&self) -> String {
         let Some(report) = &self.report else {
             return if self.running { i18n::FIND_STARTS.now() } else { "" }.to_owned();
@@ -148,7 +142,6 @@ impl Hunt {
     }
 
     /// The number of runs tried, the number of events in them, and the number of events per second.
-    #[must_use]
     pub fn progress(&self) -> String {
         self.report.as_ref().map_or_else(String::new, |report| {
             if report.millis == 0 {

@@ -55,7 +55,6 @@ pub const DRIFT: Text = Text::new(
     "Größte angenommene Abweichung der Uhren",
 );
 
-#[must_use]
 pub fn preset_line(preset: Preset) -> String {
     let conditions = preset.conditions();
     let latency = span(conditions.link.latency);
@@ -67,7 +66,6 @@ pub fn preset_line(preset: Preset) -> String {
 }
 
 /// The range of election timeouts of a preset, if the preset changes it.
-#[must_use]
 pub fn preset_patience(preset: Preset) -> Option<String> {
     let timing = preset.conditions().timing?;
     // A non-breaking space keeps a number and its unit on one line.

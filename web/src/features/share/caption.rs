@@ -47,7 +47,6 @@ pub struct Caption {
 
 impl Caption {
     /// Lays out the texts below a stage. `drawn` is the part that contains the network and the log board.
-    #[must_use]
     pub fn of(stage: Size, drawn: Rect, [what, why, when]: [&str; 3]) -> Self {
         let narrow = stage.width < NARROW_BELOW;
         let (big, small, most) = if narrow { (16.0, 12.0, 2) } else { (19.0, 13.0, 1) };

@@ -42,7 +42,6 @@ pub struct Clip {
 }
 
 /// Returns `true` if this browser can record a canvas as WebM.
-#[must_use]
 pub fn is_possible() -> bool {
     let has = |target: &JsValue, name: &str| Reflect::has(target, &name.into()).unwrap_or(false);
     let canvas = || picture::canvas((1, 1)).is_some_and(|(canvas, _)| has(&canvas, "captureStream"));
@@ -52,7 +51,6 @@ pub fn is_possible() -> bool {
 impl Clip {
     /// Creates a paused clip of this size in pixels. `done` is called with the finished file. Returns `None`
     /// if the browser cannot record clips.
-    #[must_use]
     pub fn new((width, height): (u32, u32), done: impl Fn(Option<Blob>) + 'static) -> Option<Self> {
         if !is_possible() {
             return None;
@@ -83,7 +81,6 @@ impl Clip {
     }
 
     /// Returns the length of the clip in seconds.
-    #[must_use]
     pub fn seconds(&self) -> u64 {
         #[allow(
             clippy::cast_possible_truncation,
@@ -120,13 +117,11 @@ impl Clip {
     }
 
     /// Returns `true` if the clip has no pictures yet.
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.pictured.is_infinite()
     }
 
     /// Returns `true` if the clip has reached its maximum length.
-    #[must_use]
     pub fn is_full(&self) -> bool {
         self.length >= LENGTH_MAX
     }

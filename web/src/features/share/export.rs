@@ -62,7 +62,6 @@ pub struct Export {
 }
 
 impl Export {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             clip: None,
@@ -222,7 +221,6 @@ impl Export {
         });
     }
 
-    #[must_use]
     pub fn onremark(&self) -> Callback<Remark> {
         self.send.reform(Msg::Remark)
     }

@@ -34,7 +34,6 @@ pub struct Import {
 }
 
 impl Import {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             input: NodeRef::default(),

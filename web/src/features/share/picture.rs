@@ -29,7 +29,6 @@ const STROKE: [&str; 5] = [
 const LETTERS: [&str; 4] = ["font-family", "font-size", "font-weight", "text-anchor"];
 
 /// Returns the stage as an SVG file, or `None` if the browser does not reveal the computed styles.
-#[must_use]
 pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
     let document = window().document()?;
     let page = style(&document.document_element()?)?;
@@ -184,7 +183,6 @@ fn dress(copied: &Element, name: &str, of: &impl Fn(&str) -> String) -> bool {
 }
 
 /// Returns the size of a picture in pixels. `scale` is the number of pixels per unit of the stage.
-#[must_use]
 pub fn pixels(caption: &Caption, scale: f64) -> (u32, u32) {
     #[allow(
         clippy::cast_possible_truncation,
@@ -209,7 +207,6 @@ pub async fn read(svg: &str) -> Option<HtmlImageElement> {
 }
 
 /// Creates a canvas of this size and its drawing context.
-#[must_use]
 pub fn canvas((width, height): (u32, u32)) -> Option<(HtmlCanvasElement, CanvasRenderingContext2d)> {
     let canvas: HtmlCanvasElement = window()
         .document()?

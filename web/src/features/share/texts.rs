@@ -10,7 +10,6 @@ pub const THE_STAGE: Text = Text::new("The stage", "Die Bühne");
 
 // ---- branches ---------------------------------------------------------------------------------------------
 
-#[must_use]
 pub fn alone(others: usize) -> String {
     match others {
         0 => String::new(),
@@ -25,7 +24,6 @@ pub fn alone(others: usize) -> String {
     }
 }
 
-#[must_use]
 pub fn one_branch(name: &str) -> String {
     say!(
         "A link, a file or a test includes only this branch, \u{201c}{name}\u{201d}. To share another branch, open it first.",
@@ -33,7 +31,6 @@ pub fn one_branch(name: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn saved(name: &str) -> String {
     say!(
         "Saved as {name} in your downloads.",
@@ -58,7 +55,6 @@ pub const EMPTY_CLIP: Text = Text::new(
 );
 pub const END_CLIP: Text = Text::new("Stop and save", "Beenden und sichern");
 
-#[must_use]
 pub fn recording(seconds: u64, runs: bool) -> String {
     let (minutes, seconds) = (seconds / 60, seconds % 60);
     if runs {
@@ -74,7 +70,6 @@ pub fn recording(seconds: u64, runs: bool) -> String {
     }
 }
 
-#[must_use]
 pub fn moment(seed: u64, at: &str, term: u64) -> String {
     say!(
         "Raftarium \u{b7} seed {seed:x} \u{b7} {at} \u{b7} term {term}",
@@ -84,7 +79,6 @@ pub fn moment(seed: u64, at: &str, term: u64) -> String {
 
 // ---- embedding in another page ----------------------------------------------------------------------------
 
-#[must_use]
 pub fn embed_copied(others: usize) -> String {
     let alone = alone(others);
     say!(
@@ -98,7 +92,6 @@ pub const EMBED_TITLE: Text = Text::new(
 );
 pub const EMBED_FIELD: Text = Text::new("Embed code", "Einbettcode");
 
-#[must_use]
 pub fn embed_title(nodes: u32) -> String {
     let nodes = crate::i18n::nodes(nodes);
     say!(
@@ -135,7 +128,6 @@ pub const LESSON_SUMMARY: Text = Text::new(
 pub const MOMENT_IS_KEPT: Text =
     Text::new("This moment is already kept.", "Dieser Moment ist schon gemerkt.");
 
-#[must_use]
 pub fn moment_kept(count: usize) -> String {
     match count {
         1 => say!(
@@ -149,7 +141,6 @@ pub fn moment_kept(count: usize) -> String {
     }
 }
 
-#[must_use]
 pub fn no_more_moments(most: usize) -> String {
     say!(
         "A lesson has at most {most} moments.",
@@ -157,12 +148,10 @@ pub fn no_more_moments(most: usize) -> String {
     )
 }
 
-#[must_use]
 pub fn said_at(at: &str) -> String {
     say!("Text at {at}", "Text bei {at}")
 }
 
-#[must_use]
 pub fn link_copied(others: usize) -> String {
     let alone = alone(others);
     say!(

@@ -110,7 +110,6 @@ pub enum Weight {
 }
 
 impl Spacetime {
-    #[must_use]
     pub fn of(cluster: &Cluster, window: (Instant, Instant)) -> Self {
         let journal = cluster.journal();
         let lanes = lanes_of(cluster);
@@ -151,7 +150,6 @@ impl Spacetime {
         }
     }
 
-    #[must_use]
     pub fn dot_of(&self, event: EventId) -> Option<&Dot> {
         self.dots
             .iter()
@@ -161,7 +159,6 @@ impl Spacetime {
     /// Returns the event that an arrow key selects. Up and down move along the lane. Left and right follow a
     /// message in that direction; without a message, they select the dot on the neighbouring lane that is
     /// nearest in time. If no event is selected yet, every key selects the latest important one.
-    #[must_use]
     pub fn go(&self, from: Option<EventId>, way: Way) -> Option<EventId> {
         let main = |dot: &&Dot| dot.weight >= Weight::Main;
         let Some(here) = from.and_then(|event| self.dot_of(event)) else {
@@ -387,7 +384,6 @@ fn lane_of(record: &Record) -> Option<Endpoint> {
 }
 
 /// Returns the importance of an event, or `None` for routine events.
-#[must_use]
 pub fn weight(what: &EventKind) -> Option<Weight> {
     let beats = |packet: &Packet| {
         matches!(

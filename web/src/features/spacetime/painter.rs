@@ -57,7 +57,6 @@ struct Art {
 }
 
 impl Diagram {
-    #[must_use]
     pub fn new() -> Self {
         let svg = make("svg", "spacetime-svg");
         set(&svg, "role", "group");
@@ -89,7 +88,6 @@ impl Diagram {
         }
     }
 
-    #[must_use]
     pub const fn element(&self) -> &Element {
         &self.svg
     }

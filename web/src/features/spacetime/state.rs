@@ -62,7 +62,6 @@ pub struct DiagramPanel {
 }
 
 impl DiagramPanel {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         let diagram = Diagram::new();
         let listeners = (
@@ -187,7 +186,6 @@ impl DiagramPanel {
 
     /// Describes the picked event, and at most two other important events that the diagram shows as the same
     /// dot.
-    #[must_use]
     pub fn picked_view(&self, lab: &Lab) -> PickedView {
         let cause = lab.cause();
         let Some(picked) = cause.picked() else {

@@ -26,7 +26,6 @@ pub const PICK_HELP: Text = Text::new(
 pub const EFFECTS: Text = Text::new("Effects", "Folgen");
 
 /// A time label of the diagram, as precise as the scale requires.
-#[must_use]
 pub fn tick(micros: u64, step: u64) -> String {
     let (millis, point) = (micros / 1_000, language().point());
     if step >= 1_000_000 {
@@ -38,7 +37,6 @@ pub fn tick(micros: u64, step: u64) -> String {
     }
 }
 
-#[must_use]
 pub fn so_many_lit(count: usize, effects: bool) -> String {
     match (count, effects) {
         (1, true) => say!("1 effect", "1 Folge"),

@@ -171,7 +171,6 @@ fn FeedLine(props: &FeedLineProps) -> Html {
 }
 
 /// A reason, followed by the section of the paper: "known to be on 3 of 5 disks (Raft paper, §5.4.2)".
-#[must_use]
 pub fn why(why: Option<&str>, section: Option<&str>) -> String {
     match (why.filter(|why| !why.is_empty()), section.map(texts::citation)) {
         (Some(why), Some(section)) => format!("{why} ({section})"),

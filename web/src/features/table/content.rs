@@ -14,7 +14,6 @@ pub struct Row {
     pub cells: [String; 9],
 }
 
-#[must_use]
 pub fn table(cluster: &Cluster) -> Vec<Row> {
     let someone =
         |node: Option<NodeId>| node.map_or(texts::NONE.to_owned(), |node| node_name(node).to_string());

@@ -25,7 +25,6 @@ pub const IS_STOPPED: Text = Text::new("stopped", "gestoppt");
 /// The content of an empty cell.
 pub const NONE: &str = "\u{2013}";
 
-#[must_use]
 pub fn to_node(what: Text, node: &str) -> String {
     say!("{what}: {node}", "{node}: {what}")
 }

@@ -68,7 +68,6 @@ impl Bar {
     /// Returns the position up to which the bar has room for its label: the end of the bar or of the run,
     /// whichever is earlier. If `reached` is `REACHED_MAX`, every label fits, so the exact end of the run
     /// does not matter.
-    #[must_use]
     pub fn seen_to(&self) -> f64 {
         if self.reached < REACHED_MAX {
             self.from + self.reached
@@ -131,14 +130,12 @@ fn drawn<T>(shown: Span, things: &[T], at: impl Fn(&T) -> Instant) -> Vec<usize>
 }
 
 /// Returns the timeline of the lab's run.
-#[must_use]
 pub fn timeline_of(lab: &Lab) -> TimelineView {
     TimelineView::of(lab.timeline(), lab.shown_span(), lab.end())
 }
 
 impl TimelineView {
     /// Creates the visible part of the timeline, for a run that has reached `end`.
-    #[must_use]
     pub fn of(timeline: &Timeline, shown: Span, end: Instant) -> Self {
         let at = |instant| shown.place(instant);
         let seen = |instant| at(instant).clamp(0.0, 1.0);

@@ -24,7 +24,6 @@ pub struct Fitting {
 }
 
 impl Fitting {
-    #[must_use]
     pub fn of(view: &TimelineView, width: f64) -> Self {
         let bands = view.bands.iter().map(|band| {
             let names = [i18n::term(band.term), band.term.to_string()];

@@ -10,13 +10,11 @@ use raft_sim::{Action, EntryText};
 /// The maximum length of a command in a label, in characters. Longer commands are shortened.
 const COMMAND_MAX: usize = 9;
 
-#[must_use]
 pub fn leads(name: &str) -> String {
     say!("{name} leads", "Leader {name}")
 }
 
 /// The label below the mark of an action: a command or `split`. Other actions have no label.
-#[must_use]
 pub fn mark(action: &Action) -> String {
     match action {
         Action::Submit { command, .. } => match ClientRequest::parse(command) {

@@ -46,7 +46,6 @@ pub struct Tour {
 }
 
 impl Tour {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             swipe: Swipe::default(),
@@ -99,7 +98,6 @@ impl Tour {
 
     /// Returns false if the chapters are already loaded. Otherwise starts loading them and returns true. The
     /// caller must then do nothing more, because the action `then` runs after the chapters are loaded.
-    #[must_use]
     pub fn awaits_chapters(&self, then: Then) -> bool {
         if tour::is_here() {
             return false;
@@ -109,14 +107,12 @@ impl Tour {
         true
     }
 
-    #[must_use]
     pub fn onpress(&self) -> Callback<Press> {
         self.send.reform(Msg::Press)
     }
 
     /// The panel that replaces the caption during a chapter or a challenge.
     #[inline(never)]
-    #[must_use]
     pub fn view(&self, page: &Page, at: &Where) -> Option<Html> {
         let onpress = self.onpress();
         Some(match page.lab.followed()? {
@@ -184,7 +180,6 @@ fn was() -> Option<(usize, usize)> {
 
 /// Returns true if an address needs the chapters. The glossary needs them because it links each word to its
 /// first use.
-#[must_use]
 pub fn address_needs_chapters(fragment: &str) -> bool {
     matches!(fragment.split('/').next(), Some("tour" | "glossary"))
 }
@@ -267,7 +262,6 @@ fn after_chapter(lab: &Lab) -> Press {
 
 /// Returns the button that opens the address `tour`, `tour/CHAPTER/STOP`, `challenges`, `challenge/NAME` or
 /// `glossary/WORD`. Returns `None` for any other address.
-#[must_use]
 pub fn route(fragment: &str) -> Option<Press> {
     let mut parts = fragment.split('/');
     Some(match (parts.next()?, parts.next(), parts.next()) {
@@ -297,7 +291,6 @@ pub fn route(fragment: &str) -> Option<Press> {
 
 /// Returns the button for a key during a chapter: Space, Enter, the arrow keys and the page keys move between
 /// the steps.
-#[must_use]
 pub fn key(key: &str, lab: &Lab) -> Option<Press> {
     match key {
         _ if !in_chapter(lab) => None,
@@ -308,13 +301,11 @@ pub fn key(key: &str, lab: &Lab) -> Option<Press> {
 }
 
 /// Returns true if a chapter waits for the user to do an exercise.
-#[must_use]
 pub fn in_exercise(lab: &Lab) -> bool {
     matches!(lab.followed(), Some(OpenLesson::Tour { guide, .. }) if guide.progress() == Progress::Tries)
 }
 
 /// Returns the part of the page that is open.
-#[must_use]
 pub const fn place(lab: &Lab, overlay: Option<&Overlay>) -> Place {
     match overlay {
         Some(Overlay::Chapters) => return Place::Tour,
@@ -331,13 +322,11 @@ pub const fn place(lab: &Lab, overlay: Option<&Overlay>) -> Place {
 }
 
 /// Returns true if a chapter is open. The page then hides most of its other parts.
-#[must_use]
 pub const fn in_chapter(lab: &Lab) -> bool {
     matches!(lab.followed(), Some(OpenLesson::Tour { .. }))
 }
 
 /// Returns how much of the stage a chapter or a challenge hides at the top and at the bottom, in pixels.
-#[must_use]
 pub fn lesson_insets(lab: &Lab, compact: bool) -> Insets {
     match (in_chapter(lab), compact) {
         (true, _) => sentence_insets(compact),
@@ -355,7 +344,6 @@ pub fn lesson_insets(lab: &Lab, compact: bool) -> Insets {
 /// Returns how much of the stage a chapter's sentence and its buttons hide at the top and at the bottom,
 /// in pixels. This does not depend on the length of the sentence, so that neither the nodes nor the
 /// buttons move. style.css contains the same sizes.
-#[must_use]
 pub fn sentence_insets(compact: bool) -> Insets {
     let height = window_height();
     let bottom = match compact {

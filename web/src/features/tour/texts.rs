@@ -58,12 +58,10 @@ pub const FAULTS_HELP: Text = Text::new(
 );
 pub const PROOF: Text = Text::new("Copy solution", "Lösung kopieren");
 
-#[must_use]
 pub fn stop_of(stop: usize, stops: usize) -> String {
     say!("{stop} of {stops}", "{stop} von {stops}")
 }
 
-#[must_use]
 pub fn chapter_of(chapter: usize, chapters: usize) -> String {
     say!(
         "chapter {chapter} of {chapters}",
@@ -71,7 +69,6 @@ pub fn chapter_of(chapter: usize, chapters: usize) -> String {
     )
 }
 
-#[must_use]
 pub fn first_in(chapter: usize, title: &str) -> String {
     say!(
         "see chapter {chapter}: {title}",
@@ -79,14 +76,12 @@ pub fn first_in(chapter: usize, title: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn moves(moves: u32, par: u32) -> String {
     say!("Moves: {moves} · best: {par}", "Züge: {moves} · Bestwert: {par}")
 }
 
 /// Advice for a challenge that is not solved yet, although the user has already made as many moves as the
 /// best solution needs, or more.
-#[must_use]
 pub fn at_par(moves: u32, par: u32) -> String {
     if moves > par {
         say!(
@@ -101,7 +96,6 @@ pub fn at_par(moves: u32, par: u32) -> String {
     }
 }
 
-#[must_use]
 pub fn solved(moves: u32, par: u32) -> String {
     match moves.cmp(&par) {
         std::cmp::Ordering::Less => say!(
@@ -119,7 +113,6 @@ pub fn solved(moves: u32, par: u32) -> String {
     }
 }
 
-#[must_use]
 pub fn proves(title: &str, moves: u32, par: u32) -> String {
     let solved = solved(moves, par);
     say!(

@@ -50,7 +50,6 @@ pub enum Place {
 }
 
 impl Place {
-    #[must_use]
     pub const fn label(self) -> Text {
         match self {
             Self::Lab => words::LAB,

@@ -43,7 +43,6 @@ pub struct Why {
 }
 
 impl Why {
-    #[must_use]
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             lit: false,
@@ -129,7 +128,6 @@ impl Why {
 
 /// Returns the "Why?" question about the selection. If there is none, for example because a link is
 /// selected, returns the question about the event in the caption.
-#[must_use]
 pub fn question(lab: &Lab, in_caption: Option<EventId>) -> Option<Question> {
     let cluster = lab.viewed();
     let of_selection = match lab.selection() {

@@ -18,12 +18,10 @@ pub const MORE_BEFORE: Text = Text::new(
 );
 
 /// Label for screen readers.
-#[must_use]
 pub fn why_so(name: &str, state: &str) -> String {
     say!("{name}: {state}. Why?", "{name}: {state}. Warum?")
 }
 
-#[must_use]
 pub fn folded(messages: u32, writes: u32) -> String {
     let messages = match messages {
         0 => String::new(),

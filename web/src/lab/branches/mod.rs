@@ -40,7 +40,6 @@ pub struct Branch {
 }
 
 impl Branch {
-    #[must_use]
     pub fn name(&self) -> String {
         self.given.clone().unwrap_or_else(|| match self.kind {
             Kind::Run(number) => texts::run_number(number),
@@ -48,13 +47,11 @@ impl Branch {
         })
     }
 
-    #[must_use]
     pub const fn used(&self) -> u64 {
         self.used
     }
 
     /// Returns `None` for the current branch, because the lab stores its run.
-    #[must_use]
     pub fn run(&self) -> Option<&Run> {
         self.run.as_deref()
     }
@@ -106,17 +103,14 @@ impl Default for Branches {
 }
 
 impl Branches {
-    #[must_use]
     pub fn all(&self) -> &[Branch] {
         &self.all
     }
 
-    #[must_use]
     pub const fn current(&self) -> BranchId {
         self.current
     }
 
-    #[must_use]
     pub fn get(&self, id: BranchId) -> Option<&Branch> {
         self.all.iter().find(|branch| branch.id == id)
     }
@@ -131,14 +125,12 @@ impl Branches {
     }
 
     /// Returns the name of a branch, or an empty text if the branch does not exist.
-    #[must_use]
     pub fn name(&self, id: BranchId) -> String {
         self.get(id).map(Branch::name).unwrap_or_default()
     }
 
     /// Returns the previously shown branch. If it was deleted, returns the other branch that was shown most
     /// recently.
-    #[must_use]
     pub fn previous(&self) -> Option<BranchId> {
         let before = self.previous.filter(|id| *id != self.current);
         before.filter(|id| self.get(*id).is_some()).or_else(|| {
@@ -153,7 +145,6 @@ impl Branches {
     }
 
     /// Returns `true` if a deleted branch can be restored.
-    #[must_use]
     pub fn can_undo(&self) -> bool {
         !self.deleted.is_empty()
     }
@@ -438,7 +429,6 @@ pub struct Parting<'a> {
 }
 
 /// Like [`parting`], but returns `None` if the actions are equal up to the end of the shorter run.
-#[must_use]
 pub fn parting_so_far<'a>(first: &'a Run, second: &'a Run) -> Option<Parting<'a>> {
     let end = first.end().min(second.end());
     parting(first, second).filter(|parting| parting.at.at <= end)
@@ -446,7 +436,6 @@ pub fn parting_so_far<'a>(first: &'a Run, second: &'a Run) -> Option<Parting<'a>
 
 /// Finds the first action that differs between two runs. `None` if they have different settings or seeds, or
 /// if all their actions are equal.
-#[must_use]
 pub fn parting<'a>(first: &'a Run, second: &'a Run) -> Option<Parting<'a>> {
     let same = |run: &'a Run| (run.cluster().settings(), run.cluster().seed());
     if same(first) != same(second) {

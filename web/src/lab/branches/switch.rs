@@ -9,7 +9,6 @@ use crate::lab::{FEED_LINES, Invariants, Lab, Selection, conditions};
 use raft_sim::{Action, NodeId, Recording, Run, Settings, Stamp};
 
 impl Lab {
-    #[must_use]
     pub const fn branches(&self) -> &Branches {
         &self.branches
     }

@@ -16,7 +16,6 @@ pub(crate) const BACK_MAX: usize = 6_000;
 const BESIDE_MAX: u64 = 400;
 
 /// Returns an event with its direct and indirect causes. Beyond `EVENTS_MAX`, the earliest are omitted.
-#[must_use]
 pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
     let mut found = BTreeSet::new();
     let mut open = BTreeSet::from([event]);
@@ -39,7 +38,6 @@ pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
 }
 
 /// Returns an event with its direct and indirect effects. Beyond `EVENTS_MAX`, the latest are omitted.
-#[must_use]
 pub fn effects(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
     let mut found = BTreeSet::from([event]);
     for record in journal.since(EventId(event.0 + 1)).take(BACK_MAX) {
@@ -55,7 +53,6 @@ pub fn effects(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
 
 /// Returns the direct causes of an event: its trigger, earlier events on its node with the same trigger, and
 /// the events on which the node based its decision.
-#[must_use]
 pub(crate) fn grounds(journal: &Journal, record: &Record) -> BTreeSet<EventId> {
     let mut found: BTreeSet<EventId> = record.causes.as_slice().iter().copied().collect();
     // An election timer expires because no message arrived from the leader. The only cause is therefore the

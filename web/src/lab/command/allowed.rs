@@ -26,7 +26,6 @@ enum Limit {
 
 impl Allowed {
     /// Allows only these kinds, for a challenge.
-    #[must_use]
     pub fn only(kinds: &[Kind]) -> Self {
         Self {
             kinds: Some(kinds.iter().fold(0, |all, kind| all | bit(*kind))),
@@ -35,7 +34,6 @@ impl Allowed {
     }
 
     /// Allows only what the page can do to real nodes.
-    #[must_use]
     pub fn on_real_nodes() -> Self {
         Self {
             by: Limit::RealNodes,
@@ -46,7 +44,6 @@ impl Allowed {
     /// Allows everything except changes to the settings of links, disks, clocks and timeouts. Used for the
     /// replay of a real cluster: an action starts a simulation there, and the real cluster's settings are
     /// unknown.
-    #[must_use]
     pub const fn in_replay() -> Self {
         Self {
             kinds: Some(!bit(Kind::Dials)),
@@ -55,7 +52,6 @@ impl Allowed {
     }
 
     /// Returns the reason why one of these kinds is forbidden, or `None` if all are allowed.
-    #[must_use]
     pub fn refusal(self, kinds: &[Kind]) -> Option<String> {
         let allowed = self.kinds?;
         if kinds.iter().all(|kind| allowed & bit(*kind) != 0) {
@@ -84,7 +80,6 @@ const fn bit(kind: Kind) -> u16 {
 impl Command {
     /// Returns the kinds of actions that the command performs. Empty if it only changes the view or opens
     /// another run.
-    #[must_use]
     pub const fn kinds(self) -> &'static [Kind] {
         match self {
             Self::Partition | Self::HealAll => &[Kind::Cut],
@@ -121,7 +116,6 @@ impl Command {
     }
 
     /// Returns the reason why the current challenge or a real cluster forbids the command, if it does.
-    #[must_use]
     pub fn refusal(self, facts: &Facts) -> Option<String> {
         if let Some(why) = facts.real.refusal(self) {
             return Some(why.to_owned());

@@ -11,7 +11,6 @@ use raft_sim::Running;
 impl Facts {
     /// Returns the reason why members cannot be changed and leadership cannot be transferred, if there is
     /// one.
-    #[must_use]
     pub fn no_change(&self) -> Option<String> {
         let member = &self.member;
         Some(if !member.led {
@@ -32,7 +31,6 @@ impl Facts {
 impl Command {
     /// Returns the reason why the command is unavailable, as a sentence for the user. `None` if the command
     /// is available, or if the reason is obvious.
-    #[must_use]
     pub fn disabled_reason(self, facts: &Facts) -> Option<String> {
         if let Some(refusal) = self.refusal(facts) {
             return Some(refusal);

@@ -39,22 +39,18 @@ pub struct MemberFacts {
 }
 
 impl MemberFacts {
-    #[must_use]
     pub const fn can_change(&self) -> bool {
         self.led && !self.joint && !self.pending && !self.hands_over
     }
 
-    #[must_use]
     pub const fn voter(&self) -> bool {
         matches!(self.selected, Some(Membership::Voter))
     }
 
-    #[must_use]
     pub const fn learner(&self) -> bool {
         matches!(self.selected, Some(Membership::Learner))
     }
 
-    #[must_use]
     pub const fn outside(&self) -> bool {
         matches!(self.selected, Some(Membership::Outside))
     }

@@ -216,12 +216,10 @@ pub struct Entry {
 }
 
 impl Entry {
-    #[must_use]
     pub fn label(&self) -> Text {
         (self.words)().0
     }
 
-    #[must_use]
     pub fn help(&self) -> Text {
         (self.words)().1
     }
@@ -249,7 +247,6 @@ impl Group {
         Self::Page,
     ];
 
-    #[must_use]
     pub const fn title(self) -> Text {
         texts::group(self)
     }
@@ -260,7 +257,6 @@ impl Group {
 }
 
 impl Command {
-    #[must_use]
     pub fn entry(self) -> &'static Entry {
         // Every command is in the table, so the fallback is never used.
         TABLE
@@ -270,25 +266,21 @@ impl Command {
     }
 
     /// Returns the value of `data-command` on the command's buttons.
-    #[must_use]
     pub fn name(self) -> &'static str {
         self.entry().name
     }
 
-    #[must_use]
     pub fn label(self) -> Text {
         self.entry().label()
     }
 
     /// Returns `true` if the command makes sense in the current state. A challenge may still forbid it.
-    #[must_use]
     pub fn possible(self, facts: &Facts) -> bool {
         (self.entry().possible)(facts)
     }
 
     /// Returns `true` if the command makes sense in the current state, and neither a challenge nor a real
     /// cluster forbids it.
-    #[must_use]
     pub fn available(self, facts: &Facts) -> bool {
         self.possible(facts) && self.refusal(facts).is_none()
     }
@@ -296,7 +288,6 @@ impl Command {
     /// Returns the command that a key runs. It may be one that the challenge forbids, so that the page can
     /// show the reason. `letters` enables single-character shortcuts; people who use speech input switch them
     /// off.
-    #[must_use]
     pub fn of_key(key: &str, letters: bool, facts: &Facts) -> Option<Self> {
         let single = key.chars().count() == 1 && key != " ";
         if single && !letters {
@@ -312,7 +303,6 @@ impl Command {
 }
 
 /// Returns the node that a digit selects: 1 to 9 for A to I, 0 for J.
-#[must_use]
 pub fn node_of_digit(key: &str, nodes: u32) -> Option<raft_sim::NodeId> {
     let digit = key.parse::<u32>().ok().filter(|digit| *digit <= 9)?;
     let number = if digit == 0 { 10 } else { digit };
@@ -323,7 +313,6 @@ pub fn node_of_digit(key: &str, nodes: u32) -> Option<raft_sim::NodeId> {
 pub const CHORD: &str = "Ctrl+";
 
 /// Returns the display name of a key.
-#[must_use]
 pub fn key_name(key: &str) -> String {
     match key {
         " " => i18n::KEY_SPACE.to_owned(),

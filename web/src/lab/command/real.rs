@@ -24,7 +24,6 @@ enum Need {
 
 impl RealFacts {
     /// Returns the reason why the command is impossible in this run, or `None` if it is possible.
-    #[must_use]
     pub fn refusal(self, command: Command) -> Option<Text> {
         if self == Self::default() {
             return None;

@@ -52,7 +52,6 @@ const ALSO: [(Command, Text); 16] = [
 /// Finds the commands, nodes and links that match all searched words. Matches at the start of words in the
 /// name or its synonyms come first, then other matches in the name, then matches in the description. Within
 /// each of these three groups, available results come first.
-#[must_use]
 pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
     let wanted = folded(words);
     let words: Vec<&str> = wanted.split_whitespace().collect();

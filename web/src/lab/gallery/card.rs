@@ -23,7 +23,6 @@ pub enum Off {
 }
 
 impl Off {
-    #[must_use]
     pub fn says(self) -> &'static str {
         match self {
             Self::Rule(rule) => i18n::rule_says(rule),
@@ -33,7 +32,6 @@ impl Off {
     }
 
     /// Returns the section of the paper that defines the rule.
-    #[must_use]
     pub const fn section(self) -> &'static str {
         match self {
             Self::Rule(rule) => rule.section,
@@ -82,30 +80,25 @@ pub struct Card {
 }
 
 impl Card {
-    #[must_use]
     pub fn title(&self) -> String {
         self.chapter.title.plain(language())
     }
 
-    #[must_use]
     pub fn summary(&self) -> String {
         self.chapter.summary.plain(language())
     }
 
     /// Returns the index of the step with this name.
-    #[must_use]
     pub fn step(&self, name: &str) -> Option<usize> {
         self.chapter.stop(name)
     }
 
     /// Explains why the rule exists.
-    #[must_use]
     pub fn why(&self) -> &str {
         self.why.now()
     }
 
     /// Returns the reason why the page offers no search for other runs, or `None` if it offers one.
-    #[must_use]
     pub fn no_search(&self) -> Option<&str> {
         Some(self.no_search.now()).filter(|words| !words.is_empty())
     }
@@ -116,7 +109,6 @@ impl Card {
     }
 
     /// Returns the run without the rule.
-    #[must_use]
     pub fn recording(&self) -> Option<Recording> {
         self.chapters().ok().and_then(|[broken, _]| broken.recording)
     }

@@ -23,7 +23,6 @@ pub struct Caption {
 }
 
 impl Caption {
-    #[must_use]
     pub fn of(cluster: &Cluster, feed: &Feed) -> Self {
         if let Some(caption) = no_majority(cluster) {
             return caption;

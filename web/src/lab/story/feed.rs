@@ -50,7 +50,6 @@ pub struct FeedView {
 
 impl Feed {
     /// Creates a feed for every event, or only for the story.
-    #[must_use]
     pub fn description(every: bool) -> Self {
         Self {
             every,
@@ -120,18 +119,15 @@ impl Feed {
     }
 
     /// Returns the story, newest line first.
-    #[must_use]
     pub fn story(&self) -> &[Rc<lines::Line>] {
         self.story.newest_first()
     }
 
-    #[must_use]
     pub fn latest(&self) -> Option<&Rc<lines::Line>> {
         self.story.newest_first().first()
     }
 
     /// Returns at most `most` lines, newest first: the story, or all events if `details` is true.
-    #[must_use]
     pub fn view(&self, details: bool, most: usize) -> FeedView {
         if !details {
             let story = self.story.newest_first();

@@ -89,7 +89,6 @@ pub enum State {
 
 impl Line {
     /// The whole sentence, without its full stop: "x=5 is committed".
-    #[must_use]
     pub fn title(&self) -> String {
         format!("{} {}", self.told.subject, self.told.says)
     }
@@ -143,7 +142,6 @@ impl Lines {
         self.show();
     }
 
-    #[must_use]
     pub fn newest_first(&self) -> &[Rc<Line>] {
         &self.shown
     }

@@ -14,7 +14,6 @@ pub const NOW: Text = Text::new("now", "jetzt");
 pub const CLIENT: Text = Text::new("The client", "Der Client");
 pub const YOU: Text = Text::new("You", "Du");
 
-#[must_use]
 pub fn names(nodes: &[NodeId]) -> String {
     let mut nodes = nodes.to_vec();
     nodes.sort_unstable();
@@ -45,7 +44,6 @@ pub(super) fn plural(nodes: usize, one: Text, more: Text) -> &'static str {
 pub(super) const CAN_ONE: Text = Text::new("can", "kann");
 pub(super) const CAN_MORE: Text = Text::new("can", "können");
 
-#[must_use]
 pub fn leads(term: Term, beside: Option<(NodeId, Term)>) -> String {
     match beside {
         Some((other, older)) => {
@@ -81,7 +79,6 @@ pub(super) fn too_slow(transit: Micros, timeout: Micros) -> String {
     )
 }
 /// A section with the name of its source. Sections of the dissertation already have it.
-#[must_use]
 pub fn citation(section: &str) -> String {
     let place = raft_sim::story::section(section, language());
     if section.contains("dissertation") {
@@ -89,7 +86,6 @@ pub fn citation(section: &str) -> String {
     }
     say!("Raft paper, {place}", "Raft-Paper, {place}")
 }
-#[must_use]
 pub fn still(node: NodeId, term: Term) -> String {
     let node = node_name(node);
     say!(
@@ -97,7 +93,6 @@ pub fn still(node: NodeId, term: Term) -> String {
         "{node} ist noch Leader in Term {term}"
     )
 }
-#[must_use]
 pub fn still_leads(node: NodeId, term: Term) -> String {
     let still = still(node, term);
     say!(

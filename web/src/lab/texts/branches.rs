@@ -3,17 +3,14 @@
 use crate::i18n::Text;
 use crate::say;
 
-#[must_use]
 pub fn what_if(number: u32) -> String {
     say!("what if {number}", "Was-wäre-wenn {number}")
 }
 
-#[must_use]
 pub fn run_number(number: u32) -> String {
     say!("run {number}", "Lauf {number}")
 }
 
-#[must_use]
 pub fn branch_grown(old: &str, new: &str) -> String {
     say!(
         "You changed the past, so the run continues on a new branch, \u{201c}{new}\u{201d}. \u{201c}{old}\u{201d} is unchanged.",
@@ -23,7 +20,6 @@ pub fn branch_grown(old: &str, new: &str) -> String {
 
 /// Message after a new run has started. `old` is the name of the previous run, if it is still available.
 /// `kept` is true if the new run keeps the changed settings, and `None` if no settings were changed.
-#[must_use]
 pub fn run_begun(old: Option<&str>, same_seed: bool, kept: Option<bool>) -> String {
     let begins = match (same_seed, kept) {
         (true, None) => Text::new(
@@ -56,7 +52,6 @@ pub fn run_begun(old: Option<&str>, same_seed: bool, kept: Option<bool>) -> Stri
     )
 }
 
-#[must_use]
 pub fn switched(name: &str) -> String {
     say!(
         "You are viewing \u{201c}{name}\u{201d}.",
@@ -64,7 +59,6 @@ pub fn switched(name: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn branch_deleted(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was deleted.",
@@ -72,7 +66,6 @@ pub fn branch_deleted(name: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn branch_restored(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was restored.",
@@ -80,7 +73,6 @@ pub fn branch_restored(name: &str) -> String {
     )
 }
 
-#[must_use]
 pub fn branch_forgotten(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was deleted to make room. Branches that you have not named are deleted first.",

@@ -32,7 +32,6 @@ pub const EMPTY_INCIDENT: Text = Text::new(
 );
 
 /// `missing` contains the nodes without a tape.
-#[must_use]
 pub fn incident_opened(is_broken: bool, missing: &[NodeId], is_of_another_core: bool) -> String {
     let mut says = if is_broken {
         say!(

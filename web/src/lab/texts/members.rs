@@ -5,7 +5,6 @@ use crate::lab::command::Followed;
 use crate::say;
 use raft_sim::{Running, node_name};
 
-#[must_use]
 pub fn nobody_leads(followed: Option<Followed>) -> String {
     let Some(Followed {
         node,
@@ -34,7 +33,6 @@ pub fn nobody_leads(followed: Option<Followed>) -> String {
 }
 
 /// `times_out` is false if the current challenge does not allow the user to trigger an election timeout.
-#[must_use]
 pub fn no_leader_to_ask(followed: Option<Followed>, times_out: bool) -> String {
     let nobody = nobody_leads(followed);
     if times_out {
@@ -103,7 +101,6 @@ pub const SELECT_A_MESSAGE: Text = Text::new(
 );
 
 /// The commit index of a running node whose log contains later committed entries.
-#[must_use]
 pub fn commit_behind(commit: u64) -> String {
     say!(
         "{commit}, but more is committed",

@@ -5,19 +5,16 @@ use crate::lab::command::Group;
 use crate::say;
 use raft_sim::Letter;
 
-#[must_use]
 pub fn select_node(node: Letter) -> String {
     say!("Select node {node}", "Knoten {node} wählen")
 }
 
-#[must_use]
 pub fn select_link(a: Letter, b: Letter) -> String {
     say!("Select link {a}\u{2013}{b}", "Verbindung {a}\u{2013}{b} wählen")
 }
 
 pub const SELECT_CLIENT: Text = Text::new("Select the client", "Den Client wählen");
 
-#[must_use]
 pub const fn group(group: Group) -> Text {
     match group {
         Group::Time => Text::new("Time", "Zeit"),

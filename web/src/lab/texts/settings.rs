@@ -7,7 +7,6 @@ use crate::say;
 use crate::ui::format::span;
 use raft_sim::{Micros, NodeId};
 
-#[must_use]
 pub const fn preset(preset: Preset) -> Text {
     match preset {
         Preset::Lan => Text::new("LAN", "LAN"),
@@ -18,7 +17,6 @@ pub const fn preset(preset: Preset) -> Text {
 }
 
 /// `timeouts` contains the old and the new range of election timeouts, if the preset changes it.
-#[must_use]
 pub fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> String {
     let name = preset(chosen);
     let Some(timeouts) = timeouts else {
@@ -34,7 +32,6 @@ pub fn preset_chosen(chosen: Preset, timeouts: Option<[[Micros; 2]; 2]>) -> Stri
     )
 }
 
-#[must_use]
 pub fn timers_spread() -> String {
     say!(
         "Each node gets a different election timeout, so that one starts an election alone.",
@@ -42,7 +39,6 @@ pub fn timers_spread() -> String {
     )
 }
 
-#[must_use]
 pub fn timers_aligned(leader: Option<NodeId>) -> String {
     match leader {
         None => say!(
@@ -56,7 +52,6 @@ pub fn timers_aligned(leader: Option<NodeId>) -> String {
     }
 }
 
-#[must_use]
 pub fn timers_usual() -> String {
     say!(
         "All nodes get random election timeouts again.",
@@ -65,7 +60,6 @@ pub fn timers_usual() -> String {
 }
 
 /// `switched` lists the changed rules; `true` means that the rule was switched on.
-#[must_use]
 pub fn played_again(switched: &[(Rule, bool)], left_out: usize) -> String {
     let mut text = say!(
         "Replayed with the same seed and actions",
@@ -98,7 +92,6 @@ pub const TOO_LONG_TO_REPEAT: Text = Text::new(
     "Dieser Lauf ist zu lang, um noch einmal gespielt zu werden.",
 );
 
-#[must_use]
 const fn rule_name(rule: Rule) -> Text {
     match rule {
         Rule::PreVote => Text::new("pre-vote", "Vorabstimmung"),

@@ -5,7 +5,6 @@ use crate::lab::silence::Silence;
 use crate::say;
 use raft_sim::Letter;
 
-#[must_use]
 pub fn silent(node: Letter, silence: Silence, again: Option<&str>) -> String {
     let why = match silence {
         Silence::Stopped => say!("{node} is stopped", "{node} ist gestoppt"),

@@ -9,7 +9,6 @@ pub const NO_SUCH_EVENT: Text = Text::new(
     "Dieser Lauf endet vor diesem Ereignis.",
 );
 
-#[must_use]
 pub const fn jump_to(to: JumpTo) -> Text {
     match to {
         JumpTo::Election => Text::new("election", "Wahl"),
@@ -20,7 +19,6 @@ pub const fn jump_to(to: JumpTo) -> Text {
     }
 }
 
-#[must_use]
 pub fn none_there(to: JumpTo, direction: Direction) -> String {
     let what = jump_to(to);
     let no = match to {
@@ -37,7 +35,6 @@ pub fn none_there(to: JumpTo, direction: Direction) -> String {
     }
 }
 
-#[must_use]
 pub const fn no_stop(direction: Direction) -> Text {
     match direction {
         Direction::Back => Text::new("This is the first stop.", "Das ist der erste Halt."),

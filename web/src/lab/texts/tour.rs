@@ -25,7 +25,6 @@ pub fn only(kinds: impl Iterator<Item = raft_lessons::Kind>) -> String {
     )
 }
 
-#[must_use]
 pub const fn kind(kind: raft_lessons::Kind) -> Text {
     use raft_lessons::Kind;
     match kind {

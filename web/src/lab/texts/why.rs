@@ -25,7 +25,6 @@ pub const VOLATILE: Text = Text::new(
     "Ein Knoten speichert seinen Commit-Index nicht auf der Platte. Nach einem Neustart beginnt er bei seinem Snapshot oder bei 0 und erfährt vom Leader, was committet ist.",
 );
 
-#[must_use]
 pub fn no_leader_commits(followed: Option<Followed>) -> String {
     let nobody = nobody_leads(followed);
     say!(
@@ -34,7 +33,6 @@ pub fn no_leader_commits(followed: Option<Followed>) -> String {
     )
 }
 
-#[must_use]
 pub fn held_by(leader: Letter, holders: &str, count: usize, needed: usize) -> String {
     let holders = if holders.is_empty() {
         String::new()
@@ -48,7 +46,6 @@ pub fn held_by(leader: Letter, holders: &str, count: usize, needed: usize) -> St
 }
 
 /// Only an entry of the leader's own term is committed by counting replicas (§5.4.2).
-#[must_use]
 pub fn of_older_term(term: u64, leads: u64) -> String {
     say!(
         "It is from term {term}, but the leader is in term {leads}. It will be committed together with the first entry of term {leads}.",
@@ -56,7 +53,6 @@ pub fn of_older_term(term: u64, leads: u64) -> String {
     )
 }
 
-#[must_use]
 pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: usize) -> String {
     say!(
         "{node} asks for votes: {yes} yes, {no} no, {needed} needed.",
@@ -64,7 +60,6 @@ pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: usize) -> Strin
     )
 }
 
-#[must_use]
 pub fn asked(question: Question) -> String {
     let node = question
         .node()
@@ -93,7 +88,6 @@ pub fn asked(question: Question) -> String {
     }
 }
 
-#[must_use]
 pub const fn rule(what: &EventKind) -> Option<Text> {
     Some(match what {
         EventKind::Node(event) => match event {

@@ -18,7 +18,6 @@ pub struct Areas {
 impl Areas {
     /// `panel` is the size of the side panel in the lower right corner, or zero if there is none. The board
     /// is then above the panel, and the insets apply only to the network.
-    #[must_use]
     pub fn new(count: usize, size: Size, insets: Insets, panel: Size) -> Self {
         let free = Rect::new(
             0.0,

@@ -88,7 +88,6 @@ impl Plan {
 }
 
 impl Layout {
-    #[must_use]
     pub fn walls(&self) -> Walls {
         let next = self.islands.iter().skip(1);
         let between = |(one, other): (&Island, &Island)| {
@@ -105,7 +104,6 @@ impl Layout {
     }
 
     /// The point where the line between two nodes on different islands first crosses a wall.
-    #[must_use]
     pub fn meets_wall(&self, from: Point, to: Point) -> Option<Point> {
         let meets = |(a, b): (Point, Point)| {
             let upright = (a.x - b.x).abs() < 0.5;
@@ -126,7 +124,6 @@ impl Layout {
 
     /// The point in front of the first wall where a message to another island stops, without covering an
     /// island's title.
-    #[must_use]
     pub fn stops_at_wall(&self, from: Point, to: Point) -> Option<Point> {
         let wall = self.meets_wall(from, to)?;
         let at = wall.step_towards(from, BEFORE_WALL);

@@ -17,7 +17,6 @@ const STEP: f64 = 14.0;
 impl Layout {
     /// A straight wall with `group` on one side and all other nodes on the other, or `None` if no straight
     /// wall can separate them.
-    #[must_use]
     pub fn wall_around(&self, group: &[NodeId]) -> Option<Line> {
         let nodes: Vec<(bool, Point)> = (1..)
             .zip(&self.nodes)
@@ -49,7 +48,6 @@ impl Layout {
     /// The highest position on a wall that has enough room for one text to the left of the wall and one to
     /// the right. If there is no such position, returns one near the upper end. `letters` contains the
     /// lengths of the two texts, in letters.
-    #[must_use]
     pub fn beside_wall(&self, from: Point, to: Point, letters: [usize; 2]) -> Point {
         let (upper, lower) = if from.y < to.y { (from, to) } else { (to, from) };
         let [left, right] =

@@ -34,7 +34,6 @@ pub enum CargoKind {
 
 impl CargoKind {
     /// The value of the `data-cargo` attribute.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Uncommitted => "uncommitted",

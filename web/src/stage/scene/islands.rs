@@ -31,7 +31,6 @@ impl IslandMark {
     }
 
     /// Returns true if the island can elect a leader and commit entries.
-    #[must_use]
     pub const fn decides(&self) -> bool {
         self.voters * 2 > self.of
     }

@@ -67,7 +67,6 @@ impl Counted {
 
 impl Joint {
     /// Returns the two sets of voters if the configuration of `knows` is joint.
-    #[must_use]
     pub fn of(knows: &NodeView) -> Option<Self> {
         let status = &knows.status;
         if !status.configuration.is_joint() {

@@ -33,7 +33,6 @@ pub enum Pace {
 
 impl Scene {
     /// The scene of the current branch.
-    #[must_use]
     pub fn of(lab: &Lab, motion: Motion) -> Self {
         let mut scene = Self::of_run(lab, lab.run(), motion);
         for mark in &mut scene.nodes {
@@ -49,7 +48,6 @@ impl Scene {
     }
 
     /// The scene of any run, at the speed of the lab.
-    #[must_use]
     pub fn of_run(lab: &Lab, run: &Run, motion: Motion) -> Self {
         let (cluster, speed) = (run.cluster(), lab.speed());
         let fade = Micros(lab.span_of(FADE_MICROS).0.max(10_000));

@@ -287,7 +287,6 @@ fn standing(node: &NodeView) -> String {
 }
 
 /// The role's name in the current language.
-#[must_use]
 pub fn role(role: Role) -> &'static str {
     match role {
         Role::Follower => i18n::FOLLOWER.now(),

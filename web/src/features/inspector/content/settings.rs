@@ -14,7 +14,6 @@ pub struct NodeSettings {
 }
 
 impl NodeSettings {
-    #[must_use]
     pub fn of(cluster: &Cluster, node: &NodeView) -> Self {
         Self {
             node: node.id,
@@ -28,7 +27,6 @@ impl NodeSettings {
 }
 
 /// Sets the shortest election timeout and adjusts the longest timeout and the heartbeat to fit.
-#[must_use]
 pub fn with_shortest(timing: Timing, shortest: Micros) -> Timing {
     let width = timing
         .election_timeout_max
@@ -42,7 +40,6 @@ pub fn with_shortest(timing: Timing, shortest: Micros) -> Timing {
 }
 
 /// Sets the longest election timeout, to at least 1 ms more than the shortest one.
-#[must_use]
 pub fn with_longest(timing: Timing, longest: Micros) -> Timing {
     Timing {
         election_timeout_max: longest.max(Micros(timing.election_timeout_min.0 + 1_000)),
@@ -51,7 +48,6 @@ pub fn with_longest(timing: Timing, longest: Micros) -> Timing {
 }
 
 /// Sets the heartbeat interval and raises the election timeouts if they are too short for it.
-#[must_use]
 pub fn with_heartbeat(timing: Timing, every: Micros) -> Timing {
     let timing = Timing {
         heartbeat_interval: every,

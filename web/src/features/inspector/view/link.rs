@@ -151,7 +151,6 @@ pub fn LinkSettingsForm(props: &LinkSettingsProps) -> Html {
 }
 
 /// Returns a duration in milliseconds, rounded down.
-#[must_use]
 pub fn millis(span: Micros) -> u32 {
     u32::try_from(span.0 / 1_000).unwrap_or(u32::MAX)
 }

@@ -25,7 +25,6 @@ pub fn csv<'a>(samples: impl Iterator<Item = &'a Sample>) -> String {
 
 /// Returns true if values of this kind are in microseconds. Values of the other kinds are in thousandths of a
 /// message or byte.
-#[must_use]
 pub const fn is_time(kind: Kind) -> bool {
     !matches!(kind, Kind::Messages | Kind::Bytes)
 }

@@ -36,7 +36,6 @@ pub struct Chart {
 
 impl Chart {
     /// Creates the chart for a scroll position and a scale, at the current time `now`.
-    #[must_use]
     pub fn of(size: Size, lanes: usize, look: Look, now: Instant) -> Self {
         Self {
             size,
@@ -47,25 +46,21 @@ impl Chart {
     }
 
     /// Returns the horizontal centre of a lane.
-    #[must_use]
     pub fn x(&self, lane: usize) -> f64 {
         GUTTER + (as_f64(lane as u64) + 0.5) * self.lane_width()
     }
 
-    #[must_use]
     pub fn lane_width(&self) -> f64 {
         (self.size.width - GUTTER - 6.0).max(1.0) / as_f64(self.lanes.max(1) as u64)
     }
 
     /// Returns the vertical position of an instant.
-    #[must_use]
     pub fn y(&self, at: Instant) -> f64 {
         let from_edge = as_f64(at.0) - as_f64(self.until.0);
         self.size.height - FOOT + from_edge / 1_000.0 * self.scale
     }
 
     /// Returns the instant at a vertical position.
-    #[must_use]
     #[allow(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
@@ -77,14 +72,12 @@ impl Chart {
     }
 
     /// Returns the earliest and the latest visible instant.
-    #[must_use]
     pub fn window(&self) -> (Instant, Instant) {
         (self.at(HEAD), self.at(self.size.height))
     }
 
     /// Returns the two ends of a message's line. `along` is the fraction of the distance that the message has
     /// covered.
-    #[must_use]
     pub fn along(&self, from: usize, to: usize, sent: Instant, until: Instant, along: f64) -> (Point, Point) {
         let (begin, end) = (self.x(from), self.x(to));
         let at = begin + (end - begin) * along;
@@ -92,7 +85,6 @@ impl Chart {
     }
 
     /// Returns the instants that get a time label: round numbers, far enough apart to be readable.
-    #[must_use]
     pub fn ticks(&self) -> Vec<Instant> {
         let step = self.tick_step();
         let (top, bottom) = self.window();
@@ -104,7 +96,6 @@ impl Chart {
     }
 
     /// Returns the time between two labels, in microseconds.
-    #[must_use]
     pub fn tick_step(&self) -> u64 {
         let wanted = 46.0 / self.scale * 1_000.0;
         let mut steps = (3..9).flat_map(|power| [1_u64, 2, 5].map(|digit| digit * 10_u64.pow(power)));
@@ -115,7 +106,6 @@ impl Chart {
 
     /// Returns the new [`Look`] after scrolling by `by` pixels, towards later times if `by` is positive. If
     /// the user scrolls to the end of the diagram, it follows the current time again.
-    #[must_use]
     pub fn moved(&self, by: f64, now: Instant) -> Look {
         let until = self.at(self.size.height - FOOT + by);
         Look {
@@ -126,7 +116,6 @@ impl Chart {
 
     /// Returns the new [`Look`] after zooming. The instant at the vertical position `around` stays there,
     /// unless the diagram follows the current time.
-    #[must_use]
     pub fn zoomed(&self, factor: f64, around: f64, now: Instant) -> Look {
         let scale = (self.scale * factor).clamp(SCALES.0, SCALES.1);
         let held = as_f64(self.at(around).0);
@@ -142,7 +131,6 @@ impl Chart {
     }
 
     /// Returns a [`Look`] in which an instant is visible: `look` itself, if the instant is already visible.
-    #[must_use]
     pub fn showing(&self, look: Look, at: Instant, now: Instant) -> Look {
         let y = self.y(at);
         let room = HEAD + 20.0..=self.size.height - FOOT;
