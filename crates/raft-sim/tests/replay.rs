@@ -2,7 +2,7 @@
 //! web/tests/page/simulator.rs checks them in WebAssembly.
 #![cfg(not(target_arch = "wasm32"))]
 
-use raft_sim::generate::{KEPT, kept};
+use raft_sim::generate::{KEPT, reference_recording};
 use raft_sim::{Action, NodeId, Observed};
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -15,14 +15,14 @@ const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fingerprints.txt"
 fn generated_runs_have_the_stored_fingerprints() {
     let mut found = String::new();
     for number in 0..KEPT {
-        let _ = writeln!(found, "{number} {}", kept(number).fingerprint);
+        let _ = writeln!(found, "{number} {}", reference_recording(number).fingerprint);
     }
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(FILE, &found).unwrap();
     }
     let kept = std::fs::read_to_string(FILE).unwrap();
-    for (kept, found) in kept.lines().zip(found.lines()) {
-        assert_eq!(kept, found, "a run has changed its course");
+    for (stored, found) in kept.lines().zip(found.lines()) {
+        assert_eq!(stored, found, "a run has changed its course");
     }
     assert_eq!(kept.lines().count() as u64, KEPT);
 }
@@ -30,7 +30,7 @@ fn generated_runs_have_the_stored_fingerprints() {
 #[test]
 fn replay_of_recording_read_from_text_has_same_fingerprint() {
     for number in 0..KEPT {
-        let recording = kept(number);
+        let recording = reference_recording(number);
         let read = raft_sim::Recording::from_json(&recording.to_json()).unwrap();
         assert_eq!(read, recording, "{number}");
         let unpacked = raft_sim::Recording::from_bytes(&recording.to_bytes()).unwrap();
@@ -46,7 +46,7 @@ fn stored_recordings_cover_every_kind_of_action() {
     let mut seen: BTreeMap<String, u32> = BTreeMap::new();
     let mut mark = |what: String, times: u32| *seen.entry(what).or_default() += times;
     for number in 100..KEPT {
-        let recording = kept(number);
+        let recording = reference_recording(number);
         let mut deeds: Vec<_> = recording
             .actions
             .iter()

@@ -80,7 +80,7 @@ fn survives_faults(transport: &str) {
     let folder = Folder::new(&format!("faults-{transport}"));
     let plan = Plan {
         program: PROGRAM.into(),
-        folder: folder.0.clone(),
+        directory: folder.0.clone(),
         seed: 1,
         length: Duration::from_secs(6),
         faults: FAULTS

@@ -156,10 +156,7 @@ mod tests {
             feed.handle(&Heard::Changes(&[Change { index, key, value }]));
         }
         let kept = feed.recent.lock().unwrap().changes;
-        assert!(
-            (50..=BYTES_KEPT >> 20).contains(&kept),
-            "{reference_recording} are kept"
-        );
+        assert!((50..=BYTES_KEPT >> 20).contains(&kept), "{kept} are kept");
         assert!(matches!(feed.next(1), Some(News::Missed(_))));
         assert!(matches!(feed.next(99), Some(News::Entry(_))));
     }

@@ -509,7 +509,7 @@ fn action_descriptions_do_not_mention_the_user() {
             for language in [Language::English, Language::German] {
                 let told = said(&done.action, language);
                 let word = |word: &str| personal.contains(&word.to_lowercase().as_str());
-                assert!(!told.split_whitespace().any(word), "{tr}");
+                assert!(!told.split_whitespace().any(word), "{told}");
             }
         }
     }

@@ -85,10 +85,7 @@ impl fmt::Display for Moved {
             Move::Hear(envelope) => write!(f, "{node} hears {}: {}", letter(envelope.from), Said(envelope))?,
             Move::Flush => write!(f, "{node}'s disk finishes a write")?,
             Move::Crash { kept, of } => {
-                write!(
-                    f,
-                    "{node} crashes after {reference_recording} of {of} writes, and restarts"
-                )?;
+                write!(f, "{node} crashes after {kept} of {of} writes, and restarts")?;
             }
             Move::Campaign => write!(f, "{node} starts an election")?,
             Move::Propose { number } => write!(f, "{node} receives command {number}")?,

@@ -412,7 +412,7 @@ mod tests {
             assert_eq!(twin.writes(), known.writes());
             for step in steps(locals, known) {
                 let told = locals.tell(*place, step);
-                assert_eq!(doing(locals, twin, step), doing(locals, known, step), "{tr:?}");
+                assert_eq!(doing(locals, twin, step), doing(locals, known, step), "{told:?}");
                 compared += 1;
             }
         }

@@ -52,7 +52,7 @@ pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 }
 
 fn sentence(record: &Record) -> String {
-    let description = tell(record);
+    let description = describe(record);
     let mut line = format!("{:>14}  {}", seconds(record.at), description.title());
     if let Some(why) = &description.why {
         line = format!("{line}: {why}");

@@ -2,7 +2,7 @@
 
 use crate::output::format::seconds;
 use crate::output::terminal::{BAD, BOLD, DIM, say};
-use raft_sim::story::{Importance, tell};
+use raft_sim::story::{Importance, describe};
 use raft_sim::{EventKind, Record};
 use serde::Serialize;
 
@@ -20,7 +20,7 @@ impl Detail {
     pub(crate) fn includes(self, record: &Record) -> bool {
         match self {
             Self::All => true,
-            Self::Brief => tell(record).importance == Importance::Main,
+            Self::Brief => describe(record).importance == Importance::Main,
             Self::None => false,
         }
     }
@@ -39,7 +39,7 @@ pub(crate) struct Line {
 }
 
 pub(crate) fn line(record: &Record) -> Line {
-    let description = tell(record);
+    let description = describe(record);
     Line {
         event: record.id.0,
         at: record.at.0,
@@ -52,7 +52,7 @@ pub(crate) fn line(record: &Record) -> Line {
 }
 
 pub(crate) fn print(record: &Record) {
-    let description = tell(record);
+    let description = describe(record);
     let style = if matches!(record.what, EventKind::Broken(_)) {
         BAD
     } else if matches!(record.what, EventKind::Acted(_)) {
