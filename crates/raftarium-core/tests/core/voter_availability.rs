@@ -2,7 +2,7 @@
 //! (dissertation §4.2.1).
 
 use crate::support::*;
-use raftarium_core::{Change, ChangeError, Input, LogId, NodeId, Step, Ticket};
+use raftarium_core::{Change, ChangeError, Input, LogId, Message, NodeId, Round, Step, Ticket};
 
 fn change_by_n1(cluster: &mut Cluster, step: Step) -> Result<LogId, ChangeError> {
     let (now, node) = (cluster.now, cluster.nodes.get_mut(&N1).unwrap());
@@ -51,7 +51,9 @@ fn single_node_refuses_to_add_unreachable_voter() {
 fn single_node_refuses_to_promote_learner_with_empty_log() {
     let mut cluster = cluster_with_leader_n1(1);
     change_by_n1(&mut cluster, Step::AddLearner(N2)).unwrap();
-    cluster.input(N1, Input::Timeout).unwrap();
+    cluster.run_timers(N1, 60);
+    // The learner answers a heartbeat, but no append has reached it.
+    cluster.inject(N2, N1, 1, Message::HeartbeatReply { round: Round(1) });
     assert_eq!(cluster.commit_index(N1), 2);
     assert_eq!(
         change_by_n1(&mut cluster, Step::AddVoter(N2)),
