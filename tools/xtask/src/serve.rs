@@ -242,7 +242,7 @@ mod tests {
             Answer::File(_)
         ));
         assert!(matches!(
-            site().answer("HEAD", "/some/where/tools/lanes.rs"),
+            site().answer("HEAD", "/some/where/tools/jobs.rs"),
             Answer::File(_)
         ));
         assert_eq!(site().answer("GET", "/main.rs"), Answer::Missing);

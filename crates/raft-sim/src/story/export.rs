@@ -157,7 +157,7 @@ pub fn rust_test(recording: &Recording, goal: &Goal, name: &str) -> String {
          \n\
          use raftarium_tests::exported::Exported;\n\
          \n\
-         /// The rules that are off. With none off, no law may break.\n\
+         /// The rules that are off. With none off, no invariant may break.\n\
          const OFF: &[&str] = &[{}];\n\
          \n\
          #[test]\n\

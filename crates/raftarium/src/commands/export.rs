@@ -32,7 +32,7 @@ pub(crate) struct Args {
     /// Output file [default: standard output, also written as `-`].
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// With `--as test`: goal that the test expects the run to meet. `any-invariant` means that no invariant is
+    /// With `--as test`: goal that the test expects the run to meet. `any-law` means that no invariant is
     /// violated.
     #[arg(long, value_name = "GOAL", value_parser = GOALS, default_value = "any-law")]
     goal: Goal,
