@@ -79,7 +79,7 @@ impl Play {
         })
     }
 
-    pub fn mend(&mut self) -> &mut Self {
+    pub fn heal(&mut self) -> &mut Self {
         self.act(Action::MendAll)
     }
 

@@ -119,7 +119,7 @@ fn joint_configuration_commits_nothing_without_both_majorities() {
         commit,
         "the old ones alone decide nothing"
     );
-    play.mend().run_for(1_500);
+    play.heal().run_for(1_500);
     let held = play.state(held);
     assert!(
         matches!(
@@ -149,7 +149,7 @@ fn log_truncation_reverts_an_uncommitted_membership_change() {
     let gone = play.all_but(&[old])[0];
     change(&mut play, Change::one(Step::Remove(gone)));
     assert_eq!(voters(&play, old).len(), 4, "in force at once");
-    play.run_for(1_000).mend().run_for(1_000);
+    play.run_for(1_000).heal().run_for(1_000);
     assert_eq!(voters(&play, old).len(), 5);
     let reverted = |record: &raft_sim::Record| {
         record.node == Some(old) && matches!(record.what, EventKind::Node(Event::MembershipReverted { .. }))

@@ -32,7 +32,7 @@ const N: [NodeId; 5] = [NodeId(1), NodeId(2), NodeId(3), NodeId(4), NodeId(5)];
 /// Cuts `node` and the nodes in `with` off from all others, and makes `node` their leader.
 fn lead(play: &mut Play, node: NodeId, with: &[NodeId]) {
     let side: Vec<_> = [&[node], with].concat();
-    play.mend().partition(&[&side]);
+    play.heal().partition(&[&side]);
     play.time_out(node);
     let won = play.until(400, |cluster| cluster.role(node) == Some(raft_sim::Role::Leader));
     assert!(won, "{node:?} was not elected by {with:?}");
@@ -41,7 +41,7 @@ fn lead(play: &mut Play, node: NodeId, with: &[NodeId]) {
 /// Cuts `node` and the nodes in `with` off from all others.
 fn only(play: &mut Play, node: NodeId, with: &[NodeId]) {
     let side: Vec<_> = [&[node], with].concat();
-    play.mend().partition(&[&side]);
+    play.heal().partition(&[&side]);
 }
 
 /// §5.2: if votes are not stored, a voter that crashes between two vote requests of the same term forgets its
@@ -57,7 +57,7 @@ fn forgotten_vote_elects_two_leaders_in_one_term() {
         // S2 crashes and restarts. In the same term, S5 requests votes from S2 and S4.
         play.stop(s2).restart(s2);
         play.run_for(5);
-        play.mend().partition(&[&[s5, s4, s2], &[s1], &[s3]]);
+        play.heal().partition(&[&[s5, s4, s2], &[s1], &[s3]]);
         play.time_out(s5).run_for(300);
         play
     };
@@ -80,7 +80,7 @@ fn vote_that_ignores_the_log_elects_a_leader_without_committed_entries() {
         assert!(play.view(s1).status.commit.0 >= 2);
         // Stop the leader, so that S5, which does not have the committed entries, can start an election.
         play.stop(s1);
-        play.mend().partition(&[&[s5, s4, s2, s3]]);
+        play.heal().partition(&[&[s5, s4, s2, s3]]);
         // S5 is first a candidate in term 1, in which the others have already voted. Then it tries again in
         // term 2.
         play.time_out(s5).run_for(200).time_out(s5).run_for(400);
@@ -124,7 +124,7 @@ fn reply_sent_before_its_write_is_on_disk_loses_committed_entries() {
         for node in [s2, s3] {
             play.restart(node);
         }
-        play.mend().run_for(5);
+        play.heal().run_for(5);
         play.time_out(s2).run_for(400);
         play.time_out(s3).run_for(400);
         play

@@ -227,6 +227,6 @@ fn leader_without_a_majority_limits_uncommitted_bytes() {
         (2..=6).contains(&(taken.last.index.0 - taken.commit.0)),
         "{taken:?}"
     );
-    play.mend().run_for(1_500);
+    play.heal().run_for(1_500);
     play.assert_lawful();
 }

@@ -47,7 +47,7 @@ fn only_the_leader_with_a_majority_commits_during_a_partition() {
     assert!(matches!(play.state(kept), SubmissionState::Done { .. }));
     assert_eq!(play.view(third).value, Some(("x".into(), Some(2))));
 
-    play.mend().run_for(1_000);
+    play.heal().run_for(1_000);
     for node in play.all_but(&[]) {
         assert_eq!(
             play.log(node),
@@ -137,7 +137,7 @@ fn isolated_node_rejoins_with_an_unchanged_term() {
     let away = play.all_but(&[leader])[0];
     let term = play.view(leader).status.term;
     play.partition(&[&[away]]).run_for(3_000);
-    play.mend().run_for(1_000);
+    play.heal().run_for(1_000);
     assert_eq!(play.leaders(), [leader]);
     assert_eq!(play.view(away).status.term, term);
 }

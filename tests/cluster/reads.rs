@@ -39,7 +39,7 @@ fn isolated_leader_does_not_answer_reads() {
     let asked = play.submit(old, "get x");
     play.run_for(1_000);
     assert_eq!(play.state(asked), SubmissionState::Reading);
-    play.mend().run_for(1_000);
+    play.heal().run_for(1_000);
     play.assert_lawful();
 }
 

@@ -83,7 +83,7 @@ fn snapshot_is_sent_again_after_a_cut_link_is_restored() {
                 .any(|record| matches!(record.what, EventKind::SnapshotGivenUp { .. }))
     };
     assert!(play.until(3_000, given_up));
-    play.mend();
+    play.heal();
     assert!(play.until(5_000, |cluster| cluster.machine(behind)
         == cluster.machine(leader)));
     play.assert_lawful();

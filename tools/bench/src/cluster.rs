@@ -46,7 +46,7 @@ pub(crate) trait Node: Sized {
     /// Sends a heartbeat. Needed only for libraries whose leaders do not send a new commit index immediately.
     fn nudge(&mut self) {}
     /// Tells the node that its link to `peer` was restored.
-    fn mended(&mut self, _peer: usize) {}
+    fn healed(&mut self, _peer: usize) {}
 }
 
 /// Messages, each with the node that sent it.
@@ -169,8 +169,8 @@ impl<N: Node> Cluster for Stepped<N> {
             return;
         }
         for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
-            self.nodes[node].mended(peer);
-            self.nodes[peer].mended(node);
+            self.nodes[node].healed(peer);
+            self.nodes[peer].healed(node);
         }
         self.touched.fill(true);
     }

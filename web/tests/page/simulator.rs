@@ -46,6 +46,6 @@ fn follower_behind_a_cut_link_catches_up_when_the_link_heals() {
     play.run_for(100);
     assert!(matches!(play.state(write), SubmissionState::Done { .. }));
     assert_eq!(play.view(follower).value, None);
-    play.mend().run_for(2_000).assert_lawful();
+    play.heal().run_for(2_000).assert_lawful();
     assert_eq!(play.view(follower).value, Some(("x".into(), Some(5))));
 }

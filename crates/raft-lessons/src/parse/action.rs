@@ -78,11 +78,11 @@ fn one(words: &mut Words<'_>) -> Result<LessonAction, String> {
         return Ok(LessonAction::Transfer(words.node_ref()?));
     }
     if words.take("links") {
-        return Ok(LessonAction::Links(None, dials(words)?));
+        return Ok(LessonAction::Links(None, link_settings(words)?));
     }
     if words.take("link") {
         let (from, _, to) = way(words)?;
-        return Ok(LessonAction::Links(Some((from, to)), dials(words)?));
+        return Ok(LessonAction::Links(Some((from, to)), link_settings(words)?));
     }
     if words.take("disk") {
         return Ok(LessonAction::Disk(words.node_ref()?, words.span()?));
@@ -174,7 +174,7 @@ fn members(words: &mut Words<'_>) -> Result<LessonAction, String> {
 
 /// Parses link settings: a latency such as `20ms`, then optionally `loss 10%`, `jitter 4ms` and `twice 5%`
 /// (duplicated messages).
-fn dials(words: &mut Words<'_>) -> Result<LinkSettings, String> {
+fn link_settings(words: &mut Words<'_>) -> Result<LinkSettings, String> {
     let mut dials = LinkSettings {
         latency: words.span()?,
         jitter: Micros::ZERO,

@@ -46,9 +46,9 @@ impl Cluster {
             }
             Action::Partition { groups } => self.partition(&groups, event),
             Action::MendAll => self.each_link(|cluster, from, to| cluster.network.set_cut(from, to, None)),
-            Action::SetLink { from, to, dials } => self.network.set_dials(from, to, dials),
+            Action::SetLink { from, to, dials } => self.network.set_link_settings(from, to, dials),
             Action::SetAllLinks { dials } => {
-                self.each_link(|cluster, from, to| cluster.network.set_dials(from, to, dials));
+                self.each_link(|cluster, from, to| cluster.network.set_link_settings(from, to, dials));
             }
             Action::SetDisk { node, dials } => {
                 if let Some(server) = self.server_mut(node) {

@@ -145,11 +145,11 @@ impl Network {
         self.link(from, to).cut.is_some()
     }
 
-    pub(crate) fn dials(&self, from: NodeId, to: NodeId) -> LinkSettings {
+    pub(crate) fn link_settings(&self, from: NodeId, to: NodeId) -> LinkSettings {
         self.link(from, to).dials
     }
 
-    pub(crate) fn set_dials(&mut self, from: NodeId, to: NodeId, dials: LinkSettings) {
+    pub(crate) fn set_link_settings(&mut self, from: NodeId, to: NodeId, dials: LinkSettings) {
         let way = place(from.into(), to.into());
         self.links[way].dials = dials;
     }

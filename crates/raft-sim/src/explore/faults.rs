@@ -114,7 +114,7 @@ enum Phase {
 
 /// Salt for the random seed of a fault run, so that it draws other random numbers than a run of another kind
 /// with the same number.
-const STORM: u64 = 0x0073_746f_726d;
+const FAULT_RUN: u64 = 0x0073_746f_726d;
 /// Maximum number of events between two steps. If there are more, the run fails with [`Failure::Flood`].
 const EVENTS_MAX: u64 = 100_000;
 
@@ -166,7 +166,7 @@ impl FaultRun {
         change: impl FnOnce(&mut Settings),
     ) -> Result<Self, SettingsError> {
         profile.validate()?;
-        let mut draws = Draws::new(mix(number, STORM));
+        let mut draws = Draws::new(mix(number, FAULT_RUN));
         let mut settings = cluster_settings::draw(&profile, &mut draws);
         change(&mut settings);
         let mut run = Self {

@@ -44,7 +44,7 @@ impl Draws {
         NodeId(self.small(nodes - 1) + 1)
     }
 
-    fn dials(&mut self) -> LinkSettings {
+    fn link_settings(&mut self) -> LinkSettings {
         let latency = self.up_to(40_000);
         LinkSettings {
             latency: Micros(latency),
@@ -60,7 +60,7 @@ impl Draws {
             nodes: self.small(6) + 1,
             pre_vote: !self.one_in(3),
             check_quorum: !self.one_in(3),
-            link: self.dials(),
+            link: self.link_settings(),
             disk: DiskSettings {
                 flush: Micros(flush),
                 jitter: Micros(self.up_to(flush)),
@@ -93,7 +93,9 @@ impl Draws {
                 groups: vec![vec![leader, other]],
             },
             11 | 12 => Action::MendAll,
-            13 => Action::SetAllLinks { dials: self.dials() },
+            13 => Action::SetAllLinks {
+                dials: self.link_settings(),
+            },
             14 => {
                 let flush = self.up_to(30_000);
                 let dials = DiskSettings {

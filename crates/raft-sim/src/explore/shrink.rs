@@ -270,7 +270,7 @@ impl Shrink {
             trial.note_what_is_broken(done);
             if let Some(event) = self.met(trial.replay.cluster(), since) {
                 let best = trial.written_down(event);
-                if !self.was_mended(&best) {
+                if !self.was_healed(&best) {
                     return Some(None);
                 }
                 if !self.must_hold {
@@ -308,7 +308,7 @@ impl Shrink {
 
     /// Returns `true` if all faults that were repaired in the given run are also repaired in the smaller run.
     /// A remaining fault could be the reason why the cluster does not recover.
-    fn was_mended(&self, best: &Best) -> bool {
+    fn was_healed(&self, best: &Best) -> bool {
         match (&self.allowed, best.faults()) {
             (Some(allowed), Some(faults)) => faults.iter().all(|fault| allowed.contains(fault)),
             _ => true,

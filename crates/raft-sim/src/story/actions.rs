@@ -53,7 +53,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
                 language,
                 "is set to {}",
                 "bekommt {}",
-                link_dials(language, dials)
+                link_settings(language, dials)
             ),
         ),
         Action::SetAllLinks { dials } => (
@@ -62,7 +62,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
                 language,
                 "are set to {}",
                 "bekommen {}",
-                link_dials(language, dials)
+                link_settings(language, dials)
             ),
         ),
         Action::Submit { node, command: said } => (
@@ -150,7 +150,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
                 "wird mit leerer Platte neu gestartet",
             ),
         ),
-        Action::SetTiming { node, timing } => (name(node), patience(language, timing)),
+        Action::SetTiming { node, timing } => (name(node), describe_timing(language, timing)),
         Action::Configure { node, setting, value } => (name(node), new_setting(language, *setting, *value)),
         Action::SetClock { node, dial } => {
             let percent = percent(language, dial.per_million);
@@ -181,7 +181,7 @@ fn percent(language: Language, per_million: u32) -> String {
 }
 
 /// Describes the settings of a link: latency, loss and duplicates.
-fn link_dials(language: Language, dials: &LinkSettings) -> String {
+fn link_settings(language: Language, dials: &LinkSettings) -> String {
     let [latency, jitter] = [dials.latency, dials.jitter].map(|time| language.number(&time));
     let share = |per_million: u32| percent(language, per_million);
     let mut says = match dials.jitter.0 {
@@ -287,7 +287,7 @@ fn new_setting(language: Language, setting: NodeSetting, value: u64) -> String {
     tr!(language, "sets {name} to {value}", "setzt {name} auf {value}")
 }
 
-fn patience(language: Language, timing: &Timing) -> String {
+fn describe_timing(language: Language, timing: &Timing) -> String {
     let (min, max) = (timing.election_timeout_min, timing.election_timeout_max);
     let [shortest, longest, every] = [min, max, timing.heartbeat_interval].map(|time| language.number(&time));
     // The core requires the maximum to be greater than the minimum, so a difference of 1 means a fixed

@@ -6,7 +6,7 @@ use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::mutants::Mutant;
 
 const LENGTH: Micros = Micros::from_millis(30_000);
-const STORMS: u64 = 100;
+const FAULT_RUNS: u64 = 100;
 
 /// Mutants that change none of the fault runs in this test. The core's tests cover the first, and the
 /// others have a run in `tests/counterexamples`.
@@ -34,7 +34,7 @@ fn fault_run_fingerprints_detect_all_mutants_except_three() {
             .chain([41])
             .map(|corner| FaultProfile::FIRST_EXTREME_RUN + corner)
     };
-    let numbers = || (0..STORMS).chain(corners());
+    let numbers = || (0..FAULT_RUNS).chain(corners());
     let sound: Vec<_> = numbers().map(|number| fingerprint(number, None)).collect();
     let alike = |mutant: &&'static Mutant| {
         let mut numbers = numbers().zip(&sound);

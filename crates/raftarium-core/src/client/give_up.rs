@@ -6,7 +6,7 @@
 use crate::{Index, Instant, Micros, Node, Role};
 
 /// The number of election timeouts for which a node waits for a leader, or for the write of a proposal.
-const PATIENCE_TIMEOUTS: u64 = 20;
+const GIVE_UP_TIMEOUTS: u64 = 20;
 
 impl Node {
     /// Returns when to give up on the next open request.
@@ -42,7 +42,7 @@ impl Node {
 
     fn leaderless_deadline(&self) -> Option<Instant> {
         let waits = self.last_proposed().max(self.reads.highest) > self.commit;
-        waits.then(|| self.leader_seen.plus(self.patience()))
+        waits.then(|| self.leader_seen.plus(self.give_up_after()))
     }
 
     /// A client can repeat a read at another node, so reads fail as soon as the disk counts as stalled.
@@ -56,7 +56,7 @@ impl Node {
     /// leader can still supersede its proposals.
     fn stalled_proposals_deadline(&self) -> Option<Instant> {
         let since = self.durable.waits_since()?;
-        let deadline = since.plus(self.patience().max(self.config.disk_stall_max));
+        let deadline = since.plus(self.give_up_after().max(self.config.disk_stall_max));
         let waits_for_leader = self.leader_seen < deadline && self.leaderless_deadline().is_some();
         (self.last_proposed() > self.last_without_write() && !waits_for_leader).then_some(deadline)
     }
@@ -76,12 +76,12 @@ impl Node {
             .map_or(Index::ZERO, |proposed| proposed.index)
     }
 
-    const fn patience(&self) -> Micros {
+    const fn give_up_after(&self) -> Micros {
         Micros(
             self.config
                 .election_timeout_max
                 .0
-                .saturating_mul(PATIENCE_TIMEOUTS),
+                .saturating_mul(GIVE_UP_TIMEOUTS),
         )
     }
 }

@@ -397,7 +397,11 @@ fn learner_with_newest_log_campaigns_if_others_count_it_as_voter() {
             1,
             "N4 should lead until a voter has its log, and only once"
         );
-        assert_eq!(cluster.nodes[&N4].deadline(), None, "N4 should not campaign again");
+        assert_eq!(
+            cluster.nodes[&N4].deadline(),
+            None,
+            "N4 should not campaign again"
+        );
         let leader = connected
             .into_iter()
             .find(|node| cluster.role(*node) == Role::Leader);

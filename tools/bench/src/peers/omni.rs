@@ -92,7 +92,7 @@ impl Node for Omni {
         &self.machine
     }
 
-    fn mended(&mut self, peer: usize) {
+    fn healed(&mut self, peer: usize) {
         self.node.reconnected(peer as u64 + 1);
     }
 }

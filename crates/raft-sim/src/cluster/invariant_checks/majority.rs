@@ -57,6 +57,6 @@ impl Cluster {
     }
 
     fn is_open(&self, from: NodeId, to: NodeId) -> bool {
-        !self.network.is_cut(from, to) && self.network.dials(from, to).loss_per_million <= LOSS_MAX
+        !self.network.is_cut(from, to) && self.network.link_settings(from, to).loss_per_million <= LOSS_MAX
     }
 }

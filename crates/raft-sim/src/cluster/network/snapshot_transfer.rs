@@ -113,7 +113,8 @@ impl Cluster {
     /// Sends the first unconfirmed chunk.
     fn send_chunk(&mut self, node: NodeId, to: NodeId) {
         let size = u64::from(self.settings.snapshots.chunk_bytes);
-        let way = self.network.dials(node, to).latency.0 + self.network.dials(to, node).latency.0;
+        let way =
+            self.network.link_settings(node, to).latency.0 + self.network.link_settings(to, node).latency.0;
         let again = self.now.plus(Micros(2 * way)).plus(CONFIRMATION_TIMEOUT);
         let Some(sending) = self
             .server_mut(node)

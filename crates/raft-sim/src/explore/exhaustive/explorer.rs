@@ -395,7 +395,7 @@ impl Explorer {
             }
         }
         let broken = self.breaks(&steps).unwrap_or_else(|| broken.clone());
-        self.told(&steps, broken)
+        self.trace_of(&steps, broken)
     }
 
     /// Returns all moves of a path, including those that `close` made implicitly.
@@ -444,7 +444,7 @@ impl Explorer {
         None
     }
 
-    fn told(&self, steps: &[PackedMove], broken: Broken) -> Trace {
+    fn trace_of(&self, steps: &[PackedMove], broken: Broken) -> Trace {
         let mut machines = self.first.machines;
         let mut moves = Vec::new();
         for step in steps {
@@ -458,7 +458,7 @@ impl Explorer {
             let sends = effect.sends.iter().map(|sent| self.locals.message(*sent).clone());
             moves.push(Moved {
                 node: after.id(),
-                what: self.locals.tell(before, *step),
+                what: self.locals.unpack(before, *step),
                 role: after.role(),
                 term: after.term(),
                 last: after.log().last(),

@@ -107,7 +107,7 @@ impl Simulation {
     fn make(&mut self, moved: &Moved, later: &[Moved]) -> Option<()> {
         let node = moved.node;
         match &moved.what {
-            Move::Hear(envelope) => self.hear(envelope, later),
+            Move::Hear(envelope) => self.handle(envelope, later),
             Move::Flush => self.flush(node),
             Move::Crash { kept, .. } => {
                 for _ in 0..*kept {
@@ -130,7 +130,7 @@ impl Simulation {
         }
     }
 
-    fn hear(&mut self, envelope: &Envelope, later: &[Moved]) -> Option<()> {
+    fn handle(&mut self, envelope: &Envelope, later: &[Moved]) -> Option<()> {
         let copies: Vec<MessageId> = self
             .cluster
             .envelopes()

@@ -225,7 +225,7 @@ impl Transitions {
     }
 
     /// Returns the readable form of a move, for a trace.
-    pub(super) fn tell(&self, machine: u32, step: PackedMove) -> Move {
+    pub(super) fn unpack(&self, machine: u32, step: PackedMove) -> Move {
         match step {
             PackedMove::Hear(message) => Move::Hear(self.message(message).clone()),
             PackedMove::Flush(_) => Move::Flush,
@@ -298,7 +298,7 @@ impl Transitions {
         Some(place)
     }
 
-    fn deed(&self, step: PackedMove) -> MachineInput<'_> {
+    fn input_of(&self, step: PackedMove) -> MachineInput<'_> {
         match step {
             PackedMove::Hear(message) => MachineInput::Hear(&self.messages[message as usize]),
             PackedMove::Flush(_) => MachineInput::Flush,
@@ -316,7 +316,7 @@ impl Transitions {
         if let Some(effect) = self.known.get(&key) {
             return *effect;
         }
-        let deed = self.deed(step);
+        let deed = self.input_of(step);
         let after = self.machines[machine as usize].after(&self.scope, self.rules, &deed);
         let effect = after.map(|after| {
             let to = self.place(after.machine);
@@ -374,7 +374,7 @@ mod tests {
         machine: &Machine,
         step: PackedMove,
     ) -> Option<(u128, BTreeSet<u128>, Observation)> {
-        let after = machine.after(&locals.scope, locals.rules, &locals.deed(step))?;
+        let after = machine.after(&locals.scope, locals.rules, &locals.input_of(step))?;
         let sums = |envelope: &Envelope| Sums::of(MESSAGE, |named, words| envelope.digest(named, words));
         let sends = after.sends.iter().map(|sent| sums(sent).as_named());
         Some((after.machine.sums().as_named(), sends.collect(), after.sight))
@@ -411,7 +411,7 @@ mod tests {
             let known = locals.machine(*place);
             assert_eq!(twin.writes(), known.writes());
             for step in steps(locals, known) {
-                let told = locals.tell(*place, step);
+                let told = locals.unpack(*place, step);
                 assert_eq!(doing(locals, twin, step), doing(locals, known, step), "{told:?}");
                 compared += 1;
             }

@@ -160,11 +160,11 @@ impl Cluster {
     }
 
     /// Passes an input or a request to a node and its twins, which must all return the same result.
-    fn tell<T: Debug>(&mut self, node: NodeId, tell: impl Fn(&mut Node) -> T) -> T {
-        let result = tell(self.nodes.get_mut(&node).unwrap());
+    fn call<T: Debug>(&mut self, node: NodeId, call: impl Fn(&mut Node) -> T) -> T {
+        let result = call(self.nodes.get_mut(&node).unwrap());
         #[cfg(feature = "serde")]
         for twin in self.twins.get_mut(&node).into_iter().flatten() {
-            assert_eq!(format!("{:?}", tell(&mut twin.node)), format!("{result:?}"));
+            assert_eq!(format!("{:?}", call(&mut twin.node)), format!("{result:?}"));
         }
         result
     }
@@ -239,7 +239,7 @@ impl Cluster {
     /// Passes an input to a node, then processes the node's outputs.
     pub fn input(&mut self, node: NodeId, input: Input) -> Result<(), InputError> {
         let now = self.now;
-        self.tell(node, move |node| node.handle(now, input.clone()))?;
+        self.call(node, move |node| node.handle(now, input.clone()))?;
         self.process_outputs(node);
         Ok(())
     }
@@ -321,7 +321,7 @@ impl Cluster {
 
     pub fn propose(&mut self, node: NodeId, command: &str) -> Result<LogId, ProposeError> {
         let (now, ticket) = (self.now, self.next_ticket());
-        let id = self.tell(node, |node| node.propose(now, ticket, command.as_bytes()))?;
+        let id = self.call(node, |node| node.propose(now, ticket, command.as_bytes()))?;
         self.process_outputs(node);
         Ok(id)
     }
@@ -329,7 +329,7 @@ impl Cluster {
     /// Proposes a command that a follower may forward to its leader.
     pub fn propose_or_forward(&mut self, node: NodeId, command: &str) -> Result<Ticket, ProposeError> {
         let (now, ticket) = (self.now, self.next_ticket());
-        self.tell(node, |node| {
+        self.call(node, |node| {
             node.propose_or_forward(now, ticket, command.as_bytes())
         })?;
         self.process_outputs(node);
@@ -339,7 +339,7 @@ impl Cluster {
     /// Changes the members without checking that enough of the new voters respond.
     pub fn change_members(&mut self, node: NodeId, change: &Change) -> Result<LogId, ChangeError> {
         let (now, ticket) = (self.now, self.next_ticket());
-        let id = self.tell(node, |node| node.force_membership(now, ticket, change))?;
+        let id = self.call(node, |node| node.force_membership(now, ticket, change))?;
         self.process_outputs(node);
         Ok(id)
     }
@@ -347,7 +347,7 @@ impl Cluster {
     /// Starts a linearizable read at a node.
     pub fn read(&mut self, node: NodeId) -> Result<Ticket, ReadError> {
         let (now, ticket) = (self.now, self.next_ticket());
-        self.tell(node, |node| node.read(now, ticket))?;
+        self.call(node, |node| node.read(now, ticket))?;
         self.process_outputs(node);
         Ok(ticket)
     }
@@ -359,7 +359,7 @@ impl Cluster {
 
     pub fn transfer_leadership(&mut self, node: NodeId, to: NodeId) -> Result<(), TransferError> {
         let now = self.now;
-        self.tell(node, |node| node.transfer_leadership(now, to))?;
+        self.call(node, |node| node.transfer_leadership(now, to))?;
         self.process_outputs(node);
         Ok(())
     }
