@@ -23,6 +23,7 @@ impl Node {
         if term < self.term && self.config.rules.stale_appends_refused() {
             return self.refuse_stale_leader(KIND, leader, term, previous.index);
         }
+        // The sender leads this term: become its follower, and restart the election timer (§5.2).
         if !self.follow(leader, KIND) || self.drops_malformed(leader, previous, &entries) {
             return;
         }
@@ -34,6 +35,7 @@ impl Node {
             return self.refuse_append(leader, previous);
         }
 
+        // After steps 3 and 4, the log matches the leader's up to here. A snapshot always matches.
         let matched = previous.index.plus(entries.len()).max(self.log.base().index);
         let needs_answer = !entries.is_empty() || !self.is_commit_notice(matched, commit);
         let mut first_new = self.first_new(&entries);
@@ -114,8 +116,8 @@ impl Node {
         self.emit(|| Event::Appended { first, last, source });
     }
 
-    /// Raises the commit index. The log matches the leader's up to `matched`, and `commit` is the leader's
-    /// commit index.
+    /// Raises the commit index. The log matches the leader's up to `matched`, or further if an earlier append of this
+    /// leader has shown that. `commit` is the leader's commit index.
     pub(super) fn advance_commit(&mut self, leader: NodeId, matched: Index, commit: Index) {
         let RoleState::Follower(follower) = &mut self.state else {
             return;

@@ -51,11 +51,13 @@ impl Node {
         }
 
         // 2. Grant the vote only if votedFor is empty or this candidate (§5.2) ...
+        // (A pre-vote can ask about a later term, in which this node has not voted.)
         let mut voted_for = self.vote.filter(|_| request.term == self.term);
         if_off!(self.one_vote_per_term => voted_for = None);
         if let Some(vote) = voted_for.filter(|vote| *vote != candidate) {
             return self.refuse_vote(request, VoteRefusal::AlreadyVoted { vote });
         }
+        // Not in the figure: the election is already over.
         if let Some(leader) = self.winner_of_election(request) {
             return self.refuse_vote(request, VoteRefusal::LeaderKnown { leader });
         }
