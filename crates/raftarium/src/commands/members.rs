@@ -21,6 +21,8 @@ use std::time::{Duration, Instant};
 const CATCH_UP: Duration = Duration::from_secs(600);
 /// The time limit for a new leader to hear from the other voters.
 const NEW_LEADER: Duration = Duration::from_secs(2);
+/// The time limit for a node that was just started to listen.
+const NODE_START: Duration = Duration::from_secs(3);
 /// Interval between two reports about a member that cannot vote yet.
 const REPORT: Duration = Duration::from_secs(5);
 
@@ -129,21 +131,25 @@ fn member(client: &Client<'_>, node: u32) -> Result<Option<Value>, Error> {
     Ok(members.find(|member| member["node"] == node).cloned())
 }
 
-/// Checks that a new member is running. Only a refused connection is an error, because this machine may be
-/// unable to reach an address that the other nodes use.
+/// Checks that a new member is running, or starts in a moment. Only a refused connection is an error, because
+/// this machine may be unable to reach an address that the other nodes use.
 fn check_runs(node: u32, address: &str, config: &Path) -> Result<(), Error> {
-    let place = address
-        .to_socket_addrs()
-        .ok()
-        .and_then(|mut places| places.next());
-    let connected = place.map(|place| TcpStream::connect_timeout(&place, Duration::from_secs(1)));
-    match connected {
-        Some(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => Err(Error::Node(format!(
-            "node {node} does not run at {address}. Start it first: raftarium node -c {} -n {node}",
-            config.display()
-        ))),
-        _ => Ok(()),
+    let Some(socket) = address.to_socket_addrs().ok().and_then(|mut all| all.next()) else {
+        return Ok(());
+    };
+    let started = Instant::now();
+    while TcpStream::connect_timeout(&socket, Duration::from_secs(1))
+        .is_err_and(|error| error.kind() == ErrorKind::ConnectionRefused)
+    {
+        if started.elapsed() > NODE_START {
+            return Err(Error::Node(format!(
+                "node {node} does not run at {address}. Start it first: raftarium node -c {} -n {node}",
+                config.display()
+            )));
+        }
+        std::thread::sleep(Duration::from_millis(100));
     }
+    Ok(())
 }
 
 /// Removes a member. A leader that has just been elected refuses until the other voters have answered it.
@@ -278,4 +284,24 @@ fn why_no_leader(cluster: &Value) -> String {
          disks are lost, see `raftarium salvage --help`",
         voters.len()
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::check_runs;
+    use std::net::TcpListener;
+    use std::path::Path;
+    use std::thread;
+    use std::time::Duration;
+
+    #[test]
+    fn new_member_may_begin_to_listen_a_moment_after_the_command() {
+        let address = format!("127.0.0.1:{}", torture::reserve_ports().unwrap());
+        thread::scope(|scope| {
+            let check = scope.spawn(|| check_runs(4, &address, Path::new("cluster.toml")));
+            thread::sleep(Duration::from_millis(200));
+            let _node = TcpListener::bind(&address).unwrap();
+            assert!(check.join().unwrap().is_ok());
+        });
+    }
 }
