@@ -4,11 +4,12 @@
 use rcgen::{CertificateParams, DnType, Issuer, KeyPair, date_time_ymd};
 use std::fs::{self, File};
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream, UdpSocket};
+use std::net::{TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
+use torture::reserve_ports;
 
 const LIMIT: Duration = Duration::from_secs(30);
 
@@ -25,14 +26,7 @@ impl Cluster {
         let folder = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
         let _ = fs::remove_dir_all(&folder);
         fs::create_dir_all(&folder).unwrap();
-        // Keep all ports open until all are chosen, so that none is chosen twice.
-        let free: Vec<_> = (0..6)
-            .map(|_| TcpListener::bind("127.0.0.1:0").unwrap())
-            .collect();
-        let ports: Vec<_> = free
-            .iter()
-            .map(|listener| listener.local_addr().unwrap().port())
-            .collect();
+        let ports: Vec<_> = (reserve_ports().unwrap()..).take(6).collect();
         let mut text = String::new();
         for (place, ports) in ports.chunks(2).enumerate() {
             let (node, raft, redis) = (place + 1, ports[0], ports[1]);
@@ -298,14 +292,7 @@ fn encrypted_cluster_can_use_udp() {
 fn cluster_up_with_tls_refuses_plain_connections() {
     let folder = std::env::temp_dir().join(format!("raftarium-up-tls-{}", std::process::id()));
     let _ = fs::remove_dir_all(&folder);
-    // The cluster's nine ports are at fixed offsets from `base`, so look for a `base` for which all nine are
-    // free.
-    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-    let all_free =
-        |base: &u16| (1..=3).all(|node| [0, 1_000, 2_000].iter().all(|above| is_free(base + above + node)));
-    // These ports are below the range from which the system chooses ports for other programs.
-    let start = 10_000 + u16::try_from(std::process::id() % 6_900).unwrap();
-    let base = (start..start + 1_000).step_by(10).find(all_free).unwrap();
+    let base = reserve_ports().unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     command
         .args(["cluster", "up", "--tls", "--port", &base.to_string(), "--data"])

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::AtomicBool;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
-use torture::{Cluster, FAULTS, LIMIT, Needs, Plan, Redis, Reply, run};
+use torture::{Cluster, FAULTS, LIMIT, Needs, Plan, Redis, Reply, reserve_ports, run};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftarium");
 
@@ -99,7 +99,7 @@ fn survives_faults(transport: &str) {
 #[test]
 fn cluster_up_starts_three_nodes_and_reuses_their_data() {
     let folder = Folder::new("up");
-    let base = free_base(20_000);
+    let base = reserve_ports().unwrap();
     for turn in 0..2 {
         let mut command = Command::new(PROGRAM);
         command
@@ -129,11 +129,8 @@ fn cluster_up_starts_three_nodes_and_reuses_their_data() {
 fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
     let names = ["killed-a", "killed-b"].map(|name| {
         let folder = Folder::new(name);
-        // These ports are below those that the system and the other tests choose.
-        let start = 3_000 + u16::try_from(std::process::id() % 3_000).unwrap();
+        let base = reserve_ports().unwrap();
         let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-        let base = (start..start + 900).find(|base| (0..30).all(|above| is_free(base + above)));
-        let base = base.unwrap();
         let mut command = Command::new(PROGRAM);
         command.args(["cluster", "up", "--nodes", "1", "--port-step", "10"]);
         command
@@ -173,7 +170,7 @@ fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
 fn node_of_an_old_ini_file_requires_its_password() {
     let folder = Folder::new("ini");
     fs::create_dir_all(&folder.0).unwrap();
-    let (path, base) = (folder.0.join("raft.ini"), free_base(25_000));
+    let (path, base) = (folder.0.join("raft.ini"), reserve_ports().unwrap());
     let text = format!(
         "[Cluster]\npassword = x\n[Nodes]\nNode1 = A\n[Node.A]\nHost = 127.0.0.1\nPort = {}\n",
         base + 1
@@ -198,17 +195,6 @@ fn node_of_an_old_ini_file_requires_its_password() {
         matches!(&without, Some(Reply::Error(error)) if error.starts_with("NOAUTH")),
         "{without:?}"
     );
-}
-
-/// Returns a number to which the ports of a local cluster can be added: those of nodes 1 to 3 for Redis, for
-/// HTTP and for messages between nodes are free. Tests that run at the same time need different `from`, at
-/// least 5,000 apart.
-fn free_base(from: u16) -> u16 {
-    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-    let all_free =
-        |base: &u16| (1..=3).all(|node| [0, 1_000, 2_000].iter().all(|above| is_free(base + above + node)));
-    let start = from + u16::try_from(std::process::id() % 20_000).unwrap();
-    (start..start + 1_000).step_by(10).find(all_free).unwrap()
 }
 
 /// Sends SIGINT to a process, as Ctrl-C does.

@@ -2,13 +2,14 @@
 
 use crate::host::Host;
 use crate::links::{End, Links};
+use crate::ports::{RESERVED_PORTS, reserve_ports};
 use crate::redis::{Redis, Reply};
 use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, OpenOptions};
 use std::io;
-use std::net::{Ipv4Addr, TcpListener};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
@@ -71,6 +72,7 @@ pub struct Cluster {
     running: BTreeMap<u32, Running>,
     links: Links,
     separate: bool,
+    unused_ports: Range<u16>,
 }
 
 impl Cluster {
@@ -101,20 +103,26 @@ impl Cluster {
             running: BTreeMap::new(),
             links: Links::default(),
             separate,
+            unused_ports: 0..0,
         };
         cluster.add(nodes)?;
         Ok(cluster)
     }
 
-    /// Adds nodes to the description.
+    /// Returns the first of three free ports in a row.
+    fn next_ports(&mut self) -> io::Result<u16> {
+        if self.unused_ports.len() < 3 {
+            let first = reserve_ports()?;
+            self.unused_ports = first..first + RESERVED_PORTS;
+        }
+        self.unused_ports.start += 3;
+        Ok(self.unused_ports.start - 3)
+    }
+
+    /// Adds nodes to the config file.
     fn add(&mut self, count: u32) -> io::Result<()> {
-        // Keep all ports open until all are chosen, so that none is chosen twice.
-        let free = (0..count * 3).map(|_| TcpListener::bind((Ipv4Addr::LOCALHOST, 0)));
-        let free = free.collect::<Result<Vec<_>, _>>()?;
-        let ports = free.iter().map(|port| Ok(port.local_addr()?.port()));
-        let ports = ports.collect::<io::Result<Vec<_>>>()?;
-        drop(free);
-        for ports in ports.chunks(3) {
+        for _ in 0..count {
+            let port = self.next_ports()?;
             let node = self.addresses.keys().next_back().map_or(1, |last| last + 1);
             let host = if self.separate {
                 Host::separate()?
@@ -123,9 +131,9 @@ impl Cluster {
             };
             let new = Address {
                 node,
-                raft: ports[0],
-                redis: ports[1],
-                http: ports[2],
+                raft: port,
+                redis: port + 1,
+                http: port + 2,
                 host: Arc::new(host),
             };
             for other in self.addresses.values().filter(|_| self.separate) {

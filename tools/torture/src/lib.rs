@@ -2,19 +2,32 @@
 //! clients received.
 //!
 //! The seed determines the faults and their order, but not their exact times, which depend on the machine.
-#![cfg(unix)]
 
+#[cfg(unix)]
 mod clients;
+#[cfg(unix)]
 mod cluster;
+#[cfg(unix)]
 mod disk;
+#[cfg(unix)]
 mod faults;
+#[cfg(unix)]
 mod history;
+#[cfg(unix)]
 mod host;
+#[cfg(unix)]
 mod links;
+mod ports;
+#[cfg(unix)]
 mod redis;
+#[cfg(unix)]
 mod rounds;
 
-pub use cluster::{Address, Cluster, LIMIT};
-pub use faults::{FAULTS, Fault, Needs};
-pub use redis::{Redis, Reply};
-pub use rounds::{Plan, Report, Row, TRANSPORTS, run};
+pub use ports::{RESERVED_PORTS, reserve_ports};
+#[cfg(unix)]
+pub use {
+    cluster::{Address, Cluster, LIMIT},
+    faults::{FAULTS, Fault, Needs},
+    redis::{Redis, Reply},
+    rounds::{Plan, Report, Row, TRANSPORTS, run},
+};

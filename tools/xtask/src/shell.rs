@@ -19,7 +19,8 @@ pub(crate) fn command(program: &str) -> Command {
     // Cargo has set these for xtask. Some build scripts watch them, and so `cargo xtask test` and `cargo test`
     // would make each other compile ring and everything that uses it again.
     for (name, _) in std::env::vars_os() {
-        let is_about_xtask = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
+        let is_about_xtask =
+            |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
         if name.to_str().is_some_and(is_about_xtask) {
             command.env_remove(name);
         }

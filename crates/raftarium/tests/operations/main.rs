@@ -18,7 +18,7 @@ mod transports;
 
 use std::fs::{self, File};
 use std::io::Write;
-use std::net::TcpListener;
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::thread::sleep;
@@ -108,6 +108,12 @@ impl Cluster {
         let mut child = self.running[node - 1].take().unwrap();
         child.kill().unwrap();
         child.wait().unwrap();
+    }
+
+    /// Waits until a node accepts connections from other nodes.
+    fn wait_until_listening(&self, node: usize) {
+        let address = ("127.0.0.1", self.ports[node - 1][0]);
+        self.wait_for("the node to listen", || TcpStream::connect(address).is_ok());
     }
 
     fn wait_until_ready(&self) {
@@ -217,15 +223,10 @@ fn has(program: &str, arguments: &[&str]) -> bool {
     has
 }
 
-/// Returns ports that no program uses.
+/// Returns ports that no other test gets.
 fn free_ports(count: usize) -> Vec<u16> {
-    // Keep all ports open until all are chosen, so that none is chosen twice.
-    let free: Vec<_> = (0..count)
-        .map(|_| TcpListener::bind("127.0.0.1:0").unwrap())
-        .collect();
-    free.iter()
-        .map(|listener| listener.local_addr().unwrap().port())
-        .collect()
+    assert!(count <= usize::from(torture::RESERVED_PORTS));
+    (torture::reserve_ports().unwrap()..).take(count).collect()
 }
 
 fn node_section(node: usize, [raft, redis, http]: [u16; 3]) -> String {

@@ -22,6 +22,7 @@ fn node_joins_under_load_and_another_one_leaves() {
         &["node 4 does not run at", "node -c", "-n 4"],
     );
     cluster.start_node(4);
+    cluster.wait_until_listening(4);
     let added = cluster.run("members add 4");
     assert_done(&added);
     assert_eq!(added.out, "Node 4 receives the log.\nNode 4 votes.\n");
@@ -58,8 +59,7 @@ fn members_add_waits_until_the_new_node_is_ready() {
     let line = format!("http = \"{address}\"\n");
     cluster.edit_config(|text| text.replace(&line, ""));
     cluster.start_node(2);
-    let raft = ("127.0.0.1", cluster.ports[1][0]);
-    cluster.wait_for("node 2", || std::net::TcpStream::connect(raft).is_ok());
+    cluster.wait_until_listening(2);
     cluster.edit_config(|text| text + &line);
     let (sender, probes) = std::sync::mpsc::channel();
     std::thread::spawn(move || {

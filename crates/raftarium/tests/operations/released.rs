@@ -4,7 +4,6 @@
 
 use crate::{Cluster, assert_done, assert_refused};
 use std::fs::{self, File};
-use std::net::TcpListener;
 use std::path::Path;
 
 const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/operations/03ce0a09");
@@ -94,12 +93,10 @@ fn incident_of_03ce0a09_replays() {
 #[test]
 fn ini_file_of_03ce0a09_finds_its_data() {
     let mut cluster = copied("released-ini");
-    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-    let start = 7_100 + u16::try_from(std::process::id() % 700).unwrap();
-    let port = (start..start + 100).find(|port| [0, 1_000, 2_000].iter().all(|above| is_free(port + above)));
+    let port = torture::reserve_ports().unwrap();
     let path = cluster.folder.join("raft.ini");
     let text = fs::read_to_string(&path).unwrap();
-    fs::write(path, text.replace("5001", &port.unwrap().to_string())).unwrap();
+    fs::write(path, text.replace("5001", &port.to_string())).unwrap();
     let mut node = std::process::Command::new(env!("CARGO_BIN_EXE_raftarium"));
     node.args(["node", "--with-parent", "-n", "1", "-c", "raft.ini"]);
     let report = File::create(cluster.folder.join("1.txt")).unwrap();

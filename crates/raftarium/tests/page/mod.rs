@@ -7,7 +7,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::thread::sleep;
@@ -43,7 +43,7 @@ impl Folder {
         Self::with(name, "election_timeout_ms = 200\nheartbeat_interval_ms = 40\n")
     }
 
-    /// Describes a cluster of three nodes with these settings. The system chooses the ports.
+    /// Describes a cluster of three nodes with these settings.
     pub(crate) fn with(name: &str, settings: &str) -> Self {
         let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("live-{name}"));
         let _ = fs::remove_dir_all(&path);
@@ -51,17 +51,13 @@ impl Folder {
         // Keep a hard link to the program: if a build replaces the program during a long test, the test can
         // still start nodes.
         fs::hard_link(env!("CARGO_BIN_EXE_raftarium"), path.join(PROGRAM)).unwrap();
-        // Keep all ports open until all are chosen, so that none is chosen twice.
-        let free: Vec<_> = (0..9)
-            .map(|_| TcpListener::bind("127.0.0.1:0").unwrap())
+        let addresses: Vec<_> = (torture::reserve_ports().unwrap()..)
+            .take(9)
+            .map(|port| SocketAddr::from(([127, 0, 0, 1], port)))
             .collect();
         let mut text = settings.to_owned();
         let (mut redis, mut http) = (Vec::new(), Vec::new());
-        for (node, listeners) in (1..).zip(free.chunks(3)) {
-            let addresses: Vec<_> = listeners
-                .iter()
-                .map(|listener| listener.local_addr().unwrap())
-                .collect();
+        for (node, addresses) in (1..).zip(addresses.chunks(3)) {
             text += &format!(
                 "[nodes.{node}]\nraft = \"{}\"\nredis = \"{}\"\nhttp = \"{}\"\n",
                 addresses[0], addresses[1], addresses[2]

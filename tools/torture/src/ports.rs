@@ -1,0 +1,60 @@
+//! Reserves ports for nodes that run as other processes.
+//!
+//! Binding port 0 and closing it again is not enough: until the node listens, and whenever it is down, the system
+//! can give that port to another test or to an outgoing connection.
+
+use std::io::{self, ErrorKind};
+use std::net::{Ipv4Addr, TcpListener, UdpSocket};
+use std::sync::{Mutex, PoisonError};
+
+/// The number of ports in a row that [`reserve_ports`] reserves.
+pub const RESERVED_PORTS: u16 = 23;
+/// `raftarium cluster up` and old config files derive ports at these distances from a given one.
+const OFFSETS: [u16; 3] = [0, 1_000, 2_000];
+
+/// A block of ports belongs to the process that listens on the port right after it.
+static CLAIMS: Mutex<Vec<TcpListener>> = Mutex::new(Vec::new());
+
+/// Returns the first of [`RESERVED_PORTS`] free ports in a row on 127.0.0.1. The ports that are 1,000 and 2,000
+/// higher are reserved, too. No other caller gets them until this process ends.
+pub fn reserve_ports() -> io::Result<u16> {
+    let listen = |port| TcpListener::bind((Ipv4Addr::LOCALHOST, port));
+    let is_free = |port| listen(port).is_ok() && UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).is_ok();
+    let mut blocks: Vec<u16> = blocks().collect();
+    // So that late messages of one cluster do not reach the next one.
+    fastrand::shuffle(&mut blocks);
+    for first in blocks {
+        let mut ports = (first..first + RESERVED_PORTS).flat_map(|port| OFFSETS.map(|offset| port + offset));
+        if let Ok(claim) = listen(first + RESERVED_PORTS)
+            && ports.all(is_free)
+        {
+            CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).push(claim);
+            return Ok(first);
+        }
+    }
+    Err(io::Error::new(ErrorKind::AddrInUse, "no block of ports is free"))
+}
+
+/// Returns the first port of each block. All lie below 32768, where the ports begin that Linux chooses by itself.
+fn blocks() -> impl Iterator<Item = u16> {
+    let step = usize::from(RESERVED_PORTS + 1);
+    let thousands = (10_000..30_000).step_by(3_000);
+    thousands.flat_map(move |start| (start..start + 1_000 - RESERVED_PORTS).step_by(step))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{OFFSETS, RESERVED_PORTS, reserve_ports};
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn reserved_ports_are_not_handed_out_again_while_nothing_listens_on_them() {
+        let mut seen = BTreeSet::new();
+        for _ in 0..100 {
+            let first = reserve_ports().unwrap();
+            for port in (first..first + RESERVED_PORTS).flat_map(|port| OFFSETS.map(|offset| port + offset)) {
+                assert!(seen.insert(port) && port < 32_768, "{port}");
+            }
+        }
+    }
+}
