@@ -1,17 +1,31 @@
-//! Tests the commands of clients and operators on real nodes, and the errors for invalid commands and for
-//! nodes that cannot start. All traffic stays on 127.0.0.1.
+//! Tests with real nodes as processes: the commands of clients and operators, faults, and the live page. All
+//! traffic stays on 127.0.0.1.
 
 mod backup;
 mod client_tls;
 mod clients;
+#[cfg(unix)]
+mod crashes;
+#[cfg(unix)]
+mod deployment;
+#[cfg(unix)]
+mod encryption;
+#[cfg(unix)]
+mod incidents;
+#[cfg(unix)]
+mod live_page;
 mod log_lines;
 mod many_clients;
 mod mistakes;
 mod operators;
 mod outage;
+#[cfg(unix)]
+mod page;
 mod recovery;
 mod released;
 mod shell;
+#[cfg(target_os = "linux")]
+mod tapes;
 #[cfg(target_os = "linux")]
 mod terminal;
 mod transports;

@@ -1,4 +1,4 @@
-//! Follows the steps of docs/recovery.md. tests/encryption.rs has those for an expired certificate.
+//! Follows the steps of docs/recovery.md. encryption.rs has those for an expired certificate.
 
 use crate::mistakes::content;
 use crate::{Cluster, LIMIT, assert_done, assert_refused};

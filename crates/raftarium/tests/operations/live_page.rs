@@ -1,10 +1,7 @@
 //! Tests the page that shows a real cluster: the state that it displays, its actions on nodes, and who may
 //! use it. All traffic stays on 127.0.0.1.
-#![cfg(unix)]
 
-mod page;
-
-use page::{Folder, Page, agent};
+use crate::page::{Folder, LIMIT, Page, agent};
 use raft_tape::{Contact, Place, Step, WatchedNode};
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
@@ -309,7 +306,7 @@ fn node_accepts_http_requests_only_for_ip_addresses_and_its_own_host_names() {
         let request = request.header("host", format!("{host}:{}", folder.http[0].port()));
         request.call().ok().map(|response| response.status().as_u16())
     };
-    let until = Instant::now() + page::LIMIT;
+    let until = Instant::now() + LIMIT;
     while status("127.0.0.1").is_none() && Instant::now() < until {
         sleep(Duration::from_millis(20));
     }

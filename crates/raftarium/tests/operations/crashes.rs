@@ -1,6 +1,5 @@
 //! Tests with real processes on this machine: nodes crash, and the cluster continues. All traffic stays on
 //! 127.0.0.1.
-#![cfg(unix)]
 
 use std::fs;
 use std::net::TcpListener;

@@ -1,8 +1,7 @@
 //! Tests that the guides for operators are true: `raftarium` accepts the deployment examples in docs/nodes,
 //! and a node has the metrics of docs/monitoring.md.
-#![cfg(unix)]
 
-mod page;
+use crate::page;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

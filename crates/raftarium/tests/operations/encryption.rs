@@ -1,5 +1,4 @@
 //! Tests clusters whose nodes have certificates and encrypt their messages. All traffic stays on 127.0.0.1.
-#![cfg(unix)]
 
 use rcgen::{CertificateParams, DnType, Issuer, KeyPair, date_time_ymd};
 use std::fs::{self, File};

@@ -1,9 +1,6 @@
 //! Tests saving, checking and opening incident files of real clusters. All traffic stays on 127.0.0.1.
-#![cfg(unix)]
 
-mod page;
-
-use page::{Folder, LIMIT, Page, agent};
+use crate::page::{Folder, LIMIT, Page, agent};
 use raft_node::kv::KeyValue;
 use raft_node::raft::{self, RuleSet};
 use raft_node::storage::Memory;

@@ -1,5 +1,5 @@
 //! A cluster on this machine and the program that serves its page, for tests. All traffic stays on 127.0.0.1.
-#![allow(dead_code, reason = "each test program uses a part")]
+#![cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "some tests need Linux"))]
 
 use raft_node::NodeId;
 use raft_tape::{Contact, Feed, FeedRequest, Place};
