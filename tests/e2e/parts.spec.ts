@@ -44,7 +44,7 @@ for (const [who, viewport, locale] of [
       await hold(page, WATCH);
       await page.goto("./");
       await expect(lab.nodes().first()).toBeVisible();
-      // The first part suffices until the page's clock shows 165 ms (first.mjs). A slow machine may have passed that already.
+      // The first part suffices until the page's clock shows 165 ms (split.mjs). A slow machine may have passed that already.
       const waited = await page.evaluate(
         async ([part, way]) => {
           const clock = () => Number.parseFloat(document.querySelector("[data-clock]")!.textContent!.replace(",", ".")) * 1000;

@@ -12,7 +12,7 @@ use crate::files::{read, read_text, write};
 use crate::program::{PAGE, Program};
 
 /// The names of the parts that load after the first one. `watch` contains the other functions that the page
-/// needs while the visitor only watches. `rest` loads when the visitor uses the page. `tests/e2e/first.mjs`
+/// needs while the visitor only watches. `rest` loads when the visitor uses the page. `tests/e2e/split.mjs`
 /// decides which function belongs to which part.
 pub(crate) const LATER: [&str; 2] = ["watch", "rest"];
 

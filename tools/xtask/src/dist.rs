@@ -71,7 +71,7 @@ pub(crate) fn build(address: Option<&str>) -> Result<(), Failure> {
     options.extend(address.map(|address| format!("--address={address}")));
     page::assemble(&directory, &options)?;
     // Check that the page shows all its texts before the later parts of the program have loaded.
-    shell::run(Visit::of(&directory)?.script(&["first.mjs"]))?;
+    shell::run(Visit::of(&directory)?.script(&["split.mjs"]))?;
     println!();
     shell::run(page::page_build(&["sizes", &directory.to_string_lossy()]))?;
     println!(
@@ -87,7 +87,7 @@ fn record_calls(directory: &Path, parts: &Path) -> Result<(), Failure> {
     let recorder = root::target().join("recorder.wasm");
     let (from, to) = (page::trunk_output(), recorder.to_string_lossy().into_owned());
     shell::run(page::page_build(&["mark", &from.to_string_lossy(), &to]))?;
-    let mut visit = Visit::of(directory)?.script(&["first.mjs"]);
+    let mut visit = Visit::of(directory)?.script(&["split.mjs"]);
     visit
         .env("RAFTARIUM_MARKED", &recorder)
         .env("RAFTARIUM_PARTS", parts);
