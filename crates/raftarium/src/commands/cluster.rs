@@ -8,7 +8,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::processes::Processes;
 use crate::live::{LiveCluster, Server};
-use crate::nodes::config::{Config, NodeConfig};
+use crate::nodes::config::Config;
 use crate::nodes::data_directory::is_used;
 use crate::output::terminal::{BOLD, DIM, note, say};
 use std::fs;
@@ -98,28 +98,26 @@ fn random_name() -> Result<String, Error> {
     Ok(format!("local-{number:08x}"))
 }
 
-/// Returns the port for the page: one below the Redis port of node 1. Without a Redis port, returns 0, so
-/// that the system chooses one.
+/// Returns the port for the page: one below the Redis port of node 1. If there is none, or a node needs that
+/// port, returns 0, so that the system chooses one.
 fn page_port(config: &Config) -> u16 {
-    let first = config.node(1).ok().and_then(|addresses| addresses.redis.as_ref());
-    let port = first.and_then(|address| address.rsplit_once(':')?.1.parse::<u16>().ok());
-    port.map_or(0, |port| port.saturating_sub(1))
+    let port_of = |address: &String| address.rsplit_once(':')?.1.parse::<u16>().ok();
+    let redis = config.node(1).ok().and_then(|node| port_of(node.redis.as_ref()?));
+    let port = redis.map_or(0, |port| port.saturating_sub(1));
+    let mut addresses = config
+        .numbered()
+        .into_iter()
+        .flat_map(|(_, node)| node.addresses());
+    if addresses.any(|address| port_of(address) == Some(port)) {
+        return 0;
+    }
+    port
 }
 
 /// Checks the ports before any process starts, so that a port in use causes a single clear error.
 fn check_ports(config: &Config) -> Result<(), Error> {
-    for (node, addresses) in config.numbered() {
-        let NodeConfig {
-            raft,
-            redis,
-            http,
-            fan_out,
-            ..
-        } = addresses;
-        for address in [Some(raft), redis.as_ref(), http.as_ref(), fan_out.as_ref()]
-            .into_iter()
-            .flatten()
-        {
+    for (node, settings) in config.numbered() {
+        for address in settings.addresses() {
             if let Err(error) = TcpListener::bind(address) {
                 let why = crate::error::reason(&error);
                 return Err(Error::Node(format!(

@@ -117,6 +117,12 @@ pub(crate) struct NodeConfig {
 }
 
 impl NodeConfig {
+    /// Returns the addresses of all ports of the node.
+    pub(crate) fn addresses(&self) -> impl Iterator<Item = &String> {
+        let optional = [&self.redis, &self.http, &self.fan_out];
+        std::iter::once(&self.raft).chain(optional.into_iter().flatten())
+    }
+
     /// Returns the address on which the node listens: `address`, but with the host in `listen` if that is
     /// set.
     pub(crate) fn bound(&self, address: &str) -> String {

@@ -51,6 +51,7 @@ impl Folder {
         // Keep a hard link to the program: if a build replaces the program during a long test, the test can
         // still start nodes.
         fs::hard_link(env!("CARGO_BIN_EXE_raftarium"), path.join(PROGRAM)).unwrap();
+        // The page of `cluster up` prefers the port below the Redis port of node 1, which node 1 needs here.
         let addresses: Vec<_> = (torture::reserve_ports().unwrap()..)
             .take(9)
             .map(|port| SocketAddr::from(([127, 0, 0, 1], port)))
