@@ -11,11 +11,13 @@
 //! assert_eq!(store.run(&[b"GET", b"x"], 4, 11_000), Reply::Nothing);
 //! ```
 
+mod apply;
 mod commands;
 mod gauges;
 mod header;
 mod lengths;
 mod limits;
+mod listeners;
 mod once;
 mod pattern;
 mod removals;
@@ -41,6 +43,7 @@ pub use limits::DEFAULT_QUOTA_BYTES;
 pub(crate) use limits::SET_QUOTA;
 #[cfg(feature = "server")]
 pub(crate) use limits::is_one_of;
+pub use listeners::{Change, Difference, Heard, Listener};
 #[cfg(feature = "server")]
 pub(crate) use pattern::matches;
 pub use reply::Reply;
@@ -54,13 +57,13 @@ pub(crate) use view::View;
 pub(crate) use votes::Votes;
 
 use crate::kv::commands::{Run, Wrong};
-use crate::kv::limits::{EXPECT, EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, REPLY_BYTES_MAX, WORK_BYTES_MAX};
-use crate::kv::once::{Answered, Replies};
+use crate::kv::limits::{EXPIRED_PER_ENTRY, REPLY_BYTES_MAX};
+use crate::kv::once::Replies;
 use crate::kv::removals::Removals;
 use crate::kv::store::{Store, Value};
 use crate::{Command, Frozen, StateMachine};
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -84,42 +87,6 @@ pub(crate) struct Now {
     /// The command version that all nodes understand.
     version: u32,
 }
-
-/// A change of a key.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Change {
-    /// The index of the log entry that made this change. One entry can make several changes.
-    pub index: u64,
-    pub key: Bytes,
-    /// The new value, or `None` if the key was deleted or has expired.
-    pub value: Option<Bytes>,
-}
-
-/// A difference between the data of two nodes that had applied the same entries. It means that the data of
-/// one of them is damaged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Difference {
-    /// The node whose data differs from that of this node.
-    pub node: u32,
-    /// The data differed after both nodes had applied the log up to this entry.
-    pub index: u64,
-}
-
-/// A notification for a [`Listener`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Heard<'a> {
-    /// The changes of one entry.
-    Changes(&'a [Change]),
-    /// All data was replaced: by `FLUSHDB`, or by a snapshot, because the node started with it or had missed too
-    /// many entries. Contains the index of the last command that the data includes.
-    Replaced(u64),
-    /// The data of this node differs from that of the leader, or is the same again (`None`). Reported only if
-    /// the previous comparison had another result.
-    Differs(Option<Difference>),
-}
-
-/// A function that is called with every notification, in order. It returns `false` to unsubscribe.
-pub type Listener = Box<dyn FnMut(Heard<'_>) -> bool + Send>;
 
 /// A key-value store with the string commands of Redis.
 #[derive(Default)]
@@ -390,11 +357,6 @@ impl KeyValue {
         Reply::OK
     }
 
-    /// Adds a listener for all later changes.
-    pub fn listen(&mut self, listener: Listener) {
-        self.listeners.push(listener);
-    }
-
     /// Returns the value of a key, unless it has expired and only waits to be deleted.
     fn get(&self, key: &[u8]) -> Option<&Value> {
         self.touch(key);
@@ -436,7 +398,7 @@ impl KeyValue {
             return;
         }
         let bytes = Bytes::from(bytes);
-        self.tell(key, Some(&bytes), now);
+        self.record_change(key, Some(&bytes), now);
         let value = Value {
             bytes,
             version: now.index,
@@ -464,7 +426,7 @@ impl KeyValue {
                 },
             );
         }
-        self.tell(key, None, now);
+        self.record_change(key, None, now);
         !has_expired
     }
 
@@ -476,48 +438,6 @@ impl KeyValue {
         }
     }
 
-    fn tell(&mut self, key: &[u8], value: Option<&Bytes>, now: Now) {
-        if self.listeners.is_empty() {
-            return;
-        }
-        self.changes.push(Change {
-            index: now.index,
-            key: key.into(),
-            value: value.cloned(),
-        });
-    }
-
-    /// Keeps only the last change of each key, once the others hold much memory. Otherwise a transaction
-    /// that appends to a large value many times would keep every copy.
-    fn merge_changes(&mut self, first_new: usize) {
-        let values = self.changes[first_new..]
-            .iter()
-            .filter_map(|change| change.value.as_ref());
-        self.usage.changed_bytes += values.map(|value| value.len()).sum::<usize>();
-        if self.usage.changed_bytes > REPLY_BYTES_MAX {
-            self.usage.changed_bytes = 0;
-            let changes = self.changes.drain(..).map(|change| (change.key.clone(), change));
-            self.changes = changes.collect::<BTreeMap<_, _>>().into_values().collect();
-        }
-    }
-
-    /// Passes the changes of the entry to the listeners.
-    fn report(&mut self) {
-        self.update_gauges();
-        if self.usage.has_flushed {
-            self.changes.clear();
-            let index = self.index;
-            self.listeners
-                .retain_mut(|listener| listener(Heard::Replaced(index)));
-        }
-        if !self.changes.is_empty() {
-            let changes = &self.changes;
-            self.listeners
-                .retain_mut(|listener| listener(Heard::Changes(changes)));
-            self.changes.clear();
-        }
-    }
-
     /// Deletes up to `count` expired keys, and as many expired request ids.
     fn expire(&mut self, count: usize, now: Now) {
         let expired: Vec<_> = self.data.expired(self.time_ms).take(count).cloned().collect();
@@ -525,113 +445,6 @@ impl KeyValue {
             self.remove(&key, now);
         }
         self.replies.expire(self.time_ms, count);
-    }
-
-    fn apply_request(&mut self, request: &Request<'_>, now: Now) -> Reply {
-        if let Request::Once { id, request } = request
-            && let Some(reply) = self.earlier_reply(id, request, now)
-        {
-            return reply;
-        }
-        if Votes::count(request, &self.votes).is_some() {
-            return Reply::OK;
-        }
-        if now.version >= 2 {
-            let growth = limits::growth(request);
-            if growth > 0 && self.bytes() + growth > self.quota() {
-                return limits::quota_error(self.bytes(), self.quota());
-            }
-            if limits::work(request, &self.data) > WORK_BYTES_MAX {
-                return limits::work_error();
-            }
-            if let Request::Run(words) = request
-                && let [SET_QUOTA, bytes] = words[..]
-            {
-                self.quota = str::from_utf8(bytes).ok().and_then(|text| text.parse().ok());
-                return Reply::OK;
-            }
-        }
-        self.run_request(request, now)
-    }
-
-    /// Returns the reply to a request with an id, unless the request has to run.
-    fn earlier_reply(&self, id: &[u8], request: &Request<'_>, now: Now) -> Option<Reply> {
-        if now.version >= 2 && id.is_empty() {
-            return Some(Reply::Error(
-                "ERR the id is empty: give each request an id of its own".to_owned(),
-            ));
-        }
-        let answered = self.replies.get(id, now.time_ms)?;
-        Some(
-            if answered.fingerprint == 0 || answered.fingerprint == once::fingerprint(request) {
-                Reply::decode(&answered.reply)
-            } else {
-                Reply::Error(format!(
-                    "{ID_WAS_USED} for another request: give each request an id of its own"
-                ))
-            },
-        )
-    }
-
-    fn run_request(&mut self, request: &Request<'_>, now: Now) -> Reply {
-        match request {
-            Request::Run(words) => self.run_now(words, now),
-            Request::Transaction { watched, commands } => {
-                if !watched.iter().all(|watched| self.is_unchanged(watched)) {
-                    return Reply::Nothing;
-                }
-                let searches = commands
-                    .iter()
-                    .take_while(|words| now.version >= 3 && words.first() == Some(&EXPECT));
-                let (searches, commands) = commands.split_at(searches.count());
-                if !searches.iter().all(
-                    |words| matches!(&words[..], [_, hash, search @ ..] if *hash == self.search_hash(search)),
-                ) {
-                    return Reply::Nothing;
-                }
-                let replies = commands.iter().map(|words| {
-                    let first_new = self.changes.len();
-                    let reply = self.run_now(words, now);
-                    self.merge_changes(first_new);
-                    reply
-                });
-                Reply::List(replies.collect())
-            }
-            Request::Once { id, request } => {
-                let reply = self.run_request(request, now);
-                let answered = Answered {
-                    time_ms: now.time_ms,
-                    fingerprint: if now.version < 2 {
-                        0
-                    } else {
-                        once::fingerprint(request)
-                    },
-                    reply: reply.encode().into(),
-                };
-                self.replies.insert(id, answered);
-                reply
-            }
-            Request::Tick => {
-                self.expire(EXPIRED_PER_TICK - EXPIRED_PER_ENTRY, now);
-                Reply::OK
-            }
-            Request::Compare(checkpoint) => self.compare(checkpoint, now),
-        }
-    }
-
-    /// Returns a hash of the reply to a command such as `KEYS`, for [`EXPECT`].
-    fn search_hash(&self, words: &[&[u8]]) -> Vec<u8> {
-        let reply = self.query(words, 0).unwrap_or(Reply::Nothing);
-        format!("{:x}", store::stable_hash(&reply.encode())).into_bytes()
-    }
-
-    fn is_unchanged(&self, watched: &Watched<'_>) -> bool {
-        let removed = match self.data.get(watched.key) {
-            Some(value) if value.has_expired(self.time_ms) => value.expiry_index(),
-            Some(value) => return value.version == watched.version,
-            None => self.removals.latest(watched.key),
-        };
-        watched.version == 0 || removed <= watched.version
     }
 }
 
