@@ -114,7 +114,7 @@ impl Goal {
     #[must_use]
     pub const fn says(&self) -> &'static str {
         match self {
-            Self::AnyLaw => "a law is broken",
+            Self::AnyLaw => "an invariant is violated",
             Self::Law(invariant) => invariant.says(),
             Self::SplitVote => "several candidates split the votes, and none of them wins",
             Self::TwoLeaders => "a leader is elected while another node still thinks that it is the leader",

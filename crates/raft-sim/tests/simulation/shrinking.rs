@@ -24,7 +24,7 @@ fn without_checking_logs(goal: Goal) -> Search {
 
 #[test]
 fn run_found_by_search_ends_at_the_violation_and_replays_exactly() {
-    let found = find(without_checking_logs(Goal::AnyLaw), 10_000).expect("a law is broken");
+    let found = find(without_checking_logs(Goal::AnyLaw), 10_000).expect("an invariant is violated");
     let replayed = found.recording.replay().unwrap();
     let broken: Vec<_> = replayed.violations().map(|(event, _)| event).collect();
     assert_eq!(broken.first(), Some(&found.event));
@@ -54,7 +54,7 @@ fn search_finds_every_common_situation() {
 /// of its events.
 #[test]
 fn shrunk_run_violates_invariant_only_with_raft_rule_switched_off() {
-    let found = find(without_checking_logs(Goal::AnyLaw), u64::MAX).expect("a law is broken");
+    let found = find(without_checking_logs(Goal::AnyLaw), u64::MAX).expect("an invariant is violated");
     let mut shrink = Shrink::new(found.recording.clone(), Goal::AnyLaw).unwrap();
     assert_eq!(shrink.run(), shrink::ShrinkProgress::Done);
     let (before, after) = (shrink.before(), shrink.after());
@@ -80,7 +80,7 @@ fn shrunk_run_violates_invariant_only_with_raft_rule_switched_off() {
 
 #[test]
 fn shrinking_in_steps_gives_the_same_recording() {
-    let found = find(without_checking_logs(Goal::AnyLaw), u64::MAX).expect("a law is broken");
+    let found = find(without_checking_logs(Goal::AnyLaw), u64::MAX).expect("an invariant is violated");
     let shrink = || {
         Shrink::new(found.recording.clone(), Goal::AnyLaw)
             .unwrap()
