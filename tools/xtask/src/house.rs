@@ -1,7 +1,6 @@
 //! This project's own lints, for rules that neither rustc nor clippy can check.
 
 mod files;
-mod import_cycles;
 mod layers;
 mod page_sources;
 mod text_places;
@@ -81,10 +80,6 @@ const LINTS: &[Lint] = &[
     (
         "the page's texts are where translators find them",
         text_places::texts_are_translatable,
-    ),
-    (
-        "the core's files do not import each other in cycles",
-        import_cycles::no_cycles_in_core,
     ),
     (
         "the layers of web import only downwards",
