@@ -26,11 +26,9 @@ pub(crate) fn compile_job(release: bool) -> Job {
     Job::new("the page", 60, compile(release))
 }
 
-/// Compiles the published page in parallel with other test stages, because linking takes a minute and uses
-/// only one processor core.
+/// Compiles the published page while other test stages run.
 pub(crate) fn compile_early() {
-    // Ignores errors, because the later build reports them.
-    let _ = shell::run_logged(compile(true), &log_of("page"));
+    shell::run_in_idle_time(compile(true), &log_of("page"));
 }
 
 /// Builds the page for release into [`trunk_output`], where [`assemble`] takes it from.

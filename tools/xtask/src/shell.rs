@@ -125,6 +125,26 @@ pub(crate) fn run_logged(mut command: Command, log: &Path) -> Result<(), Failure
     })
 }
 
+/// Runs a command on CPU time that no other program wants. Ignores its result: the caller runs the command
+/// again later, which then reports errors, and otherwise finds the work done.
+pub(crate) fn run_in_idle_time(command: Command, log: &Path) {
+    if cfg!(not(unix)) {
+        let _ = run_logged(command, log);
+        return;
+    }
+    let mut nice = Command::new("nice");
+    nice.args(["-n", "19"]).arg(command.get_program());
+    nice.args(command.get_args());
+    nice.current_dir(command.get_current_dir().unwrap_or(Path::new(".")));
+    for (name, value) in command.get_envs() {
+        match value {
+            Some(value) => nice.env(name, value),
+            None => nice.env_remove(name),
+        };
+    }
+    let _ = run_logged(nice, log);
+}
+
 fn last_lines(text: &str, count: usize) -> String {
     let lines: Vec<&str> = text.lines().collect();
     lines[lines.len().saturating_sub(count)..].join("\n")

@@ -22,9 +22,9 @@ struct Stage {
     daily: bool,
     /// The stage whose result this one needs.
     needs: Option<&'static str>,
-    /// Work for this stage that can start as soon as the stage in `needs` has passed, in parallel with other
-    /// stages. Its errors are ignored, because the stage reports them again.
-    early: Option<fn()>,
+    /// Work for this stage that starts as soon as the named stage has passed, in parallel with other stages. It
+    /// must not use Cargo's directory for debug builds, or apt-get while another stage can: both have a lock.
+    early: Option<(&'static str, fn())>,
     work: fn(&mut Run) -> Result<(), Failure>,
 }
 
@@ -34,8 +34,8 @@ impl Stage {
         self
     }
 
-    const fn with_early_start(mut self, work: fn()) -> Self {
-        self.early = Some(work);
+    const fn with_early_start(mut self, after: &'static str, work: fn()) -> Self {
+        self.early = Some((after, work));
         self
     }
 }
@@ -150,9 +150,11 @@ fn run_stages(chosen: &[&'static Stage]) -> Result<(), Failure> {
         let result = run_stage(stage, &done);
         let passed = matches!(result.outcome, Outcome::Passed);
         done.push(result);
-        let waiting = chosen.iter().skip(at + 1);
-        let waiting = waiting.filter(|waiting| passed && waiting.needs == Some(stage.name));
-        early.extend(waiting.filter_map(|waiting| Some((waiting.name, thread::spawn(waiting.early?)))));
+        for later in chosen.iter().skip(at + 1).filter(|_| passed) {
+            if let Some((_, work)) = later.early.filter(|(after, _)| *after == stage.name) {
+                early.push((later.name, thread::spawn(work)));
+            }
+        }
     }
     conclude(&done, started.elapsed())
 }
@@ -319,11 +321,11 @@ mod tests {
 
     #[test]
     fn test_command_with_all_option_also_runs_long_stages() {
-        assert_eq!(names(&[], Some("wasm"), false), Some(vec!["wasm"]));
+        assert_eq!(names(&[], Some("e2e"), false), Some(vec!["e2e"]));
         let all = [
-            "wasm", "stops", "measure", "firefox", "webkit", "install", "mistakes",
+            "e2e", "release", "stops", "measure", "firefox", "webkit", "install", "mistakes",
         ];
-        assert_eq!(names(&[], Some("wasm"), true), Some(all.to_vec()));
+        assert_eq!(names(&[], Some("e2e"), true), Some(all.to_vec()));
         assert_eq!(
             names(&[], None, true).map(|names| names.len()),
             Some(STAGES.len())
@@ -335,6 +337,11 @@ mod tests {
         for (at, stage) in STAGES.iter().enumerate() {
             let has_run = |needs| STAGES[..at].iter().any(|before| before.name == needs);
             assert!(stage.needs.is_none_or(has_run), "{}", stage.name);
+            assert!(
+                stage.early.is_none_or(|(after, _)| has_run(after)),
+                "{}",
+                stage.name
+            );
         }
     }
 }

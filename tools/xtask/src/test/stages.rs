@@ -1,5 +1,5 @@
-//! The stages of `cargo xtask test`, fastest first. They share Cargo's profiles and features where possible,
-//! so that less has to be compiled.
+//! The stages of `cargo xtask test`. They share Cargo's profiles and features where possible, so that less has
+//! to be compiled. `e2e` is the last daily one, because some of its tests need an idle machine.
 
 use std::path::Path;
 use std::process::Command;
@@ -17,7 +17,7 @@ use crate::root;
 use crate::run;
 use crate::serve::{self, Site};
 use crate::shell;
-use crate::tools::{self, BARE_ARM, WASM};
+use crate::tools::{self, BARE_ARM, WASM, WASM_BINDGEN, log_of};
 
 /// Marks a stage that runs even without `--all`.
 const DAILY: bool = true;
@@ -38,30 +38,18 @@ pub(super) const STAGES: &[Stage] = &[
         clippy,
         "clippy finds nothing, natively and for the browser",
     ),
-    stage(
-        "benches",
-        DAILY,
-        benches,
-        "clippy finds nothing in the benchmarks and fuzz targets",
-    ),
     stage("unit", DAILY, unit, "unit tests and tests of whole clusters"),
     stage(
         "core",
         DAILY,
         core,
-        "the core alone: without mutants, with each feature, and for bare metal",
+        "the core alone: with all features, with none, with each, and for bare metal",
     ),
     stage(
         "docs",
         DAILY,
         docs,
         "the documentation builds, and its examples run",
-    ),
-    stage(
-        "release",
-        DAILY,
-        release,
-        "recordings replay to the same fingerprints in a release build",
     ),
     stage(
         "instructions",
@@ -74,7 +62,8 @@ pub(super) const STAGES: &[Stage] = &[
         DAILY,
         install_tools,
         "the tools for the page and the browser are installed",
-    ),
+    )
+    .with_early_start("clippy", || WASM_BINDGEN.install_early()),
     stage(
         "scripts",
         DAILY,
@@ -88,14 +77,7 @@ pub(super) const STAGES: &[Stage] = &[
         "the published page builds and is small enough",
     )
     .after("tools")
-    .with_early_start(page::compile_early),
-    stage(
-        "e2e",
-        DAILY,
-        e2e,
-        "the published page in Chromium, under a sub-path",
-    )
-    .after("dist"),
+    .with_early_start("clippy", page::compile_early),
     stage(
         "trunk",
         DAILY,
@@ -117,6 +99,26 @@ pub(super) const STAGES: &[Stage] = &[
         "`wasm-pack test`: the page, the simulator and the core in Chromium",
     )
     .after("tools"),
+    stage(
+        "benches",
+        DAILY,
+        benches,
+        "clippy finds nothing in the benchmarks and fuzz targets",
+    )
+    .with_early_start("tools", lint_benches_early),
+    stage(
+        "e2e",
+        DAILY,
+        e2e,
+        "the published page in Chromium, under a sub-path",
+    )
+    .after("dist"),
+    stage(
+        "release",
+        !DAILY,
+        release,
+        "recordings replay to the same fingerprints in a release build",
+    ),
     stage(
         "stops",
         !DAILY,
@@ -234,16 +236,27 @@ fn clippy(run: &mut Run) -> Result<(), Failure> {
 
 fn benches(run: &mut Run) -> Result<(), Failure> {
     tools::protoc()?;
-    for directory in OTHER_WORKSPACES {
-        let mut clippy = shell::command("cargo");
-        clippy
-            .args(["clippy", "--locked", "--all-targets", "--manifest-path"])
-            .arg(format!("{directory}/Cargo.toml"))
-            .args(["--", "-D", "warnings"])
-            .env("CARGO_TARGET_DIR", root::target());
-        run.run(clippy)?;
+    OTHER_WORKSPACES
+        .iter()
+        .try_for_each(|directory| run.run(clippy_in(directory)))
+}
+
+fn lint_benches_early() {
+    if tools::protoc().is_ok() {
+        for directory in OTHER_WORKSPACES {
+            shell::run_in_idle_time(clippy_in(directory), &log_of("benches"));
+        }
     }
-    Ok(())
+}
+
+fn clippy_in(workspace: &str) -> Command {
+    let mut clippy = shell::command("cargo");
+    clippy
+        .args(["clippy", "--locked", "--all-targets", "--manifest-path"])
+        .arg(format!("{workspace}/Cargo.toml"))
+        .args(["--", "-D", "warnings"])
+        .env("CARGO_TARGET_DIR", root::target().join("bench"));
+    clippy
 }
 
 fn unit(run: &mut Run) -> Result<(), Failure> {
@@ -252,24 +265,32 @@ fn unit(run: &mut Run) -> Result<(), Failure> {
 }
 
 fn quick_tests(run: &mut Run) -> Result<(), Failure> {
-    native_tests(run, "--lib --bins --test core --test compatibility")
+    let others = native_tests(run, "--lib --bins --test compatibility");
+    others.and(core_tests(run, "--all-features"))
 }
 
-/// Uses nextest if it is installed, because it runs the tests of all crates in parallel.
+/// Runs the tests of all crates but the core. Uses nextest if it is installed, because it runs the tests of
+/// all crates in parallel.
 fn native_tests(run: &mut Run, targets: &str) -> Result<(), Failure> {
     let runner = match tools::find("cargo-nextest") {
         Some(_) => "nextest run --status-level=fail",
         None => "test --quiet",
     };
-    run.cargo_tests(&format!("{runner} --workspace --no-fail-fast {targets}"))
+    run.cargo_tests(&format!(
+        "{runner} --workspace --exclude raftarium-core --no-fail-fast {targets}"
+    ))
 }
 
-/// `unit` builds the core with all features, including mutants. This stage tests the core without mutants,
-/// and checks each feature separately.
-fn core(run: &mut Run) -> Result<(), Failure> {
+fn core_tests(run: &mut Run, features: &str) -> Result<(), Failure> {
     run.cargo_tests(&format!(
-        "test --config {QUICK_CORE} --package raftarium-core --lib --tests --quiet"
-    ))?;
+        "test --config {QUICK_CORE} --package raftarium-core {features} --tests --no-fail-fast --quiet"
+    ))
+}
+
+/// Tests the core with all features and with none, and checks each feature separately.
+fn core(run: &mut Run) -> Result<(), Failure> {
+    let with_all = core_tests(run, "--all-features");
+    with_all.and(core_tests(run, "--no-default-features"))?;
     for feature in ["codec", "mutants", "serde", "digest"] {
         run.cargo(&format!(
             "check --package raftarium-core --lib --tests --quiet --features {feature}"
@@ -282,19 +303,21 @@ fn core(run: &mut Run) -> Result<(), Failure> {
     run.cargo(&format!("{build} --all-features"))
 }
 
-/// Without optimisation, the core compiles in half the time, and its own tests are as fast.
+/// Without optimisation, the core's tests compile in a fifth of the time, which outweighs their slower run.
 const QUICK_CORE: &str = "profile.dev.package.raftarium-core.opt-level=0";
 
 fn docs(run: &mut Run) -> Result<(), Failure> {
     let mut doc = shell::command("cargo");
     doc.args(["doc", "--workspace", "--no-deps", "--document-private-items"])
+        // With the features of the tests, Cargo does not build Luau a second time.
+        .args(["--features", "raft-node/testing"])
         .env("RUSTDOCFLAGS", "-D warnings");
     run.run(doc)?;
     run.cargo("test --workspace --doc --quiet")
 }
 
 /// A recording must give the same run in debug builds, which check for overflow, and in release builds, which
-/// do not. This stage compiles only the tests that check this.
+/// do not. This stage compiles only the tests that check this. Daily, `e2e` checks it with the published page.
 fn release(run: &mut Run) -> Result<(), Failure> {
     run.cargo_tests(
         "test --profile release-tests --package raft-sim --package raftarium-tests --test replay --test cluster --quiet fingerprint",

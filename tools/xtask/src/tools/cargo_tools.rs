@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::{Job, WASM_BINDGEN_VERSION, find, version_of};
+use super::{Job, WASM_BINDGEN_VERSION, find, log_of, version_of};
 use crate::root;
 use crate::shell;
 
@@ -76,6 +76,13 @@ impl CargoTool {
             return None;
         }
         Some(Job::new(self.package, self.cpu_seconds, self.install(true)).or(YANKED, self.install(false)))
+    }
+
+    /// Installs the tool while other test stages run.
+    pub(crate) fn install_early(&self) {
+        if !self.is_installed() {
+            shell::run_in_idle_time(self.install(true), &log_of(self.package));
+        }
     }
 
     /// Returns the command that installs the tool into `.tools`. If `locked` is true, it uses the versions in
