@@ -11,7 +11,8 @@ use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
 use crate::recording::load::{Loaded, RECORDING, load};
 use crate::recording::play::Playback;
 use crate::{Common, Outcome};
-use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, letter};
+use raft_sim::mutants::off_in;
+use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, Settings, letter};
 use serde::Serialize;
 use story::Detail;
 
@@ -173,7 +174,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     if common.json {
         terminal::json(&document);
     } else {
-        document.print(args.story);
+        document.print(args.story, &recording.settings);
     }
     Ok(if stop.is_set() {
         Outcome::Interrupted
@@ -198,7 +199,7 @@ fn violation(record: &Record) -> Option<Violation> {
 }
 
 impl Document {
-    fn print(&self, story: Detail) {
+    fn print(&self, story: Detail, settings: &Settings) {
         if story != Detail::None {
             say!("");
         }
@@ -216,6 +217,13 @@ impl Document {
             seconds(Instant(self.at)),
             self.seed
         );
+        for rule in off_in(settings) {
+            say!(
+                "{WARN}rule off{WARN:#}     {BOLD}{}{BOLD:#}: {}",
+                rule.name,
+                rule.says
+            );
+        }
         for Violation {
             invariant,
             says,

@@ -21,6 +21,21 @@ fn replay_prints_events_fingerprint_and_invariants() {
 }
 
 #[test]
+fn replay_names_the_rule_that_is_switched_off() {
+    let ran = raftarium("replay ../../tests/counterexamples/one_vote_per_term.json --story none");
+    let rules: Vec<_> = ran
+        .out
+        .lines()
+        .filter(|line| line.starts_with("rule off"))
+        .collect();
+    assert!(
+        matches!(rules[..], [rule] if rule.contains("one_vote_per_term: ")),
+        "{}",
+        ran.out
+    );
+}
+
+#[test]
 fn violation_is_printed_with_its_event_and_gives_exit_status_1() {
     let recording = broken();
     let path = written("broken", &recording).display().to_string();
