@@ -253,6 +253,11 @@ fn message_that_finds_its_connection_closed_arrives_once() {
     };
     first.tcp.send(numbered(1));
     assert_eq!(second.next(), Some(numbered(1)));
+    let until = Instant::now() + LIMIT;
+    while !first.tcp.is_idle() {
+        assert!(Instant::now() < until, "the connection stays busy");
+        thread::yield_now();
+    }
     second.tcp.stop();
     second = End::start(2, &members, &second.tcp.address().to_string(), ELECTION_TIMEOUT);
     // The system may accept one message after the connection was closed, and then refuses the next one.
@@ -489,7 +494,9 @@ fn node_of_another_cluster_cannot_send_datagrams() {
     let (sender, _) = start(3, CLUSTER);
     // The first messages travel by TCP, until the sender knows that datagrams arrive.
     let mut arrived = 0;
-    while arrived < 200 {
+    let until = Instant::now() + LIMIT;
+    while arrived < 200 || !sender.sends_datagrams_to(NodeId(2)) {
+        assert!(Instant::now() < until, "no datagrams are sent");
         foreign.send(heartbeat(1, 2));
         sender.send(heartbeat(3, 2));
         match events.recv_timeout(LIMIT).unwrap() {
@@ -499,7 +506,6 @@ fn node_of_another_cluster_cannot_send_datagrams() {
         arrived += 1;
         thread::sleep(Duration::from_millis(5));
     }
-    assert!(sender.sends_datagrams_to(NodeId(2)));
     assert!(!foreign.sends_datagrams_to(NodeId(2)));
     let until = Instant::now() + LIMIT;
     while sender.sends_datagrams_to(NodeId(2)) {

@@ -2,6 +2,8 @@
 
 mod datagrams;
 mod moves;
+#[path = "../support/timeouts.rs"]
+mod timeouts;
 mod transfers;
 mod unreachable;
 mod versions;
@@ -80,6 +82,15 @@ impl Cluster {
             version: 1,
         };
         (cluster, listening)
+    }
+
+    /// Waits for a leader that outlasts a stall of the machine. Nodes that start later keep their timeouts.
+    fn steady_leader(&self) -> NodeId {
+        self.leader();
+        for node in self.nodes.values() {
+            node.reconfigure(timeouts::steady).wait().unwrap();
+        }
+        self.leader()
     }
 
     fn data(&self, id: NodeId) -> PathBuf {

@@ -65,7 +65,7 @@ fn cluster_with_late_node(gate: &Arc<Gate>) -> (Cluster, NodeId, usize) {
             cluster.start_with(id, Slow { tcp, gate }).unwrap();
         }
     }
-    let leader = cluster.leader();
+    let leader = cluster.steady_leader();
     write(&cluster.nodes[&leader], 3);
     cluster.start_with(NodeId(3), late.unwrap()).unwrap();
     wait_until("no snapshot is sent", || {

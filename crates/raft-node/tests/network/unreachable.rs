@@ -25,7 +25,7 @@ fn node_that_cannot_be_reached_is_reported_and_causes_no_elections() {
             cluster.start_with(id, tcp).unwrap();
         }
     }
-    let leader = cluster.leader();
+    let leader = cluster.steady_leader();
     let term = |cluster: &Cluster| cluster.nodes[&leader].status().wait().unwrap().term;
     let before = term(&cluster);
     cluster.start_with(NodeId(3), third.unwrap()).unwrap();

@@ -1,7 +1,8 @@
 //! Tests clusters whose nodes are updated one by one.
 
 use crate::{Cluster, LIMIT, collect_warnings, is_reported, length, submit};
-use raft::{Change, NodeId, Step};
+use raft::{Change, ChangeError, NodeId, Step};
+use raft_node::RequestError;
 use raft_node::transport::Tcp;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -21,10 +22,19 @@ fn add(cluster: &mut Cluster, id: NodeId, version: u32) {
     let address = tcp.address().to_string();
     cluster.addresses.insert(id, address.clone());
     cluster.start_with(id, tcp).unwrap();
-    let leader = &cluster.nodes[&cluster.leader()];
-    leader.introduce_node(id, &address).wait_for(LIMIT).unwrap();
-    let change = Change::one(Step::AddLearner(id));
-    leader.change_members(change).wait_for(LIMIT).unwrap();
+    let leader = || &cluster.nodes[&cluster.leader()];
+    wait_until("the node is not introduced", || {
+        leader().introduce_node(id, &address).wait_for(LIMIT).is_ok()
+    });
+    wait_until("the node is not added", || {
+        let added = leader()
+            .change_members(Change::one(Step::AddLearner(id)))
+            .wait_for(LIMIT);
+        matches!(
+            added,
+            Ok(()) | Err(RequestError::Members(ChangeError::NothingChanges))
+        )
+    });
 }
 
 #[test]

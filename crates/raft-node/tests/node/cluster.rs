@@ -1,6 +1,7 @@
 //! Tests clusters in one process: nodes with real threads, storage in memory, and a network whose connections
 //! can be cut.
 
+use crate::timeouts;
 use raft::{Change, Step};
 use raft_node::storage::Memory;
 use raft_node::transport::Local;
@@ -141,6 +142,9 @@ fn read(node: &Node<Ledger>) -> Vec<u64> {
 fn every_node_accepts_commands_and_reads_the_latest_state() {
     let cluster = Cluster::of(3);
     cluster.leader();
+    for node in cluster.nodes.values() {
+        node.reconfigure(timeouts::steady).wait().unwrap();
+    }
     for round in 0..10 {
         for (place, node) in cluster.nodes.values().enumerate() {
             let number = round * 3 + place as u64;
@@ -241,8 +245,13 @@ fn added_node_votes_and_removed_node_does_not() {
     let mut cluster = Cluster::of(1);
     let first = NodeId(1);
     submit(&cluster.nodes[&first], 7);
+    cluster.nodes[&first]
+        .reconfigure(timeouts::steady)
+        .wait()
+        .unwrap();
     for id in [NodeId(2), NodeId(3)] {
         cluster.start(id);
+        cluster.nodes[&id].reconfigure(timeouts::steady).wait().unwrap();
         let leader = &cluster.nodes[&first];
         leader
             .change_members(Change::one(Step::AddLearner(id)))

@@ -6,3 +6,5 @@ mod kv;
 mod overflow;
 mod requests;
 mod tape;
+#[path = "../support/timeouts.rs"]
+mod timeouts;

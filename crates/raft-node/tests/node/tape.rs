@@ -1,6 +1,7 @@
 //! Tests of tapes, the recordings of nodes: a replay must do exactly what the running node did.
 
-use raft::{Change, Config, Instant as At, Micros, Role, Status, Step as MembershipStep};
+use crate::timeouts;
+use raft::{Change, ChangeError, Config, Instant as At, Micros, Role, Status, Step as MembershipStep};
 use raft_node::storage::Memory;
 use raft_node::transport::Local;
 use raft_node::{Command, Frozen, Node, NodeId, Options, RequestError, StateMachine};
@@ -249,7 +250,12 @@ fn replay_reproduces_every_status_that_a_busy_node_reported() {
         let change = Change::one(step(NodeId(4)));
         wait_for(|| {
             let leader = cluster.node(cluster.leader());
-            leader.change_members(change.clone()).wait_for(LIMIT).ok()
+            let changed = leader.change_members(change.clone()).wait_for(LIMIT);
+            matches!(
+                changed,
+                Ok(()) | Err(RequestError::Members(ChangeError::NothingChanges))
+            )
+            .then_some(())
         });
         has_answered(100);
     }
@@ -319,9 +325,14 @@ fn tape_read_in_parts_contains_each_step_exactly_once() {
 #[test]
 fn node_sends_nothing_to_a_node_that_is_cut_off() {
     let cluster = Cluster::start(|_| LARGE);
+    cluster.leader();
+    for id in (1..=3).map(NodeId) {
+        cluster.node(id).reconfigure(timeouts::steady).wait().unwrap();
+    }
     let leader = cluster.leader();
     let other = NodeId(leader.0 % 3 + 1);
     let (sender, receiver) = (cluster.node(leader), cluster.node(other));
+    receiver.reconfigure(timeouts::quick).wait().unwrap();
     sender.submit(b"first").wait().unwrap();
     sender.cut(other, true).wait().unwrap();
     // Messages that were sent before may still arrive.

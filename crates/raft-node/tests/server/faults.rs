@@ -21,9 +21,15 @@ fn patient(config: &mut Config) {
 #[test]
 fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
     let cluster = Cluster::start(|settings| settings.limit = Duration::from_millis(300));
+    wait_until(|| {
+        cluster
+            .nodes
+            .iter()
+            .all(|node| node.cluster_version() == raft_node::kv::VERSION)
+    });
     let [_, cut, other] = cluster.leader_and_others();
     let mut client = cluster.redis(cut);
-    assert_eq!(client.ask("SET x 0"), "+OK");
+    assert_eq!(client.ask_until_known("SET x 0"), "+OK");
     // The node can send but not receive. So its commands are committed, but it does not learn the outcome.
     cluster.cut_off(cut, false, true);
     let mut careful = cluster.redis(cut);
@@ -33,10 +39,10 @@ fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
         assert!(answer.starts_with("-UNKNOWN"), "{answer}");
     }
     // A command with an id can be repeated safely, because it runs only once.
-    assert_eq!(cluster.redis(other).ask("ONCE order-42 INCR y"), ":1");
+    assert_eq!(cluster.redis(other).ask_until_known("ONCE order-42 INCR y"), ":1");
     cluster.cut_off(cut, false, false);
     wait_until(|| client.ask("MGET x y") == "2|1");
-    assert_eq!(cluster.redis(other).ask("MGET x y"), "2|1");
+    assert_eq!(cluster.redis(other).ask_until_known("MGET x y"), "2|1");
 }
 
 #[test]
@@ -47,7 +53,7 @@ fn replaced_leader_never_returns_stale_data() {
     // was replaced only by asking a majority before each read.
     cluster.nodes[old].reconfigure(patient).wait().unwrap();
     let (mut client, mut writer) = (cluster.redis(old), cluster.redis(other));
-    assert_eq!(client.ask("SET x old"), "+OK");
+    assert_eq!(client.ask_until_known("SET x old"), "+OK");
     cluster.cut_off(old, true, true);
     wait_until(|| writer.ask("SET x new") == "+OK");
     let answer = client.ask("GET x");
@@ -59,7 +65,7 @@ fn replaced_leader_never_returns_stale_data() {
     );
     cluster.cut_off(old, true, false);
     wait_until(|| !client.ask("GET x").starts_with('-'));
-    assert_eq!(client.ask("GET x"), "new");
+    assert_eq!(client.ask_until_known("GET x"), "new");
 }
 
 #[test]
@@ -91,24 +97,22 @@ fn difference_between_the_data_of_nodes_is_reported() {
     let cluster = Cluster::start_with(often, begin);
     let mut client = cluster.redis(0);
     let state = |node| cluster.http(node, "GET /v1/cluster HTTP/1.1");
-    let leader = cluster.leader_and_others()[0];
-    // Each follower compares its data with that of the leader, and only the data of node 3 differs. So node 3
-    // reports the difference, or both other nodes do if node 3 is the leader.
-    let (reports, other) = if leader == 2 { (0, 3) } else { (2, leader + 1) };
-    let expected = r#""differs":{"entry":"#;
+    // Each follower compares its data with that of the leader. A leader whose data differs hands over.
+    wait_until(|| {
+        let [leader, ..] = cluster.leader_and_others();
+        let _ = cluster.nodes[leader].transfer_leadership(NodeId(1)).wait();
+        leader == 0
+    });
+    let (agrees, reports) = (1, 2);
     wait_until(|| {
         client.ask("INCR x");
-        state(reports).contains(expected)
+        let differs = state(reports);
+        differs.contains(r#""differs":{"entry":"#) && differs.contains(r#""node":1}"#)
     });
-    assert!(
-        state(reports).contains(&format!(r#""node":{other}}}"#)),
-        "{}",
-        state(reports)
-    );
-    let agrees = if leader == 0 { 1 } else { usize::from(leader == 2) };
-    if leader != 2 {
-        assert!(state(agrees).contains(r#""differs":null"#), "{}", state(agrees));
-    }
+    wait_until(|| {
+        client.ask("INCR x");
+        state(agrees).contains(r#""differs":null"#)
+    });
     let metrics = cluster.http(reports, "GET /metrics HTTP/1.1");
     assert!(metrics.contains("raft_data_differs 1\n"), "{metrics}");
     client.ask("DEL only-here");

@@ -6,6 +6,8 @@ mod redis;
 mod scripts;
 mod sentinel;
 mod store;
+#[path = "../support/timeouts.rs"]
+mod timeouts;
 
 use raft_node::kv::KeyValue;
 use raft_node::server::{Feed, ServeError, Server, Settings};
@@ -54,6 +56,13 @@ impl Cluster {
             cluster.nodes.push(node);
         }
         cluster.nodes[0].wait_for_leader(LIMIT).unwrap();
+        for node in &cluster.nodes {
+            node.reconfigure(timeouts::steady).wait().unwrap();
+        }
+        wait_until(|| {
+            let leaders = [0, 1, 2].map(|node| cluster.nodes[node].status().wait().unwrap().leader);
+            leaders[0].is_some() && leaders == [leaders[0]; 3]
+        });
         cluster
     }
 
@@ -66,6 +75,9 @@ impl Cluster {
     /// Cuts all connections to a node, or restores them if `cut` is false. The node can still send, unless
     /// `both_ways` is set.
     fn cut_off(&self, node: usize, both_ways: bool, cut: bool) {
+        for node in self.nodes.iter().filter(|_| cut && both_ways) {
+            node.reconfigure(timeouts::quick).wait().unwrap();
+        }
         for other in (0..3).filter(|other| *other != node) {
             let (node, other) = (self.nodes[node].id(), self.nodes[other].id());
             self.network.cut(other, node, cut);
@@ -121,6 +133,16 @@ impl Client {
     /// Sends several commands without waiting for the answers.
     fn send_all(&mut self, lines: &[&str]) {
         self.send_words(lines.iter().map(|line| line.split(' ').collect()));
+    }
+
+    /// Repeats a command until its outcome is known. It must be safe to repeat.
+    fn ask_until_known(&mut self, line: &str) -> String {
+        let mut answer = String::new();
+        wait_until(|| {
+            answer = self.ask(line);
+            !answer.starts_with("-TRYAGAIN") && !answer.starts_with("-UNKNOWN")
+        });
+        answer
     }
 
     /// Sends a script with the number of its keys, these keys, and its arguments.

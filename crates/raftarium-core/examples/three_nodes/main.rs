@@ -239,7 +239,8 @@ fn story() -> Result<String> {
         let keys = ask(slice::from_ref(inbox), Event::Read).len();
         report += &format!("Node {id} has restarted, and has {keys} keys.\n");
     }
-    fs::remove_dir_all(&directory)?;
+    // A node may still write a file meanwhile.
+    fs::remove_dir_all(&directory).or_else(|_| fs::remove_dir_all(&directory))?;
     Ok(report)
 }
 

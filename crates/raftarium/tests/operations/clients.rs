@@ -3,6 +3,7 @@
 
 use crate::{Cluster, LIMIT, free_ports, has};
 use std::fs::{self, File};
+use std::io::{BufRead, BufReader};
 use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -67,7 +68,7 @@ fn redis_cli_loads_and_lists_many_keys() {
     if !has("redis-cli", &["--version"]) {
         return;
     }
-    let cluster = Cluster::start("redis-cli", 3);
+    let cluster = Cluster::steady("redis-cli", 3, "");
     let port = cluster.ports[2][1].to_string();
     let commands: String = (0..2_000)
         .map(|number| format!("*3\r\n$3\r\nSET\r\n$8\r\nkey:{number:04}\r\n$1\r\n1\r\n"))
@@ -91,7 +92,7 @@ fn redis_benchmark_runs_without_errors() {
     if !has("redis-benchmark", &["--version"]) {
         return;
     }
-    let cluster = Cluster::start("redis-benchmark", 3);
+    let cluster = Cluster::steady("redis-benchmark", 3, "");
     let port = cluster.ports[1][1].to_string();
     let arguments = "-n 500 -c 20 -P 5 -r 100 -t ping_inline,ping_mbulk,set,get,incr,mset --csv";
     let arguments: Vec<_> = ["-p", &port].into_iter().chain(arguments.split(' ')).collect();
@@ -115,9 +116,7 @@ fn documented_commands_work_with_redis_py() {
         eprintln!("install it with `pip install redis`, and name its Python in RAFTARIUM_PYTHON");
         return;
     }
-    let mut cluster = Cluster::described("redis-py", 3, "password = \"secret\"\n");
-    (1..=3).for_each(|node| cluster.start_node(node));
-    cluster.wait_until_ready();
+    let cluster = Cluster::steady("redis-py", 3, "password = \"secret\"\n");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/operations/redis_py.py");
     let port = cluster.ports[0][1].to_string();
     output(&python, &[script.to_str().unwrap(), &port, "secret"], None);
@@ -128,7 +127,7 @@ fn documented_http_requests_work_with_curl() {
     if !has("curl", &["--version"]) {
         return;
     }
-    let cluster = Cluster::start("curl", 3);
+    let cluster = Cluster::steady("curl", 3, "");
     let file = |name: &str, content: &[u8]| {
         let path = cluster.folder.join(name);
         fs::write(&path, content).unwrap();
@@ -165,8 +164,13 @@ fn documented_http_requests_work_with_curl() {
         cluster.run_with("shell", "get \"a/b c\"\nget Größe\n").out,
         "1\n2\n"
     );
+    let begun = Instant::now();
     assert_eq!(put("/v1/keys/short?ttl=1000", "1"), "204 ");
-    assert_eq!(cluster.run("shell ttl short").out, "1000\n");
+    let left: u64 = cluster.run("shell ttl short").out.trim().parse().unwrap();
+    assert!(
+        (999 - begun.elapsed().as_secs()..=1_000).contains(&left),
+        "{left}"
+    );
     let listed = curl(2, "/v1/keys?prefix=e&after=a", &[]);
     assert!(
         listed.starts_with("200 ") && listed.contains(r#""keys":["empty"]"#),
@@ -191,6 +195,7 @@ fn documented_http_requests_work_with_curl() {
         "http://127.0.0.1:{}/v1/watch?prefix=x&after=0",
         cluster.ports[2][2]
     );
+    assert_eq!(put("/v1/keys/x-end", "1"), "204 ");
     let mut watch = Command::new("curl");
     watch.args([
         "--silent",
@@ -198,15 +203,25 @@ fn documented_http_requests_work_with_curl() {
         "--noproxy",
         "*",
         "--max-time",
-        "1",
+        "30",
         &url,
     ]);
-    let events = String::from_utf8(watch.output().unwrap().stdout).unwrap();
+    let mut watch = watch.stdout(Stdio::piped()).spawn().unwrap();
+    let lines = BufReader::new(watch.stdout.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
+    let events: String = lines
+        .take_while(|line| !line.contains("x-end"))
+        .map(|line| line + "\n")
+        .collect();
+    watch.kill().unwrap();
+    watch.wait().unwrap();
     assert_eq!(
-        events.matches("event: change\n").count(),
+        events.matches("data: [").count(),
         3,
         "set, deleted and set again: {events}"
     );
+    assert!(events.matches("event: change\n").count() >= 3, "{events}");
     assert!(events.contains(r#"data: [{"key":"x","value":null}]"#), "{events}");
     assert_eq!(curl(1, "/livez", &[]), "200 alive\n");
     assert_eq!(curl(1, "/readyz", &[]), "200 ready\n");

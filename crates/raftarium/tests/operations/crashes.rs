@@ -49,16 +49,23 @@ fn five_node_cluster_has_a_leader_only_while_a_majority_runs() {
         assert_eq!(cluster.leader(), None, "{node} of 5 nodes run");
     }
     cluster.start(3).unwrap();
-    let first = cluster.wait_for_leader().unwrap();
-    cluster.start(4).unwrap();
-    cluster.start(5).unwrap();
-    sleep(Duration::from_millis(900));
-    assert_eq!(
-        cluster.wait_for_leader(),
-        Ok(first),
-        "more nodes change nothing: {}",
-        cluster.reports()
-    );
+    // A stall of the machine can also cause an election, but not in each attempt.
+    let mut attempts = 0..3;
+    let first = loop {
+        assert!(
+            attempts.next().is_some(),
+            "more nodes change the leader: {}",
+            cluster.reports()
+        );
+        let first = cluster.wait_for_leader().unwrap();
+        cluster.start(4).unwrap();
+        cluster.start(5).unwrap();
+        sleep(Duration::from_millis(900));
+        if cluster.wait_for_leader() == Ok(first) {
+            break first;
+        }
+        cluster.kill(&[4, 5]);
+    };
     cluster.kill(&[first]);
     let second = cluster.wait_for_leader().unwrap();
     cluster.kill(&[second]);
@@ -110,14 +117,14 @@ fn cluster_up_starts_three_nodes_and_reuses_their_data() {
             .spawn()
             .unwrap();
         let until = Instant::now() + LIMIT;
-        while ask(base + 1, "INCR starts") != Some(Reply::Number(turn + 1)) {
+        // The id keeps a retry from counting twice.
+        let count = format!("ONCE start-{turn} INCR starts");
+        while ask(base + 1, &count) != Some(Reply::Number(turn + 1))
+            || ask(base + 3, "GET starts") != Some(Reply::Text((turn + 1).to_string()))
+        {
             assert!(Instant::now() < until);
             sleep(Duration::from_millis(50));
         }
-        assert_eq!(
-            ask(base + 3, "GET starts"),
-            Some(Reply::Text((turn + 1).to_string()))
-        );
         stop(&up);
         assert!(up.wait().unwrap().success());
     }

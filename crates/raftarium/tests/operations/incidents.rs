@@ -51,7 +51,7 @@ fn write(page: &Page, node: u32) {
 
 #[test]
 fn saved_incident_of_a_healthy_cluster_passes_and_has_no_client_data() {
-    let folder = Folder::new("incident");
+    let folder = Folder::steady("incident");
     let page = Page::of_cluster(&folder);
     assert_eq!(page.submit(1, "set name confidential").0, 200);
     let saved = folder.run("incident save -c cluster.toml monday.incident");
@@ -63,7 +63,7 @@ fn saved_incident_of_a_healthy_cluster_passes_and_has_no_client_data() {
     );
     let incident = Incident::decode(&fs::read(folder.path.join("monday.incident")).unwrap()).unwrap();
     let has = |bytes: &[u8]| bytes.windows(12).any(|part| part == b"confidential");
-    let feed = page.feed(&[]);
+    let feed = page.full_feed(&[]);
     assert!(feed.nodes[0].pieces.iter().any(|chunk| has(&chunk.encode())));
     assert!(!incident.pieces.iter().any(|chunk| has(&chunk.encode())));
     let checked = folder.run("incident check monday.incident");

@@ -20,9 +20,9 @@ fn steps(node: &WatchedNode) -> Vec<Step> {
 
 #[test]
 fn live_feed_sends_node_states_once_and_then_only_new_steps() {
-    let folder = Folder::new("feed");
+    let folder = Folder::steady("feed");
     let page = Page::of_cluster(&folder);
-    let first = page.feed(&[]);
+    let first = page.full_feed(&[]);
     let after: Vec<_> = first.nodes.iter().map(next).collect();
     assert_eq!(after.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3]);
     for node in &first.nodes {
@@ -34,21 +34,20 @@ fn live_feed_sends_node_states_once_and_then_only_new_steps() {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_micros();
     assert!(now.abs_diff(first.now.into()) < 2_000_000);
     assert_eq!(page.submit(1, "set x 5").0, 200);
-    let second = page.feed(&after);
+    let has_message = |node: &WatchedNode| steps(node).iter().any(|step| matches!(step, Step::Message(_)));
+    page.wait_for("a message at each node", || {
+        page.feed(&after).nodes.iter().all(has_message)
+    });
+    let second = page.full_feed(&after);
     assert!(second.now > first.now);
     for node in &second.nodes {
         assert!(node.pieces.iter().all(|piece| piece.state.is_none()));
-        assert!(
-            steps(node).iter().any(|step| matches!(step, Step::Message(_))),
-            "{}",
-            node.node
-        );
     }
 }
 
 #[test]
 fn command_from_the_page_goes_to_the_chosen_node() {
-    let folder = Folder::new("submit");
+    let folder = Folder::steady("submit");
     let page = Page::of_cluster(&folder);
     for (command, answer) in [
         ("set x 5", "OK"),
@@ -82,9 +81,9 @@ fn command_from_the_page_goes_to_the_chosen_node() {
 
 #[test]
 fn nodes_stopped_from_the_page_can_be_started_again() {
-    let folder = Folder::new("stop");
+    let folder = Folder::steady("stop");
     let mut page = Page::of_cluster(&folder);
-    let after: Vec<_> = page.feed(&[]).nodes.iter().map(next).collect();
+    let after: Vec<_> = page.full_feed(&[]).nodes.iter().map(next).collect();
     assert_eq!(page.submit(2, "set x 5").0, 200);
     page.done(&json!({ "stop": 2 }));
     let stopped = &page.feed(&after).nodes[1];
@@ -109,7 +108,7 @@ fn nodes_stopped_from_the_page_can_be_started_again() {
     );
     for node in 1..=3 {
         page.done(&json!({ "start": node }));
-        assert_eq!(page.contact(node), Contact::Answers);
+        page.wait_for_contact(node);
     }
     page.wait_for("a leader", || page.submit(2, "get x").0 == 200);
     assert!(page.interrupt());
@@ -147,7 +146,7 @@ fn interrupt_also_ends_paused_nodes() {
     page.done(&json!({ "pause": 1 }));
     assert_eq!(page.contact(1), Contact::Silent);
     page.done(&json!({ "resume": 1 }));
-    assert_eq!(page.contact(1), Contact::Answers);
+    page.wait_for_contact(1);
     page.done(&json!({ "pause": 3 }));
     let begun = Instant::now();
     assert!(page.interrupt());
@@ -161,7 +160,7 @@ fn cut_link_stays_cut_after_a_restart_of_its_sender() {
     let folder = Folder::new("cut");
     let page = Page::of_cluster(&folder);
     let cuts = || {
-        let steps = steps(&page.feed(&[]).nodes[0]).into_iter();
+        let steps = steps(&page.full_feed(&[]).nodes[0]).into_iter();
         let cuts = steps.filter_map(|step| match step {
             Step::Cut(to, cut) => Some((to.0, cut)),
             _ => None,
@@ -274,10 +273,10 @@ fn live_server_sends_the_files_of_the_page_and_no_others() {
 
 #[test]
 fn page_of_the_watch_command_cannot_stop_nodes() {
-    let folder = Folder::new("watch");
+    let folder = Folder::steady("watch");
     let cluster = Page::of_cluster(&folder);
     let mut page = Page::of(folder.command("watch -c cluster.toml"));
-    assert_eq!(page.contact(2), Contact::Answers);
+    page.wait_for_contact(2);
     assert_eq!(page.submit(2, "set x 5").0, 200);
     let (status, error) = page.act(&json!({ "stop": 2 }));
     assert_eq!(status, 409);

@@ -91,6 +91,16 @@ impl Cluster {
         cluster
     }
 
+    /// Starts a cluster for a test that an unplanned election would break: its leader outlasts a stall of the
+    /// machine.
+    fn steady(name: &str, count: usize, settings: &str) -> Self {
+        let mut cluster = Self::described(name, count, settings);
+        cluster.edit_config(|text| text.replace("election_timeout_ms = 200", "election_timeout_ms = 1500"));
+        (1..=count).for_each(|node| cluster.start_node(node));
+        cluster.wait_until_ready();
+        cluster
+    }
+
     /// Writes the description of a cluster without starting its nodes. `settings` contains additional lines
     /// for the description.
     fn described(name: &str, count: usize, settings: &str) -> Self {
@@ -130,8 +140,20 @@ impl Cluster {
         self.wait_for("the node to listen", || TcpStream::connect(address).is_ok());
     }
 
+    /// Waits until each node that was started answers reads.
     fn wait_until_ready(&self) {
-        self.wait_for("keys can be read", || self.run("shell dbsize").status == Some(0));
+        for node in (1..=self.running.len()).filter(|node| self.running[node - 1].is_some()) {
+            self.wait_for(&format!("a read at node {node}"), || {
+                self.ask(node, "dbsize").is_some()
+            });
+        }
+    }
+
+    /// Returns the answer of this node to a command. `None` after an error, or if the shell has moved on to
+    /// another node.
+    fn ask(&self, node: usize, command: &str) -> Option<String> {
+        let ran = self.run(&format!("shell --node {node} {command}"));
+        (ran.status == Some(0) && !ran.err.contains("note:")).then(|| ran.out.trim().to_owned())
     }
 
     /// Waits until a condition is met. `what` describes it in the error.

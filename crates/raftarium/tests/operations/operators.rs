@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 #[test]
 fn node_joins_under_load_and_another_one_leaves() {
-    let mut cluster = Cluster::start("members", 3);
+    let mut cluster = Cluster::steady("members", 3, "");
     cluster.describe_joining_node();
 
     let (stops, command) = (Arc::new(AtomicBool::new(false)), cluster.command("shell"));
@@ -132,7 +132,7 @@ fn leader(cluster: &Cluster) -> u64 {
 
 #[test]
 fn leadership_moves_to_the_chosen_node() {
-    let cluster = Cluster::start("transfer", 3);
+    let cluster = Cluster::steady("transfer", 3, "");
     let next = leader(&cluster) % 3 + 1;
     assert_done(&cluster.run(&format!("transfer {next}")));
     cluster.wait_for("the new leader", || leader(&cluster) == next);
@@ -171,7 +171,7 @@ fn commands_reach_the_new_leader_while_the_former_one_is_paused() {
 #[cfg(unix)]
 #[test]
 fn members_watch_command_runs_a_program_after_each_change() {
-    let cluster = Cluster::start("watch", 3);
+    let cluster = Cluster::steady("watch", 3, "");
     let mut command = cluster.command("members");
     command.args([
         "watch",
@@ -352,7 +352,8 @@ fn removed_node_cannot_connect_although_its_certificate_is_valid() {
     cluster.kill(3);
     // If node 3 was the leader, the others must elect a new one first.
     cluster.wait_for("the removal of node 3", || {
-        cluster.run("members remove 3").status == Some(0)
+        let removed = cluster.run("members remove 3");
+        removed.status == Some(0) || removed.err.contains("node 3 is not a member")
     });
     cluster.start_node(3);
     cluster.wait_for("the refusal of node 3", || {

@@ -43,6 +43,11 @@ impl Folder {
         Self::with(name, "election_timeout_ms = 200\nheartbeat_interval_ms = 40\n")
     }
 
+    /// Describes a cluster whose leader outlasts a stall of the machine.
+    pub(crate) fn steady(name: &str) -> Self {
+        Self::with(name, "election_timeout_ms = 1500\nheartbeat_interval_ms = 40\n")
+    }
+
     /// Describes a cluster of three nodes with these settings.
     pub(crate) fn with(name: &str, settings: &str) -> Self {
         let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("live-{name}"));
@@ -127,14 +132,12 @@ impl Page {
         }
     }
 
-    /// Starts a cluster, and waits until it has a leader.
+    /// Starts a cluster, and waits until each node answers reads.
     pub(crate) fn of_cluster(folder: &Folder) -> Self {
         let page = Self::of(folder.command("cluster up --data ."));
-        page.wait_for("a leader", || {
-            page.act(&json!({ "submit": { "node": 1, "command": "get x" } }))
-                .0
-                == 200
-        });
+        for node in 1..=3 {
+            page.wait_for("a read at each node", || page.submit(node, "get x").0 == 200);
+        }
         page
     }
 
@@ -182,6 +185,20 @@ impl Page {
         let (status, body) = self.request("/live/feed", &headers, &request);
         assert_eq!(status, 200, "{}", String::from_utf8_lossy(&body));
         Feed::decode(&body).unwrap()
+    }
+
+    /// Returns a feed with all running nodes. A single feed waits only briefly for each of them.
+    pub(crate) fn full_feed(&self, after: &[(u32, Place)]) -> Feed {
+        let mut feed = None;
+        self.wait_for("a feed without silent nodes", || {
+            let nodes = &feed.insert(self.feed(after)).nodes;
+            nodes.iter().all(|node| node.contact != Contact::Silent)
+        });
+        feed.unwrap()
+    }
+
+    pub(crate) fn wait_for_contact(&self, node: u32) {
+        self.wait_for("an answer of the node", || self.contact(node) == Contact::Answers);
     }
 
     pub(crate) fn contact(&self, node: u32) -> Contact {

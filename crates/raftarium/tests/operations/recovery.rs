@@ -18,7 +18,7 @@ fn with_data(name: &str) -> Cluster {
 
 fn wait_for_value(cluster: &Cluster, node: usize, value: &str) {
     cluster.wait_for(&format!("x = {value} at node {node}"), || {
-        cluster.run(&format!("shell --node {node} get x")).out.trim() == value
+        cluster.ask(node, "get x").as_deref() == Some(value)
     });
 }
 

@@ -83,6 +83,13 @@ impl std::fmt::Debug for Tcp {
 }
 
 impl Tcp {
+    /// Returns whether the threads of all connections wait for messages.
+    #[cfg(test)]
+    pub(super) fn is_idle(&self) -> bool {
+        let outgoing = self.outgoing.lock().unwrap_or_else(PoisonError::into_inner);
+        outgoing.values().all(Sending::is_idle)
+    }
+
     /// Listens on an address such as `127.0.0.1:7001`; with port 0, the system chooses a port. Messages are
     /// not encrypted, so use this only on one machine or in a trusted network.
     ///

@@ -116,6 +116,11 @@ fn encode(envelope: &Envelope, buffer: &mut Vec<u8>) {
 pub(super) struct Sending(Arc<(Mutex<Queue>, Condvar)>);
 
 impl Sending {
+    #[cfg(test)]
+    pub(super) fn is_idle(&self) -> bool {
+        self.queue().idle.is_some()
+    }
+
     /// Starts the thread that sends messages to a node.
     pub(super) fn start(
         to: NodeId,
