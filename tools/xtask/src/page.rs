@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::failure::Failure;
 use crate::root;
 use crate::shell;
-use crate::tools::{Job, WASM, log_of};
+use crate::tools::{Job, WASM};
 
 /// The Cargo profile of `trunk build --release`, as named in index.html.
 const RELEASE_PROFILE: &str = "page";
@@ -21,14 +21,9 @@ fn compile(release: bool) -> Command {
     cargo
 }
 
-/// Returns a job that compiles the page while other jobs install tools.
+/// Returns a job that compiles the page while other work runs.
 pub(crate) fn compile_job(release: bool) -> Job {
     Job::new("the page", 60, compile(release))
-}
-
-/// Compiles the published page while other test stages run.
-pub(crate) fn compile_early() {
-    shell::run_in_idle_time(compile(true), &log_of("page"));
 }
 
 /// Builds the page for release into [`trunk_output`], where [`assemble`] takes it from.

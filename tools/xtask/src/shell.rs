@@ -125,12 +125,10 @@ pub(crate) fn run_logged(mut command: Command, log: &Path) -> Result<(), Failure
     })
 }
 
-/// Runs a command on CPU time that no other program wants. Ignores its result: the caller runs the command
-/// again later, which then reports errors, and otherwise finds the work done.
-pub(crate) fn run_in_idle_time(command: Command, log: &Path) {
+/// Returns the same command, but it runs only on CPU time that no other program wants.
+pub(crate) fn at_low_priority(command: Command) -> Command {
     if cfg!(not(unix)) {
-        let _ = run_logged(command, log);
-        return;
+        return command;
     }
     let mut nice = Command::new("nice");
     nice.args(["-n", "19"]).arg(command.get_program());
@@ -142,7 +140,7 @@ pub(crate) fn run_in_idle_time(command: Command, log: &Path) {
             None => nice.env_remove(name),
         };
     }
-    let _ = run_logged(nice, log);
+    nice
 }
 
 fn last_lines(text: &str, count: usize) -> String {

@@ -17,7 +17,7 @@ use crate::root;
 use crate::run;
 use crate::serve::{self, Site};
 use crate::shell;
-use crate::tools::{self, BARE_ARM, WASM, WASM_BINDGEN, log_of};
+use crate::tools::{self, BARE_ARM, Job, WASM, WASM_BINDGEN};
 
 /// Marks a stage that runs even without `--all`.
 const DAILY: bool = true;
@@ -63,7 +63,9 @@ pub(super) const STAGES: &[Stage] = &[
         install_tools,
         "the tools for the page and the browser are installed",
     )
-    .with_early_start("clippy", || WASM_BINDGEN.install_early()),
+    .with_early_start("clippy", || {
+        WASM_BINDGEN.job().into_iter().for_each(Job::run_early);
+    }),
     stage(
         "scripts",
         DAILY,
@@ -77,7 +79,7 @@ pub(super) const STAGES: &[Stage] = &[
         "the published page builds and is small enough",
     )
     .after("tools")
-    .with_early_start("clippy", page::compile_early),
+    .with_early_start("clippy", || page::compile_job(true).run_early()),
     stage(
         "trunk",
         DAILY,
@@ -244,7 +246,7 @@ fn benches(run: &mut Run) -> Result<(), Failure> {
 fn lint_benches_early() {
     if tools::protoc().is_ok() {
         for directory in OTHER_WORKSPACES {
-            shell::run_in_idle_time(clippy_in(directory), &log_of("benches"));
+            Job::new("benches", 100, clippy_in(directory)).run_early();
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::{Job, WASM_BINDGEN_VERSION, find, log_of, version_of};
+use super::{Job, WASM_BINDGEN_VERSION, find, version_of};
 use crate::root;
 use crate::shell;
 
@@ -25,7 +25,7 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
     version: WASM_BINDGEN_VERSION,
     features: &[],
     optimised: &["walrus", "wasmparser", "wasm-encoder", "wasm-bindgen-cli-support"],
-    cpu_seconds: 80,
+    cpu_seconds: 330,
 };
 
 /// Trunk 0.22 needs a later rustc. The default features add downloads and updates, which this project does
@@ -76,13 +76,6 @@ impl CargoTool {
             return None;
         }
         Some(Job::new(self.package, self.cpu_seconds, self.install(true)).or(YANKED, self.install(false)))
-    }
-
-    /// Installs the tool while other test stages run.
-    pub(crate) fn install_early(&self) {
-        if !self.is_installed() {
-            shell::run_in_idle_time(self.install(true), &log_of(self.package));
-        }
     }
 
     /// Returns the command that installs the tool into `.tools`. If `locked` is true, it uses the versions in

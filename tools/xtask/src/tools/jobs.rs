@@ -38,6 +38,16 @@ impl Job {
         self
     }
 
+    /// Runs the job at low priority while other test stages run. Ignores errors: the stage that needs the result
+    /// does the work again, and reports them.
+    pub(crate) fn run_early(mut self) {
+        self.command = shell::at_low_priority(self.command);
+        self.otherwise = self
+            .otherwise
+            .map(|(words, command)| (words, shell::at_low_priority(command)));
+        let _ = self.run();
+    }
+
     fn run(self) -> Result<(), Failure> {
         let log = log_of(&self.name);
         match (shell::run_logged(self.command, &log), self.otherwise) {
@@ -45,7 +55,10 @@ impl Job {
                 shell::run_logged(command, &log)
             }
             (result, _) => result,
-        }
+        }?;
+        // The build directory can contain hundreds of megabytes, which are not needed after the installation.
+        let _ = std::fs::remove_dir_all(root::tools().join("build").join(&self.name));
+        Ok(())
     }
 }
 
@@ -122,8 +135,6 @@ fn run_lane(queue: Vec<Job>, busy: &Busy) -> Result<(), Failure> {
         let result = job.run();
         set(busy, None);
         result?;
-        // The build directory can contain hundreds of megabytes, which are not needed after the installation.
-        let _ = std::fs::remove_dir_all(root::tools().join("build").join(&name));
         println!("  {name} is installed ({} s)", started.elapsed().as_secs());
     }
     Ok(())
