@@ -15,6 +15,8 @@ use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
+const PORT: u16 = 7_000;
+
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     #[command(subcommand)]
@@ -37,7 +39,7 @@ struct Up {
     data: PathBuf,
     /// First port of a new cluster. The page uses PORT. Node N uses PORT+N for Redis, PORT+STEP+N for HTTP,
     /// and PORT+2*STEP+N for Raft.
-    #[arg(long, value_name = "PORT", default_value_t = 7_000)]
+    #[arg(long, value_name = "PORT", default_value_t = PORT)]
     port: u16,
     /// Distance between the ports for Redis, HTTP and Raft. With 10, a new cluster needs only the 30 ports from
     /// PORT on.
@@ -73,6 +75,12 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
                 "{} describes {} nodes, so --nodes was not used",
                 path.display(),
                 config.nodes.len()
+            ));
+        }
+        if up.port != PORT && up.port != page_port(&config) {
+            note(&format!(
+                "{} names the ports, so --port was not used",
+                path.display()
             ));
         }
         if up.tls && config.certificates.is_none() {

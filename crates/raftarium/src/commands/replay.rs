@@ -12,7 +12,7 @@ use crate::recording::load::{Loaded, RECORDING, load};
 use crate::recording::play::Playback;
 use crate::{Common, Outcome};
 use raft_sim::mutants::off_in;
-use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, Settings, letter};
+use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, letter};
 use serde::Serialize;
 use story::Detail;
 
@@ -114,6 +114,13 @@ struct Document {
 
 pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
     let Loaded { recording, event } = load(&args.recording, stop)?;
+    for rule in off_in(&recording.settings).filter(|_| !common.json) {
+        say!(
+            "{WARN}rule off{WARN:#}     {BOLD}{}{BOLD:#}: in correct Raft, {}",
+            rule.name,
+            rule.says
+        );
+    }
     let mut playback = Playback::new(&args.recording, &recording, stop)?;
     let mut lines = Vec::new();
     let mut violations = Vec::new();
@@ -174,7 +181,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     if common.json {
         terminal::json(&document);
     } else {
-        document.print(args.story, &recording.settings);
+        document.print(args.story);
     }
     Ok(if stop.is_set() {
         Outcome::Interrupted
@@ -199,7 +206,7 @@ fn violation(record: &Record) -> Option<Violation> {
 }
 
 impl Document {
-    fn print(&self, story: Detail, settings: &Settings) {
+    fn print(&self, story: Detail) {
         if story != Detail::None {
             say!("");
         }
@@ -217,13 +224,6 @@ impl Document {
             seconds(Instant(self.at)),
             self.seed
         );
-        for rule in off_in(settings) {
-            say!(
-                "{WARN}rule off{WARN:#}     {BOLD}{}{BOLD:#}: {}",
-                rule.name,
-                rule.says
-            );
-        }
         for Violation {
             invariant,
             says,
