@@ -5,15 +5,11 @@
 
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
-use std::sync::{Mutex, PoisonError};
 
 /// The number of ports in a row that [`reserve_ports`] reserves.
 pub const RESERVED_PORTS: u16 = 23;
 /// `raftarium cluster up` and old config files derive ports at these distances from a given one.
 const OFFSETS: [u16; 3] = [0, 1_000, 2_000];
-
-/// A block of ports belongs to the process that listens on the port right after it.
-static CLAIMS: Mutex<Vec<TcpListener>> = Mutex::new(Vec::new());
 
 /// Returns the first of [`RESERVED_PORTS`] free ports in a row on 127.0.0.1. The ports that are 1,000 and 2,000
 /// higher are reserved, too. No other caller gets them until this process ends.
@@ -28,7 +24,8 @@ pub fn reserve_ports() -> io::Result<u16> {
         if let Ok(claim) = listen(first + RESERVED_PORTS)
             && ports.all(is_free)
         {
-            CLAIMS.lock().unwrap_or_else(PoisonError::into_inner).push(claim);
+            // A block belongs to the process that listens on the port right after it.
+            std::mem::forget(claim);
             return Ok(first);
         }
     }
