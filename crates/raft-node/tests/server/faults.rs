@@ -109,10 +109,7 @@ fn difference_between_the_data_of_nodes_is_reported() {
         let differs = state(reports);
         differs.contains(r#""differs":{"entry":"#) && differs.contains(r#""node":1}"#)
     });
-    wait_until(|| {
-        client.ask("INCR x");
-        state(agrees).contains(r#""differs":null"#)
-    });
+    assert!(state(agrees).contains(r#""differs":null"#), "{}", state(agrees));
     let metrics = cluster.http(reports, "GET /metrics HTTP/1.1");
     assert!(metrics.contains("raft_data_differs 1\n"), "{metrics}");
     client.ask("DEL only-here");

@@ -221,7 +221,8 @@ fn documented_http_requests_work_with_curl() {
         3,
         "set, deleted and set again: {events}"
     );
-    assert!(events.matches("event: change\n").count() >= 3, "{events}");
+    // The last event's name comes before its key.
+    assert_eq!(events.matches("event: change\n").count(), 4, "{events}");
     assert!(events.contains(r#"data: [{"key":"x","value":null}]"#), "{events}");
     assert_eq!(curl(1, "/livez", &[]), "200 alive\n");
     assert_eq!(curl(1, "/readyz", &[]), "200 ready\n");

@@ -119,12 +119,18 @@ fn cluster_up_starts_three_nodes_and_reuses_their_data() {
         let until = Instant::now() + LIMIT;
         // The id keeps a retry from counting twice.
         let count = format!("ONCE start-{turn} INCR starts");
-        while ask(base + 1, &count) != Some(Reply::Number(turn + 1))
-            || ask(base + 3, "GET starts") != Some(Reply::Text((turn + 1).to_string()))
-        {
-            assert!(Instant::now() < until);
+        let answer = |port, line| loop {
+            match ask(port, line) {
+                None | Some(Reply::Error(_)) => assert!(Instant::now() < until),
+                Some(reply) => break reply,
+            }
             sleep(Duration::from_millis(50));
-        }
+        };
+        assert_eq!(answer(base + 1, &count[..]), Reply::Number(turn + 1));
+        assert_eq!(
+            answer(base + 3, "GET starts"),
+            Reply::Text((turn + 1).to_string())
+        );
         stop(&up);
         assert!(up.wait().unwrap().success());
     }
