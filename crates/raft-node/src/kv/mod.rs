@@ -40,9 +40,8 @@ pub use commands::{COMMANDS, Spec, find};
 pub(crate) use gauges::Gauges;
 pub use header::count_keys;
 pub use limits::DEFAULT_QUOTA_BYTES;
-pub(crate) use limits::SET_QUOTA;
 #[cfg(feature = "server")]
-pub(crate) use limits::is_one_of;
+pub(crate) use limits::{SET_QUOTA, is_one_of};
 pub use listeners::{Change, Difference, Heard, Listener};
 #[cfg(feature = "server")]
 pub(crate) use pattern::matches;

@@ -5,7 +5,11 @@ use raft::{ClusterId, Entries, Envelope, Index, Snapshot, Write};
 use raft_node::kv::{KeyValue, Request};
 use raft_node::storage::{Memory, Origin, Segments, SnapshotReader, SnapshotWriter, StorageError, Stored};
 use raft_node::testing::{check_state_machine, check_storage, check_transport};
-use raft_node::transport::{Grpc, Inbox, Local, Tcp, TransportError, Udp, ZeroMq};
+#[cfg(feature = "grpc")]
+use raft_node::transport::Grpc;
+#[cfg(feature = "zeromq")]
+use raft_node::transport::ZeroMq;
+use raft_node::transport::{Inbox, Local, Tcp, TransportError, Udp};
 use raft_node::{NodeId, Storage, Transport};
 use std::collections::HashMap;
 use std::io::{self, Read};
@@ -101,6 +105,7 @@ fn udp_conforms() {
     check_transport(|node, address| crate::eventually(|| udp(node, address))).unwrap();
 }
 
+#[cfg(feature = "grpc")]
 #[test]
 fn grpc_conforms() {
     check_transport(|_, address| {
@@ -111,6 +116,7 @@ fn grpc_conforms() {
     .unwrap();
 }
 
+#[cfg(feature = "zeromq")]
 #[test]
 fn zeromq_conforms() {
     check_transport(|_, address| {
@@ -121,6 +127,7 @@ fn zeromq_conforms() {
     .unwrap();
 }
 
+#[cfg(all(feature = "grpc", feature = "zeromq"))]
 #[test]
 fn transports_with_a_runtime_can_be_used_inside_another_one() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();

@@ -3,6 +3,7 @@
 mod conformance;
 mod durable;
 mod events;
+#[cfg(feature = "zeromq")]
 mod fan_out;
 #[cfg(feature = "server")]
 mod monitor;

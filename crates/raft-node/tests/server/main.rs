@@ -3,6 +3,7 @@
 mod faults;
 mod http;
 mod redis;
+#[cfg(feature = "scripts")]
 mod scripts;
 mod sentinel;
 mod store;
@@ -146,6 +147,7 @@ impl Client {
     }
 
     /// Sends a script with the number of its keys, these keys, and its arguments.
+    #[cfg(feature = "scripts")]
     fn eval(&mut self, script: &str, rest: &str) -> String {
         self.send_words([["EVAL", script].into_iter().chain(rest.split(' ')).collect()]);
         self.answer()

@@ -68,6 +68,7 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
         write(&config, &path)?;
     }
     let config = Config::read(&path)?;
+    config.transport.check_built_in()?;
     if !is_new {
         check_ports(&config)?;
         if up.nodes != 3 && up.nodes as usize != config.nodes.len() {

@@ -86,6 +86,19 @@ impl Protocol {
     fn is_tcp(&self) -> bool {
         *self == Self::Tcp
     }
+
+    /// Fails if this binary cannot run a node with this protocol. It can still be a client of such nodes.
+    pub(crate) fn check_built_in(self) -> Result<(), Error> {
+        let feature = match self {
+            Self::Grpc if !cfg!(feature = "grpc") => "grpc",
+            Self::ZeroMq if !cfg!(feature = "zeromq") => "zeromq",
+            _ => return Ok(()),
+        };
+        Err(Error::Node(format!(
+            "transport = \"{feature}\" needs the feature `{feature}`, and this raftarium was built without it. \
+             Install it again with `--features {feature}`, or with its default features"
+        )))
+    }
 }
 
 fn here() -> PathBuf {

@@ -9,7 +9,11 @@ use raft_node::kv::KeyValue;
 use raft_node::raft::RecoverError;
 use raft_node::server::{Feed, Server, Settings};
 use raft_node::storage::{Segments, StorageError};
-use raft_node::transport::{Grpc, Tcp, Tls, TransportError, Udp, ZeroMq};
+#[cfg(feature = "grpc")]
+use raft_node::transport::Grpc;
+#[cfg(feature = "zeromq")]
+use raft_node::transport::ZeroMq;
+use raft_node::transport::{Tcp, Tls, TransportError, Udp};
 use raft_node::{Ended, Node, NodeId, Options, StartError, Transport};
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -21,6 +25,7 @@ const CHECK_EVERY: Duration = Duration::from_millis(50);
 /// Runs a node until it ends, or until `stop` is set.
 pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Result<(), Error> {
     let addresses = config.node(node)?;
+    config.transport.check_built_in()?;
     logger::start(node, config.debug);
     log_start(config, node, addresses);
     let options = config.options(node);
@@ -73,14 +78,18 @@ fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Sta
     Ok(match protocol {
         Protocol::Tcp => with(tcp(tls)?),
         Protocol::Udp => with(Udp::with(tcp(tls)?)?),
+        #[cfg(feature = "grpc")]
         Protocol::Grpc => with(match tls {
             Some(tls) => Grpc::listen_encrypted(address, tls)?,
             None => Grpc::listen(address)?,
         }),
+        #[cfg(feature = "zeromq")]
         Protocol::ZeroMq => with(match &node.fan_out {
             Some(fan_out) => ZeroMq::listen(address)?.with_fan_out(&node.bound(fan_out))?,
             None => ZeroMq::listen(address)?,
         }),
+        #[cfg(not(all(feature = "grpc", feature = "zeromq")))]
+        _ => unreachable!("`check_built_in` has rejected {protocol:?}"),
     })
 }
 

@@ -1,6 +1,6 @@
 //! Tests clusters whose clients use TLS.
 
-use crate::{Cluster, Ran, has};
+use crate::{Cluster, Ran};
 use std::fs;
 use std::process::Command;
 
@@ -67,31 +67,28 @@ fn operator_commands_and_the_shell_work_over_tls() {
 }
 
 #[test]
+#[ignore = "needs curl and redis-cli"]
 fn standard_clients_accept_the_certificate_for_the_names_of_a_node() {
     let cluster = start("tls-clients", 1);
     let [_, redis, http] = cluster.ports[0];
-    if has("curl", &["--version"]) {
-        let curl = |host: &str| {
-            let options = "-sS --noproxy * --cacert certs/authority.pem --oauth2-bearer secret";
-            let url = format!("--connect-to ::127.0.0.1: https://{host}:{http}/metrics");
-            client(&cluster, &format!("curl {options} {url}"))
-        };
-        for host in ["127.0.0.1", "localhost", "store.example"] {
-            let metrics = curl(host);
-            assert!(
-                metrics.contains("\nraft_certificate_expiry_timestamp_seconds "),
-                "{metrics}"
-            );
-        }
-        assert!(curl("other.example").starts_with("curl: (60)"));
-    }
-    if has("redis-cli", &["--tls", "--version"]) {
-        let options = "--tls --cacert certs/authority.pem --no-auth-warning -a secret";
-        assert_eq!(
-            client(&cluster, &format!("redis-cli {options} -p {redis} incr n")),
-            "1\n"
+    let curl = |host: &str| {
+        let options = "-sS --noproxy * --cacert certs/authority.pem --oauth2-bearer secret";
+        let url = format!("--connect-to ::127.0.0.1: https://{host}:{http}/metrics");
+        client(&cluster, &format!("curl {options} {url}"))
+    };
+    for host in ["127.0.0.1", "localhost", "store.example"] {
+        let metrics = curl(host);
+        assert!(
+            metrics.contains("\nraft_certificate_expiry_timestamp_seconds "),
+            "{metrics}"
         );
     }
+    assert!(curl("other.example").starts_with("curl: (60)"));
+    let options = "--tls --cacert certs/authority.pem --no-auth-warning -a secret";
+    assert_eq!(
+        client(&cluster, &format!("redis-cli {options} -p {redis} incr n")),
+        "1\n"
+    );
 }
 
 #[test]

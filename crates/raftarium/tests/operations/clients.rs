@@ -1,7 +1,7 @@
 //! Tests nodes with common clients: redis-cli, redis-benchmark, redis-py and curl. A test whose client is not
 //! installed prints that it is skipped.
 
-use crate::{Cluster, LIMIT, free_ports, has};
+use crate::{Cluster, LIMIT, free_ports};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
 use std::net::TcpStream;
@@ -30,10 +30,8 @@ fn output(program: &str, arguments: &[&str], input: Option<&Path>) -> String {
 }
 
 #[test]
+#[ignore = "needs redis-server and redis-cli"]
 fn node_gives_the_same_answers_as_a_redis_server() {
-    if !has("redis-cli", &["--version"]) || !has("redis-server", &["--version"]) {
-        return;
-    }
     let cluster = Cluster::start("redis-server", 1);
     let port = free_ports(1)[0].to_string();
     let mut server = Command::new("redis-server");
@@ -64,10 +62,8 @@ fn node_gives_the_same_answers_as_a_redis_server() {
 }
 
 #[test]
+#[ignore = "needs redis-cli"]
 fn redis_cli_loads_and_lists_many_keys() {
-    if !has("redis-cli", &["--version"]) {
-        return;
-    }
     let cluster = Cluster::steady("redis-cli", 3, "");
     let port = cluster.ports[2][1].to_string();
     let commands: String = (0..2_000)
@@ -88,10 +84,8 @@ fn redis_cli_loads_and_lists_many_keys() {
 }
 
 #[test]
+#[ignore = "needs redis-benchmark"]
 fn redis_benchmark_runs_without_errors() {
-    if !has("redis-benchmark", &["--version"]) {
-        return;
-    }
     let cluster = Cluster::steady("redis-benchmark", 3, "");
     let port = cluster.ports[1][1].to_string();
     let arguments = "-n 500 -c 20 -P 5 -r 100 -t ping_inline,ping_mbulk,set,get,incr,mset --csv";
@@ -110,12 +104,9 @@ fn redis_benchmark_runs_without_errors() {
 }
 
 #[test]
+#[ignore = "needs Python with redis-py"]
 fn documented_commands_work_with_redis_py() {
     let python = std::env::var("RAFTARIUM_PYTHON").unwrap_or_else(|_| "python3".to_owned());
-    if !has(&python, &["-c", "import redis"]) {
-        eprintln!("install it with `pip install redis`, and name its Python in RAFTARIUM_PYTHON");
-        return;
-    }
     let cluster = Cluster::steady("redis-py", 3, "password = \"secret\"\n");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/operations/redis_py.py");
     let port = cluster.ports[0][1].to_string();
@@ -123,10 +114,8 @@ fn documented_commands_work_with_redis_py() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn documented_http_requests_work_with_curl() {
-    if !has("curl", &["--version"]) {
-        return;
-    }
     let cluster = Cluster::steady("curl", 3, "");
     let file = |name: &str, content: &[u8]| {
         let path = cluster.folder.join(name);

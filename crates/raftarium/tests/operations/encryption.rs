@@ -246,6 +246,7 @@ fn expired_certificate_is_reported_and_replaced() {
     }
 }
 
+#[cfg(feature = "grpc")]
 #[test]
 fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
     let mut cluster = Cluster::of_three("grpc");

@@ -28,7 +28,10 @@ mod shell;
 mod tapes;
 #[cfg(target_os = "linux")]
 mod terminal;
+#[cfg(all(feature = "grpc", feature = "zeromq"))]
 mod transports;
+#[cfg(not(any(feature = "grpc", feature = "scripts", feature = "zeromq")))]
+mod without_features;
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -242,21 +245,6 @@ impl Drop for Cluster {
         }
         let _ = fs::remove_dir_all(&self.folder);
     }
-}
-
-/// Returns whether a program is installed and works. If not, prints that the test is skipped.
-fn has(program: &str, arguments: &[&str]) -> bool {
-    let mut command = Command::new(program);
-    let ran = command
-        .args(arguments)
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status();
-    let has = ran.is_ok_and(|status| status.success());
-    if !has {
-        eprintln!("skipped: `{program} {}` does not work here", arguments.join(" "));
-    }
-    has
 }
 
 /// Returns ports that no other test gets.

@@ -1,7 +1,7 @@
 //! Tests `raftarium shell` with single commands, with commands from a pipe and at a prompt, and after its
 //! node has stopped.
 
-use crate::{Cluster, has};
+use crate::Cluster;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Command, Stdio};
 
@@ -95,11 +95,10 @@ fn shell_does_not_retry_interrupted_transaction_on_another_node() {
     assert_eq!(cluster.run("shell get x").status, Some(1));
 }
 
+#[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs `script` of util-linux"]
 fn interactive_shell_completes_command_names_with_tab() {
-    if !cfg!(target_os = "linux") || !has("script", &["--version"]) {
-        return;
-    }
     let cluster = Cluster::start("shell-prompt", 1);
     // The program `script` gives the shell a terminal.
     let shell = format!(

@@ -1,6 +1,6 @@
 //! Tests gRPC and ZeroMQ between real processes, and with the standard clients of both.
 
-use crate::{Cluster, LIMIT, assert_done, free_ports, has};
+use crate::{Cluster, LIMIT, assert_done, free_ports};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -57,10 +57,8 @@ fn nodes_with_different_transports_say_so() {
 }
 
 #[test]
+#[ignore = "needs grpcurl"]
 fn grpcurl_can_call_a_node_with_a_certificate_but_not_in_the_name_of_another() {
-    if !has("grpcurl", &["-version"]) {
-        return;
-    }
     let cluster = with_transport("grpcurl", "grpc");
     assert_eq!(cluster.run("certs").status, Some(0));
     cluster.edit_config(|text| format!("certificates = \"certs\"\n{text}"));
@@ -100,11 +98,9 @@ impl Drop for Killed {
 }
 
 #[test]
+#[ignore = "needs Python with pyzmq"]
 fn documented_subscriber_follows_the_writes_with_pyzmq() {
     let python = std::env::var("RAFTARIUM_PYTHON").unwrap_or_else(|_| "python3".to_owned());
-    if !has(&python, &["-c", "import zmq"]) {
-        return;
-    }
     let cluster = with_transport("pyzmq", "zeromq");
     let address = format!("127.0.0.1:{}", free_ports(1)[0]);
     cluster.edit_config(|text| format!("{text}fan_out = \"{address}\"\n"));

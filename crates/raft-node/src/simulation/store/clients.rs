@@ -77,7 +77,7 @@ impl Client<'_> {
             6 => self.append(&mut connection, &[token(), token(), token()]).await,
             7 => self.compare_and_append(&mut connection, &token()).await?,
             8 => self.append_once(&token()).await?,
-            9 | 10 => self.append_by_script(&mut connection, &token()).await,
+            9 | 10 if cfg!(feature = "scripts") => self.append_by_script(&mut connection, &token()).await,
             _ => self.append_in_session(&token()).await?,
         }
         Some(())

@@ -1,0 +1,30 @@
+//! Tests the binary that is built with `--no-default-features`.
+
+use crate::{Cluster, Ran, assert_refused};
+use std::process::Command;
+
+#[test]
+fn missing_transport_is_named_before_any_data_is_written() {
+    for feature in ["grpc", "zeromq"] {
+        let settings = format!("transport = \"{feature}\"\n");
+        let cluster = Cluster::described(&format!("without-{feature}"), 3, &settings);
+        let mut up = Command::new(env!("CARGO_BIN_EXE_raftarium"));
+        up.args(["cluster", "up", "--data"]).arg(&cluster.folder);
+        for ran in [cluster.run("node -n 1"), Ran::from(up.output().unwrap())] {
+            assert_refused(&ran, &[&format!("--features {feature}")]);
+            assert_eq!(ran.err.lines().count(), 1, "{ran:?}");
+        }
+        assert!(!cluster.folder.join("node-1").exists());
+    }
+}
+
+#[test]
+fn cluster_outlives_a_node_and_names_the_feature_that_scripts_need() {
+    let mut cluster = Cluster::start("without-scripts", 3);
+    cluster.wait_for("a write", || cluster.ask(1, "set x 5").is_some());
+    cluster.kill(1);
+    cluster.wait_for("a read", || cluster.ask(2, "get x").as_deref() == Some("5"));
+    for command in ["shell eval return 0", "shell script load return"] {
+        assert_refused(&cluster.run(command), &["feature `scripts`"]);
+    }
+}
