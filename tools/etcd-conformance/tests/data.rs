@@ -1,28 +1,16 @@
-//! Replays the tests of etcd's raft. They must be in `../shared/peers/etcd-raft` next to the checkout, or in
-//! the directory whose path is in the environment variable RAFTARIUM_PEERS.
+//! Replays the tests of etcd's raft, from the checkout of its repository that the variable RAFTARIUM_PEERS names.
 
-use std::io::Write;
 use std::path::PathBuf;
 
-/// Returns the directory with the tests. If it does not exist, prints that the test is skipped.
-fn data() -> Option<PathBuf> {
-    let beside = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../../shared/peers/etcd-raft");
-    let path = std::env::var_os("RAFTARIUM_PEERS").map_or(beside, PathBuf::from);
-    if path.is_dir() {
-        return Some(path);
-    }
-    // Does not use `eprintln!`, because the test runner hides its output if the test passes.
-    let _ = writeln!(
-        std::io::stderr(),
-        "skipped: {} does not contain the tests of etcd's raft; set RAFTARIUM_PEERS to their folder",
-        path.display()
-    );
-    None
+fn data() -> PathBuf {
+    let path = std::env::var_os("RAFTARIUM_PEERS").map(PathBuf::from);
+    path.expect("RAFTARIUM_PEERS names a checkout of etcd's raft")
 }
 
 #[test]
+#[ignore = "needs the test data of etcd's raft"]
 fn quorum_and_membership_tables_match_results_of_etcd() {
-    let Some(path) = data() else { return };
+    let path = data();
     for tables in ["quorum", "confchange"] {
         let report = etcd_conformance::run(&path.join(tables)).unwrap();
         assert!(report.is_sound(), "{report}");
@@ -35,8 +23,9 @@ fn quorum_and_membership_tables_match_results_of_etcd() {
 /// Over all scripts, the number of exactly matching cases must be more than four times the number of cases
 /// with intended differences.
 #[test]
+#[ignore = "needs the test data of etcd's raft"]
 fn scripts_match_etcds_results_except_for_intended_differences() {
-    let Some(path) = data() else { return };
+    let path = data();
     let report = etcd_conformance::run(&path.join("testdata")).unwrap();
     assert!(report.is_sound(), "{report}");
     let (passed, _, excepted, _) = report.totals();
@@ -45,8 +34,9 @@ fn scripts_match_etcds_results_except_for_intended_differences() {
 
 /// No exception covers a wrong role, term, vote, entry or final configuration.
 #[test]
+#[ignore = "needs the test data of etcd's raft"]
 fn wrong_expectation_fails_even_in_scripts_with_intended_differences() {
-    let Some(path) = data() else { return };
+    let path = data();
     let mut tried = 0;
     for file in std::fs::read_dir(path.join("testdata")).unwrap() {
         let file = file.unwrap().path();

@@ -50,6 +50,7 @@ fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
 }
 
 #[test]
+#[ignore = "needs Go"]
 fn lab_with_elections_passes_those_and_stays_unchanged() {
     let directory = lab("lab-2024", false, ELECTIONS);
     let before = files(&directory);
@@ -66,6 +67,7 @@ fn lab_with_elections_passes_those_and_stays_unchanged() {
 }
 
 #[test]
+#[ignore = "needs Go"]
 fn bugs_are_named_in_the_layout_of_2025() {
     let votes_twice = ELECTIONS.replace("r.vote == -1", "true");
     let stays_leader = votes_twice.replace(
@@ -82,6 +84,7 @@ fn bugs_are_named_in_the_layout_of_2025() {
 }
 
 #[test]
+#[ignore = "needs Go"]
 fn lab_that_cannot_be_built_gets_the_reason() {
     let directory = lab("lab-typo", false, &ELECTIONS.replace("r.votes++", "r.vots++"));
     let mut without_go = command("check --lab src");

@@ -68,6 +68,7 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
 }
 
 #[test]
+#[ignore = "needs Go and Python"]
 fn starters_answer_and_have_nothing_written_yet() {
     let directory = folder("check-starters");
     for (language, file) in [("python", "raft.py"), ("go", "main.go")] {
