@@ -1,0 +1,50 @@
+# Checks a pull request: two tiers of tests on Linux, the first on macOS, and on Windows a build and the first command.
+name: pull request
+
+on: pull_request
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.ref }}
+  cancel-in-progress: true
+
+defaults:
+  run:
+    shell: bash
+
+env:
+  RUSTUP_TOOLCHAIN: "1.95.0"
+  CARGO_INCREMENTAL: "0"
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-24.04, command: .ci/run }
+          - { os: macos-latest, command: cargo xtask test }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile default
+      - run: ${{ matrix.command }}
+
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: cargo build --locked --package raftarium
+      - name: The first command serves the page
+        run: |
+          cargo xtask run &
+          curl --fail --silent --show-error --retry 180 --retry-delay 5 --retry-all-errors --output page.html http://127.0.0.1:8080/
+          grep --quiet 'boot-' page.html
