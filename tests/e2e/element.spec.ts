@@ -1,5 +1,5 @@
 // The element <raft-cluster> in an ordinary page. `cargo xtask package` builds it.
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { type Locator, type Page, expect, test } from "@playwright/test";
 import { Lab, long } from "./lab.ts";
 
@@ -26,8 +26,6 @@ function gate(): { allow: () => void; allowed: Promise<void> } {
   const allowed = new Promise<void>((done) => (allow = done));
   return { allow, allowed };
 }
-
-test.beforeEach(() => test.skip(!existsSync(new URL("package/index.js", ROOT)), "the package is not built"));
 
 test("article keeps its height while script and program load", long, async ({ page }) => {
   const { allow, allowed } = gate();

@@ -308,7 +308,7 @@ const COLOURS = ["color-contrast", "link-in-text-block"];
 /** The problems that axe finds, one per line: rule, element, reason. */
 export async function findings(lab: Lab, rules?: string[]): Promise<string[]> {
   if (!(await lab.page.evaluate(() => "axe" in window)))
-    await lab.page.evaluate(await readFile(new URL("node_modules/axe-core/axe.min.js", import.meta.url), "utf8"));
+    await lab.page.evaluate(await readFile(new URL("../../node_modules/axe-core/axe.min.js", import.meta.url), "utf8"));
   const only = rules ? ({ type: "rule", values: rules } as const) : ({ type: "tag", values: TAGS } as const);
   return lab.page.evaluate(async (runOnly) => {
     const { axe } = window as unknown as { axe: typeof import("axe-core") };

@@ -4,7 +4,6 @@
 // pass its requests on to the program.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { appendFile, mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -87,8 +86,6 @@ const test = base.extend<{ cluster: Cluster; strip: ReturnType<Lab["page"]["loca
   },
   strip: async ({ page }, use) => use(page.locator("[data-strip]")),
 });
-
-test.skip(!existsSync(PROGRAM), "the program is missing: `cargo build -p raftarium` builds it");
 
 async function watch(lab: Lab, cluster: Cluster): Promise<string> {
   await lab.page.goto(`./?live=${cluster.token}`);

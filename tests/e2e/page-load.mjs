@@ -55,12 +55,11 @@ const middle = (of) => visits.map(of).toSorted((a, b) => a - b)[(VISITS - 1) / 2
 console.log(`first picture ${middle(({ painted }) => painted).toFixed(0)} ms, cluster there ${middle(({ now }) => now).toFixed(0)} ms after the address was asked for`);
 console.log(`${(visits[0].bytes / 1e6).toFixed(2)} MB transferred, compressed with brotli (median of ${VISITS} visits)`);
 
-const lighthouse = process.env.RAFTARIUM_LIGHTHOUSE;
-for (const form of lighthouse ? ["desktop", "mobile"] : []) {
+for (const form of ["desktop", "mobile"]) {
   const report = join(await mkdtemp(join(tmpdir(), "lighthouse-")), "report.json");
   await promisify(execFile)(
-    "node",
-    [lighthouse, url, ...(form === "desktop" ? ["--preset=desktop"] : []), "--quiet", "--output=json", `--output-path=${report}`, `--chrome-flags=--headless=new ${args.join(" ")}`],
+    "npx",
+    ["--yes", "lighthouse@12.8.2", url, ...(form === "desktop" ? ["--preset=desktop"] : []), "--quiet", "--output=json", `--output-path=${report}`, `--chrome-flags=--headless=new ${args.join(" ")}`],
     { env: { ...process.env, CHROME_PATH: executablePath }, maxBuffer: 1 << 26 },
   );
   const { categories, audits } = JSON.parse(await readFile(report, "utf8"));

@@ -30,7 +30,7 @@ test.beforeEach(async ({ page }) => {
   const boot = await (await page.request.get("./")).text();
   const script = /src="?(\.\/boot-[0-9a-f]+\.js)/.exec(boot)?.[1] ?? "";
   const text = await (await page.request.get(script)).text();
-  test.skip(!text.includes("./rest-"), "the program of this page is not split");
+  expect(text, "the program of this page is split").toContain("./rest-");
 });
 
 for (const [who, viewport, locale] of [

@@ -1,11 +1,14 @@
-// The page as Trunk alone builds it. trunk.config.ts runs these tests.
-import { execFileSync } from "node:child_process";
+// The page as `cargo xtask run` serves it, and as Trunk alone builds it. trunk.config.ts runs these tests.
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { appendFile, readdir, readFile, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { expect, type Lab, test } from "./lab.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const SERVED = `http://127.0.0.1:${process.env.RAFTARIUM_TRUNK_PORT}/`;
+const PORT = process.env.RAFTARIUM_TRUNK_PORT ?? "";
+const SERVED = `http://127.0.0.1:${PORT}/`;
 
 const policyIn = (html: string) => /content="(default-src[^"]*)"/.exec(html)?.[1];
 
@@ -31,25 +34,53 @@ async function tryThePage(lab: Lab, address: string): Promise<void> {
   expect(await lab.leader(60_000)).not.toBe(leader);
 }
 
-test("trunk serve shows a working page", ({ lab }) => tryThePage(lab, SERVED));
-
-test("trunk serve reloads the page after an edit", async ({ lab, page, complaints }) => {
-  // A reload cancels requests.
-  complaints.expected = true;
-  await page.goto(SERVED);
-  await expect(lab.nodes().first()).toBeVisible();
-  const file = join(ROOT, "web/styles/base.css");
-  const edit = ":root { --edited: yes; }\n";
-  await appendFile(file, edit);
+/** Runs `cargo xtask run` while `visit` lasts, and returns what it has printed. */
+async function whileServing(visit: () => Promise<void>): Promise<string> {
+  const server = spawn("cargo", ["xtask", "run", "--port", PORT], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+  const closed = once(server, "close");
+  let printed = "";
+  server.stdout.on("data", (bytes) => (printed += bytes));
   try {
-    await expect(page.locator("html")).toHaveCSS("--edited", "yes", { timeout: 300_000 });
-    await expect(lab.nodes().first()).toBeVisible();
+    while (!(await fetch(SERVED).then(({ ok }) => ok, () => false))) {
+      expect(server.exitCode ?? server.signalCode, printed).toBeNull();
+      await setTimeout(200);
+    }
+    await visit();
   } finally {
-    await writeFile(file, (await readFile(file, "utf8")).replace(edit, ""));
+    server.kill("SIGINT");
+    await closed;
+  }
+  return printed;
+}
+
+test("cargo xtask run shows a working page, after an edit that of trunk serve, which reloads after the next", async ({ lab, page, complaints }) => {
+  const isCurrent = spawnSync("cargo", ["xtask", "page-archive", "--check"], { cwd: ROOT }).status === 0;
+  const printed = await whileServing(async () => {
+    await tryThePage(lab, SERVED);
+    await page.goto("about:blank");
+  });
+  expect(printed.includes("The prebuilt page is at"), printed).toBe(isCurrent);
+
+  const file = join(ROOT, "web/styles/base.css");
+  const edit = (value: string) => `:root { --edited: ${value}; }\n`;
+  try {
+    await appendFile(file, edit("once"));
+    await whileServing(async () => {
+      await tryThePage(lab, SERVED);
+      await expect(page.locator("html")).toHaveCSS("--edited", "once");
+      expect(complaints.said).toEqual([]);
+      // A reload cancels requests.
+      complaints.expected = true;
+      await appendFile(file, edit("twice"));
+      await expect(page.locator("html")).toHaveCSS("--edited", "twice", { timeout: 300_000 });
+      await expect(lab.nodes().first()).toBeVisible();
+    });
+  } finally {
+    await writeFile(file, (await readFile(file, "utf8")).replace(edit("once"), "").replace(edit("twice"), ""));
   }
 });
 
-test("trunk build --release gives a working, unsplit page with the strict policy", async ({ lab }) => {
+test("trunk build --release gives a working, unsplit page with the strict policy", { tag: "@release" }, async ({ lab }) => {
   const built = process.env.RAFTARIUM_TRUNK_BUILD ?? "";
   // Without the project's wasm-opt, which takes a minute, and which the stage `dist` has tested.
   const PATH = process.env.PATH?.split(delimiter).filter((directory) => !directory.includes("node_modules")).join(delimiter);

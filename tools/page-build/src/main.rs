@@ -7,7 +7,6 @@ mod offline;
 mod program;
 mod publish;
 mod sizes;
-mod sources;
 mod split;
 mod styles;
 mod texts;
@@ -22,8 +21,6 @@ use assemble::Options;
 const USAGE: &str = "usage:
   page-build trunk-hook
       assemble the page in Trunk's staging directory
-  page-build sources
-      print the hash of the page's sources
   page-build assemble FROM TO [--offline] [--address=URL] [--parts=FILE --map=FILE]
       write the page into TO, from Trunk's output in FROM
       --offline       browsers keep the page for use without a network
@@ -55,7 +52,6 @@ fn run(words: &[String]) -> Result<()> {
         .partition(|word| word.starts_with("--"));
     match names[..] {
         ["trunk-hook"] if flags.is_empty() => trunk_hook::run(),
-        ["sources"] if flags.is_empty() => sources::hash(&files::source("")).map(|hash| println!("{hash}")),
         ["assemble", from, to] => {
             let mut options = Options::default();
             for flag in flags {

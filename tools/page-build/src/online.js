@@ -1,8 +1,11 @@
-// `trunk serve` serves this script as offline.js. If an earlier visit has stored a page for this address, browsers
-// would continue to show it. This script deletes it and reloads its tabs.
+// `trunk serve` and `cargo xtask run` serve this script as offline.js. If an earlier visit has stored a page for this
+// address, browsers would continue to show it. This script deletes it and reloads its tabs.
 const leave = async () => {
-  for (const name of await caches.keys()) if (name.startsWith(`raftarium ${registration.scope} `)) await caches.delete(name);
+  const stored = (await caches.keys()).filter((name) => name.startsWith(`raftarium ${registration.scope} `));
+  for (const name of stored) await caches.delete(name);
   await registration.unregister();
+  // The prebuilt page registers this script at each visit, and must not reload each time.
+  if (stored.length > 0) void reload();
 };
 
 // A tab that is still opening may be missing from the list, or refuse to reload, so this tries again. A reloaded tab is not on the list.
@@ -15,4 +18,4 @@ const reload = async () => {
 };
 
 addEventListener("install", () => skipWaiting());
-addEventListener("activate", (event) => event.waitUntil(leave().then(() => void reload())));
+addEventListener("activate", (event) => event.waitUntil(leave()));

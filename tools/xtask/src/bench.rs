@@ -7,11 +7,13 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::tools;
-use crate::{root, shell};
+use anyhow::{Context, Result, ensure};
 
+use crate::flags::Bench;
+use crate::shell::{cmd, sh, target};
+use crate::tools::system;
+
+const SAVED: &str = "tools/bench/instructions.txt";
 /// The measured workloads: single commands, and batches.
 const MEASURED: &[&str] = &["lat5x16", "batch5x16"];
 /// The Raft libraries whose instruction counts are compared: our core and `noraft`.
@@ -21,79 +23,28 @@ const ONLY_NORAFT: &[&str] = &["--no-default-features"];
 /// Allowed increase of the instruction count, per mille. Compilers and linkers cause small differences.
 const SLACK_PER_MILLE: u64 = 30;
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let (gate_alone, update) = (args.flag("--instructions"), args.flag("--update"));
-    let rounds = args.value("--rounds")?;
-    let only = args.values("--only")?;
-    args.finish()?;
-    if !gate_alone && !update {
+pub(crate) fn run(flags: &Bench) -> Result<()> {
+    let only = &flags.only;
+    if !flags.instructions && !flags.update {
         let program = build(&[])?;
-        let mut table = shell::command(&program.to_string_lossy());
-        table.arg("table");
-        if let Some(rounds) = rounds {
-            table.args(["--rounds", &rounds]);
-        }
-        table.args(&only);
-        shell::run(table)?;
-        if only.is_empty() {
-            simulator()?;
+        let rounds = flags.rounds.iter().flat_map(|rounds| ["--rounds", rounds]);
+        cmd!("{program} table {rounds...} {only...}").run()?;
+        // The events per second that the simulator handles on one core.
+        for weather in ["swarm", "usual", "calm"].iter().filter(|_| only.is_empty()) {
+            println!("\nThe simulator, in {weather} weather:");
+            cmd!("cargo run --quiet --release --package raftarium -- simulate --weather {weather} --jobs 1 --seeds 0..3000 --shard 0/1").run()?;
         }
     }
-    if !only.is_empty() {
-        return Ok(());
-    }
-    if update {
-        keep(&build(ONLY_NORAFT)?)
-    } else {
-        check_instructions()
+    match (only.is_empty(), flags.update) {
+        (false, _) => Ok(()),
+        (true, true) => save(),
+        (true, false) => check_instructions(),
     }
 }
 
-pub(crate) fn check_instructions() -> Result<(), Failure> {
-    compare(&build(ONLY_NORAFT)?)
-}
-
-/// Measures how many events per second the simulator handles on one processor core, for several kinds of
-/// faults.
-fn simulator() -> Result<(), Failure> {
-    for weather in ["swarm", "usual", "calm"] {
-        println!("\nThe simulator, in {weather} weather:");
-        let mut cargo = shell::command("cargo");
-        cargo.args([
-            "run",
-            "--quiet",
-            "--release",
-            "--package",
-            "raftarium",
-            "--",
-            "simulate",
-        ]);
-        cargo.args([
-            "--weather",
-            weather,
-            "--jobs",
-            "1",
-            "--seeds",
-            "0..3000",
-            "--shard",
-            "0/1",
-        ]);
-        shell::run(cargo)?;
-    }
-    Ok(())
-}
-
-fn saved_file() -> PathBuf {
-    root::root().join("tools/bench/instructions.txt")
-}
-
-fn build(options: &[&str]) -> Result<PathBuf, Failure> {
-    let target = root::target().join("bench");
-    let mut cargo = shell::command("cargo");
-    cargo.args(["build", "--release", "--locked", "--manifest-path"]);
-    cargo.arg(root::root().join("tools/bench/Cargo.toml"));
-    cargo.arg("--target-dir").arg(&target).args(options);
-    shell::run(cargo)?;
+fn build(options: &[&str]) -> Result<PathBuf> {
+    let target = target().join("bench");
+    cmd!("cargo build --release --locked --manifest-path tools/bench/Cargo.toml --target-dir {target} {options...}").run()?;
     Ok(target.join("release/bench"))
 }
 
@@ -101,32 +52,18 @@ fn build(options: &[&str]) -> Result<PathBuf, Failure> {
 type Instructions = BTreeMap<String, u64>;
 
 /// Counts instructions with callgrind, because instruction counts vary much less than times.
-fn count(program: &Path, core: &str) -> Result<Instructions, Failure> {
+fn count(program: &Path, core: &str) -> Result<Instructions> {
+    system::programs(&[("valgrind", "valgrind")])?;
     let counted = MEASURED.iter().map(|workload| {
-        let mut valgrind = shell::command("valgrind");
-        // Counts only the instructions in `measure::measured`, which is called after the cluster has elected
-        // a leader.
-        valgrind.args([
-            "--tool=callgrind",
-            "--callgrind-out-file=/dev/null",
-            "--collect-atstart=no",
-            "--toggle-collect=*measure*measured*",
-        ]);
-        valgrind.arg(program).args(["once", core, workload]);
-        let output = shell::both_outputs(valgrind)?;
-        let (units, instructions) = (
-            number_after(&output, "units "),
-            number_after(&output, "Collected : "),
-        );
-        match (units, instructions) {
-            (Some(units @ 1..), Some(instructions @ 1..)) => {
-                Ok(((*workload).to_owned(), instructions / units))
-            }
-            _ => Err(Failure::wrong(
-                format!("callgrind counted no instructions for `{workload}`"),
-                "It counts only inside of `measure::measured` in tools/bench, which must not be inlined.",
-            )),
-        }
+        // `measure::measured` is called after the cluster has elected a leader.
+        let output = cmd!("valgrind --tool=callgrind --callgrind-out-file=/dev/null --collect-atstart=no --toggle-collect=*measure*measured* {program} once {core} {workload}").output()?;
+        let output = String::from_utf8([output.stdout, output.stderr].concat())?;
+        let number = |label| {
+            number_after(&output, label).filter(|number| *number > 0).with_context(|| {
+                format!("callgrind counted nothing for `{workload}`: `measure::measured` must not be inlined")
+            })
+        };
+        Ok(((*workload).to_owned(), number("Collected : ")? / number("units ")?))
     });
     counted.collect()
 }
@@ -137,24 +74,20 @@ fn number_after(text: &str, label: &str) -> Option<u64> {
     digits.parse().ok()
 }
 
-fn keep(program: &Path) -> Result<(), Failure> {
-    tools::valgrind()?;
+fn save() -> Result<()> {
     let mut text = String::from(
         "# The core's instructions per command, counted by callgrind. `cargo xtask bench --update` writes this file.\n",
     );
-    for (workload, instructions) in count(program, CORES[0])? {
+    for (workload, instructions) in count(&build(ONLY_NORAFT)?, CORES[0])? {
         println!("{workload}: {instructions} instructions per command (saved)");
         text.push_str(&format!("{workload} {instructions}\n"));
     }
-    let file = saved_file();
-    std::fs::write(&file, text).map_err(Failure::file("writing", &file))
+    Ok(sh().write_file(SAVED, text)?)
 }
 
-fn compare(program: &Path) -> Result<(), Failure> {
-    tools::valgrind()?;
-    let file = saved_file();
-    let text = std::fs::read_to_string(&file).map_err(Failure::file("reading", &file))?;
-    let kept = read(&text)?;
+pub(crate) fn check_instructions() -> Result<()> {
+    let program = &build(ONLY_NORAFT)?;
+    let kept = read(&sh().read_file(SAVED)?)?;
     let (ours, peers) = (count(program, CORES[0])?, count(program, CORES[1])?);
     println!("\n| instructions | ours | saved | noraft | ratio |\n|---|---:|---:|---:|---:|");
     let mut grown = Vec::new();
@@ -171,24 +104,20 @@ fn compare(program: &Path) -> Result<(), Failure> {
             grown.push(format!("{workload} needs {instructions} instead of {was}"));
         }
     }
-    if grown.is_empty() {
-        return Ok(());
-    }
-    Err(Failure::wrong(
-        format!(
-            "the core needs over 3 % more instructions than {} allows: {}",
-            root::shown(&file),
-            grown.join("; ")
-        ),
-        "Find the cause with callgrind_annotate, or save the new numbers with `cargo xtask bench --update` and explain them in the commit.",
-    ))
+    ensure!(
+        grown.is_empty(),
+        "the core needs over 3 % more instructions than {SAVED} allows: {}. Find the cause with callgrind_annotate, \
+         or save the new numbers with `cargo xtask bench --update` and explain them in the commit",
+        grown.join("; ")
+    );
+    Ok(())
 }
 
 fn is_more(instructions: u64, kept: u64) -> bool {
     instructions * 1_000 > kept * (1_000 + SLACK_PER_MILLE)
 }
 
-fn read(text: &str) -> Result<Instructions, Failure> {
+fn read(text: &str) -> Result<Instructions> {
     let lines = text
         .lines()
         .filter(|line| !line.starts_with('#') && !line.trim().is_empty());
@@ -198,12 +127,7 @@ fn read(text: &str) -> Result<Instructions, Failure> {
     };
     lines
         .map(|line| {
-            figure(line).ok_or_else(|| {
-                Failure::wrong(
-                    format!("`{line}` in the saved numbers is not a workload with a number"),
-                    "`cargo xtask bench --update` writes the file again.",
-                )
-            })
+            figure(line).with_context(|| format!("`{line}` in {SAVED} is not a workload with a number"))
         })
         .collect()
 }

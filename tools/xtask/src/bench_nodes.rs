@@ -3,96 +3,45 @@
 //! `tools/node-bench` contains the benchmark. It is a separate workspace, so that the main workspace does
 //! not need its dependencies.
 
-use std::path::{Path, PathBuf};
+use anyhow::Result;
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::{root, shell, tools};
+use crate::flags::BenchNodes;
+use crate::shell::{cmd, sh, target};
+use crate::tools::system;
 
-/// Release builds without link-time optimisation, which takes ten minutes and changes the results little.
-const PROFILE: &str = "release-tests";
-/// The profile `release-tests` does not optimise dependencies, but the benchmark needs them optimised.
-const OPTIMISED: &str = "profile.release-tests.package.\"*\".opt-level=3";
-
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let (rounds, fill) = (args.value("--rounds")?, args.value("--fill")?);
-    let (log, memory) = (args.flag("--log"), args.flag("--memory"));
-    let sync_ms = args.value("--sync-ms")?;
-    let sync_ms = sync_ms.map(|millis| millis.parse::<u64>()).transpose();
-    let sync_ms = sync_ms.map_err(|_| {
-        Failure::usage(
-            "--sync-ms needs a whole number of milliseconds",
-            "For example: --sync-ms 1",
-        )
+pub(crate) fn run(flags: &BenchNodes) -> Result<()> {
+    system::protoc()?;
+    system::programs(&[("redis-server", "redis-server"), ("etcd", "etcd-server")])?;
+    let ours = target().join("node-bench");
+    let data = sh().create_dir(match flags.sync_ms {
+        // In memory, because `slow_disk.c` imitates the disks.
+        Some(_) => "/dev/shm/raftarium-bench".into(),
+        // On a real disk, which the system's directory for temporary files may not be.
+        None => ours.join("data"),
     })?;
-    args.finish()?;
-    tools::compared_servers()?;
-    // The data must be on a real disk. The system's directory for temporary files can be in memory.
-    let directory = match sync_ms {
-        // The data is in memory, because `slow_disk.c` imitates the disks.
-        Some(_) => PathBuf::from("/dev/shm/raftarium-bench"),
-        None => target().join("data"),
+    cmd!("cargo build --release --locked --manifest-path tools/node-bench/Cargo.toml --target-dir {ours}")
+        .run()?;
+    let (bench, raftarium) = (
+        ours.join("release/node-bench"),
+        target().join("release/raftarium"),
+    );
+    if flags.log {
+        return Ok(cmd!("{bench} log {data}").run()?);
+    }
+    cmd!("cargo build --release --locked --package raftarium").run()?;
+    let mut bench = match &flags.fill {
+        Some(writes) => cmd!("{bench} fill {raftarium} {data} {writes}"),
+        None if flags.memory => cmd!("{bench} memory {raftarium} {data}"),
+        None => cmd!("{bench} compare {raftarium} {data}"),
     };
-    std::fs::create_dir_all(&directory).map_err(Failure::file("creating", &directory))?;
-    let mut bench = shell::command(&build_bench()?.to_string_lossy());
-    if log {
-        bench.arg("log").arg(directory);
-        return shell::run(bench);
+    if let Some(millis) = flags.sync_ms {
+        let library = ours.join("slow_disk.so");
+        cmd!("cc -O2 -shared -fPIC -o {library} tools/node-bench/slow_disk.c").run()?;
+        bench = bench
+            .env("LD_PRELOAD", library)
+            .env("SYNC_US", millis.saturating_mul(1_000).to_string());
     }
-    let raftarium = build_raftarium()?;
-    match fill {
-        Some(writes) => bench.arg("fill").arg(raftarium).arg(directory).arg(writes),
-        None if memory => bench.arg("memory").arg(raftarium).arg(directory),
-        None => bench.arg("compare").arg(raftarium).arg(directory),
-    };
-    if let Some(rounds) = rounds {
-        bench.args(["--rounds", &rounds]);
-    }
-    if let Some(millis) = sync_ms {
-        bench.env("LD_PRELOAD", build_slow_disk()?);
-        bench.env("SYNC_US", millis.saturating_mul(1_000).to_string());
-    }
-    shell::run(bench)
-}
-
-/// Builds the library that gives each measured program a disk of its own.
-fn build_slow_disk() -> Result<PathBuf, Failure> {
-    let library = target().join("slow_disk.so");
-    let mut cc = shell::command("cc");
-    cc.args(["-O2", "-shared", "-fPIC", "-o"]).arg(&library);
-    cc.arg(root::root().join("tools/node-bench/slow_disk.c"));
-    shell::run(cc)?;
-    Ok(library)
-}
-
-fn target() -> PathBuf {
-    root::target().join("node-bench")
-}
-
-fn build_raftarium() -> Result<PathBuf, Failure> {
-    let mut cargo = cargo(&root::root().join("Cargo.toml"));
-    cargo.args([
-        "--package",
-        "raftarium",
-        "--profile",
-        PROFILE,
-        "--config",
-        OPTIMISED,
-    ]);
-    shell::run(cargo)?;
-    Ok(target().join(PROFILE).join("raftarium"))
-}
-
-fn build_bench() -> Result<PathBuf, Failure> {
-    let mut cargo = cargo(&root::root().join("tools/node-bench/Cargo.toml"));
-    cargo.arg("--release");
-    shell::run(cargo)?;
-    Ok(target().join("release/node-bench"))
-}
-
-fn cargo(manifest: &Path) -> std::process::Command {
-    let mut cargo = shell::command("cargo");
-    cargo.args(["build", "--locked", "--manifest-path"]).arg(manifest);
-    cargo.arg("--target-dir").arg(target());
-    cargo
+    Ok(bench
+        .args(flags.rounds.iter().flat_map(|rounds| ["--rounds", rounds]))
+        .run()?)
 }

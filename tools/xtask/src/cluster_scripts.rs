@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
-use crate::root;
+use crate::shell::root;
 
 /// Returns a `bash` command with a fake version of `program`, such as `srun`. The fake program runs `script`,
 /// and is found first in the `PATH` of the command.
@@ -27,7 +27,7 @@ fn bash(name: &str, program: &str, script: &str) -> std::io::Result<Command> {
 /// output.
 fn task(name: &str, id: u32, submission: [u32; 3], shards: Option<u32>) -> std::io::Result<Output> {
     let mut bash = bash(name, "srun", "echo \"$@\"")?;
-    bash.arg(root::root().join("docs/sharding/array.sh"))
+    bash.arg(root().join("docs/sharding/array.sh"))
         .env("SLURM_ARRAY_TASK_ID", id.to_string())
         .env("SLURM_CPUS_PER_TASK", "2")
         .env_remove("SHARDS")
@@ -69,7 +69,7 @@ fn resubmitted_slurm_task_runs_the_same_shard() -> std::io::Result<()> {
 
 #[test]
 fn wait_loop_in_docs_ends_when_kubernetes_job_completes_or_fails() -> std::io::Result<()> {
-    let guide = fs::read_to_string(root::root().join("docs/sharding.md"))?;
+    let guide = fs::read_to_string(root().join("docs/sharding.md"))?;
     let waits = guide
         .lines()
         .find(|line| line.starts_with("until kubectl"))
@@ -92,7 +92,7 @@ fn wait_loop_in_docs_ends_when_kubernetes_job_completes_or_fails() -> std::io::R
 /// ignores evictions must come before the rule for exit codes.
 #[test]
 fn evicted_pods_do_not_count_as_failures() -> std::io::Result<()> {
-    let job = fs::read_to_string(root::root().join("docs/sharding/job.yaml"))?;
+    let job = fs::read_to_string(root().join("docs/sharding/job.yaml"))?;
     let (ignored, failed) = (job.find("type: DisruptionTarget"), job.find("action: FailIndex"));
     assert!(ignored.is_some() && ignored < failed);
     Ok(())

@@ -1,36 +1,22 @@
 //! `cargo xtask dist`: builds the page as a directory of static files.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::package;
-use crate::page;
-use crate::preview;
-use crate::root;
-use crate::run;
-use crate::shell;
-use crate::tools;
+use anyhow::{Result, ensure};
+
+use crate::page::{self, page_build};
+use crate::shell::{cmd, root, sh, target};
+use crate::tools::{self, WASM};
 use crate::visit::Visit;
+use crate::{package, preview};
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let address = args.value("--address")?;
-    args.finish()?;
-    let address = address.map(|given| preview::address(&given)).transpose()?;
-    build(address.as_deref())?;
+pub(crate) fn run(address: Option<&str>) -> Result<()> {
+    build(address.map(preview::address).transpose()?)?;
     package::build()?;
-    let directory = root::dist();
-    for (from, to) in [
-        ("package", "element"),
-        ("package/program", "element/program"),
-        ("web/element/examples", "examples"),
-    ] {
-        let to = directory.join(to);
-        fs::create_dir_all(&to).map_err(Failure::file("making the folder", &to))?;
-        package::copy(&root::root().join(from), &to)?;
-    }
-    shell::run(page::page_build(&["publish", &directory.to_string_lossy()]))?;
+    package::copy("package", "dist/element")?;
+    package::copy("package/program", "dist/element/program")?;
+    package::copy("web/element/examples", "dist/examples")?;
+    page_build("publish").arg("dist").run()?;
     println!(
         "element/ has the element <raft-cluster>, examples/ shows it, and changes.html says what is new."
     );
@@ -38,58 +24,56 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
 }
 
 /// Returns `dist/`, unless it is missing or Trunk alone has written it.
-pub(crate) fn published() -> Result<PathBuf, Failure> {
-    let is_part = |file: fs::DirEntry| file.file_name().to_string_lossy().starts_with("rest-");
-    if fs::read_dir(root::dist())
-        .into_iter()
-        .flatten()
-        .flatten()
-        .any(is_part)
-    {
-        return Ok(root::dist());
-    }
-    Err(Failure::missing(
-        "dist/ does not contain the published page, which is split into parts",
-        "`cargo xtask dist` builds it.",
-    ))
+pub(crate) fn published() -> Result<PathBuf> {
+    let is_part = |file: &PathBuf| {
+        file.file_name()
+            .is_some_and(|name| name.to_string_lossy().starts_with("rest-"))
+    };
+    ensure!(
+        sh().read_dir("dist").unwrap_or_default().iter().any(is_part),
+        "dist/ does not contain the published page, which is split into parts. `cargo xtask dist` builds it"
+    );
+    Ok(root().join("dist"))
 }
 
 /// Builds `dist/`, prints the sizes of its files, and fails if they are too large.
-pub(crate) fn build(address: Option<&str>) -> Result<(), Failure> {
-    run::install(None)?;
-    tools::wasm_opt()?;
-    let directory = root::dist();
-    page::build_unassembled()?;
-    page::assemble(&directory, &[])?;
-    let parts = root::target().join("parts-of-functions");
-    record_calls(&directory, &parts)?;
-    let mut options = vec![
-        format!("--parts={}", parts.display()),
-        format!("--map={}", page::link_map().display()),
-        String::from("--offline"),
-    ];
-    options.extend(address.map(|address| format!("--address={address}")));
-    page::assemble(&directory, &options)?;
-    // Check that the page shows all its texts before the later parts of the program have loaded.
-    shell::run(Visit::of(&directory)?.script(&["split.mjs"]))?;
-    println!();
-    shell::run(page::page_build(&["sizes", &directory.to_string_lossy()]))?;
-    println!(
-        "The page is in {}/. Any static web server can serve it, under any path.",
-        root::shown(&directory)
-    );
-    Ok(())
-}
+pub(crate) fn build(address: Option<String>) -> Result<()> {
+    page::install_tools()?;
+    tools::npm_packages()?;
+    let (built, dist) = (page::trunk_output(), root().join("dist"));
+    let visit = Visit::of(&dist, tools::system::browser()?)?;
+    let trunk = page::trunk("build", &built).args(["--release", "--quiet"]);
+    trunk
+        .envs(page::without_local_paths()?)
+        .env("RAFTARIUM_ASSEMBLE_LATER", "1")
+        .run()?;
+    let assemble = || page_build("assemble").args([&built, &dist]);
+    assemble().run()?;
 
-/// Opens the page in Chromium, and records when each function of the program is first needed. From this
-/// record, chooses the part for each function, and writes the numbers of the parts to the file `parts`.
-fn record_calls(directory: &Path, parts: &Path) -> Result<(), Failure> {
-    let recorder = root::target().join("recorder.wasm");
-    let (from, to) = (page::trunk_output(), recorder.to_string_lossy().into_owned());
-    shell::run(page::page_build(&["mark", &from.to_string_lossy(), &to]))?;
-    let mut visit = Visit::of(directory)?.script(&["split.mjs"]);
-    visit
-        .env("RAFTARIUM_MARKED", &recorder)
-        .env("RAFTARIUM_PARTS", parts);
-    shell::run(visit)
+    // Record in Chromium when each function is first needed, and choose its part from that.
+    let (recorder, parts) = (
+        target().join("recorder.wasm"),
+        target().join("parts-of-functions"),
+    );
+    page_build("mark").args([&built, &recorder]).run()?;
+    let split = || visit.with(cmd!("node tests/e2e/split.mjs"));
+    split()
+        .env("RAFTARIUM_MARKED", recorder)
+        .env("RAFTARIUM_PARTS", &parts)
+        .run()?;
+    // web/build.rs makes the linker write the map.
+    let map = target().join(WASM).join("page/raftarium-web.map");
+    assemble()
+        .args([
+            format!("--parts={}", parts.display()),
+            format!("--map={}", map.display()),
+        ])
+        .args(address.map(|address| format!("--address={address}")))
+        .arg("--offline")
+        .run()?;
+    // Check that the page shows all its texts before the later parts have loaded.
+    split().run()?;
+    page_build("sizes").arg(&dist).run()?;
+    println!("The page is in dist/. Any static web server can serve it, under any path.");
+    Ok(())
 }

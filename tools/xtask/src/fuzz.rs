@@ -5,124 +5,73 @@
 //! (`tests/compatibility/decoders.rs`). Inputs that reach new code are saved in `target/fuzz-corpus`, and the next run
 //! starts with them.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::tools::{self, CARGO_FUZZ};
-use crate::{root, shell};
+use anyhow::{Result, ensure};
 
-/// An input that takes longer counts as a failure.
-const TIMEOUT_SECONDS: u64 = 20;
-/// Memory limit for each target.
-const MEMORY_MB: u64 = 1_024;
+use crate::flags::Fuzz;
+use crate::shell::{self, cmd, sh};
+use crate::tools::pinned;
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let seconds = match args.value("--seconds")? {
-        None => 60,
-        Some(text) => text.parse().map_err(|_| {
-            Failure::usage(
-                format!("`--seconds {text}` is not a whole number"),
-                "An example: --seconds 60",
-            )
-        })?,
-    };
-    let wanted = args.names()?;
-    let known = targets()?;
-    if let Some(name) = wanted.iter().find(|name| !known.contains(name)) {
-        return Err(Failure::usage(
-            format!("there is no target `{name}`"),
-            format!("The targets are: {}", known.join(", ")),
-        ));
+pub(crate) fn run(flags: Fuzz) -> Result<()> {
+    let files = sh().read_dir("tools/fuzz/targets")?;
+    let name = |file: &PathBuf| Some(file.file_stem()?.to_str()?.to_owned());
+    let known: Vec<_> = files.iter().filter_map(name).collect();
+    for name in &flags.target {
+        ensure!(
+            known.contains(name),
+            "there is no target `{name}`. The targets are: {}",
+            known.join(", ")
+        );
     }
-    tools::run_in_parallel(vec![CARGO_FUZZ.job().into_iter().collect()])?;
     let directory = build()?;
     println!("| target | inputs | per second | locations reached | failure |\n|---|---:|---:|---:|---|");
     let mut findings = Vec::new();
-    for target in if wanted.is_empty() { known } else { wanted } {
-        if let Some(finding) = feed(&directory, &target, seconds)? {
-            findings.push(finding);
-        }
+    for target in if flags.target.is_empty() {
+        known
+    } else {
+        flags.target
+    } {
+        findings.extend(feed(&directory, &target, flags.seconds.unwrap_or(60))?);
     }
-    if findings.is_empty() {
-        return Ok(());
-    }
-    Err(Failure::wrong(
-        format!("these inputs make a decoder fail: {}", findings.join(", ")),
-        "`cargo test -p raftarium-tests --test compatibility decoders` replays them. The logs are in .tools/logs.",
-    ))
-}
-
-fn ours() -> PathBuf {
-    root::root().join("tools/fuzz")
-}
-
-/// Returns the names of the targets, sorted.
-fn targets() -> Result<Vec<String>, Failure> {
-    let directory = ours().join("targets");
-    let entries = std::fs::read_dir(&directory).map_err(Failure::file("reading the folder", &directory))?;
-    let mut names: Vec<_> = entries
-        .flatten()
-        .filter_map(|entry| Some(entry.path().file_stem()?.to_str()?.to_owned()))
-        .collect();
-    names.sort();
-    Ok(names)
+    ensure!(
+        findings.is_empty(),
+        "these inputs make a decoder fail: {}. `cargo test -p raftarium-tests --test compatibility decoders` replays \
+         them. The logs are in {}",
+        findings.join(", "),
+        directory.display()
+    );
+    Ok(())
 }
 
 /// Builds all targets, and returns their directory. The code contains no `unsafe`, so it needs no sanitizer, but
 /// overflow checks and assertions are on.
-fn build() -> Result<PathBuf, Failure> {
-    let target = root::target().join("fuzz");
-    let mut cargo = shell::command("cargo");
-    cargo.args(["fuzz", "build", "--sanitizer", "none", "--fuzz-dir"]);
-    cargo.arg(ours()).arg("--target-dir").arg(&target);
-    // The coverage options for libFuzzer are unstable. This variable enables them in a stable compiler.
-    cargo.env("RUSTC_BOOTSTRAP", "1");
-    shell::run(cargo)?;
-    let mut rustc = shell::command("rustc");
-    rustc.arg("-vV");
-    let host = shell::answer(rustc)
-        .and_then(|text| {
-            text.lines()
-                .find_map(|line| line.strip_prefix("host: ").map(str::to_owned))
-        })
-        .ok_or_else(|| {
-            Failure::missing(
-                "`rustc -vV` does not print its target",
-                "`cargo xtask doctor` says what is missing.",
-            )
-        })?;
+fn build() -> Result<PathBuf> {
+    pinned::install(&[&pinned::CARGO_FUZZ])?;
+    let (target, host) = (
+        shell::target().join("fuzz"),
+        cmd!("rustc --print host-tuple").read()?,
+    );
+    cmd!("cargo fuzz build --sanitizer none --fuzz-dir tools/fuzz --target {host} --target-dir {target}")
+        // The coverage options for libFuzzer are unstable. This variable enables them in a stable compiler.
+        .env("RUSTC_BOOTSTRAP", "1")
+        .run()?;
     Ok(target.join(host).join("release"))
 }
 
 /// Runs one target, and prints its statistics. Returns the file with the input that made the target fail, if
-/// there is one.
-fn feed(directory: &std::path::Path, target: &str, seconds: u64) -> Result<Option<String>, Failure> {
-    let corpus = root::target().join("fuzz-corpus").join(target);
-    let kept = ours().join("regressions").join(target);
-    for directory in [&corpus, &kept] {
-        std::fs::create_dir_all(directory).map_err(Failure::file("making the folder", directory))?;
-    }
-    let mut fuzz = shell::command(&directory.join(target).to_string_lossy());
-    fuzz.arg(&corpus).arg(&kept);
-    fuzz.arg(format!("-max_total_time={seconds}"));
-    fuzz.arg(format!("-timeout={TIMEOUT_SECONDS}"));
-    fuzz.arg(format!("-rss_limit_mb={MEMORY_MB}"));
-    fuzz.arg(format!("-artifact_prefix={}/", kept.display()));
-    fuzz.arg("-print_final_stats=1");
-    let log = tools::log_of(&format!("fuzz-{target}"));
-    let ended = shell::run_logged(fuzz, &log);
-    let text = std::fs::read_to_string(&log).map_err(Failure::file("reading", &log))?;
-    let statistics = Statistics::of(&text);
-    let finding = match ended {
-        Ok(()) => None,
-        Err(_) => Some(
-            statistics
-                .finding
-                .clone()
-                .unwrap_or_else(|| format!("{target} ended early")),
-        ),
-    };
+/// there is one. An input also fails if it needs over 20 s or 1 GiB.
+fn feed(directory: &Path, target: &str, seconds: u64) -> Result<Option<String>> {
+    let corpus = sh().create_dir(shell::target().join("fuzz-corpus").join(target))?;
+    let saved = sh().create_dir(format!("tools/fuzz/regressions/{target}"))?;
+    let (program, seconds) = (directory.join(target), seconds.to_string());
+    let output = cmd!("{program} {corpus} {saved} -max_total_time={seconds} -timeout=20 -rss_limit_mb=1024 -artifact_prefix={saved}/ -print_final_stats=1")
+        .ignore_status()
+        .output()?;
+    sh().write_file(program.with_extension("log"), &output.stderr)?;
+    let statistics = Statistics::of(&String::from_utf8_lossy(&output.stderr));
+    let finding =
+        (!output.status.success()).then(|| statistics.finding.unwrap_or(format!("{target} ended early")));
     println!(
         "| {target} | {} | {} | {} | {} |",
         statistics.executions,

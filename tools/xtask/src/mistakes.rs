@@ -12,26 +12,20 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::{root, shell};
+use anyhow::{Context, Result, bail, ensure};
+
+use crate::shell::{cmd, root, sh, target};
 use parse::{Change, Mistake, Target};
 
 /// A test that takes longer counts as failed, because a mistake can cause an endless loop.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let only = args.values("--only")?;
-    args.finish()?;
-    check(&only).map(|_| ())
-}
-
-/// Checks the mistakes whose names begin with a word in `only`, or all mistakes if `only` is empty. Returns
-/// the number of checked mistakes.
-pub(crate) fn check(only: &[String]) -> Result<u64, Failure> {
-    let core = root::root().join("crates/raftarium-core");
+/// Checks the mistakes whose names begin with a word in `only`, or all mistakes if `only` is empty.
+pub(crate) fn check(only: &[String]) -> Result<()> {
+    let core = root().join("crates/raftarium-core");
     let mistakes = read_all(&core)?;
-    check_table(&core, &mistakes)?;
+    check_table(&core, &mistakes)
+        .context("the table of known mistakes in the core's tests/core/main.rs is wrong")?;
     let copy = Copy::make(&core)?;
     let chosen: Vec<_> = mistakes
         .iter()
@@ -41,12 +35,11 @@ pub(crate) fn check(only: &[String]) -> Result<u64, Failure> {
     let built = copy.build()?;
     for mistake in &chosen {
         for test in &mistake.tests {
-            if !built.passes(test)? {
-                return Err(Failure::wrong(
-                    format!("`{}` fails even without a mistake", test.name),
-                    "Fix that first.",
-                ));
-            }
+            ensure!(
+                built.passes(test)?,
+                "`{}` fails even without a mistake",
+                test.name
+            );
         }
     }
     println!("  all pass\nThe tests with each mistake:");
@@ -60,7 +53,7 @@ pub(crate) fn check(only: &[String]) -> Result<u64, Failure> {
         let caught = match result {
             Ok(passed) => !passed.contains(&true),
             Err(failure) => {
-                println!("{failure}");
+                println!("{failure:#}");
                 false
             }
         };
@@ -75,63 +68,47 @@ pub(crate) fn check(only: &[String]) -> Result<u64, Failure> {
             missed.push(mistake.name.clone());
         }
     }
-    if missed.is_empty() {
-        println!("The tests catch all {} mistakes", chosen.len());
-        return Ok(chosen.len() as u64);
-    }
-    Err(Failure::wrong(
-        format!(
-            "these mistakes could not be made, or no test failed: {}",
-            missed.join(", ")
-        ),
-        "If the core has changed there, adapt the mistake's file; if the test passed, make it stricter.",
-    ))
+    ensure!(
+        missed.is_empty(),
+        "these mistakes could not be made, or no test failed: {}. If the core has changed there, adapt the mistake's \
+         file; if the test passed, make it stricter",
+        missed.join(", ")
+    );
+    println!("The tests catch all {} mistakes", chosen.len());
+    Ok(())
 }
 
-fn read_all(core: &Path) -> Result<Vec<Mistake>, Failure> {
-    let directory = core.join("tests/mistakes");
-    let entries = fs::read_dir(&directory).map_err(Failure::file("reading", &directory))?;
-    let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
-    paths.sort();
-    let mistakes = paths.iter().map(|path| {
-        let text = fs::read_to_string(path).map_err(Failure::file("reading", path))?;
-        Mistake::parse(path, &text)
-    });
-    mistakes.collect()
+fn read_all(core: &Path) -> Result<Vec<Mistake>> {
+    let paths = sh().read_dir(core.join("tests/mistakes"))?;
+    paths
+        .iter()
+        .map(|path| Mistake::parse(path, &sh().read_file(path)?))
+        .collect()
 }
 
 /// Checks that the table of known mistakes matches the mistake files: each numbered mistake has a row with
 /// its tests, and each row has a mistake.
-fn check_table(core: &Path, mistakes: &[Mistake]) -> Result<(), Failure> {
-    let path = core.join("tests/core/main.rs");
-    let text = fs::read_to_string(&path).map_err(Failure::file("reading", &path))?;
-    let wrong = |what: String| {
-        let remedy = "The table of known mistakes is in crates/raftarium-core/tests/core/main.rs. Its last column has the `broken` lines.";
-        Failure::wrong(what, remedy)
-    };
+fn check_table(core: &Path, mistakes: &[Mistake]) -> Result<()> {
+    let text = sh().read_file(core.join("tests/core/main.rs"))?;
     for mistake in mistakes {
         let Some(number) = mistake.trap else { continue };
         let row = text
             .lines()
             .find(|line| line.starts_with(&format!("//! | {number} |")))
-            .ok_or_else(|| wrong(format!("the table has no row {number}, for {}", mistake.name)))?;
+            .with_context(|| format!("it has no row {number}, for {}", mistake.name))?;
         let named = mistake
             .tests
             .iter()
             .map(|test| &test.name)
             .chain([&mistake.broken]);
         for text in named {
-            if !row.contains(text) {
-                return Err(wrong(format!(
-                    "row {number} of the table does not contain `{text}`"
-                )));
-            }
+            ensure!(row.contains(text), "row {number} does not contain `{text}`");
         }
     }
     let number_of = |line: &str| line.strip_prefix("//! | ")?.split(' ').next()?.parse().ok();
     let mut numbers = text.lines().filter_map(number_of);
     match numbers.find(|number| mistakes.iter().all(|mistake| mistake.trap != Some(*number))) {
-        Some(number) => Err(wrong(format!("row {number} of the table has no mistake"))),
+        Some(number) => bail!("row {number} has no mistake"),
         None => Ok(()),
     }
 }
@@ -144,16 +121,13 @@ struct Copy {
 }
 
 impl Copy {
-    fn make(core: &Path) -> Result<Self, Failure> {
-        let directory = root::target().join("mistakes");
+    fn make(core: &Path) -> Result<Self> {
+        let directory = target().join("mistakes");
         let _lock = lock(&directory)?;
         let copy = directory.join("crates/raftarium-core");
-        if copy.exists() {
-            fs::remove_dir_all(&copy).map_err(Failure::file("removing", &copy))?;
-        }
+        sh().remove_path(&copy)?;
         copy_all(core, &copy)?;
-        let manifest = root::root().join("Cargo.toml");
-        let text = fs::read_to_string(&manifest).map_err(Failure::file("reading", &manifest))?;
+        let text = sh().read_file("Cargo.toml")?;
         let alone = text.lines().map(|line| {
             if line.starts_with("members") {
                 "members = [\"crates/raftarium-core\"]"
@@ -162,43 +136,26 @@ impl Copy {
             }
         });
         let alone: Vec<_> = alone.filter(|line| !line.starts_with("exclude")).collect();
-        let manifest = directory.join("Cargo.toml");
-        fs::write(&manifest, alone.join("\n")).map_err(Failure::file("writing", &manifest))?;
-        let lock = root::root().join("Cargo.lock");
-        let copied = directory.join("Cargo.lock");
-        fs::copy(&lock, &copied).map_err(Failure::file("copying", &lock))?;
+        sh().write_file(directory.join("Cargo.toml"), alone.join("\n"))?;
+        sh().copy_file("Cargo.lock", &directory)?;
         Ok(Self { directory, _lock })
     }
 
-    fn build(&self) -> Result<Built, Failure> {
-        let mut command = shell::command("cargo");
-        command
-            .current_dir(&self.directory)
+    fn build(&self) -> Result<Built> {
+        let _there = sh().push_dir(&self.directory);
+        // Without optimisation, because compiling takes longer than the tests.
+        let said = cmd!("cargo test --package raftarium-core --features mutants --no-run --lib --test core --config profile.dev.package.raftarium-core.opt-level=0")
             .env("CARGO_TARGET_DIR", self.directory.join("target"))
             .env("RUSTFLAGS", "-Awarnings")
-            .args([
-                "test",
-                "--package",
-                "raftarium-core",
-                "--features",
-                "mutants",
-                "--no-run",
-            ])
-            .args(["--lib", "--test", "core"])
-            // Without optimisation, because compiling takes longer than the tests.
-            .args(["--config", "profile.dev.package.raftarium-core.opt-level=0"]);
-        let said = shell::both_outputs(command)?;
+            .ignore_status()
+            .read_stderr()?;
         let executable = |of: &str| {
             let line = said
                 .lines()
                 .find(|line| line.contains("Executable") && line.contains(of));
             let path = line.and_then(|line| Some(line.rsplit_once('(')?.1.trim_end_matches(')')));
-            path.map(|path| self.directory.join(path)).ok_or_else(|| {
-                Failure::wrong(
-                    format!("cargo did not name the test program of {of}"),
-                    said.clone(),
-                )
-            })
+            path.map(|path| self.directory.join(path))
+                .with_context(|| format!("cargo has not built {of}:\n{said}"))
         };
         Ok(Built {
             lib: executable("src/lib.rs")?,
@@ -207,50 +164,40 @@ impl Copy {
     }
 
     /// Builds the copy with a mistake, calls `act`, and removes the mistake.
-    fn with<T>(
-        &self,
-        mistake: &Mistake,
-        act: impl FnOnce(&Built) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
+    fn with<T>(&self, mistake: &Mistake, act: impl FnOnce(&Built) -> Result<T>) -> Result<T> {
         let mut before = Vec::new();
         let made = mistake.changes.iter().try_for_each(|change| {
             let path = self.directory.join("crates/raftarium-core").join(&change.file);
-            let text = fs::read_to_string(&path).map_err(Failure::file("reading", &path))?;
+            let text = sh().read_file(&path)?;
             let changed = make(mistake, change, &text)?;
             before.push((path.clone(), text));
-            fs::write(&path, changed).map_err(Failure::file("writing", &path))
+            anyhow::Ok(sh().write_file(&path, changed)?)
         });
         let result = made.and_then(|()| self.build()).and_then(|built| act(&built));
         for (path, text) in before.into_iter().rev() {
-            fs::write(&path, text).map_err(Failure::file("writing", &path))?;
+            sh().write_file(path, text)?;
         }
         result
     }
 }
 
 /// Locks the directory. If another run uses it, waits until that run has ended.
-fn lock(directory: &Path) -> Result<fs::File, Failure> {
-    fs::create_dir_all(directory).map_err(Failure::file("making the folder", directory))?;
-    let path = directory.join("lock");
-    let file = fs::File::create(&path).map_err(Failure::file("writing", &path))?;
+fn lock(directory: &Path) -> Result<fs::File> {
+    let file = fs::File::create(sh().create_dir(directory)?.join("lock"))?;
     if file.try_lock().is_err() {
         println!("Waiting for another run of `cargo xtask mistakes` ...");
-        file.lock().map_err(Failure::file("locking", &path))?;
+        file.lock()?;
     }
     Ok(file)
 }
 
-fn copy_all(from: &Path, to: &Path) -> Result<(), Failure> {
-    fs::create_dir_all(to).map_err(Failure::file("making the folder", to))?;
-    for entry in fs::read_dir(from)
-        .map_err(Failure::file("reading", from))?
-        .flatten()
-    {
-        let (path, copy) = (entry.path(), to.join(entry.file_name()));
+fn copy_all(from: &Path, to: &Path) -> Result<()> {
+    sh().create_dir(to)?;
+    for path in sh().read_dir(from)? {
         if path.is_dir() {
-            copy_all(&path, &copy)?;
+            copy_all(&path, &to.join(path.file_name().unwrap_or_default()))?;
         } else {
-            fs::copy(&path, &copy).map_err(Failure::file("copying", &path))?;
+            sh().copy_file(path, to)?;
         }
     }
     Ok(())
@@ -258,7 +205,7 @@ fn copy_all(from: &Path, to: &Path) -> Result<(), Failure> {
 
 /// Replaces the change's old lines in `text` with the new ones. The old lines must occur exactly once, with
 /// any indentation.
-fn make(mistake: &Mistake, change: &Change, text: &str) -> Result<String, Failure> {
+fn make(mistake: &Mistake, change: &Change, text: &str) -> Result<String> {
     let lines: Vec<&str> = text.lines().collect();
     let fits = |place: &usize| {
         let there = lines[*place..].iter().map(|line| line.trim());
@@ -268,15 +215,12 @@ fn make(mistake: &Mistake, change: &Change, text: &str) -> Result<String, Failur
     };
     let places: Vec<usize> = (0..lines.len()).filter(fits).collect();
     let [place] = places[..] else {
-        return Err(Failure::wrong(
-            format!(
-                "{}: its old lines occur in {} {} times, not once",
-                mistake.name,
-                change.file,
-                places.len()
-            ),
-            "The core has changed there: adapt the old lines in the mistake's file.",
-        ));
+        bail!(
+            "{}: its old lines occur in {} {} times, not once. The core has changed there: adapt the mistake's file",
+            mistake.name,
+            change.file,
+            places.len()
+        );
     };
     let new = change.new.iter().map(String::as_str);
     let all = lines[..place]
@@ -294,18 +238,17 @@ struct Built {
 }
 
 impl Built {
-    fn passes(&self, test: &Target) -> Result<bool, Failure> {
+    fn passes(&self, test: &Target) -> Result<bool> {
         let program = if test.in_lib { &self.lib } else { &self.core };
         let output = program.with_extension("output");
-        let file = fs::File::create(&output).map_err(Failure::file("writing", &output))?;
+        let file = fs::File::create(&output)?;
         let mut child = Command::new(program)
             .args(["--exact", &test.name])
             .current_dir(program.parent().unwrap_or(program))
             .env("RUST_BACKTRACE", "0")
             .stdout(file)
             .stderr(Stdio::null())
-            .spawn()
-            .map_err(Failure::file("starting", program))?;
+            .spawn()?;
         let started = Instant::now();
         let status = loop {
             if let Ok(Some(status)) = child.try_wait() {
@@ -318,13 +261,12 @@ impl Built {
             }
             thread::sleep(Duration::from_millis(5));
         };
-        let output = fs::read_to_string(&output).map_err(Failure::file("reading", &output))?;
-        if output.contains("running 0 tests") {
-            return Err(Failure::wrong(
-                format!("there is no test `{}`", test.name),
-                "Correct the `test:` line of the mistake's file.",
-            ));
-        }
+        let output = fs::read_to_string(&output)?;
+        ensure!(
+            !output.contains("running 0 tests"),
+            "there is no test `{}`. Correct the `test:` line of the mistake's file",
+            test.name
+        );
         Ok(status.success())
     }
 }
@@ -332,13 +274,13 @@ impl Built {
 #[cfg(test)]
 mod tests {
     use super::{lock, make, read_all};
-    use crate::root;
+    use crate::shell::root;
     use std::fs;
 
     /// Building each mistake takes too long for the daily tests, but one that no longer fits should not wait.
     #[test]
     fn every_mistake_fits_the_current_core() {
-        let core = root::root().join("crates/raftarium-core");
+        let core = root().join("crates/raftarium-core");
         for mistake in read_all(&core).unwrap() {
             for change in &mistake.changes {
                 let text = fs::read_to_string(core.join(&change.file)).expect(&mistake.name);

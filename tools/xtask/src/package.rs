@@ -2,16 +2,14 @@
 //!
 //! npm runs this command, too, when it packs the checkout or installs it from a git address.
 
-use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::root;
-use crate::run;
-use crate::shell;
-use crate::tools::{self, WASM};
+use anyhow::{Context, Result};
+use xshell::Cmd;
+
+use crate::page;
+use crate::shell::{cmd, sh, target};
+use crate::tools::{self, WASM, pinned};
 
 /// The stylesheets of the page that the element needs, and then the element's own stylesheet.
 const STYLES: [&str; 7] = [
@@ -39,98 +37,60 @@ const WASM_OPT: [&str; 10] = [
     "--enable-multivalue",
 ];
 
-pub(crate) fn run(args: Args) -> Result<(), Failure> {
-    args.finish()?;
-    build()?;
+pub(crate) fn build() -> Result<()> {
+    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM} --profile page");
+    let tsc = prepare(&cargo.envs(page::without_local_paths()?), "page")?;
+    sh().remove_path("package")?;
+    tsc.arg("--rootDir")
+        .arg(sources())
+        .args(["--outDir", "package"])
+        .run()?;
+    copy(sources().join("program"), "package/program")?;
+    // The compiler does not emit declaration files that it was given.
+    sh().copy_file(sources().join("react.d.ts"), "package")?;
+    let module = "package/program/raftarium_bg.wasm";
+    let wasm_opt = tools::find("wasm-opt").context("npm has not installed wasm-opt")?;
+    cmd!("{wasm_opt} {WASM_OPT...} {module} -o {module}").run()?;
     println!("The package is in package/. `npm pack` makes one file of it.");
     Ok(())
 }
 
-pub(crate) fn build() -> Result<(), Failure> {
-    tools::wasm_opt()?;
-    let directory = root::root().join("package");
-    let mut tsc = prepare("page", "page")?;
-    let _ = fs::remove_dir_all(&directory);
-    fs::create_dir_all(directory.join("program")).map_err(Failure::file("making the folder", &directory))?;
-    tsc.arg("--rootDir")
-        .arg(sources())
-        .arg("--outDir")
-        .arg(&directory);
-    shell::run(tsc)?;
-    copy(&sources().join("program"), &directory.join("program"))?;
-    // The compiler does not emit declaration files that it was given.
-    let react = sources().join("react.d.ts");
-    fs::copy(&react, directory.join("react.d.ts")).map_err(Failure::file("copying", &react))?;
-    let module = directory.join("program/raftarium_bg.wasm");
-    let mut wasm_opt = shell::command("wasm-opt");
-    wasm_opt.args(WASM_OPT).arg(&module).arg("-o").arg(&module);
-    shell::run(wasm_opt)
-}
-
 /// Returns the command that checks the types of the element's TypeScript, against a quick build of its Rust.
-pub(crate) fn type_check() -> Result<Command, Failure> {
-    let mut tsc = prepare("dev", "debug")?;
-    tsc.arg("--noEmit");
-    Ok(tsc)
+pub(crate) fn type_check() -> Result<Cmd<'static>> {
+    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM}");
+    Ok(prepare(&cargo, "debug")?.arg("--noEmit"))
 }
 
 /// Returns the directory of the TypeScript project.
 fn sources() -> PathBuf {
-    root::target().join("element")
+    target().join("element")
 }
 
-/// Builds the element with a Cargo profile, whose output is in `profile_directory`, and writes the TypeScript
-/// project around it. Returns the TypeScript compiler for that project.
-fn prepare(profile: &str, profile_directory: &str) -> Result<Command, Failure> {
-    run::install_for_package()?;
-    let mut cargo = shell::command("cargo");
-    cargo.args(["build", "--package", "raftarium-element", "--lib"]);
-    cargo.args(["--profile", profile, "--target", WASM]);
-    shell::run(cargo)?;
+/// Builds the element with `cargo`, whose output is in `profile_directory`, and writes the TypeScript project
+/// around it. Returns the TypeScript compiler for that project.
+fn prepare(cargo: &Cmd, profile_directory: &str) -> Result<Cmd<'static>> {
+    tools::npm_packages()?;
+    tools::target(WASM)?;
+    pinned::install(&[&pinned::WASM_BINDGEN])?;
+    cargo.run()?;
 
-    let _ = fs::remove_dir_all(sources());
-    let built = root::target().join(WASM).join(profile_directory);
-    let mut bindgen = shell::command("wasm-bindgen");
-    bindgen.args(["--target", "web", "--out-name", "raftarium", "--out-dir"]);
-    bindgen
-        .arg(sources().join("program"))
-        .arg(built.join("raftarium_element.wasm"));
-    shell::run(bindgen)?;
-    write_sources(&sources())?;
-
-    let mut tsc = shell::command("node");
-    tsc.arg(tools::typescript()?).arg("--project").arg(sources());
-    Ok(tsc)
-}
-
-/// Copies the TypeScript sources, and writes the stylesheets as a module, because the element needs them as text.
-fn write_sources(directory: &Path) -> Result<(), Failure> {
-    copy(&root::root().join("web/element/js"), directory)?;
-    let mut styles = String::new();
-    for name in STYLES {
-        let path = root::root().join(name);
-        let text = fs::read_to_string(&path).map_err(Failure::file("reading", &path))?;
-        styles.push_str(&text);
-    }
-    // The page's styles define their variables on `:root`. In the element, they must be on `.raft`.
-    let styles = compact(&styles).replace(":root", ".raft");
-    let module = directory.join("style.ts");
-    fs::write(
-        &module,
-        format!("const css: string = {styles:?};\nexport default css;\n"),
-    )
-    .map_err(Failure::file("writing", &module))
+    let (sources, built) = (sources(), target().join(WASM).join(profile_directory));
+    sh().remove_path(&sources)?;
+    cmd!("wasm-bindgen --target web --out-name raftarium --out-dir {sources}/program {built}/raftarium_element.wasm").run()?;
+    copy("web/element/js", &sources)?;
+    // The element needs the stylesheets as text, with their variables on `.raft` instead of `:root`.
+    let styles: Result<String, _> = STYLES.iter().map(|path| sh().read_file(path)).collect();
+    let styles = compact(&styles?).replace(":root", ".raft");
+    let module = format!("const css: string = {styles:?};\nexport default css;\n");
+    sh().write_file(sources.join("style.ts"), module)?;
+    Ok(cmd!("node node_modules/typescript/bin/tsc --project {sources}"))
 }
 
 /// Copies the files of a directory into another one.
-pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), Failure> {
-    let files = fs::read_dir(from).map_err(Failure::file("reading", from))?;
-    for file in files.flatten().map(|file| file.path()) {
-        if let Some(name) = file.file_name().filter(|_| file.is_file()) {
-            fs::copy(&file, to.join(name)).map_err(Failure::file("copying", &file))?;
-        }
-    }
-    Ok(())
+pub(crate) fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> Result<()> {
+    let to = sh().create_dir(to)?;
+    let mut files = sh().read_dir(from)?.into_iter().filter(|path| path.is_file());
+    Ok(files.try_for_each(|file| sh().copy_file(file, &to))?)
 }
 
 /// Removes the comments and line breaks of a stylesheet.

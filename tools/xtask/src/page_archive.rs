@@ -1,82 +1,106 @@
-//! `cargo xtask page-archive`: keeps crates/raftarium/page.bin current, the page that `raftarium` carries.
+//! `cargo xtask page-archive`: keeps crates/raftarium/page.bin current, the prebuilt page that `raftarium` and
+//! `cargo xtask run` serve.
 //!
 //! For each file, the archive has a line with its name and length, then its content. The first file,
 //! `.sources`, is the hash of the sources that the page was built from. The archive is not compressed, because
-//! git compresses it, and stores later versions as differences. `crates/raftarium/build.rs` reads it.
+//! git compresses it, and stores later versions as differences. `crates/raftarium/build.rs` reads it, too.
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::{dist, page, root, shell};
-use std::fs;
-use std::path::Path;
+use std::collections::BTreeMap;
+
+use anyhow::{Result, ensure};
+
+use crate::shell::{root, sh};
+use crate::{dist, page, page_sources};
 
 const ARCHIVE: &str = "crates/raftarium/page.bin";
+const SOURCES: &str = ".sources";
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let only_check = args.flag("--check");
-    args.finish()?;
-    let archive = root::root().join(ARCHIVE);
-    let header = sources_entry()?;
-    if fs::read(&archive).is_ok_and(|bytes| bytes.starts_with(&header)) {
+/// The contents of files, by name.
+pub(crate) type Files = BTreeMap<String, Vec<u8>>;
+
+pub(crate) fn run(only_check: bool) -> Result<()> {
+    if current()?.is_some() {
         println!("{ARCHIVE} is current.");
         return Ok(());
     }
-    if only_check {
-        return Err(Failure::wrong(
-            format!("{ARCHIVE} is stale: the page's sources have changed since it was built"),
-            "`cargo xtask page-archive` refreshes it.",
-        ));
-    }
+    ensure!(
+        !only_check,
+        "{ARCHIVE} is stale: the page's sources have changed since it was built. `cargo xtask page-archive` refreshes it"
+    );
     println!("{ARCHIVE} is stale. Building the page ...");
+    let hash = page_sources::hash(&root())?;
     dist::build(None)?;
-    if sources_entry()? != header {
-        return Err(Failure::wrong(
-            "the page's sources changed during the build",
-            "Run `cargo xtask page-archive` again.",
-        ));
+    ensure!(
+        page_sources::hash(&root())? == hash,
+        "the page's sources changed during the build. Run `cargo xtask page-archive` again"
+    );
+    let mut files = Files::from([(SOURCES.to_owned(), hash.into_bytes())]);
+    for path in sh().read_dir("dist")? {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        files.insert(name.into_owned(), sh().read_binary_file(&path)?);
     }
-    let bytes = [header, pack(&root::dist())?].concat();
-    fs::write(&archive, &bytes).map_err(Failure::file("writing", &archive))?;
+    let bytes = pack(&files);
+    check_paths(&bytes)?;
+    sh().write_file(ARCHIVE, &bytes)?;
     println!("{ARCHIVE} is current now ({} KB). Commit it.", bytes.len() / 1024);
     Ok(())
 }
 
-/// Returns the first entry of an archive that is built from the sources as they are now.
-fn sources_entry() -> Result<Vec<u8>, Failure> {
-    let output = shell::both_outputs(page::page_build(&["sources"]))?;
-    let hash = output.lines().next().unwrap_or_default();
-    Ok(entry(".sources", hash.as_bytes()))
+/// Returns the files of the page, unless the archive is stale, missing or damaged.
+pub(crate) fn current() -> Result<Option<Files>> {
+    let archive = sh().read_binary_file(ARCHIVE).unwrap_or_default();
+    let mut files = unpack(&archive).unwrap_or_default();
+    let is_current = files.remove(SOURCES) == Some(page_sources::hash(&root())?.into_bytes());
+    Ok(is_current.then_some(files))
 }
 
-fn entry(name: &str, content: &[u8]) -> Vec<u8> {
-    [format!("{name} {}\n", content.len()).as_bytes(), content].concat()
-}
-
-fn pack(directory: &Path) -> Result<Vec<u8>, Failure> {
-    let entries = fs::read_dir(directory).map_err(Failure::file("reading", directory))?;
-    let mut paths: Vec<_> = entries.flatten().map(|entry| entry.path()).collect();
-    paths.sort();
-    let mut archive = Vec::new();
-    for path in paths {
-        let content = fs::read(&path).map_err(Failure::file("reading", &path))?;
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        archive.extend(entry(&name, &content));
+fn check_paths(archive: &[u8]) -> Result<()> {
+    let text = String::from_utf8_lossy(archive);
+    for directory in page::local_directories()? {
+        let directory = directory.to_string_lossy();
+        ensure!(
+            !text.contains(&*directory),
+            "the page contains the path {directory}. Build it without RUSTFLAGS, and with a CARGO_HOME that has no spaces"
+        );
     }
-    Ok(archive)
+    Ok(())
+}
+
+fn pack(files: &Files) -> Vec<u8> {
+    let entry = |(name, content): (&String, &Vec<u8>)| {
+        [format!("{name} {}\n", content.len()).as_bytes(), content].concat()
+    };
+    files.iter().flat_map(entry).collect()
+}
+
+fn unpack(mut rest: &[u8]) -> Option<Files> {
+    let mut files = Files::new();
+    while !rest.is_empty() {
+        let end = rest.iter().position(|byte| *byte == b'\n')?;
+        let (name, length) = str::from_utf8(&rest[..end]).ok()?.split_once(' ')?;
+        let (content, after) = rest[end + 1..].split_at_checked(length.parse().ok()?)?;
+        files.insert(name.to_owned(), content.to_vec());
+        rest = after;
+    }
+    Some(files)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::pack;
+    use super::*;
 
     #[test]
     fn page_archive_stores_name_and_length_before_content_of_each_file() {
-        let directory = std::env::temp_dir().join(format!("page-archive-{}", std::process::id()));
-        std::fs::create_dir_all(&directory).unwrap();
-        std::fs::write(directory.join("b.txt"), "").unwrap();
-        std::fs::write(directory.join("a.js"), "1\n2").unwrap();
-        let packed = pack(&directory);
-        std::fs::remove_dir_all(&directory).unwrap();
-        assert_eq!(packed.unwrap(), b"a.js 3\n1\n2b.txt 0\n");
+        let files = Files::from([("b.txt".into(), vec![]), ("a.js".into(), b"1\n2".to_vec())]);
+        assert_eq!(pack(&files), b"a.js 3\n1\n2b.txt 0\n");
+        assert_eq!(unpack(&pack(&files)), Some(files));
+        assert_eq!(unpack(b"a.js 3\n1"), None);
+    }
+
+    #[test]
+    fn prebuilt_page_has_no_paths_of_the_machine_that_built_it() {
+        let archive = sh().read_binary_file(ARCHIVE).unwrap();
+        let text = String::from_utf8_lossy(&archive);
+        assert!(!text.contains("/registry/src/") && !text.contains("/toolchains/"));
     }
 }

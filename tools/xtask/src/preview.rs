@@ -1,55 +1,47 @@
 //! `cargo xtask preview`: makes the picture that other sites show for a link to the page, and the README's
 //! animation.
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::root;
-use crate::shell;
-use crate::tools;
+use anyhow::{Result, ensure};
+
+use crate::shell::{cmd, root};
+use crate::tools::system;
 use crate::visit::Visit;
 
 /// The file name of the picture in `web` and in the published page.
 const NAME: &str = "preview.png";
 const ANIMATION: &str = "docs/page.gif";
 
-pub(crate) fn run(args: Args) -> Result<(), Failure> {
-    args.finish()?;
+pub(crate) fn run() -> Result<()> {
     let visit = Visit::of_published()?;
-    let file = root::root().join("web").join(NAME);
-    tools::ffmpeg()?;
-    let mut shot = visit.script(&["preview.mjs"]);
-    shot.env("RAFTARIUM_PREVIEW", &file);
-    shell::run(shot)?;
-    let mut film = visit.script(&["animation.mjs"]);
-    film.env("RAFTARIUM_ANIMATION", root::root().join(ANIMATION));
-    shell::run(film)?;
-    println!(
-        "The picture is in {}, the animation in {ANIMATION}.",
-        root::shown(&file)
-    );
+    system::programs(&[("ffmpeg", "ffmpeg")])?;
+    let picture = visit.with(cmd!("node tests/e2e/preview.mjs"));
+    picture
+        .env("RAFTARIUM_PREVIEW", root().join("web").join(NAME))
+        .run()?;
+    let film = visit.with(cmd!("node tests/e2e/animation.mjs"));
+    film.env("RAFTARIUM_ANIMATION", root().join(ANIMATION)).run()?;
+    println!("The picture is in web/{NAME}, the animation in {ANIMATION}.");
     Ok(())
 }
 
 /// Checks the address of a published page, and returns it with a trailing slash. It must begin with http or
 /// https, and have no query.
-pub(crate) fn address(given: &str) -> Result<String, Failure> {
+pub(crate) fn address(given: &str) -> Result<String> {
     let rest = given
         .strip_prefix("https://")
         .or_else(|| given.strip_prefix("http://"));
-    let plain = |letter: char| letter.is_ascii_graphic() && !"\"'<>&?#\\".contains(letter);
-    if rest.is_none_or(|rest| rest.is_empty() || rest.starts_with('/') || !rest.chars().all(plain)) {
-        return Err(Failure::usage(
-            format!("`{given}` is not the address of a folder on the web"),
-            "It must look like https://example.org/raftarium/.",
-        ));
-    }
+    let plain = |char: char| char.is_ascii_graphic() && !"\"'<>&?#\\".contains(char);
+    ensure!(
+        rest.is_some_and(|rest| !rest.is_empty() && !rest.starts_with('/') && rest.chars().all(plain)),
+        "`{given}` is not the address of a directory on the web. It must look like https://example.org/raftarium/"
+    );
     Ok(format!("{}/", given.trim_end_matches('/')))
 }
 
 #[cfg(test)]
 mod tests {
     use super::{ANIMATION, NAME, address};
-    use crate::root;
+    use crate::shell::root;
     use std::fs;
 
     /// Returns the width and height from the first chunk of a PNG.
@@ -61,10 +53,10 @@ mod tests {
 
     #[test]
     fn preview_image_is_small_and_matches_dimensions_in_index_html() {
-        let picture = fs::read(root::root().join("web").join(NAME)).unwrap_or_default();
+        let picture = fs::read(root().join("web").join(NAME)).unwrap_or_default();
         assert!(picture.len() < 100 * 1024, "{} bytes", picture.len());
         let (width, height) = size(&picture);
-        let html = fs::read_to_string(root::root().join("index.html")).unwrap_or_default();
+        let html = fs::read_to_string(root().join("index.html")).unwrap_or_default();
         for (property, content) in [
             ("og:image", format!("./{NAME}")),
             ("og:image:width", width.to_string()),
@@ -79,9 +71,9 @@ mod tests {
 
     #[test]
     fn readme_shows_an_animation_of_less_than_a_megabyte() {
-        let readme = fs::read_to_string(root::root().join("README.md")).unwrap();
+        let readme = fs::read_to_string(root().join("README.md")).unwrap();
         assert!(readme.contains(ANIMATION));
-        let bytes = fs::metadata(root::root().join(ANIMATION)).unwrap().len();
+        let bytes = fs::metadata(root().join(ANIMATION)).unwrap().len();
         assert!(bytes < 1_000_000, "{bytes} bytes");
     }
 

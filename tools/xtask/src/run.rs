@@ -1,59 +1,37 @@
-//! `cargo xtask run`: installs what `trunk serve` needs, and runs it.
+//! `cargo xtask run`: serves the prebuilt page if it is current, and else runs `trunk serve`.
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::page;
-use crate::serve;
-use crate::shell;
-use crate::tools::{self, Job, TRUNK, WASM, WASM_BINDGEN};
+use anyhow::Result;
 
-const PORT: u16 = 8080;
+use crate::flags::Run;
+use crate::serve::{self, Site};
+use crate::{page, page_archive, shell, tools};
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let release = args.flag("--release");
-    let port = args.port()?.unwrap_or(PORT);
-    args.finish()?;
-
+pub(crate) fn run(flags: &Run) -> Result<()> {
     // Trunk would report a port in use only after the build.
-    let port = serve::port_of(&serve::listen(port)?);
-    if release && tools::is_npm_usable() {
-        tools::wasm_opt()?;
+    let listener = serve::listen(flags.port)?;
+    let port = listener.local_addr()?.port();
+    if !flags.watch && !flags.release {
+        if let Some(mut files) = page_archive::current()? {
+            // The page's own service worker would go on showing this page after an edit.
+            let worker = include_bytes!("../../page-build/src/online.js");
+            files.insert("offline.js".to_owned(), worker.to_vec());
+            println!(
+                "The prebuilt page is at http://127.0.0.1:{port}/ (`cargo xtask run --watch` builds from source and reloads after edits)"
+            );
+            Site::of_files(files).serve(&listener);
+            return Ok(());
+        }
+        println!("The sources differ from those of the prebuilt page.");
     }
-    install(Some(release))?;
-
-    let mut trunk = page::trunk_serve(port);
-    trunk.args(release.then_some("--release"));
+    drop(listener);
+    if flags.release
+        && let Err(error) = tools::npm_packages()
+    {
+        eprintln!("warning: without wasm-opt the page is larger: {error:#}");
+    }
+    page::install_tools()?;
     println!("Building the page. It will be at http://127.0.0.1:{port}/ and reload after each edit.");
-    shell::hand_over(trunk)
-}
-
-/// Installs the missing tools for building the page. If one is missing and `compile_release` is set, also
-/// compiles the page in parallel, for release or not.
-pub(crate) fn install(compile_release: Option<bool>) -> Result<(), Failure> {
-    let (trunk, mut other) = queues()?;
-    // Compile the page here only if tools are installed at the same time. Otherwise, the caller compiles it,
-    // with visible progress.
-    if let Some(release) = compile_release.filter(|_| !trunk.is_empty() || !other.is_empty()) {
-        other.push(page::compile_job(release));
-    }
-    tools::run_in_parallel(vec![trunk, other])
-}
-
-/// Returns the jobs that install missing tools, in two lists that run in parallel. Compiling Trunk takes
-/// longest, so it has a separate list.
-fn queues() -> Result<(Vec<Job>, Vec<Job>), Failure> {
-    tools::install_compiled(&[TRUNK])?;
-    Ok((TRUNK.job().into_iter().collect(), wasm_jobs()?))
-}
-
-/// Returns the jobs that install the missing tools for compiling Rust programs for the browser.
-fn wasm_jobs() -> Result<Vec<Job>, Failure> {
-    let mut jobs: Vec<Job> = tools::target_job(WASM)?.into_iter().collect();
-    jobs.extend(WASM_BINDGEN.job());
-    Ok(jobs)
-}
-
-/// Installs the missing tools for building the npm package, which needs no Trunk.
-pub(crate) fn install_for_package() -> Result<(), Failure> {
-    tools::run_in_parallel(vec![wasm_jobs()?])
+    // This leaves the published page in `dist/` alone.
+    let trunk = page::trunk("serve", &shell::target().join("site")).args(["--port", &port.to_string()]);
+    shell::hand_over(trunk.args(flags.release.then_some("--release")))
 }

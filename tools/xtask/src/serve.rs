@@ -1,151 +1,129 @@
-//! A web server for a directory of static files, for this machine only.
+//! A web server for static files, for this machine only. A stock one would delay `cargo xtask run` by its build.
 //!
 //! Like most static hosts, it sends no `Content-Security-Policy` header, so that the page is tested with only
 //! the policy in index.html.
 
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::path::{Component, Path, PathBuf};
-use std::sync::Arc;
+use std::path::PathBuf;
 use std::thread;
 use std::time::Duration;
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::root;
+use anyhow::{Context, Result, bail, ensure};
 
-/// A directory, and the path under which it is served.
+use crate::flags::Serve;
+use crate::page_archive::Files;
+use crate::shell::root;
+
+/// Returns the content of the file with this name.
+type ReadFile = dyn Fn(&str) -> Option<Vec<u8>> + Send + Sync;
+
 pub(crate) struct Site {
-    directory: PathBuf,
+    /// The path under which the files are served, with a slash at both ends.
     base: String,
-}
-
-#[derive(Debug, PartialEq, Eq)]
-enum Answer {
-    File(PathBuf),
-    /// A redirect to the same address with a slash at its end, so that relative links work.
-    Moved(String),
-    Missing,
-    NotAllowed,
+    read: Box<ReadFile>,
 }
 
 impl Site {
-    /// Creates a site. `base` is a path, with or without slashes at its beginning and end.
-    pub(crate) fn new(directory: PathBuf, base: &str) -> Self {
-        let inner = base.trim_matches('/');
-        let base = if inner.is_empty() {
-            String::from("/")
-        } else {
-            format!("/{inner}/")
-        };
-        Self { directory, base }
+    pub(crate) fn of_files(files: Files) -> Self {
+        let read = Box::new(move |name: &str| files.get(name).cloned());
+        Self {
+            base: "/".to_owned(),
+            read,
+        }
     }
 
-    fn answer(&self, method: &str, target: &str) -> Answer {
+    pub(crate) fn of_directory(directory: PathBuf, base: &str) -> Self {
+        let read = Box::new(move |name: &str| {
+            // Rejects `..`, absolute paths and drive letters.
+            let is_plain = |part: &str| !part.is_empty() && part != ".." && !part.contains(['\\', ':']);
+            name.split('/')
+                .all(is_plain)
+                .then(|| std::fs::read(directory.join(name)).ok())?
+        });
+        let base = format!("/{}/", base.trim_matches('/')).replace("//", "/");
+        Self { base, read }
+    }
+
+    /// Returns the status, one header, and the body.
+    fn answer(&self, method: &str, target: &str) -> (&'static str, String, Vec<u8>) {
         if !matches!(method, "GET" | "HEAD") {
-            return Answer::NotAllowed;
+            return (
+                "405 Method Not Allowed",
+                "Allow: GET, HEAD".to_owned(),
+                Vec::new(),
+            );
         }
-        let end = target.find(['?', '#']).unwrap_or(target.len());
-        let (path, query) = target.split_at(end);
+        let (path, query) = target.split_at(target.find(['?', '#']).unwrap_or(target.len()));
+        // Relative links need the slash.
         if format!("{path}/") == self.base {
-            return Answer::Moved(format!("{}{query}", self.base));
+            return (
+                "308 Permanent Redirect",
+                format!("Location: {}{query}", self.base),
+                Vec::new(),
+            );
         }
-        let Some(path) = path.strip_prefix(&self.base).and_then(decode) else {
-            return Answer::Missing;
-        };
-        let relative = Path::new(&path);
-        // Rejects `..`, absolute paths and drive letters.
-        if !relative
-            .components()
-            .all(|part| matches!(part, Component::Normal(_)))
-            || path.contains('\\')
-        {
-            return Answer::Missing;
-        }
-        let file = self.directory.join(relative);
-        let file = if file.is_dir() {
-            file.join("index.html")
-        } else {
-            file
-        };
-        if file.is_file() {
-            Answer::File(file)
-        } else {
-            Answer::Missing
+        let index = if path.ends_with('/') { "index.html" } else { "" };
+        let name = path
+            .strip_prefix(&self.base)
+            .and_then(decode)
+            .map(|name| name + index);
+        match name.and_then(|name| Some(((self.read)(&name)?, kind_of(&name)))) {
+            Some((content, kind)) => ("200 OK", format!("Content-Type: {kind}"), content),
+            None => (
+                "404 Not Found",
+                format!("Content-Type: {TEXT}"),
+                b"There is no such file.\n".to_vec(),
+            ),
         }
     }
 
-    fn talk(&self, stream: TcpStream) -> io::Result<()> {
+    fn talk(&self, mut stream: &TcpStream) -> io::Result<()> {
         stream.set_read_timeout(Some(Duration::from_secs(10)))?;
-        let mut out = stream.try_clone()?;
-        // Read the lines as bytes, because request headers may contain invalid UTF-8, for example in a cookie
-        // that another server on this machine has set.
-        let mut lines = BufReader::new(io::Read::take(stream, 64 * 1024)).split(b'\n');
-        let Some(request) = lines.next() else {
-            return Ok(());
-        };
-        let request = request?;
-        let request = String::from_utf8_lossy(request.trim_ascii_end());
-        for line in lines {
-            if line?.trim_ascii_end().is_empty() {
-                break;
-            }
-        }
-        let mut words = request.split(' ');
+        // Bytes, because a cookie of another server on this machine may not be UTF-8.
+        let mut lines = BufReader::new(stream.take(64 * 1024)).split(b'\n');
+        let request = lines.next().ok_or(io::ErrorKind::UnexpectedEof)??;
+        while lines
+            .next()
+            .transpose()?
+            .is_some_and(|line| !line.trim_ascii().is_empty())
+        {}
+        let request = String::from_utf8_lossy(&request);
+        let mut words = request.split_whitespace();
         let (method, target) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-        let (status, kind, body, extra) = match self.answer(method, target) {
-            Answer::File(file) => ("200 OK", kind_of(&file), std::fs::read(&file)?, String::new()),
-            Answer::Moved(to) => (
-                "308 Permanent Redirect",
-                TEXT,
-                Vec::new(),
-                format!("Location: {to}\r\n"),
-            ),
-            Answer::Missing => (
-                "404 Not Found",
-                TEXT,
-                b"There is no such file.\n".to_vec(),
-                String::new(),
-            ),
-            Answer::NotAllowed => (
-                "405 Method Not Allowed",
-                TEXT,
-                Vec::new(),
-                String::from("Allow: GET, HEAD\r\n"),
-            ),
-        };
-        write!(
-            out,
-            "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\nCache-Control: no-cache\r\n\
-             X-Content-Type-Options: nosniff\r\n{extra}Connection: close\r\n\r\n",
+        let (status, header, body) = self.answer(method, target);
+        let head = format!(
+            "HTTP/1.1 {status}\r\n{header}\r\nContent-Length: {}\r\nCache-Control: no-cache\r\n\
+             X-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n",
             body.len()
-        )?;
-        if method != "HEAD" {
-            out.write_all(&body)?;
-        }
-        out.flush()
+        );
+        stream.write_all(&[head.as_bytes(), if method == "HEAD" { &[] } else { &body }].concat())
     }
 
     /// Answers requests until the process ends.
-    pub(crate) fn serve(self, listener: &TcpListener) {
-        let site = Arc::new(self);
-        for stream in listener.incoming().flatten() {
-            let site = Arc::clone(&site);
-            // Ignores errors, because browsers close some connections early.
-            thread::spawn(move || site.talk(stream).ok());
-        }
+    pub(crate) fn serve(&self, listener: &TcpListener) {
+        thread::scope(|scope| {
+            for stream in listener.incoming().flatten() {
+                // Ignores errors, because browsers close some connections early.
+                scope.spawn(move || self.talk(&stream).ok());
+            }
+        });
     }
 
-    pub(crate) fn serve_in_background(self, listener: TcpListener) {
+    /// Serves on a free port until the process ends, and returns the site's address.
+    pub(crate) fn serve_in_background(self) -> Result<String> {
+        let listener = listen(Some(0))?;
+        let address = format!("http://{}{}", listener.local_addr()?, self.base);
         thread::spawn(move || self.serve(&listener));
+        Ok(address)
     }
 }
 
 const TEXT: &str = "text/plain; charset=utf-8";
 
 /// Browsers can compile a program during its download only if its type is `application/wasm`.
-fn kind_of(file: &Path) -> &'static str {
-    match file.extension().and_then(|extension| extension.to_str()) {
+fn kind_of(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",
         Some("js" | "mjs") => "text/javascript; charset=utf-8",
         Some("css") => "text/css; charset=utf-8",
@@ -177,47 +155,34 @@ fn decode(text: &str) -> Option<String> {
     String::from_utf8(bytes).ok().filter(|path| !path.contains('\0'))
 }
 
-/// Opens `port` on the loopback address.
-pub(crate) fn listen(port: u16) -> Result<TcpListener, Failure> {
-    match TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
-        Ok(listener) => Ok(listener),
-        Err(source) if source.kind() == io::ErrorKind::AddrInUse => {
-            let free = (1..=100)
-                .filter_map(|step| port.checked_add(step))
-                .find(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok());
-            Err(Failure::PortTaken { port, free })
-        }
-        Err(source) => Err(Failure::missing(
-            format!("port {port} could not be opened: {source}"),
-            "Try another one with `--port N`. Ports below 1024 need root.",
-        )),
+/// Opens `port`, or else 8080, on the loopback address.
+pub(crate) fn listen(port: Option<u16>) -> Result<TcpListener> {
+    let (port, bind) = (port.unwrap_or(8080), |port| {
+        TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+    });
+    let listener = bind(port);
+    if listener
+        .as_ref()
+        .is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse)
+        && let Some(free) = (port..=u16::MAX).find(|port| bind(*port).is_ok())
+    {
+        bail!("port {port} is in use by another program. Try `--port {free}`, which is free");
     }
+    listener.with_context(|| format!("cannot open port {port}. Try another one with `--port N`"))
 }
 
-/// Returns the port of the listener. If port 0 was requested, this is the port that the system chose.
-pub(crate) fn port_of(listener: &TcpListener) -> u16 {
-    listener.local_addr().map_or(0, |address| address.port())
-}
-
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let directory = args
-        .value("--dir")?
-        .map_or_else(root::dist, |directory| root::root().join(directory));
-    let base = args.value("--base")?.unwrap_or_else(|| String::from("/"));
-    let port = args.port()?.unwrap_or(8080);
-    args.finish()?;
-    if !directory.join("index.html").is_file() {
-        return Err(Failure::missing(
-            format!("there is no page in {}", root::shown(&directory)),
-            "`cargo xtask dist` builds one.",
-        ));
-    }
-    let listener = listen(port)?;
-    let site = Site::new(directory, &base);
+pub(crate) fn run(flags: Serve) -> Result<()> {
+    let directory = root().join(flags.dir.unwrap_or_else(|| "dist".into()));
+    let shown = directory.display().to_string();
+    ensure!(
+        directory.join("index.html").is_file(),
+        "there is no page in {shown}. `cargo xtask dist` builds one"
+    );
+    let listener = listen(flags.port)?;
+    let site = Site::of_directory(directory, &flags.base.unwrap_or_default());
     println!(
-        "Serving {} at http://127.0.0.1:{}{}",
-        root::shown(&site.directory),
-        port_of(&listener),
+        "Serving {shown} at http://{}{}",
+        listener.local_addr()?,
         site.base
     );
     site.serve(&listener);
@@ -226,73 +191,57 @@ pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Answer, Site, decode, kind_of};
-    use std::io::{Read, Write};
-    use std::net::{Ipv4Addr, TcpListener, TcpStream};
-    use std::path::Path;
+    use super::*;
 
     fn site() -> Site {
-        Site::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("src"), "/some/where")
+        Site::of_directory(root().join("tools/xtask/src"), "/some/where")
+    }
+
+    fn status(method: &str, target: &str) -> &'static str {
+        &site().answer(method, target).0[..3]
     }
 
     #[test]
     fn server_serves_files_under_the_base_path() {
-        assert!(matches!(
-            site().answer("GET", "/some/where/main.rs?seed=1"),
-            Answer::File(_)
-        ));
-        assert!(matches!(
-            site().answer("HEAD", "/some/where/tools/jobs.rs"),
-            Answer::File(_)
-        ));
-        assert_eq!(site().answer("GET", "/main.rs"), Answer::Missing);
+        assert_eq!(status("GET", "/some/where/main.rs?seed=1"), "200");
+        assert_eq!(status("HEAD", "/some/where/tools/system.rs"), "200");
+        assert_eq!(status("GET", "/main.rs"), "404");
     }
 
     #[test]
     fn request_for_base_path_without_slash_is_redirected() {
+        assert_eq!(site().answer("GET", "/some/where").1, "Location: /some/where/");
         assert_eq!(
-            site().answer("GET", "/some/where"),
-            Answer::Moved(String::from("/some/where/"))
-        );
-        assert_eq!(
-            site().answer("GET", "/some/where?seed=7"),
-            Answer::Moved(String::from("/some/where/?seed=7"))
+            site().answer("GET", "/some/where?seed=7").1,
+            "Location: /some/where/?seed=7"
         );
     }
 
     #[test]
-    fn request_with_invalid_headers_is_answered() -> std::io::Result<()> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
-        let address = listener.local_addr()?;
-        site().serve_in_background(listener);
+    fn request_with_invalid_headers_is_answered() -> Result<()> {
+        let address = site().serve_in_background()?;
         for header in [&b"Cookie: name=\xfc\xff"[..], b"X-Empty:"] {
-            let mut stream = TcpStream::connect(address)?;
-            stream.write_all(b"GET /some/where/main.rs HTTP/1.1\r\n")?;
-            stream.write_all(header)?;
-            stream.write_all(b"\r\n\r\n")?;
-            let mut answer = String::new();
-            stream.read_to_string(&mut answer)?;
+            let mut stream = TcpStream::connect(address.split('/').nth(2).unwrap())?;
+            stream.write_all(&[b"GET /some/where/main.rs HTTP/1.1\r\n", header, b"\r\n\r\n"].concat())?;
+            let answer = io::read_to_string(stream)?;
             assert!(answer.starts_with("HTTP/1.1 200 OK"), "{answer}");
         }
         Ok(())
     }
 
     #[test]
-    fn server_serves_no_file_outside_its_folder() {
+    fn server_serves_no_file_outside_its_directory() {
+        let absolute = root().join("Cargo.toml").display().to_string();
         for path in [
             "../Cargo.toml",
             "%2e%2e/Cargo.toml",
             "tools/../../Cargo.toml",
             "..%5cCargo.toml",
-            "/etc/passwd",
+            &absolute,
         ] {
-            assert_eq!(
-                site().answer("GET", &format!("/some/where/{path}")),
-                Answer::Missing,
-                "{path}"
-            );
+            assert_eq!(status("GET", &format!("/some/where/{path}")), "404", "{path}");
         }
-        assert_eq!(site().answer("POST", "/some/where/main.rs"), Answer::NotAllowed);
+        assert_eq!(status("POST", "/some/where/main.rs"), "405");
     }
 
     #[test]
@@ -305,6 +254,6 @@ mod tests {
 
     #[test]
     fn wasm_files_are_served_with_their_content_type() {
-        assert_eq!(kind_of(Path::new("a_bg.wasm")), "application/wasm");
+        assert_eq!(kind_of("a_bg.wasm"), "application/wasm");
     }
 }

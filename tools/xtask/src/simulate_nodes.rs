@@ -1,9 +1,8 @@
-//! `cargo xtask simulate-nodes`: runs whole nodes through faults in simulation, for more seeds than the daily
-//! tests do.
+//! `cargo xtask simulate-nodes`: runs whole nodes through faults in simulation, for more seeds than the tests do.
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::shell;
+use anyhow::{Result, ensure};
+
+use crate::shell::cmd;
 
 /// The crates in which a run spends its time. Overflow checks and assertions stay on.
 const OPTIMIZED: [&str; 7] = [
@@ -16,33 +15,18 @@ const OPTIMIZED: [&str; 7] = [
     "crc32c",
 ];
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let seeds = args.value("--seeds")?.unwrap_or_else(|| "0..10000".to_owned());
-    args.finish()?;
+pub(crate) fn run(seeds: Option<&str>) -> Result<()> {
+    let seeds = seeds.unwrap_or("0..10000");
     let is_number = |text: &str| text.parse::<u64>().is_ok();
-    if !seeds
-        .split_once("..")
-        .is_some_and(|(first, end)| is_number(first) && is_number(end))
-    {
-        return Err(Failure::usage(
-            format!("`{seeds}` is not a range of seeds"),
-            "It must look like 0..1000, which ends with seed 999.",
-        ));
-    }
-    let mut cargo = shell::command("cargo");
-    cargo.args([
-        "test",
-        "--quiet",
-        "--package",
-        "raft-node",
-        "--features",
-        "server",
-        "--lib",
-    ]);
-    for package in OPTIMIZED {
-        cargo.arg(format!("--config=profile.dev.package.{package}.opt-level=3"));
-    }
-    cargo.args(["simulated_clusters", "--", "--nocapture"]);
-    cargo.env("RAFTARIUM_SEEDS", seeds);
-    shell::run(cargo)
+    ensure!(
+        seeds
+            .split_once("..")
+            .is_some_and(|(first, end)| is_number(first) && is_number(end)),
+        "`{seeds}` is not a range of seeds. It must look like 0..1000, which ends with seed 999"
+    );
+    let config = OPTIMIZED.map(|package| format!("--config=profile.dev.package.{package}.opt-level=3"));
+    let test = cmd!(
+        "cargo test --quiet --package raft-node --features scripts --lib {config...} simulated_clusters -- --nocapture"
+    );
+    Ok(test.env("RAFTARIUM_SEEDS", seeds).run()?)
 }

@@ -1,347 +1,212 @@
-//! `cargo xtask test`: runs all test stages and prints their results.
-//!
-//! A failed stage does not stop the others. Only stages that need its result are skipped.
+//! `cargo xtask test`: runs stages one after the other, and repeats their failures at the end.
 
-mod count;
+mod native;
 mod stages;
 
-use std::thread::{self, JoinHandle};
-use std::time::{Duration, Instant};
+use std::io::{self, BufRead, BufReader, Write};
+use std::process::{Command, Stdio};
+use std::time::Instant;
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::shell;
+use anyhow::{Context, Result, ensure};
 
-use count::Count;
-use stages::{QUICK_STAGES, STAGES};
+use crate::flags::Test;
+use crate::shell::{sh, target};
+use stages::{CHECK, TIERS};
 
-struct Stage {
-    name: &'static str,
-    what: &'static str,
-    /// True if the stage runs without `--all`.
-    daily: bool,
-    /// The stage whose result this one needs.
-    needs: Option<&'static str>,
-    /// Work for this stage that starts as soon as the named stage has passed, in parallel with other stages. It
-    /// must not use Cargo's directory for debug builds, or apt-get while another stage can: both have a lock.
-    early: Option<(&'static str, fn())>,
-    work: fn(&mut Run) -> Result<(), Failure>,
-}
+/// A name, the work, and what it shows.
+type Stage = (&'static str, fn() -> Result<()>, &'static str);
 
-impl Stage {
-    const fn after(mut self, stage: &'static str) -> Self {
-        self.needs = Some(stage);
-        self
-    }
-
-    const fn with_early_start(mut self, after: &'static str, work: fn()) -> Self {
-        self.early = Some((after, work));
-        self
-    }
-}
-
-/// Runs the commands of a stage, and counts the tests in their output.
-#[derive(Default)]
-struct Run {
-    count: Count,
-    /// Names of the failed tests, or the failed command if its output names none.
-    failures: Vec<String>,
-}
-
-impl Run {
-    fn run(&mut self, command: std::process::Command) -> Result<(), Failure> {
-        let line = shell::line(&command);
-        println!("$ {line}");
-        let (text, succeeded) = shell::run_and_keep(command)?;
-        let count = Count::read(&text);
-        let has_failures = count.failed > 0;
-        self.count.add(count);
-        if succeeded {
-            return Ok(());
-        }
-        let names = count::failed_tests(&text);
-        self.failures.extend(if names.is_empty() {
-            vec![line.clone()]
-        } else {
-            names
-        });
-        if !has_failures {
-            self.count.failed += 1;
-        }
-        Err(Failure::Program {
-            line,
-            how: String::from("failed"),
-            log: None,
-            tail: String::new(),
-        })
-    }
-
-    /// Runs a test command. Returns an error if the command fails or runs no test.
-    fn tests(&mut self, command: std::process::Command) -> Result<(), Failure> {
-        let line = shell::line(&command);
-        let before = self.count;
-        self.run(command)?;
-        if self.count == before {
-            self.count.failed += 1;
-            return Err(Failure::wrong(
-                format!("`{line}` ran no tests"),
-                "Check its filter: were tests renamed?",
-            ));
-        }
-        Ok(())
-    }
-
-    fn cargo_tests(&mut self, words: &str) -> Result<(), Failure> {
-        let mut cargo = shell::command("cargo");
-        cargo.args(words.split(' '));
-        self.tests(cargo)
-    }
-
-    fn cargo(&mut self, words: &str) -> Result<(), Failure> {
-        let mut cargo = shell::command("cargo");
-        cargo.args(words.split(' '));
-        self.run(cargo)
-    }
-}
-
-enum Outcome {
-    Passed,
-    Failed,
-    /// The stage was skipped, because it needs the result of the named stage, which did not pass.
-    Skipped(&'static str),
-}
-
-struct Done {
-    stage: &'static Stage,
-    outcome: Outcome,
-    count: Count,
-    failures: Vec<String>,
-    took: Duration,
-}
-
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let list = args.flag("--list");
-    let only: Vec<String> = args.values("--only")?.into_iter().map(current_name).collect();
-    let from = args.value("--from")?.map(current_name);
-    // `--all-browsers` is an alias of `--all`, for compatibility with existing scripts.
-    let all = args.flag("--all") | args.flag("--all-browsers");
-    args.finish()?;
-    if list {
-        print!("{}", stage_list());
+pub(crate) fn run(flags: &Test) -> Result<()> {
+    if flags.list {
+        print!("{}", list());
         return Ok(());
     }
-    run_stages(&choose(&only, from.as_deref(), all)?)
+    run_stages(&choose(flags)?)
 }
 
-/// `cargo xtask check`: the part of the stages that is quick enough to run after each edit.
-pub(crate) fn check(args: Args) -> Result<(), Failure> {
-    args.finish()?;
-    run_stages(&QUICK_STAGES.iter().collect::<Vec<_>>())
+pub(crate) fn check() -> Result<()> {
+    run_stages(CHECK)
 }
 
-fn run_stages(chosen: &[&'static Stage]) -> Result<(), Failure> {
-    let started = Instant::now();
-    let mut done: Vec<Done> = Vec::new();
-    let mut early: Vec<(&str, JoinHandle<()>)> = Vec::new();
-    for (at, stage) in chosen.iter().enumerate() {
-        for (_, work) in early.extract_if(.., |(name, _)| *name == stage.name) {
-            let _ = work.join();
-        }
-        let result = run_stage(stage, &done);
-        let passed = matches!(result.outcome, Outcome::Passed);
-        done.push(result);
-        for later in chosen.iter().skip(at + 1).filter(|_| passed) {
-            if let Some((_, work)) = later.early.filter(|(after, _)| *after == stage.name) {
-                early.push((later.name, thread::spawn(work)));
-            }
-        }
-    }
-    conclude(&done, started.elapsed())
-}
-
-/// Translates former names of stages, for existing scripts.
-fn current_name(stage: String) -> String {
-    match &stage[..] {
-        "wasm-sim" | "wasm-web" => String::from("wasm"),
-        _ => stage,
-    }
-}
-
-fn stage_list() -> String {
-    let line = |stage: &Stage| {
-        let when = if stage.daily { "" } else { " (only with --all)" };
-        format!("{:<10} {}{when}\n", stage.name, stage.what)
+fn list() -> String {
+    let line = |(name, _, what): &Stage| format!("  {name:<13}{what}\n");
+    let tier = |(command, stages): (&str, &[Stage])| {
+        format!("{command}\n{}", String::from_iter(stages.iter().map(line)))
     };
-    STAGES.iter().map(line).collect()
+    TIERS.map(tier).concat()
 }
 
-/// Returns the stages to run. `only` can also name stages that normally need `--all`. `from` names the first
-/// stage.
-fn choose(only: &[String], from: Option<&str>, all: bool) -> Result<Vec<&'static Stage>, Failure> {
-    let mut names = only.iter().map(String::as_str).chain(from);
-    if let Some(name) = names.find(|name| STAGES.iter().all(|stage| stage.name != *name)) {
-        return Err(Failure::usage(
-            format!("there is no stage `{name}`"),
-            format!("The stages are:\n\n{}", stage_list()),
-        ));
-    }
-    let chosen = |stage: &&Stage| {
-        if only.is_empty() {
-            all || stage.daily
+fn choose(flags: &Test) -> Result<Vec<Stage>> {
+    // Returns the tier of a stage, and its current name.
+    let find = |name: &String| {
+        let name = if ["wasm-sim", "wasm-web"].contains(&&name[..]) {
+            "wasm"
         } else {
-            only.iter().any(|name| name == stage.name)
-        }
+            name
+        };
+        let in_tier = |tier: usize| Some((tier, TIERS[tier].1.iter().find(|stage| stage.0 == name)?.0));
+        let found = (0..TIERS.len()).find_map(in_tier);
+        found.with_context(|| format!("there is no stage `{name}`. The stages are:\n\n{}", list()))
     };
-    let begin = STAGES.iter().position(|stage| Some(stage.name) == from);
-    Ok(STAGES[begin.unwrap_or(0)..].iter().filter(chosen).collect())
+    let only = flags.only.iter().map(find).collect::<Result<Vec<_>>>()?;
+    let from = flags.from.as_ref().map(find).transpose()?;
+    let tiers = match from {
+        _ if flags.all || !only.is_empty() => 0..=2,
+        Some((tier, _)) => tier..=tier.max(flags.rest.into()),
+        None => flags.rest.into()..=flags.rest.into(),
+    };
+    let stages = TIERS[tiers].iter().flat_map(|(_, stages)| *stages);
+    Ok(stages
+        .skip_while(|stage| from.is_some_and(|(_, name)| name != stage.0))
+        .filter(|stage| only.is_empty() || only.iter().any(|(_, name)| *name == stage.0))
+        .copied()
+        .collect())
 }
 
-fn run_stage(stage: &'static Stage, before: &[Done]) -> Done {
-    let failed = |name: &str| {
-        before
-            .iter()
-            .any(|done| done.stage.name == name && !matches!(done.outcome, Outcome::Passed))
-    };
-    if let Some(needs) = stage.needs.filter(|needs| failed(needs)) {
-        return Done {
-            stage,
-            outcome: Outcome::Skipped(needs),
-            count: Count::default(),
-            failures: Vec::new(),
-            took: Duration::ZERO,
-        };
-    }
-    println!("\n=== {}: {}", stage.name, stage.what);
+/// A failed stage does not stop the others.
+fn run_stages(stages: &[Stage]) -> Result<()> {
+    ensure!(
+        cfg!(unix),
+        "the tests need Linux or macOS. On Windows, run them in WSL"
+    );
+    let (mut errors, mut table, mut failures) = (String::new(), String::new(), String::new());
     let started = Instant::now();
-    let mut run = Run::default();
-    let result = (stage.work)(&mut run);
-    let took = started.elapsed();
-    // A stage without tests counts as one test.
-    if run.count == Count::default() {
-        match &result {
-            Ok(()) => run.count.passed = 1,
-            Err(_) => run.count.failed = 1,
+    for (name, work, what) in stages {
+        println!("\n=== {name}: {what}");
+        let (begun, result) = (Instant::now(), work());
+        let verdict = if result.is_ok() { "passed" } else { "FAILED" };
+        table += &format!("{name:<13}{:>5} s  {verdict}\n", begun.elapsed().as_secs());
+        if let Err(error) = result {
+            let error = format!("{error:#}");
+            eprintln!("{error}");
+            errors += &format!("\n=== Why {name} failed\n{error}\n");
+            failures += &format!("FAILED: cargo xtask test --only {name}\n");
+            let tests = error.lines().filter(|line| names_failed_test(line));
+            failures.extend(tests.map(|line| format!("    {}\n", line.trim())));
         }
     }
-    let (outcome, word) = match result {
-        Ok(()) => (Outcome::Passed, "passed"),
-        Err(failure) => {
-            eprintln!("{failure}");
-            if run.failures.is_empty() {
-                run.failures
-                    .extend(failure.to_string().lines().next().map(str::to_owned));
-            }
-            (Outcome::Failed, "FAILED")
-        }
-    };
-    println!("=== {} {word} after {:.1} s", stage.name, took.as_secs_f64());
-    Done {
-        stage,
-        outcome,
-        count: run.count,
-        failures: run.failures,
-        took,
-    }
+    print!(
+        "{errors}\n{table}{:<13}{:>5} s\n{failures}",
+        "total",
+        started.elapsed().as_secs()
+    );
+    // .ci/run repeats this after the next tier.
+    sh().write_file(target().join("failed-tests.txt"), &failures)?;
+    ensure!(failures.is_empty(), "some tests failed");
+    Ok(())
 }
 
-/// Prints the result of each stage and the total. Returns an error if a stage failed.
-fn conclude(done: &[Done], took: Duration) -> Result<(), Failure> {
-    println!(
-        "\n{:<10} {:>9} {:>7} {:>7}",
-        "stage", "seconds", "passed", "failed"
-    );
-    let mut sum = Count::default();
-    for Done {
-        stage,
-        outcome,
-        count,
-        took,
-        ..
-    } in done
-    {
-        let note = match outcome {
-            Outcome::Passed => String::new(),
-            Outcome::Failed => format!("  FAILED; to repeat it: cargo xtask test --only {}", stage.name),
-            Outcome::Skipped(needs) => format!("  skipped, because {needs} failed"),
-        };
-        println!(
-            "{:<10} {:>9.1} {:>7} {:>7}{note}",
-            stage.name,
-            took.as_secs_f64(),
-            count.passed,
-            count.failed
-        );
-        sum.add(*count);
-    }
-    println!(
-        "{:<10} {:>9.1} {:>7} {:>7}  ({} min)\n",
-        "total",
-        took.as_secs_f64(),
-        sum.passed,
-        sum.failed,
-        took.as_secs().div_ceil(60)
-    );
+/// Knows the lines of nextest, Playwright, `cargo test` and wasm-bindgen.
+fn names_failed_test(line: &str) -> bool {
+    let line = line.trim();
+    ["FAIL [", "TIMEOUT [", "SIG", "✘"]
+        .iter()
+        .any(|start| line.starts_with(start))
+        || (line.starts_with("test ") && line.contains(" ... FAIL"))
+}
 
-    let count = |is: fn(&Outcome) -> bool| done.iter().filter(|done| is(&done.outcome)).count();
-    let failed = count(|outcome| matches!(outcome, Outcome::Failed));
-    let skipped = count(|outcome| matches!(outcome, Outcome::Skipped(_)));
-    for Done { stage, failures, .. } in done {
-        for failure in failures {
-            println!("FAILED {}: {failure}", stage.name);
-        }
+/// Runs a command with its output on the terminal. The error has the part of the output that explains it.
+fn check_that(command: impl Into<Command>) -> Result<()> {
+    let mut command: Command = command.into();
+    let words = [command.get_program()].into_iter().chain(command.get_args());
+    let line = Vec::from_iter(words.map(|word| word.to_string_lossy())).join(" ");
+    println!("$ {line}");
+    let (reader, writer) = io::pipe()?;
+    command
+        .stdin(Stdio::null())
+        .stdout(writer.try_clone()?)
+        .stderr(writer);
+    let mut child = command
+        .spawn()
+        .with_context(|| format!("cannot start `{line}`"))?;
+    // The command holds the pipe open.
+    drop(command);
+    let mut output = Vec::new();
+    for bytes in BufReader::new(reader).split(b'\n') {
+        let text = String::from_utf8_lossy(&bytes?).into_owned();
+        let _ = writeln!(io::stdout(), "{text}");
+        output.push(text);
     }
-    println!("{} passed, {} failed", sum.passed, sum.failed);
-    match failed {
-        0 => Ok(()),
-        _ => Err(Failure::Checks {
-            summary: format!("{failed} of {} stages failed, {skipped} were skipped", done.len()),
-        }),
-    }
+    ensure!(child.wait()?.success(), "`{line}` failed:\n{}", excerpt(&output));
+    Ok(())
+}
+
+/// Returns the names of the failed tests, the first lines of each error, and the last lines.
+fn excerpt(output: &[String]) -> String {
+    let is_error =
+        |line: &String| line.contains("panicked at") || line.trim_start().to_lowercase().starts_with("error");
+    let matters = |index: &usize| {
+        let in_error = output[index.saturating_sub(4)..=*index].iter().any(is_error);
+        in_error || names_failed_test(&output[*index]) || index + 10 >= output.len()
+    };
+    let lines = (0..output.len())
+        .filter(matters)
+        .map(|index| output[index].chars().take(300).chain(['\n']));
+    lines.flatten().collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{STAGES, choose};
+    use super::*;
+    use crate::flags::{XtaskCmd, parse};
+    use crate::shell::cmd;
 
-    fn names(only: &[&str], from: Option<&str>, all: bool) -> Option<Vec<&'static str>> {
-        let only: Vec<String> = only.iter().map(ToString::to_string).collect();
-        let chosen = choose(&only, from, all).ok()?;
-        Some(chosen.iter().map(|stage| stage.name).collect())
+    fn names(options: &str) -> Result<Vec<&'static str>> {
+        let XtaskCmd::Test(flags) = parse(format!("test {options}").split_whitespace().map(str::to_owned))?
+        else {
+            unreachable!()
+        };
+        Ok(choose(&flags)?.iter().map(|stage| stage.0).collect())
     }
 
     #[test]
-    fn selected_test_stages_run_in_predefined_order() {
+    fn selected_test_stages_run_in_predefined_order() -> Result<()> {
         assert_eq!(
-            names(&["house", "format"], None, false),
-            Some(vec!["format", "house"])
+            names("--only webkit --only house --only wasm-web")?,
+            ["wasm", "house", "webkit"]
         );
-        assert_eq!(names(&["webkit"], None, false), Some(vec!["webkit"]));
-        assert_eq!(names(&["nonsense"], None, false), None);
+        assert_eq!(names("--from wasm")?, ["wasm", "trunk"]);
+        assert!(names("--only nonsense").is_err());
+        Ok(())
     }
 
     #[test]
-    fn test_command_with_all_option_also_runs_long_stages() {
-        assert_eq!(names(&[], Some("e2e"), false), Some(vec!["e2e"]));
-        let all = [
-            "e2e", "release", "stops", "measure", "firefox", "webkit", "install", "mistakes",
+    fn each_stage_has_one_tier() -> Result<()> {
+        let mut all = names("--all")?;
+        assert_eq!(
+            all,
+            [
+                names("")?,
+                names("--rest")?,
+                names(&format!("--from {}", TIERS[2].1[0].0))?
+            ]
+            .concat()
+        );
+        all.sort_unstable();
+        assert!(all.is_sorted_by(|one, next| one < next));
+        Ok(())
+    }
+
+    #[test]
+    fn failed_tests_are_named_for_every_test_runner_however_long_the_output() {
+        let failed = [
+            "FAIL [   0.010s] ( 3/17) raft-sim::replay fails",
+            "SIGABRT [   1.000s] ( 4/17) raft-sim::replay aborts",
+            "✘   2 tour.spec.ts:3:1 › a title (1.2s)",
+            "test src/lib.rs - (line 3) ... FAILED",
+            "test stage::draws ... FAIL",
         ];
-        assert_eq!(names(&[], Some("e2e"), true), Some(all.to_vec()));
-        assert_eq!(
-            names(&[], None, true).map(|names| names.len()),
-            Some(STAGES.len())
+        let text = format!(
+            "{}\ntest good ... ok\n{}",
+            failed.join("\n"),
+            "more\n".repeat(100)
         );
-    }
-
-    #[test]
-    fn test_stages_run_after_the_stages_that_they_need() {
-        for (at, stage) in STAGES.iter().enumerate() {
-            let has_run = |needs| STAGES[..at].iter().any(|before| before.name == needs);
-            assert!(stage.needs.is_none_or(has_run), "{}", stage.name);
-            assert!(
-                stage.early.is_none_or(|(after, _)| has_run(after)),
-                "{}",
-                stage.name
-            );
-        }
+        let error = check_that(cmd!("sh -c 'echo \"$TEXT\" >&2; exit 1'").env("TEXT", text))
+            .unwrap_err()
+            .to_string();
+        assert_eq!(
+            Vec::from_iter(error.lines().filter(|line| names_failed_test(line))),
+            failed
+        );
     }
 }

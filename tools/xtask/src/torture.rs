@@ -1,37 +1,22 @@
-//! `cargo xtask torture`: causes faults in real nodes while clients use them, and checks the answers that the
-//! clients received.
-//!
-//! Runs the crate `torture`. The nodes and `torture` are debug builds, which check assertions.
+//! `cargo xtask torture`: runs the crate `torture`. It and the nodes are debug builds, which check assertions.
 
-use crate::args::Args;
-use crate::failure::Failure;
-use crate::{root, shell, tools};
+use anyhow::Result;
 
-pub(crate) fn run(mut args: Args) -> Result<(), Failure> {
-    let mut given = Vec::new();
-    for flag in ["--seconds", "--seed", "--only", "--transport"] {
-        let values = args.values(flag)?;
-        given.extend(values.into_iter().map(|value| format!("{flag}={value}")));
-    }
-    args.finish()?;
+use crate::flags::Torture;
+use crate::shell::{cmd, target};
+use crate::tools::system;
+
+pub(crate) fn run(flags: Torture) -> Result<()> {
     // The other faults are still worth a run, and `torture` names those that it leaves out.
-    if let Err(failure) = tools::fault_tools() {
-        eprintln!("warning: {failure}");
+    if let Err(error) = system::fault_tools() {
+        eprintln!("warning: some faults need more tools: {error:#}");
     }
-    let mut cargo = shell::command("cargo");
-    cargo.args([
-        "build",
-        "--quiet",
-        "--package",
-        "raftarium",
-        "--package",
-        "torture",
-    ]);
-    shell::run(cargo)?;
-    let built = root::target().join("debug");
-    let mut torture = shell::command(&built.join("torture").to_string_lossy());
-    torture.arg("--program").arg(built.join("raftarium"));
-    torture.arg("--data").arg(root::target().join("torture"));
-    torture.args(given);
-    shell::run(torture)
+    cmd!("cargo build --quiet --package raftarium --package torture").run()?;
+    let (built, data) = (target().join("debug"), target().join("torture"));
+    let torture = cmd!("{built}/torture --program {built}/raftarium --data {data}")
+        .args(flags.seconds.map(|seconds| format!("--seconds={seconds}")))
+        .args(flags.seed.map(|seed| format!("--seed={seed}")))
+        .args(flags.only.iter().map(|fault| format!("--only={fault}")))
+        .args(flags.transport.map(|name| format!("--transport={name}")));
+    Ok(torture.run()?)
 }

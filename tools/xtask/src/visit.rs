@@ -1,14 +1,15 @@
-//! Serves a built page, for scripts in tests/e2e that open it in a browser.
+//! Serves a built page, for the scripts in tests/e2e that open it in a browser.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use anyhow::{Result, ensure};
+use xshell::Cmd;
+
 use crate::dist;
-use crate::failure::Failure;
-use crate::root;
-use crate::serve::{self, Site};
-use crate::shell;
-use crate::tools;
+use crate::serve::Site;
+use crate::shell::{cmd, root};
+use crate::tools::{self, system};
 
 pub(crate) struct Visit {
     directory: PathBuf,
@@ -17,35 +18,51 @@ pub(crate) struct Visit {
 }
 
 impl Visit {
-    /// Serves the page in `dist/`.
-    pub(crate) fn of_published() -> Result<Self, Failure> {
-        Self::of(&dist::published()?)
+    /// Serves the page in `dist/`, for Chromium.
+    pub(crate) fn of_published() -> Result<Self> {
+        Self::of(&dist::published()?, system::browser()?)
     }
 
-    pub(crate) fn of(directory: &Path) -> Result<Self, Failure> {
-        let browser = tools::browser()?;
-        tools::e2e_packages()?;
-        let listener = serve::listen(0)?;
-        let url = format!("http://127.0.0.1:{}/", serve::port_of(&listener));
-        Site::new(directory.to_path_buf(), "/").serve_in_background(listener);
+    /// Serves `directory` under a sub-path, so that a link which works only at the top of a site fails.
+    pub(crate) fn of(directory: &Path, browser: PathBuf) -> Result<Self> {
+        tools::npm_packages()?;
+        let directory = directory.to_path_buf();
+        let url = Site::of_directory(directory.clone(), "/some/where/").serve_in_background()?;
         Ok(Self {
-            directory: directory.to_path_buf(),
+            directory,
             url,
             browser,
         })
     }
 
-    /// Returns a command that runs a Node.js script, with the directory, the address and the browser in
-    /// environment variables.
-    pub(crate) fn script(&self, words: &[&str]) -> Command {
-        let mut node = shell::command("node");
-        node.args(words).current_dir(root::e2e());
-        node.env("RAFTARIUM_URL", &self.url)
+    /// Gives a command the directory, the address and the browser in environment variables.
+    pub(crate) fn with<'a>(&self, command: Cmd<'a>) -> Cmd<'a> {
+        command
+            .env("RAFTARIUM_URL", &self.url)
             .env("RAFTARIUM_BROWSER", &self.browser)
             .env(
                 "RAFTARIUM_FOLDER",
                 format!("file://{}/", self.directory.display()),
-            );
+            )
+    }
+
+    /// Returns Playwright with a config in tests/e2e.
+    pub(crate) fn playwright(&self, config: &str) -> Command {
+        let root = root();
+        let node = cmd!("node {root}/node_modules/@playwright/test/cli.js test --config {config}.config.ts");
+        let mut node = Command::from(self.with(node));
+        node.current_dir(root.join("tests/e2e"));
         node
     }
+}
+
+/// `cargo xtask measure-page`.
+pub(crate) fn measure() -> Result<()> {
+    let visit = Visit::of_published()?;
+    let status = visit
+        .playwright("playwright")
+        .env("RAFTARIUM_PART", "measure")
+        .status()?;
+    ensure!(status.success(), "the page costs more than its limits allow");
+    Ok(visit.with(cmd!("node tests/e2e/page-load.mjs")).run()?)
 }

@@ -1,7 +1,7 @@
 //! Tests with random faults of all kinds: correct Raft violates no invariant and recovers, and broken
 //! variants are detected.
 //!
-//! These runs are short; `cargo xtask soak` performs more and longer ones.
+//! These runs are short; `raftarium simulate` performs more and longer ones.
 
 use raft_sim::faults::{CoverageMark, Failure, FaultProfile, FaultRun, FaultRunOutcome, FaultRunSummary};
 use raft_sim::{Invariant, Micros, Rules, Settings};

@@ -1,6 +1,6 @@
 //! A lint that keeps the layers of `web` apart. ARCHITECTURE.md describes them.
 
-use super::{Finding, Source};
+use super::{Source, assert_clean};
 
 /// The directories of `web/src`, from the top down. Each may import only its own level and those below it.
 const LAYERS: &[&[&str]] = &[
@@ -11,24 +11,27 @@ const LAYERS: &[&[&str]] = &[
     &["ui", "i18n", "browser"],
 ];
 
+#[test]
+fn layers_of_web_import_only_downwards() {
+    assert_clean(upward_imports);
+}
+
 /// Reports imports of a higher layer, and `impl App` outside `app`. Unit tests may use any layer.
-pub(super) fn web_imports_only_downwards(sources: &[Source]) -> Vec<Finding> {
+fn upward_imports(source: &Source) -> Vec<String> {
     let mut findings = Vec::new();
-    for source in sources {
-        let above = layers_above(source);
-        let code = source.text.split("#[cfg(test)]\nmod tests {").next();
-        for (at, line) in code.unwrap_or_default().lines().enumerate() {
-            if line.trim_start().starts_with("//") {
-                continue;
-            }
-            if let Some(layer) = above.iter().find(|layer| imports(line, layer)) {
-                let said = format!("`{layer}` is a higher layer: move the item down, or this code up");
-                findings.push(source.finding(Some(at + 1), said));
-            }
-            if !above.is_empty() && extends_app(line) {
-                let said = "`impl App` outside app/: write a function that takes what it changes";
-                findings.push(source.finding(Some(at + 1), said));
-            }
+    let above = layers_above(source);
+    let code = source.text.split("#[cfg(test)]\nmod tests {").next();
+    for (at, line) in code.unwrap_or_default().lines().enumerate() {
+        if line.trim_start().starts_with("//") {
+            continue;
+        }
+        if let Some(layer) = above.iter().find(|layer| imports(line, layer)) {
+            let said = format!("`{layer}` is a higher layer: move the item down, or this code up");
+            findings.push(source.finding(at, &said));
+        }
+        if !above.is_empty() && extends_app(line) {
+            let said = "`impl App` outside app/: write a function that takes what it changes";
+            findings.push(source.finding(at, said));
         }
     }
     findings
@@ -36,9 +39,8 @@ pub(super) fn web_imports_only_downwards(sources: &[Source]) -> Vec<Finding> {
 
 /// Returns the layers that this file must not import.
 fn layers_above(source: &Source) -> Vec<&'static str> {
-    let is_test = source.name.ends_with("/tests.rs") || source.name.contains("/tests/");
     let path = source.name.strip_prefix("web/src/");
-    let path = path.filter(|_| source.is_rust() && !is_test);
+    let path = path.filter(|_| source.is_rust() && !source.is_test());
     let layer = path.and_then(|path| path.split(['/', '.']).next());
     let level = layer.and_then(|layer| LAYERS.iter().position(|level| level.contains(&layer)));
     LAYERS[..level.unwrap_or(0)].concat()
@@ -62,40 +64,34 @@ fn words(code: &str) -> impl Iterator<Item = &str> {
         .filter(|word| !word.is_empty())
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn is_reported(file: &str, text: &str) -> bool {
+    !upward_imports(&Source::new(&format!("web/src/{file}"), text)).is_empty()
+}
 
-    fn is_reported(file: &str, text: &str) -> bool {
-        let (name, text) = (format!("web/src/{file}"), text.to_owned());
-        !web_imports_only_downwards(&[Source { name, text }]).is_empty()
+#[test]
+fn upward_imports_and_impl_app_outside_app_are_reported() {
+    for (file, text) in [
+        ("lab/mod.rs", "use crate::stage::Pace;"),
+        ("lab/mod.rs", "#[cfg(test)]\nmod docs;\nuse crate::stage;"),
+        ("ui/keys.rs", "use crate::{i18n, lab};"),
+        ("i18n/mod.rs", "    crate::features::share::texts::alone(1)"),
+        ("features/page.rs", "use crate::app::App;"),
+        ("features/page.rs", "impl App {"),
+        ("stage/mod.rs", "impl Component for App {"),
+    ] {
+        assert!(is_reported(file, text), "{file}: {text}");
     }
+}
 
-    #[test]
-    fn upward_imports_and_impl_app_outside_app_are_reported() {
-        for (file, text) in [
-            ("lab/mod.rs", "use crate::stage::Pace;"),
-            ("lab/mod.rs", "#[cfg(test)]\nmod docs;\nuse crate::stage;"),
-            ("ui/keys.rs", "use crate::{i18n, lab};"),
-            ("i18n/mod.rs", "    crate::features::share::texts::alone(1)"),
-            ("features/page.rs", "use crate::app::App;"),
-            ("features/page.rs", "impl App {"),
-            ("stage/mod.rs", "impl Component for App {"),
-        ] {
-            assert!(is_reported(file, text), "{file}: {text}");
-        }
-    }
-
-    #[test]
-    fn downward_imports_comments_and_tests_are_accepted() {
-        for (file, text) in [
-            ("app/mod.rs", "use crate::features::page;\nimpl App {"),
-            ("ui/keys.rs", "use crate::i18n::stage::STAGE;"),
-            ("lab/mod.rs", "/// See [`crate::stage`]."),
-            ("lab/mod.rs", "#[cfg(test)]\nmod tests {\n    use crate::stage;"),
-            ("lab/tests.rs", "use crate::stage;"),
-        ] {
-            assert!(!is_reported(file, text), "{file}: {text}");
-        }
+#[test]
+fn downward_imports_comments_and_tests_are_accepted() {
+    for (file, text) in [
+        ("app/mod.rs", "use crate::features::page;\nimpl App {"),
+        ("ui/keys.rs", "use crate::i18n::stage::STAGE;"),
+        ("lab/mod.rs", "/// See [`crate::stage`]."),
+        ("lab/mod.rs", "#[cfg(test)]\nmod tests {\n    use crate::stage;"),
+        ("lab/tests.rs", "use crate::stage;"),
+    ] {
+        assert!(!is_reported(file, text), "{file}: {text}");
     }
 }

@@ -15,7 +15,7 @@
 
 use std::path::Path;
 
-use crate::failure::Failure;
+use anyhow::{Result, ensure};
 
 pub(crate) struct Mistake {
     pub(crate) name: String,
@@ -39,7 +39,7 @@ pub(crate) struct Change {
 }
 
 impl Mistake {
-    pub(crate) fn parse(path: &Path, text: &str) -> Result<Self, Failure> {
+    pub(crate) fn parse(path: &Path, text: &str) -> Result<Self> {
         let name = path
             .file_stem()
             .unwrap_or_default()
@@ -53,23 +53,23 @@ impl Mistake {
             changes: Vec::new(),
         };
         for (number, line) in text.lines().enumerate() {
-            if !mistake.take(line) {
-                return Err(Failure::wrong(
-                    format!("{}, line {}: cannot read `{line}`", path.display(), number + 1),
-                    "Each line is `trap: N`, `test: NAME`, `broken: WHAT`, `file: PATH`, `- OLD` or `+ NEW`.",
-                ));
-            }
+            ensure!(
+                mistake.take(line),
+                "{}, line {}: cannot read `{line}`. Each line is `trap: N`, `test: NAME`, `broken: WHAT`, \
+                 `file: PATH`, `- OLD` or `+ NEW`",
+                path.display(),
+                number + 1
+            );
         }
         let is_complete = !mistake.tests.is_empty()
             && !mistake.broken.is_empty()
             && !mistake.changes.is_empty()
             && mistake.changes.iter().all(|change| !change.old.is_empty());
-        if !is_complete {
-            return Err(Failure::wrong(
-                format!("{} is incomplete", path.display()),
-                "It needs a `test:`, `broken:` and `file:` line, and lines with `- `.",
-            ));
-        }
+        ensure!(
+            is_complete,
+            "{} is incomplete. It needs a `test:`, `broken:` and `file:` line, and lines with `- `",
+            path.display()
+        );
         Ok(mistake)
     }
 

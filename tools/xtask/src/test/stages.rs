@@ -1,482 +1,270 @@
-//! The stages of `cargo xtask test`. They share Cargo's profiles and features where possible, so that less has
-//! to be compiled. `e2e` is the last daily one, because some of its tests need an idle machine.
+//! The stages of `cargo xtask test`, in their tiers. Each installs the tools that it needs.
 
-use std::path::Path;
-use std::process::Command;
-use std::thread;
+use std::path::PathBuf;
 
-use super::{Run, Stage};
-use crate::bench;
-use crate::dist;
-use crate::failure::Failure;
-use crate::house;
-use crate::mistakes;
-use crate::package;
-use crate::page;
-use crate::root;
-use crate::run;
-use crate::serve::{self, Site};
-use crate::shell;
-use crate::tools::{self, BARE_ARM, Job, WASM, WASM_BINDGEN};
+use anyhow::Result;
 
-/// Marks a stage that runs even without `--all`.
-const DAILY: bool = true;
+use super::{Stage, check_that, native};
+use crate::shell::{cmd, target};
+use crate::tools::{self, WASM, pinned, system};
+use crate::visit::Visit;
+use crate::{bench, dist, mistakes, package, page, serve};
 
-pub(super) const STAGES: &[Stage] = &[
-    stage("format", DAILY, format, "rustfmt would change nothing"),
-    stage("house", DAILY, house, "this project's own lints"),
-    stage("spelling", DAILY, spelling, "typos finds no spelling mistakes"),
-    stage(
-        "licences",
-        DAILY,
-        licences,
-        "cargo-deny accepts the licences and sources of all dependencies",
-    ),
-    stage(
-        "clippy",
-        DAILY,
-        clippy,
-        "clippy finds nothing, natively and for the browser",
-    ),
-    stage("unit", DAILY, unit, "unit tests and tests of whole clusters"),
-    stage(
-        "core",
-        DAILY,
-        core,
-        "the core alone: with all features, with none, with each, and for bare metal",
-    ),
-    stage(
-        "docs",
-        DAILY,
-        docs,
-        "the documentation builds, and its examples run",
-    ),
-    stage(
-        "instructions",
-        DAILY,
-        instructions,
-        "the core needs at most 3 % more instructions for a commit than before",
-    ),
-    stage(
-        "tools",
-        DAILY,
-        install_tools,
-        "the tools for the page and the browser are installed",
-    )
-    .with_early_start("clippy", || {
-        WASM_BINDGEN.job().into_iter().for_each(Job::run_early);
-    }),
-    stage(
-        "scripts",
-        DAILY,
-        scripts,
-        "shellcheck finds nothing in the shell scripts",
-    ),
-    stage(
-        "dist",
-        DAILY,
-        build_dist,
-        "the published page builds and is small enough",
-    )
-    .after("tools")
-    .with_early_start("clippy", || page::compile_job(true).run_early()),
-    stage(
-        "trunk",
-        DAILY,
-        trunk,
-        "`trunk serve` and `trunk build --release` give a working page",
-    )
-    .after("tools"),
-    stage(
-        "types",
-        DAILY,
-        types,
-        "the TypeScript checker accepts the element",
-    )
-    .after("tools"),
-    stage(
-        "wasm",
-        DAILY,
-        wasm,
-        "`wasm-pack test`: the page, the simulator and the core in Chromium",
-    )
-    .after("tools"),
-    stage(
-        "benches",
-        DAILY,
-        benches,
-        "clippy finds nothing in the benchmarks and fuzz targets",
-    )
-    .with_early_start("tools", lint_benches_early),
-    stage(
-        "e2e",
-        DAILY,
-        e2e,
-        "the published page in Chromium, under a sub-path",
-    )
-    .after("dist"),
-    stage(
-        "release",
-        !DAILY,
-        release,
-        "recordings replay to the same fingerprints in a release build",
-    ),
-    stage(
-        "stops",
-        !DAILY,
-        stops,
-        "the longest tests in Chromium: every stop of the tour, and more sizes, themes and languages",
-    )
-    .after("dist"),
-    stage(
-        "measure",
-        !DAILY,
-        measure,
-        "the page's cost for the processor stays within its limits",
-    )
-    .after("dist"),
-    stage(
-        "firefox",
-        !DAILY,
-        firefox,
-        "the published page in Firefox ESR, except for tests that need Chromium",
-    )
-    .after("dist"),
-    stage(
-        "webkit",
-        !DAILY,
-        webkit,
-        "a smoke test of the published page in WebKitGTK",
-    )
-    .after("dist"),
-    stage(
-        "install",
-        !DAILY,
-        install,
-        "the last commit installs from its packages and from a git URL, and runs",
-    ),
-    stage(
-        "mistakes",
-        !DAILY,
-        mistakes,
-        "each known mistake in the core makes a test fail",
-    ),
+pub(super) const TIERS: [(&str, &[Stage]); 3] = [
+    ("cargo xtask test", FIRST),
+    ("cargo xtask test --rest (.ci/run runs both)", SECOND),
+    ("only with --all", LONG),
 ];
 
-/// Each of these does a part of the stage of the same name, with the same build.
-pub(super) const QUICK_STAGES: &[Stage] = &[
-    stage("format", DAILY, format, "rustfmt would change nothing"),
-    stage("house", DAILY, house, "this project's own lints"),
-    stage("clippy", DAILY, native_clippy, "clippy finds nothing"),
-    stage(
-        "unit",
-        DAILY,
-        quick_tests,
-        "unit tests, the core's tests and the stored recordings",
-    ),
+#[rustfmt::skip]
+const FIRST: &[Stage] = &[
+    ("tools", install_tools, "the tools for this tier are installed"),
+    ("unit", native::first, "core, simulator, lessons, checker, simulated nodes, and one cluster of processes"),
+    ("wasm", wasm, "`wasm-pack test`: the page, the simulator and the core in Chromium"),
+    ("trunk", trunk, "`cargo xtask run` and `trunk serve` give a page that a pointer can operate"),
 ];
 
-const fn stage(
-    name: &'static str,
-    daily: bool,
-    work: fn(&mut Run) -> Result<(), Failure>,
-    what: &'static str,
-) -> Stage {
-    Stage {
-        name,
-        what,
-        daily,
-        needs: None,
-        early: None,
-        work,
-    }
+/// `e2e` comes last, because some of its tests need an idle machine.
+#[rustfmt::skip]
+const SECOND: &[Stage] = &[
+    ("format", format, "rustfmt would change nothing"),
+    ("house", native::house, "this project's own lints, and the tests of xtask"),
+    ("spelling", spelling, "typos finds no spelling mistakes"),
+    ("licences", licences, "cargo-deny accepts the licences and sources of all dependencies"),
+    ("scripts", scripts, "shellcheck finds nothing in the shell scripts"),
+    ("clippy", clippy, "clippy finds nothing, natively and for the browser"),
+    ("benches", benches, "clippy finds nothing in the benchmarks and fuzz targets"),
+    ("types", || check_that(package::type_check()?), "the TypeScript checker accepts the element"),
+    ("core", core, "the core alone: with no feature, with each, and for bare metal"),
+    ("nodes", native::second, "nodes with all transports and scripts, the commands, the page's logic, and the tools"),
+    ("clients", native::clients, "Go, Python, Redis's clients, curl and grpcurl work with `raftarium`"),
+    ("docs", docs, "the documentation builds, and its examples run"),
+    ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
+    ("dist", || dist::build(None), "the published page builds and is small enough"),
+    ("unsplit", unsplit, "`trunk build --release` gives a working page"),
+    ("e2e", e2e, "the published page in Chromium, under a sub-path"),
+];
+
+#[rustfmt::skip]
+const LONG: &[Stage] = &[
+    ("systems", systems, "xtask and the binary type-check for macOS and Windows"),
+    ("etcd", native::etcd, "the core passes the published tests of etcd's raft"),
+    ("release", native::release, "recordings replay to the same fingerprints in a release build"),
+    ("stops", stops, "in Chromium: every stop of the tour, the element, and more sizes, themes and languages"),
+    ("measure", || playwright(system::browser()?, "measure"), "the page's CPU time stays within its limits"),
+    ("firefox", firefox, "the published page in Firefox ESR, except for tests that need Chromium"),
+    ("webkit", webkit, "a smoke test of the published page in WebKitGTK"),
+    ("install", || check_that(cmd!("bash tests/install.sh")), "the last commit installs from its packages and from git"),
+    ("mistakes", || mistakes::check(&[]), "each known mistake in the core makes a test fail"),
+];
+
+/// `cargo xtask check`.
+#[rustfmt::skip]
+pub(super) const CHECK: &[Stage] = &[
+    ("format", format, "rustfmt would change nothing"),
+    ("house", native::house, "this project's own lints, and the tests of xtask"),
+    ("clippy", native_clippy, "clippy finds nothing"),
+    ("unit", native::quick, "unit tests, the core's tests and the stored recordings"),
+];
+
+/// Reports first what the user may have to install.
+fn install_tools() -> Result<()> {
+    system::programs(&[("cc", "gcc")])?;
+    system::driver()?;
+    tools::npm_packages()?;
+    tools::target(WASM)?;
+    pinned::install(&[
+        &pinned::NEXTEST,
+        &pinned::WASM_PACK,
+        &pinned::TRUNK,
+        &pinned::WASM_BINDGEN,
+    ])
+}
+
+fn wasm() -> Result<()> {
+    install_tools()?;
+    // The backtrace would only show code of the test runner.
+    check_that(cmd!("wasm-pack test --headless --chrome web").env("RUST_BACKTRACE", "0"))
+}
+
+/// tests/e2e/trunk.check.ts starts the servers.
+fn trunk() -> Result<()> {
+    page::install_tools()?;
+    let mut playwright = Visit::of(&target().join("site"), system::headless_browser()?)?.playwright("trunk");
+    let port = serve::listen(Some(0))?.local_addr()?.port();
+    playwright
+        .args(["--grep-invert", "@release"])
+        .env("RAFTARIUM_TRUNK_PORT", port.to_string());
+    check_that(playwright)
+}
+
+fn unsplit() -> Result<()> {
+    page::install_tools()?;
+    let built = target().join("unsplit");
+    let mut playwright = Visit::of(&built, system::headless_browser()?)?.playwright("trunk");
+    playwright
+        .args(["--grep", "@release"])
+        .env("RAFTARIUM_TRUNK_BUILD", built);
+    // With the flags of `dist`, Cargo reuses that build.
+    playwright.envs(page::without_local_paths()?);
+    check_that(playwright)
 }
 
 /// Crates with dependencies that the main workspace should not have.
-const OTHER_WORKSPACES: [&str; 3] = ["tools/bench", "tools/fuzz", "tools/node-bench"];
+const OTHER_MANIFESTS: [&str; 3] = [
+    "tools/bench/Cargo.toml",
+    "tools/fuzz/Cargo.toml",
+    "tools/node-bench/Cargo.toml",
+];
 
-fn format(run: &mut Run) -> Result<(), Failure> {
-    run.cargo("fmt --all --check -- --files-with-diff")?;
-    for directory in OTHER_WORKSPACES {
-        run.cargo(&format!(
-            "fmt --manifest-path {directory}/Cargo.toml --check -- --files-with-diff"
-        ))?;
-    }
-    Ok(())
-}
-
-fn house(run: &mut Run) -> Result<(), Failure> {
-    run.count.passed += house::check()? as u64;
-    Ok(())
-}
-
-fn spelling(run: &mut Run) -> Result<(), Failure> {
-    tools::checkers()?;
-    run.run(shell::command("typos"))
-}
-
-/// Does not check for known vulnerabilities, because cargo-deny would download their list from GitHub. To
-/// check them, run `cargo deny check advisories`.
-fn licences(run: &mut Run) -> Result<(), Failure> {
-    tools::checkers()?;
-    run.cargo("deny check --show-stats licenses bans sources")
-}
-
-fn native_clippy(run: &mut Run) -> Result<(), Failure> {
-    tools::cpp_compiler()?;
-    run.cargo("clippy --workspace --all-targets -- -D warnings")
-}
-
-fn clippy(run: &mut Run) -> Result<(), Failure> {
-    native_clippy(run)?;
-    run.cargo("clippy --package raftarium-core --all-targets -- -D warnings")?;
-    install_target(WASM)?;
-    run.cargo(&format!(
-        "clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM} -- -D warnings"
-    ))
-}
-
-fn benches(run: &mut Run) -> Result<(), Failure> {
-    tools::protoc()?;
-    OTHER_WORKSPACES
-        .iter()
-        .try_for_each(|directory| run.run(clippy_in(directory)))
-}
-
-fn lint_benches_early() {
-    if tools::protoc().is_ok() {
-        for directory in OTHER_WORKSPACES {
-            Job::new("benches", 100, clippy_in(directory)).run_early();
-        }
-    }
-}
-
-fn clippy_in(workspace: &str) -> Command {
-    let mut clippy = shell::command("cargo");
-    clippy
-        .args(["clippy", "--locked", "--all-targets", "--manifest-path"])
-        .arg(format!("{workspace}/Cargo.toml"))
-        .args(["--", "-D", "warnings"])
-        .env("CARGO_TARGET_DIR", root::target().join("bench"));
-    clippy
-}
-
-fn unit(run: &mut Run) -> Result<(), Failure> {
-    tools::checked_languages()?;
-    native_tests(run, "--tests")
-}
-
-fn quick_tests(run: &mut Run) -> Result<(), Failure> {
-    let others = native_tests(run, "--lib --bins --test compatibility");
-    others.and(core_tests(run, "--all-features"))
-}
-
-/// Runs the tests of all crates but the core. Uses nextest if it is installed, because it runs the tests of
-/// all crates in parallel.
-fn native_tests(run: &mut Run, targets: &str) -> Result<(), Failure> {
-    let runner = match tools::find("cargo-nextest") {
-        Some(_) => "nextest run --status-level=fail",
-        None => "test --quiet",
+fn format() -> Result<()> {
+    check_that(cmd!("cargo fmt --all --check -- --files-with-diff"))?;
+    let check = |manifest| {
+        check_that(cmd!(
+            "cargo fmt --manifest-path {manifest} --check -- --files-with-diff"
+        ))
     };
-    run.cargo_tests(&format!(
-        "{runner} --workspace --exclude raftarium-core --no-fail-fast {targets}"
+    OTHER_MANIFESTS.into_iter().try_for_each(check)
+}
+
+fn spelling() -> Result<()> {
+    pinned::install(&[&pinned::TYPOS, &pinned::CARGO_DENY])?;
+    check_that(cmd!("typos"))
+}
+
+/// Leaves out `advisories`, for which cargo-deny would download a list from GitHub.
+fn licences() -> Result<()> {
+    pinned::install(&[&pinned::CARGO_DENY])?;
+    check_that(cmd!("cargo deny check --show-stats licenses bans sources"))
+}
+
+fn scripts() -> Result<()> {
+    system::programs(&[("shellcheck", "shellcheck")])?;
+    check_that(cmd!("shellcheck docs/sharding/array.sh tests/install.sh .ci/run"))
+}
+
+fn native_clippy() -> Result<()> {
+    check_that(cmd!("cargo clippy --workspace --all-targets -- -D warnings"))
+}
+
+fn clippy() -> Result<()> {
+    native_clippy()?;
+    // The code that stands in for missing features.
+    check_that(cmd!(
+        "cargo clippy --package raftarium --no-default-features --all-targets -- -D warnings"
+    ))?;
+    check_that(cmd!(
+        "cargo clippy --package raft-node --no-default-features -- -D warnings"
+    ))?;
+    check_that(cmd!(
+        "cargo clippy --package raftarium-core --all-targets -- -D warnings"
+    ))?;
+    tools::target(WASM)?;
+    check_that(cmd!(
+        "cargo clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM} -- -D warnings"
     ))
 }
 
-fn core_tests(run: &mut Run, features: &str) -> Result<(), Failure> {
-    run.cargo_tests(&format!(
-        "test --config {QUICK_CORE} --package raftarium-core {features} --tests --no-fail-fast --quiet"
-    ))
-}
-
-/// Tests the core with all features and with none, and checks each feature separately.
-fn core(run: &mut Run) -> Result<(), Failure> {
-    let with_all = core_tests(run, "--all-features");
-    with_all.and(core_tests(run, "--no-default-features"))?;
-    for feature in ["codec", "mutants", "serde", "digest"] {
-        run.cargo(&format!(
-            "check --package raftarium-core --lib --tests --quiet --features {feature}"
-        ))?;
-    }
-    // The page compiles the core for WebAssembly.
-    install_target(BARE_ARM)?;
-    let build = format!("build --config {QUICK_CORE} --package raftarium-core --target {BARE_ARM}");
-    run.cargo(&format!("{build} --no-default-features"))?;
-    run.cargo(&format!("{build} --all-features"))
-}
-
-/// Without optimisation, the core's tests compile in a fifth of the time, which outweighs their slower run.
-const QUICK_CORE: &str = "profile.dev.package.raftarium-core.opt-level=0";
-
-fn docs(run: &mut Run) -> Result<(), Failure> {
-    let mut doc = shell::command("cargo");
-    doc.args(["doc", "--workspace", "--no-deps", "--document-private-items"])
-        // With the features of the tests, Cargo does not build Luau a second time.
-        .args(["--features", "raft-node/testing"])
-        .env("RUSTDOCFLAGS", "-D warnings");
-    run.run(doc)?;
-    run.cargo("test --workspace --doc --quiet")
-}
-
-/// A recording must give the same run in debug builds, which check for overflow, and in release builds, which
-/// do not. This stage compiles only the tests that check this. Daily, `e2e` checks it with the published page.
-fn release(run: &mut Run) -> Result<(), Failure> {
-    run.cargo_tests(
-        "test --profile release-tests --package raft-sim --package raftarium-tests --test replay --test cluster --quiet fingerprint",
-    )
-}
-
-/// The saved numbers are those of x86-64 Linux.
-fn instructions(_: &mut Run) -> Result<(), Failure> {
-    if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
-        bench::check_instructions()?;
-    }
-    Ok(())
-}
-
-fn scripts(run: &mut Run) -> Result<(), Failure> {
-    tools::shellcheck()?;
-    let mut shellcheck = shell::command("shellcheck");
-    shellcheck.args(["docs/sharding/array.sh", "tests/install.sh", ".ci/run"]);
-    run.run(shellcheck)
-}
-
-fn install_tools(_: &mut Run) -> Result<(), Failure> {
-    thread::scope(|scope| {
-        // Downloads some tools while others are compiled, because downloads hardly use the processor.
-        let downloads = scope.spawn(|| {
-            tools::headless_browser(tools::browser()?);
-            // Only prints the error, because the stages that need the driver report it again and fail.
-            if let Err(failure) = tools::driver() {
-                println!("{failure}");
-            }
-            tools::wasm_opt()?;
-            tools::e2e_packages()
-        });
-        let compiled = run::install(None);
-        let downloads = downloads
-            .join()
-            .unwrap_or_else(|panic| std::panic::resume_unwind(panic));
-        compiled.and(downloads)
+fn benches() -> Result<()> {
+    system::protoc()?;
+    let target = target().join("bench");
+    OTHER_MANIFESTS.into_iter().try_for_each(|manifest| {
+        check_that(cmd!("cargo clippy --locked --all-targets --manifest-path {manifest} --target-dir {target} -- -D warnings"))
     })
 }
 
-fn install_target(target: &'static str) -> Result<(), Failure> {
-    tools::run_in_parallel(vec![tools::target_job(target)?.into_iter().collect()])
+fn core() -> Result<()> {
+    native::core_without_features()?;
+    for feature in ["codec", "mutants", "serde", "digest"] {
+        check_that(cmd!(
+            "cargo check --quiet --package raftarium-core --lib --tests --features {feature}"
+        ))?;
+    }
+    // This target has no operating system.
+    const BARE_ARM: &str = "thumbv7em-none-eabi";
+    tools::target(BARE_ARM)?;
+    ["--no-default-features", "--all-features"].into_iter().try_for_each(|features| {
+        check_that(cmd!("cargo build --package raftarium-core --target {BARE_ARM} {features} --config profile.dev.package.raftarium-core.opt-level=0"))
+    })
 }
 
-fn wasm(run: &mut Run) -> Result<(), Failure> {
-    tools::wasm_pack()?;
-    tools::driver()?;
-    let mut wasm_pack = shell::command("wasm-pack");
-    wasm_pack.args(["test", "--headless", "--chrome", "web"]);
-    // The backtrace would only show code of the test runner.
-    wasm_pack.env("RUST_BACKTRACE", "0");
-    run.tests(wasm_pack)
+fn docs() -> Result<()> {
+    // With the features of the tests, Cargo does not build Luau a second time.
+    let doc = cmd!("cargo doc --workspace --no-deps --document-private-items --features raft-node/testing");
+    check_that(doc.env("RUSTDOCFLAGS", "-D warnings"))?;
+    check_that(cmd!("cargo test --workspace --doc"))
 }
 
-fn types(run: &mut Run) -> Result<(), Failure> {
-    run.run(package::type_check()?)
-}
-
-/// tests/e2e/trunk.config.ts starts Trunk.
-fn trunk(run: &mut Run) -> Result<(), Failure> {
-    let browser = tools::headless_browser(tools::browser()?);
-    let built = root::target().join("unsplit");
-    let words = [PLAYWRIGHT, "test", "--config", "trunk.config.ts"];
-    let mut playwright = with_site(&built, "node", &words, &browser)?;
-    playwright
-        .env(
-            "RAFTARIUM_TRUNK_PORT",
-            serve::port_of(&serve::listen(0)?).to_string(),
-        )
-        .env("RAFTARIUM_TRUNK_BUILD", built);
-    run.tests(playwright)
-}
-
-fn build_dist(_: &mut Run) -> Result<(), Failure> {
-    dist::build(None)
-}
-
-fn e2e(run: &mut Run) -> Result<(), Failure> {
-    let browser = tools::browser()?;
-    let headless = tools::headless_browser(browser.clone());
-    parallel_then_alone(run, CHROMIUM, &headless, &browser)
-}
-
-fn firefox(run: &mut Run) -> Result<(), Failure> {
-    let browser = tools::firefox()?;
-    parallel_then_alone(run, FIREFOX, &browser, &browser)
-}
-
-fn stops(run: &mut Run) -> Result<(), Failure> {
-    // element.spec.ts tests the npm package.
-    package::build()?;
-    let browser = tools::browser()?;
-    playwright(run, "long", CHROMIUM, &tools::headless_browser(browser))
-}
-
-fn measure(run: &mut Run) -> Result<(), Failure> {
-    let browser = tools::browser()?;
-    playwright(run, "measure", CHROMIUM, &browser)
-}
-
-const PLAYWRIGHT: &str = "node_modules/@playwright/test/cli.js";
-const CHROMIUM: &str = "chromium";
-const FIREFOX: &str = "firefox";
-
-/// Runs the tests that can run in parallel, and then those that need an idle machine. `parallel` and `alone`
-/// are the browsers for these two groups. The second group runs even if the first one fails.
-fn parallel_then_alone(run: &mut Run, engine: &str, parallel: &Path, alone: &Path) -> Result<(), Failure> {
-    let parallel = playwright(run, "together", engine, parallel);
-    let alone = playwright(run, "alone", engine, alone);
-    parallel.and(alone)
-}
-
-/// Runs a group of browser tests. `tests/e2e/playwright.config.ts` defines the groups.
-fn playwright(run: &mut Run, group: &str, engine: &str, browser: &Path) -> Result<(), Failure> {
-    tools::e2e_packages()?;
-    let mut playwright = with_page("node", &[PLAYWRIGHT, "test"], browser)?;
-    playwright
-        .env("RAFTARIUM_PART", group)
-        .env("RAFTARIUM_ENGINE", engine);
-    run.tests(playwright)
-}
-
-fn webkit(run: &mut Run) -> Result<(), Failure> {
-    let (browser, driver) = tools::webkit()?;
-    // WebKitGTK needs a screen, and xvfb-run provides a virtual one.
-    let mut smoke = with_page("xvfb-run", &["-a", "node", "webkit.mjs"], &browser)?;
-    smoke.env("RAFTARIUM_DRIVER", driver);
-    run.tests(smoke)
-}
-
-fn with_page(program: &str, words: &[&str], browser: &Path) -> Result<Command, Failure> {
-    with_site(&dist::published()?, program, words, browser)
-}
-
-/// Serves `site` in a subdirectory, so that the tests detect links that work only if the page is in
-/// the top directory of a site. Returns a command that passes the page's address to `program`.
-fn with_site(site: &Path, program: &str, words: &[&str], browser: &Path) -> Result<Command, Failure> {
-    let listener = serve::listen(0)?;
-    let url = format!("http://127.0.0.1:{}/some/where/", serve::port_of(&listener));
-    Site::new(site.to_path_buf(), "/some/where/").serve_in_background(listener);
-    let mut command = shell::command(program);
-    command.args(words).current_dir(root::e2e());
-    command
-        .env("RAFTARIUM_URL", url)
-        .env("RAFTARIUM_BROWSER", browser)
-        .env("RAFTARIUM_FOLDER", format!("file://{}/", site.display()));
-    Ok(command)
-}
-
-fn install(run: &mut Run) -> Result<(), Failure> {
-    let mut script = shell::command("bash");
-    script.arg("tests/install.sh");
-    run.run(script)
-}
-
-fn mistakes(run: &mut Run) -> Result<(), Failure> {
-    run.count.passed += mistakes::check(&[])?;
+/// The saved numbers are those of x86-64 Linux.
+fn instructions() -> Result<()> {
+    if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
+        return bench::check_instructions();
+    }
+    println!("Left out: only x86-64 Linux has saved numbers.");
     Ok(())
+}
+
+/// Clippy links nothing, so `true` can stand in for the C compilers of these systems. The tests need Unix.
+fn systems() -> Result<()> {
+    for (system, targets) in [
+        ("aarch64-apple-darwin", "--all-targets"),
+        ("x86_64-pc-windows-msvc", "--bins"),
+    ] {
+        tools::target(system)?;
+        let clippy = cmd!(
+            "cargo clippy --target {system} {targets} --package xtask --package page-build --package raftarium --package raft-node -- -D warnings"
+        );
+        check_that(
+            clippy
+                .env(format!("CC_{system}"), "true")
+                .env(format!("AR_{system}"), "true"),
+        )?;
+    }
+    Ok(())
+}
+
+/// Runs a part of the browser tests. tests/e2e/playwright.config.ts defines the parts.
+fn playwright(browser: PathBuf, part: &str) -> Result<()> {
+    let is_firefox = browser.to_string_lossy().contains("firefox");
+    let mut playwright = Visit::of(&dist::published()?, browser)?.playwright("playwright");
+    playwright
+        .env("RAFTARIUM_PART", part)
+        .env(
+            "RAFTARIUM_ENGINE",
+            if is_firefox { "firefox" } else { "chromium" },
+        )
+        .env("RAFTARIUM_PROGRAM", target().join("debug/raftarium"));
+    check_that(playwright)
+}
+
+/// Runs the tests that can share the machine, and then, even after a failure, those that need it idle.
+fn together_then_alone(together: PathBuf, alone: PathBuf) -> Result<()> {
+    match (playwright(together, "together"), playwright(alone, "alone")) {
+        (Err(first), Err(second)) => Err(second.context(first)),
+        (first, second) => first.and(second),
+    }
+}
+
+fn e2e() -> Result<()> {
+    native::build_binary()?;
+    together_then_alone(system::headless_browser()?, system::browser()?)
+}
+
+fn firefox() -> Result<()> {
+    native::build_binary()?;
+    package::build()?;
+    together_then_alone(system::firefox()?, system::firefox()?)
+}
+
+fn stops() -> Result<()> {
+    native::build_binary()?;
+    package::build()?;
+    playwright(system::headless_browser()?, "long")
+}
+
+fn webkit() -> Result<()> {
+    let (browser, driver) = system::webkit()?;
+    // WebKitGTK needs a screen.
+    let smoke = cmd!("xvfb-run -a node tests/e2e/webkit.mjs").env("RAFTARIUM_DRIVER", driver);
+    check_that(Visit::of(&dist::published()?, browser)?.with(smoke))
 }

@@ -5,16 +5,15 @@ use std::string::FromUtf8Error;
 
 use anyhow::{Context, Result};
 
-use crate::digest::sha256;
-use crate::files::{list, name_of, read, read_text};
+use crate::shell::sh;
 
 /// Returns the hash of the paths that Trunk watches in the checkout at `root`.
 pub(crate) fn hash(root: &Path) -> Result<String> {
     let mut listing = String::new();
-    for name in watched(&read_text(&root.join("Trunk.toml"))?)? {
+    for name in watched(&sh().read_file(root.join("Trunk.toml"))?)? {
         add(root, name, &mut listing)?;
     }
-    Ok(sha256(listing.as_bytes()))
+    Ok(fnv(listing.as_bytes()))
 }
 
 /// Returns the list `watch` of Trunk.toml.
@@ -31,13 +30,16 @@ fn add(root: &Path, name: &str, listing: &mut String) -> Result<()> {
     let path = root.join(name);
     if !path.is_dir() {
         // Git may check text out with either line ending.
-        let content = String::from_utf8(read(&path)?).map_or_else(FromUtf8Error::into_bytes, |text| {
-            text.replace("\r\n", "\n").into_bytes()
-        });
-        listing.push_str(&format!("{}  {name}\n", sha256(&content)));
+        let content = String::from_utf8(sh().read_binary_file(&path)?)
+            .map_or_else(FromUtf8Error::into_bytes, |text| {
+                text.replace("\r\n", "\n").into_bytes()
+            });
+        listing.push_str(&format!("{}  {name}\n", fnv(&content)));
         return Ok(());
     }
-    for entry in list(&path)?.iter().map(|entry| name_of(entry)) {
+    // `read_dir` sorts.
+    for path in sh().read_dir(&path)? {
+        let entry = path.file_name().unwrap_or_default().to_string_lossy();
         let is_unused = ["tests", "tests.rs", "examples", "node_modules", "target"].contains(&&entry[..]);
         if !is_unused && !entry.starts_with('.') && !entry.ends_with(".md") {
             add(root, &format!("{name}/{entry}"), listing)?;
@@ -46,13 +48,19 @@ fn add(root: &Path, name: &str, listing: &mut String) -> Result<()> {
     Ok(())
 }
 
+/// FNV-1a. The standard library's hash may differ between versions of Rust, and a crate would delay `run`.
+fn fnv(bytes: &[u8]) -> String {
+    let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
+    format!("{:016x}", bytes.iter().fold(0xcbf2_9ce4_8422_2325, step))
+}
+
 #[cfg(test)]
 mod tests {
     use std::fs;
     use std::process::Command;
 
     use super::*;
-    use crate::files::source;
+    use crate::shell::root;
 
     #[test]
     fn hash_changes_with_sources_but_not_with_tests_or_line_endings() {
@@ -74,7 +82,7 @@ mod tests {
 
     #[test]
     fn trunk_watches_every_crate_that_the_page_is_built_from() {
-        let root = source("").canonicalize().unwrap();
+        let root = root().canonicalize().unwrap();
         let arguments =
             "tree --package raftarium-web --package page-build --edges normal,build --prefix none";
         let tree = Command::new(env!("CARGO"))
@@ -89,7 +97,7 @@ mod tests {
         let mut ours: Vec<_> = ours.collect();
         ours.sort();
         ours.dedup();
-        let config = read_text(&root.join("Trunk.toml")).unwrap();
+        let config = sh().read_file(root.join("Trunk.toml")).unwrap();
         let mut watched: Vec<_> = watched(&config)
             .unwrap()
             .iter()

@@ -1,0 +1,172 @@
+//! The command line of `cargo xtask`.
+
+#![allow(unreachable_pub, reason = "xflags generates `pub` items")]
+
+use std::path::PathBuf;
+
+use anyhow::{Result, bail};
+
+xflags::xflags! {
+    cmd xtask {
+        /// Serve the page: the prebuilt one if it matches the sources, else as with --watch.
+        cmd run {
+            /// Build the page from source with `trunk serve`, and reload it after each edit.
+            optional --watch
+            /// As --watch, with an optimised build.
+            optional --release
+            optional --port n: u16
+        }
+        /// Run the checks that are quick enough for every edit.
+        cmd check {}
+        /// Run the first tier of tests.
+        cmd test {
+            /// Run the second tier instead, as .ci/run does after the first.
+            optional --rest
+            /// Run all three tiers.
+            optional --all
+            /// Run only this stage, of any tier.
+            repeated --only stage: String
+            /// Begin with this stage.
+            optional --from stage: String
+            /// List the stages.
+            optional --list
+        }
+        /// Build the page as static files in dist/, for any path of any web server.
+        cmd dist {
+            /// Where the page will be, for the preview picture of links.
+            optional --address url: String
+        }
+        /// Build the npm package with the element <raft-cluster> in package/.
+        cmd package {}
+        /// Refresh the prebuilt page (crates/raftarium/page.bin) if it is stale.
+        cmd page-archive {
+            /// Fail instead.
+            optional --check
+        }
+        /// Serve the page that `dist` has built.
+        cmd serve {
+            optional --dir directory: PathBuf
+            optional --base path: String
+            optional --port n: u16
+        }
+        /// Film the page in dist/ for the README, and take the preview picture for links.
+        cmd preview {}
+        /// Measure the speed of the page in dist/, in Chromium and with Lighthouse.
+        cmd measure-page {}
+        /// Compare the core's speed with other Raft libraries, and its instruction count with the saved one.
+        cmd bench {
+            optional --rounds n: String
+            repeated --only workload: String
+            /// Only count instructions.
+            optional --instructions
+            /// Save the instruction count.
+            optional --update
+        }
+        /// Compare real nodes with etcd and Redis.
+        cmd bench-nodes {
+            optional --rounds n: String
+            /// Compare only the log on disk.
+            optional --log
+            /// Write a million keys.
+            optional --memory
+            /// Write n times, and restart.
+            optional --fill n: String
+            /// Imitate a disk for each node, which needs n ms for a sync.
+            optional --sync-ms n: u64
+        }
+        /// Replay etcd's published Raft tests.
+        cmd conformance peers {
+            /// A directory with the layout of its repository.
+            required dir: PathBuf
+        }
+        /// Check that the core's tests catch each known mistake.
+        cmd mistakes {
+            repeated --only name: String
+        }
+        /// Run whole nodes through faults in simulation.
+        cmd simulate-nodes {
+            /// Such as 0..1000.
+            optional --seeds range: String
+        }
+        /// Cause faults in real nodes under load, and check what their clients saw.
+        cmd torture {
+            optional --seconds n: String
+            optional --seed n: String
+            repeated --only fault: String
+            optional --transport name: String
+        }
+        /// Fuzz all decoders, a minute each.
+        cmd fuzz {
+            repeated target: String
+            optional --seconds n: u64
+        }
+    }
+}
+
+/// Former commands, and what replaces them.
+const REPLACED: [(&str, &str); 4] = [
+    ("coverage", "cargo llvm-cov, as CONTRIBUTING.md shows"),
+    ("doctor", "cargo xtask test --only tools"),
+    ("house", "cargo xtask test --only house"),
+    (
+        "soak",
+        "cargo run --release --package raftarium -- simulate --seeds 0..20000 --time 10s",
+    ),
+];
+
+pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<XtaskCmd> {
+    let mut words = Vec::new();
+    for word in arguments {
+        match word.split_once('=') {
+            // xflags knows only `--port 80`.
+            Some((flag, value)) if flag.starts_with("--") => words.extend([flag, value].map(str::to_owned)),
+            // A former name.
+            _ if word == "--all-browsers" => words.push("--all".to_owned()),
+            _ => words.push(word),
+        }
+    }
+    if words.first().is_none_or(|word| word == "help") {
+        words = vec!["--help".to_owned()];
+    }
+    if let Some((name, replacement)) = REPLACED.iter().find(|(name, _)| *name == words[0]) {
+        bail!("`cargo xtask {name}` is gone. Use {replacement}");
+    }
+    Ok(Xtask::from_vec(words.into_iter().map(Into::into).collect())?.subcommand)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{XtaskCmd, parse};
+
+    fn parsed(line: &str) -> anyhow::Result<XtaskCmd> {
+        parse(line.split(' ').map(str::to_owned))
+    }
+
+    #[test]
+    fn option_value_may_follow_a_space_or_an_equals_sign() {
+        for line in ["run --port 80", "run --port=80"] {
+            assert!(matches!(parsed(line), Ok(XtaskCmd::Run(run)) if run.port == Some(80)));
+        }
+    }
+
+    #[test]
+    fn unknown_and_invalid_arguments_are_errors() {
+        for line in [
+            "run --prot 80",
+            "run --port eighty",
+            "run --port",
+            "run --port 1 --port 2",
+            "conformance",
+            "conformance here there",
+        ] {
+            assert!(parsed(line).is_err(), "{line}");
+        }
+    }
+
+    #[test]
+    fn former_names_work_or_name_their_replacement() {
+        assert!(matches!(parsed("peers here"), Ok(XtaskCmd::Conformance(_))));
+        assert!(matches!(parsed("test --all-browsers"), Ok(XtaskCmd::Test(test)) if test.all));
+        assert!(parsed("soak --storms 5").is_err_and(|error| error.to_string().contains("simulate")));
+    }
+}

@@ -1,0 +1,260 @@
+//! Installs programs in fixed versions into `.tools`: from conda-forge if micromamba is on PATH, else from their
+//! makers' releases. If neither has a program for this machine, Cargo compiles it.
+
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
+use std::path::Path;
+
+use anyhow::{Context, Result, ensure};
+
+use super::{find, version_in, version_of};
+use crate::shell::{cmd, root, sh};
+
+pub(crate) struct Tool {
+    /// The name on crates.io.
+    package: &'static str,
+    programs: &'static [&'static str],
+    version: &'static str,
+    /// True if a later version on PATH will do.
+    or_later: bool,
+    /// True if conda-forge has this version, under the name of the first program.
+    on_conda: bool,
+    /// The address of the makers' archive below github.com, with the placeholders of [`Tool::address`].
+    archive: &'static str,
+    /// Options for `cargo install`.
+    options: &'static str,
+}
+
+const USUAL: Tool = Tool {
+    package: "",
+    programs: &[],
+    version: "",
+    or_later: false,
+    on_conda: true,
+    archive: "",
+    options: "",
+};
+
+/// The version must match that of the library in web/Cargo.toml.
+pub(crate) const WASM_BINDGEN: Tool = Tool {
+    package: "wasm-bindgen-cli",
+    programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
+    version: "0.2.130",
+    on_conda: false,
+    archive: "wasm-bindgen/wasm-bindgen/releases/download/{version}/wasm-bindgen-{version}-{target}.tar.gz",
+    // TLS is only for remote browsers. The optimised crates are those in which it spends its time.
+    options: "--no-default-features --bin=wasm-bindgen --bin=wasm-bindgen-test-runner \
+              --config=profile.release.package.walrus.opt-level=1 \
+              --config=profile.release.package.wasmparser.opt-level=1 \
+              --config=profile.release.package.wasm-encoder.opt-level=1 \
+              --config=profile.release.package.wasm-bindgen-cli-support.opt-level=1",
+    ..USUAL
+};
+
+/// Trunk 0.22 needs a later rustc.
+pub(crate) const TRUNK: Tool = Tool {
+    package: "trunk",
+    programs: &["trunk"],
+    version: "0.21.14",
+    archive: "trunk-rs/trunk/releases/download/v{version}/trunk-{target}.{tar.gz or zip}",
+    options: "--no-default-features",
+    ..USUAL
+};
+
+pub(crate) const WASM_PACK: Tool = Tool {
+    package: "wasm-pack",
+    programs: &["wasm-pack"],
+    version: "0.14.0",
+    archive: "drager/wasm-pack/releases/download/v{version}/wasm-pack-v{version}-{target}.tar.gz",
+    ..USUAL
+};
+
+pub(crate) const NEXTEST: Tool = Tool {
+    package: "cargo-nextest",
+    programs: &["cargo-nextest"],
+    version: "0.9.132",
+    or_later: true,
+    archive: "nextest-rs/nextest/releases/download/cargo-nextest-{version}/cargo-nextest-{version}-{universal}.tar.gz",
+    ..USUAL
+};
+
+pub(crate) const TYPOS: Tool = Tool {
+    package: "typos-cli",
+    programs: &["typos"],
+    version: "1.45.0",
+    archive: "crate-ci/typos/releases/download/v{version}/typos-v{version}-{target}.{tar.gz or zip}",
+    ..USUAL
+};
+
+pub(crate) const CARGO_DENY: Tool = Tool {
+    package: "cargo-deny",
+    programs: &["cargo-deny"],
+    version: "0.19.0",
+    archive: "EmbarkStudios/cargo-deny/releases/download/{version}/cargo-deny-{version}-{target}.tar.gz",
+    ..USUAL
+};
+
+pub(crate) const CARGO_FUZZ: Tool = Tool {
+    package: "cargo-fuzz",
+    programs: &["cargo-fuzz"],
+    version: "0.13.2",
+    on_conda: false,
+    archive: "rust-fuzz/cargo-fuzz/releases/download/{version}/cargo-fuzz-{version}-{target}.{tar.gz or zip}",
+    ..USUAL
+};
+
+/// It is written in Go, so Cargo cannot compile it.
+pub(crate) const GRPCURL: Tool = Tool {
+    programs: &["grpcurl"],
+    version: "1.9.3",
+    or_later: true,
+    archive: "fullstorydev/grpcurl/releases/download/v{version}/grpcurl_{version}_{os_cpu}.tar.gz",
+    ..USUAL
+};
+
+pub(crate) fn install(tools: &[&Tool]) -> Result<()> {
+    let missing = || tools.iter().filter(|tool| !tool.is_installed());
+    let for_conda = missing().filter(|tool| tool.on_conda);
+    let for_conda: Vec<_> = for_conda
+        .map(|tool| format!("{}={}", tool.programs[0], tool.version))
+        .collect();
+    if cfg!(unix) && !for_conda.is_empty() && find("micromamba").is_some() {
+        let prefix = root().join(".tools/conda");
+        let verb = if prefix.exists() { "install" } else { "create" };
+        let conda = cmd!("micromamba {verb} --yes --quiet --override-channels --channel conda-forge");
+        if let Err(error) = conda.arg("--prefix").arg(prefix).args(for_conda).run() {
+            eprintln!("warning: {error}");
+        }
+    }
+    for tool in missing() {
+        let (name, version) = (tool.programs[0], tool.version);
+        if let Err(error) = tool.download(&tool.address(OS, ARCH), &root().join(".tools/bin")) {
+            eprintln!("No prebuilt {name} ({error}). Compiling it instead, once; this takes minutes.");
+            let compiled = tool.compile();
+            compiled.with_context(|| format!("cannot install {name} {version}. Put it on PATH yourself"))?;
+        }
+    }
+    Ok(())
+}
+
+impl Tool {
+    fn is_installed(&self) -> bool {
+        let (found, wanted) = (version_of(self.programs[0]), version_in(self.version));
+        found == wanted || (self.or_later && found > wanted)
+    }
+
+    fn address(&self, os: &str, arch: &str) -> String {
+        let (system, short) = match os {
+            "linux" => ("unknown-linux-musl", os),
+            "macos" => ("apple-darwin", "osx"),
+            "windows" => ("pc-windows-msvc", os),
+            _ => (os, os),
+        };
+        let universal = if os == "macos" { "universal" } else { arch };
+        format!("https://github.com/{}", self.archive)
+            .replace("{version}", self.version)
+            .replace("{target}", &format!("{arch}-{system}"))
+            .replace("{universal}", &format!("{universal}-{system}"))
+            .replace(
+                "{os_cpu}",
+                &format!("{short}_{}", arch.replace("aarch64", "arm64")),
+            )
+            .replace("{tar.gz or zip}", if os == "windows" { "zip" } else { "tar.gz" })
+    }
+
+    /// Linux, macOS and Windows all come with curl and tar, and the tar of Windows reads zip files.
+    fn download(&self, address: &str, to: &Path) -> Result<()> {
+        let temporary = sh().create_temp_dir()?;
+        let _there = sh().push_dir(temporary.path());
+        cmd!("curl --fail --silent --show-error --location --connect-timeout 20 --speed-time 60 --output archive {address}").run()?;
+        cmd!("tar -xf archive").quiet().run()?;
+        // The programs are at the top of the archive, or in a directory there.
+        let directories = [vec![sh().current_dir()], sh().read_dir(".")?].concat();
+        let mut files = Vec::new();
+        for program in self.programs {
+            let paths = directories
+                .iter()
+                .map(|path| path.join(format!("{program}{EXE_SUFFIX}")));
+            files.extend(paths.filter(|path| path.is_file()));
+        }
+        ensure!(files.len() == self.programs.len(), "the archive lacks a program");
+        // This fails if the program needs another C library.
+        let first = &files[0];
+        cmd!("{first} --version").output()?;
+        sh().create_dir(to)?;
+        // The first program comes last, because it marks the tool as installed.
+        Ok(files.iter().rev().try_for_each(|file| sh().copy_file(file, to))?)
+    }
+
+    fn compile(&self) -> Result<()> {
+        let (package, version, options) = (self.package, self.version, self.options.split_whitespace());
+        ensure!(!package.is_empty(), "it is not a crate");
+        // An interrupted installation continues in this directory.
+        let (tools, build) = (root().join(".tools"), root().join(".tools/build").join(package));
+        let options: Vec<_> = options.collect();
+        let install = |lock: Option<&str>| {
+            let options = &options;
+            cmd!("cargo install {package} --version {version} --force --root {tools} --target-dir {build} {options...} {lock...}")
+                // Optimising would take minutes and save milliseconds.
+                .env("CARGO_PROFILE_RELEASE_LTO", "off")
+                .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
+                .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "8")
+                .env("CARGO_PROFILE_RELEASE_BUILD_OVERRIDE_CODEGEN_UNITS", "8")
+                .env("CARGO_PROFILE_RELEASE_PANIC", "abort")
+                .env_remove("CARGO_BUILD_TARGET")
+                .env_remove("RUSTFLAGS")
+                .run()
+        };
+        // Newer dependencies may need a later rustc, but a lock file may name a version that is gone.
+        install(Some("--locked")).or_else(|_| install(None))?;
+        Ok(sh().remove_path(build)?)
+    }
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::{GRPCURL, NEXTEST, TRUNK, WASM_BINDGEN};
+    use crate::shell::{cmd, sh};
+
+    #[test]
+    fn archives_have_the_names_that_their_makers_give_them() {
+        for (tool, os, arch, name) in [
+            (TRUNK, "windows", "x86_64", "/trunk-x86_64-pc-windows-msvc.zip"),
+            (
+                TRUNK,
+                "linux",
+                "aarch64",
+                "/trunk-aarch64-unknown-linux-musl.tar.gz",
+            ),
+            (WASM_BINDGEN, "macos", "aarch64", "-aarch64-apple-darwin.tar.gz"),
+            (NEXTEST, "macos", "x86_64", "-universal-apple-darwin.tar.gz"),
+            (GRPCURL, "macos", "aarch64", "_osx_arm64.tar.gz"),
+        ] {
+            let address = tool.address(os, arch);
+            assert!(address.ends_with(name) && !address.contains('{'), "{address}");
+        }
+    }
+
+    #[test]
+    fn download_installs_all_programs_of_an_archive_or_none() -> anyhow::Result<()> {
+        let temporary = sh().create_temp_dir()?;
+        let _there = sh().push_dir(temporary.path());
+        let (address, bin) = (temporary.path().join("a.tar.gz"), temporary.path().join("bin"));
+        for (program, script, is_usable) in [
+            ("wasm-bindgen", "exit 0", false),
+            ("wasm-bindgen", "exit 1", false),
+            ("wasm-bindgen-test-runner", "exit 0", false),
+            ("wasm-bindgen", "exit 0", true),
+        ] {
+            sh().write_file(format!("v1/{program}"), format!("#!/bin/sh\n{script}\n"))?;
+            cmd!("chmod +x v1/{program}").run()?;
+            cmd!("tar -czf a.tar.gz v1").run()?;
+            let result = WASM_BINDGEN.download(&format!("file://{}", address.display()), &bin);
+            assert_eq!(
+                (result.is_ok(), bin.exists()),
+                (is_usable, is_usable),
+                "{result:?}"
+            );
+        }
+        Ok(cmd!("{bin}/wasm-bindgen-test-runner").run()?)
+    }
+}
