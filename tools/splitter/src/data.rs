@@ -89,7 +89,7 @@ impl<'a> Data<'a> {
         let last = functions.len() - 1;
         let mut seen = BTreeSet::new();
         for (part, functions) in functions.iter().enumerate() {
-            let mut numbers = numbers(program, functions)?;
+            let mut numbers = numbers(program, functions, map)?;
             while let Some(number) = numbers.pop() {
                 for addresses in data.constants(map, number) {
                     if part < last && data.is_source_location(&addresses) {
@@ -97,7 +97,12 @@ impl<'a> Data<'a> {
                     }
                     if seen.insert((addresses.start, addresses.end)) {
                         data.take(&addresses, part);
-                        numbers.extend(data.memory.numbers(&addresses));
+                        for stored in Vec::from_iter(data.memory.numbers(&addresses)) {
+                            match plain_bytes(map, stored) {
+                                Some(bytes) => data.take(&bytes, part),
+                                None => numbers.push(stored),
+                            }
+                        }
                     }
                 }
             }
@@ -196,16 +201,24 @@ impl<'a> Data<'a> {
     }
 }
 
+/// Returns the rest of a constant, if a number in another constant is an unaligned address inside it. A value at such
+/// an address contains no addresses. Mostly the number is none either, and following it would pull in whole tables.
+fn plain_bytes(map: &LinkMap, stored: u32) -> Option<Range<u32>> {
+    let chunk = map.at(stored, 0).first()?;
+    let is_inside = !chunk.is_texts && chunk.addresses.start < stored;
+    (is_inside && !stored.is_multiple_of(count(ADDRESS))).then_some(stored..chunk.addresses.end)
+}
+
 /// Returns the numbers in these functions that can be addresses: constants, and the fixed offsets of memory
 /// accesses.
-fn numbers(program: &Program, functions: &[u32]) -> Result<Vec<u32>, SplitError> {
-    let mut numbers = BTreeSet::new();
+fn numbers(program: &Program, functions: &[u32], map: &LinkMap) -> Result<Vec<u32>, SplitError> {
+    let mut numbers = Vec::new();
     for place in functions.iter().filter_map(|function| program.place(*function)) {
+        let mut follows_constant = false;
         for operator in program.bodies[place].get_operators_reader()? {
-            match operator? {
-                Operator::I32Const { value } => {
-                    numbers.insert(value.cast_unsigned());
-                }
+            let operator = operator?;
+            match operator {
+                Operator::I32Const { value } => numbers.push(value.cast_unsigned()),
                 // Compilers can combine the address and the length of a text in one 64-bit number.
                 Operator::I64Const { value } => {
                     let bytes = value.to_le_bytes();
@@ -226,11 +239,19 @@ fn numbers(program: &Program, functions: &[u32]) -> Result<Vec<u32>, SplitError>
                 | Operator::I64Load16U { memarg }
                 | Operator::I64Load32S { memarg }
                 | Operator::I64Load32U { memarg } => {
-                    numbers.insert(u32::try_from(memarg.offset).unwrap_or(u32::MAX));
+                    let mut address = u32::try_from(memarg.offset).unwrap_or(u32::MAX);
+                    // This address is complete, so it refers to one constant, and not to those that are [`NEAR`].
+                    if let Some(base) = numbers.pop_if(|_| follows_constant) {
+                        address = address.saturating_add(base);
+                        let constant = map.at(address, 0).iter().find(|chunk| !chunk.is_texts);
+                        address = constant.map_or(address, |chunk| chunk.addresses.start);
+                    }
+                    numbers.push(address);
                 }
                 _ => {}
             }
+            follows_constant = matches!(operator, Operator::I32Const { .. });
         }
     }
-    Ok(numbers.into_iter().collect())
+    Ok(numbers)
 }

@@ -25,9 +25,9 @@ const FUNCTIONS: [(u32, &[u32]); 6] = [
 /// The part of each of [`FUNCTIONS`].
 const PARTS: [u8; 6] = [0, 0, 1, 2, 0, 2];
 
-/// The program's constants, with their addresses. The last item contains two texts that the linker has
+/// The program's constants, with their addresses. The item at 152 contains two texts that the linker has
 /// joined, because the shorter text is the end of the longer one. Both end with the same zero byte.
-const CONSTANTS: [(i32, &[u8]); 7] = [
+const CONSTANTS: [(i32, &[u8]); 12] = [
     (16, b"function 2 reads this"),
     (40, b"function 3 reads this"),
     (64, b"function 4 reads this"),
@@ -35,8 +35,13 @@ const CONSTANTS: [(i32, &[u8]); 7] = [
     (112, b"function 2 finds this"),
     (136, b"nobody has this"),
     (152, b"function 4 reads all, function 3 the end\0"),
+    (300, &[0x41, 1, 0, 0]),
+    (320, &[b'-', b'o', b'k', 0, 0x54, 1, 0, 0]),
+    (340, b"function 4 finds this"),
+    (400, b"loadable"),
+    (408, b"function 4 reads this"),
 ];
-/// The address of the shorter text in the last item of [`CONSTANTS`]: "function 3 the end".
+/// The address of the shorter text in that item of [`CONSTANTS`]: "function 3 the end".
 const END: i32 = 152 + 22;
 const MAP: &str = "
   10       0       15         program.o:(.rodata.a)
@@ -46,14 +51,19 @@ const MAP: &str = "
   70       0       15         program.o:(.rodata.e)
   88       0        f         program.o:(.rodata.f)
   98       0       29         <internal>:(.rodata)
+ 12c       0        4         program.o:(.rodata.g)
+ 140       0        8         program.o:(.rodata.h)
+ 154       0       15         program.o:(.rodata.i)
+ 190       0        8         program.o:(.rodata.j)
+ 198       0       15         program.o:(.rodata.k)
 ";
 
 /// Returns the addresses that a function refers to.
 fn addresses(function: u32) -> &'static [i32] {
     match function {
-        2 => &[16, 88],
+        2 => &[16, 88, 300],
         3 => &[16, 40, END],
-        4 => &[64, 112, 152],
+        4 => &[64, 112, 152, 320, 400, 408],
         _ => &[],
     }
 }
@@ -74,6 +84,14 @@ fn program() -> Vec<u8> {
         for address in addresses(number) {
             body.instruction(&Instruction::I32Const(*address));
             body.instruction(&Instruction::Drop);
+        }
+        if number == 2 {
+            let field = wasm_encoder::MemArg {
+                offset: 0,
+                align: 2,
+                memory_index: 0,
+            };
+            body.instructions().i32_const(404).i32_load(field).drop();
         }
         if kind == 1 {
             body.instruction(&Instruction::LocalGet(0));
@@ -261,6 +279,20 @@ fn constant_is_in_the_earliest_part_that_refers_to_it() {
         "function 2 refers to a constant that contains its address"
     );
     assert_eq!(found(136), Some(0), "nobody refers to it");
+}
+
+#[test]
+fn unaligned_address_in_a_constant_takes_bytes_but_not_what_they_refer_to() {
+    let parts = split_program(&PARTS);
+    assert_eq!(text(&parts[0], 321), "ok");
+    assert_eq!(text(&parts[2], 340), "function 4 finds this");
+}
+
+#[test]
+fn load_from_a_fixed_address_takes_its_constant_but_not_the_next() {
+    let parts = split_program(&PARTS);
+    assert_eq!(text(&parts[0], 400), "loadable");
+    assert_eq!(text(&parts[2], 408), "function 4 reads this");
 }
 
 #[test]
