@@ -7,7 +7,7 @@ use crate::engine::proposals::Proposals;
 use crate::handshake::is_hello;
 use crate::members::FAREWELL;
 use crate::storage::Memory;
-use crate::transport::tcp::{Plain, Purpose, STUCK, call};
+use crate::transport::tcp::{Plain, Purpose, call};
 use crate::transport::{Inbox, Tcp, Tls, Transport, Udp, certificate_name};
 use crate::{Member, Members, Storage};
 use raft::{ClusterId, Entries, Envelope, Index, LogId, Message, NodeId, Round, Snapshot, Term};
@@ -329,7 +329,7 @@ fn connection_is_replaced_soon_if_the_receiver_reads_nothing() {
     let started = Instant::now();
     while connections.try_recv().is_err() {
         assert!(
-            started.elapsed() < STUCK,
+            started.elapsed() < crate::transport::tcp::STUCK,
             "only the time limit of a write ends the connection"
         );
         first.tcp.send(envelope(1, 2, large.clone()));

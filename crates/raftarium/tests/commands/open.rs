@@ -1,13 +1,16 @@
 //! Tests `raftarium open`. Every test chooses its port, so that none depends on what runs on port 8080.
 #![cfg(unix)]
 
-use super::{Ran, broken, command, folder, raftarium, written};
+#[cfg(target_os = "linux")]
+use super::Ran;
+use super::{broken, command, folder, raftarium, written};
 use raft_sim::link::Link;
 use raft_sim::{Action, NodeId, Recording, generate};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
+#[cfg(target_os = "linux")]
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Child, ChildStdout, Command, Stdio};
 

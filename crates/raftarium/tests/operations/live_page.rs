@@ -3,6 +3,7 @@
 
 use crate::page::{Folder, LIMIT, Page, agent};
 use raft_tape::{Contact, Place, Step, WatchedNode};
+#[cfg(target_os = "linux")]
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
 use std::fs;

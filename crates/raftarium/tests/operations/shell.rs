@@ -2,8 +2,10 @@
 //! node has stopped.
 
 use crate::Cluster;
-use std::io::{BufRead, BufReader, Read, Write};
-use std::process::{Command, Stdio};
+use std::io::{BufRead, BufReader, Write};
+use std::process::Stdio;
+#[cfg(target_os = "linux")]
+use std::{io::Read, process::Command};
 
 #[test]
 fn shell_runs_one_command_and_reports_its_outcome() {

@@ -14,7 +14,7 @@ mod tls;
 pub use tls::{Tls, certificate_end, certificate_name};
 
 pub(super) use handshake::{Purpose, check_member};
-#[cfg(test)]
+#[cfg(all(test, target_os = "linux"))]
 pub(super) use stream::STUCK;
 pub(super) use stream::{Connect, Plain, Stream, call};
 #[cfg(feature = "grpc")]

@@ -52,6 +52,7 @@ impl Stream for TcpStream {
 }
 
 /// Writes to a socket without waiting. If its buffer is full, the error is [`io::ErrorKind::WouldBlock`].
+#[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux writes"))]
 pub(super) struct WithoutWaiting<'a>(pub(super) &'a TcpStream);
 
 impl Write for WithoutWaiting<'_> {
