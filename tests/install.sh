@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs `raftarium` as a user would, from its packages and from a git URL, and tries both binaries.
+# Installs `raftarium` as a user would, from its packages and from a git URL, also without C++, and tries each binary.
 # It tests the last commit, and builds without optimisation. `cargo xtask test --only install` runs it.
 set -euo pipefail
 
@@ -77,4 +77,6 @@ try "$work/from-packages"
 
 cargo install --debug --root "$work/from-git" --locked --git "file://$work/clone" raftarium
 try "$work/from-git"
-echo "Both binaries serve the page and run a cluster."
+CXX=false cargo install --debug --root "$work/small" --locked --git "file://$work/clone" --no-default-features raftarium
+try "$work/small"
+echo "All three binaries serve the page and run a cluster."

@@ -149,7 +149,7 @@ test("page explains that it needs JavaScript when scripts are disabled", { tag: 
 });
 
 test("package-lock.json contains no registry URLs", async () => {
-  const lock = await readFile(new URL("package-lock.json", import.meta.url), "utf8");
+  const lock = await readFile(new URL("../../package-lock.json", import.meta.url), "utf8");
   expect(lock).not.toMatch(/"resolved"/);
 });
 

@@ -9,7 +9,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "@playwright/test";
-import { expect, findingsInBothThemes, type Lab, test as base } from "./lab.ts";
+import { expect, findingsInBothThemes, type Lab, long, test as base } from "./lab.ts";
 
 const PROGRAM = process.env.RAFTARIUM_PROGRAM ?? join(import.meta.dirname, "../../target/debug/raftarium");
 
@@ -215,7 +215,7 @@ test("page says that the program has ended", async ({ lab, cluster, strip, compl
 });
 
 for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
-  test(`page of a running cluster is accessible, at ${size.width}`, async ({ lab, cluster, page }) => {
+  test(`page of a running cluster is accessible, at ${size.width}`, size.width > 390 ? {} : long, async ({ lab, cluster, page }) => {
     await page.setViewportSize(size);
     await watch(lab, cluster);
     expect(await findingsInBothThemes(lab, (theme) => `live-${size.width}-${theme}`)).toEqual([]);

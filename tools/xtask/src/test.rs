@@ -3,6 +3,7 @@
 mod native;
 mod stages;
 
+use std::collections::BTreeSet;
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 use std::time::Instant;
@@ -82,7 +83,9 @@ fn run_stages(stages: &[Stage]) -> Result<()> {
             errors += &format!("\n=== Why {name} failed\n{error}\n");
             failures += &format!("FAILED: cargo xtask test --only {name}\n");
             let tests = error.lines().filter(|line| names_failed_test(line));
-            failures.extend(tests.map(|line| format!("    {}\n", line.trim())));
+            failures.extend(BTreeSet::from_iter(
+                tests.map(|line| format!("    {}\n", line.trim())),
+            ));
         }
     }
     print!(

@@ -25,7 +25,7 @@ fn nextest() -> Result<Cmd<'static>> {
 }
 
 /// Selects the crates of the first tier, without the features that need C++.
-fn first_build() -> Vec<String> {
+pub(super) fn first_build() -> Vec<String> {
     let crates = FIRST_CRATES.iter().chain(&["raft-node", "raftarium"]);
     let options = crates.map(|name| format!("--package={name}"));
     options.chain(["--no-default-features".to_owned()]).collect()

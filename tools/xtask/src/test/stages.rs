@@ -1,11 +1,13 @@
 //! The stages of `cargo xtask test`, in their tiers. Each installs the tools that it needs.
 
 use std::path::PathBuf;
+use std::thread;
 
 use anyhow::Result;
+use xshell::Cmd;
 
 use super::{Stage, check_that, native};
-use crate::shell::{cmd, target};
+use crate::shell::{self, cmd, target};
 use crate::tools::{self, WASM, pinned, system};
 use crate::visit::Visit;
 use crate::{bench, dist, mistakes, package, page, serve};
@@ -32,15 +34,16 @@ const SECOND: &[Stage] = &[
     ("spelling", spelling, "typos finds no spelling mistakes"),
     ("licences", licences, "cargo-deny accepts the licences and sources of all dependencies"),
     ("scripts", scripts, "shellcheck finds nothing in the shell scripts"),
+    ("prebuild", prebuild, "starts the builds of `dist` and `benches`, in the time that other stages leave idle"),
     ("clippy", clippy, "clippy finds nothing, natively and for the browser"),
-    ("benches", benches, "clippy finds nothing in the benchmarks and fuzz targets"),
     ("types", || check_that(package::type_check()?), "the TypeScript checker accepts the element"),
     ("core", core, "the core alone: with no feature, with each, and for bare metal"),
     ("nodes", native::second, "nodes with all transports and scripts, the commands, the page's logic, and the tools"),
     ("clients", native::clients, "Go, Python, Redis's clients, curl and grpcurl work with `raftarium`"),
     ("docs", docs, "the documentation builds, and its examples run"),
-    ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
     ("dist", || dist::build(None), "the published page builds and is small enough"),
+    ("benches", benches, "clippy finds nothing in the benchmarks and fuzz targets"),
+    ("instructions", instructions, "the core needs at most 3 % more instructions for a commit than before"),
     ("unsplit", unsplit, "`trunk build --release` gives a working page"),
     ("e2e", e2e, "the published page in Chromium, under a sub-path"),
 ];
@@ -150,9 +153,8 @@ fn native_clippy() -> Result<()> {
 fn clippy() -> Result<()> {
     native_clippy()?;
     // The code that stands in for missing features.
-    check_that(cmd!(
-        "cargo clippy --package raftarium --no-default-features --all-targets -- -D warnings"
-    ))?;
+    let first = native::first_build();
+    check_that(cmd!("cargo clippy {first...} --all-targets -- -D warnings"))?;
     check_that(cmd!(
         "cargo clippy --package raft-node --no-default-features -- -D warnings"
     ))?;
@@ -165,12 +167,28 @@ fn clippy() -> Result<()> {
     ))
 }
 
-fn benches() -> Result<()> {
+fn lint_other_workspaces() -> Result<[Cmd<'static>; 3]> {
     system::protoc()?;
     let target = target().join("bench");
-    OTHER_MANIFESTS.into_iter().try_for_each(|manifest| {
-        check_that(cmd!("cargo clippy --locked --all-targets --manifest-path {manifest} --target-dir {target} -- -D warnings"))
-    })
+    Ok(OTHER_MANIFESTS.map(|manifest| cmd!("cargo clippy --locked --all-targets --manifest-path {manifest} --target-dir {target} -- -D warnings")))
+}
+
+fn benches() -> Result<()> {
+    lint_other_workspaces()?.into_iter().try_for_each(check_that)
+}
+
+/// The stages that need these builds run them again: they wait for Cargo's lock, and report the errors.
+fn prebuild() -> Result<()> {
+    tools::target(WASM)?;
+    let page = cmd!("cargo build --package raftarium-web --bins --target {WASM} --profile page");
+    let builds = [page.envs(page::without_local_paths()?)]
+        .into_iter()
+        .chain(lint_other_workspaces()?);
+    let builds: Vec<_> = builds
+        .map(|build| shell::at_low_priority(&build.into()))
+        .collect();
+    thread::spawn(move || builds.into_iter().for_each(|mut build| drop(build.output())));
+    Ok(())
 }
 
 fn core() -> Result<()> {
@@ -204,23 +222,26 @@ fn instructions() -> Result<()> {
     Ok(())
 }
 
-/// Clippy links nothing, so `true` can stand in for the C compilers of these systems. The tests need Unix.
+/// Clippy links nothing, so the C code of dependencies need not be compiled for these systems.
 fn systems() -> Result<()> {
-    for (system, targets) in [
-        ("aarch64-apple-darwin", "--all-targets"),
-        ("x86_64-pc-windows-msvc", "--bins"),
-    ] {
+    let clippy = |system: &str| {
         tools::target(system)?;
-        let clippy = cmd!(
-            "cargo clippy --target {system} {targets} --package xtask --package page-build --package raftarium --package raft-node -- -D warnings"
-        );
-        check_that(
-            clippy
-                .env(format!("CC_{system}"), "true")
-                .env(format!("AR_{system}"), "true"),
-        )?;
-    }
-    Ok(())
+        anyhow::Ok(cmd!(
+            "cargo clippy --target {system} --package xtask --package page-build --package raftarium --package raft-node"
+        ))
+    };
+    const MACOS: &str = "aarch64-apple-darwin";
+    let no_compiler = ["CC", "AR"].map(|tool| (format!("{tool}_{MACOS}"), "true"));
+    check_that(
+        clippy(MACOS)?
+            .args(["--all-targets", "--", "-Dwarnings"])
+            .envs(no_compiler),
+    )?;
+    // Here the build scripts look for their output, so they are skipped, by the names of their libraries. The tests need Unix.
+    const WINDOWS: &str = "x86_64-pc-windows-msvc";
+    let no_scripts = ["ring_core_0_17_14_", "mimalloc"]
+        .map(|library| format!("--config=target.{WINDOWS}.{library}.rustc-cfg=[]"));
+    check_that(clippy(WINDOWS)?.args(no_scripts).args(["--", "-Dwarnings"]))
 }
 
 /// Runs a part of the browser tests. tests/e2e/playwright.config.ts defines the parts.
