@@ -8,11 +8,11 @@ WORKDIR /src
 COPY . .
 # Shown by `raftarium --version`.
 ARG RAFTARIUM_COMMIT
-RUN cargo build --release --locked --package raftarium
+RUN cargo build --profile release-lto --locked --package raftarium
 
 # The Kubernetes example needs `sh` in the image.
 FROM debian:bookworm-slim
-COPY --from=build /src/target/release/raftarium /usr/local/bin/raftarium
+COPY --from=build /src/target/release-lto/raftarium /usr/local/bin/raftarium
 RUN useradd --uid 10001 --user-group --no-create-home --no-log-init raftarium \
     && install --directory --owner raftarium --group raftarium /data
 USER 10001:10001

@@ -52,17 +52,17 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target "$TARGET"
-      - run: cargo build --release --locked --package raftarium --target "$TARGET"
+      - run: cargo build --profile release-lto --locked --package raftarium --target "$TARGET"
       - name: Pack
         run: |
           name="raftarium-$GITHUB_REF_NAME-$TARGET"
           mkdir "$name" archives
           cp README.md CHANGELOG.md LICENSE-* "$name"
           if [ "$RUNNER_OS" = Windows ]; then
-            cp "target/$TARGET/release/raftarium.exe" "$name"
+            cp "target/$TARGET/release-lto/raftarium.exe" "$name"
             7z a "archives/$name.zip" "$name"
           else
-            cp "target/$TARGET/release/raftarium" "$name"
+            cp "target/$TARGET/release-lto/raftarium" "$name"
             tar -czf "archives/$name.tar.gz" "$name"
           fi
       - uses: actions/upload-artifact@v7

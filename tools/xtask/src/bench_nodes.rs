@@ -23,12 +23,12 @@ pub(crate) fn run(flags: &BenchNodes) -> Result<()> {
         .run()?;
     let (bench, raftarium) = (
         ours.join("release/node-bench"),
-        target().join("release/raftarium"),
+        target().join("release-lto/raftarium"),
     );
     if flags.log {
         return Ok(cmd!("{bench} log {data}").run()?);
     }
-    cmd!("cargo build --release --locked --package raftarium").run()?;
+    cmd!("cargo build --profile release-lto --locked --package raftarium").run()?;
     let mut bench = match &flags.fill {
         Some(writes) => cmd!("{bench} fill {raftarium} {data} {writes}"),
         None if flags.memory => cmd!("{bench} memory {raftarium} {data}"),
