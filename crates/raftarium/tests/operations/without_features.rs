@@ -24,7 +24,13 @@ fn cluster_outlives_a_node_and_names_the_feature_that_scripts_need() {
     cluster.wait_for("a write", || cluster.ask(1, "set x 5").is_some());
     cluster.kill(1);
     cluster.wait_for("a read", || cluster.ask(2, "get x").as_deref() == Some("5"));
-    for command in ["shell eval return 0", "shell script load return"] {
-        assert_refused(&cluster.run(command), &["feature `scripts`"]);
+    for command in ["eval return 0", "evalsha abc 0", "script load return"] {
+        assert_refused(&cluster.run(&format!("shell {command}")), &["--features scripts"]);
     }
+    // The rest of a transaction must not run without its script.
+    let ran = cluster.run_with("shell", "MULTI\nSET x 6\nEVAL return 0\nEXEC\n");
+    assert!(format!("{ran:?}").contains("--features scripts"), "{ran:?}");
+    cluster.wait_for("the old value", || {
+        cluster.ask(2, "get x").as_deref() == Some("5")
+    });
 }

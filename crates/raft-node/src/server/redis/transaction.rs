@@ -3,7 +3,7 @@
 use crate::kv::{Reply, Request, Watched, find};
 use crate::server::redis::command_table::{is_for_connections, unknown};
 use crate::server::redis::reply_without_store;
-use crate::server::redis::scripts::{Job, Scripts, Step};
+use crate::server::redis::scripts::{Job, Scripts, Step, check_built_in};
 use crate::server::resp::Command;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -166,7 +166,7 @@ fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Resul
         return Ok(Queued::Answered(reply));
     }
     match (name, words.len()) {
-        ("EVAL" | "EVALSHA", 3..) => Ok(Queued::Script(command)),
+        ("EVAL" | "EVALSHA", 3..) => check_built_in().map(|()| Queued::Script(command)),
         ("UNWATCH", 1) => Ok(Queued::Answered(Reply::OK)),
         _ if is_for_connections(name) => Err(Reply::Error(format!(
             "ERR {name} cannot be part of a transaction"

@@ -17,7 +17,7 @@ mod lua {
     use super::{Buffer, budget::Budget, job::Call, job::Failure, job::Store};
 
     pub(super) fn compile(_: &[u8]) -> Result<Vec<u8>, String> {
-        Err("this server was built without the feature `scripts`".to_owned())
+        Err(String::new())
     }
 
     pub(super) const fn run(_: &Call, _: &mut Store, _: &Budget, _: u8) -> Result<Buffer, Failure> {
@@ -62,6 +62,16 @@ pub(super) enum Done {
     Refused(Reply),
 }
 
+/// Returns the error for every command of scripts, if they are not built in.
+pub(super) fn check_built_in() -> Result<(), Reply> {
+    if cfg!(feature = "scripts") {
+        return Ok(());
+    }
+    Err(Reply::Error(
+        "ERR this node was built without the feature `scripts`: build it with `--features scripts`".into(),
+    ))
+}
+
 impl Scripts {
     pub(super) fn new(limit: Duration) -> Self {
         Self {
@@ -74,6 +84,9 @@ impl Scripts {
 
     /// Answers `SCRIPT`.
     pub(super) fn manage(&self, arguments: &[&[u8]]) -> Reply {
+        if let Err(error) = check_built_in() {
+            return error;
+        }
         let is = |name| is_one_of(arguments, &[name]);
         match arguments {
             [_, source] if is("LOAD") => match self.cache.load(source) {
@@ -99,6 +112,7 @@ impl Scripts {
     }
 
     fn call(&self, command: Command) -> Result<Call, Reply> {
+        check_built_in()?;
         let error = |text: &str| Reply::Error(text.to_owned());
         let words = command.words();
         let [name, script, count, rest @ ..] = &words[..] else {
