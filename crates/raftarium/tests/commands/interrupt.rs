@@ -28,8 +28,9 @@ fn interrupt(child: Child, signal: &str) -> Ran {
     let out = read(child.stdout.take());
     let err = read(child.stderr.take());
     let sent = Instant::now();
-    let kill = std::process::Command::new("kill")
-        .args([signal, &child.id().to_string()])
+    // The shell's own `kill`, because small systems lack the program.
+    let kill = std::process::Command::new("sh")
+        .args(["-c", &format!("kill {signal} {}", child.id())])
         .status();
     assert!(kill.is_ok_and(|status| status.success()));
     while child.try_wait().expect("a process").is_none() {

@@ -54,7 +54,7 @@ const PROGRAMS: &str = "--lib --test=core --test=codec --test=codec_memory --exa
 
 /// Runs some tests of the build that plain `cargo test` makes.
 fn workspace(filter: &str) -> Result<Cmd<'static>> {
-    system::programs(&[("c++", "g++"), ("ps", "procps")])?;
+    system::programs(&[("c++", "g++")])?;
     Ok(nextest()?.args(["--workspace", "-E", filter]))
 }
 
@@ -78,7 +78,8 @@ pub(super) fn quick() -> Result<()> {
 }
 
 pub(super) fn house() -> Result<()> {
-    check_that(nextest()?.args(["--package", "xtask"]))
+    system::programs(&[("curl", "curl")])?;
+    check_that(nextest()?.args(["--package", "xtask", "--run-ignored", "all"]))
 }
 
 /// The tests of `raftarium` that are ignored because they need other programs.
@@ -87,6 +88,7 @@ pub(super) fn clients() -> Result<()> {
         ("go", "golang-go"),
         ("python3", "python3"),
         ("curl", "curl"),
+        ("ps", "procps"),
         ("redis-server", "redis-server"),
         ("redis-cli", "redis-tools"),
     ])?;

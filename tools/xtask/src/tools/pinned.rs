@@ -235,6 +235,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs curl"]
     fn download_installs_all_programs_of_an_archive_or_none() -> anyhow::Result<()> {
         let temporary = sh().create_temp_dir()?;
         let _there = sh().push_dir(temporary.path());

@@ -98,6 +98,7 @@ fn control_characters_do_not_reach_the_terminal() {
 }
 
 #[test]
+#[ignore = "needs ps"]
 fn program_that_hangs_is_killed_with_its_child_at_the_time_limit() {
     let directory = with_script("check-hangs", STUBBORN);
     let ran = check_in(&directory, "--time-limit 8s -- sh node.sh");
@@ -107,6 +108,7 @@ fn program_that_hangs_is_killed_with_its_child_at_the_time_limit() {
 }
 
 #[test]
+#[ignore = "needs ps"]
 fn ctrl_c_leaves_no_process() {
     let directory = with_script("check-interrupted", STUBBORN);
     let mut check = command("check -- sh node.sh");
