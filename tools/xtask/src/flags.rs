@@ -14,6 +14,7 @@ xflags::xflags! {
             optional --watch
             /// As --watch, with an optimised build.
             optional --release
+            /// 8080 by default.
             optional --port n: u16
         }
         /// Run the checks that are quick enough for every edit.
@@ -47,6 +48,7 @@ xflags::xflags! {
         cmd serve {
             optional --dir directory: PathBuf
             optional --base path: String
+            /// 8080 by default.
             optional --port n: u16
         }
         /// Film the page in dist/ for the README, and take the preview picture for links.
@@ -114,7 +116,8 @@ const REPLACED: [(&str, &str); 4] = [
     ),
 ];
 
-pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<XtaskCmd> {
+/// Returns `None` after it has printed help.
+pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<Option<XtaskCmd>> {
     let mut words = Vec::new();
     for word in arguments {
         match word.split_once('=') {
@@ -131,7 +134,24 @@ pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<XtaskCmd>
     if let Some((name, replacement)) = REPLACED.iter().find(|(name, _)| *name == words[0]) {
         bail!("`cargo xtask {name}` is gone. Use {replacement}");
     }
-    Ok(Xtask::from_vec(words.into_iter().map(Into::into).collect())?.subcommand)
+    match Xtask::from_vec(words.iter().map(Into::into).collect()) {
+        Ok(xtask) => Ok(Some(xtask.subcommand)),
+        Err(help) if help.is_help() => {
+            // xflags describes all commands, with two empty lines between them.
+            let (help, heading) = (help.to_string(), format!("xtask {}", words[0]));
+            let mut sections = help
+                .split("\n\n\n")
+                .flat_map(|text| text.split("SUBCOMMANDS:\n\n"));
+            println!(
+                "{}",
+                sections
+                    .find(|text| text.lines().next() == Some(&heading))
+                    .unwrap_or(&help)
+            );
+            Ok(None)
+        }
+        Err(error) => bail!("{error}. `cargo xtask --help` lists the commands and their options"),
+    }
 }
 
 #[cfg(test)]
@@ -139,7 +159,7 @@ mod tests {
     use super::{XtaskCmd, parse};
 
     fn parsed(line: &str) -> anyhow::Result<XtaskCmd> {
-        parse(line.split(' ').map(str::to_owned))
+        parse(line.split(' ').map(str::to_owned)).map(Option::unwrap)
     }
 
     #[test]

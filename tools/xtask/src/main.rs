@@ -32,15 +32,12 @@ use flags::XtaskCmd;
 use shell::cmd;
 
 fn main() -> ExitCode {
-    match flags::parse(std::env::args().skip(1)).and_then(dispatch) {
+    match flags::parse(std::env::args().skip(1)).and_then(|command| command.map_or(Ok(()), dispatch)) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(error) => match error.downcast::<xflags::Error>() {
-            Ok(usage) => usage.exit(),
-            Err(error) => {
-                eprintln!("\nerror: {error:#}");
-                ExitCode::FAILURE
-            }
-        },
+        Err(error) => {
+            eprintln!("\nerror: {error:#}");
+            ExitCode::FAILURE
+        }
     }
 }
 

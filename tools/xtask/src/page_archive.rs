@@ -25,7 +25,7 @@ pub(crate) fn run(only_check: bool) -> Result<()> {
     }
     ensure!(
         !only_check,
-        "{ARCHIVE} is stale: the page's sources have changed since it was built. `cargo xtask page-archive` refreshes it"
+        "{ARCHIVE} does not match the page's sources, or cannot be read. `cargo xtask page-archive` builds it again"
     );
     println!("{ARCHIVE} is stale. Building the page ...");
     let hash = page_sources::hash(&root())?;

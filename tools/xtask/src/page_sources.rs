@@ -40,12 +40,21 @@ fn add(root: &Path, name: &str, listing: &mut String) -> Result<()> {
     // `read_dir` sorts.
     for path in sh().read_dir(&path)? {
         let entry = path.file_name().unwrap_or_default().to_string_lossy();
-        let is_unused = ["tests", "tests.rs", "examples", "node_modules", "target"].contains(&&entry[..]);
-        if !is_unused && !entry.starts_with('.') && !entry.ends_with(".md") {
+        if is_source(&entry) {
             add(root, &format!("{name}/{entry}"), listing)?;
         }
     }
     Ok(())
+}
+
+/// Returns false for tests, documents, build output, and what editors and file managers leave behind.
+fn is_source(name: &str) -> bool {
+    let others = "tests tests.rs examples node_modules target dist pkg Thumbs.db desktop.ini";
+    !others.split(' ').any(|other| other == name)
+        && !name.starts_with(['.', '#'])
+        && ![".md", "~", ".bak", ".orig"]
+            .iter()
+            .any(|ending| name.ends_with(ending))
 }
 
 /// FNV-1a. The standard library's hash may differ between versions of Rust, and a crate would delay `run`.
@@ -75,7 +84,9 @@ mod tests {
         assert_ne!(first, empty);
         assert_eq!(hash_after("web/a.css", "a\r\n"), first);
         assert_eq!(hash_after("web/tests/a.rs", "a"), first);
-        assert_eq!(hash_after("unwatched.rs", "a"), first);
+        for other in ["unwatched.rs", "web/a.css~", "web/Thumbs.db", "web/.DS_Store"] {
+            assert_eq!(hash_after(other, "a"), first, "{other}");
+        }
         assert_ne!(hash_after("web/a.css", "b\n"), first);
         fs::remove_dir_all(&root).unwrap();
     }

@@ -21,7 +21,7 @@ pub(crate) fn run(flags: &Run) -> Result<()> {
             Site::of_files(files).serve(&listener);
             return Ok(());
         }
-        println!("The sources differ from those of the prebuilt page.");
+        println!("The prebuilt page does not match the sources, or cannot be read.");
     }
     drop(listener);
     if flags.release

@@ -155,7 +155,8 @@ mod tests {
     use crate::shell::cmd;
 
     fn names(options: &str) -> Result<Vec<&'static str>> {
-        let XtaskCmd::Test(flags) = parse(format!("test {options}").split_whitespace().map(str::to_owned))?
+        let Some(XtaskCmd::Test(flags)) =
+            parse(format!("test {options}").split_whitespace().map(str::to_owned))?
         else {
             unreachable!()
         };

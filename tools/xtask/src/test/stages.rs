@@ -170,7 +170,10 @@ fn clippy() -> Result<()> {
 fn lint_other_workspaces() -> Result<[Cmd<'static>; 3]> {
     system::protoc()?;
     let target = target().join("bench");
-    Ok(OTHER_MANIFESTS.map(|manifest| cmd!("cargo clippy --locked --all-targets --manifest-path {manifest} --target-dir {target} -- -D warnings")))
+    Ok(OTHER_MANIFESTS.map(|manifest| {
+        let clippy = cmd!("cargo clippy --locked --all-targets --manifest-path {manifest}");
+        clippy.arg("--target-dir").arg(&target).args(["--", "-Dwarnings"])
+    }))
 }
 
 fn benches() -> Result<()> {
