@@ -11,20 +11,19 @@ const EVERY_MOST: u32 = 100;
 #[derive(Properties, PartialEq)]
 pub struct FeaturesProps {
     pub settings: Settings,
-    pub seed: u64,
-    /// Called to start a new run with these settings and this seed.
-    pub onbegin: Callback<(Settings, u64)>,
+    /// Called to start a new run with these settings.
+    pub onbegin: Callback<Settings>,
 }
 
 #[component]
 pub fn Features(props: &FeaturesProps) -> Html {
     let settings = &props.settings;
     let begin = |change: fn(&mut Settings, u32)| {
-        let (settings, seed) = (settings.clone(), props.seed);
+        let settings = settings.clone();
         props.onbegin.reform(move |value| {
             let mut settings = settings.clone();
             change(&mut settings, value);
-            (settings, seed)
+            settings
         })
     };
     let on = |change: fn(&mut Settings, u32)| begin(change).reform(u32::from);

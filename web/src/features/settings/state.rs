@@ -20,8 +20,9 @@ pub enum Msg {
     Size(u32),
     /// Replay the run with these settings.
     PlayAgain(Box<Settings>),
-    /// Start a run with these settings and this seed.
-    Begin(Box<Settings>, u64),
+    /// Start a run with these settings, and with this seed or else the current one. A control must not send the seed
+    /// that it was rendered with: the click that leaves the seed's field can come before the next rendering.
+    Begin(Box<Settings>, Option<u64>),
     /// Change the settings of all links.
     Links(LinkSettings),
     /// Change the settings of all disks.
@@ -42,7 +43,9 @@ pub fn update(msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
             };
             return runs.restart(settings, lab.cluster().seed(), lab);
         }
-        Msg::Begin(settings, seed) => return runs.restart(*settings, seed, lab),
+        Msg::Begin(settings, seed) => {
+            return runs.restart(*settings, seed.unwrap_or(lab.cluster().seed()), lab);
+        }
         Msg::PlayAgain(settings) => lab.play_under(*settings),
         Msg::Links(dials) => lab.act_all([Action::SetAllLinks { dials }]),
         Msg::Disks(dials) => lab.set_disks(dials),

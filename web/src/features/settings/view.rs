@@ -41,8 +41,8 @@ pub struct SettingsProps {
     pub oncommand: Callback<Command>,
     /// Called to replay the run with these settings.
     pub onagain: Callback<Settings>,
-    /// Called to start a new run with these settings and this seed.
-    pub onbegin: Callback<(Settings, u64)>,
+    /// Called to start a new run with these settings, and with another seed if there is one.
+    pub onbegin: Callback<(Settings, Option<u64>)>,
     pub onlinks: Callback<LinkSettings>,
     pub ondisks: Callback<DiskSettings>,
     /// Called to stall all disks (`true`) or to resume them (`false`).
@@ -174,7 +174,7 @@ fn beginning(props: &SettingsProps) -> Html {
             all_stopped_at_start,
             ..stopped.clone()
         };
-        (settings, seed)
+        (settings, None)
     });
     html! {
         <>
@@ -193,10 +193,10 @@ fn beginning(props: &SettingsProps) -> Html {
             <section class="settings-part">
                 <h3>{ i18n::CLUSTER }</h3>
                 <p class="quiet">{ words::BEGINNING_NOTE }</p>
-                <SeedField {seed} onseed={props.onbegin.reform(move |seed| (begin.clone(), seed))} />
+                <SeedField {seed} onseed={props.onbegin.reform(move |seed| (begin.clone(), Some(seed)))} />
                 <Switch name="all-stopped" label={i18n::ALL_STOPPED} on={settings.all_stopped_at_start} onchange={onstopped} />
             </section>
-            <Features settings={settings.clone()} {seed} onbegin={props.onbegin.clone()} />
+            <Features settings={settings.clone()} onbegin={props.onbegin.reform(|settings| (settings, None))} />
         </>
     }
 }
