@@ -64,10 +64,14 @@ fn assert_clean(lint: impl Fn(&Source) -> Vec<String>) {
     assert!(findings.is_empty(), "{}", findings.join("\n"));
 }
 
+fn missing_purpose(source: &Source) -> Vec<String> {
+    let is_silent = source.is_rust() && !source.text.starts_with("//!");
+    Vec::from_iter(is_silent.then(|| source.finding(0, "begin with `//!`, and say what the file is for")))
+}
+
 #[test]
 fn rust_files_begin_with_their_purpose() {
-    assert_clean(|source| {
-        let is_silent = source.is_rust() && !source.text.starts_with("//!");
-        Vec::from_iter(is_silent.then(|| source.finding(0, "begin with `//!`, and say what the file is for")))
-    });
+    assert_eq!(missing_purpose(&Source::new("a.rs", "fn f() {}")).len(), 1);
+    assert_eq!(missing_purpose(&Source::new("a.js", "f()")).len(), 0);
+    assert_clean(missing_purpose);
 }

@@ -42,11 +42,18 @@ fn page_explains_every_event_of_the_core() {
         text("crates/raftarium-core/src"),
         text("crates/raft-sim/src/story"),
     );
-    let mut cases: Vec<_> = EXPLAINED.iter().flat_map(|name| variants(&core, name)).collect();
-    cases.retain(|case| !story.contains(case) && !CALLER_ERRORS.contains(&case.as_str()));
-    assert!(
-        cases.is_empty(),
-        "crates/raft-sim/src/story does not explain {cases:?}"
+    let unexplained = |story: &str| {
+        let cases = EXPLAINED.iter().flat_map(|name| variants(&core, name));
+        Vec::from_iter(cases.filter(|case| !story.contains(case) && !CALLER_ERRORS.contains(&case.as_str())))
+    };
+    assert_eq!(
+        unexplained(&story),
+        [""; 0],
+        "crates/raft-sim/src/story must explain these"
+    );
+    assert_eq!(
+        unexplained(&story.replace("HaltReason::LogLost", "")),
+        ["HaltReason::LogLost"]
     );
 }
 
