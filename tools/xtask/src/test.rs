@@ -4,7 +4,7 @@ mod native;
 mod stages;
 
 use std::collections::BTreeSet;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
@@ -108,8 +108,12 @@ fn names_failed_test(line: &str) -> bool {
         || (line.starts_with("test ") && line.contains(" ... FAIL"))
 }
 
-/// Runs a command with its output on the terminal. The error has the part of the output that explains it.
 fn check_that(command: impl Into<Command>) -> Result<()> {
+    output_of(command).map(drop)
+}
+
+/// Runs a command with its output on the terminal, and returns its lines. The error has those that explain it.
+fn output_of(command: impl Into<Command>) -> Result<Vec<String>> {
     let mut command: Command = command.into();
     let words = [command.get_program()].into_iter().chain(command.get_args());
     let line = Vec::from_iter(words.map(|word| word.to_string_lossy())).join(" ");
@@ -127,11 +131,11 @@ fn check_that(command: impl Into<Command>) -> Result<()> {
     let mut output = Vec::new();
     for bytes in BufReader::new(reader).split(b'\n') {
         let text = String::from_utf8_lossy(&bytes?).into_owned();
-        let _ = writeln!(io::stdout(), "{text}");
+        println!("{text}");
         output.push(text);
     }
     ensure!(child.wait()?.success(), "`{line}` failed:\n{}", excerpt(&output));
-    Ok(())
+    Ok(output)
 }
 
 /// Returns the names of the failed tests, the first lines of each error, and the last lines.

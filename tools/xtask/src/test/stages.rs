@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::thread;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use xshell::Cmd;
 
-use super::{Stage, check_that, native};
+use super::{Stage, check_that, native, output_of};
 use crate::shell::{self, cmd, target};
 use crate::tools::{self, WASM, pinned, system};
 use crate::visit::Visit;
@@ -87,7 +87,13 @@ fn install_tools() -> Result<()> {
 fn wasm() -> Result<()> {
     install_tools()?;
     // The backtrace would only show code of the test runner.
-    check_that(cmd!("wasm-pack test --headless --chrome web").env("RUST_BACKTRACE", "0"))
+    let output = output_of(cmd!("wasm-pack test --headless --chrome web").env("RUST_BACKTRACE", "0"))?;
+    // Unlike nextest and Playwright, wasm-pack succeeds without tests.
+    ensure!(
+        output.iter().any(|line| line.trim_end().ends_with("... ok")),
+        "wasm-pack ran no tests"
+    );
+    Ok(())
 }
 
 /// tests/e2e/trunk.check.ts starts the servers.
