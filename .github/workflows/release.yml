@@ -107,6 +107,7 @@ jobs:
       - run: cargo xtask dist --address "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
+          RAFTARIUM_SOURCE: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-pages-artifact@v5
         with:
           path: dist

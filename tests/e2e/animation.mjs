@@ -63,7 +63,7 @@ await page.clock.runFor(2800);
 await filmUntil(page.locator(LEADER));
 await film(1200);
 await click(await centre(page.locator('[data-command="submit"]:visible')));
-await filmUntil(page.locator("[data-feed]").getByText("x=5 is committed"));
+await filmUntil(page.locator("[data-caption]").getByText("x=5 is committed"));
 await film(2000);
 const [c, d] = await Promise.all(["C", "D"].map((name) => centre(page.locator(`[data-node="${name}"] [data-disc]`))));
 await click({ x: (c.x + d.x) / 2, y: (c.y + d.y) / 2 });

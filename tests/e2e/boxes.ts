@@ -12,8 +12,6 @@ interface Box {
 /** Elements that must not overlap: text on the stage, node discs and controls. */
 export async function boxes(lab: Lab): Promise<{ words: Box[]; discs: Box[]; controls: Box[]; tooWide: boolean }> {
   return lab.page.evaluate(() => {
-    // A new entry flies from its node to its cell. Measure where it lands.
-    for (const animation of document.getAnimations()) if ((animation as CSSAnimation).animationName === "entry-arrives") animation.finish();
     const box = (element: Element, name: string) => {
       const { left, top, right, bottom } = element.getBoundingClientRect();
       return { name, left, top, right, bottom };

@@ -44,7 +44,7 @@ test("event feed shows the history of a branch after switching back to it", asyn
   expect(before, "events in the branch").toBeGreaterThan(1);
   await page.keyboard.press("b");
   await expect(stopped(lab)).toHaveCount(0);
-  await expect(events.first()).toBeVisible();
+  await expect(events.first()).toContainText("is leader");
   await expect(page.locator(".caption-says")).not.toContainText("there is no leader yet");
 });
 

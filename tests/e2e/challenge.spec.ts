@@ -36,13 +36,12 @@ test("solved challenge shows its number of moves in the list, which Back returns
   await expect(page.locator("[data-best]")).toHaveCount(1);
 });
 
-test("forbidden actions look different from unavailable ones, and both give the reason", async ({ lab, page }) => {
+test("a forbidden action is grey, not struck, and gives the reason", async ({ lab, page }) => {
   await page.goto("./#challenge/two-leaders");
   await lab.inspect("A");
-  const line = (name: string) => lab.command(name).evaluate((button) => getComputedStyle(button).textDecorationLine);
-  expect([await line("stop"), await line("mend-all")]).toEqual(["line-through", "none"]);
-  await expect(page.locator("[data-struck]")).toContainText("Allowed: cut and mend links.");
-  await expect(lab.command("mend-all")).toHaveAttribute("title", "No link is cut.");
+  await expect(lab.command("stop")).toHaveAttribute("aria-disabled", "true");
+  await expect(lab.command("stop")).toHaveCSS("text-decoration-line", "none");
+  await expect(page.locator("[data-struck]")).toContainText("Allowed: cut and heal links.");
   expect(await findings(lab)).toEqual([]);
 });
 

@@ -17,7 +17,7 @@ const clock = (lab: Lab) => lab.page.locator("[data-clock]").first().textContent
 
 /** Waits for a leader and its first entry, commits `commands` one by one, then pauses. */
 async function committed(lab: Lab, commands: string[]): Promise<void> {
-  await lab.command("tab-figures").click();
+  await lab.panel("figures");
   await expect.poll(() => number(lab, "commit", "count")).toBe(1);
   for (const [at, command] of commands.entries()) {
     await lab.submit(command);
@@ -84,15 +84,16 @@ test("axe finds no problems in the figures, next to the stage and in a phone's s
   expect(await findings(lab), "nothing measured").toEqual([]);
   await page.locator("body").press("End");
   await page.setViewportSize({ width: 390, height: 844 });
-  await lab.command("sheet-figures").click();
-  await expect(page.locator('[data-sheet="figures"] [data-figure="commit"] [role=img]')).toBeVisible();
+  await expect(lab.command("sheet-feed")).toBeVisible();
+  await lab.panel("figures");
+  await expect(page.locator('[data-sheet] [data-figure="commit"] [role=img]')).toBeVisible();
   expect(await findingsInBothThemes(lab), "on a phone").toEqual([]);
   // The page must not scroll sideways on a phone.
   expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
 });
 
 for (const lang of ["en", "de"]) {
-  test(`the tabs fit in one line, and so do the phone's sheet buttons: ${lang}`, daily(lang === "de"), async ({ page }) => {
+  test(`the tabs fit in one line, also on a phone: ${lang}`, daily(lang === "de"), async ({ page }) => {
     await page.goto(`./?lang=${lang}&seed=7f3a`);
     await expect(page.locator("[data-node]").first()).toBeVisible();
     const cramped = (row: string, button: string) =>
@@ -120,7 +121,8 @@ for (const lang of ["en", "de"]) {
       );
     expect(await cramped(".tabs", ".tab")).toEqual({ count: 4, lines: 1, cut: [], outside: [], broken: [] });
     await page.setViewportSize({ width: 390, height: 844 });
-    await expect(page.locator(".handy-row")).toBeVisible();
-    expect(await cramped(".handy-row", ".button")).toEqual({ count: 5, lines: 1, cut: [], outside: [], broken: [] });
+    await page.locator('[data-command="sheet-feed"]').click();
+    await expect(page.locator(".sheet")).toBeVisible();
+    expect(await cramped(".tabs", ".tab")).toEqual({ count: 4, lines: 1, cut: [], outside: [], broken: [] });
   });
 }

@@ -46,7 +46,7 @@ export class Cluster {
           const flying = new Map([...document.querySelectorAll<SVGElement>(".message[data-message]")].map((one) => [one.dataset.message!, one]));
           for (const [name, one] of flying) {
             if (!seen.has(name)) seen.set(name, { label: one.ariaLabel!.split(":")[0]!, sent: now(), lost: false });
-            seen.get(name)!.lost ||= one.matches(".lost, [data-dies]");
+            seen.get(name)!.lost ||= one.matches(".lost");
           }
           for (const [name, message] of seen) if (!flying.has(name) && !message.lost) message.took ??= now() - message.sent;
           if (now() >= end || (until && document.querySelector(until))) break;

@@ -54,7 +54,8 @@ async function closeDialog(page: Page): Promise<void> {
 async function inSettings<Result>(page: Page, act: () => Promise<Result>): Promise<Result> {
   await keys(page, "o");
   const result = await act();
-  await closeDialog(page);
+  await keys(page, "Escape");
+  await shows(page, "[data-settings]", 0);
   return result;
 }
 
@@ -98,7 +99,7 @@ function linkSliders(prefix: string, labels: RegExp): Checks {
     [`${prefix}loss`]: async (context) => {
       await slide(context, "loss", 100);
       const messages = await context.cluster.run(5);
-      expect(messages.filter(({ lost }) => lost).map(({ label }) => label)).toEqual(["heartbeat from A to B", "heartbeat from A to C"].filter((label) => labels.test(label)));
+      expect(messages.filter(({ lost }) => lost).map(({ label }) => label).sort()).toEqual(["heartbeat from A to B", "heartbeat from A to C"].filter((label) => labels.test(label)));
     },
     [`${prefix}duplication`]: async (context) => {
       await slide(context, "duplication", 100);
@@ -189,7 +190,6 @@ const scene = (name: string, outcome: string): Checks => ({
 
 const saves = (name: string, file: RegExp, content: string): Checks => ({
   [name]: async ({ user, page }) => {
-    await user.press("share");
     const saved = await download(page, () => user.press(name));
     expect(saved.name).toMatch(file);
     expect(saved.bytes.toString()).toContain(content);
@@ -471,14 +471,13 @@ const AREAS: Record<string, Checks> = {
       await user.press("drop-message");
       await shows(page, ".message.lost[data-message]");
     },
-    "write field:command field:node field:kind submit stage:client": async ({ user, cluster, page }) => {
+    "write field:command field:node submit stage:client": async ({ user, cluster, page }) => {
       await user.press("write");
       await expect(page.locator('[data-field="command"]')).toBeFocused();
       await user.write("field:command", "set y 7");
       await user.press("submit");
       await cluster.run(100);
-      await user.write("field:command", "y");
-      await user.choose("field:kind", "read");
+      await user.write("field:command", "get y");
       await user.choose("field:node", "C");
       await user.press("submit");
       expect((await cluster.run(130, /client to/))[0]?.label).toMatch(/to C/);
@@ -503,38 +502,41 @@ const AREAS: Record<string, Checks> = {
     ...scene("two-leaders", CUT),
     ...scene("split-vote", '[data-node][data-role="candidate"]'),
     ...scene("uneven-logs", "[data-node][data-role=leader]"),
-    ...scene("lose-messages", ".message[data-message]:is(.lost, [data-dies])"),
+    ...scene("lose-messages", ".message[data-message].lost"),
   },
 
   time: {
     "step step-back start live message-back message-forth": async ({ user, cluster, page }) => {
-      const after = async (name: string) => (await user.press(name), cluster.now());
+      const after = async (name: string) => {
+        const before = await cluster.now();
+        await user.press(name);
+        await expect.poll(() => cluster.now(), name).not.toBe(before);
+        return cluster.now();
+      };
       const next = await after("step");
       expect(next).toBeGreaterThan(STEADY_AT);
       expect(await after("step-back")).toBeLessThan(next);
       expect(await after("start")).toBe(0);
       await shows(page, `[data-node]${LEADS}`, 0);
       expect(await after("live")).toBe(next);
-      await user.choose("field:jump", "message");
       near(await after("message-forth"), next + 20, 5);
       expect(await after("message-back")).toBe(STEADY_AT);
     },
-    "field:jump election-back election-forth commit-back commit-forth action-back action-forth": async ({ user, cluster, page }) => {
+    "election-back election-forth commit-back commit-forth action-back action-forth": async ({ user, cluster, page }) => {
       await cluster.tell("C", "s", "Escape");
       await cluster.run(10);
       for (const [kind, back, forth] of [["election", 262, 182], ["commit", 303, 303], ["action", STEADY_AT, STEADY_AT]] as const) {
-        await user.choose("field:jump", kind);
         await keys(page, "End");
         await user.press(`${kind}-back`);
-        expect(await cluster.now()).toBe(back);
+        await expect.poll(() => cluster.now()).toBe(back);
         await keys(page, "Home");
         await user.press(`${kind}-forth`);
-        expect(await cluster.now()).toBe(forth);
+        await expect.poll(() => cluster.now()).toBe(forth);
       }
     },
     timeline: async ({ user, cluster, lab, page }) => {
       await user.operate("timeline", { mouse: () => lab.dragTimeTo(0.51), keys: () => page.keyboard.press("PageDown").then(() => page.keyboard.press("PageDown")) });
-      near(await cluster.now(), 255, 2);
+      await expect.poll(async () => Math.abs((await cluster.now()) - 255)).toBeLessThanOrEqual(2);
       await shows(page, `[data-node]${LEADS}`, 0);
     },
     "zoom-in zoom-out whole-run": async ({ user, lab }) => {
@@ -547,9 +549,9 @@ const AREAS: Record<string, Checks> = {
       await user.press("slides");
       await user.press("previous-stop");
       await user.press("previous-stop");
-      expect(await cluster.now()).toBe(262);
+      await expect.poll(() => cluster.now()).toBe(262);
       await user.press("next-stop");
-      expect(await cluster.now()).toBe(303);
+      await expect.poll(() => cluster.now()).toBe(303);
       await user.press("slides");
       await shows(page, "[data-slides]", 0);
     },
@@ -563,25 +565,24 @@ const AREAS: Record<string, Checks> = {
       await expect.poll(() => cluster.now()).toBeGreaterThan(STEADY_AT);
     },
     "speed faster slower": async ({ user, cluster, page }) => {
-      // A frame counts as at most a tenth of a second, and a slow machine draws fewer frames, not shorter ones.
-      const millisPerFrame = async () => {
-        const before = await cluster.now();
-        await page.evaluate(async () => {
-          const space = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: " ", bubbles: true }));
-          space();
-          for (let frame = 0; frame < 5; frame++) await new Promise(requestAnimationFrame);
-          space();
-        });
-        return ((await cluster.now()) - before) / 5;
+      // Plays until the clock has moved, however slow the machine is. Returns simulated time per real time.
+      const measured = async () => {
+        const [before, begin] = [await cluster.now(), performance.now()];
+        await keys(page, " ");
+        await expect.poll(() => cluster.now(), { intervals: [20] }).toBeGreaterThan(before);
+        await keys(page, " ");
+        await shows(page, PLAYING, 0);
+        return { simulated: (await cluster.now()) - before, real: performance.now() - begin };
       };
-      await user.slide("speed", 12);
-      expect(await millisPerFrame()).toBeGreaterThan(20);
+      await user.choose("speed", "10×");
+      expect((await measured()).simulated, "a single frame").toBeGreaterThan(20);
       await user.press("slower");
-      await says(page, "[data-speed]", /^5×$/);
-      await user.slide("speed", 0);
-      expect(await millisPerFrame()).toBeLessThan(1);
+      await shows(page, '[data-speed="5×"]');
+      await user.choose("speed", "1/1000");
+      const { simulated, real } = await measured();
+      expect(simulated).toBeLessThan(real / 1000 + 2);
       await user.press("faster");
-      await says(page, "[data-speed]", "1/500");
+      await shows(page, '[data-speed="1/500"]');
     },
   },
 
@@ -591,7 +592,6 @@ const AREAS: Record<string, Checks> = {
       await chooser.setFiles({ name: "broken.json", mimeType: "application/json", buffer: Buffer.from(BROKEN) });
       await shows(page, "[data-node]", 5);
       const broken = '[data-laws-broken]:not([data-laws-broken="0"])';
-      await user.choose("field:jump", "broken invariant");
       await keys(page, "Home");
       await user.press("broken-forth");
       await shows(page, broken);
@@ -624,7 +624,8 @@ const AREAS: Record<string, Checks> = {
       const time = await page.locator(".feed-time").first().textContent();
       await user.press("event-time");
       await says(page, "[data-clock]", time!);
-      await user.press("every-event");
+      await user.press("tab-feed");
+      await keys(page, "End");
       await user.press("story-line", ":is(li:last-child > *)");
       expect(await cluster.now()).toBe(262);
     },
@@ -665,16 +666,18 @@ const AREAS: Record<string, Checks> = {
     "figures tab-figures see-number save-figures": async ({ user, cluster, page }) => {
       await user.press("figures");
       await shows(page, "[data-figures]");
-      await user.press("tab-feed");
+      await user.press("tab-spacetime");
       await user.press("tab-figures");
       expect((await download(page, () => user.press("save-figures"))).bytes.toString()).toContain("election");
       await user.press("see-number");
       expect(await cluster.now()).toBe(262);
     },
-    "tab-spacetime spacetime-in spacetime-out spacetime-wide spacetime-now diagram effects unpick why-picked": async ({ user, page }) => {
+    "spacetime tab-spacetime spacetime-in spacetime-out spacetime-wide spacetime-now diagram effects unpick why-picked": async ({ user, page }) => {
       const ticks = () => page.locator("[data-spacetime]").textContent();
       const pick = () => user.operate("diagram", { mouse: (diagram) => diagram.locator("[data-event]:not([data-message])").last().click(), keys: () => page.keyboard.press("ArrowUp") });
       await user.press("tab-spacetime");
+      await user.press("tab-feed");
+      await user.press("spacetime");
       await expect.poll(ticks).toMatch(/\d/);
       for (const name of ["spacetime-out", "spacetime-in"]) {
         const before = await ticks();
@@ -698,11 +701,11 @@ const AREAS: Record<string, Checks> = {
       await user.press("why-picked");
       await shows(page, "[data-why-panel]");
     },
-    "legend close-legend": async ({ user, page }) => {
+    "legend close-panel": async ({ user, page }) => {
       await user.press("legend");
-      await shows(page, ".legend-head");
-      await user.press("close-legend");
-      await shows(page, ".legend-head", 0);
+      await shows(page, "[data-legend]");
+      await user.press("close-panel");
+      await shows(page, "[data-legend]", 0);
     },
   },
 
@@ -835,13 +838,15 @@ const AREAS: Record<string, Checks> = {
       await user.press("menu-item", '[data-item="reset"]');
       await shows(page, node("B", STOPPED), 0);
     },
-    "settings theme radio:theme": async ({ user, page }) => {
+    "settings tab-settings theme radio:theme": async ({ user, page }) => {
       await user.press("theme");
       await shows(page, 'html[data-theme="dark"]');
       await user.press("settings");
       await user.press("radio:theme", ":is(label:nth-of-type(2) > *)");
       await shows(page, 'html[data-theme="light"]');
-      await closeDialog(page);
+      await user.press("tab-feed");
+      await user.press("tab-settings");
+      await shows(page, "[data-settings]");
     },
     "keys letters": async ({ user, cluster, page }) => {
       await cluster.tell("B");
@@ -852,7 +857,6 @@ const AREAS: Record<string, Checks> = {
       await user.press("menu");
       await user.press("menu-item", '[data-item="settings"]');
       await user.press("letters");
-      await closeDialog(page);
       await shows(page, node("B", STOPPED), 0);
       await keys(page, "s");
       await shows(page, node("B", STOPPED));
@@ -984,14 +988,15 @@ const AREAS: Record<string, Checks> = {
   },
 
   phone: {
-    "sheet-feed sheet-inspector sheet-spacetime sheet-figures sheet-laws close-sheet": async ({ user, page }) => {
+    "sheet-feed sheet-inspector": async ({ user, cluster, page }) => {
       await page.setViewportSize(PHONE);
-      for (const sheet of ["feed", "inspector", "spacetime", "figures", "laws"]) {
-        await user.press(`sheet-${sheet}`);
-        await shows(page, `[data-sheet="${sheet}"]`);
-      }
-      await user.press("close-sheet");
+      await user.press("sheet-feed");
+      await shows(page, "[data-sheet] [data-feed]");
+      await user.press("close-panel");
       await shows(page, "[data-sheet]", 0);
+      await cluster.tell("B");
+      await user.press("sheet-inspector");
+      await says(page, "[data-sheet] [data-inspector] .standing", "follower");
     },
     "cut-to": async ({ user, page }) => {
       await page.setViewportSize(PHONE);
@@ -1007,24 +1012,20 @@ const AREAS: Record<string, Checks> = {
 /** Checks that load the page themselves. */
 const OTHER_PAGES: Record<string, Checks> = {
   "first visit": {
-    "try-stop try-cut try-send share-more show-all": async ({ user, lab, page }) => {
+    "try-stop try-cut try-send show-all": async ({ user, lab, page }) => {
       await page.goto("./");
       await expect(lab.nodes().first()).toBeVisible();
       await lab.faster(5);
-      const leader = await lab.leader();
+      // By then the page has stopped the first leader.
       await shows(page, '[data-command="try-send"]');
       await user.press("try-stop");
-      await shows(page, node(leader, STOPPED));
+      await shows(page, `[data-node]${STOPPED}`, 0);
       await lab.leader();
       await shows(page, '[data-command="try-cut"]:not([aria-disabled])');
       await user.press("try-cut");
       await shows(page, CUT);
       await user.press("try-send");
       await expect(page.locator("[data-invitation]")).toContainText("The tour explains");
-      await user.press("share");
-      await user.press("share-more");
-      await expect(lab.command("save-png")).toBeVisible();
-      await keys(page, "Escape");
       await user.press("show-all");
       await shows(page, "[data-newcomer]", 0);
     },
@@ -1053,8 +1054,6 @@ const ELSEWHERE: Record<string, string> = {
   act: "live.spec.ts",
   "to-incident": "live.spec.ts",
   "take-version": "offline.spec.ts",
-  // The keyboard cuts one direction with `cut-forth` and `cut-back`.
-  "stage:link-end": "lab.spec.ts",
   // Hidden: `open` presses it.
   "field:file": "links.spec.ts",
 };
@@ -1160,7 +1159,7 @@ test("run that ends at the last representable instant can be shown", async ({ la
   await drop(lab, [{ name: "late.json", content: JSON.stringify(recording).replace('"END"', String(2n ** 64n - 1n)) }]);
   await shows(page, `[data-node]${STOPPED}`, 5);
   await lab.dragTimeTo(0.5);
-  await says(page, "[data-clock]", /^\d{13}\./);
+  await says(page, "[data-clock]", /^\d{13,14}\./);
   for (const key of ["End", ")", "1", "s", "ArrowRight", " "]) await page.keyboard.press(key);
   await lab.command("tab-spacetime").click();
   await shows(page, "[data-spacetime]");
@@ -1179,7 +1178,7 @@ test.describe("on a phone", () => {
     await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [from] });
     for (const x of [(from.x + to.x) / 2, to.x]) await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [{ x, y: to.y }] });
     await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
-    await closeDialog(page);
+    await lab.command("close-panel").click();
     for (const took of await new Cluster(lab).latencies(100)) near(took, 80, 10);
   });
 });

@@ -77,7 +77,7 @@ test("request to a stopped node shows that the node is stopped and when the clie
   await expect(page.locator(".why-number").first()).toContainText(`${leader} is stopped; the client retries at`);
 });
 
-test("explanation opens in the Why tab with the explained step in view", async ({ lab, page }) => {
+test("explanation opens at its rule, scrolls to a step, and closing returns to the story", async ({ lab, page }) => {
   const leader = await held(lab);
   await lab.submit("set x 5", leader);
   await lab.stepUntil('[data-client][data-state="done"]');
@@ -86,13 +86,16 @@ test("explanation opens in the Why tab with the explained step in view", async (
   await expect(lab.command("tab-inspector")).toHaveText("Why");
   const last = page.locator("[data-step]").last();
   expect(Number(await last.getAttribute("data-step"))).toBeGreaterThan(3);
+  await expect(page.locator(".why-rule")).toBeInViewport({ ratio: 1 });
+  await lab.command("why-previous").click();
   await expect(page.locator('[data-step][aria-current="step"]')).toBeInViewport({ ratio: 0.9 });
-  await expect(page.locator("[data-why-panel] h3")).toBeInViewport({ ratio: 1 });
-  // Some of the earlier steps are visible too.
-  const seen = await page.locator(".why-steps").evaluate((list) => list.clientHeight);
-  expect(seen).toBeGreaterThanOrEqual(90);
   expect(await findings(lab)).toEqual([]);
   await page.screenshot({ path: "results/screens/desk-why.png" });
+  await lab.command("tab-feed").click();
+  await page.keyboard.press("Escape");
+  await lab.command("why-caption").click();
+  await lab.command("why-back").click();
+  await expect(lab.command("tab-feed")).toHaveAttribute("aria-pressed", "true");
 });
 
 test("notice after copying a link names the branches that it does not include", async ({ lab, page }) => {

@@ -45,12 +45,12 @@ async function holdAppend(lab: Lab): Promise<void> {
 }
 
 /** Clicks the append, `beside` pixels below its center, opens its details, and returns its id. */
-async function selectAppend(lab: Lab, beside = 0): Promise<string> {
+async function selectAppend(lab: Lab): Promise<string> {
   const append = lab.page.locator(APPEND).first();
   const name = (await append.getAttribute("data-message")) ?? "";
-  const box = await append.locator("path:not(.trail)").boundingBox();
+  const box = await append.locator("path:not(.arrow)").boundingBox();
   if (!box) throw new Error("the message is not on the stage");
-  await lab.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2 + beside);
+  await lab.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
   await lab.actions().locator('[data-command="details"]').click();
   return name;
 }
@@ -79,15 +79,8 @@ test("message preview matches what happens on delivery", async ({ lab, page }) =
   expect(follows.length).toBeGreaterThan(0);
   await lab.command("deliver-message").click();
   await expect(card(lab)).toHaveAttribute("data-travels", "false");
-  await lab.command("tab-feed").click();
-  await page.locator(".feed-filter input").first().check();
+  await lab.choose("every-event");
   for (const line of follows.filter((line) => !line.includes("receives"))) await expect(page.locator("[data-feed]")).toContainText(line);
-});
-
-test("click within 14 pixels of a message selects it", long, async ({ lab }) => {
-  await holdAppend(lab);
-  await selectAppend(lab, 11);
-  await expect(card(lab)).toBeVisible();
 });
 
 test("messages can be delayed, duplicated and dropped with the mouse", long, async ({ lab }) => {
@@ -131,17 +124,17 @@ test("messages can be selected, delayed, duplicated, delivered and dropped with 
 
 test.describe("by touch", () => {
   test.use({ viewport: PHONE, hasTouch: true });
-  test("tap next to a message selects it and shows large buttons for it", long, async ({ lab, page }) => {
+  test("tap on a message selects it and shows large buttons for it", long, async ({ lab, page }) => {
     await holdAppend(lab);
-    // Of the two lowest messages, the right one is far from all nodes and link ends, including those of the link from C to E.
-    const appends = await page.locator(`${APPEND} path:not(.trail)`).all();
+    // Of the two lowest messages, the right one is far from all nodes.
+    const appends = await page.locator(`${APPEND} path:not(.arrow)`).all();
     const boxes = await Promise.all(appends.map((append) => append.boundingBox()));
     const box = boxes.flatMap((box) => box ?? [])
       .sort((a, b) => b.y - a.y)
       .slice(0, 2)
       .sort((a, b) => b.x - a.x)[0];
     if (!box) throw new Error("the message is not on the stage");
-    await tap(page, { x: box.x + box.width / 2 - 12, y: box.y + box.height / 2 + 10 });
+    await tap(page, { x: box.x + box.width / 2 - 6, y: box.y + box.height / 2 + 3 });
     await page.screenshot({ path: "results/screens/control-handy-phone-light.png" });
     const drop = page.locator('.handy [data-command="drop-message"]');
     await expect(drop).toBeVisible();
@@ -151,7 +144,7 @@ test.describe("by touch", () => {
     await expect(card(lab)).toBeVisible();
     await page.screenshot({ path: "results/screens/control-message-phone-light.png" });
     expect(await findings(lab)).toEqual([]);
-    await tap(page, page.locator('[data-command="close-sheet"]'));
+    await tap(page, page.locator('[data-command="close-panel"]'));
     await tap(page, drop);
     await expect(page.locator("[data-message].lost").first()).toBeAttached();
   });
@@ -199,7 +192,7 @@ test("disk, clock and election timeout of a node can be set in its inspector", l
 test("every slider in the settings has a name for screen readers", async ({ lab, page }) => {
   await lab.open();
   await page.keyboard.press("o");
-  const settings = page.locator('[data-dialog="settings"]');
+  const settings = page.locator('[data-settings]');
   await expect(settings.getByRole("slider", { name: "Latency" })).toBeVisible();
   await expect(settings.getByRole("slider", { name: /./ })).toHaveCount(await settings.getByRole("slider").count());
 });
@@ -210,11 +203,10 @@ test("network preset sets all links and disks, and the cluster still elects a le
   await page.locator("body").press("o");
   await lab.command("preset-wan").click();
   await expect(lab.command("preset-wan")).toHaveAttribute("aria-pressed", "true");
-  await expect(page.locator('[data-dialog="settings"] [data-command="latency"]')).toHaveValue("80");
+  await expect(page.locator('[data-settings] [data-command="latency"]')).toHaveValue("80");
   await turn(lab, "jitter", 20);
   await expect(lab.command("preset-wan")).toHaveAttribute("aria-pressed", "false");
   await page.keyboard.press("Escape");
-  await expect(page.locator("dialog")).toHaveCount(0);
   await lab.command("play").click();
   await lab.leader();
   expect(new Set(await deeds(lab))).toEqual(new Set(["set_all_links", "set_disk", "set_timing"]));

@@ -10,6 +10,13 @@ const app = (lab: Lab) => lab.page.locator(".app");
 /** The boxes that must stay in place during the opening. */
 const places = (lab: Lab) => Promise.all(["#stage", "[data-caption]", '[data-door="tour"]'].map((one) => lab.page.locator(one).boundingBox()));
 
+/** Pauses in the frame that shows the first invitation, before the page accepts it itself. */
+const pauseWhenInvited = (lab: Lab) =>
+  lab.page.evaluate(async () => {
+    while (!document.querySelector("[data-invitation]")) await new Promise(requestAnimationFrame);
+    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: " ", bubbles: true }));
+  });
+
 /** Every visible button, field, slider and link, except those on the stage. */
 const controls = (lab: Lab) =>
   lab.page.evaluate(() => {
@@ -35,9 +42,9 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
     await expect(page.locator("[data-headline]")).toBeVisible();
     await expect(page.locator(".aside")).toHaveCount(0);
     const before = await places(lab);
-    // Not faster, because the next invitation would soon add a button.
+    // Not faster, because a slow machine could miss the invitation.
     await lab.faster(1);
-    await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
+    await pauseWhenInvited(lab);
     await page.screenshot({ path: `results/screens/first-${width}.png` });
     const then = await controls(lab);
     expect.soft(then.length, `when invited: ${then.join(", ")}`).toBeLessThanOrEqual(CONTROLS_MAX);
@@ -50,20 +57,17 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
     expect(await findings(lab)).toEqual([]);
   });
 
-test("the invitations come one by one, and each button does what it says", async ({ lab, page }) => {
+test("the page stops the leader for a visitor who only watches, and each invitation does what it says", async ({ lab, page }) => {
   await page.goto("./");
   await expect(lab.nodes().first()).toBeVisible();
+  await expect(lab.command("speed").locator(":checked")).toHaveText("50× slower");
   await expect(lab.command("try-stop")).toHaveCount(0);
   await lab.faster(3);
-  await expect(lab.command("try-stop")).toBeVisible({ timeout: 30_000 });
-  const leader = await lab.leader();
-  await expect(lab.command("try-stop")).toHaveText(`Stop ${leader}`);
+  await expect(page.locator(".caption-says")).toHaveText("D takes over.", { timeout: 40_000 });
+  await expect(lab.command("try-stop")).toHaveText("Restart A");
   await lab.command("try-stop").click();
-  await expect(lab.node(leader)).toHaveAttribute("data-state", "stopped");
-  expect(await lab.leader()).not.toBe(leader);
-  await expect(lab.command("try-stop")).toHaveText(`Restart ${leader}`);
-  await lab.command("try-stop").click();
-  await expect(lab.node(leader)).toHaveAttribute("data-state", "running");
+  await expect(lab.node("A")).toHaveAttribute("data-state", "running");
+  await expect(lab.command("try-stop")).toHaveText("Stop D");
   await lab.command("try-cut").click();
   await expect(page.locator('[data-link][data-cut="both"]')).toHaveCount(1);
   await lab.command("try-send").click();
@@ -71,6 +75,14 @@ test("the invitations come one by one, and each button does what it says", async
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
   await lab.command("show-all").click();
   await expect(page.locator("[data-submission]")).toContainText("committed: x = 6", { timeout: 30_000 });
+});
+
+test("the lab at rest has few controls in sight", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", speed: "1" });
+  await lab.leader();
+  const all = await controls(lab);
+  // Seven are those of the header.
+  expect(all.length, all.join(", ")).toBeLessThanOrEqual(7 + 16);
 });
 
 test("all controls appear on request and stay, but not after the first action", async ({ lab, page }) => {
@@ -106,7 +118,7 @@ test("a visitor who only watched sees the opening again", async ({ lab, page }) 
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
 });
 
-test("the page submits no command if the address names a run or the visitor has acted", async ({ lab, page }) => {
+test("the page writes x=5 whatever a newcomer has done, but not if the address names a run", async ({ lab, page }) => {
   await page.goto("./?seed=26f&speed=1");
   await lab.leader();
   await lab.pause();
@@ -125,8 +137,7 @@ test("the page submits no command if the address names a run or the visitor has 
   await lab.faster(4);
   await expect(lab.command("try-send")).toBeVisible({ timeout: 30_000 });
   await lab.command("show-all").click();
-  await expect(page.locator('[data-form="submit"]')).toBeVisible();
-  await expect(page.locator("[data-submission]")).toHaveCount(0);
+  await expect(page.locator("[data-submission]")).toContainText("committed: x = 5");
 });
 
 test("a newcomer on a phone can tap a node and stop it", async ({ lab, page }) => {
@@ -135,8 +146,8 @@ test("a newcomer on a phone can tap a node and stop it", async ({ lab, page }) =
   await expect(lab.nodes().first()).toBeVisible();
   await lab.faster(2);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
-  await lab.node("A").click();
-  await expect(lab.node("A")).toHaveAttribute("data-state", "stopped");
+  await lab.node("B").click();
+  await expect(lab.node("B")).toHaveAttribute("data-state", "stopped");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
 });
 
@@ -151,6 +162,6 @@ test("the command field shows a long command, takes x=5, and leaves the status u
   await field.press("Enter");
   const status = page.locator("[data-submission]");
   await expect(status).toContainText("committed");
-  const kind = (await page.locator('[data-field="kind"]').boundingBox())!;
-  expect(kind.y + kind.height).toBeLessThanOrEqual((await status.boundingBox())!.y);
+  const [choices, words] = [(await page.locator(".submit-choices").boundingBox())!, (await status.boundingBox())!];
+  expect(choices.x + 1).toBeGreaterThanOrEqual(words.x + words.width);
 });

@@ -66,7 +66,7 @@ test("each card shows where its run breaks an invariant, and names the invariant
   );
   for (const { name, breaks, law } of cards) expect([name, breaks, law]).toEqual([name, !HARMLESS.includes(name!), !HARMLESS.includes(name!)]);
   const log = page.locator('[data-card="figure-8"] [data-leads]');
-  await expect(log.locator("text")).toHaveText(["C", "start", "term 1", "start", "term 2", "start", /^term/]);
+  await expect(log.locator("text")).toHaveText(["C", "1", "start", "term 2", /^\d$/]);
   await expect(log.locator("[data-broken]")).toHaveCount(1);
   await expect(page.locator('[data-card="half-is-enough"] .sketch-vote[data-breaks]')).toHaveCount(1);
 });
@@ -184,11 +184,11 @@ test("the line above a card covers nothing, and names the card's invariant once 
   for (const viewport of [{ width: 320, height: 640 }, SIZES.phone, SIZES.desk]) {
     await page.setViewportSize(viewport);
     await expect(async () => {
-      const { x, y, height } = (await line.boundingBox())!;
+      const { x, y, width, height } = (await line.boundingBox())!;
       const tops = await page.locator(".stage-svg :is([data-node], .client)").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
       expect(Math.min(...tops)).toBeGreaterThanOrEqual(y + height);
       const legend = (await lab.command("legend").boundingBox())!;
-      expect(legend.x + legend.width <= x || legend.y >= y + height).toBe(true);
+      expect(legend.x >= x + width || legend.y >= y + height).toBe(true);
     }).toPass({ timeout: 10_000 });
   }
   for (let step = 0; step < 3; step++) await next(lab);

@@ -3,7 +3,7 @@
 // Thread time, not wall time: on a noisy machine it repeats within a tenth, and frame intervals do not.
 import { readFile } from "node:fs/promises";
 import { countFrames, frameCost, frames } from "./frames.ts";
-import { dragSlider, drop, expect, longAlone, test, threadTime, type Lab } from "./lab.ts";
+import { chooseOption, drop, expect, longAlone, test, threadTime, type Lab } from "./lab.ts";
 
 /** Taking two samples through the debugger costs a millisecond or two. */
 const IDLE_MS_MAX = 5;
@@ -49,16 +49,16 @@ test("a hidden page requests no frames, and continues when it is visible again",
 });
 
 const cases = [
-  { nodes: 5, speed: "1/50", stop: "4", most: 1 },
-  { nodes: 9, speed: "1×", stop: "9", most: 1.4 },
+  { nodes: 5, speed: "1/50", most: 1 },
+  { nodes: 9, speed: "1×", most: 1.4 },
 ];
-for (const { nodes, speed, stop, most } of cases) {
+for (const { nodes, speed, most } of cases) {
   test(`a frame with ${nodes} nodes at ${speed} stays within its cost limit @measure`, async ({ lab, page }) => {
     await countFrames(page);
     await lab.open({ nodes, speed: "10" });
     await lab.leader();
-    await dragSlider(lab.command("speed"), Number(stop));
-    await expect(page.locator("[data-speed]")).toHaveText(speed);
+    await chooseOption(lab.command("speed"), speed);
+    await lab.command("speed").blur();
     await page.waitForTimeout(1_000);
     expect(await frameCost(page, `${nodes} nodes at ${speed}`)).toBeLessThan(most);
   });
@@ -71,7 +71,7 @@ test("a frame with 11 nodes and 300 messages stays within its cost limit @measur
   await drop(lab, [{ name: "crowded.json", content: await readFile(new URL("crowded.json", import.meta.url), "utf8") }]);
   await expect(lab.nodes()).toHaveCount(11);
   await page.locator("body").press("End");
-  await expect(lab.command("live")).toBeDisabled();
+  await expect(lab.command("step-back")).toBeEnabled();
   await lab.command("play").click();
   await page.waitForTimeout(1_000);
   // The browser looks up the element under the pointer in every frame, which costs time.

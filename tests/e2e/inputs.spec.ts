@@ -41,7 +41,7 @@ async function free(page: Page, pair: string): Promise<Point> {
     const there = await page.evaluate(
       ({ x, y }) => {
         const found = document.elementFromPoint(x, y);
-        return found?.closest("[data-link-end]") ? "" : (found?.closest("[data-link]")?.getAttribute("data-link") ?? "");
+        return found?.closest("[data-link]")?.getAttribute("data-link") ?? "";
       },
       point,
     );
@@ -193,11 +193,11 @@ test("mouse, keyboard and touch each produce the same recording @chromium", dail
   await alone("keys", at.desk, (page) => ({ hand: typing(page), save: () => page.keyboard.press("e") }));
   await alone("mouse", at.desk, (page) => {
     const hand = pointing(page, ({ x, y }) => page.mouse.click(x, y));
-    return { hand, save: async () => { await hand.give("share"); await hand.give("save"); } };
+    return { hand, save: () => hand.give("save") };
   });
   await alone("fingers", at.phone, (page) => {
     const hand = pointing(page, ({ x, y }) => page.touchscreen.tap(x, y));
-    return { hand, save: async () => { await hand.give("share"); await hand.give("save"); } };
+    return { hand, save: () => hand.give("save") };
   });
   const { keys, mouse, fingers } = runs;
   // Without this check, two empty recordings would pass as equal.

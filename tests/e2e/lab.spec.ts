@@ -97,12 +97,6 @@ test("a wall dragged across the stage cuts the links between its two sides", asy
   await expect(page.locator(".wall[data-shown]")).toHaveCount(0);
 });
 
-test("clicking the end of a link cuts one direction", async ({ lab, page }) => {
-  await lab.open({ speed: "1/1000" });
-  await page.locator('[data-link-end="A-B"] .end-hit').click();
-  await expect(lab.link("A-B")).toHaveAttribute("data-cut", /^(A-B|B-A)$/);
-});
-
 test("a typed command is committed on every node", async ({ lab, page }) => {
   await lab.open({ speed: "1" });
   const leader = await lab.leader();
@@ -124,14 +118,16 @@ test("the story shows a command in one line that leads to its event, and can lis
   await expect(line).toHaveCount(1);
   // The caption under the stage uses the same words.
   await expect(page.locator(".caption-says")).toHaveText("x=5 is committed.");
+  await expect(line, "the story leaves it to the caption").toBeHidden();
+  await lab.clickLink("B-C");
   const time = await line.locator(".story-time").textContent();
   await line.locator(".story-go").click();
   await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
   await expect(page.locator("[data-clock]").first()).toHaveText(time ?? "");
   const lines = await page.locator("[data-feed] li").count();
-  await lab.command("every-event").check();
+  await lab.choose("every-event");
   await expect(page.locator('[data-feed="every"] li').nth(lines + 10)).toBeAttached();
-  await lab.command("every-event").uncheck();
+  await lab.command("tab-feed").click();
   await expect(page.locator("[data-feed] li")).toHaveCount(lines);
 });
 

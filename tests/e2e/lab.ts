@@ -15,10 +15,10 @@ export interface Opening {
   theme?: "light" | "dark";
 }
 
-/** Commands in the menu that have no button of their own. */
-const IN_MENU = ["reset", "new-seed", "settings", "theme", "language"];
+/** Commands in the menu that have no button of their own, or not in every window. */
+const IN_MENU = ["reset", "new-seed", "settings", "theme", "language", "live", "go-live", "start", "step", "step-back"];
 /** Scenes that only the list of all scenes offers, in any window. */
-const IN_SCENES = ["split-vote", "uneven-logs", "lose-messages"];
+const IN_SCENES = ["two-leaders", "split-vote", "uneven-logs", "lose-messages"];
 /** Buttons at the top of the menu. The menu stays open when they are clicked. */
 const AT_ITS_TOP = ["more-nodes", "fewer-nodes"];
 
@@ -86,8 +86,19 @@ export class Lab {
     await expect(this.menu()).toHaveCount(0);
   }
 
-  /** Opens the share dialog and chooses one of its commands. */
+  /** Opens a tab of the panel. On a phone, opens the sheet first. */
+  async panel(name: string): Promise<void> {
+    const opener = this.page.locator('[data-command^="sheet-"]');
+    if ((await opener.isVisible()) && (await this.page.locator("[data-sheet]").count()) === 0) await opener.click();
+    // This tab appears with that of the diagram.
+    if (name === "figures") await this.command("tab-spacetime").click();
+    await this.command(`tab-${name}`).click();
+    await expect(this.command(`tab-${name}`)).toHaveAttribute("aria-pressed", "true");
+  }
+
+  /** Chooses a command of the share dialog, or from the menu if the dialog lacks it. */
   async share(name: string): Promise<void> {
+    if (!["copy-link", "copy-embed", "save-png"].includes(name)) return this.choose(name);
     await this.command("share").click();
     await this.page.locator(`[data-dialog="share"] [data-command="${name}"]`).click();
     await expect(this.page.locator('[data-dialog="share"]')).toHaveCount(0);

@@ -30,7 +30,7 @@ test("a language chosen in the settings applies at once and is remembered", asyn
   await page.keyboard.press("o");
   await page.locator('[data-field="language"] input[value="de"]').check();
   await expect(page.locator("html")).toHaveAttribute("lang", "de");
-  await expect(page.locator("dialog h2").first()).toHaveText("Einstellungen");
+  await expect(page.locator('[data-command="tab-settings"]')).toHaveText("Einstellungen");
   await page.screenshot({ path: "results/screens/words-settings-de.png" });
   await page.keyboard.press("Escape");
   // The change of language must not restart the run.

@@ -35,7 +35,7 @@ for (const [size, viewport] of Object.entries(SIZES))
       await expect(legend(lab)).toBeVisible();
       await expect(page.locator("dialog[open]")).toHaveCount(0);
       await expect(lab.nodes().first()).toBeVisible();
-      await lab.command(size === "desk" ? "close-legend" : "close-sheet").click();
+      await lab.command("close-panel").click();
       await expect(legend(lab)).toHaveCount(0);
     }
   });

@@ -291,12 +291,24 @@ test("a hint says what a click on a link does", long, async ({ lab, page }) => {
   await lab.link("A-B").focus();
   await expect(hint).toHaveText(/Click to cut A.–.B/);
   await page.keyboard.press("Enter");
-  await expect(hint).toHaveText(/Click to mend A.–.B/);
+  await expect(hint).toHaveText(/Click to heal A.–.B/);
   await page.keyboard.press("Enter");
-  await page.locator('[data-link-end="B-A"]').focus();
-  await expect(hint).toHaveText(/Click to cut only B.→.A/);
   await page.keyboard.press("Escape");
   await page.locator("body").click({ position: { x: 640, y: 26 } });
+  await expect(hint).toHaveCount(0);
+});
+
+test("the hint about the two gestures stays until both have been used", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", speed: "1/1000" });
+  const hint = page.locator("[data-first-click]");
+  for (const state of ["stopped", "running"]) {
+    await lab.node("B").locator("[data-disc]").click();
+    await expect(lab.node("B")).toHaveAttribute("data-state", state);
+  }
+  await expect(hint).toBeAttached();
+  await page.reload();
+  await expect(hint).toBeAttached();
+  await lab.clickLink("C-D");
   await expect(hint).toHaveCount(0);
 });
 
@@ -351,8 +363,7 @@ test("the page says why a read was allowed: at the leader, at a follower, and by
   await expect(last).toContainText("committed: x = 7");
   const read = async (whom: string) => {
     await form.locator('[data-field="command"]').focus();
-    await chooseOption(form.locator('[data-field="kind"]'), "read");
-    await lab.submit("x", whom);
+    await lab.submit("get x", whom);
     await expect(last).toContainText("x = 7");
     await expect(last).toContainText("read after entry");
     await page.locator("[data-client]").click();
@@ -373,7 +384,6 @@ test("the page says why a read was allowed: at the leader, at a follower, and by
   await page.keyboard.press("Escape");
   await lab.leader();
   await form.locator('[data-field="command"]').focus();
-  await chooseOption(form.locator('[data-field="kind"]'), "write");
   await lab.submit("set x 7", "leader");
   await expect(last).toContainText("committed: x = 7");
   await read("leader");

@@ -38,10 +38,10 @@ test("menu is short, can list every command, supports arrow keys and letters, an
   await page.keyboard.press("Escape");
   await expect(page.locator('[data-dialog="menu"]')).toHaveCount(0);
   await expect.poll(() => focused(lab)).toBe("menu");
-  await lab.choose("settings");
-  await expect(page.locator('[data-dialog="settings"]')).toBeVisible();
-  await page.locator('[data-dialog="settings"] [data-command="close"]').click();
-  await expect(page.locator('[data-dialog="settings"]')).toHaveCount(0);
+  await lab.choose("share");
+  await expect(page.locator('[data-dialog="share"]')).toBeVisible();
+  await page.locator('[data-dialog="share"] [data-command="close"]').click();
+  await expect(page.locator('[data-dialog="share"]')).toHaveCount(0);
   // After a click with the mouse, no control has the focus.
   await expect.poll(() => focused(lab)).toBe("BODY");
 });

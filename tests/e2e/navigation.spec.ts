@@ -149,7 +149,7 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
   };
   const controls = [
     '[data-node="B"] [data-disc]', "[data-client] .client-body", '[data-log="A"] [data-index]', '[data-command="mend-all"]', '[data-command="step"]', '[data-command="next-message"]',
-    '[data-command="speed"]', "[data-timeline]", '[data-command="tab-laws"]', '[data-command="tab-feed"]', '[data-command="details"]', '[data-command="legend"]',
+    '[data-command="tab-settings"]', "[data-timeline]", '[data-command="tab-laws"]', '[data-command="tab-feed"]', '[data-command="details"]', '[data-command="legend"]',
     '[data-command="stop-leader"]', '[data-command="previous-branch"]', '[data-command="submit"]',
   ];
   for (const control of controls) {
@@ -167,7 +167,7 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
     await expect(app(lab), name).toHaveAttribute("data-playing", before === "true" ? "false" : "true");
     await expect(page.locator("dialog[open]"), name).toHaveCount(0);
   }
-  // Space must not activate the link that was just clicked: that would mend it.
+  // Space must not activate the link that was just clicked: that would heal it.
   await lab.pause();
   await lab.clickLink("A-B");
   await expect(lab.link("A-B")).toHaveAttribute("data-cut", "both");
@@ -177,10 +177,24 @@ test("Space pauses and resumes the run after a click on any control", async ({ l
   await expect(lab.link("A-B")).toHaveAttribute("data-cut", "both");
 });
 
+test("time runs while the settings are open, and Escape returns to the story", async ({ lab, page }) => {
+  await lab.open({ seed: "2a", speed: "1" });
+  await lab.panel("settings");
+  const before = await page.locator("[data-clock]").textContent();
+  await expect(page.locator("[data-clock]")).not.toHaveText(before!);
+  // Both clicks come before the page is drawn again.
+  await page.evaluate(() => ["pre-vote", "forward"].forEach((name) => document.querySelector<HTMLElement>(`[data-command="${name}"]`)!.click()));
+  await page.keyboard.press("Escape");
+  await expect(page.locator("[data-feed]")).toBeAttached();
+  await lab.panel("settings");
+  await expect(page.locator('[data-command="pre-vote"]')).not.toBeChecked();
+  await expect(page.locator('[data-command="forward"]')).toBeChecked();
+});
+
 test("Space does not reopen a closed dialog, and an open dialog pauses the run", async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   await lab.leader();
-  for (const command of ["share", "settings", "partition"]) {
+  for (const command of ["share", "partition"]) {
     if (command === "partition") await page.keyboard.press("w");
     else await lab.command(command).click();
     await expect(page.locator("dialog[open]")).toHaveCount(1);

@@ -112,7 +112,7 @@ test("a notice is inside the window of a small phone although eleven nodes make 
   await lab.pause();
   await lab.choose("settings");
   await page.locator('[data-command="preset-wan"]').click();
-  await page.keyboard.press("Escape");
+  await lab.command("close-panel").click();
   await page.evaluate(() => void scrollTo(0, 0));
   expect((await page.locator("#stage").boundingBox())!.height).toBeGreaterThan(568);
   expect(await covered(lab)).toEqual([]);

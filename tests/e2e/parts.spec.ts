@@ -44,14 +44,14 @@ for (const [who, viewport, locale] of [
       await hold(page, WATCH);
       await page.goto("./");
       await expect(lab.nodes().first()).toBeVisible();
-      // The first part suffices until the page's clock shows 165 ms (split.mjs). A slow machine may have passed that already.
+      // The first part suffices until the page's clock shows 150 ms (split.mjs). A slow machine may have passed that already.
       const waited = await page.evaluate(
         async ([part, way]) => {
           const clock = () => Number.parseFloat(document.querySelector("[data-clock]")!.textContent!.replace(",", ".")) * 1000;
           const requests = () => performance.getEntriesByType("resource") as PerformanceResourceTiming[];
           for (;;) {
             const found = requests().some(({ name, initiatorType }) => new RegExp(part!).test(name) && initiatorType === way);
-            if (clock() >= 165) return false;
+            if (clock() >= 150) return false;
             if (found) return true;
             await new Promise(requestAnimationFrame);
           }

@@ -109,7 +109,7 @@ for (const [width, height] of [
         await branched(lab, language, 3);
         await lab.command("dismiss").click();
         const written = ".lane-name, .lane-sign, .lanes-more";
-        for (const below of [".speed-label", ".transport-steps button", ".transport-clock button", ".clock"]) expect(await overlaps(page, written, below)).toEqual([]);
+        for (const below of [".transport-buttons button", ".clock"]) expect(await overlaps(page, written, below)).toEqual([]);
         expect(await overlaps(page, ".lane-name", written)).toEqual([]);
       });
 
@@ -123,7 +123,7 @@ for (const [width, height] of [
         expect(await overlaps(page, ".band-label", ".band-label")).toEqual([]);
         for (const part of [0.45, 0.5, 0.55]) {
           await seekTo(lab, part);
-          expect(await overlaps(page, ".head-knob", ".transport-steps button")).toEqual([]);
+          expect(await overlaps(page, ".head-knob", ".transport-buttons button")).toEqual([]);
         }
         // This challenge also has the longest task, hints and result.
         for (const what of ["[data-disc]", ".label text"]) expect(await overlaps(page, ".course-caption, .course-judged, .course-hint", what)).toEqual([]);
@@ -145,7 +145,7 @@ for (const [width, height] of [
         await compare(lab);
         await expect(page.locator('[data-side="other"] [data-node]')).toHaveCount(3);
         await expect(page.locator(".difference dd").first()).toBeVisible();
-        const hands = ["play", "step", "step-back"];
+        const hands = ["play", "speed"];
         const away = await page.evaluate((hands) =>
           hands.filter((name) => {
             const box = [...document.querySelectorAll(`[data-command="${name}"]`)].find((one) => one.checkVisibility())?.getBoundingClientRect();
@@ -156,7 +156,7 @@ for (const [width, height] of [
         // A window that is too low for two stages scrolls.
         if (height >= 800) expect(away).toEqual([]);
         const steps = await seen(page, "[data-disc]");
-        const time = await seen(page, ".transport-steps button");
+        const time = await seen(page, ".transport-buttons button");
         for (const disc of steps) if (height >= 800) expect(disc.bottom).toBeLessThanOrEqual(time[0]?.top ?? 0);
       });
     });

@@ -172,7 +172,7 @@ for (const colorScheme of ["light", "dark"] as const)
     expect(await blank(), "the lab").toEqual([]);
     for (const name of ["settings", "partition", "change-members"]) {
       await lab.choose(name);
-      await expect(page.locator("dialog[open]")).toHaveCount(1);
+      await expect(page.locator("dialog[open], [data-settings]")).toHaveCount(1);
       expect(await blank(), name).toEqual([]);
       await page.keyboard.press("Escape");
     }

@@ -39,27 +39,16 @@ const allCommands: Place = {
   },
 };
 
-const sheet = (name: string): Place => ({
-  name: `sheet ${name}`,
-  async go(lab) {
-    await lab.page.keyboard.press("Escape");
-    await lab.command(`sheet-${name}`).click();
-  },
+const panel = (name: string, compact: boolean): Place => ({
+  name: `panel ${name}`,
+  go: (lab) => lab.panel(name),
   async leave(lab) {
-    await lab.command("close-sheet").click();
+    if (compact) await lab.command("close-panel").click();
   },
-});
-
-const tab = (name: string): Place => ({
-  name: `tab ${name}`,
-  async go(lab) {
-    await lab.command(`tab-${name}`).click();
-  },
-  async leave() {},
 });
 
 /** The legend of the symbols, opened from the stage. */
-const legend = (compact: boolean): Place => ({
+const legend: Place = {
   name: "the legend",
   async go(lab) {
     await lab.page.keyboard.press("Escape");
@@ -67,9 +56,9 @@ const legend = (compact: boolean): Place => ({
     await expect(lab.page.locator("[data-legend]")).toBeVisible();
   },
   async leave(lab) {
-    await lab.command(compact ? "close-sheet" : "close-legend").click();
+    await lab.command("close-panel").click();
   },
-});
+};
 
 const address = (name: string, hash: string, there: string): Place => ({
   name,
@@ -80,17 +69,41 @@ const address = (name: string, hash: string, there: string): Place => ({
   async leave() {},
 });
 
-/** The lab, paused, with a leader and one command sent. */
+/** The lab, paused just after the commit of a command. */
 const stand = (query: string): Place => ({
   name: "lab",
   async go(lab) {
-    await lab.page.goto(`./?seed=2a&speed=1${query}`);
-    await lab.leader();
+    await lab.page.goto(`./?seed=2a&speed=1/1000${query}`);
+    await expect(lab.nodes().first()).toBeVisible();
+    await lab.stepUntil('[data-node][data-role="leader"]');
     await lab.submit("set x 5");
-    await lab.pause();
+    await lab.page.keyboard.press("Escape");
+    await lab.stepUntil('[data-log] [data-index="2"][data-status="known"]');
   },
   async leave() {},
 });
+
+const why: Place = {
+  name: "why",
+  async go(lab) {
+    await lab.command("why-caption").click();
+    await expect(lab.page.locator("[data-why-panel]")).toBeVisible();
+  },
+  leave: (lab) => lab.command("why-back").click(),
+};
+
+/** A tab and a button show the name of the selection. Links have the longest names. */
+const link: Place = {
+  name: "lab, a link selected",
+  async go(lab) {
+    await lab.link("A-C").press("Shift+Enter");
+    await expect(lab.link("A-C")).toHaveAttribute("data-selected", "true");
+  },
+  async leave(lab) {
+    await lab.page.keyboard.press("Escape");
+    await lab.page.keyboard.press("Escape");
+  },
+};
 
 const node: Place = {
   name: "lab, the menu of a node",
@@ -101,17 +114,17 @@ const node: Place = {
 
 /** Every place, ordered so that each can be opened from the previous one. */
 export function places({ compact, query = "" }: { compact: boolean; query?: string }): Place[] {
-  // On a desktop, the inspector has a tab only while something is selected.
-  const parts = ["feed", "laws", "spacetime", "figures"];
   return [
     stand(query),
-    ...(compact ? [...parts, "inspector"].map(sheet) : parts.map(tab)),
-    legend(compact),
+    why,
+    ...["feed", "laws", "spacetime", "figures", "settings"].map((name) => panel(name, compact)),
+    legend,
+    link,
     node,
-    compact ? sheet("inspector") : tab("inspector"),
+    panel("inspector", compact),
     menu,
     allCommands,
-    ...["settings", "share", "find", "keys", "palette", "recent-runs", "partition", "change-members"].map((name) => dialog(name)),
+    ...["share", "find", "keys", "palette", "recent-runs", "partition", "change-members"].map((name) => dialog(name)),
     dialog("tour"),
     dialog("glossary"),
     dialog("challenges"),

@@ -18,7 +18,7 @@ for (const theme of ["light", "dark"] as const) {
     await expect(lab.nodes()).toHaveCount(5);
     await expect(lab.node(leader)).toBeVisible();
     await expect(page.locator("[data-caption]")).toBeVisible();
-    await expect(lab.committed(leader).locator(".entry-text")).toHaveText(["start", "x=1"]);
+    await expect(lab.committed(leader).locator(".entry-text")).toHaveText(["x=1"]);
     await expect(page.locator("[data-log] [data-index]:visible")).toHaveCount(10);
     await expect(paper).toContainText("Raftarium · seed 7f3a");
     await expect(paper.locator(".paper-moment")).toContainText("· run 1");

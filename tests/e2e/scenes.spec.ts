@@ -57,9 +57,9 @@ test("one click returns to the run before the scenes, unchanged, after several s
   await lab.pause();
   const clock = await page.locator("[data-clock]").first().textContent();
   const before = await saved(lab);
-  for (const scene of ["split-vote", "stop-leader", "two-leaders"]) await lab.command(scene).click();
+  for (const scene of ["split-vote", "two-leaders", "stop-leader"]) await lab.command(scene).click();
   expect((await saved(lab)).seed).not.toBe(before.seed);
-  await expect(lab.command("two-leaders")).toHaveAttribute("aria-current", "true");
+  await expect(lab.command("stop-leader")).toHaveAttribute("aria-current", "true");
   await lab.command("previous-branch").click();
   await expect(page.locator("[data-clock]").first()).toHaveText(clock ?? "");
   expect(await saved(lab)).toEqual(before);

@@ -233,11 +233,10 @@ test("a clip is empty if the simulation never ran", { tag: "@chromium" }, async 
   await expect(page.locator("[data-filming]")).toHaveCount(0);
 });
 
-test("the clip button is disabled and says why if the browser cannot record", long, async ({ lab, page }) => {
+test("the clip command is unavailable if the browser cannot record", long, async ({ lab, page }) => {
   await page.addInitScript(() => Reflect.deleteProperty(window, "MediaRecorder"));
   await arrange(lab);
-  await lab.command("share").click();
-  const button = page.locator('[data-dialog="share"] [data-command="save-clip"]');
-  await expect(button).toBeDisabled();
-  await expect(page.locator('[data-dialog="share"] li').filter({ has: page.locator('[data-command="save-clip"]') })).toContainText("cannot record WebM video");
+  await lab.command("menu").click();
+  await lab.menu().locator('[data-item="all-commands"]').click();
+  await expect(lab.menu().locator('[data-item="save-clip"]')).toHaveAttribute("aria-disabled", "true");
 });

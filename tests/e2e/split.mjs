@@ -34,7 +34,7 @@ function marking() {
 // Times on the page's clock, in milliseconds. A real time would be wrong: on a slow machine, less or more happens in it, and the program
 // would be split differently. The first part must suffice until `SHOWN`, which is before the first election at `CAMPAIGN`. At `ELECTED`,
 // there is a leader, and visits speed up. At the end, entries are committed and all invitations are shown.
-const [SHOWN, CAMPAIGN, ELECTED, WATCHED] = [165, 190, 300, 1200];
+const [SHOWN, CAMPAIGN, ELECTED, WATCHED] = [150, 163, 300, 1400];
 
 const browser = await chromium.launch({ executablePath, args });
 const parts = [];

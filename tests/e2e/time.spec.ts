@@ -1,5 +1,5 @@
 // Moving through time: steps by event and by message, jumps, and the timeline, which can be dragged and zoomed.
-import { chooseOption, expect, long, test, type Lab } from "./lab.ts";
+import { expect, long, test, type Lab } from "./lab.ts";
 
 /** A run with a leader, a committed command and a stopped node, paused at its end. */
 async function eventful(lab: Lab): Promise<void> {
@@ -33,29 +33,25 @@ test("stepping by event and by message works in both directions", long, async ({
   expect(await clock(lab)).toBe(places[1]);
 });
 
-test("jump buttons go to the previous and the next election, commit and action", async ({ lab, page }) => {
+test("jump commands go to the previous and the next election, commit and action", async ({ lab, page }) => {
   await eventful(lab);
-  const jump = page.locator('[data-field="jump"]');
   for (const name of ["election", "commit", "action"]) {
-    await lab.command("live").or(lab.command("go-live")).first().isVisible();
     await page.locator("body").press("End");
-    await chooseOption(jump, name);
     const end = await clock(lab);
-    await lab.command(`${name}-back`).click();
-    await lab.command(`${name}-back`).click();
+    await lab.choose(`${name}-back`);
+    await lab.choose(`${name}-back`);
     const earlier = await clock(lab);
     expect(earlier, name).not.toBe(end);
-    await lab.command(`${name}-forth`).click();
+    await lab.choose(`${name}-forth`);
     expect(await clock(lab), name).not.toBe(earlier);
-    await lab.command(`${name}-back`).click();
+    await lab.choose(`${name}-back`);
     expect(await clock(lab), name).toBe(earlier);
   }
-  await chooseOption(jump, "broken invariant");
-  await lab.command("broken-back").click();
+  await lab.choose("broken-back");
   await expect(page.getByText("There is no earlier broken invariant.")).toBeVisible();
 });
 
-test("the live button jumps to the end of the run and resumes it", long, async ({ lab, page }) => {
+test("the live command jumps to the end of the run and resumes it", long, async ({ lab, page }) => {
   await eventful(lab);
   const bar = page.locator("[data-live]");
   await expect(bar).toHaveAttribute("data-live", "false");

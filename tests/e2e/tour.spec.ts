@@ -387,12 +387,12 @@ test("a challenge refuses actions that it does not allow, and names the allowed 
   await expect(course(lab)).toContainText("each link counts as one move");
   await expect(page.locator('[data-form="submit"]')).toHaveCount(0);
   await lab.node("A").click();
-  await expect(lab.command("stop")).toHaveAttribute("title", "Not part of this challenge. Allowed: cut and mend links.");
+  await expect(lab.command("stop")).toHaveAttribute("title", "Not part of this challenge. Allowed: cut and heal links.");
   // Playwright would wait for `aria-disabled` to go away. The mouse still clicks the button.
   await lab.command("stop").hover();
   await page.mouse.down();
   await page.mouse.up();
-  await expect(notice).toContainText("Allowed: cut and mend links.");
+  await expect(notice).toContainText("Allowed: cut and heal links.");
   expect(await findings(lab)).toEqual([]);
   // Closing the notice must not move the caption. The next allowed action closes the notice too.
   const caption = page.locator(".course-caption");

@@ -19,7 +19,6 @@ const SELECTORS: Record<string, string> = {
   "stage:node": "[data-node]",
   "node-menu": "[data-node-menu]",
   "stage:link": "[data-link]",
-  "stage:link-end": "[data-link-end]",
   "stage:message": ".message[role=button]",
   "stage:client": "[data-client]",
   "radio:way": "[name=way]",
@@ -101,7 +100,7 @@ export abstract class User {
       return [input.valueAsNumber, input.closest("label")!.textContent!, Number(input.max)] as const;
     });
     expect(Math.abs(shown - value), `distance of ${name} from ${value}`).toBeLessThanOrEqual(max / 50);
-    if (name !== "speed") expect(text).toMatch(new RegExp(`\\D${shown}\\D*$`));
+    expect(text).toMatch(new RegExp(`\\D${shown}\\D*$`));
     return shown;
   }
 
@@ -249,7 +248,7 @@ export class KeyboardUser extends User {
   private async reach(control: Locator, name?: string): Promise<string | null> {
     const handle = (await control.elementHandle())!;
     let tab: string | undefined;
-    for (let presses = 0; presses < 150; presses++) {
+    for (let presses = 0; presses < 200; presses++) {
       const { next, type, turns } = await handle.evaluate((target: HTMLInputElement, group) => {
         const [focused, type] = [document.activeElement!, target.getAttribute("type")];
         // A radio button can replace the page when it is chosen.

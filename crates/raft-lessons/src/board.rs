@@ -27,15 +27,18 @@ pub enum Detail {
     Sessions,
     /// The consistency check of every append.
     Checks,
+    /// The leader's `nextIndex` and `matchIndex` for each follower.
+    Progress,
 }
 
 impl Detail {
     /// All details, with their names in a lesson file.
-    pub(crate) const WRITTEN: [(&'static str, Self); 4] = [
+    pub(crate) const WRITTEN: [(&'static str, Self); 5] = [
         ("disks", Self::Disks),
         ("votes", Self::Votes),
         ("sessions", Self::Sessions),
         ("checks", Self::Checks),
+        ("progress", Self::Progress),
     ];
 }
 

@@ -218,7 +218,7 @@ export class RaftCluster extends Base {
       if (target === frame && propertyName === "color") this.#dress();
     });
     root.append(frame);
-    stage.addEventListener("click", ({ target }) => this.#press(target));
+    stage.addEventListener("click", ({ target, clientX, clientY }) => this.#press(target, clientX, clientY));
     stage.addEventListener("keydown", (event) => this.#key(event));
     this.setAttribute("role", this.getAttribute("role") ?? "figure");
     this.ariaLabel ??= words.cluster;
@@ -240,8 +240,8 @@ export class RaftCluster extends Base {
     event.preventDefault();
   }
 
-  #press(target: EventTarget | null): void {
-    if (target instanceof Element) void this.#do((cluster) => cluster.click(target)).catch(() => undefined);
+  #press(target: EventTarget | null, x = Number.NaN, y = Number.NaN): void {
+    if (target instanceof Element) void this.#do((cluster) => cluster.click(target, x, y)).catch(() => undefined);
   }
 
   /** Takes the colours from the text around the element. */

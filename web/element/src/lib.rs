@@ -22,9 +22,9 @@ use raftarium_web::lab::clock::Speed;
 use raftarium_web::lab::{Lab, Selection, Whom};
 use raftarium_web::stage::Stage;
 use raftarium_web::stage::layout::Insets;
-use raftarium_web::stage::pointer::Target;
+use raftarium_web::stage::pointer::{Target, aimed};
 use raftarium_web::stage::scene::{Motion, Scene};
-use raftarium_web::ui::geometry::Size;
+use raftarium_web::ui::geometry::{Point, Size};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
@@ -398,10 +398,10 @@ impl Cluster {
         self.stage.as_ref().is_some_and(|stage| stage.rove(from, key))
     }
 
-    /// Reacts to a click on a node or a link of the picture: stops or starts the node, cuts or restores the
-    /// link.
-    pub fn click(&mut self, target: &Element) -> Result<(), JsError> {
-        match Target::of(target) {
+    /// Reacts to a click on a node or a link of the picture: stops or starts the node, cuts or heals the
+    /// link. `x` and `y` are the pointer's position in the window; a key has none.
+    pub fn click(&mut self, target: &Element, x: f64, y: f64) -> Result<(), JsError> {
+        match Target::of(&aimed(target, Point::new(x, y))) {
             Target::Selection(Selection::Node(node)) => {
                 let name = letter(node).to_string();
                 match self.lab.cluster().running(node) {
@@ -409,8 +409,8 @@ impl Cluster {
                     _ => self.start(&name),
                 }
             }
-            Target::Link(a, b) | Target::Way(a, b) => {
-                self.lab.toggle_link(a.min(b), a.max(b));
+            Target::Link(a, b) => {
+                self.lab.toggle_link(a, b);
                 self.lab.follow();
                 Ok(())
             }

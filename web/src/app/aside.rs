@@ -1,11 +1,11 @@
-//! Side panel with the story, the diagrams and the inspector as tabs; on a phone, the same content
-//! as sheets.
+//! The panel below the log board, in which the story, answers, details and settings take turns. On a phone it is
+//! a sheet.
 
 use crate::app::{App, Msg};
 use crate::features::branches::state as branches;
 use crate::features::command_button::CommandButton;
 use crate::features::inspector::content::Inspector;
-use crate::features::inspector::view::{InspectorPanel, MESSAGE_COMMANDS, node_commands, title};
+use crate::features::inspector::view::{InspectorPanel, MESSAGE_COMMANDS, title};
 use crate::features::invariants::view::{InvariantsPanel, short_standing, sign, standing};
 use crate::features::layout::Panel;
 use crate::features::legend::texts as legend_texts;
@@ -13,270 +13,188 @@ use crate::features::legend::view::Legend;
 use crate::features::metrics::texts as metrics_texts;
 use crate::features::metrics::view::metrics;
 use crate::features::request::Request;
+use crate::features::scenes::texts::MORE;
+use crate::features::settings::state as settings;
 use crate::features::side_panel;
-use crate::features::story::view::{Feed, FeedFilter};
+use crate::features::story::view::Feed;
 use crate::features::tour::state as tour;
 use crate::features::why::texts as why_texts;
 use crate::i18n;
-use crate::lab::Selection;
 use crate::lab::command::Command;
 use crate::lab::story::texts;
 use crate::ui::icons::Icon;
 use yew::prelude::*;
-
-/// Returns the `tabindex` of a scrolling area. `only` is true if the area contains no controls: the area
-/// itself must then be focusable, so that keys can scroll it.
-fn read(only: bool) -> Option<&'static str> {
-    only.then_some("0")
-}
 
 fn panel(ctx: &Context<App>) -> Callback<side_panel::Msg> {
     ctx.link().callback(Msg::SidePanel)
 }
 
 impl App {
-    fn metrics_view(&self, ctx: &Context<Self>) -> Html {
-        metrics(
-            &self.shown.metrics,
-            self.shown.facts,
-            &self.page(ctx).on(Request::SeekEvent),
-            &self.page(ctx).on(Request::Command),
-        )
-    }
-
-    pub(super) fn feed_view(&self, ctx: &Context<Self>) -> Html {
-        html! {
-            <Feed view={self.shown.feed.clone()} onearlier={panel(ctx).reform(|()| side_panel::Msg::Earlier)} onseek={self.page(ctx).on(Request::SeekEvent)} />
-        }
-    }
-
-    pub(super) fn feed_filter(&self, ctx: &Context<Self>) -> Html {
-        html! { <FeedFilter details={self.shown.feed.details} ondetails={panel(ctx).reform(side_panel::Msg::Details)} /> }
-    }
-
-    pub(super) fn inspector_view(&self, ctx: &Context<Self>) -> Html {
-        let page = &self.page(ctx);
-        html! {
-            <>
+    /// The content of a panel other than the diagram, which scrolls by itself.
+    #[inline(never)]
+    fn panel_body(&self, ctx: &Context<Self>, open: Panel) -> Html {
+        let (page, link) = (&self.page(ctx), ctx.link());
+        let (onseek, oncommand) = (page.on(Request::SeekEvent), page.on(Request::Command));
+        match open {
+            Panel::Inspector => html! { <>
                 { branches::elsewhere(page) }
                 { self.panels.why.view(&self.lab) }
-                <InspectorPanel view={self.shown.inspector.clone()} facts={self.shown.facts}
-                            oncommand={page.on(Request::Command)} onact={page.on(Request::Act)}
-                            onseek={page.on(Request::SeekEvent)}
-                            onask={page.on(Request::Ask)} />
-            </>
-        }
-    }
-
-    pub(super) fn invariants_view(&self, ctx: &Context<Self>) -> Html {
-        html! { <InvariantsPanel view={self.shown.invariants.clone()} onseek={self.page(ctx).on(Request::SeekEvent)} onmend={self.onmend(ctx)} /> }
-    }
-
-    /// Renders an icon and a few words that say whether all invariants hold. Screen readers get the full
-    /// sentence.
-    pub(super) fn invariants_standing(&self, words: String) -> Html {
-        let broken = self.shown.invariants.broken() > 0;
-        let rest = standing(&self.shown.invariants);
-        html! {
-            <span class="laws-standing" data-laws-broken={self.shown.invariants.broken().to_string()}>
-                { sign(broken) }
-                <span aria-hidden="true">{ words }</span>
-                <span class="unseen">{ rest }</span>
-            </span>
+                if self.lab.cause().why.is_none() || *self.shown.inspector != Inspector::Nothing {
+                    <InspectorPanel view={self.shown.inspector.clone()} facts={self.shown.facts} {oncommand}
+                                    onact={page.on(Request::Act)} {onseek} onask={page.on(Request::Ask)} />
+                }
+            </> },
+            Panel::Invariants => html! {
+                <InvariantsPanel view={self.shown.invariants.clone()} {onseek} onmend={self.onmend(ctx)} />
+            },
+            Panel::Metrics => metrics(&self.shown.metrics, self.shown.facts, &onseek, &oncommand),
+            Panel::Settings => settings::view(
+                page,
+                &self.preferences,
+                &link.callback(Msg::Settings),
+                &link.callback(Msg::Preferences),
+            ),
+            Panel::Legend => html! { <Legend /> },
+            Panel::Feed | Panel::Spacetime => Html::default(),
         }
     }
 
     /// Returns the title of the inspector. An open explanation takes precedence over the selection.
-    pub(super) fn inspector_title(&self) -> String {
+    fn inspector_title(&self) -> String {
         match self.lab.cause().why {
             Some(_) => why_texts::WHY_TITLE.to_owned(),
             None => title(&self.shown.inspector),
         }
     }
 
-    /// Returns `true` if the inspector contains no focusable control.
-    pub(super) fn inspector_is_read(&self) -> bool {
-        let asks = match &*self.shown.inspector {
-            Inspector::Entry(card) => card.rows.iter().any(|row| row.why.is_some()),
-            Inspector::Client(list) => !list.is_empty(),
-            Inspector::Nothing => false,
-            _ => true,
-        };
-        !asks && self.lab.cause().why.is_none()
+    fn inspects(&self) -> bool {
+        *self.shown.inspector != Inspector::Nothing || self.lab.cause().why.is_some()
     }
 
-    /// Returns `true` if the open tab or sheet contains no focusable control. Each parameter is `true` if the
-    /// panel of that name is open.
-    pub(super) fn is_read(&self, invariants: bool, inspector: bool, metrics: bool) -> bool {
-        invariants || (inspector && self.inspector_is_read()) || (metrics && !self.shown.facts.measured)
+    /// Returns `true` if a panel has no control. It must then take the focus itself, so that keys can scroll it.
+    fn has_only_text(&self, open: Panel) -> bool {
+        match (open, &*self.shown.inspector) {
+            (Panel::Inspector, _) if self.lab.cause().why.is_some() => false,
+            (Panel::Invariants | Panel::Legend, _) | (Panel::Inspector, Inspector::Nothing) => true,
+            (Panel::Metrics, _) => !self.shown.facts.measured,
+            (Panel::Inspector, Inspector::Entry(card)) => card.rows.iter().all(|row| row.why.is_none()),
+            (Panel::Inspector, Inspector::Client(list)) => list.is_empty(),
+            _ => false,
+        }
     }
 
     pub(super) fn aside(&self, ctx: &Context<Self>) -> Html {
-        // The tour uses the whole window, unless the legend is open.
-        if tour::in_chapter(&self.lab) && self.layout.tab != Panel::Legend {
-            return html! {};
-        }
-        let panel = match self.layout.tab {
-            Panel::Legend => self.legend_view(ctx),
-            _ => self.tabbed(ctx),
-        };
+        // The tour uses the whole window, unless the user asks for the legend or the settings.
+        let is_hidden =
+            tour::in_chapter(&self.lab) && !matches!(self.layout.tab, Panel::Legend | Panel::Settings);
         html! {
-            <aside class="aside">
-                { panel }
-            </aside>
+            if !is_hidden { <aside class="aside">{ self.panel_view(ctx, self.layout.tab) }</aside> }
         }
     }
 
-    fn tabbed(&self, ctx: &Context<Self>) -> Html {
-        let open = self.layout.tab;
-        let tab = |name: &'static str, to: Panel, label: Html| {
-            html! {
-                <button type="button" class="tab" data-command={name} aria-pressed={if open == to { "true" } else { "false" }}
-                        onclick={panel(ctx).reform(move |_| side_panel::Msg::Tab(to))}>{ label }</button>
-            }
-        };
-        let inspects = open == Panel::Inspector
-            || *self.shown.inspector != Inspector::Nothing
-            || self.lab.cause().why.is_some();
-        let reads = self.is_read(
-            open == Panel::Invariants,
-            open == Panel::Inspector,
-            open == Panel::Metrics,
-        );
-        let body = match open {
-            Panel::Spacetime => self.panels.diagram.view(&self.page(ctx), &self.shown.picked),
-            Panel::Feed => html! {
-                <>
-                    <div class="scroll">{ self.feed_view(ctx) }</div>
-                    { self.feed_filter(ctx) }
-                </>
-            },
-            _ => html! {
-                <div class="scroll" tabindex={read(reads)}>
-                    { match open {
-                        Panel::Inspector => self.inspector_view(ctx),
-                        Panel::Invariants => self.invariants_view(ctx),
-                        _ => self.metrics_view(ctx),
-                    } }
-                </div>
-            },
-        };
-        html! {
-            <section class="panel lower">
-                <div class="tabs" data-inspects={inspects.then_some("true")}>
-                    { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
-                    { tab("tab-spacetime", Panel::Spacetime, why_texts::SPACETIME.into()) }
-                    { tab("tab-figures", Panel::Metrics, metrics_texts::METRICS.into()) }
-                    if inspects {
-                        { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) }
-                    }
-                    { tab("tab-laws", Panel::Invariants, self.invariants_standing(short_standing(&self.shown.invariants))) }
-                </div>
-                { body }
-            </section>
-        }
-    }
-
-    pub(super) fn legend_view(&self, ctx: &Context<Self>) -> Html {
-        html! {
-            <section class="panel lower">
-                <header class="legend-head">
-                    <h2>{ legend_texts::LEGEND_TITLE }</h2>
-                    <button type="button" class="button bare" data-command="close-legend" aria-label={i18n::CLOSE}
-                            onclick={self.page(ctx).on(|_| Request::Command(Command::Legend))}>{ Icon::Close.html() }</button>
-                </header>
-                <div class="scroll" tabindex="0"><Legend /></div>
-            </section>
-        }
-    }
-
-    /// Renders the sheet that slides over the stage on a phone.
     pub(super) fn sheet_view(&self, ctx: &Context<Self>) -> Html {
-        self.layout
-            .sheet
-            .map_or_else(Html::default, |sheet| self.open_sheet(ctx, sheet))
+        html! {
+            if let Some(open) = self.layout.sheet { <section class="sheet" data-sheet="">{ self.panel_view(ctx, open) }</section> }
+        }
     }
 
     #[inline(never)]
-    fn open_sheet(&self, ctx: &Context<Self>, sheet: Panel) -> Html {
-        let reads = self.is_read(
-            matches!(sheet, Panel::Invariants | Panel::Legend),
-            sheet == Panel::Inspector,
-            sheet == Panel::Metrics,
-        );
-        let (name, heading, body) = match sheet {
-            Panel::Feed => ("feed", texts::STORY.to_owned(), self.feed_view(ctx)),
-            Panel::Inspector => ("inspector", self.inspector_title(), self.inspector_view(ctx)),
-            Panel::Invariants => (
-                "laws",
-                standing(&self.shown.invariants),
-                self.invariants_view(ctx),
-            ),
-            Panel::Spacetime => (
-                "spacetime",
-                why_texts::SPACETIME.into(),
-                self.panels.diagram.view(&self.page(ctx), &self.shown.picked),
-            ),
-            Panel::Metrics => ("figures", metrics_texts::METRICS.into(), self.metrics_view(ctx)),
-            Panel::Legend => ("legend", legend_texts::LEGEND_TITLE.into(), html! { <Legend /> }),
+    fn panel_view(&self, ctx: &Context<Self>, open: Panel) -> Html {
+        let is_alone = open == Panel::Legend || open == Panel::Settings && tour::in_chapter(&self.lab);
+        let heading = if open == Panel::Legend {
+            legend_texts::LEGEND_TITLE
+        } else {
+            Command::Settings.label()
         };
+        // On a phone, the sheet covers the caption.
+        let in_caption = self
+            .shown
+            .caption
+            .line
+            .filter(|_| self.has_corner_panel() && self.lab.followed().is_none());
         html! {
-            <section class="sheet" data-sheet={name}>
-                <header>
-                    if !heading.is_empty() { <h2>{ heading }</h2> }
-                    if sheet == Panel::Feed { { self.feed_filter(ctx) } }
-                    <button type="button" class="button bare" data-command="close-sheet" aria-label={i18n::CLOSE}
-                            onclick={panel(ctx).reform(|_| side_panel::Msg::CloseSheet)}>{ Icon::Close.html() }</button>
+            <section class="panel">
+                <header class="panel-head">
+                    if is_alone { <h2>{ heading }</h2> } else { { self.tabs(ctx, open) } }
+                    if is_alone || self.layout.compact {
+                        <button type="button" class="button bare" data-command="close-panel" aria-label={i18n::CLOSE}
+                                onclick={panel(ctx).reform(|_| side_panel::Msg::Close)}>{ Icon::Close.html() }</button>
+                    }
                 </header>
-                <div class="scroll" tabindex={read(reads)}>{ body }</div>
+                if open == Panel::Spacetime {
+                    { self.panels.diagram.view(&self.page(ctx), &self.shown.picked) }
+                } else if open == Panel::Feed {
+                    <div class="scroll">
+                        <Feed view={self.shown.feed.clone()} {in_caption} onseek={self.page(ctx).on(Request::SeekEvent)}
+                              onearlier={panel(ctx).reform(|()| side_panel::Msg::Earlier)} />
+                    </div>
+                } else {
+                    // With its key, each panel begins at its top.
+                    <div class="scroll" key={open as usize} tabindex={self.has_only_text(open).then_some("0")}>{ self.panel_body(ctx, open) }</div>
+                }
             </section>
         }
     }
 
-    /// Renders the buttons below the stage on a phone: commands for the selected node or message, or buttons
-    /// that open sheets.
-    pub(super) fn handy_row(&self, ctx: &Context<Self>) -> Html {
-        let sheet = |sheet: Panel, name: &'static str, label: Html| {
-            let open = self.layout.sheet == Some(sheet);
+    fn tabs(&self, ctx: &Context<Self>, open: Panel) -> Html {
+        let lists_all = open == Panel::Feed && self.shown.feed.details;
+        let button = |name: &'static str, is_open: bool, label: Html, onclick: Callback<MouseEvent>| {
             html! {
-                <button type="button" class="button large" data-command={name}
-                        aria-expanded={if open { "true" } else { "false" }}
-                        onclick={panel(ctx).reform(move |_| side_panel::Msg::Sheet(sheet))}>{ label }</button>
+                <button type="button" class="tab" data-command={name} aria-pressed={if is_open { "true" } else { "false" }} {onclick}>{ label }</button>
             }
         };
-        let inspect = || {
-            sheet(
-                Panel::Inspector,
-                "sheet-inspector",
-                title(&self.shown.inspector).into(),
+        let tab = |name, to: Panel, label| {
+            button(
+                name,
+                open == to && !lists_all,
+                label,
+                panel(ctx).reform(move |_| side_panel::Msg::Tab(to)),
             )
         };
-        // While the inspector's sheet is open, show no commands below the stage, because the sheet contains
-        // them.
-        let commands: Vec<Command> = match self.lab.selection() {
-            _ if self.layout.sheet == Some(Panel::Inspector) => Vec::new(),
-            Some(Selection::Node(_)) => node_commands(&self.shown.facts).collect(),
-            Some(Selection::Message(_)) if self.shown.facts.message => MESSAGE_COMMANDS
-                .into_iter()
-                .filter(|command| *command != Command::DelayMessageMore)
-                .collect(),
-            _ => Vec::new(),
+        let has_more = lists_all || matches!(open, Panel::Spacetime | Panel::Metrics);
+        let invariants = &self.shown.invariants;
+        let standing = html! {
+            <span class="laws-standing" data-laws-broken={invariants.broken().to_string()}>
+                { sign(invariants.broken() > 0) }
+                <span aria-hidden="true">{ short_standing(invariants) }</span>
+                <span class="unseen">{ standing(invariants) }</span>
+            </span>
         };
         html! {
-            <div class="handy-row">
-                if commands.is_empty() {
-                    { sheet(Panel::Feed, "sheet-feed", texts::STORY.into()) }
-                    { inspect() }
-                    { sheet(Panel::Spacetime, "sheet-spacetime", why_texts::SPACETIME.into()) }
-                    { sheet(Panel::Metrics, "sheet-figures", metrics_texts::METRICS.into()) }
-                    { sheet(Panel::Invariants, "sheet-laws", self.invariants_standing(Command::Invariants.label().into())) }
-                } else {
-                    { for commands.into_iter().map(|command| html! {
-                        <CommandButton key={command.name()} {command} facts={self.shown.facts} class="large"
-                                       onclick={self.page(ctx).on(Request::Command)} />
-                    }) }
-                    { inspect() }
+            <div class="tabs">
+                { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
+                if open == Panel::Inspector || self.inspects() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
+                { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }
+                { tab("tab-spacetime", Panel::Spacetime, if has_more { why_texts::SPACETIME } else { MORE }.into()) }
+                if has_more {
+                    { tab("tab-figures", Panel::Metrics, metrics_texts::METRICS.into()) }
+                    { button("every-event", lists_all, Command::AllEvents.label().into(), self.page(ctx).on(|_| Request::Command(Command::AllEvents))) }
                 }
+                { tab("tab-laws", Panel::Invariants, standing) }
+            </div>
+        }
+    }
+
+    /// Renders the buttons below the stage on a phone: those of the selected message, and one that opens the sheet.
+    pub(super) fn handy_row(&self, ctx: &Context<Self>) -> Html {
+        let (name, to, label) = match self.inspects() {
+            true => ("sheet-inspector", Panel::Inspector, self.inspector_title()),
+            false => ("sheet-feed", Panel::Feed, texts::STORY.to_owned()),
+        };
+        let treats = self.shown.facts.message && self.layout.sheet.is_none();
+        let commands = MESSAGE_COMMANDS
+            .into_iter()
+            .filter(|command| treats && *command != Command::DelayMessageMore);
+        html! {
+            <div class="handy-row" data-treats={treats.then_some("true")}>
+                { for commands.map(|command| html! {
+                    <CommandButton {command} facts={self.shown.facts} class="large" onclick={self.page(ctx).on(Request::Command)} />
+                }) }
+                <button type="button" class="button large" data-command={name} aria-expanded={if self.layout.shows(to) { "true" } else { "false" }}
+                        onclick={panel(ctx).reform(move |_| side_panel::Msg::Sheet(to))}>
+                    if self.shown.invariants.broken() > 0 { { sign(true) } }
+                    { label }
+                </button>
             </div>
         }
     }

@@ -129,13 +129,18 @@ impl App {
             Command::SaveMetrics => return metrics::download(lab).into(),
             Command::Open => self.sharing.import.choose_file(),
             Command::Invariants => layout.toggle(Panel::Invariants),
+            Command::Spacetime => layout.show(Panel::Spacetime),
+            Command::AllEvents => {
+                lab.show_details(true);
+                layout.show(Panel::Feed);
+            }
+            Command::Settings => layout.show(Panel::Settings),
             Command::Metrics => layout.toggle(Panel::Metrics),
             Command::Legend => layout.toggle(Panel::Legend),
             Command::Branches => return open(Overlay::Branches),
             Command::RecentRuns => return open(Overlay::Recent),
             Command::Share => return open(Overlay::Share),
             Command::Find => return open(Overlay::Find),
-            Command::Settings => return open(Overlay::Settings),
             Command::Keys => return open(Overlay::Keys),
             Command::Menu => return open(Overlay::Menu),
             Command::Challenges => return open(Overlay::Challenges),

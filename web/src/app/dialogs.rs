@@ -51,7 +51,6 @@ impl App {
                 let branch = branches.name(branches.current());
                 share(
                     self.shown.facts,
-                    page.newcomer,
                     &branch,
                     moments::remarks_view(page, &self.sharing.export.onremark()),
                     onclose,
@@ -66,7 +65,7 @@ impl App {
             },
             Overlay::Menu => html! {
                 <Menu compact={self.layout.compact} seed={self.shown.seed} facts={self.shown.facts} {onclose}
-                      onsize={link.callback(|nodes| Msg::Settings(settings::Msg::Size(nodes)))} {onchoose} />
+                      onsize={link.callback(|nodes| Msg::Settings(settings::Msg::Begin(|settings, nodes| settings.nodes = nodes, nodes)))} {onchoose} />
             },
             Overlay::Palette => html! {
                 <Palette facts={self.shown.facts} {onclose}
@@ -94,13 +93,6 @@ impl App {
             Overlay::Challenges => challenges::dialog(page, &self.lessons.tour.onpress()),
             Overlay::Gallery(name) => self.lessons.gallery.dialog(page, name.as_deref()),
             Overlay::Trace(trace) => html! { <TracePage trace={trace.clone()} {onclose} /> },
-            Overlay::Settings => settings::dialog(
-                page,
-                &self.preferences,
-                self.notice_view(ctx),
-                &link.callback(Msg::Settings),
-                &link.callback(Msg::Preferences),
-            ),
         }
     }
 }

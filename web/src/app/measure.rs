@@ -2,23 +2,29 @@
 
 use crate::app::App;
 use crate::browser;
-use crate::features::layout::{Panel, is_sideways};
+use crate::features::layout::{Panel, is_sideways, zoom};
 use crate::features::paper::state as paper;
 use crate::features::tour::state as tour;
-use crate::stage::layout::Insets;
-use crate::ui::geometry::Size;
-use web_sys::Element;
+use crate::lab::command::Command;
+use crate::stage::layout::{Areas, Frame, Insets};
+use crate::ui::geometry::{Size, decimal};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
 
-/// The share of the height that the side panel has: usually, and with the space-time diagram or the
-/// legend. stage/style.css has the same numbers.
-const PANEL_HEIGHT: [f64; 2] = [0.47, 0.62];
+/// The share of the height that the log board has above the side panel: usually, and above the space-time
+/// diagram or the legend.
+const BOARD_SHARE: [f64; 2] = [0.51, 0.38];
 /// The height of the line above a card, in pixels: on a wide screen, and on a phone.
 const CARD_LINE: [f64; 2] = [30.0, 54.0];
 
+/// The number of nodes, and what else decides how much of the stage is covered.
+pub(super) type Framing = (u32, [bool; 9]);
+
 impl App {
-    /// Returns what decides how much of the stage is covered. The stage is measured again when it changes.
-    pub(super) fn framing(&self) -> [bool; 8] {
-        [
+    /// The stage is measured again when this changes.
+    pub(super) fn framing(&self) -> Framing {
+        let flags = [
+            self.has_form_on_stage(),
             self.lab.card().is_some(),
             self.lab.followed().is_some(),
             tour::in_chapter(&self.lab),
@@ -27,7 +33,14 @@ impl App {
             self.has_corner_panel(),
             self.has_tall_panel(),
             self.lab.note().is_empty(),
-        ]
+        ];
+        (self.lab.cluster().nodes(), flags)
+    }
+
+    /// A chapter keeps the room in all its steps, so that the nodes stay in place.
+    fn has_form_on_stage(&self) -> bool {
+        let writes = tour::in_chapter(&self.lab) || Command::Write.refusal(&self.shown.facts).is_none();
+        writes && self.is_interactive() && !self.layout.compact && !self.is_newcomer()
     }
 
     fn has_tall_panel(&self) -> bool {
@@ -61,6 +74,7 @@ impl App {
         let Some(host) = self.controls.pointer.host.cast::<Element>() else {
             return false;
         };
+        self.framing = self.framing();
         if self.layout.prints {
             return paper::measure_paper(&mut self.stage);
         }
@@ -83,7 +97,11 @@ impl App {
                 bottom: 4.0,
             }
         } else if self.lab.followed().is_some() {
-            tour::lesson_insets(&self.lab, self.layout.compact)
+            let insets = tour::lesson_insets(&self.lab, self.layout.compact);
+            Insets {
+                top: insets.top * zoom(),
+                ..insets
+            }
         } else if self.layout.slides {
             tour::sentence_insets(self.layout.compact)
         } else if self.layout.compact {
@@ -93,8 +111,8 @@ impl App {
             }
         } else {
             Insets {
-                top: if off { 78.0 } else { 58.0 },
-                bottom: 122.0,
+                top: zoom() * if off { 78.0 } else { 56.0 },
+                bottom: zoom() * 114.0,
             }
         };
         let insets = Insets {
@@ -105,14 +123,23 @@ impl App {
         // it, and the drawing would grow with each measurement.
         let height = bounds.height().min(browser::stage_height_most());
         self.controls.comparison.measure(insets);
-        let share = PANEL_HEIGHT[usize::from(self.has_tall_panel())];
-        let panel = self
-            .has_corner_panel()
-            .then(|| Size::new(bounds.width() / 2.0, height * share));
-        self.stage.resize_around(
-            Size::new(bounds.width(), height),
-            insets,
-            panel.unwrap_or_default(),
-        )
+        let mut frame = Frame {
+            has_form: self.has_form_on_stage(),
+            ..Frame::default()
+        };
+        if self.has_corner_panel() {
+            let (zoom, share) = (zoom(), BOARD_SHARE[usize::from(self.has_tall_panel())]);
+            let board = zoom * Areas::board_height(self.framing.0 as usize, height / zoom, share);
+            (frame.panel, frame.zoom) = (
+                Size::new(bounds.width() / 2.0, (height - board).floor()),
+                Some(zoom),
+            );
+            if let Ok(Some(main)) = host.closest(".main") {
+                let style = main.unchecked_into::<HtmlElement>().style();
+                let _ = style.set_property("--panel-height", &(decimal(frame.panel.height, 0) + "px"));
+            }
+        }
+        self.stage
+            .resize_around(Size::new(bounds.width(), height), insets, frame)
     }
 }

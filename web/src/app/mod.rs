@@ -98,6 +98,8 @@ pub struct App {
     stage: Stage,
     frames: FrameLoop,
     layout: Layout,
+    /// What the stage was last measured for.
+    framing: measure::Framing,
     preferences: Preferences,
     shown: Shown,
     controls: StageControls,
@@ -152,6 +154,7 @@ impl Component for App {
             stage: Stage::new(),
             frames: FrameLoop::new(link.callback(Msg::Frame)),
             layout: Layout::new(is_compact()),
+            framing: measure::Framing::default(),
             preferences: Preferences::load(),
             shown: Shown::default(),
             controls: StageControls {
@@ -194,9 +197,13 @@ impl Component for App {
         if let Msg::Frame(millis) = msg {
             return self.frame(millis);
         }
-        let framing = self.framing();
+        let place = self.place();
         let reply = self.handle(msg);
         let render = self.apply(reply);
+        // The settings were those of another run.
+        if self.place() != place && self.layout.shows(Panel::Settings) {
+            self.layout.close_panel();
+        }
         self.controls.comparison.seek_on(&self.lab);
         if self.live.watches() {
             let sight = self.sight();
@@ -206,7 +213,7 @@ impl Component for App {
         if render {
             let off = self.shown.invariants.off.len();
             self.controls.comparison.prepare(&self.lab);
-            if self.framing() != framing {
+            if self.framing() != self.framing {
                 self.measure();
             }
             self.paint(true);
@@ -244,7 +251,8 @@ impl Component for App {
         }
         // The line about a disabled rule and a link's note can be measured only after they are rendered.
         let has_notes = !self.shown.invariants.off.is_empty() || !self.lab.note().is_empty();
-        if (self.controls.comparison.is_open() || has_notes) && self.measure() {
+        let is_stale = has_notes || self.controls.comparison.is_open() || self.framing() != self.framing;
+        if is_stale && self.measure() {
             // The command form follows the client to its new place.
             ctx.link().send_message(Msg::Window(WindowEvent::Measured));
         }

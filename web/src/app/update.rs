@@ -72,11 +72,7 @@ impl App {
             Msg::Gallery(msg) => lessons.gallery.update(msg, lab, runs, layout.overlay.as_ref()),
             Msg::Import(msg) => sharing.import.update(msg, lab, self.live.watches()),
             Msg::Members(msg) => members::update(msg, lab),
-            Msg::Pointer(msg) => {
-                controls
-                    .pointer
-                    .update(msg, lab, &mut self.stage, self.preferences.motion, newcomer)
-            }
+            Msg::Pointer(msg) => controls.pointer.update(msg, lab, &mut self.stage, newcomer),
             Msg::Popovers(msg) => controls.popovers.update(msg, lab, layout),
             Msg::Settings(msg) => settings::update(msg, lab, runs),
             Msg::Tour(msg) => lessons.tour.update(msg, lab, runs, layout.overlay.is_some()),

@@ -55,8 +55,6 @@ impl App {
         let wide = self.panels.diagram.wide && !self.layout.compact && self.layout.tab == Panel::Spacetime;
         let flag = |on: bool| if on { "true" } else { "false" };
         let oncommand = page.on(Request::Command);
-        // The settings dialog covers the whole page, so it shows the notice itself.
-        let has_notices = self.layout.overlay != Some(Overlay::Settings);
         // The link that skips to the stage must not change the address, because the address may name a run.
         let skip = |event: MouseEvent| {
             event.prevent_default();
@@ -78,10 +76,10 @@ impl App {
                 <Header compact={self.layout.compact} menu={self.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
                         place={self.place()} onpress={self.lessons.tour.onpress()}
                         oncommand={oncommand.clone()} />
-                if has_notices && !page.newcomer { { self.notice_view(ctx) } }
+                if !page.newcomer { { self.notice_view(ctx) } }
                 }
                 <main class="main">
-                    if page.newcomer { { opening::head(page, html! { if has_notices { { self.notice_view(ctx) } } }) } }
+                    if page.newcomer { { opening::head(page, self.notice_view(ctx)) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
                         { opening::foot(page, &self.shown.caption, &self.shown.invitations, &self.lessons.tour.onpress()) }
@@ -137,11 +135,9 @@ impl App {
                     if scenes { { scenes::row(page, self.controls.scenes.current(&self.lab)) } }
                     if !self.layout.compact { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                     <div class="tools">
-                        // The bar of scenes has a button that splits the network. While this bar is visible,
-                        // the partition button is hidden, and the button that restores all links appears only
-                        // if a link is cut.
-                        if !scenes { { tool(Command::Partition, Icon::Wall) } }
-                        if !scenes || self.shown.facts.cut { { tool(Command::HealAll, Icon::Heal) } }
+                        // One of the scenes splits the network.
+                        if !scenes && !self.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
+                        if self.shown.facts.cut { { tool(Command::HealAll, Icon::Heal) } }
                         { tool(Command::Legend, Icon::Signs) }
                     </div>
                 </div>
@@ -152,7 +148,7 @@ impl App {
                 <div class="panes" data-compare={self.controls.comparison.is_open().then_some("true")} inert={present::is_inert(page)}>
                     <div class="pane" data-side="current">
                         if self.lab.compared().is_some() { { self.controls.comparison.pane_head(page, Side::Current) } }
-                        { self.controls.pointer.view(&self.stage, self.layout.compact) }
+                        { self.controls.pointer.view(&self.stage) }
                     </div>
                     if self.controls.comparison.is_open() { { self.controls.comparison.beside_view(page) } }
                 </div>

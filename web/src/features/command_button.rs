@@ -24,7 +24,7 @@ pub struct CommandButtonProps {
     pub class: Classes,
 }
 
-/// Button that runs a command. If the current challenge forbids the command, the button is crossed out but
+/// Button that runs a command. If the current challenge forbids the command, the button is grey but
 /// not disabled. Pressing it then shows the reason, because touch screens have no tooltips. If the command is
 /// impossible in the current state, the button is disabled, and its tooltip gives the reason if there is one.
 #[component]

@@ -22,10 +22,18 @@ pub fn is_sideways() -> bool {
     browser::matches("(640px <= width < 960px) and (height < 480px)")
 }
 
+/// Returns the scale of the controls, which are larger in a large window. app/large.css has the same numbers.
+pub fn zoom() -> f64 {
+    match (browser::window_width(), browser::window_height()) {
+        (2_200.0.., 1_200.0..) => 1.6,
+        (1_600.0.., 860.0..) => 1.25,
+        _ => 1.0,
+    }
+}
+
 /// A dialog over the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Overlay {
-    Settings,
     /// The list of keyboard shortcuts.
     Keys,
     Menu,
@@ -69,8 +77,7 @@ pub enum Panel {
     Invariants,
     Spacetime,
     Metrics,
-    /// The legend. It has no button among the tabs: it opens from the stage and closes when another tab
-    /// opens.
+    Settings,
     Legend,
 }
 
@@ -111,20 +118,21 @@ impl Layout {
         if self.compact {
             self.sheet = Some(panel);
         } else {
-            self.open_tab(panel);
+            self.tab = panel;
         }
     }
 
-    pub const fn open_tab(&mut self, panel: Panel) {
-        self.tab = panel;
+    /// Returns to the story, or on a phone closes the sheet.
+    pub const fn close_panel(&mut self) {
+        (self.tab, self.sheet) = (Panel::Feed, None);
     }
 
     /// Shows a panel. If it is already open as a sheet or is the legend, closes it.
     pub fn toggle(&mut self, panel: Panel) {
-        match (self.shows(panel), self.compact) {
-            (true, true) => self.sheet = None,
-            (true, false) if panel == Panel::Legend => self.tab = Panel::Feed,
-            _ => self.show(panel),
+        if self.shows(panel) && (self.compact || panel == Panel::Legend) {
+            self.close_panel();
+        } else {
+            self.show(panel);
         }
     }
 

@@ -64,11 +64,11 @@ pub const VALUE: Text = Text::new("Value", "Wert");
 pub const NO_LEADER: Text = Text::new("none", "keiner");
 pub const NO_VOTE: Text = Text::new("none", "keinen");
 pub const CUT: Text = Text::new("Cut the link", "Verbindung trennen");
-pub const HEAL: Text = Text::new("Mend", "Wieder verbinden");
+pub const HEAL: Text = Text::new("Heal", "Wieder verbinden");
 
 pub fn one_way(from: Letter, to: Letter, cut: bool) -> String {
     if cut {
-        say!("Mend {from} \u{2192} {to}", "{from} \u{2192} {to} verbinden")
+        say!("Heal {from} \u{2192} {to}", "{from} \u{2192} {to} verbinden")
     } else {
         say!("Cut {from} \u{2192} {to}", "{from} \u{2192} {to} trennen")
     }

@@ -63,31 +63,17 @@ pub fn link_label(a: Letter, b: Letter, a_to_b: bool, b_to_a: bool) -> String {
             "Verbindung zwischen {a} und {b} trennen"
         ),
         (true, true) => say!(
-            "Mend the link between {a} and {b}: it is cut",
+            "Heal the link between {a} and {b}: it is cut",
             "Verbindung zwischen {a} und {b} wiederherstellen: Sie ist getrennt"
         ),
         (true, false) => say!(
-            "Mend the link between {a} and {b}: it is cut from {a} to {b}",
+            "Heal the link between {a} and {b}: it is cut from {a} to {b}",
             "Verbindung zwischen {a} und {b} wiederherstellen: Sie ist von {a} nach {b} getrennt"
         ),
         (false, true) => say!(
-            "Mend the link between {a} and {b}: it is cut from {b} to {a}",
+            "Heal the link between {a} and {b}: it is cut from {b} to {a}",
             "Verbindung zwischen {a} und {b} wiederherstellen: Sie ist von {b} nach {a} getrennt"
         ),
-    }
-}
-
-pub fn link_end(from: Letter, to: Letter, cut: bool) -> String {
-    if cut {
-        say!(
-            "Mend the link from {from} to {to}",
-            "Verbindung von {from} nach {to} wiederherstellen"
-        )
-    } else {
-        say!(
-            "Cut the link from {from} to {to}",
-            "Verbindung von {from} nach {to} trennen"
-        )
     }
 }
 
@@ -239,8 +225,8 @@ pub fn sent_away(node: Letter, hint: Option<Letter>) -> String {
             "{node} ist nicht der Leader und verweist auf {hint}"
         ),
         None => say!(
-            "{node} names no leader; the client asks another node",
-            "{node} nennt keinen Leader; der Client fragt einen anderen Knoten"
+            "{node} knows no leader; the client asks another node",
+            "{node} kennt keinen Leader; der Client fragt einen anderen Knoten"
         ),
     }
 }

@@ -29,19 +29,6 @@ impl Lab {
         });
     }
 
-    /// Cuts one direction of a link, or restores it if it is cut.
-    pub fn toggle_way(&mut self, from: NodeId, to: NodeId) {
-        let cut = self
-            .cluster()
-            .links()
-            .any(|link| (link.from, link.to) == (from, to) && link.cut);
-        self.act(if cut {
-            Action::Mend { from, to }
-        } else {
-            Action::Cut { from, to }
-        });
-    }
-
     /// Separates `group` from all other nodes. `line` is the wall that the user drew, if any.
     pub fn partition(&mut self, group: &[NodeId], line: Option<Line>) {
         let others = self.others(group);

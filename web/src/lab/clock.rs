@@ -17,7 +17,7 @@ pub struct Speed {
     real: u32,
 }
 
-/// The positions of the speed slider. Each speed is about twice as high as the one before.
+/// The speeds to choose from. Each speed is about twice as high as the one before.
 const STOPS: [Speed; 13] = [
     Speed::new(1, 1000),
     Speed::new(1, 500),
@@ -35,7 +35,7 @@ const STOPS: [Speed; 13] = [
 ];
 
 impl Speed {
-    /// Index of the slider position with the highest speed.
+    /// Index of the highest speed.
     pub const LAST_STOP: usize = STOPS.len() - 1;
 
     pub(crate) const fn new(simulated: u32, real: u32) -> Self {
@@ -46,7 +46,7 @@ impl Speed {
         STOPS[stop.min(Self::LAST_STOP)]
     }
 
-    /// Returns the index of the slider position with the nearest speed.
+    /// Returns the index of the nearest speed to choose from.
     pub fn stop(self) -> usize {
         let faster = STOPS.iter().position(|stop| !stop.slower_than(self));
         let Some(above) = faster else {
@@ -78,6 +78,11 @@ impl Speed {
             return Err(SpeedError::OutOfRange);
         }
         Ok(speed)
+    }
+
+    /// Simulated and real time, in a common unit.
+    pub const fn ratio(self) -> (u32, u32) {
+        (self.simulated, self.real)
     }
 
     pub fn slower_than(self, other: Self) -> bool {
@@ -179,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn speed_slider_shows_the_position_nearest_to_the_speed() {
+    fn any_speed_has_a_nearest_stop() {
         for stop in 0..=Speed::LAST_STOP {
             assert_eq!(Speed::at_stop(stop).stop(), stop);
         }
@@ -194,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn speed_slider_ranges_from_a_thousandth_to_ten() {
+    fn speeds_range_from_a_thousandth_to_ten() {
         assert_eq!(Speed::at_stop(0).to_string(), "1/1000");
         assert_eq!(Speed::at_stop(99).to_string(), "10\u{d7}");
     }

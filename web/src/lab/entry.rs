@@ -4,7 +4,7 @@ use crate::i18n;
 use crate::lab::texts;
 use crate::ui::format::shortened;
 use raft_sim::kv::Command;
-use raft_sim::{EntryText, EntryView, NodeId, NodeView, Running, node_name};
+use raft_sim::{EntryText, EntryView, NodeId, NodeView, Running, StoreEntry, node_name};
 
 /// The maximum number of voters that are shown by name. Larger configurations show only the number of
 /// voters.
@@ -29,8 +29,26 @@ pub fn short(text: &EntryText) -> String {
 /// Like [`short`], but also for the entries that only real nodes write.
 pub fn short_content(entry: &EntryView) -> String {
     match &entry.store {
-        Some(store) => shortened(i18n::short_name(store), NAME_MAX),
+        Some(store) => {
+            let name = i18n::short_name(store);
+            let set = name
+                .split_once(' ')
+                .filter(|(verb, _)| verb.eq_ignore_ascii_case("set"));
+            match set.and_then(|(_, rest)| rest.split_once(' ')) {
+                Some((key, value)) => [key, value].map(|part| shortened(part, NAME_MAX)).join("="),
+                None => shortened(name, NAME_MAX),
+            }
+        }
         None => short(&entry.text),
+    }
+}
+
+/// Returns true for an entry that the cluster writes for itself, such as a no-op or a session.
+pub const fn is_bookkeeping(entry: &EntryView) -> bool {
+    use StoreEntry::{CommandVersion, Comparison, Member, Time};
+    match &entry.store {
+        Some(store) => matches!(store, Time | Comparison | Member | CommandVersion),
+        None => matches!(entry.text, EntryText::Blank | EntryText::Register),
     }
 }
 

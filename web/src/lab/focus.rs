@@ -5,7 +5,11 @@ use crate::i18n::language;
 use crate::lab::Lab;
 use crate::lab::lesson::OpenLesson;
 use raft_lessons::{Detail, Family, Look, NodeRef, Progress};
+use raft_sim::story::Language;
 use raft_sim::{Endpoint, MessageId, NodeId, Observed, PacketKind};
+
+/// What lessons call the entries that have narrow columns otherwise.
+const BOOKKEEPING_NAMES: [&str; 5] = ["\u{201c}start", "\"start", "no-op", "empty entry", "session"];
 
 /// Focus of the stage. If it is empty, nothing is dimmed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,6 +33,10 @@ pub struct Focus {
     pub sessions: bool,
     /// Show the consistency check of every append, not only of those that repair a log.
     pub compares: bool,
+    /// Show the leader's `nextIndex` and `matchIndex` for each follower.
+    pub progress: bool,
+    /// True if the lesson speaks of no-ops or sessions, whose entries then show their names.
+    pub names_bookkeeping: bool,
 }
 
 /// A few words on the log board, about entries that it frames.
@@ -159,6 +167,16 @@ impl Lab {
         focus.votes = draws(Detail::Votes);
         focus.sessions = draws(Detail::Sessions);
         focus.compares = draws(Detail::Checks);
+        focus.progress = draws(Detail::Progress);
+        let mut said = guide
+            .chapter()
+            .stops
+            .iter()
+            .flat_map(|stop| [stop.says(false), stop.says(true)]);
+        focus.names_bookkeeping = said.any(|caption| {
+            let text = caption.written(Language::English);
+            BOOKKEEPING_NAMES.iter().any(|name| text.contains(name))
+        });
         focus
     }
 
@@ -189,7 +207,6 @@ mod tests {
     use crate::lab::lesson::CHAPTERS;
     use raft_lessons::Chapter;
     use raft_sim::raft::MessageKind;
-    use raft_sim::story::Language;
     use raft_sim::{Role, Running, Settings, letter};
 
     fn at(stop: &str) -> Lab {

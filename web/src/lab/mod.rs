@@ -485,6 +485,10 @@ impl Lab {
         self.cause.look = look;
     }
 
+    pub const fn feed_details(&self) -> bool {
+        self.feed_details
+    }
+
     /// Shows all details in the feed, or only events that change the cluster.
     pub fn show_details(&mut self, details: bool) {
         self.feed_details = details;

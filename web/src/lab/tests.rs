@@ -54,17 +54,6 @@ fn first_click_cuts_a_link_and_second_click_restores_it() {
 }
 
 #[test]
-fn each_direction_of_a_link_can_be_cut() {
-    let mut lab = lab();
-    lab.toggle_way(B, A);
-    assert_eq!(cut(&lab, A, B), Cut::BToA);
-    lab.toggle_way(A, B);
-    assert_eq!(cut(&lab, A, B), Cut::Both);
-    lab.toggle_way(B, A);
-    assert_eq!(cut(&lab, A, B), Cut::AToB);
-}
-
-#[test]
 fn partition_wall_disappears_when_one_of_its_links_is_restored() {
     let mut lab = lab();
     let line = Line {

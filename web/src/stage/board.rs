@@ -16,17 +16,22 @@ use crate::lab::focus::{Focus, Note};
 use crate::stage::board::columns::Column;
 use crate::stage::board::grid::Grid;
 use crate::stage::board::row::RowArt;
-use crate::stage::board::table::{Reader, Table};
+use crate::stage::board::table::{Cell, Reader, Status, Table};
+use crate::stage::hues;
 use crate::stage::scene::Scene;
 use crate::stage::svg::{Drawn, add, clear, set, set_flag};
 use crate::stage::texts;
-use crate::ui::geometry::{Point, Rect};
+use crate::ui::geometry::Rect;
 use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
 /// Half the gap between two cells of a row.
 const GAP: f64 = 2.5;
+/// The height that a row gives to the leader's view of it.
+const PROGRESS_LINE: f64 = 10.0;
+/// The part of its column that an entry has while the one that it has replaced stands beside it.
+const REPLACEMENT_SHARE: f64 = 0.6;
 
 pub(crate) struct BoardArt {
     group: Element,
@@ -115,13 +120,12 @@ impl BoardArt {
         self.table.comparison.as_ref()?.append
     }
 
-    /// Draws the board into `area`. `origin` gives the point from which a node's new entries fly in.
+    /// Draws the board into `area`.
     pub(crate) fn paint(
         &mut self,
         (cluster, scene, focus): (&Cluster, &Scene, &Focus),
         area: Rect,
         selection: Option<Selection>,
-        origin: impl Fn(NodeId) -> Option<Point>,
     ) {
         let tick = cluster.now().0 / (scene.fade.0 / 8).max(1);
         let end = cluster.journal().end();
@@ -149,17 +153,21 @@ impl BoardArt {
         let reader = Reader {
             slots: grid.slots,
             selected: selected.map(|(_, index)| index),
+            node: match selection {
+                Some(Selection::Node(node)) => Some(node),
+                _ => None,
+            },
             held: is_read.then(|| self.table.first()),
         };
         let table = Table::of(cluster, scene, focus, reader);
         if table != self.table || grid != self.grid || focus.notes != self.notes {
-            self.draw(&table, grid, &focus.notes, origin);
+            self.draw(&table, grid, &focus.notes);
             (self.table, self.grid, self.notes) = (table, grid, focus.notes.clone());
         }
         self.mark(selected);
     }
 
-    fn draw(&mut self, table: &Table, grid: Grid, notes: &[Note], origin: impl Fn(NodeId) -> Option<Point>) {
+    fn draw(&mut self, table: &Table, grid: Grid, notes: &[Note]) {
         let places = Places { grid, table };
         let order = |table: &Table| -> Vec<_> {
             table
@@ -168,8 +176,11 @@ impl BoardArt {
                 .map(|row| (row.head.node, row.head.island))
                 .collect()
         };
-        let moved =
-            grid != self.grid || table.columns != self.table.columns || order(table) != order(&self.table);
+        let moved = hues::separate(&table.neighbouring_terms())
+            || table.shows_progress() != self.table.shows_progress()
+            || grid != self.grid
+            || table.columns != self.table.columns
+            || order(table) != order(&self.table);
         if moved {
             clear(&self.headings);
             remarks::headings(&self.headings, &places);
@@ -184,7 +195,7 @@ impl BoardArt {
                 .rows
                 .entry(node)
                 .or_insert_with(|| RowArt::new(&self.row_layer, node));
-            art.paint(row, &places, moved, origin(node));
+            art.paint(row, &places, moved);
         }
         clear(&self.remarks);
         remarks::remarks(&self.remarks, &places, notes);
@@ -222,7 +233,7 @@ impl Places<'_> {
     /// The left and right edge of a column's cells.
     fn span(&self, column: &Column) -> (f64, f64) {
         let x = |quarters: u32| self.grid.left + f64::from(quarters) * self.grid.slot / 4.0;
-        (x(column.offset) + GAP, x(column.offset + column.width()) - GAP)
+        (x(column.offset) + GAP, x(column.offset + column.width) - GAP)
     }
 
     fn column(&self, index: u64) -> Option<&Column> {
@@ -238,6 +249,8 @@ impl Places<'_> {
         let at = rows.iter().position(|row| row.head.node == node).unwrap_or(0);
         let island = |row: Option<&table::Row>| row.map_or(0, |row| row.head.island);
         let (top, bottom) = self.grid.row(at, island(rows.get(at)), island(rows.last()) + 1);
+        let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
+        let bottom = bottom - if has_line { PROGRESS_LINE } else { 0.0 };
         Rect::new(self.grid.left + GAP, top, self.grid.state - GAP, bottom)
     }
 
@@ -259,6 +272,23 @@ impl Places<'_> {
             left,
             right,
             ..self.row(node)
+        })
+    }
+
+    /// The area of a cell. An entry and the one that it has replaced share a column.
+    fn area(&self, node: NodeId, cell: &Cell) -> Option<Rect> {
+        let whole = self.cell(node, cell.index)?;
+        let split = whole.left + whole.width() * REPLACEMENT_SHARE;
+        let inset = whole.height() * 0.18;
+        Some(match (cell.shares, cell.status) {
+            (false, _) => whole,
+            (true, Status::Lost) => {
+                Rect::new(split + 2.0, whole.top + inset, whole.right, whole.bottom - inset)
+            }
+            (true, _) => Rect {
+                right: split,
+                ..whole
+            },
         })
     }
 

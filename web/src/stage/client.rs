@@ -1,9 +1,10 @@
-//! Draws the client: its name, a sign for the state of its last command, and the command itself.
+//! Draws the client: its name, a sign for the state of its last command, the command itself, and a line to
+//! the node that has it.
 
 use crate::i18n;
 use crate::stage::layout::{Layout, Says};
 use crate::stage::scene::{ClientMark, ClientState};
-use crate::stage::svg::{Drawn, add, move_to, set, set_flag, set_number, set_rect};
+use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number, set_rect};
 use crate::ui::format::shortened;
 use crate::ui::geometry::Point;
 use web_sys::Element;
@@ -13,6 +14,9 @@ const LETTERS: usize = 13;
 
 pub(crate) struct ClientArt {
     group: Element,
+    line: Element,
+    /// The centre of the node at which the line ends.
+    line_end: Drawn<Option<Point>>,
     body: Element,
     sign: Element,
     name: Element,
@@ -23,7 +27,7 @@ pub(crate) struct ClientArt {
 }
 
 impl ClientArt {
-    pub(crate) fn new(layer: &Element, labels: &Element) -> Self {
+    pub(crate) fn new(lines: &Element, layer: &Element, labels: &Element) -> Self {
         let group = add(layer, "g", "client");
         set(&group, "data-client", "");
         set(&group, "role", "button");
@@ -35,6 +39,8 @@ impl ClientArt {
         let label_group = add(labels, "g", "label");
         Self {
             group,
+            line: add(lines, "polyline", "client-line"),
+            line_end: Drawn::nothing(),
             body,
             sign,
             name,
@@ -52,7 +58,8 @@ impl ClientArt {
         }
     }
 
-    pub(crate) fn place(&self, layout: &Layout) {
+    pub(crate) fn place(&mut self, layout: &Layout) {
+        self.line_end.forget();
         let (body, font) = (layout.client_body(), layout.font);
         set_rect(&self.body, body, body.height() / 2.0);
         let (middle, label) = (body.centre().y, layout.client.label);
@@ -79,7 +86,24 @@ impl ClientArt {
         );
     }
 
-    pub(crate) fn paint(&mut self, mark: &ClientMark, selected: bool) {
+    pub(crate) fn paint(&mut self, mark: &ClientMark, selected: bool, layout: &Layout) {
+        let end = mark.node.and_then(|node| Some(layout.place(node)?.centre));
+        if self.line_end.changes_to(end) {
+            let port = layout.client_port();
+            let points = end.map(|end| {
+                [
+                    layout.client_corner(),
+                    port,
+                    end.step_towards(port, layout.rim + 2.0),
+                ]
+            });
+            let mut text = String::new();
+            for number in points.into_iter().flatten().flat_map(|point| [point.x, point.y]) {
+                push_number(&mut text, number);
+                text.push(' ');
+            }
+            set(&self.line, "points", &text);
+        }
         if self.selected.changes_to(selected) {
             set_flag(&self.group, "data-selected", selected);
             set(
@@ -105,7 +129,7 @@ impl ClientArt {
             "aria-label",
             &i18n::client_label(&mark.command, mark.open),
         );
-        self.command
-            .set_text_content(Some(&shortened(&mark.command, LETTERS)));
+        let said = mark.answer.as_ref().unwrap_or(&mark.command);
+        self.command.set_text_content(Some(&shortened(said, LETTERS)));
     }
 }

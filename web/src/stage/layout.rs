@@ -11,7 +11,7 @@ mod ring;
 mod wall;
 
 use crate::ui::geometry::{Point, Rect, Size};
-pub use areas::Areas;
+pub use areas::{Areas, Frame};
 pub use island::{Island, Walls};
 pub(crate) use plan::crown_scale;
 use plan::{MANY, Plan};
@@ -30,9 +30,6 @@ const MARGIN: f64 = 10.0;
 const GAP: f64 = 6.0;
 /// The size of the client's command field.
 const FORM: Size = Size::new(148.0, 36.0);
-/// In a narrower network, the command field is elsewhere on the page.
-const FORM_FROM: f64 = 500.0;
-
 /// The number of page pixels per stage pixel. It is above 1 on large pages, where everything is drawn larger.
 pub fn scale(page: Size) -> f64 {
     let room = (page.width / 1_280.0).min(page.height / 640.0);
@@ -94,9 +91,9 @@ pub struct Place {
 /// The position of a label, relative to the disc of its node or of the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
-    /// The text ends next to the disc.
+    /// The text has up to two lines, which end next to the disc.
     Left,
-    /// The text begins next to the disc.
+    /// The text has up to two lines, which begin next to the disc.
     Right,
     /// The text is centred above the disc.
     Above,
@@ -134,7 +131,7 @@ impl Layout {
         let compact = network.width() < COMPACT_BELOW || network.height() < 300.0;
         let largest = (network.width().min(network.height() * 1.3) * 0.07)
             .round()
-            .clamp(22.0, 38.0);
+            .clamp(22.0, 44.0);
         let plan = |says, radius, stacked| Plan {
             count,
             compact,
@@ -172,7 +169,12 @@ impl Layout {
     /// The layout of a stage without islands and without a side panel.
     #[cfg(test)]
     pub(crate) fn plain(count: usize, size: Size, insets: Insets) -> Self {
-        Self::new(count, size, Areas::new(count, size, insets, Size::default()), &[])
+        Self::new(
+            count,
+            size,
+            Areas::new(count, size, insets, Frame::default()),
+            &[],
+        )
     }
 
     /// The layout of a single node in the legend.
@@ -187,8 +189,12 @@ impl Layout {
     /// they begin below the client, and 2 if they begin below its label.
     fn of(plan: Plan, size: Size, areas: Areas, groups: &[Vec<usize>], below_client: u8) -> Self {
         let (mut area, font) = (areas.network, plan.font());
-        let has_form = !plan.compact && area.width() >= FORM_FROM;
-        let client_radius = if plan.compact { 12.0 } else { FORM.height / 2.0 };
+        let has_form = areas.has_form;
+        let client_radius = if plan.compact && !has_form {
+            12.0
+        } else {
+            FORM.height / 2.0
+        };
         let corner = Point::new(
             area.left + if plan.compact { MARGIN } else { 2.0 * MARGIN },
             area.top + 2.0,
@@ -198,7 +204,7 @@ impl Layout {
             Rect::new(GAP, 0.0, GAP + FORM.width, FORM.height).moved(Point::new(body.right, body.top))
         });
         let words = match (has_form, plan.says) {
-            (true, _) => Size::new(124.0, 46.0),
+            (true, _) => Size::new(120.0, 46.0),
             (false, Says::All) => Size::new(font * 7.0, font + 2.0),
             (false, _) => Size::default(),
         };
@@ -237,6 +243,18 @@ impl Layout {
             form,
             islands,
         }
+    }
+
+    /// Where the client's line begins.
+    pub fn client_corner(&self) -> Point {
+        let body = self.client_body();
+        Point::new(body.right - GAP / 2.0, body.bottom - GAP)
+    }
+
+    /// Where the client's messages begin: clear of its command field, which would hide them.
+    pub fn client_port(&self) -> Point {
+        let below = |form: Rect| Point::new(self.client.label.right, form.bottom + 2.0 * GAP);
+        self.form.map_or_else(|| self.client_corner(), below)
     }
 
     /// The client's rounded box.

@@ -158,7 +158,7 @@ fn edge(rect: Rect) -> impl Iterator<Item = Point> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::stage::layout::{Insets, Side};
+    use crate::stage::layout::Insets;
     use crate::stage::outline::holds;
     use crate::ui::geometry::Size;
 
@@ -206,12 +206,11 @@ mod tests {
                 for group in groups(count) {
                     let outline = outline_of(&group, layout, BEYOND + APART);
                     let next = outline.iter().cycle().skip(1);
-                    // A label below a node lies between the nodes. Outlines pass behind it, as links do.
+                    // A label below a node lies between the nodes. Outlines pass behind it.
                     let is_below = |label: &Rect| {
-                        layout
-                            .nodes
-                            .iter()
-                            .any(|place| place.side == Side::Below && place.label == *label)
+                        layout.nodes.iter().any(|place| {
+                            place.label.top > place.centre.y && place.label.grown(GAP * 2.0).holds(*label)
+                        })
                     };
                     for (from, to) in outline.iter().zip(next) {
                         let crossed = label::taken(layout)

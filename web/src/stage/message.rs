@@ -10,16 +10,13 @@ use crate::stage::crowd::{Crowd, STRONGEST, class_of, strength};
 use crate::stage::layout::Layout;
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::{Cargo, MessageMark, Scene, Shape, hue};
-use crate::stage::svg::{Drawn, add, append, move_to, push_number, set, set_flag, set_number};
+use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
 use raft_sim::{Endpoint, LogId, LossReason, MessageId, PacketKind};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
-/// Distance by which messages are shifted to the right of their line, so that messages in opposite directions
-/// do not overlap.
-const LANE: f64 = 3.5;
 /// The scale of messages on a small stage.
 const COMPACT: f64 = 0.8;
 /// The part of its link that a message travels at least, even if the discs then cover its edges.
@@ -29,8 +26,6 @@ const ARROW: f64 = 8.0;
 /// The font size of an envelope, and half its height.
 const FONT: f64 = 12.0;
 const HALF_HIGH: f64 = 10.0;
-/// The longest trail behind a message that is lost at a wall.
-const TRAIL_LOST: f64 = 70.0;
 /// The maximum number of unused elements that are kept for reuse.
 const SPARE_MAX: usize = 300;
 
@@ -59,11 +54,11 @@ type Described = (MessageId, PacketKind, bool, u64, Option<LossReason>);
 
 struct MessageArt {
     group: Element,
-    trail: Element,
+    arrow: Element,
     path: Element,
     text: Element,
     title: Element,
-    look: Drawn<(Shape, [bool; 4])>,
+    look: Drawn<(Shape, [bool; 4], u64)>,
     /// Names the entry that precedes those of an append.
     after: Element,
     /// How far that text reaches beyond each side of the envelope.
@@ -152,7 +147,7 @@ impl Messages {
                 let previous = compared
                     .filter(|(name, _)| *name == mark.name)
                     .map(|(_, previous)| previous);
-                art.carry(mark, cargo.map(|cargo| (cargo, previous)), at, layout);
+                art.carry(mark, cargo.map(|cargo| (cargo, previous)), layout);
                 art.slide_after(mark, layout);
                 art.paint(mark, at, layout.compact, far, &mut self.text);
             }
@@ -200,12 +195,7 @@ impl Messages {
 /// Draws a single message at the origin, for the legend.
 pub(crate) fn sample(layer: &Element, mark: &MessageMark, cargo: Option<&Cargo>) {
     let mut art = MessageArt::new(layer);
-    art.carry(
-        mark,
-        cargo.map(|cargo| (cargo, None)),
-        Point::default(),
-        &Layout::sample(1.0),
-    );
+    art.carry(mark, cargo.map(|cargo| (cargo, None)), &Layout::sample(1.0));
     art.paint(mark, Point::default(), false, false, &mut String::new());
     art.title.remove();
 }
@@ -215,10 +205,10 @@ impl MessageArt {
         let group = add(layer, "g", "message");
         set(&group, "role", "button");
         set(&group, "tabindex", "-1");
-        // The hit area is larger than the message, so that it is easy to tap.
+        // The ring that shows the focus.
         set(&add(&group, "circle", "message-hit"), "r", "14");
         let title = add(&group, "title", "");
-        let trail = add(&group, "path", "trail");
+        let arrow = add(&group, "path", "arrow");
         let path = add(&group, "path", "");
         let text = add(&group, "text", "");
         set_number(&text, "y", FONT * 0.36);
@@ -228,7 +218,7 @@ impl MessageArt {
         set_number(&after, "font-size", FONT);
         Self {
             group,
-            trail,
+            arrow,
             path,
             text,
             title,
@@ -259,31 +249,19 @@ impl MessageArt {
         let _ = self.group.remove_attribute("display");
     }
 
-    /// Updates the envelope with its arrowhead, or the trail of a message that is lost at a wall.
-    fn carry(
-        &mut self,
-        mark: &MessageMark,
-        cargo: Option<(&Cargo, Option<LogId>)>,
-        at: Point,
-        layout: &Layout,
-    ) {
-        let dies = mark.lost == Some(LossReason::Cut) && dies_at_wall(mark, layout).is_some();
+    /// Updates the envelope with its arrowhead.
+    fn carry(&mut self, mark: &MessageMark, cargo: Option<(&Cargo, Option<LogId>)>, layout: &Layout) {
         let known = self.at.last().is_some() && self.look.last().is_some();
-        if known && self.cargo.as_ref().map(|(cargo, previous)| (cargo, *previous)) == cargo && !dies {
+        if known && self.cargo.as_ref().map(|(cargo, previous)| (cargo, *previous)) == cargo {
             return;
         }
         self.cargo = cargo.map(|(cargo, previous)| (cargo.clone(), previous));
         self.look.forget();
         let corners = match (way(mark, layout), cargo) {
-            (Some(([begins, _], _)), _) if dies => {
-                let back = at.step_towards(begins, TRAIL_LOST.min(at.distance(begins)));
-                vec![Point::default(), Point::new(back.x - at.x, back.y - at.y)]
-            }
-            (Some(([begins, ends], _)), Some((cargo, _))) => arrowhead(begins, ends, width(cargo)),
+            (Some([begins, ends]), Some((cargo, _))) => arrowhead(begins, ends, width(cargo)),
             _ => Vec::new(),
         };
-        set(&self.trail, "d", &crate::stage::outline::path(&corners));
-        set_flag(&self.group, "data-dies", dies);
+        set(&self.arrow, "d", &crate::stage::outline::path(&corners));
         match cargo {
             Some((cargo, _)) => set(&self.group, "data-cargo", cargo.kind.name()),
             None => set_flag(&self.group, "data-cargo", false),
@@ -297,19 +275,19 @@ impl MessageArt {
             (count_as_f64(after.chars().count()) * FONT * 0.5 - width(cargo)) / 2.0
         });
         set(&self.after, "x", "0");
-        // Other envelopes must not cover the text. Moving a focused element would take its focus.
-        if previous.is_some()
-            && self.group.matches(":focus") == Ok(false)
+        // An envelope covers the signs that it meets. Moving a focused element would take its focus.
+        if self.group.matches(":focus") == Ok(false)
             && let Some(layer) = self.group.parent_element()
         {
-            append(&layer, &self.group);
+            let before = layer.first_child().filter(|_| cargo.is_none());
+            let _ = layer.insert_before(&self.group, before.as_ref());
         }
     }
 
     /// Shifts the text above the envelope away from the nearer disc, which would cover it.
     fn slide_after(&self, mark: &MessageMark, layout: &Layout) {
         if self.overhang > 0.0
-            && let Some(([begins, ends], _)) = way(mark, layout)
+            && let Some([begins, ends]) = way(mark, layout)
         {
             let shift = self.overhang * (1.0 - 2.0 * mark.along);
             set_number(&self.after, "x", shift * direction(begins, ends).x);
@@ -326,7 +304,7 @@ impl MessageArt {
 
     fn paint(&mut self, mark: &MessageMark, at: Point, compact: bool, far: bool, text: &mut String) {
         let looks = [mark.reply, mark.refusal, mark.lost.is_some(), far];
-        if self.look.changes_to((mark.shape, looks)) {
+        if self.look.changes_to((mark.shape, looks, mark.hue)) {
             let class = class_of(mark.shape, looks);
             set(&self.group, "class", &class);
             let cargo = self.cargo.as_ref().map(|(cargo, _)| cargo);
@@ -367,17 +345,6 @@ impl MessageArt {
     }
 }
 
-/// The message nearest to a point, up to the distance `reach`. If two are equally near, one in flight is
-/// preferred to a lost one.
-pub(crate) fn nearest(scene: &Scene, layout: &Layout, point: Point, reach: f64) -> Option<MessageId> {
-    let near = scene.messages.iter().filter_map(|mark| {
-        let distance = place(mark, scene.cargo_of(mark.name), layout)?.distance(point);
-        (distance <= reach).then_some((distance, mark))
-    });
-    near.min_by(|(a, one), (b, other)| a.total_cmp(b).then(one.lost.is_some().cmp(&other.lost.is_some())))
-        .map(|(_, mark)| mark.name)
-}
-
 const fn scale(layout: &Layout) -> f64 {
     if layout.compact { COMPACT } else { 1.0 }
 }
@@ -413,16 +380,17 @@ fn body(width: f64) -> String {
     text
 }
 
-/// The point in front of the wall where a lost message between two islands stops.
-fn dies_at_wall(mark: &MessageMark, layout: &Layout) -> Option<Point> {
+/// The position of a lost message between two islands, which stops in front of the wall.
+fn towards_wall(mark: &MessageMark, layout: &Layout) -> Option<Point> {
     let (Endpoint::Node(from), Endpoint::Node(to)) = (mark.name.from, mark.name.to) else {
         return None;
     };
     if !layout.is_apart(from, to) {
         return None;
     }
-    let ([begins, ends], _) = way(mark, layout)?;
-    layout.stops_at_wall(begins, ends)
+    let [begins, ends] = way(mark, layout)?;
+    let part = (mark.along / MessageMark::AT_CUT).min(1.0);
+    Some(begins.towards(layout.stops_at_wall(begins, ends)?, part))
 }
 
 /// How far a message reaches behind and ahead of its centre, when it travels in this direction.
@@ -432,7 +400,7 @@ fn extent(mark: &MessageMark, cargo: Option<&Cargo>, Point { x, y }: Point) -> [
             let half = width(cargo) / 2.0 * x.abs() + HALF_HIGH * y.abs();
             [half, half + ARROW]
         }
-        (None, Shape::Heartbeat | Shape::Commit) => [3.5; 2],
+        (None, Shape::Heartbeat | Shape::Commit) => [5.5; 2],
         (None, _) => [HALF_HIGH; 2],
     }
 }
@@ -440,35 +408,26 @@ fn extent(mark: &MessageMark, cargo: Option<&Cargo>, Point { x, y }: Point) -> [
 /// The position of a message. It starts and ends outside the discs, so that it can be read all the way.
 fn place(mark: &MessageMark, cargo: Option<&Cargo>, layout: &Layout) -> Option<Point> {
     if mark.lost == Some(LossReason::Cut)
-        && let Some(at) = dies_at_wall(mark, layout)
+        && let Some(at) = towards_wall(mark, layout)
     {
         return Some(at);
     }
-    let ([begins, ends], aside) = way(mark, layout)?;
+    let [begins, ends] = way(mark, layout)?;
     let [behind, ahead] = extent(mark, cargo, direction(begins, ends));
     let room = begins.distance(ends) * (1.0 - TRAVEL_MIN);
     let fit = scale(layout).min(room / (behind + ahead));
     let first = begins.step_towards(ends, behind * fit);
-    let at = first.towards(ends.step_towards(begins, ahead * fit), mark.along);
-    Some(Point::new(at.x + aside.x, at.y + aside.y))
+    Some(first.towards(ends.step_towards(begins, ahead * fit), mark.along))
 }
 
-/// The line between two nodes along which a message moves, and how far the message is shifted to the right of
-/// it.
-fn way(mark: &MessageMark, layout: &Layout) -> Option<([Point; 2], Point)> {
+/// The line along which a message moves.
+fn way(mark: &MessageMark, layout: &Layout) -> Option<[Point; 2]> {
     let end = |endpoint: Endpoint| match endpoint {
-        // Below the client's corner, because the command field beside it would hide the message.
-        Endpoint::Client => {
-            let body = layout.client_body();
-            Some((Point::new(body.right, body.bottom + HALF_HIGH + LANE), 0.0))
-        }
+        Endpoint::Client => Some((layout.client_port(), 0.0)),
         Endpoint::Node(node) => Some((layout.place(node)?.centre, layout.rim + 1.0)),
     };
     let ((from, from_radius), (to, to_radius)) = (end(mark.name.from)?, end(mark.name.to)?);
-    let (begins, ends) = layout.span(from, from_radius, to, to_radius);
-    let Point { x, y } = direction(from, to);
-    let aside = Point::new(-y * LANE, x * LANE);
-    Some(([begins, ends], aside))
+    Some(layout.span(from, from_radius, to, to_radius).into())
 }
 
 pub(crate) const fn class(shape: Shape) -> &'static str {
@@ -489,11 +448,11 @@ pub(crate) const fn class(shape: Shape) -> &'static str {
 /// for yes, a cross for no, and a large dot for a request that is too fast to read.
 pub(crate) const fn sign(shape: Shape, reply: bool, refusal: bool) -> &'static str {
     match (shape, reply, refusal) {
-        (Shape::Heartbeat, true, _) => "m-2 0a2 2 0 1 0 4 0a2 2 0 1 0 -4 0",
-        (Shape::Heartbeat | Shape::Commit, false, _) => "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0",
+        (Shape::Heartbeat, true, _) => "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0",
+        (Shape::Heartbeat | Shape::Commit, false, _) => "m-5.5 0a5.5 5.5 0 1 0 11 0a5.5 5.5 0 1 0 -11 0",
         (_, true, false) => "m-9 0a9 9 0 1 0 18 0a9 9 0 1 0 -18 0m4.8 .3l3 3.2l5.4 -6.5",
         (_, true, true) => "m-9 0a9 9 0 1 0 18 0a9 9 0 1 0 -18 0m5.5 -3.5l7 7m0 -7l-7 7",
-        (_, false, _) => "m-6.5 0a6.5 6.5 0 1 0 13 0a6.5 6.5 0 1 0 -13 0",
+        (_, false, _) => "m-8 0a8 8 0 1 0 16 0a8 8 0 1 0 -16 0",
     }
 }
 
@@ -600,21 +559,5 @@ mod tests {
                 assert!(at(0.0).distance(at(1.0)) > 30.0, "{name:?} moves");
             }
         }
-    }
-
-    #[test]
-    fn click_selects_the_nearest_message_within_reach() {
-        let layout = Layout::plain(5, Size::new(1_200.0, 600.0), Insets::default());
-        let marks = [mark(1, 0.4), mark(2, 0.5)];
-        let scene = Scene {
-            messages: marks.to_vec(),
-            ..Scene::default()
-        };
-        let at = place(&marks[1], None, &layout).unwrap();
-        let beside = |by: f64| Point::new(at.x, at.y + by);
-        assert_eq!(nearest(&scene, &layout, beside(10.0), 14.0), Some(marks[1].name));
-        assert_eq!(nearest(&scene, &layout, beside(18.0), 22.0), Some(marks[1].name));
-        let far = Point::new(at.x - 400.0, at.y + 300.0);
-        assert_eq!(nearest(&scene, &layout, far, 22.0), None);
     }
 }

@@ -7,6 +7,7 @@ pub mod board;
 mod camera;
 pub(crate) mod client;
 mod crowd;
+mod hues;
 mod island;
 pub mod layout;
 pub(crate) mod link;
@@ -28,7 +29,7 @@ use crate::stage::board::BoardArt;
 use crate::stage::camera::{Camera, View};
 use crate::stage::client::ClientArt;
 use crate::stage::island::IslandArt;
-use crate::stage::layout::{Areas, Insets, Layout};
+use crate::stage::layout::{Areas, Frame, Insets, Layout};
 use crate::stage::link::LinkArt;
 use crate::stage::loops::LoopArt;
 use crate::stage::message::Messages;
@@ -38,13 +39,13 @@ use crate::stage::scene::{Fact, NodeMark, Pace, Scene};
 use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
 use crate::stage::wall::WallArt;
 use crate::ui::geometry::{Line, Point, Rect, Size};
-use raft_sim::{Cluster, MessageId, NodeId, Running};
+use raft_sim::{Cluster, MessageId, NodeId, Role, Running};
 use std::collections::BTreeMap;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
-/// With this many nodes or more, a link shows its arrowheads only while it is hovered, focused or selected.
-const CROWDED_FROM: usize = 8;
+/// With this many nodes or more, idle links recede.
+const CROWDED_FROM: usize = 7;
 
 /// With more messages than this, moving messages are drawn in batches (see `crowd.rs`).
 const CROWD_FROM: usize = 40;
@@ -79,8 +80,8 @@ pub struct Stage {
     /// True if animations are off.
     still: bool,
     insets: Insets,
-    /// The size of the side panel in the lower right corner.
-    panel: Size,
+    /// In stage pixels.
+    frame_around: Frame,
     scale: f64,
     frame: u32,
     /// The wall that the user is dragging, and the names of the nodes on its left and on its right on the
@@ -122,7 +123,7 @@ impl Stage {
         ]
         .map(|class| add(&network, "g", class));
         set(&labels, "aria-hidden", "true");
-        let client = ClientArt::new(&nodes, &labels);
+        let client = ClientArt::new(&loops, &nodes, &labels);
         let quorums = QuorumArt::new(&quorums, &labels);
         let loops = LoopArt::new(&loops, &labels);
         let islands = IslandArt::new(&walls, &labels);
@@ -148,7 +149,7 @@ impl Stage {
             drawn_focus: Drawn::nothing(),
             still: false,
             layout: Layout::new(1, Size::default(), Areas::default(), &[]),
-            panel: Size::default(),
+            frame_around: Frame::default(),
             insets: Insets::default(),
             scale: 1.0,
             frame: 0,
@@ -184,13 +185,13 @@ impl Stage {
 
     /// Sets the size of a stage without a side panel.
     pub fn resize(&mut self, size: Size, insets: Insets) -> bool {
-        self.resize_around(size, insets, Size::default())
+        self.resize_around(size, insets, Frame::default())
     }
 
-    /// Sets the size of the stage, the reserved space at its edges and the size of the side panel in its
-    /// lower right corner, in page pixels. Returns true if anything changed.
-    pub fn resize_around(&mut self, size: Size, insets: Insets, panel: Size) -> bool {
-        let scale = layout::scale(size);
+    /// Sets the size of the stage and of what the page puts on it, in page pixels. Returns true if anything
+    /// changed.
+    pub fn resize_around(&mut self, size: Size, insets: Insets, frame: Frame) -> bool {
+        let scale = frame.zoom.unwrap_or_else(|| layout::scale(size));
         let of = |length: f64| length / scale;
         let (size, insets) = (
             Size::new(of(size.width), of(size.height)),
@@ -199,11 +200,12 @@ impl Stage {
                 bottom: of(insets.bottom),
             },
         );
-        let panel = Size::new(of(panel.width), of(panel.height));
-        if self.layout.size == size && self.insets == insets && self.panel == panel {
+        let panel = Size::new(of(frame.panel.width), of(frame.panel.height));
+        let frame = Frame { panel, ..frame };
+        if (self.layout.size, self.insets, self.frame_around, self.scale) == (size, insets, frame, scale) {
             return false;
         }
-        (self.scale, self.insets, self.panel) = (scale, insets, panel);
+        (self.scale, self.insets, self.frame_around) = (scale, insets, frame);
         self.arrange(self.nodes.len(), size);
         true
     }
@@ -245,7 +247,7 @@ impl Stage {
     /// Computes the layout for `count` nodes. The groups of a split network are in the order of their mean
     /// positions on the ring: from left to right if the stage is wide, otherwise from top to bottom.
     fn arranged(&self, count: usize, size: Size) -> Layout {
-        let areas = Areas::new(count, size, self.insets, self.panel);
+        let areas = Areas::new(count, size, self.insets, self.frame_around);
         let ring = Layout::new(count, size, areas, &[]);
         if self.split.is_empty() {
             return ring;
@@ -362,6 +364,8 @@ impl Stage {
         // While time passes, draw the timer arcs only in every second frame. This saves work, and the arcs
         // still look smooth.
         let arcs = pace == Pace::Held || self.frame.is_multiple_of(2);
+        // The board comes first, because it may give a new term another colour.
+        (self.board).paint((cluster, scene, &self.focus), self.layout.areas.board, selection);
         for mark in &scene.nodes {
             if let Some(art) = self.nodes.get_mut(&mark.id) {
                 // A lesson about votes shows them even after the election.
@@ -382,10 +386,17 @@ impl Stage {
                 }
             }
         }
+        let sends = |id| {
+            let sends = |mark: &NodeMark| mark.role != Role::Follower && mark.running == Running::Running;
+            scene.nodes.iter().any(|mark| mark.id == id && sends(mark))
+        };
         for mark in &scene.links {
             if let Some(art) = self.links.get_mut(&(mark.a, mark.b)) {
                 art.paint(mark, selection == Some(Selection::Link(mark.a, mark.b)));
-                art.part(self.layout.is_apart(mark.a, mark.b));
+                art.set_usage(
+                    sends(mark.a) || sends(mark.b),
+                    self.layout.is_apart(mark.a, mark.b),
+                );
             }
         }
         self.quorums.paint(scene.joint.as_ref(), &self.layout);
@@ -394,18 +405,6 @@ impl Stage {
             Some(Selection::Message(name)) => Some(name),
             _ => None,
         };
-        let (view, layout, is_lively) = (
-            self.camera.shown(),
-            &self.layout,
-            pace == Pace::Slow && !self.still,
-        );
-        let origin = |node| Some(view.seen(layout.place(node).filter(|_| is_lively)?.centre));
-        self.board.paint(
-            (cluster, scene, &self.focus),
-            layout.areas.board,
-            selection,
-            origin,
-        );
         self.islands.paint(&scene.islands, &self.layout);
         self.messages.paint(
             scene,
@@ -415,7 +414,7 @@ impl Stage {
             hurry,
         );
         self.client
-            .paint(&scene.client, selection == Some(Selection::Client));
+            .paint(&scene.client, selection == Some(Selection::Client), &self.layout);
         self.paint_wall(wall);
     }
 
@@ -538,12 +537,6 @@ impl Stage {
             let (at, count) = (group.iter().position(|element| *element == from)?, group.len());
             Some(group[(at + if forward { 1 } else { count - 1 }) % count])
         })
-    }
-
-    /// The message nearest to a point on the stage. `reach` is the maximum distance without zoom. It is
-    /// divided by the camera's zoom factor.
-    pub fn message_near(&self, scene: &Scene, point: Point, reach: f64) -> Option<MessageId> {
-        message::nearest(scene, &self.layout, point, reach / self.camera.shown().scale)
     }
 
     pub fn focus_message(&mut self, name: MessageId) {

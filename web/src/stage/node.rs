@@ -4,9 +4,11 @@ use crate::i18n;
 use crate::stage::board::signs::dots;
 use crate::stage::layout::{Layout, Place, Says, crown_scale};
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
-use crate::stage::svg::{Drawn, add, append, clear, make, move_to, push_number, set, set_flag, set_number};
+use crate::stage::svg::{
+    Drawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
+};
 use crate::stage::texts;
-use crate::ui::geometry::{Point, push_decimal};
+use crate::ui::geometry::{Point, Rect, push_decimal};
 use raft_sim::{Letter, Role, Running, letter, node_name};
 use web_sys::Element;
 
@@ -24,6 +26,10 @@ pub(crate) struct NodeArt {
     fact_text: Element,
     /// The level of detail of the label.
     says: Says,
+    /// The place of the label, and its font size.
+    label: Option<(Place, f64)>,
+    /// The badge with the name of the node that has this one's vote.
+    ballot: Element,
     label_group: Element,
     moment: Element,
     size: Drawn<(u64, u64)>,
@@ -32,7 +38,7 @@ pub(crate) struct NodeArt {
     arc: Drawn<u32>,
     ticks: Drawn<bool>,
     pips: Drawn<Option<Votes>>,
-    term: Drawn<u64>,
+    hue: Drawn<u64>,
     fact: Drawn<(Fact, u64)>,
     /// The state at the last paint: true if the node was leader, and its commit index.
     before: Option<(bool, u64)>,
@@ -77,6 +83,7 @@ impl NodeArt {
         ] {
             append(&group, part);
         }
+        let ballot = add(&group, "g", "ballot");
         let label_group = add(labels, "g", "label");
         let fact_text = add(&label_group, "text", "fact");
         let round = [
@@ -100,6 +107,8 @@ impl NodeArt {
             shown_name: Drawn::default(),
             fact_text,
             says: Says::All,
+            label: None,
+            ballot,
             label_group,
             moment,
             size: Drawn::nothing(),
@@ -108,7 +117,7 @@ impl NodeArt {
             arc: Drawn::nothing(),
             ticks: Drawn::nothing(),
             pips: Drawn::nothing(),
-            term: Drawn::nothing(),
+            hue: Drawn::nothing(),
             fact: Drawn::nothing(),
             before: None,
             selected: Drawn::nothing(),
@@ -159,8 +168,7 @@ impl NodeArt {
             move_to(&self.breaks, Point::new(corner, corner), &mut text);
         }
         set(&self.fact_text, "text-anchor", place.side.anchor());
-        set_number(&self.fact_text, "x", place.anchor());
-        set_number(&self.fact_text, "y", place.label.top + layout.font * 0.92);
+        self.label = Some((*place, layout.font));
         set_number(&self.fact_text, "font-size", layout.font);
         self.says = layout.says;
         self.fact.forget();
@@ -235,8 +243,9 @@ impl NodeArt {
         if self.pips.changes_to(mark.votes) {
             self.paint_votes(mark.votes);
         }
-        if self.term.changes_to(mark.term) {
-            let hue = hue(mark.term).to_string();
+        let hue = hue(mark.term);
+        if self.hue.changes_to(hue) {
+            let hue = hue.to_string();
             set(&self.group, "data-hue", &hue);
             set(&self.label_group, "data-hue", &hue);
         }
@@ -246,9 +255,52 @@ impl NodeArt {
                 Says::Term if mark.term > 0 => texts::short_term(mark.term),
                 Says::Term | Says::Nothing => String::new(),
             };
-            self.fact_text.set_text_content(Some(&said));
+            self.write_label(&said);
+            self.paint_ballot(mark.fact);
         }
         happens && lively
+    }
+
+    fn write_label(&self, text: &str) {
+        let Some((place, font)) = self.label else { return };
+        let (first, second) = match text
+            .find(", ")
+            .map(|comma| comma + 1)
+            .or_else(|| last_space(text))
+        {
+            Some(space) if place.label.height() > 2.0 * font => text.split_at(space + 1),
+            _ => (text, ""),
+        };
+        let is_beside = (place.label.top..place.label.bottom).contains(&place.centre.y);
+        let y = match is_beside && second.is_empty() {
+            true => place.centre.y + font * 0.36,
+            false => place.label.top + font * 0.92,
+        };
+        set_number(&self.fact_text, "x", place.anchor());
+        set_number(&self.fact_text, "y", y);
+        self.fact_text.set_text_content(Some(first));
+        if !second.is_empty() {
+            let line = add(&self.fact_text, "tspan", "");
+            set_number(&line, "x", place.anchor());
+            set_number(&line, "y", y + font + 2.0);
+            line.set_text_content(Some(second));
+        }
+    }
+
+    fn paint_ballot(&self, fact: Fact) {
+        clear(&self.ballot);
+        if let Fact::Voted(candidate) = fact {
+            let (at, half) = (self.radius * 0.72, (self.radius * 0.3).max(6.0));
+            add_rect(&self.ballot, "", Rect::around(Point::new(at, -at), half), 3.0);
+            let name = letter(candidate).to_string();
+            add_text(
+                &self.ballot,
+                "",
+                Point::new(at, half * 0.5 - at),
+                half * 1.4,
+                &name,
+            );
+        }
     }
 
     /// Shows a ring that expands once, after the node was elected or committed an entry.
@@ -295,6 +347,13 @@ impl NodeArt {
             step,
         );
     }
+}
+
+/// The last space at which a label's first line can end, if the text needs a second one.
+fn last_space(text: &str) -> Option<usize> {
+    const LINE: usize = 11;
+    let spaces = text.match_indices(' ').map(|(at, _)| at);
+    spaces.take_while(|at| *at <= LINE && text.len() > LINE).last()
 }
 
 /// The value of the `data-role` attribute.

@@ -2,6 +2,7 @@
 //! its element.
 
 use crate::lab::Selection;
+use crate::ui::geometry::Point;
 use raft_sim::{Endpoint, Index, MessageId, NodeId};
 use web_sys::Element;
 
@@ -12,10 +13,8 @@ pub enum Target {
     Paper,
     /// A node, a message, a log entry or the client.
     Selection(Selection),
-    /// A link. A click cuts or restores both directions.
+    /// A link. A click cuts or heals both directions.
     Link(NodeId, NodeId),
-    /// The end of a link. A click cuts or restores the direction from the first node to the second.
-    Way(NodeId, NodeId),
 }
 
 impl Target {
@@ -27,9 +26,6 @@ impl Target {
         };
         if let Some(name) = named("data-node") {
             return node(&name).map_or(Self::Paper, |node| Self::Selection(Selection::Node(node)));
-        }
-        if let Some(name) = named("data-link-end") {
-            return pair(&name).map_or(Self::Paper, |(from, to)| Self::Way(from, to));
         }
         if let Some(name) = named("data-message") {
             return message(&name).map_or(Self::Paper, |name| Self::Selection(Selection::Message(name)));
@@ -48,6 +44,45 @@ impl Target {
         }
         Self::Paper
     }
+}
+
+/// The element that a pointer over `element` means. `at` is in the window's pixels. The hit areas of links are
+/// wide and overlap, so the nearest visible line wins.
+pub fn aimed(element: &Element, at: Point) -> Element {
+    /// A screen reader clicks an element without pointing at it.
+    const POINTED_WITHIN: f64 = 40.0;
+    let mut nearest = element.clone();
+    let Ok(Some(link)) = element.closest("[data-link]") else {
+        return nearest;
+    };
+    let Some(mut least) = distance(&link, at).filter(|own| *own < POINTED_WITHIN) else {
+        return nearest;
+    };
+    let mut next = link
+        .parent_element()
+        .and_then(|links| links.first_element_child());
+    while let Some(other) = next {
+        next = other.next_element_sibling();
+        if let Some(distance) = distance(&other, at).filter(|distance| *distance < least - 0.1) {
+            (least, nearest) = (distance, other);
+        }
+    }
+    nearest
+}
+
+/// The distance of a point in the window from the line of a link; `None` if the link is hidden.
+fn distance(link: &Element, at: Point) -> Option<f64> {
+    let line = link.first_element_child()?;
+    let bounds = line.get_bounding_client_rect();
+    let (from, down) = match line.has_attribute("data-falls") {
+        true => (Point::new(bounds.left(), bounds.top()), bounds.height()),
+        false => (Point::new(bounds.left(), bounds.bottom()), -bounds.height()),
+    };
+    let across = bounds.width();
+    let square = across * across + down * down;
+    let along = ((at.x - from.x) * across + (at.y - from.y) * down) / square;
+    let to = Point::new(from.x + across, from.y + down);
+    (square > 0.0).then(|| from.towards(to, along.clamp(0.0, 1.0)).distance(at))
 }
 
 /// Parses the letter of a node: `A` is node 1.

@@ -11,6 +11,7 @@ mod of_lab;
 
 pub use crate::lab::links::{Cut, LinkMark, links};
 pub use crate::lab::membership::{Membership, authority};
+pub use crate::stage::hues::hue;
 pub(crate) use cargo::asked_for;
 pub use cargo::{Cargo, CargoKind};
 pub use islands::IslandMark;
@@ -171,6 +172,9 @@ pub enum Shape {
 pub struct ClientMark {
     /// The last command of the client.
     pub command: String,
+    /// The node that has that command, and its answer if it is a read.
+    pub node: Option<NodeId>,
+    pub answer: Option<String>,
     pub state: ClientState,
     /// The number of commands without a final outcome.
     pub open: usize,
@@ -244,11 +248,6 @@ impl Scene {
     }
 }
 
-/// The number of a term's colour: 1 to 5, or 0 before the first term.
-pub const fn hue(term: u64) -> u64 {
-    if term == 0 { 0 } else { (term - 1) % 5 + 1 }
-}
-
 impl NodeMark {
     fn of(node: &NodeView, now: Instant, membership: Membership, received: Option<u8>) -> Self {
         let status = &node.status;
@@ -309,6 +308,9 @@ impl Fact {
 }
 
 impl MessageMark {
+    /// The part of its way after which a message meets a cut.
+    pub(crate) const AT_CUT: f64 = 0.35;
+
     fn travelling(message: &MessageView, now: Instant, manner: Manner) -> Self {
         let along = fraction(
             now.since(message.sent).0,
@@ -323,7 +325,7 @@ impl MessageMark {
     }
 
     fn lost(message: &MessageView, now: Instant, manner: Manner) -> Option<Self> {
-        let (at, _) = message.lost?;
+        let (at, why) = message.lost?;
         let gone = fraction(now.since(at).0, manner.fade.0.max(1));
         if gone >= 1.0 {
             return None;
@@ -332,6 +334,12 @@ impl MessageMark {
             at.since(message.sent).0,
             message.arrives.since(message.sent).0.max(1),
         );
+        // A cut link loses a message as it is sent. It is shown on its way to the cut.
+        let along = match (why, manner.motion) {
+            (LossReason::Cut, Motion::Smooth) => along.max((gone * 1.5).min(Self::AT_CUT)),
+            (LossReason::Cut, Motion::Stepped) => along.max(Self::AT_CUT),
+            _ => along,
+        };
         Some(Self::of(message, along, 1.0 - gone))
     }
 
@@ -412,6 +420,11 @@ impl ClientMark {
         };
         Self {
             command: last.command.to_string(),
+            node: Some(last.node),
+            answer: match last.state {
+                SubmissionState::Read { answer, .. } => Some(crate::i18n::answered(answer)),
+                _ => None,
+            },
             state,
             open,
         }

@@ -12,6 +12,17 @@ pub const LYING_DISK: Text = Text::new(
     "\u{2014} on disk \u{a0} \u{b7}\u{b7}\u{b7} confirmed, but not written",
     "\u{2014} auf der Platte \u{a0} \u{b7}\u{b7}\u{b7} bestätigt, aber nicht geschrieben",
 );
+pub const COMMITTED: Text = Text::new("committed", "committet");
+pub const PROGRESS_KEY: Text = Text::new(
+    "square: matchIndex, triangle: nextIndex",
+    "Quadrat: matchIndex, Dreieck: nextIndex",
+);
+pub const BOOKKEEPING: Text = Text::new(
+    "narrow columns: the cluster's own entries",
+    "schmale Spalten: eigene Einträge des Clusters",
+);
+/// The text of a folded cell whose entries are not those of the most up-to-date log.
+pub const DIFFERS: Text = Text::new("differs", "anders");
 pub const SNAPSHOT: Text = Text::new("snapshot", "Snapshot");
 pub const VOTE: Text = Text::new("vote?", "Stimme?");
 pub const PRE_VOTE: Text = Text::new("pre-vote?", "vorab?");
@@ -46,7 +57,10 @@ pub fn with_term(fact: &str, term: u64) -> String {
 }
 
 pub fn voted(term: u64, candidate: impl Display) -> String {
-    say!("t{term}, voted for {candidate}", "t{term}, wählte {candidate}")
+    say!(
+        "term {term}, voted for {candidate}",
+        "Term {term}, wählte {candidate}"
+    )
 }
 
 pub fn after(index: u64, term: u64) -> String {
@@ -73,18 +87,8 @@ pub fn copies(leader: impl Display, stored: usize, needed: usize) -> String {
     }
 }
 
-pub fn old_copies(stored: usize) -> String {
-    say!(
-        "{stored} copies, but of an old term",
-        "{stored} Kopien, aber aus altem Term"
-    )
-}
-
-pub fn committed(holders: u32, voters: u32) -> String {
-    say!(
-        "{holders} of {voters}: committed",
-        "{holders} von {voters}: committet"
-    )
+pub fn progress(matched: u64, next: u64) -> String {
+    format!("matchIndex {matched}, nextIndex {next}")
 }
 
 pub fn missing(node: impl Display, index: u64) -> String {

@@ -14,9 +14,6 @@ pub struct DialogProps {
     pub title: AttrValue,
     pub onclose: Callback<()>,
     pub children: Html,
-    /// Content below the scrolling body.
-    #[prop_or_default]
-    pub foot: Html,
 }
 
 /// Modal dialog. The browser keeps the focus inside, closes the dialog on Escape, and then restores the
@@ -72,7 +69,6 @@ pub fn Dialog(props: &DialogProps) -> Html {
                 </header>
                 { props.children.clone() }
             </div>
-            { props.foot.clone() }
         </dialog>
     }
 }

@@ -8,8 +8,6 @@ pub enum Icon {
     Pause,
     Step,
     StepBack,
-    Start,
-    End,
     Close,
     Minus,
     Plus,
@@ -40,8 +38,6 @@ impl Icon {
             Self::Pause => "M4 2.5h3v11h-3zM9 2.5h3v11h-3z",
             Self::Step => "M3.5 2.5v11l6.5 -5.5zM11 2.5h2v11h-2z",
             Self::StepBack => "M12.5 2.5v11l-6.5 -5.5zM3 2.5h2v11h-2z",
-            Self::Start => "M2 2.5h2v11h-2zM9 2.5v11l-5 -5.5zM14.5 2.5v11l-5 -5.5z",
-            Self::End => "M12 2.5h2v11h-2zM7 2.5v11l5 -5.5zM1.5 2.5v11l5 -5.5z",
             Self::Close => "M3.5 3.5l9 9M12.5 3.5l-9 9",
             Self::Minus => "M3.5 8h9",
             Self::Plus => "M3.5 8h9M8 3.5v9",
@@ -62,10 +58,7 @@ impl Icon {
 
     /// Returns `true` if the icon consists of lines instead of filled shapes.
     const fn lined(self) -> bool {
-        !matches!(
-            self,
-            Self::Play | Self::Pause | Self::Step | Self::StepBack | Self::Start | Self::End
-        )
+        !matches!(self, Self::Play | Self::Pause | Self::Step | Self::StepBack)
     }
 
     /// Renders the icon as SVG. Screen readers skip it, because its button has a label.

@@ -159,7 +159,6 @@ async fn five_nodes_and_their_ten_links_are_drawn() {
     let page = Page::open().await;
     assert_eq!(page.all("[data-node]"), 5);
     assert_eq!(page.all("[data-link]"), 10);
-    assert_eq!(page.all("[data-link-end]"), 20);
     assert_eq!(page.all(".board [data-log]"), 5);
     page.becomes("[data-node=A]", "data-state", "running").await;
 }
@@ -213,8 +212,6 @@ async fn click_cuts_a_link_and_second_click_restores_it() {
     page.becomes(link, "data-cut", "both").await;
     page.click(link).await;
     page.becomes(link, "data-cut", "none").await;
-    page.click("[data-link-end='B-A']").await;
-    page.becomes(link, "data-cut", "B-A").await;
 }
 
 #[wasm_bindgen_test]

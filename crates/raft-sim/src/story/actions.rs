@@ -39,13 +39,13 @@ fn says(language: Language, action: &Action) -> (String, String) {
     let disk = |node: &NodeId| tr!(language, "{}'s disk", "die Platte von {}", name(node));
     match action {
         Action::Cut { from, to } => (link(from, to), say("is cut", "wird getrennt")),
-        Action::Mend { from, to } => (link(from, to), say("is mended", "wird wiederhergestellt")),
+        Action::Mend { from, to } => (link(from, to), say("is healed", "wird wiederhergestellt")),
         Action::CutBoth { a, b } => (pair(a, b), say("is cut", "wird getrennt")),
-        Action::MendBoth { a, b } => (pair(a, b), say("is mended", "wird wiederhergestellt")),
+        Action::MendBoth { a, b } => (pair(a, b), say("is healed", "wird wiederhergestellt")),
         Action::Partition { groups } => parted(language, groups),
         Action::MendAll => (
             say("all links", "alle Verbindungen"),
-            say("are mended", "werden wiederhergestellt"),
+            say("are healed", "werden wiederhergestellt"),
         ),
         Action::SetLink { from, to, dials } => (
             link(from, to),

@@ -50,10 +50,6 @@ fn write(room: Option<FormRoom>) {
         ("--form-top", pixels(field.top)),
         ("--form-width", pixels(field.width())),
         ("--words-left", pixels(words.left - field.left)),
-        (
-            "--words-top",
-            pixels(f64::midpoint(words.top, words.bottom) - field.top),
-        ),
         ("--words-width", pixels(words.width())),
         ("--form-scale", decimal(scale, 2)),
     ] {

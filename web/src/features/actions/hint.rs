@@ -1,18 +1,19 @@
-//! Hints on the stage: what a click on a link does, and, before the first click, what can be clicked.
+//! Hints on the stage: what a click on a link does, and the two gestures until both have been used.
 
 use crate::browser::listen::Listener;
 use crate::browser::{storage, window};
 use crate::features::actions::card::put;
 use crate::features::actions::texts;
-use crate::stage::pointer::Target;
+use crate::lab::Selection;
+use crate::stage::pointer::{Target, aimed};
+use crate::stage::svg::set_flag;
 use crate::ui::geometry::Point;
-use crate::ui::keys::PRESSES;
+use crate::ui::keys::target;
 use raft_sim::{NodeId, node_name};
-use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, PointerEvent};
 use yew::prelude::*;
 
-/// Storage key that is set after the first click on the stage.
+/// Storage key of the gestures that were used: `node`, `link`, or `yes` for both.
 const CLICKED: &str = "raftarium.clicked";
 /// Horizontal and vertical distance between the pointer and the hint, in pixels.
 const BESIDE: Point = Point::new(14.0, 16.0);
@@ -23,7 +24,7 @@ pub struct HintsProps {
     pub cut: Vec<(NodeId, NodeId)>,
     /// True if the user can currently cut links.
     pub cuts: bool,
-    /// True if a hint should explain what can be clicked. It disappears after the first click.
+    /// True if a hint should explain what can be clicked. It stays until both gestures have been used.
     pub first: bool,
     /// True if the page uses its layout for phones.
     pub compact: bool,
@@ -31,15 +32,9 @@ pub struct HintsProps {
 
 /// Returns the hint for a link, which describes the effect of a click; `None` for other targets.
 fn says(target: Target, cut: &[(NodeId, NodeId)]) -> Option<String> {
-    let is_cut = |from, to| cut.contains(&(from, to));
-    match target {
-        Target::Link(a, b) => {
-            let any = is_cut(a, b) || is_cut(b, a);
-            Some(texts::click_link(node_name(a), node_name(b), any))
-        }
-        Target::Way(from, to) => Some(texts::click_way(node_name(from), node_name(to), is_cut(from, to))),
-        _ => None,
-    }
+    let Target::Link(a, b) = target else { return None };
+    let is_cut = cut.contains(&(a, b)) || cut.contains(&(b, a));
+    Some(texts::click_link(node_name(a), node_name(b), is_cut))
 }
 
 /// Hints that follow the pointer. They are a separate component, so that pointer moves do not re-render the
@@ -48,7 +43,7 @@ fn says(target: Target, cut: &[(NodeId, NodeId)]) -> Option<String> {
 pub fn Hints(props: &HintsProps) -> Html {
     let hint = use_node_ref();
     let at = use_state_eq(|| None::<(Target, Point)>);
-    let clicked = use_state_eq(|| storage::read(CLICKED).is_some());
+    let clicked = use_state_eq(|| storage::read(CLICKED).as_deref() == Some("yes"));
     {
         let (at, clicked) = (at.clone(), clicked.clone());
         use_effect_with((), move |()| {
@@ -90,60 +85,73 @@ fn listen(
     at: &UseStateSetter<Option<(Target, Point)>>,
     clicked: &UseStateSetter<bool>,
 ) -> (Listener<PointerEvent>, [Listener<Event>; 4]) {
-    let of = |event: &Event| {
-        let element = event.target()?.dyn_into::<Element>().ok()?;
-        Some((Target::of(&element), element))
-    };
-    let is_link = |target: &Target| matches!(target, Target::Link(..) | Target::Way(..));
-    let over = {
+    // Marks the link that a click would cut, and shows its hint at a point in the window.
+    let show = {
         let (at, stage) = (at.clone(), stage.clone());
-        Listener::new(&stage.clone(), "pointerover", move |event: PointerEvent| {
+        move |link: Option<Element>, point: Point| {
+            let link = link.and_then(|link| link.closest("[data-link]").ok()?);
+            let marked = stage.query_selector("[data-aimed]").ok().flatten();
+            if marked == link {
+                return;
+            }
+            marked.inspect(|marked| set_flag(marked, "data-aimed", false));
             let corner = stage.get_bounding_client_rect();
-            let point = Point::new(
-                f64::from(event.client_x()) - corner.left(),
-                f64::from(event.client_y()) - corner.top(),
-            );
-            // Show no hint after a touch, because a finger cannot hover over a link.
-            let target = of(&event).map(|(target, _)| target).filter(is_link);
-            let target = target.filter(|_| event.pointer_type() != "touch" && event.buttons() == 0);
-            at.set(target.map(|target| (target, point)));
+            let point = Point::new(point.x - corner.left(), point.y - corner.top());
+            let link = link.inspect(|link| set_flag(link, "data-aimed", true));
+            at.set(link.map(|link| (Target::of(&link), point)));
+        }
+    };
+    let moved = {
+        let show = show.clone();
+        Listener::new(stage, "pointermove", move |event: PointerEvent| {
+            let point = Point::new(event.client_x().into(), event.client_y().into());
+            // A finger cannot hover.
+            let over = target(&event).filter(|_| event.pointer_type() != "touch" && event.buttons() == 0);
+            show(over.map(|over| aimed(&over, point)), point);
         })
     };
     let focused = {
-        let (at, stage) = (at.clone(), stage.clone());
-        Listener::new(&stage.clone(), "focusin", move |event: Event| {
-            let Some((target, element)) = of(&event).filter(|(target, _)| is_link(target)) else {
-                return;
-            };
-            let (corner, bounds) = (
-                stage.get_bounding_client_rect(),
-                element.get_bounding_client_rect(),
-            );
-            let middle = |from: f64, length: f64| from + length / 2.0;
-            let point = Point::new(
-                middle(bounds.left(), bounds.width()) - corner.left(),
-                middle(bounds.top(), bounds.height()) - corner.top(),
-            );
-            at.set(Some((target, point)));
-        })
-    };
-    let gone = |kind| {
-        let at = at.clone();
-        Listener::new(stage, kind, move |_: Event| at.set(None))
-    };
-    let first = {
-        let clicked = clicked.clone();
-        Listener::new(stage, "click", move |event: Event| {
-            let on_stage = of(&event).filter(|(target, element)| {
-                *target != Target::Paper && element.closest(PRESSES).ok().flatten().is_none()
-            });
-            if on_stage.is_some() {
-                storage::write(CLICKED, Some("yes"));
-                clicked.set(true);
+        let show = show.clone();
+        Listener::new(stage, "focusin", move |event: Event| {
+            // A click focuses the topmost link, which need not be the nearest.
+            if let Some(element) = target(&event)
+                .filter(|element| element.matches(".links:hover :not(:focus-visible)") != Ok(true))
+            {
+                let bounds = element.get_bounding_client_rect();
+                let corner = Point::new(bounds.left(), bounds.top());
+                show(
+                    Some(element),
+                    corner.towards(Point::new(bounds.right(), bounds.bottom()), 0.5),
+                );
             }
         })
     };
-    (over, [focused, gone("pointerleave"), gone("focusout"), first])
+    let left = {
+        let show = show.clone();
+        Listener::new(stage, "pointerleave", move |_: Event| {
+            show(None, Point::default());
+        })
+    };
+    let unfocused = Listener::new(stage, "focusout", move |event: Event| {
+        if target(&event).is_some_and(|element| element.matches(".links:hover *") != Ok(true)) {
+            show(None, Point::default());
+        }
+    });
+    let used = {
+        let (clicked, first) = (clicked.clone(), std::cell::RefCell::new(storage::read(CLICKED)));
+        Listener::new(stage, "click", move |event: Event| {
+            let gesture = match target(&event).as_ref().map(Target::of) {
+                Some(Target::Selection(Selection::Node(_))) => "node",
+                Some(Target::Link(..)) => "link",
+                _ => return,
+            };
+            let has_both = first.borrow_mut().get_or_insert_with(|| gesture.to_owned()) != gesture;
+            let has_both = has_both || storage::read(CLICKED).as_deref() == Some("yes");
+            storage::write(CLICKED, Some(if has_both { "yes" } else { gesture }));
+            clicked.set(has_both);
+        })
+    };
+    (moved, [focused, left, unfocused, used])
 }
 
 /// Places the hint next to a point, on the side where it fits on the stage.
@@ -175,30 +183,13 @@ mod tests {
     const B: NodeId = NodeId(2);
 
     #[test]
-    fn link_hint_offers_to_cut_or_mend_the_link() {
+    fn link_hint_offers_to_cut_or_heal_the_link() {
         let link = Target::Link(A, B);
         let said = |cut: &[(NodeId, NodeId)]| says(link, cut).unwrap().replace('\u{a0}', " ");
         assert_eq!(said(&[]), "Click to cut A \u{2013} B");
         for cut in [vec![(A, B)], vec![(B, A)], vec![(A, B), (B, A)]] {
-            assert_eq!(said(&cut), "Click to mend A \u{2013} B", "{cut:?}");
+            assert_eq!(said(&cut), "Click to heal A \u{2013} B", "{cut:?}");
         }
-    }
-
-    #[test]
-    fn hint_at_link_end_offers_to_cut_one_direction() {
-        let end = Target::Way(B, A);
-        assert_eq!(
-            says(end, &[]).unwrap(),
-            "Click to cut only B\u{a0}\u{2192}\u{a0}A"
-        );
-        assert_eq!(
-            says(end, &[(A, B)]).unwrap(),
-            "Click to cut only B\u{a0}\u{2192}\u{a0}A"
-        );
-        assert_eq!(
-            says(end, &[(B, A)]).unwrap(),
-            "Click to mend only B\u{a0}\u{2192}\u{a0}A"
-        );
     }
 
     #[test]

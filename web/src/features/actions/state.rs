@@ -44,7 +44,7 @@ pub enum Msg {
     CloseMenu,
     /// Run a command of a node's menu.
     Run(NodeId, Command),
-    /// Cut or repair the link between two nodes.
+    /// Cut or heal the link between two nodes.
     ToggleLink(NodeId, NodeId),
     /// Close the card of the selected message.
     Close,
@@ -273,7 +273,7 @@ impl Popovers {
 
 /// Area for the command form; `None` if it is hidden or does not fit.
 fn form_room(page: &Page, stage: &Stage) -> Option<FormRoom> {
-    if page.newcomer || Command::Write.refusal(&page.facts).is_some() {
+    if is_narrated(page.lab) || Command::Write.refusal(&page.facts).is_some() {
         return None;
     }
     let layout = stage.layout();

@@ -27,8 +27,8 @@ pub fn cut_link_to(node: Letter) -> String {
 // ---- hints on links ---------------------------------------------------------------------------------------
 
 pub const FIRST_CLICK: Text = Text::new(
-    "Click a node to stop it, or a link to cut it. Drag across links to cut them all.",
-    "Klick auf einen Knoten, um ihn zu stoppen, oder auf eine Verbindung, um sie zu trennen. Zieh über mehrere Verbindungen, um alle zu trennen.",
+    "Click a node to stop it, or a link to cut it.",
+    "Ein Klick stoppt einen Knoten oder trennt eine Verbindung.",
 );
 pub const FIRST_TAP: Text = Text::new(
     "Tap a node to stop it, or a link to cut it.",
@@ -38,27 +38,13 @@ pub const FIRST_TAP: Text = Text::new(
 pub fn click_link(a: Letter, b: Letter, is_cut: bool) -> String {
     if is_cut {
         say!(
-            "Click to mend {a}\u{a0}\u{2013}\u{a0}{b}",
+            "Click to heal {a}\u{a0}\u{2013}\u{a0}{b}",
             "Klick verbindet {a}\u{a0}\u{2013}\u{a0}{b}"
         )
     } else {
         say!(
             "Click to cut {a}\u{a0}\u{2013}\u{a0}{b}",
             "Klick trennt {a}\u{a0}\u{2013}\u{a0}{b}"
-        )
-    }
-}
-
-pub fn click_way(from: Letter, to: Letter, is_cut: bool) -> String {
-    if is_cut {
-        say!(
-            "Click to mend only {from}\u{a0}\u{2192}\u{a0}{to}",
-            "Klick verbindet nur {from}\u{a0}\u{2192}\u{a0}{to}"
-        )
-    } else {
-        say!(
-            "Click to cut only {from}\u{a0}\u{2192}\u{a0}{to}",
-            "Klick trennt nur {from}\u{a0}\u{2192}\u{a0}{to}"
         )
     }
 }

@@ -103,7 +103,6 @@ impl Comparison {
                     Target::Paper => return Reply::NOTHING,
                     Target::Selection(selection) => selection,
                     Target::Link(a, b) => Selection::Link(a, b),
-                    Target::Way(from, to) => Selection::Link(from.min(to), from.max(to)),
                 };
                 lab.show_side(Side::Other);
                 return Request::Select(Some(selection)).into();

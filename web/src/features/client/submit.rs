@@ -25,9 +25,7 @@ pub struct SubmitFormProps {
 
 #[component]
 pub fn SubmitForm(props: &SubmitFormProps) -> Html {
-    let (node, kind) = (use_node_ref(), use_node_ref());
-    // True if the form sends a read instead of a write.
-    let reads = use_state(|| false);
+    let node = use_node_ref();
     {
         let field = props.field.clone();
         use_effect_with(props.taken, move |taken| {
@@ -37,8 +35,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
         });
     }
     let onsubmit = {
-        let (field, node, submit, reads) =
-            (props.field.clone(), node.clone(), props.onsubmit.clone(), *reads);
+        let (field, node, submit) = (props.field.clone(), node.clone(), props.onsubmit.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let Some(field) = field.cast::<HtmlInputElement>() else {
@@ -54,39 +51,26 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
             };
             // If the field is empty, send the example from its placeholder.
             let written = Some(field.value()).filter(|text| !text.trim().is_empty());
-            submit.emit((
-                asked(&written.unwrap_or_else(|| field.placeholder()), reads),
-                whom,
-            ));
-        })
-    };
-    let onkind = {
-        let (kind, reads) = (kind.clone(), reads.clone());
-        Callback::from(move |_: Event| {
-            let chosen = kind.cast::<HtmlSelectElement>().map(|select| select.value());
-            reads.set(chosen.is_some_and(|chosen| chosen == "read"));
+            submit.emit((asked(&written.unwrap_or_else(|| field.placeholder())), whom));
         })
     };
     html! {
         <form class="submit" data-form="submit" aria-label={i18n::CLIENT_TITLE} {onsubmit}>
-            <span class="client-word" aria-hidden="true">{ i18n::CLIENT }</span>
             <input ref={props.field.clone()} class="field command-field" type="text" data-field="command"
-                   aria-label={i18n::COMMAND_FIELD} placeholder={if *reads { "x" } else { i18n::COMMAND_EXAMPLE.now() }} autocomplete="off"
+                   aria-label={i18n::COMMAND_FIELD} placeholder={i18n::COMMAND_EXAMPLE} autocomplete="off"
                    autocapitalize="off" spellcheck="false" enterkeyhint="send"
                    aria-invalid={props.refused.then_some("true")} />
             <button class="button strong" data-command="submit">{ texts::SEND }</button>
-            <select ref={node} class="field" data-field="node" aria-label={i18n::NODE_FIELD}>
-                <option value="leader" selected=true>{ texts::TO_LEADER }</option>
-                <option value="follower">{ texts::TO_FOLLOWER }</option>
-                { for (1..=props.nodes).map(|node| {
-                    let name = node_name(NodeId(node));
-                    html! { <option value={raft_sim::letter(NodeId(node)).to_string()}>{ texts::to_node(name) }</option> }
-                }) }
-            </select>
-            <select ref={kind} class="field" data-field="kind" aria-label={texts::KIND_FIELD} onchange={onkind}>
-                <option value="write" selected={!*reads}>{ texts::WRITES_CHOICE }</option>
-                <option value="read" selected={*reads}>{ texts::READS_CHOICE }</option>
-            </select>
+            <div class="submit-choices">
+                <select ref={node} class="field" data-field="node" aria-label={i18n::NODE_FIELD}>
+                    <option value="leader" selected=true>{ texts::TO_LEADER }</option>
+                    <option value="follower">{ texts::TO_FOLLOWER }</option>
+                    { for (1..=props.nodes).map(|node| {
+                        let name = node_name(NodeId(node));
+                        html! { <option value={raft_sim::letter(NodeId(node)).to_string()}>{ texts::to_node(name) }</option> }
+                    }) }
+                </select>
+            </div>
             if let Some(last) = &props.last {
                 <p class="submission" data-submission={last.id.0.to_string()} data-mood={last.mood.name()}>
                     <span class="unseen">{ &last.command }{ ": " }{ &last.state }</span>
@@ -97,14 +81,8 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
     }
 }
 
-/// Builds the command to send. For a read, the user only needs to enter a key.
-fn asked(text: &str, reads: bool) -> String {
-    let first = text.split_whitespace().next();
-    if reads && !first.is_some_and(|word| word.eq_ignore_ascii_case("get")) {
-        format!("get {text}")
-    } else {
-        from_short_notation(text.trim()).unwrap_or_else(|| text.to_owned())
-    }
+fn asked(text: &str) -> String {
+    from_short_notation(text.trim()).unwrap_or_else(|| text.to_owned())
 }
 
 /// Translates the notation of the log board: `x=5`, `x+2` and `x-2`.
@@ -124,21 +102,13 @@ mod tests {
     use super::asked;
 
     #[test]
-    fn read_command_may_consist_of_only_a_key() {
-        assert_eq!(asked("x", true), "get x");
-        assert_eq!(asked("get x", true), "get x");
-        assert_eq!(asked("Get x", true), "Get x");
-        assert_eq!(asked("set x 5", false), "set x 5");
-    }
-
-    #[test]
     fn command_may_be_written_as_the_board_shows_it() {
-        assert_eq!(asked("x=5", false), "set x 5");
-        assert_eq!(asked(" x = -5 ", false), "set x -5");
-        assert_eq!(asked("x+2", false), "add x 2");
-        assert_eq!(asked("my-key-2", false), "add my-key -2");
+        assert_eq!(asked("x=5"), "set x 5");
+        assert_eq!(asked(" x = -5 "), "set x -5");
+        assert_eq!(asked("x+2"), "add x 2");
+        assert_eq!(asked("my-key-2"), "add my-key -2");
         for unchanged in ["add x -2", "set -5", "get a=b", "=5", "my-key"] {
-            assert_eq!(asked(unchanged, false), unchanged);
+            assert_eq!(asked(unchanged), unchanged);
         }
     }
 }

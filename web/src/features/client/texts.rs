@@ -31,10 +31,6 @@ pub fn committed(answer: &str) -> String {
     say!("committed: {answer}", "committet: {answer}")
 }
 
-pub const KIND_FIELD: Text = Text::new("Write or read", "Schreiben oder lesen");
-pub const WRITES_CHOICE: Text = Text::new("write", "schreiben");
-pub const READS_CHOICE: Text = Text::new("read", "lesen");
-
 pub fn read_by_round(node: Letter) -> String {
     say!(
         "a majority confirmed that {node} is still leader",

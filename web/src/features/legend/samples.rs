@@ -14,10 +14,9 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 /// The attributes that make elements of the stage clickable, focusable or visible to screen readers.
-const INTERACTIVE: [&str; 8] = [
+const INTERACTIVE: [&str; 7] = [
     "data-node",
     "data-link",
-    "data-link-end",
     "data-disc",
     "role",
     "tabindex",
@@ -111,7 +110,7 @@ const fn slot(x: f64) -> Rect {
 
 fn cell(svg: &Element, x: f64, text: &str, status: Status) -> CellArt {
     let art = CellArt::new(svg);
-    art.draw(&Cell::new(1, 1, text.to_owned(), status), slot(x), true);
+    art.draw(&Cell::new(1, 1, text.to_owned(), status), slot(x));
     art
 }
 

@@ -82,8 +82,8 @@ pub const SIGNS: [(Text, Text); 12] = [
     (
         Text::new("A cut link.", "Eine getrennte Verbindung."),
         Text::new(
-            "A click cuts a link. Another repairs it.",
-            "Ein Klick trennt sie, der nächste repariert sie.",
+            "A click cuts a link. Another heals it.",
+            "Ein Klick trennt sie, der nächste verbindet sie.",
         ),
     ),
     (

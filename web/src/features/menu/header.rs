@@ -2,9 +2,10 @@
 
 use crate::features::command_button::CommandButton;
 use crate::features::menu::list::MenuButton;
+use crate::features::menu::texts;
 use crate::features::tour::view::{Place, Press, places};
 use crate::i18n;
-use crate::lab::command::{CHORD, Command, Facts, key_name};
+use crate::lab::command::{Command, Facts};
 use crate::ui::icons::{Icon, mark};
 use yew::prelude::*;
 
@@ -41,40 +42,13 @@ pub fn Header(props: &HeaderProps) -> Html {
                 <p class="unseen">{ i18n::SEED }{ " " }<code data-seed="">{ format!("{:x}", props.seed) }</code></p>
             }
             <div class="top-right">
-                <PaletteButton bare={props.compact} oncommand={props.oncommand.clone()} />
+                <CommandButton command={Command::Palette} icon={Some(Icon::Glass)} bare={props.compact} label={(!props.compact).then(|| AttrValue::from(texts::SEARCH))}
+                               class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
                 <CommandButton command={Command::Share} icon={props.compact.then_some(Icon::Share)} bare={props.compact}
                                class={classes!("share", props.compact.then_some("quiet-button"))}
                                facts={props.facts} onclick={props.oncommand.clone()} />
                 <MenuButton open={props.menu} oncommand={props.oncommand.clone()} />
             </div>
         </header>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-struct PaletteButtonProps {
-    bare: bool,
-    oncommand: Callback<Command>,
-}
-
-/// Button that opens the command palette. It looks like a search field.
-#[component]
-fn PaletteButton(props: &PaletteButtonProps) -> Html {
-    let command = Command::Palette;
-    let onclick = props.oncommand.reform(move |_: MouseEvent| command);
-    let key = command
-        .entry()
-        .keys
-        .first()
-        .and_then(|key| key.strip_prefix(CHORD));
-    let class = if props.bare { "quiet-button" } else { "finder" };
-    html! {
-        <button type="button" class={classes!("button", class)} data-command={command.name()} aria-haspopup="dialog" {onclick}
-                aria-label={props.bare.then(|| command.label().now())} title={command.entry().help()}>
-            if props.bare { { Icon::Glass.html() } } else {
-                <span>{ command.label() }</span>
-                { for key.map(|key| html! { <kbd aria-hidden="true">{ format!("Ctrl {}", key_name(key)) }</kbd> }) }
-            }
-        </button>
     }
 }

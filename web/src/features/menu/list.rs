@@ -28,6 +28,8 @@ pub struct MenuProps {
 /// letter starts a new search.
 const TYPED_MILLIS: f64 = 700.0;
 const PAPER: &str = "https://raft.github.io/raft.pdf";
+/// The address of the repository, which the release workflow knows.
+const SOURCE: Option<&str> = option_env!("RAFTARIUM_SOURCE");
 /// The commands that open the main parts of the page.
 const PLACES: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, Command::Challenges];
 /// The most used commands, in groups.
@@ -95,7 +97,7 @@ pub fn Menu(props: &MenuProps) -> Html {
         html! {
             <button type="button" role="menuitem" class="menu-item" key={entry.name} data-item={entry.name} {title}
                     tabindex={if here { "0" } else { "-1" }} autofocus={here} {onclick}
-                    aria-disabled={(!available).then_some("true")} data-refused={refused.then_some("true")}>
+                    aria-disabled={(!available).then_some("true")}>
                 <span>{ entry.label() }</span>
                 { for key.map(|key| html! { <kbd>{ key }</kbd> }) }
             </button>
@@ -144,6 +146,11 @@ pub fn Menu(props: &MenuProps) -> Html {
                         <a role="menuitem" class="menu-item" data-item="paper" tabindex="-1" href={PAPER} target="_blank" rel="noopener">
                             <span>{ texts::PAPER }</span>
                         </a>
+                        if let Some(source) = SOURCE {
+                            <a role="menuitem" class="menu-item" data-item="source" tabindex="-1" href={source} target="_blank" rel="noopener">
+                                <span>{ texts::SOURCE }</span>
+                            </a>
+                        }
                         <button type="button" role="menuitem" class="menu-item" data-item="all-commands" tabindex="-1" onclick={onall}>
                             <span>{ texts::ALL_COMMANDS }</span>
                         </button>

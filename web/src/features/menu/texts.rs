@@ -5,7 +5,9 @@ use crate::i18n::Text;
 
 pub const MENU: Text = Text::new("Menu", "Menü");
 pub const ALL_COMMANDS: Text = Text::new("All commands", "Alle Befehle");
+pub const SEARCH: Text = Text::new("Search", "Suchen");
 pub const PAPER: Text = Text::new("The Raft paper (PDF)", "Das Raft-Paper (PDF)");
+pub const SOURCE: Text = Text::new("Source code", "Quellcode");
 pub const PALETTE_FIELD: Text = Text::new("Command, node or link", "Befehl, Knoten oder Verbindung");
 pub const PALETTE_LIST: Text = Text::new("Commands", "Befehle");
 pub const PALETTE_NOTHING: Text = Text::new("No matching command.", "Kein passender Befehl.");

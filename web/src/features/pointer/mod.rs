@@ -1,18 +1,14 @@
 //! Gestures on the stage. A click stops a node or cuts a link, a right click or a long press asks for more, and
 //! a drag draws a wall that splits the network.
 
-mod aim;
-
 use crate::browser::later;
 use crate::features::layout::Panel;
-use crate::features::pointer::aim::Aim;
 use crate::features::request::{Reply, Request};
 use crate::features::tour::state as tour;
 use crate::lab::command::Command;
 use crate::lab::{Lab, Selection, intro};
 use crate::stage::Stage;
-use crate::stage::pointer::Target;
-use crate::stage::scene::Motion;
+use crate::stage::pointer::{Target, aimed};
 use crate::ui::geometry::{Line, Point};
 use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
@@ -32,6 +28,14 @@ struct Drag {
     to: Point,
     /// The nodes to the right of the wall, as seen from its start towards its end.
     right: Vec<NodeId>,
+}
+
+/// What is under the pointer. Messages catch clicks only while time is paused, and heartbeats never do.
+#[derive(Debug)]
+pub struct Aim {
+    target: Target,
+    /// In pixels relative to the stage's top left corner.
+    point: Point,
 }
 
 #[derive(Debug)]
@@ -74,20 +78,13 @@ impl Pointer {
     }
 
     #[inline(never)]
-    pub fn update(
-        &mut self,
-        msg: Msg,
-        lab: &mut Lab,
-        stage: &mut Stage,
-        motion: Motion,
-        newcomer: bool,
-    ) -> Reply {
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab, stage: &mut Stage, newcomer: bool) -> Reply {
         match msg {
             Msg::Click(_) if std::mem::take(&mut self.spent) => Reply::NOTHING,
-            Msg::Click(aim) => click(aim.target(lab, stage, motion), lab, newcomer),
+            Msg::Click(aim) => click(aim.target, lab, newcomer),
             Msg::More(aim) => {
                 self.spent |= self.press.take().is_some();
-                more(aim.target(lab, stage, motion), lab)
+                more(aim.target, lab)
             }
             Msg::Down(aim, touches) => {
                 self.down(aim, touches, stage);
@@ -96,7 +93,7 @@ impl Pointer {
             Msg::Held(press) => match self.press.take_if(|_| press == self.presses) {
                 Some(aim) => {
                     self.spent = true;
-                    more(aim.target(lab, stage, motion), lab)
+                    more(aim.target, lab)
                 }
                 None => Reply::NOTHING,
             },
@@ -123,7 +120,7 @@ impl Pointer {
     fn down(&mut self, aim: Aim, touches: bool, stage: &Stage) {
         self.spent = false;
         self.presses = self.presses.wrapping_add(1);
-        if aim.is_background() {
+        if aim.target == Target::Paper {
             let point = stage.inside(aim.point);
             self.drag = Some(Drag {
                 from: point,
@@ -149,7 +146,7 @@ impl Pointer {
     }
 
     /// Renders the element that contains the stage's SVG and handles its pointer events.
-    pub fn view(&self, stage: &Stage, compact: bool) -> Html {
+    pub fn view(&self, stage: &Stage) -> Html {
         let host = self.host.clone();
         let place = move |event: &MouseEvent| {
             let bounds = host.cast::<Element>().map(|host| host.get_bounding_client_rect());
@@ -161,18 +158,25 @@ impl Pointer {
         };
         let aim = {
             let place = place.clone();
-            move |event: &MouseEvent| Aim::of(event, place(event), compact || touches(event))
+            move |event: &MouseEvent| {
+                let at = Point::new(event.client_x().into(), event.client_y().into());
+                let target = Target::of(&aimed(&target(event)?, at));
+                Some(Aim {
+                    target,
+                    point: place(event),
+                })
+            }
         };
         let (aim_down, aim_more) = (aim.clone(), aim.clone());
         let onpointerdown = filtered(&self.send, move |event: PointerEvent| {
             let aim = aim_down(&event).filter(|_| event.button() == 0 && event.is_primary())?;
-            if aim.is_background() {
+            if aim.target == Target::Paper {
                 let _ = target(&event)?.set_pointer_capture(event.pointer_id());
             }
             Some(Msg::Down(aim, touches(&event)))
         });
         let oncontextmenu = filtered(&self.send, move |event: MouseEvent| {
-            let aim = aim_more(&event).filter(|aim| !aim.is_background())?;
+            let aim = aim_more(&event).filter(|aim| aim.target != Target::Paper)?;
             event.prevent_default();
             Some(Msg::More(aim))
         });
@@ -214,7 +218,6 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         }
         Target::Selection(selection) => return details(selection),
         Target::Link(a, b) => lab.toggle_link(a, b),
-        Target::Way(from, to) => lab.toggle_way(from, to),
     }
     Request::Acted.into()
 }
@@ -244,7 +247,7 @@ pub fn more(target: Target, lab: &Lab) -> Reply {
         Target::Paper => Reply::NOTHING,
         Target::Selection(Selection::Node(node)) => Request::NodeMenu(node).into(),
         Target::Selection(selection) => details(selection),
-        Target::Link(a, b) | Target::Way(a, b) => details(Selection::Link(a.min(b), a.max(b))),
+        Target::Link(a, b) => details(Selection::Link(a, b)),
     }
 }
 

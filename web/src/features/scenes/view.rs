@@ -14,7 +14,7 @@ use crate::ui::icons::Icon;
 use yew::prelude::*;
 
 /// Number of scenes that have a button in the row on a desktop.
-const IN_ROW: usize = 3;
+const IN_ROW: usize = 2;
 
 /// Renders the row. `shown` is the current scene, and `true` if there is an earlier run to return to.
 pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {

@@ -1,5 +1,6 @@
 //! Settings for client sessions and snapshots.
 
+use crate::features::settings::state::{Change, Msg};
 use crate::features::settings::texts;
 use crate::ui::widgets::{Slider, Switch};
 use raft_sim::Settings;
@@ -8,25 +9,9 @@ use yew::prelude::*;
 /// The largest value of the sliders for snapshots, in log entries.
 const EVERY_MOST: u32 = 100;
 
-#[derive(Properties, PartialEq)]
-pub struct FeaturesProps {
-    pub settings: Settings,
-    /// Called to start a new run with these settings.
-    pub onbegin: Callback<Settings>,
-}
-
-#[component]
-pub fn Features(props: &FeaturesProps) -> Html {
-    let settings = &props.settings;
-    let begin = |change: fn(&mut Settings, u32)| {
-        let settings = settings.clone();
-        props.onbegin.reform(move |value| {
-            let mut settings = settings.clone();
-            change(&mut settings, value);
-            settings
-        })
-    };
-    let on = |change: fn(&mut Settings, u32)| begin(change).reform(u32::from);
+pub fn features(settings: &Settings, send: &Callback<Msg>) -> Html {
+    let begin = |change: Change| send.reform(move |value| Msg::Begin(change, value));
+    let on = |change: Change| begin(change).reform(u32::from);
     let small = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
     html! {
         <section class="settings-part" data-features="">

@@ -6,23 +6,31 @@ use crate::features::preferences::{self, Preferences};
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
 use crate::features::settings::texts;
-use crate::features::settings::view::SettingsDialog;
+use crate::features::settings::view::SettingsPanel;
 use crate::lab::Lab;
 use crate::lab::command::Command;
+use crate::lab::control::Rule;
 use crate::lab::presets::Preset;
 use crate::ui::widgets::Switch;
 use raft_sim::{Action, DiskSettings, LinkSettings, NodeId, Observed, Settings, Timing};
 use yew::prelude::*;
 
+/// Writes the value of a control into the settings.
+pub type Change = fn(&mut Settings, u32);
+
 #[derive(Debug)]
 pub enum Msg {
-    /// Start a new run with this number of nodes. The seed and the other settings stay the same.
-    Size(u32),
     /// Replay the run with these settings.
     PlayAgain(Box<Settings>),
-    /// Start a run with these settings, and with this seed or else the current one. A control must not send the seed
-    /// that it was rendered with: the click that leaves the seed's field can come before the next rendering.
-    Begin(Box<Settings>, Option<u64>),
+    /// Replay the run with a change of its settings. A control must not send the settings that it was rendered
+    /// with: a second click can come before the next rendering.
+    Replay(Change, u32),
+    /// Replay the run with a rule switched on or off.
+    Flip(Rule),
+    /// Start a new run with a change of the settings.
+    Begin(Change, u32),
+    /// Start a new run with this seed.
+    Seed(u64),
     /// Change the settings of all links.
     Links(LinkSettings),
     /// Change the settings of all disks.
@@ -35,16 +43,20 @@ pub enum Msg {
 
 #[inline(never)]
 pub fn update(msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
+    let mut settings = lab.cluster().settings().clone();
     match msg {
-        Msg::Size(nodes) => {
-            let settings = Settings {
-                nodes,
-                ..lab.cluster().settings().clone()
-            };
+        Msg::Begin(change, value) => {
+            change(&mut settings, value);
             return runs.restart(settings, lab.cluster().seed(), lab);
         }
-        Msg::Begin(settings, seed) => {
-            return runs.restart(*settings, seed.unwrap_or(lab.cluster().seed()), lab);
+        Msg::Seed(seed) => return runs.restart(settings, seed, lab),
+        Msg::Replay(change, value) => {
+            change(&mut settings, value);
+            lab.play_under(settings);
+        }
+        Msg::Flip(rule) => {
+            rule.flip(&mut settings);
+            lab.play_under(settings);
         }
         Msg::PlayAgain(settings) => lab.play_under(*settings),
         Msg::Links(dials) => lab.act_all([Action::SetAllLinks { dials }]),
@@ -71,10 +83,9 @@ pub fn command(command: Command, lab: &mut Lab) -> Reply {
     Request::Acted.into()
 }
 
-pub fn dialog(
+pub fn view(
     page: &Page,
     preferences: &Preferences,
-    notice: Html,
     send: &Callback<Msg>,
     prefer: &Callback<preferences::Msg>,
 ) -> Html {
@@ -97,17 +108,13 @@ pub fn dialog(
         </div>
     </> };
     html! {
-        <SettingsDialog settings={cluster.settings().clone()} seed={cluster.seed()}
+        <SettingsPanel settings={cluster.settings().clone()} seed={cluster.seed()}
                         link={cluster.links().next().map(|link| link.dials).unwrap_or_default()}
                         disk={page.lab.disk()} timing={cluster.timing_of(NodeId(1))} preset={Preset::of(cluster)}
                         facts={page.facts} oncommand={page.on(Request::Command)}
-                        ontimings={send.reform(Msg::Timings)} onstall={send.reform(Msg::StallDisks)}
+                        send={send.clone()}
                         theme={preferences.theme} letters={preferences.letters}
-                        onagain={send.reform(|settings| Msg::PlayAgain(Box::new(settings)))}
-                        onbegin={send.reform(|(settings, seed)| Msg::Begin(Box::new(settings), seed))}
-                        onlinks={send.reform(Msg::Links)}
-                        ondisks={send.reform(|dials: DiskSettings| Msg::Disks(dials))}
                         ontheme={prefer.reform(preferences::Msg::Theme)} onlanguage={page.on(Request::Language)} onletters={prefer.reform(preferences::Msg::Letters)}
-                        onclose={page.onclose()} page={more} told={notice} />
+                        page={more} />
     }
 }

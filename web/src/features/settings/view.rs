@@ -1,18 +1,18 @@
-//! The settings dialog: network conditions, links, disks, timeouts, rules, the seed, and the appearance of
+//! The settings panel: network conditions, links, disks, timeouts, rules, the seed, and the appearance of
 //! the page.
 
 use crate::browser::theme::Theme;
 use crate::features::command_button::CommandButton;
 use crate::features::inspector::view::{DiskSettingsForm, LinkSettingsForm, TimingSettingsForm, millis};
 use crate::features::runs::start::parse_seed;
-use crate::features::settings::cluster::Features;
+use crate::features::settings::cluster::features;
+use crate::features::settings::state::{Change, Msg};
 use crate::features::settings::texts as words;
 use crate::i18n::{self, Language, Text};
 use crate::lab::command::{Command, Facts};
 use crate::lab::control::Rule;
 use crate::lab::presets::Preset;
 use crate::lab::texts as lab_texts;
-use crate::ui::dialogs::Dialog;
 use crate::ui::widgets::{Slider, Switch, input};
 use raft_lessons::Kind;
 use raft_sim::{DiskSettings, LinkSettings, Micros, Settings, Timing};
@@ -39,50 +39,31 @@ pub struct SettingsProps {
     /// True if single letters work as keyboard shortcuts.
     pub letters: bool,
     pub oncommand: Callback<Command>,
-    /// Called to replay the run with these settings.
-    pub onagain: Callback<Settings>,
-    /// Called to start a new run with these settings, and with another seed if there is one.
-    pub onbegin: Callback<(Settings, Option<u64>)>,
-    pub onlinks: Callback<LinkSettings>,
-    pub ondisks: Callback<DiskSettings>,
-    /// Called to stall all disks (`true`) or to resume them (`false`).
-    pub onstall: Callback<bool>,
-    pub ontimings: Callback<Timing>,
+    pub send: Callback<Msg>,
     pub ontheme: Callback<Theme>,
     pub onlanguage: Callback<Language>,
     pub onletters: Callback<bool>,
-    pub onclose: Callback<()>,
     /// Additional controls for the section "Page".
     #[prop_or_default]
     pub page: Html,
-    /// The latest notice, shown at the bottom of the dialog.
-    #[prop_or_default]
-    pub told: Html,
 }
 
 #[component]
-pub fn SettingsDialog(props: &SettingsProps) -> Html {
+pub fn SettingsPanel(props: &SettingsProps) -> Html {
+    let refusal = props.facts.allowed.refusal(&[Kind::Dials]);
     html! {
-        <Dialog name="settings" title={Command::Settings.label()} onclose={props.onclose.clone()} foot={props.told.clone()}>
-            if props.facts.allowed.refusal(&[Kind::Dials]).is_none() || !props.facts.real.replays { { conditions(props) } }
-            <div class="settings-columns">
-                <div>{ match props.facts.allowed.refusal(&[Kind::Dials]) {
-                    Some(why) => html! { <p class="quiet">{ why }</p> },
-                    None => behaviour(props),
-                } }</div>
-                <div>
-                    if !props.facts.real.replays { { beginning(props) } }
-                    <section class="settings-part">
-                        <h3>{ i18n::PAGE }</h3>
-                        <ThemeChoice theme={props.theme} ontheme={props.ontheme.clone()} />
-                        { languages(&props.onlanguage) }
-                        <Switch name="letters" label={i18n::LETTERS_SWITCH} on={props.letters}
-                                onchange={props.onletters.clone()} />
-                        { props.page.clone() }
-                    </section>
-                </div>
-            </div>
-        </Dialog>
+        <div class="settings" data-settings="">
+            if refusal.is_none() || !props.facts.real.replays { { conditions(props) } }
+            if let Some(why) = refusal { <p class="quiet">{ why }</p> } else { { behaviour(props) } }
+            if !props.facts.real.replays { { beginning(props) } }
+            <section class="settings-part">
+                <h3>{ i18n::PAGE }</h3>
+                <ThemeChoice theme={props.theme} ontheme={props.ontheme.clone()} />
+                { languages(&props.onlanguage) }
+                <Switch name="letters" label={i18n::LETTERS_SWITCH} on={props.letters} onchange={props.onletters.clone()} />
+                { props.page.clone() }
+            </section>
+        </div>
     }
 }
 
@@ -126,14 +107,14 @@ fn behaviour(props: &SettingsProps) -> Html {
         <>
             <section class="settings-part">
                 <h3>{ words::ALL_LINKS }</h3>
-                <LinkSettingsForm scope="all" settings={props.link} onchange={props.onlinks.clone()} />
+                <LinkSettingsForm scope="all" settings={props.link} onchange={props.send.reform(Msg::Links)} />
             </section>
             <section class="settings-part">
                 <h3>{ words::ALL_DISKS }</h3>
-                <DiskSettingsForm names={["flush", "flush-jitter"]} settings={props.disk} onchange={props.ondisks.clone()} />
+                <DiskSettingsForm names={["flush", "flush-jitter"]} settings={props.disk} onchange={props.send.reform(Msg::Disks)} />
                 <div class="actions">
                     <button type="button" class="button" data-command="stall-disks"
-                            onclick={props.onstall.reform(move |_: MouseEvent| !stalled)}>
+                            onclick={props.send.reform(move |_: MouseEvent| Msg::StallDisks(!stalled))}>
                         { if stalled { words::UNSTALL_ALL } else { words::STALL_ALL } }
                     </button>
                 </div>
@@ -141,7 +122,7 @@ fn behaviour(props: &SettingsProps) -> Html {
             <section class="settings-part">
                 <h3>{ words::ALL_NODES }</h3>
                 <TimingSettingsForm names={["timeout-min", "timeout-max", "heartbeat"]} timing={props.timing}
-                                 onchange={props.ontimings.clone()} />
+                                 onchange={props.send.reform(Msg::Timings)} />
             </section>
         </>
     }
@@ -152,30 +133,14 @@ fn behaviour(props: &SettingsProps) -> Html {
 fn beginning(props: &SettingsProps) -> Html {
     let settings = &props.settings;
     let rule = |rule: Rule, name, label: Text, help: Text| {
-        let mut flipped = settings.clone();
-        rule.flip(&mut flipped);
-        html! {
-            <Switch {name} {label} {help} on={rule.is_on(settings)}
-                    onchange={props.onagain.reform(move |_: bool| flipped.clone())} />
-        }
+        let onchange = props.send.reform(move |_: bool| Msg::Flip(rule));
+        html! { <Switch {name} {label} {help} on={rule.is_on(settings)} {onchange} /> }
     };
-    let (begin, stopped) = (settings.clone(), settings.clone());
-    let seed = props.seed;
-    let ondrift = {
-        let settings = settings.clone();
-        props.onagain.reform(move |value: u32| {
-            let mut settings = settings.clone();
-            settings.reads.clock_drift_max = Micros::from_millis(u64::from(value));
-            settings
-        })
-    };
-    let onstopped = props.onbegin.reform(move |all_stopped_at_start: bool| {
-        let settings = Settings {
-            all_stopped_at_start,
-            ..stopped.clone()
-        };
-        (settings, None)
-    });
+    let drift: Change =
+        |settings, millis| settings.reads.clock_drift_max = Micros::from_millis(millis.into());
+    let ondrift = props.send.reform(move |millis| Msg::Replay(drift, millis));
+    let stopped: Change = |settings, on| settings.all_stopped_at_start = on == 1;
+    let onstopped = props.send.reform(move |on: bool| Msg::Begin(stopped, on.into()));
     html! {
         <>
             <section class="settings-part">
@@ -193,10 +158,10 @@ fn beginning(props: &SettingsProps) -> Html {
             <section class="settings-part">
                 <h3>{ i18n::CLUSTER }</h3>
                 <p class="quiet">{ words::BEGINNING_NOTE }</p>
-                <SeedField {seed} onseed={props.onbegin.reform(move |seed| (begin.clone(), Some(seed)))} />
+                <SeedField seed={props.seed} onseed={props.send.reform(Msg::Seed)} />
                 <Switch name="all-stopped" label={i18n::ALL_STOPPED} on={settings.all_stopped_at_start} onchange={onstopped} />
             </section>
-            <Features settings={settings.clone()} onbegin={props.onbegin.reform(|settings| (settings, None))} />
+            { features(settings, &props.send) }
         </>
     }
 }

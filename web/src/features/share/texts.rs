@@ -3,10 +3,10 @@
 use crate::i18n::Text;
 use crate::say;
 
-pub const MORE_WAYS: Text = Text::new("More ways to share", "Weitere Möglichkeiten");
-pub const THE_RUN: Text = Text::new("This run", "Dieser Lauf");
-
-pub const THE_STAGE: Text = Text::new("The stage", "Die Bühne");
+pub const MORE_WAYS: Text = Text::new(
+    "For a recording, a test, an SVG or a clip, search the commands for \u{201c}save\u{201d}.",
+    "Aufzeichnung, Test, SVG und Clip findest du in der Befehlssuche unter \u{201e}sichern\u{201c}.",
+);
 
 // ---- branches ---------------------------------------------------------------------------------------------
 

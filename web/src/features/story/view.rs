@@ -7,7 +7,6 @@ use crate::lab::story::lines::{self, Disks, State};
 use crate::lab::story::texts;
 use crate::stage::scene::hue;
 use crate::ui::format::seconds;
-use crate::ui::widgets::input;
 use raft_sim::EventId;
 use raft_sim::story::Importance;
 use std::rc::Rc;
@@ -19,6 +18,8 @@ const SHORT_TIME_LETTERS: usize = 8;
 #[derive(Properties, PartialEq)]
 pub struct FeedProps {
     pub view: Rc<FeedView>,
+    /// The line that the caption tells. The story leaves it out.
+    pub in_caption: Option<EventId>,
     /// Called to show older lines.
     pub onearlier: Callback<()>,
     /// Called to go to the event of a line.
@@ -46,7 +47,8 @@ pub fn Feed(props: &FeedProps) -> Html {
             } else {
                 <ol class="story" data-feed="story">
                     { for view.story.iter().map(|line| html! {
-                        <StoryLine key={line.id.0} line={line.clone()} newest={newest == Some(line.id)} onseek={props.onseek.clone()} />
+                        <StoryLine key={line.id.0} line={line.clone()} newest={newest == Some(line.id)}
+                                   is_in_caption={props.in_caption == Some(line.id)} onseek={props.onseek.clone()} />
                     }) }
                 </ol>
             }
@@ -59,39 +61,21 @@ pub fn Feed(props: &FeedProps) -> Html {
     }
 }
 
-#[derive(Properties, PartialEq)]
-pub struct FeedFilterProps {
-    pub details: bool,
-    /// Called with true to show every event, or with false to show the story.
-    pub ondetails: Callback<bool>,
-}
-
-/// The switch that shows every event instead of the story.
-#[component]
-pub fn FeedFilter(props: &FeedFilterProps) -> Html {
-    let onchange = props
-        .ondetails
-        .reform(|event: Event| input(&event).is_some_and(|input| input.checked()));
-    html! {
-        <label class="feed-filter">
-            <input type="checkbox" data-command="every-event" checked={props.details} {onchange} />
-            { texts::EVERY_EVENT }
-        </label>
-    }
-}
-
 #[derive(Properties)]
 struct StoryLineProps {
     line: Rc<lines::Line>,
     /// True if this is the newest line. Only that line can show "now" instead of its time.
     newest: bool,
+    is_in_caption: bool,
     onseek: Callback<EventId>,
 }
 
 impl PartialEq for StoryLineProps {
     fn eq(&self, other: &Self) -> bool {
         // An updated line is a new object, so comparing pointers is enough.
-        Rc::ptr_eq(&self.line, &other.line) && self.newest == other.newest && self.onseek == other.onseek
+        Rc::ptr_eq(&self.line, &other.line)
+            && (self.newest, self.is_in_caption) == (other.newest, other.is_in_caption)
+            && self.onseek == other.onseek
     }
 }
 
@@ -109,14 +93,14 @@ fn StoryLine(props: &StoryLineProps) -> Html {
     };
     let hue = told.term.map(|term| hue(term.0).to_string());
     html! {
-        <li class="story-line" data-state={state} data-hue={hue} data-event={event.0.to_string()}>
+        <li class="story-line" data-state={state} data-hue={hue} data-in-caption={props.is_in_caption.then_some("true")} data-event={event.0.to_string()}>
             <button type="button" class="story-go" {onclick} title={i18n::GO_THERE}>
                 <span class="story-time">
                     { if goes_on && props.newest { texts::NOW.to_owned() } else { seconds(line.at) } }
                 </span>
-                <span class="story-title"><b>{ &told.subject }</b>{ " " }{ &told.says }</span>
+                <span class="story-title"><b>{ &told.subject }</b>{ " " }{ &told.says }{ "." }</span>
                 { for told.disks.map(disks) }
-                if !told.why.is_empty() { <span class="story-why">{ &told.why }</span> }
+                if !told.why.is_empty() { <span class="story-why">{ &told.why }{ "." }</span> }
             </button>
             if line.has_causes {
                 <button type="button" class="why-link" data-command="why" data-why={event.0.to_string()}>{ why_texts::WHY_BUTTON }</button>

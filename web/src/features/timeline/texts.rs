@@ -14,6 +14,19 @@ pub fn leads(name: &str) -> String {
     say!("{name} leads", "Leader {name}")
 }
 
+pub fn speed((simulated, real): (u32, u32)) -> String {
+    let (slower, faster) = (real / simulated, simulated / real);
+    if simulated == real {
+        say!("real time", "Echtzeit")
+    } else if real.is_multiple_of(simulated) {
+        say!("{slower}\u{d7} slower", "{slower}\u{d7} langsamer")
+    } else if simulated.is_multiple_of(real) {
+        say!("{faster}\u{d7} faster", "{faster}\u{d7} schneller")
+    } else {
+        say!("speed {simulated}/{real}", "Tempo {simulated}/{real}")
+    }
+}
+
 /// The label below the mark of an action: a command or `split`. Other actions have no label.
 pub fn mark(action: &Action) -> String {
     match action {
@@ -29,6 +42,5 @@ pub fn mark(action: &Action) -> String {
 }
 
 const SPLIT: Text = Text::new("split", "getrennt");
-pub const JUMP_TO: Text = Text::new("Jump to", "Springen zu");
 
 pub const LEAVE_SLIDES: Text = Text::new("Close", "Beenden");

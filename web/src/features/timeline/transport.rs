@@ -8,11 +8,11 @@ use crate::features::tour::texts as tour_texts;
 use crate::i18n;
 use crate::lab::clock::Speed;
 use crate::lab::command::{Command, Facts};
-use crate::lab::texts as lab_texts;
 use crate::lab::time::Zoom;
 use crate::ui::icons::Icon;
-use crate::ui::widgets::input;
-use raft_sim::{Direction, EventId, Instant, JumpTo};
+use crate::ui::keys::target;
+use crate::ui::widgets::filtered;
+use raft_sim::{EventId, Instant};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
@@ -55,28 +55,17 @@ pub fn play_button(facts: Facts, oncommand: &Callback<Command>) -> Html {
 
 #[component]
 pub fn Transport(props: &TransportProps) -> Html {
-    let button = |command, icon, class: &'static str| {
+    let step = |command, icon| {
         html! {
-            <CommandButton {command} icon={Some(icon)} bare=true facts={props.facts} class={classes!("round", class)}
-                           onclick={props.oncommand.clone()} />
+            <CommandButton {command} icon={Some(icon)} bare=true facts={props.facts} class="round step" onclick={props.oncommand.clone()} />
         }
     };
     html! {
         <footer class="transport" data-live={if props.facts.playing && props.facts.at_end { "true" } else { "false" }}>
-            <div class="transport-steps">
             <div class="transport-buttons">
-                { button(Command::Start, Icon::Start, "edge") }
-                { button(Command::StepBack, Icon::StepBack, "") }
+                { step(Command::StepBack, Icon::StepBack) }
                 { play_button(props.facts, &props.oncommand) }
-                { button(Command::Step, Icon::Step, "") }
-                { button(Command::Live, Icon::End, "edge") }
-            </div>
-            <Jumps facts={props.facts} oncommand={props.oncommand.clone()} />
-            </div>
-            <div class="transport-clock">
-            <output class="clock" ref={props.head.clock.clone()} data-clock="" aria-live="off">{ "0.000 s" }</output>
-            <CommandButton command={Command::GoLive} facts={props.facts} class="go-live"
-                           onclick={props.oncommand.clone()} />
+                { step(Command::Step, Icon::Step) }
             </div>
             <div class="timeline-place">
                 <Timeline view={props.view.clone()} head={props.head.clone()} onseek={props.onseek.clone()}
@@ -84,81 +73,43 @@ pub fn Transport(props: &TransportProps) -> Html {
                         onaction={props.onaction.clone()} onzoom={props.onzoom.clone()} />
                 { props.lanes.clone() }
             </div>
-            <SpeedSlider speed={props.speed} onspeed={props.onspeed.clone()} />
+            <div class="transport-time">
+                <output class="clock" ref={props.head.clock.clone()} data-clock="" aria-live="off">{ "0.000 s" }</output>
+                <SpeedChoice speed={props.speed} onspeed={props.onspeed.clone()} />
+            </div>
         </footer>
     }
 }
 
 #[derive(Properties, PartialEq)]
-struct JumpsProps {
-    facts: Facts,
-    oncommand: Callback<Command>,
-}
-
-/// The menu of jump targets, such as elections and commits, with a button for each direction.
-#[component]
-fn Jumps(props: &JumpsProps) -> Html {
-    let chosen = use_state(|| JumpTo::Election);
-    let onchange = {
-        let chosen = chosen.clone();
-        Callback::from(move |event: Event| {
-            let select = event
-                .target()
-                .and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
-            let place = select.and_then(|select| usize::try_from(select.selected_index()).ok());
-            if let Some(to) = place.and_then(|place| JUMPS.get(place)) {
-                chosen.set(*to);
-            }
-        })
-    };
-    let button = |direction, icon| {
-        html! {
-            <CommandButton command={Command::Jump(*chosen, direction)} icon={Some(icon)} bare=true facts={props.facts}
-                           class="jump" onclick={props.oncommand.clone()} />
-        }
-    };
-    html! {
-        <div class="jumps">
-            { button(Direction::Back, Icon::StepBack) }
-            <select data-field="jump" aria-label={texts::JUMP_TO} title={texts::JUMP_TO} {onchange}>
-                { for JUMPS.into_iter().map(|to| html! {
-                    <option selected={to == *chosen}>{ lab_texts::jump_to(to) }</option>
-                }) }
-            </select>
-            { button(Direction::Forth, Icon::Step) }
-        </div>
-    }
-}
-
-/// The jump targets, in the order of the menu.
-const JUMPS: [JumpTo; 5] = [
-    JumpTo::Election,
-    JumpTo::Commit,
-    JumpTo::Action,
-    JumpTo::Broken,
-    JumpTo::Message,
-];
-
-#[derive(Properties, PartialEq)]
-struct SpeedSliderProps {
+struct SpeedProps {
     speed: Speed,
     onspeed: Callback<Speed>,
 }
 
 #[component]
-fn SpeedSlider(props: &SpeedSliderProps) -> Html {
-    let oninput = props.onspeed.reform(|event: InputEvent| {
-        let stop = input(&event)
-            .and_then(|input| input.value().parse().ok())
-            .unwrap_or_default();
-        Speed::at_stop(stop)
+fn SpeedChoice(props: &SpeedProps) -> Html {
+    let (select, speed) = (use_node_ref(), props.speed);
+    // Not the attribute `selected`: a rendering between two quick keys would undo the second.
+    use_effect_with((select.clone(), speed), |(select, speed)| {
+        if let Some(select) = select.cast::<HtmlSelectElement>() {
+            select.set_value(&speed.to_string());
+        }
     });
-    let text = props.speed.to_string();
+    let onchange = filtered(&props.onspeed, |event: Event| {
+        Speed::parse(&target(&event)?.dyn_into::<HtmlSelectElement>().ok()?.value()).ok()
+    });
+    // The address can name a speed between the stops.
+    let stops = (0..=Speed::LAST_STOP).map(|stop| {
+        if stop == speed.stop() {
+            speed
+        } else {
+            Speed::at_stop(stop)
+        }
+    });
     html! {
-        <label class="speed">
-            <span class="speed-label">{ i18n::SPEED }{ " " }<b data-speed="">{ text.clone() }</b></span>
-            <input type="range" min="0" max={Speed::LAST_STOP.to_string()} step="1" data-command="speed"
-                   value={props.speed.stop().to_string()} aria-label={i18n::SPEED} aria-valuetext={text} {oninput} />
-        </label>
+        <select ref={select} class="speed" data-command="speed" data-speed={speed.to_string()} aria-label={i18n::SPEED} {onchange}>
+            { for stops.map(|speed| html! { <option value={speed.to_string()}>{ texts::speed(speed.ratio()) }</option> }) }
+        </select>
     }
 }

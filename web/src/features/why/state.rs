@@ -89,6 +89,10 @@ impl Why {
                 if let Some(asker) = self.asker.take().filter(|asker| asker.is_connected()) {
                     let _ = asker.focus();
                 }
+                // Return to the details from which the question was asked, or else to the story.
+                if matches!(lab.selection(), None | Some(Selection::Entry(..))) {
+                    return Reply::from(Request::Select(None)).and(Request::Uncover);
+                }
             }
         }
         Reply::RENDER

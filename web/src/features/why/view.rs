@@ -23,14 +23,15 @@ pub fn WhyPanel(props: &WhyProps) -> Html {
     let view = &props.view;
     let last = view.steps.len().saturating_sub(1);
     let at = view.at.unwrap_or(last);
-    let list = use_node_ref();
+    let answer = use_node_ref();
     {
-        // The current step may be out of view, so scroll to it.
-        let list = list.clone();
-        use_effect_with((view.title.clone(), at), move |_| {
-            let here = list
+        // Show the beginning of a new answer, and then the step that the user has gone to.
+        let answer = answer.clone();
+        use_effect_with((view.title.clone(), view.at), move |(_, at)| {
+            let selector = if at.is_some() { "[aria-current]" } else { "header" };
+            let here = answer
                 .cast::<Element>()
-                .and_then(|list| list.query_selector("[aria-current]").ok().flatten());
+                .and_then(|answer| answer.query_selector(selector).ok().flatten());
             if let Some(here) = here {
                 crate::ui::widgets::show_nearest(&here);
             }
@@ -39,7 +40,7 @@ pub fn WhyPanel(props: &WhyProps) -> Html {
     let go = |to: usize| props.onstep.reform(move |_: MouseEvent| to);
     let section = crate::features::story::view::why(Some(&view.rule), view.section);
     html! {
-        <section class="why" data-why-panel="" aria-label={texts::WHY_TITLE}>
+        <section ref={answer} class="why" data-why-panel="" aria-label={texts::WHY_TITLE}>
             <header>
                 <h3 tabindex="-1">{ &view.title }</h3>
                 <button type="button" class="button bare" data-command="why-back" aria-label={i18n::CLOSE}
@@ -56,7 +57,7 @@ pub fn WhyPanel(props: &WhyProps) -> Html {
                             aria-label={texts::STEP_AFTER} onclick={go(at + 1)}>{ "\u{2193}" }</button>
                 </div>
                 if view.more { <p class="quiet">{ texts::MORE_BEFORE }</p> }
-                <ol ref={list} class="why-steps">
+                <ol class="why-steps">
                     { for view.steps.iter().enumerate().map(|(number, step)| shown(step, number, at, go(number))) }
                 </ol>
             }

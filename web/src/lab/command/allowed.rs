@@ -180,7 +180,7 @@ mod tests {
         assert!(!offered(Command::Stop) && !offered(Command::Scene(Scene::SplitVote)));
         let said = Command::Stop.refusal(&facts).expect("it says why");
         assert!(
-            said.contains("cut and mend links") && !said.contains("stop"),
+            said.contains("cut and heal links") && !said.contains("stop"),
             "{said}"
         );
         // `of_key` still returns the command, so that the page can show the reason.

@@ -118,6 +118,8 @@ pub enum Command {
     SaveClip,
     Open,
     Invariants,
+    Spacetime,
+    AllEvents,
     Metrics,
     SaveMetrics,
     Legend,

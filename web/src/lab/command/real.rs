@@ -120,6 +120,8 @@ const fn need(command: Command) -> Need {
         | Command::SavePng
         | Command::SaveClip
         | Command::Invariants
+        | Command::Spacetime
+        | Command::AllEvents
         | Command::Metrics
         | Command::SaveMetrics
         | Command::Legend

@@ -35,7 +35,7 @@ const ALSO: [(Command, Text); 16] = [
     (Command::GoLive, Text::new("now present", "jetzt gegenwart")),
     (Command::Stop, Text::new("kill crash", "absturz abstürzen")),
     (Command::Partition, Text::new("cut wall split network", "wand mauer teilung netz")),
-    (Command::HealAll, Text::new("heal repair", "reparieren heilen")),
+    (Command::HealAll, Text::new("mend repair", "reparieren heilen")),
     (Command::Write, Text::new("set client request submit", "setzen client anfrage senden")),
     (Command::Save, Text::new("export download file", "exportieren speichern datei")),
     (Command::Open, Text::new("load import file", "laden importieren datei")),

@@ -190,7 +190,7 @@ fn challenge_refuses_forbidden_actions_and_names_allowed_ones() {
     assert_eq!(lab.recording(), before);
     assert!(matches!(at(&lab).verdict, Some((Verdict::Open, 0))));
     let said = &lab.notice().expect("it says why").text;
-    assert!(said.contains("cut and mend links"), "{said}");
+    assert!(said.contains("cut and heal links"), "{said}");
     lab.toggle_link(NodeId(1), NodeId(2));
     assert_eq!(lab.notice(), None);
     assert!(matches!(at(&lab).verdict, Some((Verdict::Open, 1))));

@@ -44,7 +44,7 @@ impl Caption {
         }
         Self {
             says: line.title() + ".",
-            why,
+            why: if why.is_empty() { why } else { why + "." },
             event: Some(line.event),
             explained: line.has_causes.then_some(line.event),
             line: Some(line.id),
@@ -218,7 +218,7 @@ mod tests {
     fn caption_is_the_newest_line_of_the_story() {
         let caption = played(Settings::plain(), &[&[1, 2]], 10);
         assert_eq!(caption.says, "The network is split.");
-        assert_eq!(caption.why, "A and B on one side; C, D and E on the other");
+        assert_eq!(caption.why, "A and B on one side; C, D and E on the other.");
     }
 
     #[test]
@@ -246,7 +246,7 @@ mod tests {
         assert!(
             caption
                 .why
-                .ends_with(". A is still leader of term 1: it has not heard of a newer term"),
+                .ends_with(". A is still leader of term 1: it has not heard of a newer term."),
             "{}",
             caption.why
         );

@@ -8,7 +8,6 @@ use raft_sim::{Micros, NodeId, Term, node_name};
 
 pub const STORY: Text = Text::new("Story", "Verlauf");
 pub const EMPTY: Text = Text::new("Nothing has happened yet.", "Noch ist nichts passiert.");
-pub const EVERY_EVENT: Text = Text::new("All events", "Alle Ereignisse");
 pub const NOW: Text = Text::new("now", "jetzt");
 
 pub const CLIENT: Text = Text::new("The client", "Der Client");

@@ -28,7 +28,7 @@ pub fn only(kinds: impl Iterator<Item = raft_lessons::Kind>) -> String {
 pub const fn kind(kind: raft_lessons::Kind) -> Text {
     use raft_lessons::Kind;
     match kind {
-        Kind::Cut => Text::new("cut and mend links", "Verbindungen trennen und wiederherstellen"),
+        Kind::Cut => Text::new("cut and heal links", "Verbindungen trennen und wiederherstellen"),
         Kind::Stop => Text::new("stop and restart nodes", "Knoten stoppen und neu starten"),
         Kind::Pause => Text::new(
             "pause and resume nodes",

@@ -2,16 +2,16 @@
 
 use std::ops::RangeInclusive;
 
-/// The width of a column, and of one that holds only a node's bookkeeping, in quarters of a slot.
-const WIDE: u32 = 4;
-const NARROW: u32 = 1;
+/// The width of an entry's column, in quarters of a slot.
+pub(crate) const WIDE: u32 = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Column {
     pub(crate) indices: RangeInclusive<u64>,
     pub(crate) kind: Kind,
-    /// The left edge, in quarters of a slot.
+    /// The left edge and the width, in quarters of a slot.
     pub(crate) offset: u32,
+    pub(crate) width: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,31 +25,35 @@ pub(crate) enum Kind {
 }
 
 impl Column {
-    pub(crate) const fn width(&self) -> u32 {
-        match self.kind {
-            Kind::Bookkeeping => NARROW,
-            Kind::Entry | Kind::Earlier | Kind::Later => WIDE,
-        }
-    }
-
     pub(crate) const fn is_folded(&self) -> bool {
         matches!(self.kind, Kind::Earlier | Kind::Later)
     }
 }
 
-pub(crate) struct Window<F> {
+/// How much room an index gets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Room {
+    Wide,
+    Narrow,
+    /// It shares the narrow column of the next index.
+    WithNext,
+}
+
+pub(crate) struct Window<'a> {
     pub(crate) slots: u32,
     /// The last index of the longest log.
     pub(crate) longest: u64,
-    pub(crate) is_bookkeeping: F,
+    pub(crate) room: &'a dyn Fn(u64) -> Room,
+    /// The width of a column of bookkeeping, in quarters of a slot. A folded column is twice as wide.
+    pub(crate) narrow: u32,
 }
 
-impl<F: Fn(u64) -> bool> Window<F> {
+impl Window<'_> {
     fn width(&self, index: u64) -> u32 {
-        if (self.is_bookkeeping)(index) {
-            NARROW
-        } else {
-            WIDE
+        match (self.room)(index) {
+            Room::Wide => WIDE,
+            Room::WithNext if index < self.longest => 0,
+            Room::Narrow | Room::WithNext => self.narrow,
         }
     }
 
@@ -81,45 +85,42 @@ impl<F: Fn(u64) -> bool> Window<F> {
         if fill(needed, self.slots * WIDE) == 1 {
             return 1;
         }
-        fill(end, (self.slots - 1) * WIDE)
+        fill(end, self.slots * WIDE - 2 * self.narrow)
     }
 
     pub(crate) fn columns(&self, first: u64) -> Vec<Column> {
-        let room = self.slots * WIDE;
-        let mut columns = Vec::new();
-        let mut offset = 0;
+        let (room, folded) = (self.slots * WIDE, 2 * self.narrow);
+        let column = |indices, kind, offset, width| Column {
+            indices,
+            kind,
+            offset,
+            width,
+        };
+        let (mut columns, mut offset, mut index) = (Vec::new(), 0, first);
         if first > 1 {
-            let (indices, kind) = (1..=first - 1, Kind::Earlier);
-            columns.push(Column {
-                indices,
-                kind,
-                offset,
-            });
-            offset = WIDE;
+            columns.push(column(1..=first - 1, Kind::Earlier, 0, folded));
+            offset = folded;
         }
-        let mut index = first;
-        while offset + self.width(index) <= room {
-            let narrow = self.width(index) == NARROW;
-            let kind = if narrow { Kind::Bookkeeping } else { Kind::Entry };
-            let indices = index..=index;
-            columns.push(Column {
-                indices,
-                kind,
-                offset,
-            });
-            offset += self.width(index);
-            index += 1;
+        for last in first.. {
+            let width = self.width(last);
+            if offset + width > room {
+                break;
+            }
+            if width > 0 {
+                let kind = if width == WIDE {
+                    Kind::Entry
+                } else {
+                    Kind::Bookkeeping
+                };
+                columns.push(column(index..=last, kind, offset, width));
+                (offset, index) = (offset + width, last + 1);
+            }
         }
         if index <= self.longest {
-            while let Some(last) = columns.pop_if(|_| offset + WIDE > room) {
+            while let Some(last) = columns.pop_if(|_| offset + folded > room) {
                 (offset, index) = (last.offset, *last.indices.start());
             }
-            let (indices, kind) = (index..=self.longest, Kind::Later);
-            columns.push(Column {
-                indices,
-                kind,
-                offset,
-            });
+            columns.push(column(index..=self.longest, Kind::Later, offset, folded));
         }
         columns
     }
@@ -129,32 +130,32 @@ impl<F: Fn(u64) -> bool> Window<F> {
 mod tests {
     use super::*;
 
-    fn shown(
-        slots: u32,
-        longest: u64,
-        interest: Option<u64>,
-        is_bookkeeping: fn(u64) -> bool,
-    ) -> Vec<Column> {
+    fn shown(slots: u32, longest: u64, interest: Option<u64>, room: fn(u64) -> Room) -> Vec<Column> {
         let window = Window {
             slots,
             longest,
-            is_bookkeeping,
+            room: &room,
+            narrow: 1 + slots % 2,
         };
         window.columns(window.first_for(interest))
     }
 
     #[test]
     fn columns_cover_the_log_without_gaps_and_show_the_entry_of_interest() {
-        let kinds: [fn(u64) -> bool; 2] = [|_| false, |index| index % 3 != 0];
-        for (slots, is_bookkeeping) in (3..=12).flat_map(|slots| kinds.map(|kind| (slots, kind))) {
+        let kinds: [fn(u64) -> Room; 3] = [
+            |_| Room::Wide,
+            |index| [Room::Wide, Room::Narrow, Room::Narrow][(index % 3) as usize],
+            |index| [Room::Wide, Room::WithNext, Room::WithNext, Room::Narrow][(index % 4) as usize],
+        ];
+        for (slots, room) in (3..=12).flat_map(|slots| kinds.map(|kind| (slots, kind))) {
             for longest in (1..40).chain([100_000]) {
                 for interest in [None, Some(1), Some(longest / 2 + 1), Some(longest)] {
-                    let columns = shown(slots, longest, interest, is_bookkeeping);
+                    let columns = shown(slots, longest, interest, room);
                     let case = format!("{slots} slots, {longest} entries, {interest:?}: {columns:?}");
                     let mut next = 1;
                     for column in &columns {
                         assert_eq!(*column.indices.start(), next, "{case}");
-                        assert!(column.offset + column.width() <= slots * WIDE, "{case}");
+                        assert!(column.offset + column.width <= slots * WIDE, "{case}");
                         next = column.indices.end() + 1;
                     }
                     assert!(next > longest, "{case}");
@@ -169,10 +170,10 @@ mod tests {
     #[test]
     fn log_that_fits_is_not_folded() {
         assert!(
-            shown(7, 7, None, |_| false)
+            shown(7, 7, None, |_| Room::Wide)
                 .iter()
                 .all(|column| !column.is_folded())
         );
-        assert_eq!(shown(7, 8, None, |_| false)[0].indices, 1..=3);
+        assert_eq!(shown(7, 8, None, |_| Room::Wide)[0].indices, 1..=3);
     }
 }

@@ -6,11 +6,14 @@ use crate::stage::scene::{Counted, asked_for, recent_records};
 use crate::stage::texts;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};
 use raft_sim::{
-    Cluster, Endpoint, EntryText, EventKind, Index, LogId, MessageContent, MessageId, Micros, NodeId,
-    NodeView, Observed, Running, Term, node_name,
+    Cluster, Endpoint, EntryText, EntryView, EventKind, Index, LogId, MessageContent, MessageId, Micros,
+    NodeId, NodeView, Observed, Role, Running, Term, node_name,
 };
 use std::cmp::Ordering;
 use std::ops::RangeInclusive;
+
+/// The number of entries that a count looks through, which limits the work of a frame.
+const SEARCHED_MAX: usize = 64;
 
 /// Two entries that a node compares, with the result in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +43,7 @@ pub(crate) fn recent(cluster: &Cluster, span: Micros) -> Vec<(NodeId, &Event)> {
 }
 
 /// The comparison that explains the most: a repair, then a refused vote, then a granted one. Appends that
-/// simply extend a log count only if `every_append` is set.
+/// simply extend a log, and votes between equal logs, count only if `every_append` is set.
 pub(crate) fn comparison(
     cluster: &Cluster,
     nodes: &[NodeView],
@@ -61,11 +64,14 @@ pub(crate) fn comparison(
         }
         _ => None,
     };
+    let is_election = nodes.iter().any(|node| {
+        node.running == Running::Running && matches!(node.status.role, Role::Candidate | Role::PreCandidate)
+    });
     find(&truncation)
         .or_else(|| in_flight(cluster, nodes, every_append))
-        .or_else(|| find(&refusal))
-        .or_else(|| find(&|voter, event| vote(voter, event, true)))
-        .or_else(|| find(&|voter, event| vote(voter, event, false)))
+        .or_else(|| find(&|node, event| refusal(cluster, node, event, is_election)))
+        .or_else(|| find(&|voter, event| vote(voter, event, true).filter(|_| is_election)))
+        .or_else(|| find(&|voter, event| vote(voter, event, false).filter(|_| is_election && every_append)))
 }
 
 fn truncation(node: NodeId, event: &Event) -> Option<Comparison> {
@@ -80,19 +86,24 @@ fn truncation(node: NodeId, event: &Event) -> Option<Comparison> {
     })
 }
 
-fn refusal(node: NodeId, event: &Event) -> Option<Comparison> {
+/// A refusal, for as long as its reason can be seen.
+fn refusal(cluster: &Cluster, node: NodeId, event: &Event, is_election: bool) -> Option<Comparison> {
     match *event {
         Event::AppendRefused {
             leader,
             previous,
             found,
             ..
-        } => Some(of_append(leader, node, previous, found)),
+        } if cluster.entry(node, previous.index).map(|entry| entry.id.term) == found => {
+            Some(of_append(leader, node, previous, found))
+        }
         Event::VoteRefused {
             candidate,
             why: VoteRefusal::LogBehind { theirs, ours },
             ..
-        } => Some(of_vote((candidate, theirs), (node, ours), false)),
+        } if is_election || cluster.leader().is_none() => {
+            Some(of_vote((candidate, theirs), (node, ours), false))
+        }
         _ => None,
     }
 }
@@ -115,11 +126,13 @@ fn in_flight(cluster: &Cluster, nodes: &[NodeView], every_append: bool) -> Optio
         let follower = nodes.iter().find(|node| node.id == to)?;
         let status = &follower.status;
         let listens = follower.running == Running::Running && status.term <= message.term;
-        let is_plain = status.last == previous && !every_append;
+        let term = |node, index| cluster.entry(node, index).map(|entry| entry.id.term);
+        let (found, next) = (term(to, previous.index), Index(previous.index.0 + 1));
+        let replaces = term(to, next).is_some_and(|own| Some(own) != term(leader, next));
+        let is_plain = found == Some(previous.term) && !replaces && !every_append;
         if !listens || is_plain || previous.index <= status.base.index {
             return None;
         }
-        let found = cluster.entry(to, previous.index).map(|entry| entry.id.term);
         Some(Comparison {
             append: Some((message.name, previous)),
             ..of_append(leader, to, previous, found)
@@ -159,10 +172,17 @@ fn of_vote(candidate: (NodeId, LogId), voter: (NodeId, LogId), granted: bool) ->
     }
 }
 
-/// The count that has just committed an entry, or else that of the latest leader with an entry to commit.
+/// The count that has just committed an entry, or else that of the latest leader with an entry to commit. A
+/// no-op alone is not counted: next to an election, its dots would read as votes.
 pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &Event)]) -> Option<Count> {
-    let done = recent.iter().find_map(|(_, event)| match **event {
+    let entries = |node, first: u64, last: u64| {
+        let indices = (first..=last).take(SEARCHED_MAX);
+        indices.filter_map(move |index| cluster.entry(node, Index(index)))
+    };
+    let is_users = |entry: &EntryView| !entry::is_bookkeeping(entry);
+    let done = recent.iter().find_map(|(node, event)| match **event {
         Event::Committed {
+            from,
             upto,
             why:
                 CommitReason::Majority {
@@ -171,31 +191,32 @@ pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &E
                     entry,
                     ..
                 },
-            ..
-        } => Some(Count {
+        } if entries(*node, from.0 + 1, upto.0).any(|entry| is_users(&entry)) => Some(Count {
             counted: Counted {
                 entry: upto.0,
                 stored: holders as usize,
                 needed: voters as usize / 2 + 1,
             },
             term: entry.0,
-            text: texts::committed(holders, voters),
+            text: texts::COMMITTED.into(),
         }),
         _ => None,
     });
     done.or_else(|| {
-        let counting = nodes
-            .iter()
-            .filter_map(|node| Some((node, Counted::by(node, next_to_commit(cluster, node))?)));
-        let (leader, counted) = counting.max_by_key(|(node, _)| node.status.term)?;
-        let term = cluster.entry(leader.id, Index(counted.entry))?.id.term;
-        let text = if counted.stored >= counted.needed && term < leader.status.term {
-            texts::old_copies(counted.stored)
-        } else {
-            texts::copies(node_name(leader.id), counted.stored, counted.needed)
-        };
-        let term = term.0;
-        Some(Count { counted, term, text })
+        let leader = cluster.leader()?;
+        let leader = nodes.iter().find(|node| node.id == leader)?;
+        let (term, last) = (leader.status.term, leader.status.last);
+        let waiting = entries(leader.id, next_to_commit(cluster, leader).0, last.index.0).find(is_users)?;
+        // Only the copies of an entry of its own term count for a leader (§5.4.2).
+        let mut own = entries(leader.id, waiting.id.index.0, last.index.0).map(|entry| entry.id);
+        let own = own.find(|id| id.term == term).unwrap_or(last);
+        let counted = Counted::by(leader, own.index).filter(|_| own.term == term)?;
+        let text = texts::copies(node_name(leader.id), counted.stored, counted.needed);
+        Some(Count {
+            counted,
+            term: term.0,
+            text,
+        })
     })
 }
 
@@ -227,6 +248,7 @@ pub(crate) fn overwritten(recent: &[(NodeId, &Event)], node: NodeId) -> Option<R
 
 /// The term and text of an overwritten entry. Its log no longer has it, so this asks the other logs, then the
 /// journal. The text is empty if neither knows it.
+#[inline(never)]
 pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index: u64) -> (u64, String) {
     let (first, last) = (*lost.start(), *lost.end());
     let is_it = |id: LogId| {

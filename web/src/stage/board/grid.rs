@@ -6,8 +6,6 @@ use crate::ui::geometry::Rect;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const PITCH_MAX: f64 = 54.0;
-/// From this height of a row, a cell has one line for the command and one for the term.
-const TWO_LINES_FROM: f64 = 39.0;
 /// A narrower board uses smaller margins and letters.
 const NARROW_BELOW: f64 = 420.0;
 /// The room between the rows of two islands.
@@ -35,7 +33,13 @@ pub(crate) struct Grid {
 impl Grid {
     pub(crate) fn new(area: Rect, rows: usize) -> Self {
         let narrow = area.width() < NARROW_BELOW;
-        let font = if narrow { 11.0 } else { 13.0 };
+        // As beside the large sentence of a presentation.
+        let is_roomy = area.width() >= 560.0 && area.height() >= Self::height_max(rows) + 30.0;
+        let font = match (narrow, is_roomy) {
+            (true, _) => 11.0,
+            (false, false) => 13.0,
+            (false, true) => 16.0,
+        };
         let (header, footer) = (font * 1.6, font * 2.9);
         let free = (area.height() - header - footer).max(0.0);
         let rows_height = free.min(PITCH_MAX * count_as_f64(rows));
@@ -57,12 +61,13 @@ impl Grid {
         }
     }
 
-    /// Gives the room of the state to one more column.
+    /// Gives the room of the state to the columns, which real commands need for their longer keys.
     pub(crate) fn without_state(self) -> Self {
+        let slots = (self.slots * 7 / 8).max(3);
         Self {
             state: self.area.right,
-            slots: self.slots + 1,
-            slot: (self.area.right - self.left) / f64::from(self.slots + 1),
+            slots,
+            slot: (self.area.right - self.left) / f64::from(slots),
             ..self
         }
     }
@@ -87,6 +92,11 @@ impl Grid {
         50.0 + pitch * count_as_f64(rows)
     }
 
+    /// The height from which the rows do not grow.
+    pub(crate) fn height_max(rows: usize) -> f64 {
+        60.0 + PITCH_MAX * count_as_f64(rows)
+    }
+
     /// The upper and lower edge of the cells in a row. `island` of `islands` is the row's group, from 0.
     pub(crate) fn row(&self, row: usize, island: usize, islands: usize) -> (f64, f64) {
         let gaps = ISLAND_GAP * count_as_f64(islands.saturating_sub(1));
@@ -96,8 +106,9 @@ impl Grid {
         (top + gap / 2.0, top + pitch - gap / 2.0)
     }
 
-    pub(crate) fn has_two_lines(&self) -> bool {
-        self.rows_height / count_as_f64(self.rows.max(1)) >= TWO_LINES_FROM
+    /// Returns true if the rows are high enough for a line of text below their cells.
+    pub(crate) fn has_room_below_cells(&self) -> bool {
+        self.rows_height / count_as_f64(self.rows.max(1)) >= 36.0
     }
 
     /// The baseline of the first or second line below the rows.

@@ -3,7 +3,7 @@
 
 use crate::lab::focus::Note;
 use crate::stage::board::Places;
-use crate::stage::board::columns::Kind;
+use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::events::Count;
 use crate::stage::board::signs::{self, DOT_STEP};
 use crate::stage::board::table::Head;
@@ -41,7 +41,8 @@ pub(super) fn headings(layer: &Element, places: &Places) {
             *column.indices.end(),
         );
         let text = match column.kind {
-            Kind::Bookkeeping => continue,
+            Kind::Bookkeeping if width(&texts::range(from, upto), 9.0) > right - left => continue,
+            Kind::Bookkeeping => texts::range(from, upto),
             Kind::Entry => from.to_string(),
             Kind::Earlier => format!("\u{2264}{upto}"),
             Kind::Later => format!("\u{2265}{from}"),
@@ -119,11 +120,19 @@ pub(super) fn frame_broken(layer: &Element, places: &Places, head: &Head) {
     }
 }
 
-/// Names the dark line or block of a row if there is no room to name it in the row.
+/// Names a sign of the rows if there is no room to name it in the row.
 fn key(places: &Places) -> Option<String> {
     let heads = || places.table.rows.iter().map(|row| &row.head);
     if heads().any(|head| head.confirmed > head.durable) {
         return Some(texts::LYING_DISK.into());
+    }
+    if places.table.shows_progress() && !places.grid.has_room_below_cells() {
+        return Some(texts::PROGRESS_KEY.into());
+    }
+    let is_run =
+        |column: &Column| column.kind == Kind::Bookkeeping && column.indices.start() < column.indices.end();
+    if places.table.columns.iter().any(is_run) {
+        return Some(texts::BOOKKEEPING.into());
     }
     let mut snapshots = heads().map(|head| head.snapshot);
     match snapshots.find(|(snapshot, compacted)| *snapshot > 0 && *compacted == 0) {
@@ -133,6 +142,7 @@ fn key(places: &Places) -> Option<String> {
 }
 
 /// Frames the entries of a note. Writes its text next to them, or returns it if the row has no room.
+#[inline(never)]
 fn draw_note(layer: &Element, places: &Places, note: &Note, taken: &mut Vec<Rect>) -> Option<(String, f64)> {
     let cell = |node| match note.index {
         Some(index) => places.cell(node, index),
@@ -148,7 +158,9 @@ fn draw_note(layer: &Element, places: &Places, note: &Note, taken: &mut Vec<Rect
     let font = places.grid.font + 1.0;
     let beside = note.nodes.iter().filter_map(|node| {
         let row = places.row(*node);
-        let left = places.filled(*node).right.max(framed.right) + 12.0;
+        // Beside a later cell, the text would seem to be about that one.
+        (places.filled(*node).right <= framed.right).then_some(())?;
+        let left = framed.right + 12.0;
         let room = Rect::new(left, row.top, left + width(&note.text, font), row.bottom);
         (room.right <= places.grid.state && !taken.iter().any(|other| other.overlaps(room))).then_some(room)
     });
@@ -164,6 +176,7 @@ fn draw_note(layer: &Element, places: &Places, note: &Note, taken: &mut Vec<Rect
 
 /// Draws the dots under the counted entry, with their text on the side that has more room. Returns false if
 /// the entry has no column.
+#[inline(never)]
 fn draw_count(layer: &Element, places: &Places, count: &Count) -> bool {
     let Some(column) = places.column(count.counted.entry) else {
         return false;

@@ -12,8 +12,7 @@ use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, decimal};
 use raft_sim::{NodeId, letter};
 use std::collections::BTreeMap;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, SvgElement};
+use web_sys::Element;
 
 pub(super) struct RowArt {
     pub(super) group: Element,
@@ -21,8 +20,6 @@ pub(super) struct RowArt {
     head: Drawn<(Head, bool)>,
     /// The cells by index. A folded column has the key 0 or `u64::MAX`.
     cells: BTreeMap<u64, (CellArt, Cell)>,
-    /// The last index that this row has shown. Only later entries are new.
-    last: Option<u64>,
 }
 
 impl RowArt {
@@ -35,7 +32,6 @@ impl RowArt {
             group,
             head: Drawn::nothing(),
             cells: BTreeMap::new(),
-            last: None,
         }
     }
 
@@ -43,8 +39,8 @@ impl RowArt {
         self.cells.values().map(|(art, cell)| (&art.group, cell))
     }
 
-    /// Draws what has changed, or everything if the cells have `moved`. New entries fly in from `origin`.
-    pub(super) fn paint(&mut self, row: &Row, places: &Places, moved: bool, origin: Option<Point>) {
+    /// Draws what has changed, or everything if the cells have `moved`.
+    pub(super) fn paint(&mut self, row: &Row, places: &Places, moved: bool) {
         if self.head.changes_to((row.head.clone(), places.table.disks)) || moved {
             clear(&self.backdrop);
             set(&self.group, "aria-label", &texts::log_of(row.head.name));
@@ -60,10 +56,9 @@ impl RowArt {
             art.group.remove();
         }
         for cell in &row.cells {
-            let Some(rect) = places.cell(row.head.node, cell.index) else {
+            let Some(rect) = places.area(row.head.node, cell) else {
                 continue;
             };
-            let origin = origin.filter(|_| cell.kind == Kind::Entry && cell.status != Status::Lost);
             let mut is_new = false;
             let (art, drawn) = self.cells.entry(key(cell)).or_insert_with(|| {
                 is_new = true;
@@ -72,12 +67,17 @@ impl RowArt {
                 set(&art.group, "tabindex", "-1");
                 (art, cell.clone())
             });
-            let replaces = drawn.status == Status::Lost;
-            let look = |cell: &Cell| (cell.term, cell.kind, cell.serial, cell.status == Status::Lost);
+            let look = |cell: &Cell| {
+                (
+                    cell.term,
+                    cell.kind,
+                    cell.serial,
+                    cell.shares,
+                    cell.status == Status::Lost,
+                )
+            };
             if is_new || moved || look(drawn) != look(cell) || drawn.text != cell.text {
-                art.draw(cell, rect, places.grid.has_two_lines());
-                let arrives = replaces || is_new && self.last.is_some_and(|last| cell.index > last);
-                fly_in(&art.group, origin.filter(|_| arrives), rect);
+                art.draw(cell, rect);
             } else if drawn == cell {
                 continue;
             }
@@ -86,7 +86,6 @@ impl RowArt {
             set(&art.group, "aria-label", &cell.title);
             *drawn = cell.clone();
         }
-        self.last = Some(row.cells.last().map_or(0, |cell| cell.index));
     }
 }
 
@@ -121,11 +120,23 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, places
     );
     draw_storage(backdrop, head, places, band);
     draw_state(backdrop, head, grid, band);
+    if let Some(progress) = head.progress {
+        draw_progress(backdrop, progress, places, band);
+    }
+    for cell in &head.replaced {
+        if let Some(rect) = places.area(head.node, cell) {
+            CellArt::new(backdrop).draw(cell, rect);
+        }
+    }
 }
 
 /// Draws the keys that fit, and after the last one the number of the others.
 fn draw_state(backdrop: &Element, head: &Head, grid: &Grid, band: Rect) {
-    let shown = head.state.len().min(if grid.has_two_lines() { 2 } else { 1 });
+    let shown = head.state.len().min(if band.height() >= signs::TWO_LINES_FROM {
+        2
+    } else {
+        1
+    });
     let first = band.centre().y - if shown == 2 { 8.0 } else { 0.0 };
     let (font, left) = (grid.font.min(band.height() * 0.8), grid.state + 6.0);
     for (line, text) in head.state.iter().take(shown).enumerate() {
@@ -162,7 +173,7 @@ fn draw_storage(backdrop: &Element, head: &Head, places: &Places, band: Rect) {
         signs::snapshot(backdrop, block, label, snapshot);
     }
     if places.table.disks {
-        let y = band.bottom + 2.0;
+        let y = band.bottom + 3.0;
         let end = places.right_edge(head.durable).max(band.left + 4.0);
         let line = add(backdrop, "line", "disk-line");
         set_line(&line, Point::new(band.left, y), Point::new(end, y));
@@ -177,15 +188,31 @@ fn draw_storage(backdrop: &Element, head: &Head, places: &Places, band: Rect) {
     }
 }
 
-/// Lets a cell fly from its node to its place in the row.
-fn fly_in(cell: &Element, origin: Option<Point>, rect: Rect) {
-    set_flag(cell, "data-arrives", origin.is_some());
-    let Some(origin) = origin else { return };
-    let (style, to) = (cell.unchecked_ref::<SvgElement>().style(), rect.centre());
-    let offset = format!(
-        "{}px,{}px",
-        decimal(origin.x - to.x, 0),
-        decimal(origin.y - to.y, 0)
-    );
-    let _ = style.set_property("--origin", &offset);
+/// Draws `matchIndex` and `nextIndex` under the row, with their names if there is room.
+#[inline(never)]
+fn draw_progress(backdrop: &Element, (matched, next): (u64, u64), places: &Places, band: Rect) {
+    let grid = &places.grid;
+    let group = add(backdrop, "g", "progress");
+    let under = |index: u64| {
+        let beyond = if index == 0 { band.left } else { band.right };
+        let span = places.column(index).map(|column| places.span(column));
+        span.map_or(beyond, |(left, right)| f64::midpoint(left, right))
+    };
+    let (at_match, at_next) = (under(matched), under(next).max(under(matched) + 11.0));
+    let y = band.bottom + if grid.has_room_below_cells() { 7.0 } else { 1.0 };
+    for (x, sign) in [(at_match, "m-4 -3.5h8v7h-8z"), (at_next, "m0 -4.5l5 8h-10z")] {
+        let path = format!("M{} {}{sign}", decimal(x, 1), decimal(y, 1));
+        set(&add(&group, "path", ""), "d", &path);
+    }
+    if grid.has_room_below_cells() {
+        let text = texts::progress(matched, next);
+        let width = count_as_f64(text.len()) * 6.3 + 10.0;
+        let fits_after = at_next + width < grid.area.right;
+        let x = if fits_after {
+            at_next + 10.0
+        } else {
+            (at_match - width).max(grid.area.left)
+        };
+        add_text(&group, "", Point::new(x, y + 3.5), 10.5, &text);
+    }
 }

@@ -18,6 +18,10 @@ const LETTER: f64 = 0.6;
 const FONT_MIN: f64 = 8.0;
 /// A command that does not fit at this font size loses the end of its key.
 const FONT_READABLE: f64 = 10.0;
+/// From this height, a cell has one line for the command and one for the term.
+pub(crate) const TWO_LINES_FROM: f64 = 31.0;
+/// A narrower cell with one line has no room for its term.
+const TERM_FROM: f64 = 42.0;
 /// The distance between the centres of two dots.
 pub(crate) const DOT_STEP: f64 = 14.0;
 
@@ -39,14 +43,18 @@ fn fit(text: &str, font: f64, room: f64) -> (f64, String) {
 
 /// Shortens the key of a command such as `temperature=21` or `count+2`, so that its value stays visible.
 fn with_short_key(text: &str, most: usize) -> String {
-    let words = text.trim_end_matches(|c: char| c.is_ascii_digit() || "=+-:\u{2192}".contains(c));
     // A key may end in digits and hyphens too.
+    let words = text.trim_end_matches(|c: char| c.is_ascii_digit() || "+-:\u{2192}".contains(c));
     let end = &text[words.len()..];
-    let Some(operator) = end.find(['=', ':']).or_else(|| end.rfind(['+', '-'])) else {
+    let operator = end.find(':').or_else(|| end.rfind(['+', '-']));
+    let Some(operator) = text.find('=').or(operator.map(|at| words.len() + at)) else {
         return text.to_owned();
     };
-    let (key, value) = text.split_at(words.len() + operator);
-    shortened(key, most.saturating_sub(value.chars().count()).max(2)) + value
+    let (key, value) = text.split_at(operator);
+    shortened(
+        key,
+        most.saturating_sub(value.chars().count()).max(most / 3).max(2),
+    ) + value
 }
 
 /// A cell of the board. Its elements stay while its status changes, so that CSS can animate the commit.
@@ -71,14 +79,20 @@ impl CellArt {
         set_flag(&self.group, "data-hovers", cell.hovers);
     }
 
-    pub(crate) fn draw(&self, cell: &Cell, rect: Rect, two_lines: bool) {
+    pub(crate) fn draw(&self, cell: &Cell, rect: Rect) {
         self.set_status(cell);
         set(&self.group, "data-hue", &hue(cell.term).to_string());
-        set_flag(&self.group, "data-quiet", cell.kind != Kind::Entry);
+        set_flag(
+            &self.group,
+            "data-quiet",
+            matches!(cell.kind, Kind::Earlier | Kind::Later) && cell.text != texts::DIFFERS.now(),
+        );
         set_rect(&self.body, rect, (rect.height() * 0.17).min(7.0));
         clear(&self.content);
         let (middle, font) = (rect.centre(), (rect.height() * 0.85).min(12.0));
-        let room = rect.width() - 6.0;
+        let is_narrow = rect.width() < TERM_FROM;
+        let room = rect.width() - if is_narrow { 2.0 } else { 6.0 };
+        let two_lines = rect.height() >= TWO_LINES_FROM;
         let serial = cell
             .serial
             .map_or_else(String::new, |serial| format!("#{serial} "));
@@ -93,10 +107,11 @@ impl CellArt {
             );
         };
         match cell.kind {
-            Kind::Bookkeeping => {}
+            Kind::Bookkeeping => line("entry-number", 0.0, font, &cell.term.to_string()),
             Kind::Earlier | Kind::Later => line("entry-text", 0.0, font, &cell.text),
+            Kind::Entry if is_narrow && !two_lines => line("entry-text", 0.0, font, &cell.text),
             Kind::Entry if two_lines => {
-                let is_long = cell.serial.is_some() || cell.term >= 1_000;
+                let is_long = cell.serial.is_some() || cell.term >= 1_000 || is_narrow;
                 let term = if is_long {
                     short_term
                 } else {
@@ -204,6 +219,7 @@ mod tests {
             ("x=5", "x=5"),
             ("session", "session"),
             ("temperature=21", "temper\u{2026}=21"),
+            ("greeting=hello", "gre\u{2026}=hello"),
             ("sensor-no-12=-3", "sensor\u{2026}=-3"),
             ("temperature+2", "tempera\u{2026}+2"),
             ("temperature:5\u{2192}7", "tempe\u{2026}:5\u{2192}7"),

@@ -3,21 +3,23 @@
 use crate::i18n;
 use crate::lab::entry;
 use crate::lab::focus::Focus;
-use crate::stage::board::columns::{Column, Kind, Window};
+use crate::stage::board::columns::{Column, Kind, Room, Window};
 use crate::stage::board::events::{self, Comparison, Count};
 use crate::stage::scene::Scene;
 use crate::stage::texts;
 use raft_sim::raft::sessions::Request;
 use raft_sim::raft::{Event, Payload};
 use raft_sim::{
-    Cluster, EntryView, Index, Letter, LogId, Micros, NodeId, NodeView, Observed, Role, Running, StoreEntry,
-    node_name,
+    Cluster, EntryView, Index, Letter, LogId, Micros, NodeId, NodeView, Observed, Role, Running, node_name,
 };
+use std::ops::RangeInclusive;
 
 /// A disk that takes this long for a write is drawn.
 const SLOW_DISK: Micros = Micros::from_millis(8);
 /// The longest range of indices that fits into the narrowest folded cell.
 const RANGE_LETTERS_MAX: usize = 9;
+/// The most entries that share a narrow column, which limits the work of a frame.
+const RUN_MAX: u64 = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Table {
@@ -57,6 +59,10 @@ pub(crate) struct Head {
     pub(crate) keys: usize,
     /// The index at which this log violates an invariant.
     pub(crate) broken: Option<u64>,
+    /// The leader's `matchIndex` and `nextIndex` for this node, if they are shown.
+    pub(crate) progress: Option<(u64, u64)>,
+    /// Entries that were just overwritten. Each stands beside its replacement.
+    pub(crate) replaced: Vec<Cell>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,6 +74,8 @@ pub(crate) struct Cell {
     pub(crate) status: Status,
     pub(crate) kind: Kind,
     pub(crate) hovers: bool,
+    /// True for an overwritten entry and its replacement, which share a column.
+    pub(crate) shares: bool,
     /// The command's serial number in its session, if the lesson is about sessions.
     pub(crate) serial: Option<u64>,
     /// The whole entry in words.
@@ -109,6 +117,8 @@ impl Status {
 pub(crate) struct Reader {
     pub(crate) slots: u32,
     pub(crate) selected: Option<u64>,
+    /// The selected node.
+    pub(crate) node: Option<NodeId>,
     /// The first visible index so far, if the user is reading the board. It then stays.
     pub(crate) held: Option<u64>,
 }
@@ -127,7 +137,30 @@ impl Table {
             .or(scene.broken_entry)
             .or_else(|| comparison.as_ref().map(|compared| compared.cells[1].1))
             .or_else(|| first_conflict(cluster, &nodes));
-        let columns = columns(cluster, &nodes, interest, reader);
+        let lost: Vec<_> = nodes
+            .iter()
+            .filter_map(|node| events::overwritten(&recent, node.id))
+            .collect();
+        let room = |index| {
+            let is_struck = lost.iter().any(|lost| covers(lost, index));
+            if focus.names_bookkeeping || is_struck {
+                Room::Wide
+            } else {
+                room(cluster, &nodes, index)
+            }
+        };
+        let window = Window {
+            slots: reader.slots,
+            longest: nodes
+                .iter()
+                .map(|node| node.status.last.index.0)
+                .max()
+                .unwrap_or(0),
+            room: &room,
+            // The slots of a real cluster are wider.
+            narrow: if cluster.is_real() { 1 } else { 2 },
+        };
+        let columns = columns(&window, interest, reader);
         let matters = |node| has_slow_disk(cluster, node) || durable(cluster, node) < confirmed(node);
         let disks = focus.disks || nodes.iter().any(matters);
         let source = Source {
@@ -135,13 +168,33 @@ impl Table {
             recent: &recent,
             disks,
             sessions: focus.sessions,
-        };
-        let row = |node: &NodeView| Row {
-            head: head(cluster, scene, node),
-            cells: columns
+            best: nodes
                 .iter()
-                .filter_map(|column| source.cell(node, column))
-                .collect(),
+                .max_by_key(|node| node.status.last)
+                .map(|node| node.id),
+        };
+        let leads = |node: &&NodeView| node.status.role == Role::Leader && node.running != Running::Stopped;
+        // A selected leader shows its own view, even if it has been replaced.
+        let leader = nodes.iter().filter(leads);
+        let leader = leader.max_by_key(|node| (Some(node.id) == reader.node, node.status.term));
+        let progress = |node: NodeId| {
+            let is_asked = focus.progress || [Some(node), Some(leader?.id)].contains(&reader.node);
+            let peer = leader?.status.progress.iter().find(|peer| peer.peer == node)?;
+            is_asked.then_some((peer.matched.0, peer.next.0))
+        };
+        let row = |node: &NodeView| {
+            let (mut head, mut cells) = (head(cluster, scene, node), Vec::new());
+            head.progress = progress(node.id);
+            for column in &columns {
+                match (source.cell(node, column), source.struck(node, column)) {
+                    (Some(new), Some(old)) => {
+                        cells.push(Cell { shares: true, ..new });
+                        head.replaced.push(Cell { shares: true, ..old });
+                    }
+                    (new, old) => cells.extend(new.or(old)),
+                }
+            }
+            Row { head, cells }
         };
         let mut rows: Vec<Row> = nodes.iter().map(row).collect();
         rows.sort_by_key(|row| row.head.island);
@@ -163,24 +216,60 @@ impl Table {
         let first = self.columns.iter().find(|column| !column.is_folded());
         first.map_or(1, |column| *column.indices.start())
     }
+
+    pub(crate) fn shows_progress(&self) -> bool {
+        self.rows.iter().any(|row| row.head.progress.is_some())
+    }
+
+    /// The pairs of terms that are side by side or above each other, or will be when a node's term gets an entry.
+    pub(crate) fn neighbouring_terms(&self) -> Vec<(u64, u64)> {
+        let mut pairs = Vec::new();
+        let mut add = |a: u64, b: u64| {
+            if a != b && !pairs.contains(&(a, b)) {
+                pairs.push((a, b));
+            }
+        };
+        for (at, Row { head, cells }) in self.rows.iter().enumerate() {
+            let terms = cells.iter().map(|cell| cell.term).chain([head.term]);
+            terms.clone().zip(terms.skip(1)).for_each(|(a, b)| add(a, b));
+            add(head.term.saturating_sub(1), head.term);
+            let others = self.rows[..at].iter().flat_map(|row| &row.cells);
+            for other in others.chain(&head.replaced) {
+                let own = cells.iter().filter(|cell| cell.index == other.index);
+                own.for_each(|cell| add(other.term, cell.term));
+            }
+        }
+        pairs
+    }
 }
 
-fn columns(cluster: &Cluster, nodes: &[NodeView], interest: Option<u64>, reader: Reader) -> Vec<Column> {
-    let longest = nodes.iter().map(|node| node.status.last.index.0).max();
-    let window = Window {
-        slots: reader.slots,
-        longest: longest.unwrap_or(0),
-        is_bookkeeping: |index| {
-            let mut entries = nodes
-                .iter()
-                .filter_map(|node| cluster.entry(node.id, Index(index)));
-            // A narrow cell has no room for its term, so all cells of its column must have the same one.
-            cluster.is_real()
-                && entries
-                    .next()
-                    .is_some_and(|first| is_bookkeeping(&first) && entries.all(|entry| entry.id == first.id))
-        },
+fn covers(entries: &RangeInclusive<LogId>, index: u64) -> bool {
+    (entries.start().index.0..=entries.end().index.0).contains(&index)
+}
+
+/// A column is narrow if it holds only bookkeeping. A real cluster writes so much of it that a run shares one.
+fn room(cluster: &Cluster, nodes: &[NodeView], index: u64) -> Room {
+    let at = |index| {
+        nodes
+            .iter()
+            .filter_map(move |node| cluster.entry(node.id, Index(index)))
     };
+    let Some(first) = at(index)
+        .next()
+        .filter(|_| at(index).all(|entry| entry::is_bookkeeping(&entry)))
+    else {
+        return Room::Wide;
+    };
+    let is_alike = |entry: EntryView| entry::is_bookkeeping(&entry) && entry.id.term == first.id.term;
+    let may_share = cluster.is_real() && !index.is_multiple_of(RUN_MAX) && at(index + 1).next().is_some();
+    if may_share && at(index).chain(at(index + 1)).all(is_alike) {
+        Room::WithNext
+    } else {
+        Room::Narrow
+    }
+}
+
+fn columns(window: &Window, interest: Option<u64>, reader: Reader) -> Vec<Column> {
     if let Some(first) = reader.held.filter(|first| *first <= window.longest) {
         let columns = window.columns(first);
         let shows = |index| {
@@ -193,11 +282,6 @@ fn columns(cluster: &Cluster, nodes: &[NodeView], interest: Option<u64>, reader:
         }
     }
     window.columns(window.first_for(interest))
-}
-
-fn is_bookkeeping(entry: &EntryView) -> bool {
-    use StoreEntry::{CommandVersion, Comparison, Member, Time};
-    matches!(entry.store, Some(Time | Comparison | Member | CommandVersion))
 }
 
 /// The last index that a node believes to be on its disk.
@@ -280,6 +364,8 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> Head {
             .map_or(0, |machine| machine.iter().count()),
         broken: (scene.broken_entry)
             .filter(|index| named(node.id) || !anyone && *index <= status.last.index.0),
+        progress: None,
+        replaced: Vec::new(),
     }
 }
 
@@ -312,23 +398,34 @@ struct Source<'a> {
     recent: &'a [(NodeId, &'a Event)],
     disks: bool,
     sessions: bool,
+    /// The node with the most up-to-date log.
+    best: Option<NodeId>,
 }
 
 impl Source<'_> {
+    /// The entry that a node has just overwritten or removed in a column.
+    fn struck(&self, node: &NodeView, column: &Column) -> Option<Cell> {
+        let index = *column.indices.start();
+        let lost = events::overwritten(self.recent, node.id);
+        let lost = lost.filter(|lost| !column.is_folded() && covers(lost, index))?;
+        let (term, text) = events::lost_entry(self.cluster, &lost, index);
+        Some(Cell {
+            title: i18n::entry(index, term, &text, &texts::OVERWRITTEN),
+            ..Cell::new(index, term, text, Status::Lost)
+        })
+    }
+
     fn cell(&self, node: &NodeView, column: &Column) -> Option<Cell> {
         if column.is_folded() {
             return self.folded(node, column);
         }
-        let index = *column.indices.start();
-        let lost = events::overwritten(self.recent, node.id);
-        if let Some(lost) = lost.filter(|lost| (lost.start().index.0..=lost.end().index.0).contains(&index)) {
-            let (term, text) = events::lost_entry(self.cluster, &lost, index);
-            return Some(Cell {
-                title: i18n::entry(index, term, &text, &texts::OVERWRITTEN),
-                kind: column.kind,
-                ..Cell::new(index, term, text, Status::Lost)
-            });
-        }
+        // A run of bookkeeping looks like the last entry that the node has of it.
+        let index = node
+            .status
+            .last
+            .index
+            .0
+            .clamp(*column.indices.start(), *column.indices.end());
         // An entry that was removed from the log stays on the disk until the next write.
         let entry = self.cluster.entry(node.id, Index(index));
         let entry = entry.filter(|entry| entry.id.index <= node.status.last.index)?;
@@ -344,6 +441,8 @@ impl Source<'_> {
     }
 
     /// The part of a folded column that a node has in its log. It looks like the last entry of that part.
+    /// If that entry is the same as in another log, so are all before it (§5.3).
+    #[inline(never)]
     fn folded(&self, node: &NodeView, column: &Column) -> Option<Cell> {
         let from = (*column.indices.start()).max(node.status.base.index.0 + 1);
         let upto = (*column.indices.end()).min(node.status.last.index.0);
@@ -352,10 +451,15 @@ impl Source<'_> {
             .entry(node.id, Index(upto))
             .filter(|_| from <= upto)?;
         let index = if column.kind == Kind::Earlier { upto } else { from };
+        let mut text = folded_text(from, upto);
+        let best = self.best.and_then(|best| self.cluster.entry(best, Index(upto)));
+        if best.is_some_and(|best| best.id != last.id) {
+            text = texts::DIFFERS.into();
+        }
         Some(Cell {
             kind: column.kind,
             title: texts::entries(&texts::range(from, upto)),
-            ..Cell::new(index, last.id.term.0, folded_text(from, upto), Status::of(&last))
+            ..Cell::new(index, last.id.term.0, text, Status::of(&last))
         })
     }
 
@@ -389,6 +493,7 @@ impl Cell {
             status,
             kind: Kind::Entry,
             hovers: false,
+            shares: false,
             serial: None,
             title: String::new(),
         }

@@ -1,7 +1,7 @@
 //! A small log board that does not change and takes no input, for a card or a trace.
 
 use crate::lab::focus::Focus;
-use crate::stage::board::columns::{Column, Kind};
+use crate::stage::board::columns::{Column, Kind, WIDE};
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::CellArt;
 use crate::stage::board::table::{Cell, Head, Reader, Row, Status, Table};
@@ -53,7 +53,8 @@ impl Thumbnail {
             Column {
                 indices: index..=index,
                 kind: Kind::Entry,
-                offset: 4 * slot,
+                offset: WIDE * slot,
+                width: WIDE,
             }
         };
         let table = Table {
@@ -81,8 +82,8 @@ impl Thumbnail {
             set(&group, "data-row", &head.name.to_string());
             row::draw_head(&group, &add(&group, "g", ""), head, &places);
             for cell in cells {
-                if let Some(rect) = places.cell(head.node, cell.index) {
-                    CellArt::new(&group).draw(cell, rect, grid.has_two_lines());
+                if let Some(rect) = places.area(head.node, cell) {
+                    CellArt::new(&group).draw(cell, rect);
                 }
             }
             remarks::frame_broken(&group, &places, head);
@@ -126,6 +127,8 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
         confirmed: 0,
         state: Vec::new(),
         keys: 0,
+        progress: None,
+        replaced: Vec::new(),
         broken: row
             .cells
             .iter()

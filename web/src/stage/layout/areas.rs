@@ -13,12 +13,32 @@ const MARGIN: f64 = 10.0;
 pub struct Areas {
     pub network: Rect,
     pub board: Rect,
+    /// True if the network leaves room for the client's command field.
+    pub has_form: bool,
+}
+
+/// What the page puts on the stage, besides its [`Insets`].
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Frame {
+    /// The size of the side panel in the lower right corner, or zero if there is none. The board is then above
+    /// the panel, and the insets apply only to the network.
+    pub panel: Size,
+    /// True if the command field is next to the client.
+    pub has_form: bool,
+    /// The scale of the controls around the stage, if the stage must have the same.
+    pub zoom: Option<f64>,
 }
 
 impl Areas {
-    /// `panel` is the size of the side panel in the lower right corner, or zero if there is none. The board
-    /// is then above the panel, and the insets apply only to the network.
-    pub fn new(count: usize, size: Size, insets: Insets, panel: Size) -> Self {
+    /// The height of a board above the side panel, if both together have `height`. It is `share` of that, as far
+    /// as its `count` rows can use it and can be read.
+    pub fn board_height(count: usize, height: f64, share: f64) -> f64 {
+        let least = Grid::height_for(count).min(height * 0.6);
+        (height * share).min(Grid::height_max(count) + MARGIN).max(least)
+    }
+
+    pub fn new(count: usize, size: Size, insets: Insets, frame: Frame) -> Self {
+        let Frame { panel, has_form, .. } = frame;
         let free = Rect::new(
             0.0,
             insets.top,
@@ -31,6 +51,7 @@ impl Areas {
             return Self {
                 network: Rect { right: split, ..free },
                 board: Rect::new(split + 1.8 * MARGIN, MARGIN / 2.0, size.width - MARGIN, bottom),
+                has_form,
             };
         }
         if size.width >= BESIDE_FROM.0 && size.width >= free.height() * BESIDE_FROM.1 {
@@ -38,6 +59,7 @@ impl Areas {
             return Self {
                 network: Rect { right: split, ..free },
                 board: Rect::new(split + MARGIN, free.top, size.width - edge, free.bottom),
+                has_form,
             };
         }
         let wanted = Grid::height_for(count).max(free.height() * 0.38);
@@ -48,6 +70,7 @@ impl Areas {
                 ..free
             },
             board: Rect::new(MARGIN, split, size.width - MARGIN, free.bottom),
+            has_form,
         }
     }
 }

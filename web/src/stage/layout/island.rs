@@ -151,7 +151,12 @@ mod tests {
         let layout = Layout::new(
             5,
             Size::new(300.0, 900.0),
-            Areas::new(5, Size::new(300.0, 900.0), Insets::default(), Size::default()),
+            Areas::new(
+                5,
+                Size::new(300.0, 900.0),
+                Insets::default(),
+                crate::stage::layout::Frame::default(),
+            ),
             &groups,
         );
         let [upper, lower] = &layout.islands[..] else {

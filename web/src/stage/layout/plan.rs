@@ -9,6 +9,9 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 /// outwards.
 pub(crate) const MANY: usize = 7;
 
+/// In a narrower area, a label at the left or right of the ring is below its disc, and points outwards.
+const TUCKED_BELOW: f64 = 560.0;
+
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Plan {
     pub(crate) count: usize,
@@ -45,13 +48,15 @@ impl Plan {
         let upright = area.width() < area.height() * 1.1;
         let (mut rx, mut ry) = (area.width(), area.height());
         let mut places = Vec::new();
+        // In a narrow area, a label beside the ring moves down, where it needs less width.
+        let is_tucked = |cos: f64| count < MANY && cos.abs() > 0.01 && area.width() < TUCKED_BELOW;
         // The size of the ring depends on the angles of its nodes, and the angles on the shape of the ring.
         for _ in 0..2 {
             let angles = Self::angles(count, rx, ry, upright);
             let nodes: Vec<(Point, Side, Rect)> = (angles.into_iter().map(sin_cos))
                 .map(|(sin, cos)| {
-                    let side = Self::side(count, sin, cos, area.width() / self.label_width());
-                    (Point::new(cos, sin), side, self.extent(side))
+                    let side = Self::side(count, sin, cos, area.width() / self.label_width(Side::Below));
+                    (Point::new(cos, sin), side, self.extent(side, is_tucked(cos)))
                 })
                 .collect();
             // The largest radius at which no two nodes together need more than the length of the area.
@@ -81,50 +86,57 @@ impl Plan {
             let extents = nodes.iter().map(|(at, _, extent)| extent.moved(on_ring(*at)));
             let (is, wanted) = (extents.reduce(Rect::and).unwrap_or(area).centre(), area.centre());
             let place = |(at, side, _): &(Point, Side, Rect)| {
-                let at = on_ring(*at);
-                self.place(Point::new(at.x + wanted.x - is.x, at.y + wanted.y - is.y), *side)
+                let (tucked, at) = (is_tucked(at.x), on_ring(*at));
+                self.place(
+                    Point::new(at.x + wanted.x - is.x, at.y + wanted.y - is.y),
+                    *side,
+                    tucked,
+                )
             };
             places = nodes.iter().map(place).collect();
         }
         places
     }
 
-    /// The side on which a node has its label. `labels` is the width of the area, in labels.
+    /// The side of a node that no link crosses, for its label. `labels` is the width of the area, in labels.
     fn side(count: usize, sin: f64, cos: f64, labels: f64) -> Side {
         match (count >= MANY, sin < 0.0) {
             (false, true) if count > 1 && cos.abs() < 0.01 && labels > 3.0 => Side::Right,
             (false, true) if count > 1 && cos.abs() < 0.01 => Side::Above,
-            (false, _) => Side::Below,
+            (false, _) if count <= 2 || sin > 0.3 => Side::Below,
             (true, true) if cos.abs() < 0.45 => Side::Above,
             (true, false) if cos.abs() < 0.45 => Side::Below,
-            (true, _) if cos < 0.0 => Side::Left,
-            (true, _) => Side::Right,
+            _ if cos < 0.0 => Side::Left,
+            _ => Side::Right,
         }
     }
 
-    const fn label_width(&self) -> f64 {
+    const fn label_width(&self, side: Side) -> f64 {
         match self.says {
-            Says::All => self.font() * 8.6,
+            Says::All if matches!(side, Side::Left | Side::Right) => self.font() * 5.6,
+            Says::All => self.font() * 9.0,
             Says::Term => self.font() * 3.0,
             Says::Nothing => 0.0,
         }
     }
 
     /// The area of a node at the origin, with its crown and its label.
-    fn extent(&self, side: Side) -> Rect {
-        let (rim, label) = (self.rim(), self.place(Point::default(), side).label);
+    fn extent(&self, side: Side, tucked: bool) -> Rect {
+        let (rim, label) = (self.rim(), self.place(Point::default(), side, tucked).label);
         Rect::new(-rim, -rim - CROWN * crown_scale(self.radius), rim, rim).and(label)
     }
 
-    fn place(&self, centre: Point, side: Side) -> Place {
-        let (rim, width) = (self.rim(), self.label_width());
-        let height = if self.says == Says::Nothing {
-            0.0
-        } else {
-            self.font() + 2.0
+    fn place(&self, centre: Point, side: Side, tucked: bool) -> Place {
+        let (rim, width) = (self.rim(), self.label_width(side));
+        let lines = match (self.says, side) {
+            (Says::Nothing, _) => 0.0,
+            (Says::All, Side::Left | Side::Right) => 2.0,
+            _ => 1.0,
         };
-        let Point { x, y } = centre;
+        let (height, Point { x, y }) = (lines * (self.font() + 2.0), centre);
         let (left, top) = match side {
+            Side::Right if tucked => (x + GAP, y + rim + 1.0),
+            Side::Left if tucked => (x - GAP - width, y + rim + 1.0),
             Side::Right => (x + rim + GAP, y - height / 2.0),
             Side::Left => (x - rim - GAP - width, y - height / 2.0),
             Side::Above => (

@@ -15,10 +15,15 @@ const EMBED: Window = (640.0, 286.0, 2.0, 2.0, 0.0);
 fn layout(count: usize, (width, height, top, bottom, share): Window, groups: &[Vec<usize>]) -> Layout {
     let size = Size::new(width, height);
     let panel = Size::new(if share > 0.0 { width / 2.0 } else { 0.0 }, height * share);
+    let frame = Frame {
+        panel,
+        has_form: share > 0.0,
+        zoom: None,
+    };
     Layout::new(
         count,
         size,
-        Areas::new(count, size, Insets { top, bottom }, panel),
+        Areas::new(count, size, Insets { top, bottom }, frame),
         groups,
     )
 }

@@ -39,7 +39,7 @@ fn message_jumps_from_sender_to_receiver_with_reduced_motion() {
 }
 
 #[test]
-fn lost_message_fades_where_it_was_lost() {
+fn lost_message_stops_before_the_cut_and_fades() {
     let lost = message(Some((Instant(6_000), LossReason::Cut)));
     let mark = |now| MessageMark::lost(&lost, Instant(now), SMOOTH);
     assert_eq!(
@@ -48,7 +48,7 @@ fn lost_message_fades_where_it_was_lost() {
     );
     assert_eq!(
         mark(11_000).map(|mark| (mark.along, mark.strength)),
-        Some((0.25, 0.5))
+        Some((MessageMark::AT_CUT, 0.5))
     );
     assert_eq!(mark(16_000), None);
 }

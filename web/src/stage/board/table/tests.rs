@@ -4,6 +4,7 @@ use super::*;
 use crate::lab::Lab;
 use crate::lab::clock::Speed;
 use crate::lab::gallery::tests::cards;
+use crate::stage::hues;
 use crate::stage::scene::{Manner, Membership, Motion};
 use raft_sim::{Action, Settings};
 
@@ -64,7 +65,7 @@ fn commit_fills_the_last_dot_and_closes_the_entry_in_every_row_at_once() {
     assert_eq!(dots, [0, 1, 2, 3]);
     let knows = |table: &&Table| cell(table, leader, 2).is_some_and(|cell| cell.status == Status::Known);
     let commit = film.iter().find(knows).unwrap();
-    assert_eq!(commit.count.as_ref().unwrap().text, "3 of 5: committed");
+    assert_eq!(commit.count.as_ref().unwrap().text, "committed");
     let followers = cluster.node_ids().filter(|node| *node != leader);
     let copies: Vec<_> = followers.filter_map(|node| cell(commit, node, 2)).collect();
     assert!(copies.len() >= 2 && copies.iter().all(|cell| cell.status == Status::Committed));
@@ -85,7 +86,14 @@ fn conflicting_entries_are_struck_when_the_append_arrives_and_not_before() {
     run(&mut cluster, 1_500);
     cluster.act(Action::MendAll).unwrap();
     let film = film(&mut cluster, 200);
-    let is_struck = |table: &Table| cell(table, old, 2).is_some_and(|cell| cell.status == Status::Lost);
+    let struck = |table: &Table| {
+        let row = table.rows.iter().find(|row| row.head.node == old)?;
+        row.head
+            .replaced
+            .first()
+            .map(|cell| (cell.text.clone(), cell.status))
+    };
+    let is_struck = |table: &Table| struck(table).is_some();
     let at = film.iter().position(is_struck).expect("the entry is struck");
     let before = film[at - 1].comparison.as_ref().unwrap();
     assert!(before.append.is_some(), "the append is still in flight");
@@ -93,7 +101,12 @@ fn conflicting_entries_are_struck_when_the_append_arrives_and_not_before() {
         (before.cells[1], before.result.as_str()),
         ((old, 1), "same term: match")
     );
-    assert_eq!(cell(&film[at], old, 2).unwrap().text, "y=1");
+    assert_eq!(struck(&film[at]), Some(("y=1".to_owned(), Status::Lost)));
+    assert_eq!(
+        cell(&film[at], old, 2).unwrap().text,
+        "start",
+        "the replacement is visible at once"
+    );
     assert_eq!(cell(film.last().unwrap(), old, 2).unwrap().text, "start");
 }
 
@@ -208,7 +221,7 @@ fn each_island_counts_its_majority_among_the_members_that_it_knows_of() {
 
 #[test]
 fn accessible_names_of_cells_have_the_visible_words() {
-    let mut cluster = Cluster::new(crate::lab::intro::settings(), 7).unwrap();
+    let mut cluster = Cluster::new(Settings::default(), 7).unwrap();
     run(&mut cluster, 1_000);
     let leader = cluster.leader().unwrap();
     submit(&mut cluster, leader, "set x 5");
@@ -216,11 +229,100 @@ fn accessible_names_of_cells_have_the_visible_words() {
     let table = table(&cluster);
     for (index, word) in [(1, "start"), (2, "session")] {
         let cell = cell(&table, leader, index).unwrap();
-        assert_eq!(cell.text, word);
+        assert_eq!((cell.text.as_str(), cell.kind), (word, Kind::Bookkeeping));
         assert!(
             cell.title.ends_with(&format!(": {word}, applied")),
             "{}",
             cell.title
         );
     }
+}
+
+#[test]
+fn selection_shows_the_leaders_view_of_its_followers() {
+    let (mut cluster, leader) = elected();
+    let stopped = cluster.node_ids().find(|node| *node != leader).unwrap();
+    cluster.act(Action::Stop { node: stopped }).unwrap();
+    submit(&mut cluster, leader, "set x 5");
+    run(&mut cluster, 200);
+    let matched = |node| {
+        let reader = Reader {
+            slots: 7,
+            node,
+            ..Reader::default()
+        };
+        let rows = Table::of(&cluster, &Scene::default(), &Focus::default(), reader).rows;
+        let mut matched: Vec<_> = rows.iter().filter_map(|row| Some(row.head.progress?.0)).collect();
+        matched.sort_unstable();
+        matched
+    };
+    assert_eq!(matched(None), [0; 0]);
+    assert_eq!(matched(Some(stopped)), [1]);
+    assert_eq!(matched(Some(leader)), [1, 2, 2, 2]);
+}
+
+/// Partitions and writes at moments that a seed chooses, and the board after each few events.
+#[test]
+fn board_keeps_its_rules_through_many_terms() {
+    let (mut counts, mut differences, mut alike) = (0, 0, 0);
+    for seed in 0..12 {
+        let settings = Settings {
+            pre_vote: false,
+            ..Settings::plain()
+        };
+        let mut cluster = Cluster::new(settings, seed).unwrap();
+        for round in 0..24 {
+            let node = cluster.leader().unwrap_or(NodeId(1));
+            let groups = vec![vec![
+                node,
+                NodeId(u32::try_from(seed + round * round).unwrap() % 5 + 1),
+            ]];
+            if cluster.act(Action::Partition { groups }).is_err() {
+                cluster.act(Action::MendAll).unwrap();
+            }
+            (0..round % 4).for_each(|_| submit(&mut cluster, node, "set x 5"));
+            for _ in 0..10 + (seed + round) % 7 * 3 {
+                run(&mut cluster, 20);
+                let table = table(&cluster);
+                hues::separate(&table.neighbouring_terms());
+                for pair in table.rows.iter().flat_map(|row| row.cells.windows(2)) {
+                    let [a, b] = [pair[0].term, pair[1].term];
+                    alike += usize::from(a != b && a % 5 == b % 5);
+                    assert!(
+                        a == b || hues::hue(a) != hues::hue(b),
+                        "seed {seed}: terms {a} and {b}"
+                    );
+                }
+                if let Some(count) = table.count.as_ref().filter(|count| count.text != "committed") {
+                    let leader = cluster.node(cluster.leader().unwrap()).unwrap();
+                    let counted = cluster.entry(leader.id, Index(count.counted.entry)).unwrap();
+                    assert_eq!(counted.id.term, leader.status.term, "seed {seed}");
+                    counts += 1;
+                }
+                let nodes = || cluster.node_ids().filter_map(|node| cluster.node(node));
+                let best = nodes().max_by_key(|node| node.status.last).unwrap().id;
+                for node in nodes() {
+                    let last = node.status.last;
+                    if cluster
+                        .entry(best, last.index)
+                        .is_some_and(|entry| entry.id != last)
+                    {
+                        let row = table.rows.iter().find(|row| row.head.node == node.id).unwrap();
+                        let end = row
+                            .cells
+                            .iter()
+                            .rfind(|cell| cell.status != Status::Lost)
+                            .unwrap();
+                        let is_folded = matches!(end.kind, Kind::Earlier | Kind::Later);
+                        assert!(!is_folded || end.text == "differs", "seed {seed}: {end:?}");
+                        differences += usize::from(is_folded);
+                    }
+                }
+            }
+        }
+    }
+    assert!(
+        counts > 0 && differences > 0 && alike > 0,
+        "{counts}, {differences}, {alike}"
+    );
 }

@@ -29,7 +29,7 @@ pub(super) fn action(
             parted(sides),
         ),
         Action::MendAll => text(
-            Text::new("repaired all links", "hast alle Verbindungen wiederhergestellt"),
+            Text::new("healed all links", "hast alle Verbindungen wiederhergestellt"),
             Text::new(
                 "Every node can reach every other node",
                 "Jeder Knoten erreicht jeden anderen",
@@ -80,7 +80,7 @@ pub(super) fn scripted(action: &Action, count: usize) -> (String, String) {
             (links(), say!("are cut", "werden getrennt"))
         }
         Action::Mend { .. } | Action::MendBoth { .. } if count > 1 => {
-            (links(), say!("are repaired", "werden wiederhergestellt"))
+            (links(), say!("are healed", "werden wiederhergestellt"))
         }
         Action::DropMessage { .. } if count > 1 => (
             say!("{count} messages", "{count} Nachrichten"),
@@ -212,7 +212,7 @@ fn links(action: &Action, count: usize) -> (String, String) {
     let done = if cuts {
         Text::new("cut", "getrennt")
     } else {
-        Text::new("repaired", "wiederhergestellt")
+        Text::new("healed", "wiederhergestellt")
     };
     let (english, german) = (done.of(Language::English), done.of(Language::German));
     if count > 1 {

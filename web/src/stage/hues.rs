@@ -1,0 +1,50 @@
+//! The colours of the terms.
+//!
+//! Five colours take turns, so terms 1 and 6 would look alike. Where such terms meet on the board, the newer one
+//! takes another colour, and keeps it.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+const HUES: u64 = 5;
+/// The number of terms whose other colour is remembered.
+const CHANGED_MAX: usize = 256;
+
+thread_local! {
+    static CHANGED: RefCell<BTreeMap<u64, u64>> = const { RefCell::new(BTreeMap::new()) };
+}
+
+/// The number of a term's colour: 1 to 5, or 0 before the first term.
+pub fn hue(term: u64) -> u64 {
+    if term <= HUES {
+        return term;
+    }
+    CHANGED.with_borrow(|changed| changed.get(&term).copied().unwrap_or((term - 1) % HUES + 1))
+}
+
+/// Gives the two terms of each pair different colours, as far as there are enough. Returns true if a colour has
+/// changed.
+pub(crate) fn separate(pairs: &[(u64, u64)]) -> bool {
+    let mut has_changed = false;
+    for &(a, b) in pairs {
+        if a == b || hue(a) != hue(b) {
+            continue;
+        }
+        let newer = a.max(b);
+        let meets = |hue_of_other: u64| {
+            let is_other = |one, other| one == newer && other != newer && hue(other) == hue_of_other;
+            pairs.iter().any(|&(a, b)| is_other(a, b) || is_other(b, a))
+        };
+        let mut next = (0..HUES).map(|step| (hue(newer) + step) % HUES + 1);
+        if let Some(free) = next.find(|next| !meets(*next)) {
+            CHANGED.with_borrow_mut(|changed| {
+                if changed.len() >= CHANGED_MAX {
+                    changed.pop_first();
+                }
+                changed.insert(newer, free);
+            });
+            has_changed = true;
+        }
+    }
+    has_changed
+}
