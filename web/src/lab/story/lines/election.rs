@@ -110,6 +110,11 @@ impl Election {
                 *taken = true;
                 return self.repeats(node, term, why);
             }
+            // Each side of a split network has an election of its own.
+            let mut others = self.candidates.iter().filter(|one| one.node != node).peekable();
+            if others.peek().is_some() && !others.any(|one| network.are_together(one.node, node)) {
+                return self.leaves(node);
+            }
             return self.joins(node, term, asks, why, taken);
         }
         match &record.what {
@@ -351,7 +356,7 @@ impl Election {
             reach
         };
         let first = reach(&self.candidates[0]);
-        if self.candidates.iter().all(|one| reach(one) == first) {
+        if !first.is_empty() && self.candidates.iter().all(|one| reach(one) == first) {
             texts::too_few_in_reach(&first, self.needed(network))
         } else {
             texts::none_reaches_enough(self.needed(network))
@@ -360,12 +365,20 @@ impl Election {
 
     fn failed(&self, told: Told, network: &Network) -> Told {
         let asked: Vec<_> = self.candidates.iter().filter(|one| one.asks).collect();
-        if asked.len() > 1 {
+        let can_win = self
+            .candidates
+            .iter()
+            .any(|one| network.reaches_majority(one.node));
+        if asked.len() > 1 && can_win {
             let votes: Vec<_> = asked.iter().map(|one| (one.node, one.votes.len() + 1)).collect();
             return Told {
                 subject: texts::SPLIT_VOTE.into(),
                 says: texts::in_term(self.term),
-                why: texts::split_votes(&votes, self.needed(network)),
+                why: format!(
+                    "{}. {}",
+                    texts::split_votes(&votes, self.needed(network)),
+                    texts::TOO_CLOSE
+                ),
                 ..told
             };
         }
@@ -376,7 +389,11 @@ impl Election {
                 texts::does_not_win(self.candidates.len()),
                 texts::in_term(self.term)
             ),
-            why: self.with_refusals(String::new(), first),
+            why: if can_win {
+                self.with_refusals(String::new(), first)
+            } else {
+                self.too_few(network)
+            },
             ..told
         }
     }

@@ -219,6 +219,14 @@ impl Network {
         })
     }
 
+    pub(super) fn are_together(&self, a: NodeId, b: NodeId) -> bool {
+        self.cut.is_empty()
+            || self
+                .parts()
+                .iter()
+                .any(|part| part.contains(&a) && part.contains(&b))
+    }
+
     pub(super) fn runs(&self, node: NodeId) -> bool {
         !self.down.contains(&node)
     }

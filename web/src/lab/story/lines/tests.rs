@@ -210,7 +210,10 @@ fn equal_votes_are_reported_as_split_vote() {
     settings.election_timeout_max = Micros(160_000);
     let mut told = Told::new(settings, 0);
     let why = told.until("Split vote in term 1");
-    assert_eq!(why, "A, B, C and D got one vote each; three votes are needed");
+    assert_eq!(
+        why,
+        "A, B, C and D got one vote each; three votes are needed. Their timers ran out too close together"
+    );
 }
 
 #[test]
@@ -251,15 +254,15 @@ fn explanation_of_unanswered_read_mentions_unreachable_majority() {
 }
 
 #[test]
-fn failed_election_in_split_network_is_explained_by_too_few_voters() {
+fn each_side_of_a_split_network_has_its_own_election() {
     let mut told = Told::new(small(4), 9);
     told.leader();
     let groups = vec![vec![NodeId(1), NodeId(4)], vec![NodeId(2), NodeId(3)]];
     told.act(Action::Partition { groups });
     told.play(5_000);
     assert_eq!(
-        told.why("A, B, C and D keep asking for votes"),
-        "None of them can reach enough voters; three votes are needed"
+        ["A and D", "B and C"].map(|side| told.why(&format!("{side} keep asking for votes"))),
+        ["A and D", "B and C"].map(|side| format!("Only {side} can vote; three votes are needed"))
     );
 }
 

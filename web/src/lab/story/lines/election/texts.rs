@@ -118,6 +118,11 @@ pub(super) fn voted(votes: &[NodeId], others: &[NodeId]) -> String {
     said
 }
 pub(super) const SPLIT_VOTE: Text = Text::new("Split vote", "Patt");
+pub(super) const TOO_CLOSE: Text = Text::new(
+    "Their timers ran out too close together",
+    "Ihre Timer liefen zu kurz nacheinander ab",
+);
+
 pub(super) fn in_term(term: Term) -> String {
     say!("in term {term}", "in Term {term}")
 }
