@@ -1,40 +1,39 @@
-//! The script of the opening: its run, the client's writes, and the invitations that follow them.
+//! The script of the opening: an election, a write, a failover, and the invitations between them.
 
 use crate::lab::Lab;
 use crate::lab::clock::Speed;
 use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Observed, Role, Running, Settings};
 
-/// With this seed there is one candidate, and its votes and acknowledgements arrive one by one. If
-/// the visitor stops the leader when invited, the next election has no split vote.
-pub const SEED: u64 = 0x1_73b0;
-/// The command that the visitor is invited to send. It is not idempotent, so a duplicate would show.
-pub const EXAMPLE: &str = "add x 1";
+/// With this seed there is one candidate, and its votes and acknowledgements arrive one by one. After the leader
+/// is stopped, the next election has no split vote.
+pub const SEED: u64 = 0x276;
 
 // At the default speed, 20 ms of simulated time take one second.
-const FIRST_WRITE: Instant = Instant(360_000);
-/// Time between two writes while the visitor only watches.
-const BETWEEN_WRITES: Micros = Micros::from_millis(500);
-/// How long a write is announced before the client sends it.
-const ANNOUNCED: Micros = Micros::from_millis(60);
-/// Time between the commit of the first write and the first invitation.
-const AFTER_COMMIT: Micros = Micros::from_millis(60);
+const WRITE_AT: Instant = Instant(380_000);
+/// When the page stops the leader, if the visitor has only watched.
+const FAILURE_AT: Instant = Instant(680_000);
+/// Time between the commit of the write and the first invitation.
+const AFTER_COMMIT: Micros = Micros::from_millis(40);
 /// Time until the next invitation if the visitor has accepted the last one.
 const AFTER_ACCEPTED: Micros = Micros::from_millis(120);
 /// Time until the next invitation if the visitor ignores the last one.
 const AFTER_IGNORED: Micros = Micros::from_millis(240);
-/// Time passes this many times as fast while a first-time visitor waits for an election to begin.
-const HURRY: usize = 4;
-/// Index of the first write. The leader's no-op and the client's session come before it.
-const FIRST_WRITE_INDEX: u64 = 3;
 
+/// Index of the write. The leader's no-op comes before it.
+const WRITE_INDEX: u64 = 2;
+
+/// Without pre-votes and sessions, which a visitor has not met yet. The invited commands only set values, so a
+/// retry does no harm.
 pub fn settings() -> Settings {
     let mut settings = Settings {
         pre_vote: false,
-        ..Settings::default()
+        // With the usual 300 ms, three nodes that need all their votes often split them.
+        election_timeout_max: Micros::from_millis(450),
+        ..Settings::plain()
     };
     settings.link.jitter = Micros::from_millis(10);
     // The default of one second would keep the visitor waiting for 50 s after stopping the leader.
-    settings.client.retry_after = Some(Micros::from_millis(400));
+    settings.client.retry_after = Some(Micros::from_millis(200));
     settings
 }
 
@@ -43,26 +42,23 @@ pub fn lab(speed: Speed) -> Lab {
     Lab::new(settings(), SEED, speed).expect("the settings of the opening are valid")
 }
 
-/// What the caption explains. Writes are counted from 0.
+/// What the caption explains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
     Waiting,
-    Voting { candidate: NodeId },
-    Elected { leader: NodeId },
-    Announced { write: u64 },
-    Session { leader: NodeId },
-    Copying { leader: NodeId, write: u64 },
-    Committed { write: u64 },
-    AllStopped,
-}
-
-/// Returns the key and the value of a write. Only the first one sets `x`.
-pub const fn assignment(write: u64) -> (char, u64) {
-    if write == 0 { ('x', 5) } else { ('y', write) }
-}
-
-const fn due(write: u64) -> Instant {
-    Instant(FIRST_WRITE.0 + write * BETWEEN_WRITES.0)
+    Candidate(NodeId),
+    Voting(NodeId),
+    Elected(NodeId),
+    Heartbeats(NodeId),
+    Writing(NodeId),
+    Copying(NodeId),
+    Committed,
+    /// The page has stopped the leader.
+    Failed(NodeId),
+    CandidateAgain(NodeId),
+    TookOver(NodeId),
+    /// Too few nodes run for an election.
+    TooFew,
 }
 
 /// The invitations, in the order in which they appear.
@@ -76,7 +72,7 @@ pub enum Invitation {
 impl Invitation {
     pub const ALL: [Self; 3] = [Self::StopLeader, Self::CutLink, Self::SendCommand];
 
-    /// Returns what the invitation's button does now. After a fault, it repairs the fault.
+    /// Returns what the invitation's button does now. After a fault, it undoes the fault.
     pub fn action(self, lab: &Lab) -> Option<Action> {
         let cluster = lab.cluster();
         let is = |state, node: &NodeId| cluster.running(*node) == Some(state);
@@ -97,7 +93,7 @@ impl Invitation {
         }
     }
 
-    const fn is_accepted_by(self, action: &Action) -> bool {
+    pub const fn is_accepted_by(self, action: &Action) -> bool {
         match self {
             Self::StopLeader => matches!(action, Action::Stop { .. }),
             Self::CutLink => matches!(
@@ -109,19 +105,22 @@ impl Invitation {
     }
 }
 
-/// Returns the action that sends [`EXAMPLE`] to the leader, or to any running node if there is none.
+/// Returns the action that writes the next value of `x`: to the leader, or to any running node if there is none.
 pub fn example(lab: &Lab) -> Action {
     Action::Submit {
         node: lab.cluster().leader().unwrap_or_else(|| lab.client_choice()),
-        command: EXAMPLE.to_owned(),
+        command: format!("set x {}", 5 + lab.cluster().submissions().count()),
     }
 }
 
+/// Returns an action of the script, or `None` if the cluster is not ready for it.
+type Cue = fn(&Lab) -> Option<Action>;
+
 /// Progress of the opening in the current run.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Intro {
-    /// Number of writes that the script has sent. They are the first actions of the run.
-    writes: usize,
+    /// The positions of the script's actions among those of the run.
+    scripted: Vec<usize>,
     /// The newest invitation. Earlier ones keep their buttons.
     offered: Option<Invitation>,
     /// Time of the last invitation, action of the visitor, or moment without a leader.
@@ -136,51 +135,57 @@ impl Intro {
         self.visitor_actions(lab).next().is_none() && lab.branches.all().len() == 1
     }
 
-    fn visitor_actions<'a>(&self, lab: &'a Lab) -> impl Iterator<Item = &'a Action> + use<'a> {
-        let all = lab.run.actions().iter();
-        all.skip(self.writes).map(|stamped| &stamped.action)
+    fn visitor_actions<'a>(&'a self, lab: &'a Lab) -> impl Iterator<Item = &'a Action> {
+        let all = lab.run.actions().iter().enumerate();
+        all.filter(|(at, _)| !self.scripted.contains(at))
+            .map(|(_, stamped)| &stamped.action)
     }
 
-    /// Advances the run by one frame. Until the visitor acts, the client writes at fixed simulated times, so
-    /// the run is the same at any frame rate. It writes only once, and never hurries, unless the visitor is a
-    /// `newcomer`. Returns `true` if it has written in this frame.
+    /// Advances the run by one frame. The script acts at fixed simulated times, so the run is the same at any
+    /// frame rate. Returns `true` if it has acted in this frame.
     pub fn frame(&mut self, lab: &mut Lab, wall_micros: u64, newcomer: bool) -> bool {
-        let writes = self.writes;
-        if lab.playing && self.is_untouched(lab) && (newcomer || writes == 0) {
-            let to = lab.now().plus(lab.clock.advance(wall_micros));
-            // Stepping by hand may have passed the time of the write. Writing in the past would branch.
-            let at = due(writes as u64).max(lab.end());
-            if at <= to {
-                lab.run.advance_to(at);
-                self.write(lab);
-            }
-            lab.advance_to(to);
-        } else {
-            lab.frame(wall_micros);
-            for _ in 1..HURRY {
-                if newcomer && lab.clock.speed == Speed::default() && awaits_timeout(lab.cluster()) {
-                    lab.frame(wall_micros);
+        let before = self.scripted.len();
+        match self.next(lab, newcomer).filter(|_| lab.playing) {
+            Some((due, action)) => {
+                let to = lab.now().plus(lab.clock.advance(wall_micros));
+                // Stepping by hand may have passed that time. Acting in the past would branch.
+                let at = due.max(lab.end());
+                if at <= to {
+                    lab.run.advance_to(at);
+                    let position = lab.run.actions().len();
+                    if action(lab).is_some_and(|action| lab.run.act(action).is_ok()) {
+                        self.scripted.push(position);
+                    }
                 }
+                lab.advance_to(to);
             }
+            None => lab.frame(wall_micros),
         }
         self.invite(lab);
-        self.writes > writes
+        self.scripted.len() > before
     }
 
-    fn write(&mut self, lab: &mut Lab) {
-        let Some(node) = lab.cluster().leader() else {
-            return;
-        };
-        let (key, value) = assignment(self.writes as u64);
-        let command = format!("set {key} {value}");
-        self.writes += usize::from(lab.run.act(Action::Submit { node, command }).is_ok());
+    /// The script's next action, and its earliest time. A `newcomer` gets the write whatever they have done, as
+    /// soon as there is a leader, and a failover if they only watch.
+    fn next(&self, lab: &Lab, newcomer: bool) -> Option<(Instant, Cue)> {
+        let is_untouched = self.is_untouched(lab);
+        let has_write =
+            (lab.run.actions().iter()).any(|stamped| matches!(stamped.action, Action::Submit { .. }));
+        if !has_write && (is_untouched || newcomer && lab.branches.all().len() == 1) {
+            return Some((WRITE_AT, |lab| {
+                let leader = lab.cluster().core(lab.cluster().leader()?)?.status();
+                (leader.commit == leader.last.index).then(|| example(lab))
+            }));
+        }
+        let stop = |lab: &Lab| lab.cluster().leader().map(|node| Action::Stop { node });
+        (newcomer && is_untouched && self.scripted.len() == 1).then_some((FAILURE_AT, stop))
     }
 
     /// Offers the next invitation once the cluster has been calm for a while.
     fn invite(&mut self, lab: &Lab) {
         let (now, actions) = (lab.now(), self.visitor_actions(lab).count());
         let is_busy = match self.step(lab) {
-            Some(step) if self.offered.is_none() => !matches!(step, Step::Committed { .. }),
+            Some(step) if self.offered.is_none() => !matches!(step, Step::Committed | Step::TookOver(_)),
             _ => lab.cluster().leader().is_none(),
         };
         if is_busy || actions != self.seen_actions || now < self.calm_since {
@@ -204,60 +209,53 @@ impl Intro {
         self.offered
     }
 
-    /// Returns `true` if the visitor has done what the invitation asks, with its button or on the stage.
+    /// Returns `true` if what the invitation asks has been done: with its button, on the stage, or by the page.
     pub fn has_accepted(&self, invitation: Invitation, lab: &Lab) -> bool {
-        self.visitor_actions(lab)
-            .any(|action| invitation.is_accepted_by(action))
+        let has_failed = invitation == Invitation::StopLeader && self.scripted.len() > 1;
+        has_failed
+            || self
+                .visitor_actions(lab)
+                .any(|action| invitation.is_accepted_by(action))
     }
 
-    /// Returns the step that the cluster is in. Once the visitor has acted, the story takes over, unless all
-    /// nodes are stopped.
+    /// Returns the step that the cluster is in. Once the visitor has acted, the story takes over, unless
+    /// most nodes are stopped.
     pub fn step(&self, lab: &Lab) -> Option<Step> {
         let is_stopped = |node| lab.cluster().running(node) == Some(Running::Stopped);
-        if lab.cluster().node_ids().all(is_stopped) {
-            return Some(Step::AllStopped);
+        if lab.cluster().node_ids().filter(|node| is_stopped(*node)).count() >= 3 {
+            return Some(Step::TooFew);
         }
-        let sent = lab
-            .run
-            .actions()
-            .iter()
-            .filter(|write| write.stamp.at <= lab.now());
-        self.is_untouched(lab)
-            .then(|| step(lab.cluster(), sent.count() as u64))
+        self.is_untouched(lab).then(|| step(lab.cluster()))
     }
 }
 
-/// Returns `true` if nodes are running, and all of them are followers. Only their timers move then.
-fn awaits_timeout(cluster: &Cluster) -> bool {
-    let runs = |node: &NodeId| cluster.running(*node) == Some(Running::Running);
-    let mut running = cluster.node_ids().filter(runs).peekable();
-    running.peek().is_some() && running.all(|node| cluster.role(node) == Some(Role::Follower))
-}
-
-/// `sent` is the number of writes that the client has sent so far.
-fn step(cluster: &Cluster, sent: u64) -> Step {
-    let Some(core) = cluster.leader().and_then(|leader| cluster.core(leader)) else {
-        let mut nodes = cluster.node_ids();
-        let candidate = nodes.find(|node| cluster.role(*node) == Some(Role::Candidate));
-        return candidate.map_or(Step::Waiting, |candidate| Step::Voting { candidate });
+/// The step of a run that contains nothing but the script.
+fn step(cluster: &Cluster) -> Step {
+    let nodes = || cluster.node_ids().filter_map(|node| cluster.node(node));
+    let failed = nodes().find(|node| node.running == Running::Stopped);
+    let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
+        let candidate = nodes().find(|node| node.status.role == Role::Candidate);
+        let has_votes = |id| nodes().any(|node| node.id != id && node.status.vote == Some(id));
+        return match (candidate.map(|node| node.id), failed) {
+            (None, None) => Step::Waiting,
+            (None, Some(failed)) => Step::Failed(failed.id),
+            (Some(id), Some(_)) => Step::CandidateAgain(id),
+            (Some(id), None) if has_votes(id) => Step::Voting(id),
+            (Some(id), None) => Step::Candidate(id),
+        };
     };
-    if cluster.now().plus(ANNOUNCED) >= due(sent) {
-        return Step::Announced { write: sent };
-    }
-    let status = core.status();
-    let leader = status.id;
-    let Some(write) = sent.checked_sub(1) else {
-        return Step::Elected { leader };
-    };
-    let index = FIRST_WRITE_INDEX + write;
-    if status.commit.0 >= index {
-        Step::Committed { write }
-    } else if status.last.index.0 >= index {
-        Step::Copying { leader, write }
-    } else if write > 0 {
-        Step::Announced { write }
+    if failed.is_some() {
+        Step::TookOver(leader.id)
+    } else if leader.status.commit.0 >= WRITE_INDEX {
+        Step::Committed
+    } else if leader.status.last.index.0 >= WRITE_INDEX {
+        Step::Copying(leader.id)
+    } else if cluster.submissions().next().is_some() {
+        Step::Writing(leader.id)
+    } else if nodes().all(|node| node.status.commit.0 > 0) {
+        Step::Heartbeats(leader.id)
     } else {
-        Step::Session { leader }
+        Step::Elected(leader.id)
     }
 }
 

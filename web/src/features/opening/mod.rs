@@ -1,25 +1,32 @@
 //! The opening at the bare address. `lab::intro` has its script. First-time visitors see it under a headline,
 //! with most controls hidden.
 
+mod reading;
 pub mod texts;
 pub mod view;
 
 use crate::browser::{crash, storage};
+use crate::features::opening::reading::Reading;
 use crate::lab::Lab;
+use crate::lab::clock::Speed;
 use crate::lab::command::Command;
 use crate::lab::intro::{self, Intro};
 use crate::lab::story::caption::Caption;
+use raft_sim::EventId;
 
 /// Storage key of the introduction's state: `yes` from the first visit on, `no` after the introduction has
 /// ended.
 const NEWCOMER: &str = "raftarium.newcomer";
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Debug, Default)]
 pub struct Opening {
     /// `true` while most controls are hidden.
     newcomer: bool,
     /// `None` unless the lab has the run of the opening.
     intro: Option<Intro>,
+    reading: Reading,
+    /// The latest event when the caption was last looked at.
+    told: Option<EventId>,
 }
 
 impl Opening {
@@ -35,14 +42,14 @@ impl Opening {
         }
         let mut opening = Self {
             newcomer,
-            intro: None,
+            ..Self::default()
         };
         opening.another_run(is_fresh);
         opening
     }
 
     /// Returns `true` if the lab has the run of the opening.
-    pub const fn opens(self) -> bool {
+    pub const fn opens(&self) -> bool {
         self.intro.is_some()
     }
 
@@ -55,7 +62,7 @@ impl Opening {
         }
     }
 
-    pub const fn is_newcomer(self) -> bool {
+    pub const fn is_newcomer(&self) -> bool {
         self.newcomer
     }
 
@@ -75,20 +82,40 @@ impl Opening {
 
     /// Advances the run by one frame. `wall_micros` is the real time since the previous frame.
     pub fn advance(&mut self, lab: &mut Lab, loading: bool, wall_micros: u64) {
-        match &mut self.intro {
-            Some(intro) if !lab.visits() && !loading => {
-                if intro.frame(lab, wall_micros, self.newcomer) {
-                    crash::keep(lab.useful_recording());
-                }
-            }
-            _ => lab.frame(wall_micros),
+        if lab.visits() || loading {
+            lab.frame(wall_micros);
+        } else if self.play(lab, wall_micros) {
+            crash::keep(lab.useful_recording());
         }
     }
 
+    /// Returns `true` if the script has acted.
+    fn play(&mut self, lab: &mut Lab, wall_micros: u64) -> bool {
+        // A visitor who chooses a speed sets the pace.
+        if self.newcomer && lab.playing() && lab.speed() == Speed::default() {
+            if std::mem::replace(&mut self.told, lab.event()) != lab.event() {
+                lab.follow();
+                self.reading
+                    .show(&self.caption(lab).unwrap_or_else(|| lab.caption()));
+            }
+            if self.reading.holds(wall_micros) {
+                return false;
+            }
+        }
+        let Some(intro) = &mut self.intro else {
+            lab.frame(wall_micros);
+            return false;
+        };
+        intro.frame(lab, wall_micros, self.newcomer)
+    }
+
     /// Returns the caption of the script, which first-time visitors see until they act.
-    pub fn caption(self, lab: &Lab) -> Option<Caption> {
-        let intro = self.intro.filter(|_| self.newcomer && !lab.visits())?;
-        let (says, why) = texts::step(intro.step(lab)?);
+    pub fn caption(&self, lab: &Lab) -> Option<Caption> {
+        let intro = self.intro.as_ref().filter(|_| self.newcomer && !lab.visits())?;
+        let (says, why) = match intro.step(lab)? {
+            intro::Step::Waiting => texts::first_step(),
+            step => texts::step(step),
+        };
         Some(Caption {
             says,
             why,
@@ -96,16 +123,16 @@ impl Opening {
         })
     }
 
-    pub fn invitations(self, lab: &Lab) -> view::Invitations {
-        let intro = self.intro.filter(|_| self.newcomer);
+    pub fn invitations(&self, lab: &Lab) -> view::Invitations {
+        let intro = self.intro.as_ref().filter(|_| self.newcomer);
         intro.map_or_else(view::Invitations::default, |intro| {
-            view::Invitations::of(&intro, lab)
+            view::Invitations::of(intro, lab)
         })
     }
 
     /// Returns `true` if the run contains only the script. Every visit starts with it, so it is not saved.
-    pub fn has_only_opened(self, lab: &Lab) -> bool {
-        self.intro.is_some_and(|intro| intro.is_untouched(lab))
+    pub fn has_only_opened(&self, lab: &Lab) -> bool {
+        self.intro.as_ref().is_some_and(|intro| intro.is_untouched(lab))
     }
 }
 
@@ -114,7 +141,10 @@ pub const fn needs_full_page(command: Command) -> bool {
     matches!(
         command,
         Command::Invariants
+            | Command::Spacetime
+            | Command::AllEvents
             | Command::Metrics
+            | Command::Settings
             | Command::Legend
             | Command::Why
             | Command::Write
@@ -126,3 +156,6 @@ pub const fn needs_full_page(command: Command) -> bool {
             | Command::Challenges
     )
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,7 +1,7 @@
 //! Texts of the opening.
 
 use crate::i18n::Text;
-use crate::lab::intro::{Invitation, Step, assignment};
+use crate::lab::intro::{Invitation, Step};
 use crate::say;
 use raft_sim::{Action, letter};
 
@@ -27,58 +27,75 @@ pub const WHAT_NEXT: Text = Text::new(
     "The tour explains why this is safe.",
     "Die Tour erklärt, warum das sicher ist.",
 );
-const ALL_STOPPED: Text = Text::new("All five nodes are stopped.", "Alle fünf Knoten sind gestoppt.");
-const START_AGAIN: Text = Text::new(
-    "Click or tap a node to start it again. An election needs three.",
-    "Klicke oder tippe auf einen Knoten, um ihn wieder zu starten. Eine Wahl braucht drei.",
-);
+/// The first step alone, so that the page can start before the other texts are loaded.
+#[inline(never)]
+pub fn first_step() -> (String, String) {
+    (
+        say!(
+            "First, the nodes elect a leader.",
+            "Zuerst wählen die Knoten einen Leader."
+        ),
+        say!(
+            "Each ring is a timer. Watch for the first to run out.",
+            "Jeder Ring ist ein Timer. Welcher läuft zuerst ab?"
+        ),
+    )
+}
 
 /// Returns the main sentence of a step and the line below it.
+#[inline(never)]
 pub fn step(step: Step) -> (String, String) {
-    let entry = |write| {
-        let (key, value) = assignment(write);
-        format!("{key}={value}")
-    };
     match step {
-        Step::Waiting => (
-            say!(
-                "First, these five nodes elect a leader.",
-                "Zuerst wählen diese fünf Knoten einen Leader."
-            ),
-            say!(
-                "Each ring is a timer. The first to run out starts the election, and with it term 1.",
-                "Jeder Ring ist ein Timer. Der erste, der abläuft, startet die Wahl und damit Term 1."
-            ),
-        ),
-        Step::Voting { candidate } => {
-            let candidate = letter(candidate);
+        Step::Waiting => first_step(),
+        Step::Candidate(node) => {
+            let node = letter(node);
             (
                 say!(
-                    "{candidate} asks the others for their votes.",
-                    "{candidate} bittet die anderen um ihre Stimmen."
+                    "{node} asks the others for their votes.",
+                    "{node} bittet die anderen um ihre Stimmen."
                 ),
                 say!(
-                    "It needs a majority: three of the five, counting its own.",
-                    "Nötig ist eine Mehrheit: drei von fünf, die eigene Stimme mitgezählt."
+                    "Its timer ran out, so it begins term 1.",
+                    "Sein Timer ist abgelaufen, also beginnt es Term 1."
                 ),
             )
         }
-        Step::Elected { leader } => {
-            let leader = letter(leader);
+        Step::Voting(node) => {
+            let node = letter(node);
             (
-                say!("{leader} is the leader.", "{leader} ist der Leader."),
+                say!("The others vote for {node}.", "Die anderen stimmen für {node}."),
                 say!(
-                    "Each node keeps a log. {leader} begins them all with an empty entry, \u{201c}start\u{201d}.",
-                    "Jeder Knoten führt ein Log. {leader} beginnt alle mit einem leeren Eintrag: \u{201e}Start\u{201c}."
+                    "It needs three of the five votes, counting its own.",
+                    "Nötig sind drei der fünf Stimmen, die eigene mitgezählt."
                 ),
             )
         }
-        Step::Announced { write } => {
-            let entry = entry(write);
+        Step::Elected(node) => {
+            let node = letter(node);
+            (
+                say!("{node} is the leader.", "{node} ist der Leader."),
+                say!(
+                    "It marks the start of term 1 in every log.",
+                    "Es vermerkt den Beginn von Term 1 in jedem Log."
+                ),
+            )
+        }
+        Step::Heartbeats(node) => {
+            let node = letter(node);
+            (
+                say!("{node} sends heartbeats.", "{node} sendet Heartbeats."),
+                say!(
+                    "Each dot refills a timer, so nobody starts an election.",
+                    "Jeder Punkt füllt einen Timer auf, also startet niemand eine Wahl."
+                ),
+            )
+        }
+        Step::Writing(node) => {
+            let node = letter(node);
             (
                 say!(
-                    "Next, a client writes {entry}.",
-                    "Als Nächstes schreibt ein Client {entry}."
+                    "A client sends x=5 to {node}.",
+                    "Ein Client sendet x=5 an {node}."
                 ),
                 say!(
                     "Every write goes through the leader.",
@@ -86,43 +103,66 @@ pub fn step(step: Step) -> (String, String) {
                 ),
             )
         }
-        Step::Session { leader } => {
-            let (leader, entry) = (letter(leader), entry(0));
+        Step::Copying(node) => {
+            let node = letter(node);
             (
                 say!(
-                    "The client opens a session, then sends {entry} to {leader}.",
-                    "Der Client öffnet eine Sitzung und sendet {entry} an {leader}."
+                    "{node} copies x=5 to the others.",
+                    "{node} kopiert x=5 zu den anderen."
                 ),
                 say!(
-                    "With a session, a command that is sent twice still runs only once.",
-                    "Dank der Sitzung wird ein Befehl nur einmal ausgeführt, auch wenn er zweimal ankommt."
+                    "It stays dashed until {node} knows of three copies: a majority.",
+                    "Es bleibt gestrichelt, bis {node} drei Kopien kennt: eine Mehrheit."
                 ),
             )
         }
-        Step::Copying { leader, write } => {
-            let (leader, entry) = (letter(leader), entry(write));
+        Step::Committed => (
+            say!("x=5 is committed.", "x=5 ist committet."),
+            say!(
+                "It now survives even if any two nodes fail.",
+                "Es bleibt jetzt erhalten, auch wenn zwei Knoten ausfallen."
+            ),
+        ),
+        Step::Failed(node) => {
+            let node = letter(node);
             (
                 say!(
-                    "{leader} copies {entry} to the others.",
-                    "{leader} kopiert {entry} zu den anderen."
+                    "This page has stopped {node} for you.",
+                    "Diese Seite hat {node} für dich gestoppt."
                 ),
                 say!(
-                    "It is committed once {leader} knows that three of the five store it.",
-                    "Es ist committet, sobald {leader} weiß, dass drei der fünf es speichern."
+                    "Without heartbeats, the timers run down.",
+                    "Ohne Heartbeats laufen die Timer ab."
                 ),
             )
         }
-        Step::Committed { write } => {
-            let entry = entry(write);
+        Step::CandidateAgain(node) => {
+            let node = letter(node);
             (
-                say!("{entry} is committed.", "{entry} ist committet."),
+                say!("{node} asks for votes.", "{node} bittet um Stimmen."),
                 say!(
-                    "A majority stores it, so it survives even if any two nodes fail.",
-                    "Eine Mehrheit speichert es. Es bleibt also erhalten, auch wenn zwei Knoten ausfallen."
+                    "Its timer ran out first. A new term has a new color.",
+                    "Sein Timer lief zuerst ab. Ein neuer Term hat eine neue Farbe."
                 ),
             )
         }
-        Step::AllStopped => (ALL_STOPPED.into(), START_AGAIN.into()),
+        Step::TookOver(node) => {
+            let node = letter(node);
+            (
+                say!("{node} takes over.", "{node} übernimmt."),
+                say!(
+                    "The cluster has a leader again, and x=5 is still there.",
+                    "Der Cluster hat wieder einen Leader, und x=5 ist noch da."
+                ),
+            )
+        }
+        Step::TooFew => (
+            say!("Too few nodes are running.", "Es laufen zu wenige Knoten."),
+            say!(
+                "Click or tap a gray node to start it again. A majority is three.",
+                "Klicke oder tippe auf einen grauen Knoten, um ihn zu starten. Eine Mehrheit sind drei."
+            ),
+        ),
     }
 }
 

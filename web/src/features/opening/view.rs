@@ -20,7 +20,7 @@ pub struct Invitations {
     /// The invitations offered so far, each with the action of its button.
     buttons: Vec<(Invitation, Option<Action>)>,
     /// The invitation that waits for the visitor.
-    open: Option<Invitation>,
+    pub(super) open: Option<Invitation>,
 }
 
 impl Invitations {
@@ -28,8 +28,13 @@ impl Invitations {
         let offered = Invitation::ALL
             .into_iter()
             .filter(|one| Some(*one) <= intro.offered());
-        let open = intro.offered().filter(|last| !intro.has_accepted(*last, lab));
-        let is_over = intro.offered() == Invitation::ALL.last().copied();
+        let waiting = intro.offered().filter(|last| !intro.has_accepted(*last, lab));
+        // There may be no leader to stop just now.
+        let open = waiting.filter(|last| {
+            last.action(lab)
+                .is_some_and(|action| last.is_accepted_by(&action))
+        });
+        let is_over = waiting.is_none() && intro.offered() == Invitation::ALL.last().copied();
         Self {
             says: open
                 .map(texts::invitation)

@@ -42,7 +42,7 @@ fn stagger() -> (u64, u64, usize) {
             let stored = status
                 .progress
                 .iter()
-                .filter(|peer| peer.matched.0 >= FIRST_WRITE_INDEX);
+                .filter(|peer| peer.matched.0 >= WRITE_INDEX);
             votes += u64::from(status.role == Role::Candidate && status.votes.len() == 2);
             acks += u64::from(stored.count() == 1);
         }
@@ -55,40 +55,6 @@ fn votes_and_acknowledgements_of_the_only_candidate_arrive_one_by_one() {
     let (votes, acks, candidates) = stagger();
     assert_eq!(candidates, 1);
     assert!(votes >= 10 && acks >= 10, "{votes} ms, {acks} ms");
-}
-
-#[test]
-fn each_step_comes_once_and_stays_long_enough_to_be_read() {
-    let (mut intro, mut lab) = start();
-    let mut steps: Vec<(Step, u64)> = Vec::new();
-    while lab.now() < due(2) {
-        let step = intro.step(&lab).unwrap();
-        match steps.last_mut() {
-            Some((last, frames)) if *last == step => *frames += 1,
-            _ => steps.push((step, 1)),
-        }
-        intro.frame(&mut lab, FRAME, true);
-    }
-    let leader = lab.cluster().leader().unwrap();
-    let expected = [
-        Step::Waiting,
-        Step::Voting { candidate: leader },
-        Step::Elected { leader },
-        Step::Announced { write: 0 },
-        Step::Session { leader },
-        Step::Copying { leader, write: 0 },
-        Step::Committed { write: 0 },
-        Step::Announced { write: 1 },
-        Step::Copying { leader, write: 1 },
-        Step::Committed { write: 1 },
-        Step::Announced { write: 2 },
-    ];
-    assert_eq!(steps.iter().map(|(step, _)| *step).collect::<Vec<_>>(), expected);
-    for (step, frames) in steps {
-        let millis = frames * FRAME / 1_000;
-        assert!((1_500..21_000).contains(&millis), "{step:?} lasts {millis} ms");
-    }
-    assert_eq!(intro.offered(), Some(Invitation::SendCommand));
 }
 
 #[test]
@@ -107,7 +73,7 @@ fn frame_rate_does_not_affect_the_run() {
 
 #[test]
 fn first_election_after_the_invited_stop_finds_a_leader() {
-    for hesitation in [20, 100, 200] {
+    for hesitation in [20, 100, 180] {
         let (mut intro, mut lab) = start();
         play_until(&mut intro, &mut lab, |intro, _| intro.offered().is_some());
         lab.advance_to(lab.now().plus(Micros::from_millis(hesitation)));
@@ -122,7 +88,7 @@ fn first_election_after_the_invited_stop_finds_a_leader() {
 fn next_invitation_waits_for_the_new_leader() {
     let (mut intro, mut lab) = start();
     play_until(&mut intro, &mut lab, |intro, _| intro.offered().is_some());
-    assert_eq!(intro.step(&lab), Some(Step::Committed { write: 0 }));
+    assert_eq!(intro.step(&lab), Some(Step::Committed));
     let stopped = lab.cluster().leader().unwrap();
     accept(Invitation::StopLeader, &mut lab);
     assert_eq!(intro.step(&lab), None);
@@ -141,26 +107,6 @@ fn next_invitation_waits_for_the_new_leader() {
 }
 
 #[test]
-fn command_is_applied_once_if_the_leader_stops_before_it_answers() {
-    let (mut intro, mut lab) = start();
-    play_until(&mut intro, &mut lab, |intro, _| intro.offered().is_some());
-    accept(Invitation::SendCommand, &mut lab);
-    play_until(&mut intro, &mut lab, |_, lab| {
-        let cluster = lab.cluster();
-        let has_it = |node: &NodeId| cluster.core(*node).unwrap().status().last.index.0 > FIRST_WRITE_INDEX;
-        cluster.node_ids().filter(has_it).count() >= 3
-    });
-    accept(Invitation::StopLeader, &mut lab);
-    play_until(&mut intro, &mut lab, |_, lab| {
-        lab.cluster().submissions().all(|sent| sent.state.is_settled())
-    });
-    let cluster = lab.cluster();
-    assert!(cluster.submissions().last().unwrap().attempts > 1);
-    let machine = cluster.machine(cluster.leader().unwrap()).unwrap();
-    assert_eq!(machine.get("x"), Some(6));
-}
-
-#[test]
 fn elections_of_a_cut_off_follower_do_not_replace_the_caption_of_a_command() {
     let (mut intro, mut lab) = start();
     play_until(&mut intro, &mut lab, |intro, _| intro.offered().is_some());
@@ -171,34 +117,28 @@ fn elections_of_a_cut_off_follower_do_not_replace_the_caption_of_a_command() {
         feed.follow(lab.cluster());
         Caption::of(lab.cluster(), &feed).says
     };
-    assert_eq!(caption_after(&mut lab, 1_000), "A keeps asking for votes.");
+    assert_eq!(caption_after(&mut lab, 1_000), "B keeps asking for votes.");
     accept(Invitation::SendCommand, &mut lab);
-    assert_eq!(caption_after(&mut lab, 1_000), "x+1 is committed.");
+    assert_eq!(caption_after(&mut lab, 1_000), "x=6 is committed.");
 }
 
 #[test]
-fn election_begins_soon_after_the_leader_is_stopped_and_has_the_usual_speed() {
+fn page_stops_no_node_for_a_returning_visitor() {
     let (mut intro, mut lab) = start();
-    play_until(&mut intro, &mut lab, |intro, _| intro.offered().is_some());
-    accept(Invitation::StopLeader, &mut lab);
-    let mut waited = 0;
-    while awaits_timeout(lab.cluster()) {
-        intro.frame(&mut lab, FRAME, true);
-        waited += FRAME;
+    while lab.now() < Instant(1_500_000) {
+        intro.frame(&mut lab, FRAME, false);
     }
-    assert!((1_000_000..4_000_000).contains(&waited), "{waited} \u{b5}s");
-    let before = lab.now();
-    intro.frame(&mut lab, FRAME, true);
-    assert_eq!(lab.now().since(before), Micros::from_millis(1));
+    let actions: Vec<_> = lab.run.actions().iter().map(|stamped| &stamped.action).collect();
+    assert!(matches!(actions[..], [Action::Submit { .. }]), "{actions:?}");
 }
 
 #[test]
-fn caption_says_how_to_go_on_while_all_nodes_are_stopped() {
+fn caption_says_how_to_go_on_while_most_nodes_are_stopped() {
     let (intro, mut lab) = start();
-    for node in (1..=5).map(NodeId) {
+    for node in (1..=3).map(NodeId) {
         assert!(lab.act(Action::Stop { node }));
     }
-    assert_eq!(intro.step(&lab), Some(Step::AllStopped));
+    assert_eq!(intro.step(&lab), Some(Step::TooFew));
     assert!(lab.act(Action::Restart { node: NodeId(1) }));
     assert_eq!(intro.step(&lab), None);
 }

@@ -1,0 +1,42 @@
+//! Holds the opening's time at each new sentence, until a visitor can have read it.
+
+use crate::lab::story::caption::Caption;
+
+/// What happens next takes time too, so a sentence stands longer than this per word.
+const WORD_MICROS: u64 = 220_000;
+/// A long line of the story must not look like a frozen page.
+const HOLD_MAX_MICROS: u64 = 4_000_000;
+/// A hidden tab gets no frames, and nobody reads it.
+const FRAME_MAX_MICROS: u64 = 250_000;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Reading {
+    /// The sentences that the visitor has read, without their names and numbers.
+    read: Vec<String>,
+    left_micros: u64,
+}
+
+impl Reading {
+    /// Begins to hold if the visitor has not seen such a sentence yet.
+    pub(super) fn show(&mut self, caption: &Caption) {
+        let words = caption.says.split([' ', ',', '.']);
+        let is_general =
+            |word: &&str| word.len() > 3 && !word.contains(|letter: char| letter.is_ascii_digit());
+        let kind: String = words.filter(is_general).collect();
+        if !self.read.contains(&kind) {
+            self.read.push(kind);
+            self.left_micros = (words_of(caption) * WORD_MICROS).min(HOLD_MAX_MICROS);
+        }
+    }
+
+    /// Returns `true` if time holds in a frame of this length.
+    pub(super) fn holds(&mut self, wall_micros: u64) -> bool {
+        let holds = self.left_micros > 0;
+        self.left_micros = self.left_micros.saturating_sub(wall_micros.min(FRAME_MAX_MICROS));
+        holds
+    }
+}
+
+pub(super) fn words_of(caption: &Caption) -> u64 {
+    (caption.says.split_whitespace().count() + caption.why.split_whitespace().count()) as u64
+}
