@@ -1,9 +1,7 @@
-// Every text in every place fits in both languages: none is cut off, and none overlaps another.
-import { daily, expect, test } from "./lab.ts";
-import { places, type Place } from "./places.ts";
+// Functions that run in the page and return what is wrong with its layout.
 
 /** Texts that are cut off without an ellipsis, texts that overlap, and the number of texts checked. */
-function crowding(): { faults: string[]; count: number } {
+export function crowding(): { faults: string[]; count: number } {
   const top = [...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body;
   const brush = document.createElement("canvas").getContext("2d");
   const seen = (one: Element) => {
@@ -13,6 +11,11 @@ function crowding(): { faults: string[]; count: number } {
     return true;
   };
   const said = (one: Element) => `${one.getAttribute("data-command") ?? one.getAttribute("data-field") ?? `${one.tagName.toLowerCase()}.${one.className}`} “${(one.textContent ?? "").trim().slice(0, 32)}”`;
+  /** What the user has opened may cover the rest of the page, and so may a sticky heading. */
+  const isOnTop = (one: Element) => {
+    for (let at: Element | null = one; at; at = at.parentElement) if (at.matches(".sheet, .card") || getComputedStyle(at).position === "sticky") return at;
+    return undefined;
+  };
   const faults: string[] = [];
   let count = 0;
 
@@ -49,6 +52,8 @@ function crowding(): { faults: string[]; count: number } {
         const scrolls = /auto|scroll/.test(style.overflowX + style.overflowY);
         const meant = scrolls || style.textOverflow === "ellipsis" || style.webkitLineClamp !== "none";
         if (!meant && (right > edge.right + 1 || left < edge.left - 1)) faults.push(`cut off by ${said(at).split(" ")[0]}: ${said(one)}`);
+        // A line's box is higher than its letters.
+        if (!meant && lower - upper === box.height && (lower > edge.bottom + 4 || upper < edge.top - 4)) faults.push(`cut off by ${said(at).split(" ")[0]}: ${said(one)}`);
         [left, right] = [Math.max(left, edge.left), Math.min(right, edge.right)];
         [upper, lower] = [Math.max(upper, edge.top), Math.min(lower, edge.bottom)];
         // Elements around a dialog do not clip it.
@@ -56,9 +61,9 @@ function crowding(): { faults: string[]; count: number } {
       }
       if (right - left < 2 || lower - upper < 2) continue;
       if (right > innerWidth + 1 || left < -1) faults.push(`out of the window: ${said(one)}`);
-      // Skip text that is covered by a sheet or by a sticky heading.
+      if (lower > innerHeight + 4 && getComputedStyle(document.body).overflowY === "hidden") faults.push(`out of reach: ${said(one)}`);
       const found = document.elementFromPoint((left + right) / 2, (upper + lower) / 2);
-      if (found && !(one.contains(found) || found.contains(one))) continue;
+      if (found && !one.contains(found) && isOnTop(found) && !isOnTop(found)?.contains(one)) continue;
       lines.push({ one, box: new DOMRect(left, upper, right - left, lower - upper), text });
       count++;
     }
@@ -67,6 +72,20 @@ function crowding(): { faults: string[]; count: number } {
     const style = getComputedStyle(box);
     if (box.clientWidth > 0 && box.scrollWidth > box.clientWidth + 1 && style.textOverflow !== "ellipsis" && !/auto|scroll/.test(style.overflowX) && !box.querySelector(".unseen, span[class]") && style.display !== "inline")
       faults.push(`too wide: ${said(box)}`);
+  }
+  // The texts of the stage, and the controls, which cover what is behind them.
+  const covers = [...top.querySelectorAll(".sheet, .card")].map((one) => one.getBoundingClientRect());
+  const isOpen = (box: DOMRect) => covers.every((at) => box.bottom < at.top || box.top > at.bottom || box.right < at.left || box.left > at.right);
+  for (const one of top.querySelectorAll<SVGTextElement>(".stage-svg :is(.board, .labels) text")) {
+    const box = one.getBoundingClientRect();
+    if (!one.textContent?.trim() || box.width === 0 || !one.checkVisibility({ visibilityProperty: true }) || !isOpen(box)) continue;
+    if (box.left < -1 || box.right > innerWidth + 1) faults.push(`out of the window: “${one.textContent}”`);
+    if (box.height < 8) faults.push(`too small to read: “${one.textContent}”`);
+    lines.push({ one, box, text: one.textContent });
+  }
+  for (const one of top.querySelectorAll(".stage :is(.button, .field), .aside")) {
+    const box = one.getBoundingClientRect();
+    if (seen(one) && !one.closest(".card") && isOpen(box) && !one.matches(".command-field")) lines.push({ one, box, text: said(one) });
   }
   for (const [at, a] of lines.entries())
     for (const b of lines.slice(at + 1)) {
@@ -78,44 +97,28 @@ function crowding(): { faults: string[]; count: number } {
   return { faults: [...new Set(faults)], count };
 }
 
-/** A tab and a button show the name of the selected element. Links have the longest names. */
-const link: Place = {
-  name: "lab, a link selected",
-  async go(lab) {
-    await lab.link("A-C").press("Shift+Enter");
-    await expect(lab.link("A-C")).toHaveAttribute("data-selected", "true");
-    if (await lab.command("close-sheet").isVisible()) await lab.command("close-sheet").click();
-  },
-  async leave(lab) {
-    await lab.page.keyboard.press("Escape");
-  },
-};
-
-for (const [width, height] of [
-  [1280, 720],
-  [390, 844],
-  [320, 568],
-] as const)
-  for (const language of ["en", "de"])
-    test(`no text is cut off or overlaps another: ${width}x${height}, ${language} @chromium`, daily(width === 390 && language === "de"), async ({ lab, page }) => {
-      test.setTimeout(180_000);
-      await page.setViewportSize({ width, height });
-      await page.emulateMedia({ reducedMotion: "reduce" });
-      const found: Record<string, string[]> = {};
-      const all = places({ compact: width < 800, query: `&lang=${language}` });
-      all.splice(all.findIndex(({ name }) => name === "lab, a node selected"), 0, link);
-      // The inspector has a tab only after something is selected.
-      const early = all.findIndex(({ name }) => name === "tab inspector");
-      if (early >= 0 && early < all.indexOf(link)) all.splice(early, 1);
-      for (const place of all) {
-        await place.go(lab);
-        const { faults, count } = await page.evaluate(crowding);
-        expect(count, `number of texts in ${place.name}`).toBeGreaterThan(2);
-        if (faults.length > 0) {
-          found[place.name] = faults;
-          await page.screenshot({ path: `results/screens/room-${place.name.replaceAll(/[^a-z]+/g, "-")}-${width}-${language}.png` });
-        }
-        await place.leave(lab);
-      }
-      expect(found).toEqual({});
-    });
+/** Columns that do not line up, and labels that a link crosses. */
+export function misalignment(): string[] {
+  const faults: string[] = [];
+  const box = (selector: string) => {
+    const one = document.querySelector(selector);
+    if (!one?.checkVisibility({ visibilityProperty: true })) return undefined;
+    const range = document.createRange();
+    range.selectNodeContents(one);
+    return one.matches("input, .scene") ? one.getBoundingClientRect() : range.getBoundingClientRect();
+  };
+  const [board, panel, caption] = [box(".board .heading"), box(".aside .tab"), box(".stage-foot .caption-says")];
+  if (board && panel && Math.abs(board.left - panel.left) > 3) faults.push("the board and the panel have different left edges");
+  if (board && panel && caption && Math.abs(caption.left + caption.width / 2 - innerWidth / 4) > 8) faults.push("the caption is not under the middle of the network");
+  const [field, scene] = [box(".stage .command-field"), box(".scene")];
+  if (field && scene && field.height > 1.3 * scene.height) faults.push("the command field is larger than the other controls");
+  const labels = [...document.querySelectorAll(".label[data-role] text")].map((one) => [one.textContent, one.getBoundingClientRect()] as const);
+  for (const line of document.querySelectorAll<SVGLineElement>(".link .line")) {
+    if (line.getClientRects().length === 0) continue;
+    for (let along = 0; along < line.getTotalLength(); along += 3) {
+      const { x, y } = DOMPoint.fromPoint(line.getPointAtLength(along)).matrixTransform(line.getScreenCTM()!);
+      for (const [text, at] of labels) if (x > at.left + 1 && x < at.right - 1 && y > at.top + 2 && y < at.bottom - 2) faults.push(`a link crosses “${text}”`);
+    }
+  }
+  return [...new Set(faults)];
+}
