@@ -17,7 +17,7 @@ const pauseWhenInvited = (lab: Lab) =>
     document.body.dispatchEvent(new KeyboardEvent("keydown", { key: " ", bubbles: true }));
   });
 
-/** Every visible button, field, slider and link, except those on the stage. */
+/** Every visible button, field, slider and link, except those on the stage and the lines of the story. */
 const controls = (lab: Lab) =>
   lab.page.evaluate(() => {
     const all = document.querySelectorAll("button, a[href], input, select, textarea, summary, [role=button], [role=slider], [contenteditable]");
@@ -25,7 +25,7 @@ const controls = (lab: Lab) =>
       .filter((one) => {
         const { left, right, top, bottom, width, height } = one.getBoundingClientRect();
         const inSight = width > 1 && height > 1 && right > 0 && bottom > 0 && left < innerWidth && top < innerHeight;
-        return inSight && one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest("svg.stage-svg");
+        return inSight && one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest("svg.stage-svg, .story");
       })
       .map((one) => (one.getAttribute("aria-label") ?? one.textContent ?? "").trim().slice(0, 30) || one.outerHTML.slice(0, 80));
   });
