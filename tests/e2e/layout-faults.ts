@@ -5,7 +5,8 @@ export function crowding(): { faults: string[]; count: number } {
   const top = [...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body;
   const brush = document.createElement("canvas").getContext("2d");
   const seen = (one: Element) => {
-    if (!one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) || one.closest(".skip, svg")) return false;
+    // A link's tooltip lies on the stage on purpose.
+    if (!one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) || one.closest(".skip, svg, .hint")) return false;
     // Text that is only for screen readers is clipped to nothing.
     for (let at: Element | null = one; at; at = at.parentElement) if (getComputedStyle(at).clipPath !== "none") return false;
     return true;
