@@ -25,7 +25,7 @@ test("one click stops a node and the next starts it, while the story stays", asy
   for (const state of ["stopped", "running"]) {
     await clickMiddle(lab, leader);
     await expect(lab.node(leader)).toHaveAttribute("data-state", state);
-    await expect(lab.command("tab-feed")).toHaveAttribute("aria-pressed", "true");
+    await expect(page.locator("[data-feed]")).toBeVisible();
     await expect(lab.actions()).toHaveCount(0);
   }
   expect(await middle(lab, leader)).toEqual(before);
@@ -82,7 +82,7 @@ test("a click on a message selects it while time is paused, and cuts its link wh
   };
   await clickAppend();
   await expect(lab.actions()).toHaveAttribute("aria-label", "Actions for this message");
-  await expect(lab.command("tab-feed")).toHaveAttribute("aria-pressed", "true");
+  await expect(page.locator("[data-feed]")).toBeVisible();
   await page.keyboard.press("Escape");
   await lab.command("play").click();
   await clickAppend();

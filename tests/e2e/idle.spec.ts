@@ -71,7 +71,10 @@ test("a frame with 11 nodes and 300 messages stays within its cost limit @measur
   await drop(lab, [{ name: "crowded.json", content: await readFile(new URL("crowded.json", import.meta.url), "utf8") }]);
   await expect(lab.nodes()).toHaveCount(11);
   await page.locator("body").press("End");
-  await expect(lab.command("step-back")).toBeEnabled();
+  await lab.command("menu").click();
+  await lab.menu().locator('[data-item="all-commands"]').click();
+  await expect(lab.menu().locator('[data-item="live"]'), "the run is at its end").toHaveAttribute("aria-disabled", "true");
+  await page.keyboard.press("Escape");
   await lab.command("play").click();
   await page.waitForTimeout(1_000);
   // The browser looks up the element under the pointer in every frame, which costs time.

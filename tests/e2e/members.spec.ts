@@ -1,7 +1,7 @@
 // Membership, leadership transfer, snapshots, reads and log entries, used as a person would.
 import { readFile } from "node:fs/promises";
 import { boxes, collisions, foreign } from "./boxes.ts";
-import { chooseOption, daily, dragSlider, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
+import { daily, dragSlider, drop, expect, findings, findingsInBothThemes, long, test, threadTime, type Lab } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 /** Clicks on the folded column in each measured round. */
