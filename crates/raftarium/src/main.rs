@@ -97,7 +97,7 @@ struct Common {
 
 #[derive(Subcommand, Debug)]
 enum Command {
-    /// Open the page in the browser, with a new simulated cluster or a recording.
+    /// Open the page in the browser, with a new simulated cluster, a recording or a lesson.
     Open(open::Args),
     /// Check your own Raft, and name the rules that it breaks.
     Check(check::Args),

@@ -22,7 +22,8 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
-    let link = load_link(&args.recording, args.event, stop)?.with_page(&common.page)?;
+    let loaded = load(&args.recording, stop)?;
+    let link = link_to(&args.recording, loaded, args.event, stop)?.with_page(&common.page)?;
     if common.json {
         terminal::json(&serde_json::json!({ "command": "link", "link": link }));
     } else {
@@ -32,9 +33,9 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     Ok(Outcome::Success)
 }
 
-/// Loads and replays a recording, and chooses the event that the page shows first.
-pub(super) fn load_link(source: &str, wanted: Option<u64>, stop: &Stop) -> Result<Link, Error> {
-    let Loaded { recording, event } = load(source, stop)?;
+/// Replays a recording, and chooses the event that the page shows first.
+pub(super) fn link_to(source: &str, loaded: Loaded, wanted: Option<u64>, stop: &Stop) -> Result<Link, Error> {
+    let Loaded { recording, event } = loaded;
     let replayed = play(source, &recording, stop)?;
     let (recording, end) = (replayed.recording, replayed.events);
     let event = match wanted.map(EventId) {

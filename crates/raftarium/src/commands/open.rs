@@ -1,4 +1,4 @@
-//! `raftarium open`: shows the page in the browser, with or without a recording.
+//! `raftarium open`: shows the page in the browser, with a new cluster, a recording or a lesson.
 
 use crate::arguments::values::number;
 use crate::commands::link;
@@ -6,8 +6,9 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::Server;
 use crate::output::terminal::{self, DIM, note, say, stderr_line};
-use crate::recording::load::{self, RECORDING};
+use crate::recording::load::{self, Content, RECORDING};
 use crate::{Common, Outcome, page};
+use raft_lessons::{Fault, Lesson, LessonLink};
 use raft_sim::link::{Link, LinkError};
 use raft_tape::Trace;
 use serde_json::{Value, json};
@@ -23,13 +24,15 @@ Examples:
     raftarium open run.json
   Show it in a page that is published elsewhere:
     raftarium open run.json --page https://example.org/raftarium/
+  Show a lesson, or list its errors with their lines:
+    raftarium open lesson.txt
 
 The page is built into this binary. It is served on 127.0.0.1 until Ctrl-C. If the port already has a Raftarium page, or --page names another address, the command uses that page and exits at once.";
 
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Recording: a file, a link, or `-` for standard input. Or a trace from `raftarium check`.
+    /// Recording: a file, a link, or `-` for standard input. Or a lesson file, or a trace from `raftarium check`.
     #[arg(value_name = RECORDING)]
     recording: Option<String>,
     /// Event that the page shows first [default: the first violation, or the last event].
@@ -44,6 +47,14 @@ pub(crate) struct Args {
     no_browser: bool,
 }
 
+/// What the link to the page contains.
+enum Shown {
+    Nothing,
+    Run(Box<Link>),
+    /// The part of a lesson's link after the `#`.
+    Lesson(String),
+}
+
 pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
     if let Some(trace) = args
         .recording
@@ -53,17 +64,32 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     {
         return args.serve_trace(trace, common, stop);
     }
-    // Load the recording first, so that a bad file starts neither a server nor a browser.
-    let run = args.recording.as_deref();
-    let run = run
-        .map(|source| link::load_link(source, args.event, stop))
-        .transpose()?;
+    // Load the file first, so that a bad one starts neither a server nor a browser.
+    let shown = match args.recording.as_deref() {
+        None => Shown::Nothing,
+        Some(source) => match load::recording_or_lesson(source, stop)? {
+            Content::Recording(loaded) => {
+                Shown::Run(Box::new(link::link_to(source, *loaded, args.event, stop)?))
+            }
+            Content::Lesson(_) if args.event.is_some() => {
+                return Err(Error::Usage(format!(
+                    "{source} is a lesson, which starts at its first step: leave out --event"
+                )));
+            }
+            Content::Lesson(text) => {
+                check_lesson(source, text.clone(), stop)?;
+                let lesson = LessonLink { text, stop: None };
+                let Ok(fragment) = lesson.to_fragment() else {
+                    note("the lesson is too long for a link: to share it, send the file");
+                    return args.serve_file(lesson.text.into_bytes(), common, stop);
+                };
+                Shown::Lesson(fragment)
+            }
+        },
+    };
 
     if args.port.is_none() && common.page != page::LOCAL {
-        let link = match run {
-            Some(run) => run.with_page(&common.page)?,
-            None => common.page.clone(),
-        };
+        let link = shown.with_page(&common.page)?;
         page::check_served(&common.page, stop)?;
         return Ok(args.show_and_exit(&link, common));
     }
@@ -74,7 +100,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         Err(_) if port != 0 && page::is_served_on(port, stop)? => {
             let address = page::on_port(port);
             note(&format!("the page is already served at {address}"));
-            return Ok(args.show_and_exit(&args.link(run, &address)?, common));
+            return Ok(args.show_and_exit(&args.link(&shown, &address)?, common));
         }
         Err(error) => {
             let server = Server::of_lab(0)?;
@@ -82,7 +108,21 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             server
         }
     };
-    Ok(args.serve(&server, &args.link(run, server.address())?, common, stop))
+    Ok(args.serve(&server, &args.link(&shown, server.address())?, common, stop))
+}
+
+/// Plays a lesson once. The error has a line `FILE:LINE: ...` for each mistake, which editors can jump to.
+fn check_lesson(source: &str, text: String, stop: &Stop) -> Result<(), Error> {
+    let checked = stop.wait_for(move || Lesson::check(&text).map(drop));
+    checked.ok_or(Error::Interrupted)?.map_err(|faults| {
+        // A message may quote the file, and a terminal would obey control characters in it.
+        let line = |fault: &Fault| {
+            let what = fault.what.replace(char::is_control, " ");
+            format!("{source}:{}: {what}", fault.line)
+        };
+        let lines: Vec<_> = faults.iter().map(line).collect();
+        Error::Usage(format!("the lesson cannot be opened:\n{}", lines.join("\n")))
+    })
 }
 
 fn is_trace(path: &Path) -> bool {
@@ -96,6 +136,19 @@ fn is_trace(path: &Path) -> bool {
 
 fn document(link: &str) -> Value {
     json!({ "command": "open", "link": link })
+}
+
+impl Shown {
+    fn with_page(&self, page: &str) -> Result<String, LinkError> {
+        match self {
+            Self::Nothing => Ok(page.to_owned()),
+            Self::Run(run) => run.with_page(page),
+            Self::Lesson(fragment) => {
+                let page = page.split('#').next().unwrap_or_default();
+                Ok(format!("{page}#{fragment}"))
+            }
+        }
+    }
 }
 
 impl Args {
@@ -123,16 +176,20 @@ impl Args {
                 problem: "the trace is damaged, or from a later version: run the check again".to_owned(),
             });
         }
+        self.serve_file(bytes, common, stop)
+    }
+
+    /// Serves a page that fetches its content from this process, because no link can hold it.
+    fn serve_file(&self, bytes: Vec<u8>, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
         let server = Server::of_file(self.port.unwrap_or(0), bytes)?;
         Ok(self.serve(&server, server.address(), common, stop))
     }
 
-    /// Returns the link to the run in the page at `address`. For a run that does not fit into a link, returns
+    /// Returns the link to the page at `address`. For a run that does not fit into a link, returns
     /// the address alone, because the page opens such a run as a file.
-    fn link(&self, run: Option<Link>, address: &str) -> Result<String, Error> {
-        match run.map(|run| run.with_page(address)) {
-            None => Ok(address.to_owned()),
-            Some(Err(LinkError::TooLong { .. })) => {
+    fn link(&self, shown: &Shown, address: &str) -> Result<String, Error> {
+        match shown.with_page(address) {
+            Err(LinkError::TooLong { .. }) => {
                 note(&match self.recording.as_deref() {
                     Some("-") | None => {
                         "the run is too long for a link: save it to a file, and drop the file on the page"
@@ -142,7 +199,7 @@ impl Args {
                 });
                 Ok(address.to_owned())
             }
-            Some(link) => Ok(link?),
+            link => Ok(link?),
         }
     }
 

@@ -39,7 +39,7 @@ struct Served {
 /// What the page shows.
 enum Shown {
     Cluster(Arc<LiveCluster>),
-    /// The content of an incident or a trace.
+    /// The content of an incident, a trace or a lesson.
     File(Bytes),
 }
 
@@ -49,7 +49,7 @@ impl Server {
         Self::show(port, Shown::Cluster(Arc::new(cluster)))
     }
 
-    /// Starts a server whose page shows an incident or a trace with the content `file`.
+    /// Starts a server whose page shows an incident, a trace or a lesson with the content `file`.
     pub(crate) fn of_file(port: u16, file: Vec<u8>) -> Result<Self, Error> {
         page_files::check_present()?;
         Self::show(port, Shown::File(file.into()))

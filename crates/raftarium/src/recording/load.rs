@@ -2,6 +2,7 @@
 
 use crate::error::Error;
 use crate::interrupt::Stop;
+use raft_lessons::Opened;
 use raft_sim::link::Link;
 use raft_sim::{EventId, Recording, Saved};
 use raft_tape::Incident;
@@ -19,11 +20,48 @@ pub(crate) struct Loaded {
     pub event: Option<EventId>,
 }
 
+/// What `raftarium open` can show.
+pub(crate) enum Content {
+    Recording(Box<Loaded>),
+    /// The text of a lesson, which is not checked yet.
+    Lesson(String),
+}
+
 /// Loads a recording. `source` is a link, a file, or `-` for standard input. A file may contain a link.
 pub(crate) fn load(source: &str, stop: &Stop) -> Result<Loaded, Error> {
     if is_link(source) {
         return from_link(source);
     }
+    let bytes = read_whole(source, stop)?;
+    match Saved::read(&bytes) {
+        Ok(Saved { recording, event }) => Ok(Loaded { recording, event }),
+        Err(_) if matches!(Opened::read(&bytes), Ok(Opened::Lesson(_))) => Err(Error::Usage(format!(
+            "{source} is a lesson: use `raftarium open` to check it and show it"
+        ))),
+        Err(error) => Err(Error::Recording {
+            from: source.to_owned(),
+            error,
+        }),
+    }
+}
+
+/// Like [`load`], but a file may also be a lesson.
+pub(crate) fn recording_or_lesson(source: &str, stop: &Stop) -> Result<Content, Error> {
+    if is_link(source) {
+        return Ok(Content::Recording(Box::new(from_link(source)?)));
+    }
+    match Opened::read(&read_whole(source, stop)?) {
+        Ok(Opened::Lesson(text)) => Ok(Content::Lesson(text)),
+        Ok(Opened::Recording(saved)) => {
+            let Saved { recording, event } = *saved;
+            Ok(Content::Recording(Box::new(Loaded { recording, event })))
+        }
+        Err(error) => Err(Error::Usage(format!("{source}: {error}"))),
+    }
+}
+
+/// Reads a file. Rejects an incident, and a file that is larger than any recording.
+fn read_whole(source: &str, stop: &Stop) -> Result<Vec<u8>, Error> {
     let bytes_max = Recording::BYTES_MAX;
     let bytes = read(Path::new(source), bytes_max as u64 + 1, stop)?;
     if Incident::is_incident(&bytes) {
@@ -38,11 +76,7 @@ pub(crate) fn load(source: &str, stop: &Stop) -> Result<Loaded, Error> {
             bytes_max >> 20
         )));
     }
-    let Saved { recording, event } = Saved::read(&bytes).map_err(|error| Error::Recording {
-        from: source.to_owned(),
-        error,
-    })?;
-    Ok(Loaded { recording, event })
+    Ok(bytes)
 }
 
 /// Reads at most `bytes_max` bytes of a file, or of standard input if the path is `-`.

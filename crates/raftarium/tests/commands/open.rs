@@ -4,6 +4,7 @@
 #[cfg(target_os = "linux")]
 use super::Ran;
 use super::{broken, command, folder, raftarium, written};
+use raft_lessons::LessonLink;
 use raft_sim::link::Link;
 use raft_sim::{Action, NodeId, Recording, generate};
 use rustix::process::{Pid, Signal, kill_process};
@@ -310,4 +311,99 @@ fn trace_is_served_to_the_page_and_a_damaged_one_is_refused() {
     let ran = raftarium(&format!("open {} --no-browser", path.display()));
     assert_eq!(ran.status, Some(2));
     assert!(ran.err.contains("the trace is damaged"), "{}", ran.err);
+}
+
+const CHAPTER: &str = "chapter: mine\ntitle: Größe\nsummary: Mine.\nnodes: 3\n\n\
+    stop: first\nsay: Three nodes elect a leader.\nwait: is elected\n";
+const CHALLENGE: &str = "challenge: mine\ntitle: Mine\ntask: Make C the leader.\n\
+    after: one leader and all agree\nallowed: time-out\ngoal: C leads\npar: 1\nhint: Time out.\nsolve: time out C\n";
+
+fn lesson_file(test: &str, content: impl AsRef<[u8]>) -> String {
+    let path = folder(test).join("lesson.txt");
+    std::fs::write(&path, content).expect("written");
+    path.display().to_string()
+}
+
+#[test]
+fn lesson_opens_as_a_link_whatever_its_encoding() {
+    let windows = CHAPTER.replace('\n', "\r\n");
+    let utf16 = format!("\u{feff}{windows}");
+    let utf16 = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let latin1 = CHAPTER.chars().map(|char| u8::try_from(char).expect("Latin-1"));
+    for (file, text) in [
+        (CHAPTER.into(), CHAPTER),
+        (CHALLENGE.into(), CHALLENGE),
+        (utf16, &windows),
+        (latin1.collect::<Vec<u8>>(), CHAPTER),
+    ] {
+        let path = lesson_file("open-lesson", file);
+        let mut serving = Serving::without_browser(&format!("open {path} --port 0"));
+        let link = serving.link();
+        let (_, fragment) = link.split_once('#').expect("a fragment");
+        assert_eq!(LessonLink::from_fragment(fragment).expect("a lesson").text, text);
+        serving.interrupt();
+    }
+}
+
+#[test]
+fn lesson_that_is_too_long_for_a_link_is_served_to_the_page() {
+    // Random digits, because links are compressed.
+    let numbers = std::iter::successors(Some(1_u64), |number| {
+        Some(number.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1))
+    });
+    let comments: Vec<_> = numbers.take(1_000).map(|number| format!("# {number}")).collect();
+    let lesson = CHAPTER.to_owned() + &comments.join("\n");
+    let path = lesson_file("open-long-lesson", &lesson);
+    let mut serving = Serving::without_browser(&format!("open {path} --port 0"));
+    let link = serving.link();
+    let (address, token) = link.split_once("?live=").expect("a token");
+    let agent = ureq::Agent::config_builder().proxy(None).build().new_agent();
+    let request = agent
+        .post(format!("{address}live/feed"))
+        .header("x-raftarium-token", token);
+    let body = serde_json::to_string(&raft_tape::FeedRequest::default()).expect("JSON");
+    let mut response = request.send(body).expect("an answer");
+    assert_eq!(response.body_mut().read_to_string().expect("text"), lesson);
+    assert!(serving.interrupt().contains("too long for a link"));
+}
+
+#[test]
+fn each_error_of_a_lesson_is_named_with_file_and_line() {
+    let misspelt = CHAPTER
+        .replace("nodes: 3", "nodes: 30")
+        .replace("wait:", "wa\u{1b}it:");
+    let endless = CHAPTER.replace("is elected", "two leaders");
+    for (lesson, lines) in [(misspelt, &["4", "8"][..]), (endless, &["6"])] {
+        let path = lesson_file("open-wrong-lesson", lesson);
+        let ran = raftarium(&format!("open {path} --port 0 --no-browser --color always"));
+        assert_eq!((ran.status, &ran.out[..]), (Some(2), ""), "{}", ran.err);
+        let prefix = format!("{path}:");
+        let errors = ran.err.lines().filter_map(|line| line.strip_prefix(&prefix));
+        assert!(
+            errors.clone().all(|error| !error.contains('\u{1b}')),
+            "{:?}",
+            ran.err
+        );
+        let named: Vec<_> = errors.filter_map(|error| error.split(": ").next()).collect();
+        assert_eq!(named, lines, "{}", ran.err);
+    }
+}
+
+#[test]
+fn commands_that_need_a_recording_say_that_a_file_is_a_lesson() {
+    let path = lesson_file("open-no-recording", CHAPTER);
+    for (command, advice) in [
+        ("replay", "`raftarium open`"),
+        ("link", "`raftarium open`"),
+        ("shrink", "`raftarium open`"),
+        ("open --event 3", "leave out --event"),
+    ] {
+        let ran = raftarium(&format!("{command} {path}"));
+        assert_eq!(ran.status, Some(2), "{command}: {}", ran.err);
+        assert!(
+            ran.err.contains("is a lesson") && ran.err.contains(advice),
+            "{command}: {}",
+            ran.err
+        );
+    }
 }
