@@ -1,5 +1,6 @@
 //! Checks that every function, field, test and run that `docs/figure-2.md` names is where the page says.
 
+use raft_sim::{Invariant, Recording};
 use std::path::Path;
 
 const PAGE: &str = include_str!("../../docs/figure-2.md");
@@ -24,7 +25,10 @@ fn every_link_leads_to_a_file_with_that_name_in_it() {
         let text = std::fs::read_to_string(docs.join(path)).expect(path);
         let expected = if label.starts_with("tests/") {
             vec![format!("#[test]\nfn {name}(")]
-        } else if path.contains("counterexamples") {
+        } else if Path::new(path)
+            .extension()
+            .is_some_and(|extension| extension == "json")
+        {
             vec![format!("\"{name}\"")]
         } else {
             vec![format!(" fn {name}("), format!(" {name}: ")]
@@ -35,4 +39,17 @@ fn every_link_leads_to_a_file_with_that_name_in_it() {
         );
     }
     assert!(links().count() > 90);
+}
+
+#[test]
+fn sample_run_goes_on_until_a_term_has_two_leaders() {
+    let mut commands = PAGE
+        .lines()
+        .filter_map(|line| line.strip_prefix("raftarium replay "));
+    let path = commands.next().and_then(|rest| rest.split(' ').next()).unwrap();
+    let text =
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)).expect(path);
+    let cluster = Recording::from_json(&text).unwrap().replay().unwrap();
+    let mut violated = cluster.violations().map(|(_, violation)| violation.invariant());
+    assert!(violated.any(|invariant| invariant == Invariant::ElectionSafety));
 }
