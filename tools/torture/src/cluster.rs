@@ -271,6 +271,13 @@ impl Cluster {
         }
     }
 
+    /// Stops all threads of a node for a while, as a paused virtual machine does.
+    pub fn freeze(&self, node: u32, length: Duration) {
+        self.signal(node, Signal::STOP);
+        sleep(length);
+        self.signal(node, Signal::CONT);
+    }
+
     /// Returns the exit status of a node, or `None` if it is still running or was killed by
     /// [`Cluster::kill`].
     pub(crate) fn ended(&mut self, node: u32) -> Option<ExitStatus> {

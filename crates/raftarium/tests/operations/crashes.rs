@@ -98,8 +98,37 @@ fn survives_faults(transport: &str) {
     };
     assert!(plan.faults.iter().all(|fault| fault.needs == Needs::Nothing));
     let report = run(&plan, &AtomicBool::new(false), &mut |line| println!("{line}")).unwrap();
-    assert_eq!(report.failure, None);
+    assert!(report.failure.is_none(), "{}", report.failure.unwrap());
     assert!(report.rows.values().any(|row| row.rounds > 0), "{report:?}");
+}
+
+#[test]
+#[cfg(feature = "scripts")]
+fn time_in_which_a_node_is_frozen_does_not_count_against_its_scripts() {
+    // Too many steps for the connection's thread, and far too few for the time limit.
+    const SCRIPT: &str = "local sum = 0 for i = 1, 15000 do sum = sum + 1 end return sum";
+    let folder = Folder::new("frozen-script");
+    let mut cluster = folder.cluster(1);
+    cluster.start(1).unwrap();
+    cluster.wait_for_leader().unwrap();
+    let port = cluster.address(1).redis;
+    std::thread::scope(|scope| {
+        let freezes = scope.spawn(|| {
+            for _ in 0..6 {
+                sleep(Duration::from_millis(150));
+                cluster.freeze(1, Duration::from_millis(800));
+            }
+        });
+        let mut redis = Redis::connect(port, LIMIT).unwrap();
+        let mut runs = 0;
+        while runs == 0 || !freezes.is_finished() {
+            match redis.ask(&["EVAL", SCRIPT, "0"]).unwrap() {
+                Reply::Number(15_000) => runs += 1,
+                Reply::Error(error) if error.starts_with("TRYAGAIN") => {}
+                other => panic!("{other:?}"),
+            }
+        }
+    });
 }
 
 #[test]

@@ -7,10 +7,15 @@ use crate::server::redis::large_replies::SMALL_REPLY_BYTES;
 use crate::server::redis::scripts::job::Failure;
 use std::cell::Cell;
 use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
-pub(super) const THREAD_TIME: Duration = Duration::from_millis(500);
+const SHORT_TIME: Duration = Duration::from_millis(5);
+/// A script's time on a thread is counted in ticks. A frozen process, as in a paused virtual machine, loses only one.
+const TICK: Duration = Duration::from_millis(50);
+const THREAD_TICKS: u32 = 10;
 /// Lua's memory. The arguments of a script's commands, and what they add to the store, each have the same limit.
 const MEMORY_BYTES: usize = 64 << 20;
 const REPLY_BYTES: usize = 32 << 20;
@@ -23,7 +28,8 @@ pub(super) struct Budget {
     pub(super) memory_bytes: usize,
     pub(super) reply_bytes: usize,
     started: Instant,
-    time: Duration,
+    /// Set by the [`Timer`] of a script on a thread.
+    is_late: Arc<AtomicBool>,
     steps: Rc<Cell<u32>>,
     /// Once a limit is exceeded, every further step fails, so `pcall` cannot hide it.
     exceeded: Rc<Cell<Option<Limit>>>,
@@ -42,18 +48,17 @@ impl Budget {
             is_short: true,
             memory_bytes: 128 << 10,
             reply_bytes: SMALL_REPLY_BYTES,
-            time: Duration::from_millis(5),
-            ..Self::long()
+            ..Self::long(Arc::default())
         }
     }
 
-    pub(super) fn long() -> Self {
+    pub(super) fn long(is_late: Arc<AtomicBool>) -> Self {
         Self {
             is_short: false,
             memory_bytes: MEMORY_BYTES,
             reply_bytes: REPLY_BYTES,
             started: Instant::now(),
-            time: THREAD_TIME,
+            is_late,
             steps: Rc::default(),
             exceeded: Rc::default(),
         }
@@ -61,7 +66,11 @@ impl Budget {
 
     pub(super) fn step(&self) -> Result<(), Failure> {
         self.steps.set(self.steps.get().saturating_add(1));
-        let is_late = self.is_short && self.steps.get() > SHORT_STEPS || self.started.elapsed() > self.time;
+        let is_late = if self.is_short {
+            self.steps.get() > SHORT_STEPS || self.started.elapsed() > SHORT_TIME
+        } else {
+            self.is_late.load(Ordering::Relaxed)
+        };
         self.check(!is_late, Limit::Time)
     }
 
@@ -81,6 +90,35 @@ impl Budget {
     }
 }
 
+/// Ends a script on a thread when its time is over, or when the timer is dropped because its client is gone.
+#[derive(Default)]
+pub(super) struct Timer {
+    pub(super) is_late: Arc<AtomicBool>,
+}
+
+impl Timer {
+    /// Waits for the script. One call of a library function, such as a sort, cannot be interrupted: then this returns
+    /// `None`, because the client need not wait for it.
+    pub(super) async fn wait<T>(self, mut script: impl Future<Output = T> + Unpin) -> Option<T> {
+        for ticks in 0..THREAD_TICKS * 3 / 2 {
+            self.is_late.store(ticks >= THREAD_TICKS, Ordering::Relaxed);
+            if let Ok(outcome) = timeout(TICK, &mut script).await {
+                return Some(outcome);
+            }
+        }
+        None
+    }
+}
+
+impl Drop for Timer {
+    fn drop(&mut self) {
+        self.is_late.store(true, Ordering::Relaxed);
+    }
+}
+
 pub(super) fn too_slow() -> String {
-    format!("ERR the script ran for more than {} ms", THREAD_TIME.as_millis())
+    format!(
+        "ERR the script ran for more than {} ms",
+        (TICK * THREAD_TICKS).as_millis()
+    )
 }

@@ -29,7 +29,7 @@ pub(super) use job::{Job, Step};
 
 use crate::RequestError;
 use crate::kv::{Reply, Request, View, is_one_of};
-use crate::server::redis::scripts::budget::{Budget, THREAD_TIME};
+use crate::server::redis::scripts::budget::{Budget, Timer};
 use crate::server::redis::scripts::cache::Cache;
 use crate::server::redis::scripts::job::{Call, Outcome};
 use crate::server::redis::scripts::queues::Queues;
@@ -194,11 +194,12 @@ impl Scripts {
         let thread = timeout(self.limit / 2, self.threads.clone().acquire_owned()).await;
         let thread = thread.ok().and_then(Result::ok);
         let thread = thread.ok_or(RequestError::Busy { waiting: THREADS })?;
-        let running = spawn_blocking(move || (job.run(view, ahead, &Budget::long()), drop(thread)).0);
-        // One call of a library function, such as a sort, cannot be interrupted. The client need not wait for it.
-        match timeout(THREAD_TIME * 3 / 2, running).await {
-            Ok(outcome) => outcome.map_err(|_| RequestError::Stopped),
-            Err(_) => Ok(Outcome::Refused(Reply::Error(budget::too_slow()))),
+        let timer = Timer::default();
+        let is_late = timer.is_late.clone();
+        let running = spawn_blocking(move || (job.run(view, ahead, &Budget::long(is_late)), drop(thread)).0);
+        match timer.wait(running).await {
+            Some(outcome) => outcome.map_err(|_| RequestError::Stopped),
+            None => Ok(Outcome::Refused(Reply::Error(budget::too_slow()))),
         }
     }
 }
