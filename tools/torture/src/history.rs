@@ -230,6 +230,16 @@ fn transcript(lines: &[Line], stuck: u64) -> String {
     text
 }
 
+/// Returns the lines of a printed history around the request that does not fit, and around its answer.
+pub(crate) fn excerpt(transcript: &str) -> impl Iterator<Item = &str> {
+    const CONTEXT: usize = 8;
+    let lines = transcript.lines().enumerate();
+    let marked = lines.clone().filter(|(_, line)| line.starts_with('*'));
+    let marked: Vec<_> = marked.map(|(number, _)| number).collect();
+    let near = lines.filter(move |(number, _)| marked.iter().any(|mark| mark.abs_diff(*number) <= CONTEXT));
+    near.map(|(_, line)| line)
+}
+
 fn shown(ask: &ClientRequest) -> String {
     match ask {
         ClientRequest::Get { .. } => "get".to_owned(),
@@ -277,7 +287,7 @@ mod tests {
         let verdicts = histories.judge();
         assert_eq!((verdicts.held, verdicts.broken.len()), (0, 1));
         assert!(
-            verdicts.broken[0].1.contains("#3    get"),
+            excerpt(&verdicts.broken[0].1).any(|line| line.contains("#3    get")),
             "{}",
             verdicts.broken[0].1
         );

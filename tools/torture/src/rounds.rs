@@ -3,6 +3,7 @@
 use crate::clients::{Client, Load, Nodes};
 use crate::cluster::{Cluster, LIMIT, Launch};
 use crate::faults::Fault;
+use crate::history::excerpt;
 use fastrand::Rng;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -200,9 +201,11 @@ impl Rounds<'_> {
         let mut text = "the clients saw something wrong:".to_owned();
         for (key, history) in verdicts.broken {
             let path = self.cluster.directory().join(format!("{key}.txt"));
-            let written = std::fs::write(&path, history);
+            let written = std::fs::write(&path, &history);
             let place = written.map_or_else(|error| error.to_string(), |()| path.display().to_string());
             text += &format!("\n  the history of {key} is not linearizable: {place}");
+            // A test deletes the file, and on a CI machine nobody could read it.
+            text.extend(excerpt(&history).map(|line| format!("\n    {line}")));
         }
         Err(text)
     }
