@@ -23,7 +23,8 @@ pub struct Played {
 /// Plays a chapter to its end.
 ///
 /// # Errors
-/// A tour stop never ends or cannot start. The error contains its line number.
+/// A tour stop never ends or cannot start, or one of its claims is false. Claims are about the chapter's own seed,
+/// and are not checked with another. The error contains the line number.
 pub fn play(chapter: &Chapter, seed: u64) -> Result<Played, Fault> {
     let at = |guide: &Guide, stuck: GuideError| Fault {
         line: guide.stop().line,
@@ -40,7 +41,7 @@ pub fn play(chapter: &Chapter, seed: u64) -> Result<Played, Fault> {
     };
     guide.begin(&mut run).map_err(|stuck| at(&guide, stuck))?;
     loop {
-        finish(&mut guide, &mut run)?;
+        finish(&mut guide, &mut run, seed == chapter.seed)?;
         played.stops.push(run.cluster().now());
         let answer = guide.answer(&run);
         if answer.is_none() && guide.stop().predict.is_some() {
@@ -72,7 +73,7 @@ pub fn play(chapter: &Chapter, seed: u64) -> Result<Played, Fault> {
 
 /// Plays a tour stop to its end. Fails if the stop waits for a condition that is already true when the stop
 /// begins, or if the stop shows a node that exists neither when the stop begins nor when it ends.
-fn finish(guide: &mut Guide, run: &mut Run) -> Result<(), Fault> {
+fn finish(guide: &mut Guide, run: &mut Run, checks_claims: bool) -> Result<(), Fault> {
     let line = guide.stop().line;
     let fault = |what: String| Fault { line, what };
     let name = guide.stop().name.clone();
@@ -84,10 +85,26 @@ fn finish(guide: &mut Guide, run: &mut Run) -> Result<(), Fault> {
             "stop \"{name}\" waits for something that is already true when it begins"
         )));
     }
+    let mut false_claim = None;
+    let mut check = |guide: &Guide, run: &Run| {
+        if checks_claims && false_claim.is_none() {
+            false_claim = guide.false_claim(run).map(|claim| Fault {
+                line,
+                what: format!(
+                    "stop \"{name}\" claims \"{}\", but that is false at {}",
+                    claim.condition,
+                    run.cluster().now()
+                ),
+            });
+        }
+    };
+    check(guide, run);
     if guide.stop().exercise.is_some() {
         guide.show(run).map_err(|stuck| fault(stuck.to_string()))?;
     }
-    guide.skip(run).map_err(|stuck| fault(stuck.to_string()))?;
+    let ended = guide.skip_with(run, &mut check);
+    false_claim.map_or(Ok(()), Err)?;
+    ended.map_err(|stuck| fault(stuck.to_string()))?;
     let never = self::unseen(guide, run)
         .into_iter()
         .find(|node_ref| unseen.contains(node_ref));

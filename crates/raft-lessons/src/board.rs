@@ -29,22 +29,21 @@ pub enum Detail {
     Checks,
     /// The leader's `nextIndex` and `matchIndex` for each follower.
     Progress,
+    /// Only the leader's `nextIndex` for each follower.
+    NextIndex,
+    /// The latest value of each node, inside its disc.
+    Values,
 }
 
 impl Detail {
     /// All details, with their names in a lesson file.
-    pub(crate) const WRITTEN: [(&'static str, Self); 5] = [
+    pub(crate) const WRITTEN: [(&'static str, Self); 7] = [
         ("disks", Self::Disks),
         ("votes", Self::Votes),
         ("sessions", Self::Sessions),
         ("checks", Self::Checks),
         ("progress", Self::Progress),
+        ("next-index", Self::NextIndex),
+        ("values", Self::Values),
     ];
-}
-
-/// The notes and details of a tour stop.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Board {
-    pub(crate) notes: Vec<Note>,
-    pub(crate) details: Vec<Detail>,
 }

@@ -1,10 +1,12 @@
 //! A chapter after parsing. `parse.rs` creates it, and `guide.rs` plays it.
 
 use crate::action::LessonAction;
-use crate::board::{Board, Detail, Note};
+use crate::board::{Detail, Note};
 use crate::condition::Condition;
+use crate::extras::{Claim, Extras, Preparation};
 use crate::look::Look;
 use crate::node_ref::NodeRef;
+use crate::sign::Sign;
 use raft_sim::story::Language;
 use raft_sim::{Recording, Settings};
 
@@ -101,7 +103,7 @@ pub struct Caption {
     german: Option<String>,
     /// Only [`Stop::caption`] has one. It is here because programs construct a `Stop`, which therefore cannot
     /// gain a field.
-    pub(crate) board: Option<Box<Board>>,
+    pub(crate) extras: Option<Box<Extras>>,
 }
 
 /// A part of a caption.
@@ -127,13 +129,32 @@ impl Stop {
     /// Returns the notes that the log board shows when this tour stop has ended.
     #[must_use]
     pub fn notes(&self) -> &[Note] {
-        self.caption.board.as_ref().map_or(&[], |board| &board.notes)
+        self.caption.extras.as_ref().map_or(&[], |extras| &extras.notes)
     }
 
     /// Returns the details that the page draws during this tour stop.
     #[must_use]
     pub fn details(&self) -> &[Detail] {
-        self.caption.board.as_ref().map_or(&[], |board| &board.details)
+        self.caption.extras.as_ref().map_or(&[], |extras| &extras.details)
+    }
+
+    /// Returns the signs that the page leaves out during this tour stop.
+    #[must_use]
+    pub fn hidden(&self) -> &[Sign] {
+        self.caption.extras.as_ref().map_or(&[], |extras| &extras.hidden)
+    }
+
+    /// Returns what the caption claims about the cluster. [`autoplay`](crate::autoplay) checks it.
+    #[must_use]
+    pub fn claims(&self) -> &[Claim] {
+        self.caption.extras.as_ref().map_or(&[], |extras| &extras.claims)
+    }
+
+    pub(crate) fn preparations(&self) -> &[Preparation] {
+        self.caption
+            .extras
+            .as_ref()
+            .map_or(&[], |extras| &extras.preparations)
     }
 
     /// Returns the text to show. Pass `true` as `done` if the `wait` condition is already true.
@@ -145,7 +166,7 @@ impl Stop {
 
 impl Chapter {
     /// Maximum number of tour stops in a chapter.
-    pub const STOPS_MAX: usize = 8;
+    pub const STOPS_MAX: usize = 16;
 
     /// Returns the index of the tour stop with this name.
     #[must_use]

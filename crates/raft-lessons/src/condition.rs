@@ -1,6 +1,9 @@
 //! Conditions of lessons and challenges: events that must have happened, and states that the cluster must
 //! have. They are evaluated from the journal and the nodes.
 
+pub(crate) mod node_state;
+
+use crate::condition::node_state::NodeState;
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::{NodeNames, NodeRef};
 use raft_sim::goal::Goal;
@@ -11,6 +14,7 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
     pub(crate) parts: Vec<ConditionPart>,
+    pub(crate) node_states: Vec<NodeState>,
     pub(crate) written: String,
 }
 
@@ -89,9 +93,19 @@ impl Condition {
     #[must_use]
     pub fn is_met(&self, cluster: &Cluster, since: (EventId, Instant), names: &NodeNames) -> bool {
         self.parts.iter().all(|part| part.is_so(cluster, since, names))
+            && self.node_states.iter().all(|state| state.is_so(cluster, names))
     }
 
-    /// Returns the parts, which must all be true.
+    /// Returns the time that must pass at least.
+    pub(crate) fn duration(&self) -> Option<Micros> {
+        let spans = self.parts.iter().filter_map(|part| match part {
+            ConditionPart::Passed(span) => Some(*span),
+            _ => None,
+        });
+        spans.max()
+    }
+
+    /// Returns the parts, which must all be true. Those about a node's term, vote, entries or values are left out.
     #[must_use]
     pub fn parts(&self) -> &[ConditionPart] {
         &self.parts

@@ -84,6 +84,8 @@ pub(crate) const EVENTS: &[LessonEvent] = &[
     event("accepts a command", |what| matches!(what, EventKind::Accepted { .. })),
     event("begins a read", |what| matches!(what, EventKind::ReadBegun { .. })),
     event("breaks a law", |what| matches!(what, EventKind::Broken(_))),
+    // Programs see an event's position in this list, so new ones go at the end.
+    event("sends entries", |what| matches!(what, EventKind::Sent(packet) if packet.entries > 0)),
 ];
 
 fn becomes(what: &EventKind, role: Role) -> bool {

@@ -7,8 +7,11 @@
 use crate::action::LessonAction;
 use crate::chapter::{Chapter, Stop};
 use crate::condition::Condition;
+use crate::extras::{Claim, Preparation};
 use crate::node_ref::{NoSuchNode, NodeNames};
-use raft_sim::{ActError, EventId, Instant, Micros, Observed, Place, Run, SettingsError};
+use raft_sim::{
+    ActError, Action, EventId, Instant, Micros, NodeSetting, Observed, Place, Run, SettingsError,
+};
 
 /// [`Guide::skip`] reports an error if the tour stop does not end within this simulated time.
 pub(crate) const WAIT_MAX: Micros = Micros::from_millis(30_000);
@@ -173,14 +176,43 @@ impl Guide {
             if self.progress() == Progress::Done {
                 break;
             }
-            let next = run.next_at();
-            if next.is_none_or(|at| at > to) || !run.step_event() {
+            let next = self.next_moment(run);
+            if next.is_none_or(|at| at > to) || !self.step(run) {
                 run.advance_to(to);
                 self.look(run);
                 break;
             }
         }
         self.progress() == Progress::Done
+    }
+
+    /// Returns the time of the next event, or the earlier time at which the tour stop's `passed` becomes true.
+    fn next_moment(&self, run: &Run) -> Option<Instant> {
+        let due = self
+            .until()
+            .zip(self.here())
+            .and_then(|(until, here)| due(run, until, here.since.1));
+        due.or_else(|| run.next_at())
+    }
+
+    /// Goes to the next moment at which the tour stop can end. Returns `false` if there is none.
+    fn step(&self, run: &mut Run) -> bool {
+        match self.until().zip(self.here()) {
+            Some((until, here)) => step(run, until, here.since.1),
+            None => run.step_event(),
+        }
+    }
+
+    /// Returns the first claim of this tour stop that is false now. Claims about its end count once it has ended.
+    #[must_use]
+    pub fn false_claim(&self, run: &Run) -> Option<&Claim> {
+        let (here, has_ended) = (self.here()?, self.progress() == Progress::Done);
+        let mut claims = self
+            .stop()
+            .claims()
+            .iter()
+            .filter(|claim| claim.is_always || has_ended);
+        claims.find(|claim| !claim.condition.is_met(run.cluster(), here.since, &here.names))
     }
 
     /// Checks whether the tour stop has ended, and updates [`Guide::progress`]. Call this after each action
@@ -203,6 +235,15 @@ impl Guide {
     /// # Errors
     /// The tour stop does not end within 30 seconds of simulated time.
     pub fn skip(&mut self, run: &mut Run) -> Result<(), GuideError> {
+        self.skip_with(run, &mut |_, _| {})
+    }
+
+    /// Like [`Guide::skip`], and calls `visit` at each moment on the way.
+    pub(crate) fn skip_with(
+        &mut self,
+        run: &mut Run,
+        visit: &mut dyn FnMut(&Self, &Run),
+    ) -> Result<(), GuideError> {
         if let Some(ended) = self.here().and_then(|started| started.ended) {
             run.go_to(ended);
             return Ok(());
@@ -216,17 +257,15 @@ impl Guide {
         let from = from.max(run.cluster().now());
         for _ in 0..EVENTS_MAX {
             self.look(run);
+            visit(self, run);
             if self.progress() == Progress::Done {
                 return Ok(());
             }
-            if run.cluster().now() > from.plus(WAIT_MAX) || !run.step_event() {
+            if run.cluster().now() > from.plus(WAIT_MAX) || !self.step(run) {
                 break;
             }
         }
-        Err(GuideError::Waits {
-            stop: self.stop().name.clone(),
-            condition: until.to_string(),
-        })
+        Err(self.waits_in_vain(&until))
     }
 
     /// Starts the next tour stop if the current one has ended. Returns whether the next one started.
@@ -279,6 +318,22 @@ impl Guide {
         true
     }
 
+    /// Plays the previous tour stop again from its start, or this one if it is the first.
+    pub fn previous(&mut self, run: &mut Run) {
+        self.current = self.current.saturating_sub(1);
+        let Some(began) = self.here().map(|here| here.since.1) else {
+            return;
+        };
+        self.again(run);
+        if self.chapter.recording.is_none() {
+            run.forget_ahead();
+        }
+        // A place does not tell how much time has passed since its event.
+        if run.cluster().now() != began && run.next_at().is_none_or(|next| next > began) {
+            run.seek(began);
+        }
+    }
+
     /// Restarts this tour stop, and discards the person's actions in it.
     pub fn again(&mut self, run: &mut Run) {
         if let Some(started) = self.started.get_mut(self.current) {
@@ -328,7 +383,6 @@ impl Guide {
 
     fn enter(&mut self, run: &mut Run) -> Result<(), GuideError> {
         let before = run.place();
-        let since = (run.cluster().journal().end(), run.cluster().now());
         let mut names = match self
             .current
             .checked_sub(1)
@@ -338,6 +392,8 @@ impl Guide {
             None => NodeNames::default(),
         };
         let stop = self.stop().clone();
+        self.prepare(run, stop.preparations(), &names)?;
+        let since = mark(run);
         for (name, node_ref) in &stop.called {
             let node = names
                 .find(node_ref, run.cluster())
@@ -355,6 +411,44 @@ impl Guide {
         Ok(())
     }
 
+    /// A `wait` counts the events since the line before it.
+    fn prepare(
+        &self,
+        run: &mut Run,
+        preparations: &[Preparation],
+        names: &NodeNames,
+    ) -> Result<(), GuideError> {
+        let (mut since, limit) = (mark(run), run.cluster().now().plus(WAIT_MAX));
+        let mut events = 0..EVENTS_MAX;
+        for preparation in preparations {
+            let now = mark(run);
+            match preparation {
+                Preparation::Act(action) => {
+                    self.run_actions(run, std::slice::from_ref(action), names)?;
+                    since = now;
+                }
+                Preparation::PreVote(is_on) => {
+                    let (setting, value) = (NodeSetting::PreVote, u64::from(*is_on));
+                    for node in run.cluster().node_ids().collect::<Vec<_>>() {
+                        self.act(run, Action::Configure { node, setting, value })?;
+                    }
+                }
+                Preparation::Wait(until) => {
+                    while !until.is_met(run.cluster(), since, names) {
+                        if run.cluster().now() > limit
+                            || events.next().is_none()
+                            || !step(run, until, since.1)
+                        {
+                            return Err(self.waits_in_vain(until));
+                        }
+                    }
+                    since = mark(run);
+                }
+            }
+        }
+        Ok(())
+    }
+
     fn run_actions(
         &self,
         run: &mut Run,
@@ -366,13 +460,24 @@ impl Guide {
                 .actions(run.cluster(), names)
                 .map_err(|why| self.no_such_node(why))?;
             for action in actions {
-                run.act(action).map_err(|why| GuideError::Refused {
-                    stop: self.stop().name.clone(),
-                    why,
-                })?;
+                self.act(run, action)?;
             }
         }
         Ok(())
+    }
+
+    fn act(&self, run: &mut Run, action: Action) -> Result<(), GuideError> {
+        run.act(action).map(drop).map_err(|why| GuideError::Refused {
+            stop: self.stop().name.clone(),
+            why,
+        })
+    }
+
+    fn waits_in_vain(&self, until: &Condition) -> GuideError {
+        GuideError::Waits {
+            stop: self.stop().name.clone(),
+            condition: until.to_string(),
+        }
     }
 
     fn no_such_node(&self, why: NoSuchNode) -> GuideError {
@@ -381,4 +486,24 @@ impl Guide {
             why,
         }
     }
+}
+
+/// Returns the next event and the current time.
+fn mark(run: &Run) -> (EventId, Instant) {
+    (run.cluster().journal().end(), run.cluster().now())
+}
+
+/// Returns the time at which the `passed` of a condition becomes true, if that is before the next event.
+fn due(run: &Run, until: &Condition, since: Instant) -> Option<Instant> {
+    let due = since.plus(until.duration()?);
+    (run.cluster().now() < due && run.next_at().is_none_or(|next| due < next)).then_some(due)
+}
+
+/// Goes to the next moment at which a condition can become true. Returns `false` if there is none.
+fn step(run: &mut Run, until: &Condition, since: Instant) -> bool {
+    let Some(due) = due(run, until, since) else {
+        return run.step_event();
+    };
+    run.advance_to(due);
+    run.cluster().now() == due
 }

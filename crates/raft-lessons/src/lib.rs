@@ -21,6 +21,7 @@ mod challenge;
 mod chapter;
 mod condition;
 mod event;
+mod extras;
 mod faults;
 mod glossary;
 mod guide;
@@ -29,6 +30,7 @@ mod link;
 mod look;
 mod node_ref;
 mod parse;
+mod sign;
 mod tour;
 
 pub use action::LessonAction;
@@ -36,6 +38,7 @@ pub use board::{Detail, Note};
 pub use challenge::{Challenge, Foul, JudgeError, Kind, Referee, Verdict};
 pub use chapter::{Caption, Chapter, Exercise, Loop, Piece, Prediction, Stop};
 pub use condition::{Condition, ConditionPart};
+pub use extras::Claim;
 pub use faults::{Fault, Faults};
 pub use glossary::{GLOSSARY, Word};
 pub use guide::{Guide, GuideError, Progress};
@@ -43,7 +46,10 @@ pub use lesson::{Lesson, OpenError, Opened};
 pub use link::{LessonLink, LessonLinkError};
 pub use look::{Family, Look};
 pub use node_ref::{NoSuchNode, NodeNames, NodeRef};
+pub use sign::Sign;
+#[expect(deprecated, reason = "programs that use it must still compile")]
 pub use tour::CHAPTERS;
+pub use tour::{CORE_CHAPTERS, TOUR, tour_successor};
 
 /// Deprecated names, for programs that still use them.
 mod renamed {

@@ -6,10 +6,12 @@ mod action;
 mod board;
 mod challenge;
 mod condition;
+mod extras;
 mod header;
 mod lines;
 mod look;
 mod loops;
+mod node_state;
 mod suggest;
 mod words;
 
@@ -21,6 +23,7 @@ use crate::condition::Condition;
 use crate::faults::{Fault, Faults};
 use crate::glossary;
 use crate::node_ref::NodeRef;
+use crate::sign::Sign;
 use lines::{Line, lines};
 use raft_sim::story::Language;
 use raft_sim::{Action, Stamped};
@@ -28,9 +31,9 @@ use words::Words;
 
 const BYTES_MAX: usize = 64 * 1024;
 
-const STOP_KEYS: [&str; 17] = [
+const STOP_KEYS: [&str; 22] = [
     "say", "call", "do", "wait", "done", "look", "zoom", "loop", "speed", "ask", "answer", "try", "until",
-    "hint", "show", "note", "draw",
+    "hint", "show", "note", "draw", "hide", "reveal", "prepare", "always", "finally",
 ];
 
 impl Chapter {
@@ -97,6 +100,8 @@ struct Reader {
     called: Vec<String>,
     /// The number of nodes added so far, by `add node` lines and in the recording of the chapter.
     added: u32,
+    /// The signs that `hide` lines have hidden, and no `reveal` line has shown again.
+    hidden: Vec<Sign>,
 }
 
 impl Reader {
@@ -174,10 +179,13 @@ impl Reader {
                     }
                 }
                 "note" | "draw" => {
-                    let drawn = stop.caption.board.get_or_insert_default();
+                    let drawn = stop.caption.extras.get_or_insert_default();
                     if let Err(what) = board::read(line, drawn, &self.called, nodes) {
                         self.fault(number, what);
                     }
+                }
+                "hide" | "reveal" | "prepare" | "always" | "finally" => {
+                    self.extra(line, stop.caption.extras.get_or_insert_default(), nodes);
                 }
                 "done" => self.caption(stop.done.get_or_insert_default(), line),
                 "speed" => match header::slowness(text) {
@@ -215,6 +223,13 @@ impl Reader {
                 first.number,
                 format!("stop \"{}\" has no caption: add a line `say: ...`", stop.name),
             );
+        }
+        if !self.hidden.is_empty() {
+            stop.caption
+                .extras
+                .get_or_insert_default()
+                .hidden
+                .clone_from(&self.hidden);
         }
         stop.predict = self.prediction(question, answers);
         stop.exercise = self.exercise(exercise, first.number);

@@ -5,12 +5,13 @@ use super::header::unknown_language;
 use super::lines::Line;
 use super::suggest;
 use super::words::Words;
-use crate::board::{Board, Detail, Note};
+use crate::board::{Detail, Note};
 use crate::chapter::{Caption, Stop};
+use crate::extras::Extras;
 use raft_sim::story::Language;
 
 /// Adds a `note` or `draw` line to `board`. A `note de` line translates the last note.
-pub(super) fn read(line: &Line<'_>, board: &mut Board, called: &[String], nodes: u32) -> Result<(), String> {
+pub(super) fn read(line: &Line<'_>, board: &mut Extras, called: &[String], nodes: u32) -> Result<(), String> {
     match (line.key, line.language) {
         ("draw", _) => {
             for word in line.value.split_whitespace() {
@@ -36,9 +37,12 @@ pub(super) fn read(line: &Line<'_>, board: &mut Board, called: &[String], nodes:
 fn detail(word: &str) -> Result<Detail, String> {
     let known = Detail::WRITTEN.iter().find(|(written, _)| *written == word);
     known.map(|(_, detail)| *detail).ok_or_else(|| {
-        let meant = suggest::closest(word, Detail::WRITTEN.map(|(written, _)| written));
-        let otherwise = "write `disks`, `votes`, `sessions` or `checks`";
-        format!("cannot draw \"{word}\"{}", suggest::or_else(meant, otherwise))
+        let names = Detail::WRITTEN.map(|(written, _)| written);
+        let (meant, otherwise) = (
+            suggest::closest(word, names),
+            format!("write {}", names.join(", ")),
+        );
+        format!("cannot draw \"{word}\"{}", suggest::or_else(meant, &otherwise))
     })
 }
 

@@ -1,7 +1,7 @@
 //! Parses conditions, such as the condition that completes a step of the tour.
 
-use super::suggest;
 use super::words::{Words, unknown_node};
+use super::{node_state, suggest};
 use crate::condition::{Condition, ConditionPart, Membership};
 use crate::event::{EVENTS, LessonEvent};
 use crate::node_ref::NodeRef;
@@ -47,36 +47,49 @@ const OF_A_NODE: [&str; 14] = [
 ];
 
 pub(super) fn read(text: &str, called: &[String], nodes: u32) -> Result<Condition, String> {
-    if text.is_empty() {
-        return Err("the condition is missing: for example `is elected`".into());
-    }
-    let parts = text
-        .split(" and ")
-        .map(|part| read_part(part.trim(), called, nodes))
-        .collect::<Result<Vec<_>, _>>()?;
-    Ok(Condition {
-        parts,
-        written: text.to_owned(),
-    })
-}
-
-fn read_part(text: &str, called: &[String], nodes: u32) -> Result<ConditionPart, String> {
-    if let Some(rest) = text.strip_prefix("not ") {
-        let part = read_part(rest, called, nodes)?;
-        let is_event = matches!(
+    let condition = read_claim(text, called, nodes)?;
+    let is_event = |part: &ConditionPart| {
+        matches!(
             part,
             ConditionPart::Happened { .. }
                 | ConditionPart::Situation(_)
                 | ConditionPart::Passed(_)
                 | ConditionPart::Event(_)
-        );
-        return if is_event {
-            Err(format!(
-                "`not` cannot be used with \"{rest}\", only with a state such as `A leads`"
-            ))
-        } else {
-            Ok(ConditionPart::Not(Box::new(part)))
-        };
+        )
+    };
+    // Nothing has happened when a tour stop begins, so it would end at once.
+    let negates_event = |written: &&str| matches!(read_part(written, called, nodes), Ok(ConditionPart::Not(part)) if is_event(&part));
+    match text.split(" and ").map(str::trim).find(negates_event) {
+        Some(written) => Err(format!(
+            "`not` cannot be used with \"{}\", only with a state such as `A leads`",
+            written.trim_start_matches("not ")
+        )),
+        None => Ok(condition),
+    }
+}
+
+/// Like [`read`], but `not` may also stand before an event.
+pub(super) fn read_claim(text: &str, called: &[String], nodes: u32) -> Result<Condition, String> {
+    if text.is_empty() {
+        return Err("the condition is missing: for example `is elected`".into());
+    }
+    let mut condition = Condition {
+        parts: Vec::new(),
+        node_states: Vec::new(),
+        written: text.to_owned(),
+    };
+    for part in text.split(" and ").map(str::trim) {
+        match node_state::read(part, called, nodes)? {
+            Some(state) => condition.node_states.push(state),
+            None => condition.parts.push(read_part(part, called, nodes)?),
+        }
+    }
+    Ok(condition)
+}
+
+fn read_part(text: &str, called: &[String], nodes: u32) -> Result<ConditionPart, String> {
+    if let Some(rest) = text.strip_prefix("not ") {
+        return Ok(ConditionPart::Not(Box::new(read_part(rest, called, nodes)?)));
     }
     let words = &mut Words::new(text, called, nodes);
     let part = state(words)?;
@@ -162,7 +175,7 @@ fn of_a_node(words: &mut Words<'_>, text: &str, called: &[String]) -> Result<Con
                     .ok_or("`has committed` needs a number: `A has committed 3`")?,
             ));
         }
-        if words.take("holds") {
+        if !text.contains(" holds back") && words.take("holds") {
             return Ok(ConditionPart::Holds(
                 node_ref(),
                 words.number().ok_or("`holds` needs a number: `A holds 3`")?,
@@ -225,9 +238,8 @@ fn unknown(text: &str, node_ref: Option<&NodeRef>, rest: &str, called: &[String]
         return format!("\"{text}\" needs a node: `B {text}`");
     }
     let meant = match node_ref {
-        Some(node_ref) => {
-            suggest::corrected(rest, events().chain(OF_A_NODE)).map(|meant| format!("{node_ref} {meant}"))
-        }
+        Some(node_ref) => suggest::corrected(rest, events().chain(OF_A_NODE).chain(node_state::STARTS))
+            .map(|meant| format!("{node_ref} {meant}")),
         None => suggest::corrected(rest, events().chain(OF_ALL)),
     };
     let examples = "examples are `B is elected`, `client is answered` and `all agree`";

@@ -1,0 +1,71 @@
+//! Parses the lines of a tour stop that set its scene or state its claims: `hide`, `reveal`, `prepare`, `always`
+//! and `finally`.
+
+use super::lines::Line;
+use super::words::Words;
+use super::{Reader, condition, suggest};
+use crate::extras::{Claim, Extras, Preparation};
+use crate::sign::Sign;
+
+impl Reader {
+    pub(super) fn extra(&mut self, line: &Line<'_>, extras: &mut Extras, nodes: u32) {
+        let read = match line.key {
+            "hide" | "reveal" => signs(&line.value).map(|signs| {
+                self.hidden.retain(|sign| !signs.contains(sign));
+                if line.key == "hide" {
+                    self.hidden.extend(signs);
+                }
+            }),
+            "prepare" => {
+                let preparation = self.preparation(line, nodes);
+                return extras.preparations.extend(preparation);
+            }
+            _ => condition::read_claim(&line.value, &self.called, nodes).map(|condition| {
+                extras.claims.push(Claim {
+                    condition,
+                    is_always: line.key == "always",
+                });
+            }),
+        };
+        if let Err(what) = read {
+            self.fault(line.number, what);
+        }
+    }
+
+    fn preparation(&mut self, line: &Line<'_>, nodes: u32) -> Option<Preparation> {
+        let mut words = Words::new(&line.value, &self.called, nodes);
+        if words.take("wait") {
+            let text = words.rest();
+            return self.condition(line.number, &text, nodes).map(Preparation::Wait);
+        }
+        match &words.rest()[..] {
+            "pre-vote on" => Some(Preparation::PreVote(true)),
+            "pre-vote off" => Some(Preparation::PreVote(false)),
+            _ => self.action(line, nodes).map(Preparation::Act),
+        }
+    }
+}
+
+fn signs(text: &str) -> Result<Vec<Sign>, String> {
+    let names = Sign::WRITTEN.map(|(written, _)| written);
+    let mut signs = Vec::new();
+    for word in text.split_whitespace() {
+        let named = Sign::WRITTEN
+            .iter()
+            .filter(|(written, _)| [*written, "all"].contains(&word));
+        let before = signs.len();
+        signs.extend(named.map(|(_, sign)| *sign));
+        if signs.len() == before {
+            let otherwise = format!("write all, {}", names.join(", "));
+            let meant = suggest::closest(word, names);
+            return Err(format!(
+                "unknown sign \"{word}\"{}",
+                suggest::or_else(meant, &otherwise)
+            ));
+        }
+    }
+    if signs.is_empty() {
+        return Err("a sign is missing, such as `logs` or `all`".into());
+    }
+    Ok(signs)
+}
