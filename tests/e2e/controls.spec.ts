@@ -892,7 +892,7 @@ const AREAS: Record<string, Checks> = {
       await shows(page, '[data-answer][aria-pressed="true"]');
     },
     "course-hint course-show course-take-over": async ({ user, page }) => {
-      await visit(page, "tour/leader/stop-leader");
+      await visit(page, "tour/elections/stop-leader");
       await user.press("course-hint");
       await says(page, ".course-task", "crown");
       await user.press("course-show");

@@ -58,6 +58,9 @@ test("buttons and keys move through a chapter, and a stop waits for its event", 
   await at(lab, "tour/leader");
   await expect(course(lab)).toHaveAttribute("data-stop", "waiting");
   await lab.command("course-continue").click();
+  await expect(course(lab)).toHaveAttribute("data-stop", "timers");
+  await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
+  await lab.command("course-continue").click();
   await expect(course(lab)).toHaveAttribute("data-stop", "candidate");
   await expect(course(lab)).toHaveAttribute("data-progress", "waits");
   // While a stop waits, the first key press jumps to its event, and the second one to the next stop.
@@ -85,16 +88,48 @@ test("a question is asked before the outcome is shown, and the answer is marked 
   const drawn = (answer: number) => page.locator(`[data-answer="${answer}"]`).evaluate((one) => [getComputedStyle(one).textDecorationLine, getComputedStyle(one, "::before").content]);
   expect(await drawn(0)).toEqual(["line-through", "none"]);
   expect(await drawn(1)).toEqual(["none", '"\u2713"']);
-  await expect(page.locator(".course-judged")).toBeVisible();
+  await expect(page.locator(".course-judged")).toHaveText("Your answer was wrong.");
   expect(await findings(lab)).toEqual([]);
 });
 
-test("at the first stop, the only node becomes leader within seconds, and its log is named", async ({ lab, page }) => {
+test("the tour begins with one disc, and each sign appears in the step that names it", async ({ lab, page }) => {
+  const signs = { client: ".client-body", ring: ".timer", crown: ".crown", term: ".label :text('term')", board: ".row-disc", "no-op": ".board :text('start')", index: ".board .index" };
+  const shown = async () => {
+    const counts = await Promise.all(Object.values(signs).map((selector) => page.locator(`.stage-svg ${selector}`).filter({ visible: true }).count()));
+    return Object.keys(signs).filter((_, at) => counts[at]).join(" ");
+  };
   await at(lab, "tour/agree/one");
-  await expect(page.locator('[data-node="A"][data-role="leader"]')).toHaveCount(1, { timeout: 5_000 });
-  await expect(course(lab)).toHaveAttribute("data-progress", "done");
-  await expect(page.locator(".board")).toContainText("the log: a list of entries");
-  await expect(page.locator(".board .count")).toHaveCount(0);
+  await expect(page.locator('[data-node="A"][data-role="leader"]')).toHaveCount(1);
+  for (const [stop, expected] of Object.entries({
+    "agree/one": "",
+    "agree/raft": "client",
+    "leader/waiting": "",
+    "leader/candidate": "ring",
+    "leader/heartbeats": "ring crown",
+    "leader/term": "ring crown term",
+    "write/promise": "client crown term board",
+    "elections/no-op": "ring crown term board no-op",
+    "repair/index": "crown term board no-op index",
+  })) {
+    await page.evaluate((stop) => void (location.hash = `tour/${stop}`), stop);
+    await expect.poll(async () => (await where(lab)).slice(0, 2).join("/")).toBe(stop);
+    await expect.poll(shown, { message: stop }).toBe(expected);
+  }
+  await lab.command("course-take-over").click();
+  await expect.poll(shown).toBe("client ring crown term board index");
+});
+
+test("an address and saved progress of an earlier release open the step's successor", async ({ lab, page }) => {
+  await at(lab, "tour/safety/own-term");
+  await expect.poll(async () => (await where(lab)).slice(0, 2)).toEqual(["figure-8", "own-term"]);
+  const replaced = await page.evaluate(() => {
+    const key = Object.keys(localStorage).find((key) => localStorage.getItem(key) === "tour/figure-8/own-term");
+    if (key) localStorage.setItem(key, "tour/leader/again");
+    return key;
+  });
+  expect(replaced).toBeTruthy();
+  await comeTo(page, "./#tour");
+  await expect.poll(async () => (await where(lab)).slice(0, 2)).toEqual(["elections", "again"]);
 });
 
 test("returning to the tour lists all chapters and offers to continue at the last stop", async ({ lab, page }) => {
@@ -105,13 +140,13 @@ test("returning to the tour lists all chapters and offers to continue at the las
   await lab.command("course-take-over").click();
   await page.locator('[data-place="tour"]').click();
   const chapters = page.locator('[data-dialog="chapters"]');
-  await expect(chapters.locator("[data-chapter]")).toHaveCount(12);
-  await expect(lab.command("chapters-continue")).toContainText("2. Electing a leader, 4 of 8");
+  await expect(chapters.locator("[data-chapter]")).toHaveCount(CHAPTERS.length);
+  await expect(lab.command("chapters-continue")).toContainText("2. Electing a leader, 6 of 8");
   expect(await findings(lab)).toEqual([]);
   await lab.command("chapters-continue").click();
   await expect(course(lab)).toHaveAttribute("data-stop", "heartbeats");
   await page.locator('[data-place="tour"]').click();
-  await expect(chapters.locator("[data-chapter]")).toHaveCount(12);
+  await expect(chapters.locator("[data-chapter]")).toHaveCount(CHAPTERS.length);
   await expect(lab.command("chapters-continue")).toHaveCount(0);
 });
 
@@ -129,7 +164,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     await page.setViewportSize(viewport);
     await at(lab, "tour/write/promise");
     const sentences = CHAPTERS.flatMap((chapter) => chapter.sentences);
-    expect(sentences.length).toBeGreaterThan(200);
+    expect(sentences.length).toBeGreaterThan(180);
     const long = await page.locator(".course-caption").evaluate((caption, { sentences, lines }) => {
       const shown = caption.cloneNode() as HTMLElement;
       caption.after(shown);
@@ -143,13 +178,14 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
 
   test(`the nodes and the middle button stay in place from stop to stop: ${name}`, daily(name === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
-    await at(lab, "tour/leader/waiting");
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await at(lab, "tour/elections/first");
     const button = () => page.locator(".course-buttons > :nth-child(2)").boundingBox();
     const [nodes, middle] = [await places(page), await button()];
     // One stop with a question, and one with an exercise.
-    for (const [stop, command] of [["candidate", "course-continue"], ["stop-leader", "course-hint"]] as const) {
-      await page.evaluate((stop) => void (location.hash = `tour/leader/${stop}`), stop);
-      await expect(course(lab)).toHaveAttribute("data-stop", stop);
+    for (const [stop, command] of [["write/commit", "course-continue"], ["elections/stop-leader", "course-hint"]] as const) {
+      await page.evaluate((stop) => void (location.hash = `tour/${stop}`), stop);
+      await expect.poll(async () => (await where(lab)).slice(0, 2).join("/")).toBe(stop);
       for (const press of [true, false]) {
         expect(await button()).toEqual(middle);
         for (const [at, place] of (await places(page)).entries()) expect(Math.abs(place - (nodes[at] ?? 0))).toBeLessThanOrEqual(2);
@@ -160,12 +196,12 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
         if (press) await lab.command(command).click();
       }
     }
-    await expect(page.locator('[data-form="submit"]:visible')).toHaveCount(1);
+    await expect(page.locator('[data-form="submit"]:visible')).toHaveCount(0);
   });
 
   test(`two majorities are drawn as loops that share a node: ${name}`, daily(name === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
-    await at(lab, "tour/write/promise");
+    await at(lab, "tour/safety/winner");
     await expect(page.locator(".loop")).toHaveCount(2);
     const inside = await page.locator(".loop").evaluateAll((loops) =>
       loops.map((loop) =>
@@ -183,7 +219,7 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     const dashes = await page.locator(".loop").evaluateAll((loops) => loops.map((loop) => getComputedStyle(loop).strokeDasharray !== "none"));
     expect(dashes).toEqual([false, true]);
     const { words, discs } = await boxes(lab);
-    expect(words.map((word) => word.name)).toContain('"two that store x=5" of the stage');
+    expect(words.map((word) => word.name)).toContain('"stored x=5" of the stage');
     expect(collisions(words, words)).toEqual([]);
     expect(collisions(words, discs).filter((found) => found.includes("of the stage"))).toEqual([]);
     expect(await findings(lab)).toEqual([]);
@@ -193,20 +229,20 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
 }
 
 test("the tour resumes after a finished exercise, and the lab can take over its cluster", async ({ lab, page }) => {
-  await at(lab, "tour/leader/stop-leader");
+  await at(lab, "tour/elections/stop-leader");
   await expect(course(lab)).toHaveAttribute("data-progress", "tries");
   expect(await findings(lab)).toEqual([]);
   await lab.command("course-hint").click();
   const leader = await lab.leader();
   await lab.node(leader).click();
-  await expect(course(lab)).toHaveAttribute("data-progress", "done");
+  await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 90_000 });
   await lab.command("course-continue").click();
-  await expect(course(lab)).toHaveAttribute("data-stop", "again");
+  await expect(course(lab)).toHaveAttribute("data-stop", "wall");
   await comeTo(page, "./#tour");
-  await expect(course(lab)).toHaveAttribute("data-stop", "again");
+  await expect(course(lab)).toHaveAttribute("data-stop", "wall");
   await lab.command("course-take-over").click();
   await expect(course(lab)).toHaveCount(0);
-  await expect(page.locator('[data-node][data-state="stopped"]')).toHaveCount(1);
+  await expect(page.locator('[data-link][data-cut="both"]')).toHaveCount(6);
   expect(page.url()).not.toContain("#");
 });
 
@@ -294,19 +330,20 @@ test.describe("with reduced motion", () => {
 test.describe("with forced colours", () => {
   test.use({ forcedColors: "active" });
   test("links are not dimmed @chromium", async ({ lab, page }) => {
-    await at(lab, "tour/write/answer");
+    await zoomIn(lab);
     const far = page.locator(".link[data-far] .line").first();
     await expect(far).toBeAttached();
     expect(await far.evaluate((line) => getComputedStyle(line).opacity)).toBe("1");
   });
 });
 
-test("a caption changes after the event that its stop waits for", async ({ lab, page }) => {
-  await at(lab, "tour/agree/one");
-  const before = await page.locator(".course-caption").innerText();
+test("a lesson file's `done` replaces its caption after the event that its stop waits for", async ({ lab, page }) => {
+  await lab.open({ speed: "1/50" });
+  const content = "chapter: own\ntitle: Own\nsummary: Own.\nspeed: 1/1000\nstop: one\nsay: Before.\nwait: is elected\ndone: After.\n";
+  await drop(lab, [{ name: "own.txt", content }]);
+  await expect(page.locator(".course-caption")).toHaveText("Before.");
   await lab.command("course-continue").click();
-  await expect(course(lab)).toHaveAttribute("data-progress", "done");
-  await expect(page.locator(".course-caption")).not.toHaveText(before);
+  await expect(page.locator(".course-caption")).toHaveText("After.");
 });
 
 test("the explanation of a word does not cover the caption", async ({ lab, page }) => {
@@ -323,9 +360,9 @@ test("the explanation of a word does not cover the caption", async ({ lab, page 
   }
 });
 
-// Split into parts that can run in parallel.
-for (let first = 0; first < CHAPTERS.length; first += 3) {
-  const part = CHAPTERS.slice(first, first + 3);
+// Split into parts that can run in parallel. The core ends after the second.
+for (let first = 0; first < CHAPTERS.length; first += 4) {
+  const part = CHAPTERS.slice(first, first + 4);
   test(`chapters ${first + 1} to ${first + part.length} can be completed`, long, async ({ lab, page }) => {
     test.setTimeout(120_000);
     await at(lab, `tour/${part[0]?.chapter}`);
@@ -338,30 +375,33 @@ for (let first = 0; first < CHAPTERS.length; first += 3) {
       seen.add(`${chapter}/${stop}`);
       const name = progress === "tries" ? "course-show" : "course-continue";
       await lab.command(name).click();
-      if (progress === "tries") await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 20_000 });
+      if (progress === "tries") await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
     }
     expect([...seen]).toEqual(part.flatMap(({ stops }) => stops));
-    await expect(recap).toHaveCount(first + part.length < CHAPTERS.length ? 0 : 1);
+    await expect(recap).toHaveCount([8, CHAPTERS.length].includes(first + part.length) ? 1 : 0);
     await expect(page.locator("[data-notice]")).toHaveCount(0);
   });
 }
 
-test("the tour ends with a recap that leads to Break Raft, the challenges and the lab", async ({ lab, page }) => {
-  await at(lab, "tour/clients/end");
+test("the core tour ends with a recap that leads to the extras, Break Raft, the challenges and the lab", async ({ lab, page }) => {
+  await at(lab, "tour/figure-8/own-term");
+  await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
   await lab.command("course-continue").click();
-  await expect(page.locator('[data-dialog="recap"] [data-next]')).toHaveText([/^Break Raft/, /^Challenges/, /^Lab/]);
+  await expect(page.locator('[data-dialog="recap"] [data-next]')).toHaveText([/^Extras/, /^Break Raft/, /^Challenges/, /^Lab/]);
   await page.locator('[data-next="lab"]').click();
   await expect(page.locator('.course, [data-dialog="recap"]')).toHaveCount(0);
 });
 
-test("a note frames its entries when the stop has ended, not while the question is open", async ({ lab, page }) => {
-  await at(lab, "tour/safety/overwritten");
-  const note = page.locator(".board").getByText("y=1 is from term 2");
+test("the board gives no verdict while a question is open, and the next step frames its entries", async ({ lab, page }) => {
+  await at(lab, "tour/repair/question");
   await expect(page.locator(".course-ask")).toBeVisible();
-  await expect(note).toHaveCount(0);
+  await expect(page.locator(".message .after").filter({ hasText: "after entry 4, term 2" })).toBeVisible();
+  await expect(page.locator(".board :is(.verdict, .entry-frame)")).toHaveCount(0);
+  await page.locator('[data-answer="1"]').click();
+  await expect(page.locator(".course-judged")).toHaveText("You were right.", { timeout: 60_000 });
   await lab.command("course-continue").click();
-  await expect(note).toBeVisible();
-  await expect(page.locator(".board .entry-frame")).toHaveCount(3);
+  await expect(page.locator(".board").getByText("term 2 and term 1: no match")).toBeVisible({ timeout: 60_000 });
+  await expect(page.locator(".board .entry-frame")).toHaveCount(2);
 });
 
 test("a challenge can be solved, and the list of challenges then shows the best result", long, async ({ lab, page }) => {
@@ -436,7 +476,7 @@ test("a word opens its glossary entry, and the entry opens the stop that introdu
   await page.keyboard.press("Escape");
   await at(lab, "tour/write/promise");
   await page.locator("dfn").filter({ hasText: "committed" }).click();
-  await expect(glossary.locator("[data-word]")).toHaveCount(29);
+  await expect(glossary.locator("[data-word]")).toHaveCount(44);
   await expect(glossary.locator('[data-word="commit"] button')).toBeFocused();
   await expect(glossary.locator('[data-word="commit"]')).toContainText("\u00a75.4.2");
   expect(await findings(lab)).toEqual([]);
@@ -479,7 +519,7 @@ async function wallBetween(page: Page, above: string, below: string): Promise<vo
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true });
   test("the log board is below the nodes, and no panel is next to or over the stage", async ({ lab, page }) => {
-    await at(lab, "tour/partition/never");
+    await at(lab, "tour/partition/minority");
     await expect(page.locator("[data-log]:visible")).toHaveCount(5);
     const board = await page.locator(".board").boundingBox();
     expect(Math.max(...(await boxes(lab)).discs.map((disc) => disc.bottom))).toBeLessThanOrEqual(board?.y ?? 0);
@@ -521,7 +561,7 @@ test.describe("on a phone", () => {
 });
 
 test("the feedback on an answer does not push the caption onto a node", async ({ lab, page }) => {
-  for (const [stop, language] of [["leader/candidate", "en"], ["safety/compare", "de"], ["safety/majority", "de"]] as const) {
+  for (const [stop, language] of [["leader/candidate", "en"], ["safety/compare", "de"], ["figure-8/overwritten", "de"], ["repair/question", "de"], ["write/commit", "de"]] as const) {
     await comeTo(page, `./?lang=${language}#tour/${stop}`);
     await page.locator(".course-ask button").first().click();
     await lab.command("course-continue").click();

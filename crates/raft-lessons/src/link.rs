@@ -95,7 +95,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const LONGEST: &str = include_str!("../chapters/07-safety.txt");
+    const LONGEST: &str = include_str!("../chapters/04-elections.txt");
 
     #[test]
     fn longest_chapter_fits_into_a_link_and_can_be_decoded_from_it() {

@@ -1,6 +1,6 @@
 //! Texts of the tour's chapters. The page fetches them in one file when they are first needed.
 
-use raft_lessons::CHAPTERS;
+use raft_lessons::{CORE_CHAPTERS, Chapter, TOUR, tour_successor};
 use std::cell::OnceCell;
 
 /// Separator between the chapters in the file.
@@ -14,7 +14,14 @@ thread_local! {
 /// it belongs to another version of the page, or if chapters are already stored.
 pub fn keep(file: &str) -> bool {
     let texts: Vec<_> = file.split(BETWEEN).map(str::to_owned).collect();
-    texts.len() == CHAPTERS.len() && TEXTS.with(|kept| kept.set(texts).is_ok())
+    texts.len() == TOUR.len() && TEXTS.with(|kept| kept.set(texts).is_ok())
+}
+
+/// Stores the chapters without fetching them. A program that calls this contains their texts.
+pub fn keep_built_in() {
+    if !is_here() {
+        keep(&TOUR.join(&BETWEEN.to_string()));
+    }
 }
 
 /// Returns `true` if the chapters have been fetched.
@@ -27,8 +34,21 @@ pub fn is_here() -> bool {
 pub(crate) fn text<T>(number: usize, read: impl FnOnce(&str) -> Option<T>) -> Option<T> {
     // Native tests cannot fetch the file, so they use the chapters that are part of the program.
     #[cfg(not(target_arch = "wasm32"))]
-    if !is_here() {
-        keep(&CHAPTERS.join(&BETWEEN.to_string()));
-    }
+    keep_built_in();
     TEXTS.with(|texts| read(texts.get()?.get(number)?))
+}
+
+/// Returns the indices of the chapter and the step that an address names, or `None` if there is no such chapter.
+/// A missing or unknown step is the first one.
+pub fn find(name: &str, stop: Option<&str>) -> Option<(usize, usize)> {
+    let (name, stop) = tour_successor(name, stop.unwrap_or_default());
+    (0..TOUR.len()).find_map(|number| {
+        let chapter = text(number, |text| Chapter::parse(text).ok())?;
+        (chapter.name == name).then(|| (number, chapter.stop(stop).unwrap_or(0)))
+    })
+}
+
+/// Returns false for the last chapter of the core and of the extras, which both end with the recap.
+pub const fn has_next(number: usize) -> bool {
+    number + 1 != CORE_CHAPTERS && number + 1 < TOUR.len()
 }

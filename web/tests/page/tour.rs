@@ -1,7 +1,7 @@
 //! Browser test of the tour: every chapter can be played with several seeds. The same test outside the
 //! browser uses twenty seeds.
 
-use raft_lessons::{CHAPTERS, Chapter, autoplay};
+use raft_lessons::{TOUR, Chapter, autoplay};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// Number of seeds for each chapter, in addition to the chapter's own seed.
@@ -9,7 +9,7 @@ const SEEDS: u64 = 3;
 
 #[wasm_bindgen_test]
 fn every_chapter_plays_to_its_end() {
-    for text in CHAPTERS {
+    for text in TOUR {
         let chapter = Chapter::parse(text).expect("it can be read");
         for seed in (100..100 + SEEDS).chain([chapter.seed]) {
             match autoplay::play(&chapter, seed) {

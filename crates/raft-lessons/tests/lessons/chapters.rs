@@ -1,9 +1,7 @@
 //! Tests of the tour: each chapter can be played with many seeds, and its texts fit the page.
 
-use raft_lessons::{Caption, Chapter, Guide, Note, Progress, autoplay};
+use raft_lessons::{Caption, Chapter, TOUR, autoplay, tour_successor};
 use raft_sim::story::Language;
-use raft_sim::{EntryText, Index, NodeId, Observed, Role, Run, Running, letter};
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -13,7 +11,7 @@ const SEEDS: u64 = 20;
 fn files() -> Vec<(String, String)> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("chapters");
     let mut files: Vec<_> = fs::read_dir(directory)
-        .expect("the folder exists")
+        .expect("the directory exists")
         .flatten()
         .map(|entry| {
             let name = entry.file_name().to_string_lossy().into_owned();
@@ -24,7 +22,7 @@ fn files() -> Vec<(String, String)> {
     files
 }
 
-fn chapters() -> Vec<(String, Chapter)> {
+pub(crate) fn chapters() -> Vec<(String, Chapter)> {
     let read = |(name, text): (String, String)| match Chapter::parse(&text) {
         Ok(chapter) => (name, chapter),
         Err(faults) => panic!("{name}:\n{faults}"),
@@ -35,7 +33,7 @@ fn chapters() -> Vec<(String, Chapter)> {
 #[test]
 fn tour_contains_every_chapter_file_in_order() {
     let texts: Vec<_> = files().into_iter().map(|(_, text)| text).collect();
-    assert!(texts == raft_lessons::CHAPTERS, "add the new file to src/tour.rs");
+    assert!(texts == TOUR, "add the new file to src/tour.rs");
 }
 
 #[test]
@@ -170,129 +168,30 @@ fn captions_fit_on_two_lines() {
     assert!(long.is_empty(), "{}", long.join("\n"));
 }
 
-/// One line for each tour stop whose texts name nodes: these nodes in parentheses, then the state of all
-/// nodes at the end of the tour stop. For example, `C*2 set x 1` means that C leads term 2, and that the last
-/// entry of its log is `set x 1`. `!` marks a stopped node. A line for each note follows, with the
-/// entries that it frames.
-const NAMED: &str = include_str!("../named.txt");
-
 #[test]
-fn cluster_state_matches_stored_state_where_captions_mention_nodes() {
-    // Look for node letters in the German text, because "A" is also a word in English.
-    let named = |text: &Caption| {
-        let german = text.plain(Language::German);
-        let words = german.split(|letter: char| !letter.is_alphanumeric());
-        let nodes = words.filter(|word| word.len() == 1 && ("A"..="K").contains(word));
-        nodes.map(str::to_owned).collect::<Vec<_>>()
+fn every_released_address_opens_a_tour_stop() {
+    let chapters = chapters();
+    let exists = |(name, stop): (&str, &str)| {
+        (chapters.iter()).any(|(_, chapter)| chapter.name == name && chapter.stop(stop).is_some())
     };
-    let mut shown = String::new();
-    for (_, chapter) in chapters() {
-        let (mut guide, mut run) = Guide::new(chapter.clone(), None).expect("the settings are valid");
-        guide.begin(&mut run).expect("the chapter begins");
-        loop {
-            if guide.progress() == Progress::Tries {
-                guide.show(&mut run).expect("the exercise can be shown");
-            }
-            guide.skip(&mut run).expect("the stop ends");
-            let name = format!("{}/{}", chapter.name, guide.stop().name);
-            let texts = texts(&chapter);
-            let here = texts.iter().filter(|(stop, ..)| *stop == name);
-            let nodes: BTreeSet<_> = here.flat_map(|(_, text, _)| named(text)).collect();
-            if !nodes.is_empty() {
-                let nodes = nodes.into_iter().collect::<String>();
-                shown.push_str(&format!("{name} ({nodes}):{}\n", stage(&run)));
-            }
-            for note in guide.stop().notes() {
-                let text = note.text.plain(Language::English);
-                shown.push_str(&format!("{name} \"{text}\":{}\n", framed(note, &guide, &run)));
-            }
-            if !guide.next(&mut run).expect("the next stop begins") {
-                break;
-            }
+    for address in include_str!("../released-stops.txt").lines() {
+        let (chapter, stop) = address.split_once('/').expect("it names both");
+        assert!(exists(tour_successor(chapter, stop)), "{address}");
+    }
+    for (_, chapter) in &chapters {
+        for stop in &chapter.stops {
+            let address = (&chapter.name[..], &stop.name[..]);
+            assert_eq!(tour_successor(address.0, address.1), address);
         }
     }
-    if std::env::var_os("RAFTARIUM_WRITE").is_some() {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/named.txt");
-        fs::write(file, &shown).expect("the file can be written");
-    }
-    for (shown, expected) in shown.lines().zip(NAMED.lines()) {
-        assert_eq!(
-            shown, expected,
-            "check what the captions of this stop say, then write named.txt with RAFTARIUM_WRITE=1"
-        );
-    }
-    assert_eq!(shown.lines().count(), NAMED.lines().count());
 }
 
-fn content(entry: &EntryText) -> String {
-    match entry {
-        EntryText::Command(command) => command.to_string(),
-        EntryText::Configuration(_) => "members".to_owned(),
-        _ => "empty".to_owned(),
-    }
-}
-
-/// Describes the entries that a note frames, or the length of the logs. `?` marks an uncommitted entry.
-fn framed(note: &Note, guide: &Guide, run: &Run) -> String {
-    let cluster = run.cluster();
-    let frame = |node| {
-        let node = guide.names().find(node, cluster).expect("the node exists");
-        let last = cluster.node(node).expect("the node exists").status.last.index;
-        let text = match note.index.map(|index| cluster.entry(node, Index(index))) {
-            None => format!("up to {}", last.0),
-            Some(None) => "-".to_owned(),
-            Some(Some(entry)) => {
-                let mark = if entry.committed || entry.committed_by_leader {
-                    ""
-                } else {
-                    "?"
-                };
-                format!("{} t{}{mark}", content(&entry.text), entry.id.term)
-            }
-        };
-        format!(" {} {text}", letter(node))
-    };
-    note.nodes.iter().map(frame).collect::<Vec<_>>().join(",")
-}
-
-/// Describes the state of all nodes, in the format of [`NAMED`].
-fn stage(run: &Run) -> String {
-    let cluster = run.cluster();
-    let node = |number| {
-        let node = NodeId(number);
-        let view = cluster.node(node).expect("the node exists");
-        let mark = match (view.running, cluster.role(node)) {
-            (Running::Stopped, _) => "!".to_owned(),
-            (_, Some(Role::Leader)) => format!("*{}", view.status.term),
-            _ => String::new(),
-        };
-        let last = view.status.last.index;
-        let last = match cluster.entry(node, last) {
-            Some(entry) => content(&entry.text),
-            None if last == Index(0) => "-".to_owned(),
-            None => "snapshot".to_owned(),
-        };
-        format!(" {}{mark} {last}", letter(node))
-    };
-    (1..=cluster.nodes()).map(node).collect::<Vec<_>>().join(",")
-}
-
-/// Chapter 12 says that a repeated command is in the log twice but is applied only once. This must be true
-/// for every seed.
 #[test]
-fn repeated_command_is_logged_twice_and_applied_once() {
-    let text = include_str!("../../chapters/12-clients.txt");
-    let end = text.find("stop: yours").expect("it has an exercise");
-    let chapter = Chapter::parse(&text[..end]).expect("it can be read up to there");
-    for seed in (0..SEEDS).chain([chapter.seed]) {
-        let run = autoplay::play(&chapter, seed).expect("it can be played").run;
-        let leader = run.cluster().leader().expect("there is a leader");
-        let view = run.cluster().node(leader).expect("it exists");
-        let entries =
-            (1..=view.status.last.index.0).filter_map(|index| run.cluster().entry(leader, Index(index)));
-        let adds = entries.filter(|entry| format!("{:?}", entry.text).contains("Add"));
-        assert_eq!(adds.count(), 2, "seed {seed}: in the log of {leader:?}");
-        let value = view.value.and_then(|(_, value)| value);
-        assert_eq!(value, Some(2), "seed {seed}");
-    }
+#[expect(deprecated, reason = "programs still use it")]
+fn deprecated_list_has_the_released_chapters_in_their_order() {
+    let released = include_str!("../released-stops.txt").lines();
+    let mut names: Vec<_> = released.filter_map(|address| address.split('/').next()).collect();
+    names.dedup();
+    let listed = raft_lessons::CHAPTERS.map(|text| Chapter::parse(text).expect("it is right").name);
+    assert_eq!(listed, names[..12]);
 }

@@ -6,3 +6,4 @@ mod chapters;
 mod faults;
 mod minimum_moves;
 mod navigation;
+mod sentences;

@@ -5,7 +5,7 @@ use raft_lessons::{Chapter, Guide, Progress};
 use raft_sim::{Action, Instant, Micros, Observed, Run};
 
 fn begun() -> (Guide, Run) {
-    let chapter = Chapter::parse(include_str!("../../chapters/02-leader.txt")).expect("it is right");
+    let chapter = Chapter::parse(include_str!("../released-chapter.txt")).expect("it is right");
     let (mut guide, mut run) = Guide::new(chapter, None).expect("its settings are valid");
     guide.begin(&mut run).expect("it begins");
     (guide, run)
@@ -122,4 +122,29 @@ fn correct_answer_is_unknown_until_the_tour_stop_ends() {
     assert_eq!(guide.answer(&run), None);
     wait(&mut guide, &mut run, Micros(1_000));
     assert_eq!(guide.answer(&run), Some(1));
+}
+
+#[test]
+fn every_tour_stop_ends_in_the_same_state_when_played_skipped_or_played_again() {
+    for (name, chapter) in crate::chapters::chapters() {
+        let state = |run: &Run| (run.cluster().fingerprint(), run.cluster().now());
+        let (mut guide, mut run) = Guide::new(chapter, None).expect("its settings are valid");
+        guide.begin(&mut run).expect("it begins");
+        while guide.progress() != Progress::Tries {
+            let (stop, begins) = (guide.stop().name.clone(), state(&run));
+            let (mut skipping, mut skipped) = (guide.clone(), run.clone());
+            skipping.skip(&mut skipped).expect("it ends");
+            wait(&mut guide, &mut run, Micros(3_333));
+            assert_eq!(state(&run), state(&skipped), "{name}: {stop}");
+            if !guide.next(&mut run).expect("it goes on") {
+                break;
+            }
+            guide.advance(&mut run, Instant(skipped.cluster().now().0 + 4_000));
+            guide.previous(&mut run);
+            assert_eq!((&guide.stop().name, state(&run)), (&stop, begins), "{name}");
+            wait(&mut guide, &mut run, Micros(777));
+            assert_eq!(state(&run), state(&skipped), "{name}: {stop} again");
+            guide.next(&mut run).expect("it goes on");
+        }
+    }
 }

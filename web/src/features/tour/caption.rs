@@ -8,7 +8,7 @@ use yew::prelude::*;
 /// Renders the text in the language of the page.
 pub(crate) fn said(caption: &Caption, onpress: &Callback<Press>) -> Html {
     let piece = |piece: Piece<'_>| match piece {
-        Piece::Plain(text) => html! { { text } },
+        Piece::Plain(text) => html! { { unbroken(text) } },
         Piece::Word { shown, word } => {
             let Some(known) = GLOSSARY.iter().find(|known| known.name == word) else {
                 return html! { { shown } };
@@ -33,4 +33,17 @@ pub(crate) fn said(caption: &Caption, onpress: &Callback<Press>) -> Html {
         }
     };
     caption.pieces(language()).into_iter().map(piece).collect()
+}
+
+/// Keeps a number on the line of the word before it, as in "term 4".
+fn unbroken(text: &str) -> String {
+    let mut joined = String::new();
+    for (position, word) in text.split(' ').enumerate() {
+        if position > 0 {
+            let is_number = word.starts_with(|first: char| first.is_ascii_digit());
+            joined.push(if is_number { '\u{a0}' } else { ' ' });
+        }
+        joined.push_str(word);
+    }
+    joined
 }

@@ -8,7 +8,8 @@ use crate::features::tour::texts as words;
 use crate::features::tour::view::{Press, button};
 use crate::i18n::{Text, language};
 use crate::lab::command::Command;
-use crate::lab::lesson::{CHAPTERS, Where};
+use crate::lab::lesson::Where;
+use crate::lab::tour;
 use crate::ui::swipe::Swipe;
 use raft_lessons::{Exercise, Guide, Prediction, Progress};
 use raft_sim::{Action, Cluster, letter};
@@ -78,7 +79,7 @@ pub(crate) fn chapter_view(
 /// The button that shows the solution, skips ahead or continues. It is highlighted when the current step of
 /// the chapter is complete.
 fn main_button(guide: &Guide, number: Option<usize>, at: &Where, onpress: &Callback<Press>) -> Html {
-    let follows = number.is_some_and(|number| number + 1 < CHAPTERS.len());
+    let follows = number.is_some_and(tour::has_next);
     let (name, label, class, press): (_, Text, _, _) = match at.progress {
         Progress::Tries if !at.showing => ("course-show", words::SHOW_ME, "", Press::Show),
         Progress::Tries | Progress::Waits => ("course-continue", words::SKIP, "", Press::Continue),
@@ -142,7 +143,7 @@ fn question_view(predict: &Prediction, at: &Where, onpress: &Callback<Press>) ->
 /// The name of the chapter, a bar for each step, and the number of the current step.
 fn length_view(guide: &Guide, number: Option<usize>, at: &Where, onpress: &Callback<Press>) -> Html {
     let stops = guide.chapter().stops.len();
-    let chapter = number.map(|number| words::chapter_of(number + 1, CHAPTERS.len()));
+    let chapter = number.map(|number| words::chapter_of(number + 1));
     html! {
         <div class="course-length">
             <button type="button" class="button quiet-button" data-command="course-chapters"
@@ -165,13 +166,13 @@ mod tests {
     use crate::lab::Lab;
     use crate::lab::clock::Speed;
     use crate::lab::lesson::OpenLesson;
+    use raft_lessons::Chapter;
     use raft_sim::Settings;
 
     #[test]
     fn exercise_offers_commands_that_have_no_button_on_the_stage() {
-        let found = |chapter: usize, stop: &str| {
+        let found = |chapter: Chapter, stop: &str| {
             let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
-            let chapter = OpenLesson::chapter(chapter).unwrap();
             let stop = chapter.stop(stop).unwrap();
             lab.begin_chapter(chapter, None, stop);
             match lab.followed() {
@@ -179,9 +180,12 @@ mod tests {
                 _ => Vec::new(),
             }
         };
-        assert_eq!(found(1, "stop-leader"), []);
-        assert_eq!(found(4, "heal"), [Command::HealAll]);
-        assert_eq!(found(8, "yours"), [Command::Remove]);
-        assert_eq!(found(9, "yours"), [Command::TakeSnapshot]);
+        let built_in = |number| OpenLesson::chapter(number).unwrap();
+        assert_eq!(found(built_in(3), "stop-leader"), []);
+        assert_eq!(found(built_in(10), "yours"), [Command::Remove]);
+        assert_eq!(found(built_in(11), "yours"), [Command::TakeSnapshot]);
+        let heal = "chapter: own\ntitle: Own\nsummary: Own.\nstop: heal\nsay: Cut.\ndo: cut A B\n\
+                    try: Heal.\nuntil: links whole\nshow: mend all";
+        assert_eq!(found(Chapter::parse(heal).unwrap(), "heal"), [Command::HealAll]);
     }
 }

@@ -4,8 +4,9 @@ use crate::features::tour::chapter::bars;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::Press;
 use crate::i18n::language;
-use crate::lab::lesson::{CHAPTERS, OpenLesson};
+use crate::lab::lesson::{OpenLesson, TOUR};
 use crate::ui::dialogs::Dialog;
+use raft_lessons::CORE_CHAPTERS;
 use yew::prelude::*;
 
 /// Lists all chapters. `was` contains the indices of the last visited chapter and step. `here` is true if a
@@ -51,7 +52,9 @@ pub(crate) fn chapters(
         <Dialog name="chapters" title={words::CHAPTERS_TITLE} {onclose}>
             <p class="quiet">{ words::CHAPTERS_HELP }</p>
             { for go_on }
-            <ol class="chapter-cards">{ for (0..CHAPTERS.len()).filter_map(card) }</ol>
+            <ol class="chapter-cards">{ for (0..CORE_CHAPTERS).filter_map(card) }</ol>
+            <h3 class="chapter-extras">{ words::EXTRAS }</h3>
+            <ol class="chapter-cards">{ for (CORE_CHAPTERS..TOUR.len()).filter_map(card) }</ol>
         </Dialog>
     }
 }

@@ -4,7 +4,7 @@
 use crate::features::tour::texts as words;
 use crate::features::tour::view::Press;
 use crate::i18n::{self, language};
-use crate::lab::lesson::{CHAPTERS, OpenLesson};
+use crate::lab::lesson::{OpenLesson, TOUR};
 use crate::ui::dialogs::Dialog;
 use raft_lessons::{Chapter, GLOSSARY, Word};
 use raft_sim::sort_few;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 /// Lists all words in alphabetical order. The word `sought` is marked and has the focus.
 pub fn glossary(sought: Option<&'static str>, onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
-    let chapters: Vec<Chapter> = (0..CHAPTERS.len()).filter_map(OpenLesson::chapter).collect();
+    let chapters: Vec<Chapter> = (0..TOUR.len()).filter_map(OpenLesson::chapter).collect();
     let mut all: Vec<&Word> = GLOSSARY.iter().collect();
     sort_few(&mut all, |word| word.called(language()).to_lowercase());
     let row = |word: &Word| {

@@ -7,7 +7,8 @@ use crate::i18n::Text;
 use crate::ui::dialogs::Dialog;
 use yew::prelude::*;
 
-const NEXT_STEPS: [(&str, Text, Text, Press); 3] = [
+const NEXT_STEPS: [(&str, Text, Text, Press); 4] = [
+    ("extras", texts::EXTRAS, texts::EXTRAS_HELP, Press::Chapters),
     ("gallery", GALLERY, texts::RECAP_GALLERY, Press::Gallery),
     (
         "challenges",

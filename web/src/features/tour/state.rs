@@ -14,11 +14,11 @@ use crate::features::tour::texts;
 use crate::features::tour::view as lesson;
 use crate::features::tour::view::{Place, Press};
 use crate::lab::command::Command;
-use crate::lab::lesson::{CHALLENGES, CHAPTERS, OpenLesson, Where};
+use crate::lab::lesson::{CHALLENGES, OpenLesson, Where};
 use crate::lab::{Lab, tour};
 use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
-use raft_lessons::{GLOSSARY, Progress};
+use raft_lessons::{GLOSSARY, LessonAction, Progress};
 use yew::prelude::*;
 
 #[derive(Debug)]
@@ -162,20 +162,11 @@ impl Tour {
     }
 }
 
-/// Returns the indices of the chapter and the step with these names, or `None` if there is no such chapter.
-/// If `stop` is missing or unknown, returns the first step.
-fn in_tour(name: &str, stop: Option<&str>) -> Option<(usize, usize)> {
-    (0..CHAPTERS.len()).find_map(|number| {
-        let chapter = OpenLesson::chapter(number).filter(|chapter| chapter.name == name)?;
-        Some((number, stop.and_then(|stop| chapter.stop(stop)).unwrap_or(0)))
-    })
-}
-
 /// Returns the indices of the chapter and the step that the user visited last.
 fn was() -> Option<(usize, usize)> {
     let remembered = storage::tour()?;
     let (name, stop) = remembered.strip_prefix("tour/")?.split_once('/')?;
-    in_tour(name, Some(stop))
+    tour::find(name, Some(stop))
 }
 
 /// Returns true if an address needs the chapters. The glossary needs them because it links each word to its
@@ -254,7 +245,7 @@ const fn chapter_number(lab: &Lab) -> Option<usize> {
 fn after_chapter(lab: &Lab) -> Press {
     match chapter_number(lab) {
         None if lab.card().is_some() => Press::Gallery,
-        Some(number) if number + 1 < CHAPTERS.len() => Press::Chapter(number + 1, 0),
+        Some(number) if tour::has_next(number) => Press::Chapter(number + 1, 0),
         Some(_) => Press::Recap,
         None => Press::Lab,
     }
@@ -270,7 +261,7 @@ pub fn route(fragment: &str) -> Option<Press> {
             Press::Chapter(number, stop)
         }
         ("tour", Some(name), stop) => {
-            let (number, stop) = in_tour(name, stop)?;
+            let (number, stop) = tour::find(name, stop)?;
             Press::Chapter(number, stop)
         }
         ("glossary", word, None) => {
@@ -303,6 +294,20 @@ pub fn key(key: &str, lab: &Lab) -> Option<Press> {
 /// Returns true if a chapter waits for the user to do an exercise.
 pub fn in_exercise(lab: &Lab) -> bool {
     matches!(lab.followed(), Some(OpenLesson::Tour { guide, .. }) if guide.progress() == Progress::Tries)
+}
+
+/// Returns false in a chapter none of whose exercises needs the client's command field.
+pub fn has_form(lab: &Lab) -> bool {
+    let Some(OpenLesson::Tour { guide, .. }) = lab.followed() else {
+        return true;
+    };
+    let exercises = guide
+        .chapter()
+        .stops
+        .iter()
+        .filter_map(|stop| stop.exercise.as_ref());
+    let mut solutions = exercises.flat_map(|exercise| &exercise.shown);
+    solutions.any(|action| matches!(action, LessonAction::Submit(..)))
 }
 
 /// Returns the part of the page that is open.

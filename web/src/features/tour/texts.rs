@@ -19,12 +19,17 @@ pub const SHOWING: Text = Text::new("Watch: the solution is playing.", "Sieh zu:
 pub const NEXT_CHALLENGE: Text = Text::new("Next challenge", "Nächste Aufgabe");
 pub const HINT: Text = Text::new("Hint", "Tipp");
 pub const DONE: Text = Text::new("Done.", "Geschafft.");
-pub const RIGHT: Text = Text::new("Right.", "Richtig.");
-pub const WRONG: Text = Text::new("No.", "Nein.");
-pub const CHAPTERS_TITLE: Text = Text::new("Twelve short chapters", "Zwölf kurze Kapitel");
+pub const RIGHT: Text = Text::new("You were right.", "Du hattest recht.");
+pub const WRONG: Text = Text::new("Your answer was wrong.", "Deine Antwort war falsch.");
+pub const CHAPTERS_TITLE: Text = Text::new("The tour", "Die Tour");
 pub const CHAPTERS_HELP: Text = Text::new(
-    "Each one runs its own cluster. Start with the first, or pick any.",
-    "Jedes hat seinen eigenen Cluster. Fang vorn an oder such dir eines aus.",
+    "The core of Raft, in about fifteen minutes. Each chapter builds on those before it.",
+    "Der Kern von Raft in etwa fünfzehn Minuten. Jedes Kapitel baut auf den vorigen auf.",
+);
+pub const EXTRAS: Text = Text::same("Extras");
+pub const EXTRAS_HELP: Text = Text::new(
+    "Disks, pre-vote, members, snapshots, reads and sessions, in any order.",
+    "Platten, Vorabstimmung, Mitglieder, Snapshots, Lesen und Sitzungen, in beliebiger Folge.",
 );
 pub const NOT_LOADED: Text = Text::new(
     "The tour could not be loaded. Check your connection and try again.",
@@ -62,7 +67,11 @@ pub fn stop_of(stop: usize, stops: usize) -> String {
     say!("{stop} of {stops}", "{stop} von {stops}")
 }
 
-pub fn chapter_of(chapter: usize, chapters: usize) -> String {
+pub fn chapter_of(chapter: usize) -> String {
+    let chapters = raft_lessons::CORE_CHAPTERS;
+    if chapter > chapters {
+        return say!("extra", "Extra");
+    }
     say!(
         "chapter {chapter} of {chapters}",
         "Kapitel {chapter} von {chapters}"
@@ -131,20 +140,20 @@ pub const RECAP_POINTS: [Text; 5] = [
         "Eine Mehrheit wählt den Leader. Jeder Knoten hat pro Term eine Stimme, also hat kein Term zwei Leader.",
     ),
     Text::new(
-        "The leader copies its log to the followers, and replaces their entries where they conflict.",
-        "Der Leader kopiert sein Log zu den Followern und ersetzt deren Einträge, wo sie abweichen.",
+        "An entry is committed once the leader knows that a majority has it. Only then is it applied.",
+        "Ein Eintrag ist committet, sobald der Leader weiß, dass eine Mehrheit ihn hat. Erst dann wird er angewendet.",
     ),
     Text::new(
-        "Once a majority has an entry of the leader's term on disk, it is committed, with all before it.",
-        "Hat eine Mehrheit einen Eintrag aus dem Term des Leaders auf der Platte, ist er committet, mit allen davor.",
+        "The leader goes back until a follower's log matches its own, and replaces what conflicts.",
+        "Der Leader geht zurück, bis das Log eines Followers zu seinem passt, und ersetzt, was abweicht.",
     ),
     Text::new(
-        "No node votes for an older log than its own, so every new leader has all committed entries.",
-        "Kein Knoten stimmt für ein älteres Log als seines, also hat jeder neue Leader alle committeten Einträge.",
+        "Rule 1: no node votes for a log that is less up-to-date than its own, so a leader has all committed entries.",
+        "Regel 1: Kein Knoten stimmt für ein Log, das weniger aktuell ist als seines, also hat ein Leader alle committeten Einträge.",
     ),
     Text::new(
-        "Snapshots keep logs short, and sessions make a repeated command count once.",
-        "Snapshots halten Logs kurz, und dank Sitzungen zählt ein wiederholter Befehl nur einmal.",
+        "Rule 2: a leader counts copies only of entries from its own term. That is what its no-op is for.",
+        "Regel 2: Ein Leader zählt nur Kopien von Einträgen aus seinem eigenen Term. Dafür ist sein No-op da.",
     ),
 ];
 pub const RECAP_GALLERY: Text = Text::new(

@@ -14,7 +14,7 @@ fn at(lab: &Lab) -> Where {
 
 #[test]
 fn every_chapter_and_challenge_can_be_parsed() {
-    for number in 0..CHAPTERS.len() {
+    for number in 0..TOUR.len() {
         assert!(OpenLesson::chapter(number).is_some(), "{number}");
     }
     for number in 0..CHALLENGES.len() {
@@ -42,7 +42,6 @@ fn time_pauses_when_a_step_of_a_chapter_is_complete() {
     assert!(!lab.playing());
     assert!(!lab.go_on());
     assert_eq!((at(&lab).stop, at(&lab).progress), (1, Progress::Waits));
-    lab.guess(0);
     for _ in 0..3_000 {
         lab.frame(100_000);
     }
@@ -101,9 +100,24 @@ fn next_button_skips_to_the_awaited_event_then_to_the_next_step() {
 }
 
 #[test]
+fn back_button_plays_the_previous_step_again() {
+    let mut lab = lab();
+    lab.begin_chapter(OpenLesson::chapter(1).unwrap(), Some(1), 5);
+    lab.go_on();
+    lab.go_back();
+    assert_eq!((at(&lab).stop, at(&lab).progress), (4, Progress::Waits));
+    assert!(lab.playing() && lab.cluster().leader().is_none());
+    (0..300).for_each(|_| lab.frame(100_000));
+    assert_eq!(
+        (at(&lab).progress, lab.cluster().leader()),
+        (Progress::Done, Some(NodeId(2)))
+    );
+}
+
+#[test]
 fn question_pauses_time_until_it_is_answered_or_skipped() {
     let mut lab = lab();
-    lab.begin_chapter(OpenLesson::chapter(1).unwrap(), Some(1), 1);
+    lab.begin_chapter(OpenLesson::chapter(1).unwrap(), Some(1), 2);
     assert!(!lab.playing());
     assert_eq!(at(&lab).answer, None);
     lab.guess(0);
@@ -115,18 +129,20 @@ fn question_pauses_time_until_it_is_answered_or_skipped() {
 #[test]
 fn exercise_can_be_completed_by_the_user_or_by_showing_the_solution() {
     let mut lab = lab();
-    let chapter = OpenLesson::chapter(1).unwrap();
+    let chapter = OpenLesson::chapter(3).unwrap();
     let stop = chapter.stop("stop-leader").unwrap();
-    lab.begin_chapter(chapter, Some(1), stop);
+    lab.begin_chapter(chapter, Some(3), stop);
     assert_eq!(at(&lab).progress, Progress::Tries);
     lab.go_on();
     assert_eq!(at(&lab).stop, stop, "it cannot be passed by");
     let leader = lab.cluster().leader().expect("somebody leads");
     lab.act_all([Action::Stop { node: leader }]);
+    (0..300).for_each(|_| lab.frame(100_000));
     assert_eq!(at(&lab).progress, Progress::Done);
     lab.try_again();
     assert_eq!(at(&lab).progress, Progress::Tries);
     lab.show_how();
+    (0..300).for_each(|_| lab.frame(100_000));
     assert_eq!(at(&lab).progress, Progress::Done);
 }
 
@@ -134,7 +150,7 @@ fn exercise_can_be_completed_by_the_user_or_by_showing_the_solution() {
 fn solution_that_is_playing_is_marked_and_can_be_skipped() {
     let mut lab = lab();
     let chapter = OpenLesson::chapter(3).unwrap();
-    let stop = chapter.stop("elect").unwrap();
+    let stop = chapter.stop("stop-leader").unwrap();
     lab.begin_chapter(chapter, Some(3), stop);
     lab.show_how();
     lab.frame(16_000);

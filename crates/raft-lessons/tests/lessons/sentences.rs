@@ -1,0 +1,183 @@
+//! Tests that the tour's sentences are true of the cluster, and bring in words and signs in order.
+//! `autoplay` checks each claim at every event. These tests make sure that there are claims to check.
+
+use crate::chapters::chapters;
+use raft_lessons::{CORE_CHAPTERS, Caption, Chapter, Piece, Sign, Stop, autoplay};
+use raft_sim::story::Language;
+
+fn stops(chapters: &[(String, Chapter)]) -> impl Iterator<Item = (String, &Stop)> {
+    chapters.iter().flat_map(|(_, chapter)| {
+        let stops = chapter.stops.iter();
+        stops.map(|stop| (format!("{}/{}", chapter.name, stop.name), stop))
+    })
+}
+
+fn words(text: &str) -> Vec<&str> {
+    let words = text.split(|char: char| !char.is_alphanumeric() && !"=+-".contains(char));
+    words.filter(|word| !word.is_empty()).collect()
+}
+
+/// Returns the nodes, values, terms and indexes that a text names, each in the words of a condition.
+fn subjects(text: &Caption) -> Vec<String> {
+    // "A" is also a word in English.
+    let german = text.plain(Language::German);
+    let is_node = |word: &&str| word.len() == 1 && ("A"..="K").contains(word);
+    let mut subjects: Vec<_> = words(&german)
+        .into_iter()
+        .filter(is_node)
+        .map(str::to_owned)
+        .collect();
+    let english = text.plain(Language::English).to_lowercase();
+    let english = words(&english);
+    let values = english.iter().filter(|word| word.contains(['=', '+']));
+    subjects.extend(values.map(ToString::to_string));
+    for pair in english.windows(2).filter(|pair| pair[1].parse::<u64>().is_ok()) {
+        match pair[0] {
+            "term" => subjects.push(format!("term {}", pair[1])),
+            "entry" | "index" => subjects.push(format!("at {}", pair[1])),
+            _ => {}
+        }
+    }
+    if english.iter().any(|word| word.starts_with("commit")) {
+        subjects.push("committed".to_owned());
+    }
+    subjects
+}
+
+#[test]
+fn each_sentence_claims_something_about_all_that_it_names() {
+    let mut missing = Vec::new();
+    for (name, stop) in stops(&chapters()) {
+        // While a question waits, the end of its tour stop is not on the screen.
+        let claims = stop
+            .claims()
+            .iter()
+            .filter(|claim| claim.is_always || stop.predict.is_none());
+        let claims: String = claims
+            .map(|claim| format!(" {} ", claim.condition))
+            .collect::<Vec<_>>()
+            .concat();
+        assert!(!claims.is_empty(), "{name} claims nothing");
+        for subject in subjects(&stop.caption) {
+            if !claims.contains(&format!(" {subject} ")) {
+                missing.push(format!("{name}: {subject}"));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "no claim is about:\n{}", missing.join("\n"));
+}
+
+#[test]
+fn claim_that_is_false_for_a_moment_is_reported_with_its_line() {
+    let check = |claim: &str| {
+        let head = "chapter: claims\ntitle: Claims\nsummary: Claims.\nnodes: 3\nstop: one\nsay: One.";
+        let lesson = format!("{head}\n{claim}\ndo: time out A\nwait: all agree\n");
+        autoplay::check(&lesson)
+            .map(drop)
+            .map_err(|faults| faults.to_string())
+    };
+    for claim in [
+        "always: A is in term 1 and A voted for A and not B campaigns",
+        "finally: A leads and B has start at 1 and B has term 1 at 1 and entry 1 of B is committed",
+        "finally: B matches A and B has matchIndex 1 and B has nextIndex 2 and C is voter for A",
+    ] {
+        assert_eq!(check(claim), Ok(()));
+    }
+    for claim in [
+        "always: A leads",
+        "always: not A is candidate",
+        "always: not B votes",
+        "always: B matches A",
+        "finally: A is in term 2",
+        "finally: B voted for C",
+        "finally: B has x=5 at 1",
+        "finally: B has term 2 at 1",
+        "finally: entry 2 of A is committed",
+        "finally: A stores x=5",
+        "finally: B has matchIndex 2",
+        "finally: B has nextIndex 1",
+        "finally: not C is voter for A",
+    ] {
+        let fault = check(claim).expect_err(claim);
+        assert!(
+            fault.starts_with("line 5: stop \"one\" claims"),
+            "{claim}: {fault}"
+        );
+    }
+}
+
+#[test]
+fn only_a_press_replaces_a_sentence_and_none_depends_on_how_an_exercise_was_solved() {
+    for (_, chapter) in chapters() {
+        for (number, stop) in (1..).zip(&chapter.stops) {
+            assert!(stop.done.is_none(), "{}", stop.name);
+            assert!(
+                stop.exercise.is_none() || number == chapter.stops.len(),
+                "{}",
+                stop.name
+            );
+        }
+    }
+}
+
+#[test]
+fn right_answer_is_not_mostly_in_one_position() {
+    let play = |(_, chapter): (_, Chapter)| autoplay::play(&chapter, chapter.seed).expect("it plays").answers;
+    let answers: Vec<_> = chapters().into_iter().flat_map(play).flatten().collect();
+    for position in 0..3 {
+        let count = answers.iter().filter(|answer| **answer == position).count();
+        assert!(3 * count <= 2 * answers.len(), "{answers:?}");
+    }
+}
+
+#[test]
+fn core_tour_shows_a_sign_first_in_the_step_that_names_it() {
+    let chapters = chapters();
+    for (sign, word) in [
+        (Sign::Client, "client"),
+        (Sign::Roles, "follower"),
+        (Sign::Timers, "ring"),
+        (Sign::Votes, "votes"),
+        (Sign::Terms, "term"),
+        (Sign::Heartbeats, "heartbeats"),
+        (Sign::Appends, "pass it on"),
+        (Sign::Logs, "log"),
+        (Sign::NoOps, "no-op"),
+        (Sign::Indexes, "index"),
+        (Sign::Comparisons, "refuses"),
+    ] {
+        let mut core = stops(&chapters[..CORE_CHAPTERS]);
+        let (name, first) = core.find(|(_, stop)| !stop.hidden().contains(&sign)).expect(word);
+        assert!(
+            first.caption.plain(Language::English).contains(word),
+            "{sign:?} in {name}"
+        );
+    }
+}
+
+/// The verb "lead" is plain English, and so is "leader" for the node that does it.
+#[test]
+fn core_tour_uses_no_word_of_the_glossary_before_the_step_that_links_it() {
+    let chapters = chapters();
+    let core: Vec<_> = stops(&chapters[..CORE_CHAPTERS]).collect();
+    let mut linked = Vec::new();
+    for (number, (name, stop)) in core.iter().enumerate() {
+        let pieces = stop.caption.pieces(Language::English);
+        let new = pieces.into_iter().filter_map(|piece| match piece {
+            Piece::Word { word, .. } => Some(word),
+            Piece::Plain(_) => None,
+        });
+        let new: Vec<_> = new
+            .filter(|word| *word != "leader" && !linked.contains(word))
+            .collect();
+        assert!(new.len() <= 1, "{name} brings {new:?}");
+        for (earlier, stop) in &core[..number] {
+            let text = format!(" {}", stop.caption.plain(Language::English).to_lowercase());
+            assert!(
+                !new.iter().any(|word| text.contains(&format!(" {word}"))),
+                "{new:?} in {earlier}"
+            );
+        }
+        linked.extend(new);
+    }
+}
