@@ -12,13 +12,14 @@ use crate::shell::{cmd, sh, target};
 use crate::tools::{self, WASM, pinned};
 
 /// The stylesheets of the page that the element needs, and then the element's own stylesheet.
-const STYLES: [&str; 7] = [
+const STYLES: [&str; 8] = [
     "web/styles/tokens.css",
     "web/src/stage/style.css",
     "web/src/stage/board.css",
     "web/src/stage/islands.css",
     "web/src/features/members/style.css",
     "web/src/stage/emphasis.css",
+    "web/src/stage/hidden.css",
     "web/element/js/element.css",
 ];
 

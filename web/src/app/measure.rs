@@ -40,7 +40,11 @@ impl App {
     /// A chapter keeps the room in all its steps, so that the nodes stay in place.
     fn has_form_on_stage(&self) -> bool {
         let writes = tour::in_chapter(&self.lab) || Command::Write.refusal(&self.shown.facts).is_none();
-        writes && self.is_interactive() && !self.layout.compact && !self.is_newcomer()
+        writes
+            && tour::has_form(&self.lab)
+            && self.is_interactive()
+            && !self.layout.compact
+            && !self.is_newcomer()
     }
 
     fn has_tall_panel(&self) -> bool {

@@ -14,7 +14,7 @@ pub const HALTED: Text = Text::new("halted", "außer Betrieb");
 pub fn joint_entry(entry: Option<u64>, compact: bool) -> String {
     match entry {
         Some(entry) if compact => say!("entry {entry}", "Eintrag {entry}"),
-        Some(entry) => say!("copies of entry {entry}", "Eintrag {entry}: Kopien"),
+        Some(entry) => say!("entry {entry} confirmed", "Eintrag {entry} bestätigt"),
         None if compact => say!("both decide", "beide"),
         None => say!("both must agree", "beide entscheiden"),
     }

@@ -4,7 +4,7 @@
 use crate::i18n::language;
 use crate::lab::Lab;
 use crate::lab::lesson::OpenLesson;
-use raft_lessons::{Detail, Family, Look, NodeRef, Progress};
+use raft_lessons::{Detail, Family, Look, NodeRef, Progress, Sign};
 use raft_sim::story::Language;
 use raft_sim::{Endpoint, MessageId, NodeId, Observed, PacketKind};
 
@@ -35,7 +35,13 @@ pub struct Focus {
     pub compares: bool,
     /// Show the leader's `nextIndex` and `matchIndex` for each follower.
     pub progress: bool,
-    /// True if the lesson speaks of no-ops or sessions, whose entries then show their names.
+    /// Show only `nextIndex`.
+    pub next_index: bool,
+    /// Show each node's latest value in its disc.
+    pub values: bool,
+    /// The signs that the lesson has not named yet.
+    pub hidden: Vec<Sign>,
+    /// True if the lesson speaks of no-ops or sessions, or chooses its signs. These entries then show their names.
     pub names_bookkeeping: bool,
 }
 
@@ -46,6 +52,8 @@ pub struct Note {
     pub nodes: Vec<NodeId>,
     /// The framed entry of each node. `None` frames the whole log.
     pub index: Option<u64>,
+    /// True for the damage that a card of Break Raft ends in.
+    pub is_loss: bool,
 }
 
 impl Note {
@@ -55,6 +63,7 @@ impl Note {
             text: note.text.plain(language()),
             nodes: note.nodes.iter().map(find).collect::<Option<_>>()?,
             index: note.index,
+            is_loss: false,
         })
     }
 }
@@ -88,11 +97,16 @@ impl Focus {
         none && !(self.timers || self.client || self.logs)
     }
 
+    pub fn hides(&self, sign: Sign) -> bool {
+        self.hidden.contains(&sign)
+    }
+
     fn names(&self, node: NodeId) -> bool {
         self.nodes.contains(&node)
     }
 
-    fn circles(&self, node: NodeId) -> bool {
+    /// Returns `true` if the node is inside an outline.
+    pub fn circles(&self, node: NodeId) -> bool {
         self.loops.iter().any(|group| group.members.contains(&node))
     }
 
@@ -162,21 +176,26 @@ impl Lab {
                 .filter_map(|note| Note::of(note, find))
                 .collect();
         }
+        focus.notes.extend(self.card_loss());
         let draws = |detail| stop.details().contains(&detail);
         focus.disks = draws(Detail::Disks);
         focus.votes = draws(Detail::Votes);
         focus.sessions = draws(Detail::Sessions);
         focus.compares = draws(Detail::Checks);
         focus.progress = draws(Detail::Progress);
+        focus.next_index = draws(Detail::NextIndex);
+        focus.values = draws(Detail::Values);
+        focus.hidden = stop.hidden().to_vec();
         let mut said = guide
             .chapter()
             .stops
             .iter()
             .flat_map(|stop| [stop.says(false), stop.says(true)]);
-        focus.names_bookkeeping = said.any(|caption| {
-            let text = caption.written(Language::English);
-            BOOKKEEPING_NAMES.iter().any(|name| text.contains(name))
-        });
+        focus.names_bookkeeping = !focus.hidden.is_empty()
+            || said.any(|caption| {
+                let text = caption.written(Language::English);
+                BOOKKEEPING_NAMES.iter().any(|name| text.contains(name))
+            });
         focus
     }
 
@@ -204,7 +223,7 @@ impl Lab {
 mod tests {
     use super::*;
     use crate::lab::clock::Speed;
-    use crate::lab::lesson::CHAPTERS;
+    use crate::lab::lesson::TOUR;
     use raft_lessons::Chapter;
     use raft_sim::raft::MessageKind;
     use raft_sim::{Role, Running, Settings, letter};
@@ -294,6 +313,7 @@ mod tests {
             text: "its first entry".to_owned(),
             nodes: vec![NodeId(2)],
             index: Some(1),
+            is_loss: false,
         };
         assert_eq!(lab.focus().notes, [note]);
     }
@@ -356,7 +376,7 @@ mod tests {
     #[test]
     fn nodes_named_in_a_caption_are_in_focus() {
         let mut wrong = Vec::new();
-        for number in 0..CHAPTERS.len() {
+        for number in 0..TOUR.len() {
             let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).expect("the settings are valid");
             lab.begin_chapter(
                 OpenLesson::chapter(number).expect("it can be read"),

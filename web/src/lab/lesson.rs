@@ -10,28 +10,25 @@ use crate::lab::command::Allowed;
 use crate::lab::focus::Focus;
 use crate::lab::texts;
 use crate::lab::{Lab, tour};
-pub use raft_lessons::CHAPTERS;
+pub use raft_lessons::TOUR;
 use raft_lessons::{Challenge, Chapter, Foul, Guide, Progress, Referee, Verdict};
-use raft_sim::{Action, Instant, Micros, Recording, Run};
+use raft_sim::{Action, Instant, Recording, Run};
 
+/// From easy to hard. Addresses and saved results use the names, so the order can change.
 pub const CHALLENGES: [&str; 12] = [
     include_str!("../../../crates/raft-lessons/challenges/01-elect.txt"),
     include_str!("../../../crates/raft-lessons/challenges/02-two-leaders.txt"),
-    include_str!("../../../crates/raft-lessons/challenges/03-silence.txt"),
+    include_str!("../../../crates/raft-lessons/challenges/03-slow-disk.txt"),
     include_str!("../../../crates/raft-lessons/challenges/04-split.txt"),
     include_str!("../../../crates/raft-lessons/challenges/05-superseded.txt"),
-    include_str!("../../../crates/raft-lessons/challenges/06-figure-8.txt"),
-    include_str!("../../../crates/raft-lessons/challenges/07-snapshot.txt"),
-    include_str!("../../../crates/raft-lessons/challenges/08-slow-disk.txt"),
-    include_str!("../../../crates/raft-lessons/challenges/09-lone-reader.txt"),
+    include_str!("../../../crates/raft-lessons/challenges/06-high-term.txt"),
+    include_str!("../../../crates/raft-lessons/challenges/07-silence.txt"),
+    include_str!("../../../crates/raft-lessons/challenges/08-lone-reader.txt"),
+    include_str!("../../../crates/raft-lessons/challenges/09-snapshot.txt"),
     include_str!("../../../crates/raft-lessons/challenges/10-swap.txt"),
     include_str!("../../../crates/raft-lessons/challenges/11-unknown.txt"),
-    include_str!("../../../crates/raft-lessons/challenges/12-high-term.txt"),
+    include_str!("../../../crates/raft-lessons/challenges/12-figure-8.txt"),
 ];
-
-/// If the current step is still running and began less than this wall time ago, "Back" leads to the previous
-/// step instead of the beginning of the current one.
-const BACK_MICROS: u64 = 2_000_000;
 
 /// The chapter or challenge that is open.
 #[derive(Clone, Debug)]
@@ -308,8 +305,7 @@ impl Lab {
         false
     }
 
-    /// Goes back to the beginning of the current step, or to the previous step if the current one has only
-    /// just begun.
+    /// Plays the previous step again. Its sentence would not be true of a picture that stands at its beginning.
     pub fn go_back(&mut self) {
         let Some(OpenLesson::Tour {
             guide,
@@ -320,13 +316,11 @@ impl Lab {
         else {
             return;
         };
-        let slowness = guide.stop().slowness.unwrap_or(guide.chapter().slowness);
         let left = guide.current();
-        if guide.back(&mut self.run, Micros(BACK_MICROS / u64::from(slowness.max(1)))) {
-            (*guessed, *hinted) = (None, false);
-            self.after_move(true);
-            self.switch_card_run(left);
-        }
+        guide.previous(&mut self.run);
+        (*guessed, *hinted) = (None, false);
+        self.after_move(true);
+        self.switch_card_run(left);
     }
 
     /// Restarts the current step of the chapter, or the challenge.

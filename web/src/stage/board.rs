@@ -5,6 +5,7 @@
 pub(crate) mod columns;
 mod events;
 pub(crate) mod grid;
+mod loss;
 mod remarks;
 mod row;
 pub(crate) mod signs;
@@ -22,6 +23,7 @@ use crate::stage::scene::Scene;
 use crate::stage::svg::{Drawn, add, clear, set, set_flag};
 use crate::stage::texts;
 use crate::ui::geometry::Rect;
+use raft_lessons::Sign;
 use raft_sim::{Cluster, EventId, Fingerprint, LogId, MessageId, NodeId, Observed};
 use std::collections::BTreeMap;
 use web_sys::Element;
@@ -143,7 +145,9 @@ impl BoardArt {
         let mut grid = Grid::new(area, scene.nodes.len());
         // The tapes of real nodes do not contain their state machines.
         if cluster.is_real() {
-            grid = grid.without_state();
+            grid = grid.without_state(grid.slots * 7 / 8);
+        } else if focus.hides(Sign::State) {
+            grid = grid.without_state(grid.slots.clamp(5, 6));
         }
         let selected = match selection {
             Some(Selection::Entry(node, index)) => Some((node, index.0)),
@@ -178,6 +182,7 @@ impl BoardArt {
         };
         let moved = hues::separate(&table.neighbouring_terms())
             || table.shows_progress() != self.table.shows_progress()
+            || (&table.hidden, table.hides_match_index) != (&self.table.hidden, self.table.hides_match_index)
             || grid != self.grid
             || table.columns != self.table.columns
             || order(table) != order(&self.table);

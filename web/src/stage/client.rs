@@ -129,7 +129,7 @@ impl ClientArt {
             "aria-label",
             &i18n::client_label(&mark.command, mark.open),
         );
-        let said = mark.answer.as_ref().unwrap_or(&mark.command);
+        let said = mark.answer.as_ref().unwrap_or(&mark.short);
         self.command.set_text_content(Some(&shortened(said, LETTERS)));
     }
 }

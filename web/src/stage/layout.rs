@@ -185,7 +185,7 @@ impl Layout {
         layout
     }
 
-    /// The client is always in the upper left corner. `below_client` is 0 if the nodes use the whole area, 1 if
+    /// The client is in the upper left corner, or beside a single node. `below_client` is 0 if the nodes use the whole area, 1 if
     /// they begin below the client, and 2 if they begin below its label.
     fn of(plan: Plan, size: Size, areas: Areas, groups: &[Vec<usize>], below_client: u8) -> Self {
         let (mut area, font) = (areas.network, plan.font());
@@ -197,7 +197,11 @@ impl Layout {
         };
         let corner = Point::new(
             area.left + if plan.compact { MARGIN } else { 2.0 * MARGIN },
-            area.top + 2.0,
+            if plan.count == 1 && !has_form {
+                area.centre().y - client_radius
+            } else {
+                area.top + 2.0
+            },
         );
         let body = Rect::new(0.0, 0.0, font * 5.8, 2.0 * client_radius).moved(corner);
         let form = has_form.then(|| {

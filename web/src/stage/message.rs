@@ -13,6 +13,7 @@ use crate::stage::scene::{Cargo, MessageMark, Scene, Shape, hue};
 use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
+use raft_lessons::Sign;
 use raft_sim::{Endpoint, LogId, LossReason, MessageId, PacketKind};
 use std::collections::BTreeMap;
 use web_sys::Element;
@@ -124,8 +125,11 @@ impl Messages {
             self.crowd.forget();
         }
         self.crowd.begin();
-        for mark in marks {
+        for mark in marks.iter().filter(|mark| !is_hidden(mark, focus)) {
             let cargo = scene.cargo_of(mark.name);
+            if focus.hides(Sign::NoOps) && cargo.is_some_and(|cargo| cargo.text == i18n::BLANK.now()) {
+                continue;
+            }
             let Some(at) = place(mark, cargo, layout) else {
                 continue;
             };
@@ -145,7 +149,9 @@ impl Messages {
             if let Some(art) = self.drawn.get_mut(&mark.name) {
                 art.round = self.round;
                 let previous = compared
-                    .filter(|(name, _)| *name == mark.name)
+                    .filter(|(name, _)| {
+                        *name == mark.name && (focus.compares || !focus.hides(Sign::Comparisons))
+                    })
                     .map(|(_, previous)| previous);
                 art.carry(mark, cargo.map(|cargo| (cargo, previous)), layout);
                 art.slide_after(mark, layout);
@@ -343,6 +349,16 @@ impl MessageArt {
             self.title.set_text_content(Some(&said));
         }
     }
+}
+
+fn is_hidden(mark: &MessageMark, focus: &Focus) -> bool {
+    focus.hides(match mark.shape {
+        Shape::Client => Sign::Client,
+        Shape::Vote | Shape::PreVote => Sign::Votes,
+        Shape::Heartbeat | Shape::Commit => Sign::Heartbeats,
+        Shape::Append => Sign::Appends,
+        Shape::Snapshot | Shape::Transfer | Shape::Read => return false,
+    })
 }
 
 const fn scale(layout: &Layout) -> f64 {

@@ -39,6 +39,7 @@ use crate::stage::scene::{Fact, NodeMark, Pace, Scene};
 use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
 use crate::stage::wall::WallArt;
 use crate::ui::geometry::{Line, Point, Rect, Size};
+use raft_lessons::Sign;
 use raft_sim::{Cluster, MessageId, NodeId, Role, Running};
 use std::collections::BTreeMap;
 use wasm_bindgen::JsCast;
@@ -221,6 +222,7 @@ impl Stage {
         set_view(&self.svg, Rect::new(0.0, 0.0, size.width, size.height));
         let area = layout.areas.network;
         for (name, value) in [
+            ("x", area.left),
             ("y", area.top),
             ("width", area.width()),
             ("height", area.height()),
@@ -247,7 +249,10 @@ impl Stage {
     /// Computes the layout for `count` nodes. The groups of a split network are in the order of their mean
     /// positions on the ring: from left to right if the stage is wide, otherwise from top to bottom.
     fn arranged(&self, count: usize, size: Size) -> Layout {
-        let areas = Areas::new(count, size, self.insets, self.frame_around);
+        let mut areas = Areas::new(count, size, self.insets, self.frame_around);
+        if self.focus.hides(Sign::Logs) {
+            areas = areas.without_board(size);
+        }
         let ring = Layout::new(count, size, areas, &[]);
         if self.split.is_empty() {
             return ring;
@@ -280,18 +285,24 @@ impl Stage {
             return;
         }
         for (node, art) in &self.nodes {
-            art.step_back(!focus.sees_node(*node));
+            art.step_back(!focus.sees_node(*node), focus.circles(*node));
         }
         for ((a, b), art) in &self.links {
             set_flag(art.element(), "data-far", !focus.sees_link(*a, *b));
         }
         self.board.forget();
         self.client.step_back(!focus.sees_client());
-        let to = View::near(&self.layout, &focus.near);
+        let hidden: Vec<_> = focus.hidden.iter().map(|sign| sign.name()).collect();
+        set(&self.svg, "data-hides", &hidden.join(" "));
+        let has_board_changed = self.focus.hides(Sign::Logs) != focus.hides(Sign::Logs);
+        self.focus = focus;
+        if has_board_changed {
+            self.glide();
+        }
+        let to = View::near(&self.layout, &self.focus.near);
         let now = (!self.still).then(browser_now);
         self.camera.go(to, now);
         self.see();
-        self.focus = focus;
     }
 
     /// Turns animations off (`true`) or on.
@@ -376,6 +387,7 @@ impl Stage {
                     fact: Fact::Voted(vote),
                     ..mark.clone()
                 });
+                art.follow(&self.focus, cluster, mark);
                 self.moment |= art.paint(
                     voted.as_ref().unwrap_or(mark),
                     selection == Some(Selection::Node(mark.id)),
@@ -399,7 +411,8 @@ impl Stage {
                 );
             }
         }
-        self.quorums.paint(scene.joint.as_ref(), &self.layout);
+        let joint = scene.joint.as_ref().filter(|_| !self.focus.hides(Sign::Counts));
+        self.quorums.paint(joint, &self.layout);
         self.loops.paint(&self.focus.loops, &self.layout);
         let selected = match selection {
             Some(Selection::Message(name)) => Some(name),

@@ -1,15 +1,17 @@
 //! Draws a node: a disc with its name, role, election timer and votes, and a label with its term.
 
 use crate::i18n;
+use crate::lab::focus::Focus;
 use crate::stage::board::signs::dots;
-use crate::stage::layout::{Layout, Place, Says, crown_scale};
+use crate::stage::layout::{Layout, Place, Says, count_as_f64, crown_scale};
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
 use crate::stage::svg::{
     Drawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
 };
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, push_decimal};
-use raft_sim::{Letter, Role, Running, letter, node_name};
+use raft_lessons::Sign;
+use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
 use web_sys::Element;
 
 pub(crate) struct NodeArt {
@@ -26,6 +28,11 @@ pub(crate) struct NodeArt {
     fact_text: Element,
     /// The level of detail of the label.
     says: Says,
+    /// Whether a lesson hides the roles, the votes and the terms.
+    hides: [bool; 3],
+    /// The latest value, such as `x=5`, which a lesson can show below the name.
+    value: Element,
+    shown_value: Drawn<Option<String>>,
     /// The place of the label, and its font size.
     label: Option<(Place, f64)>,
     /// The badge with the name of the node that has this one's vote.
@@ -83,6 +90,7 @@ impl NodeArt {
         ] {
             append(&group, part);
         }
+        let value = add(&group, "text", "value");
         let ballot = add(&group, "g", "ballot");
         let label_group = add(labels, "g", "label");
         let fact_text = add(&label_group, "text", "fact");
@@ -107,6 +115,9 @@ impl NodeArt {
             shown_name: Drawn::default(),
             fact_text,
             says: Says::All,
+            hides: [false; 3],
+            value,
+            shown_value: Drawn::nothing(),
             label: None,
             ballot,
             label_group,
@@ -130,8 +141,9 @@ impl NodeArt {
         &self.group
     }
 
-    /// Dims the node while the tour focuses on something else.
-    pub(crate) fn step_back(&self, far: bool) {
+    /// Dims the node while the tour focuses on something else, and hides its label inside an outline.
+    pub(crate) fn step_back(&self, far: bool, is_outlined: bool) {
+        set_flag(&self.label_group, "data-outlined", is_outlined);
         for group in [&self.group, &self.label_group] {
             set_flag(group, "data-far", far);
         }
@@ -155,9 +167,8 @@ impl NodeArt {
                 set_number(element, "r", layout.radius + beyond);
             }
             self.pips.forget();
-            let size = (layout.radius * 0.82).max(10.0);
-            set_number(&self.name, "font-size", size);
-            set_number(&self.name, "y", size * 0.36);
+            self.shown_value.forget();
+            self.write_value(None);
             move_to(&self.crown, Point::new(0.0, -layout.rim - 1.0), &mut text);
             text.push_str(" scale(");
             push_decimal(&mut text, crown_scale(layout.radius), 2);
@@ -172,6 +183,50 @@ impl NodeArt {
         set_number(&self.fact_text, "font-size", layout.font);
         self.says = layout.says;
         self.fact.forget();
+    }
+
+    /// Applies what the current step of a lesson hides and adds.
+    pub(crate) fn follow(&mut self, focus: &Focus, cluster: &Cluster, mark: &NodeMark) {
+        let hides = [Sign::Roles, Sign::Votes, Sign::Terms].map(|sign| focus.hides(sign));
+        if std::mem::replace(&mut self.hides, hides) != hides {
+            self.fact.forget();
+        }
+        // The dots of a candidate's votes are in the same place.
+        let has_value = focus.values && mark.running == Running::Running && mark.votes.is_none();
+        let value = has_value.then(|| cluster.node(mark.id)?.value).flatten();
+        let text = value.and_then(|(key, value)| Some(format!("{key}={}", value?)));
+        if self.shown_value.changes_to(text.clone()) {
+            self.write_value(text.as_deref());
+        }
+    }
+
+    /// A value moves the name up.
+    fn write_value(&self, value: Option<&str>) {
+        let (share, y) = if value.is_some() {
+            (0.66, -0.14)
+        } else {
+            (0.82, 0.36)
+        };
+        let size = (self.radius * share).max(10.0);
+        set_number(&self.name, "font-size", size);
+        set_number(&self.name, "y", size * y);
+        self.value.set_text_content(value);
+        let chars = count_as_f64(value.map_or(0, |value| value.chars().take(64).count()).max(5));
+        set_number(&self.value, "font-size", self.radius * 2.3 / chars);
+        set_number(&self.value, "y", self.radius * 0.52);
+    }
+
+    /// The label of a lesson that has not named the terms or the roles yet.
+    fn short_label(&self, mark: &NodeMark) -> Option<String> {
+        let [roles, votes, terms] = self.hides;
+        Some(match mark.fact {
+            Fact::Voted(_) if votes && !terms => i18n::term(mark.term),
+            _ if !roles && !terms => return None,
+            Fact::Stopped => i18n::STOPPED.to_owned(),
+            _ if !terms => i18n::term(mark.term),
+            _ if !roles => i18n::role(mark.role).to_owned(),
+            _ => String::new(),
+        })
     }
 
     /// Draws the state of the node. `lively` is true if simulated time passes slowly enough to see an
@@ -251,8 +306,8 @@ impl NodeArt {
         }
         if self.fact.changes_to((mark.fact, mark.term)) {
             let said = match self.says {
-                Says::All => fact_text(mark.fact, mark.term),
-                Says::Term if mark.term > 0 => texts::short_term(mark.term),
+                Says::All => (self.short_label(mark)).unwrap_or_else(|| fact_text(mark.fact, mark.term)),
+                Says::Term if mark.term > 0 && !self.hides[2] => texts::short_term(mark.term),
                 Says::Term | Says::Nothing => String::new(),
             };
             self.write_label(&said);

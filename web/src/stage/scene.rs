@@ -172,6 +172,8 @@ pub enum Shape {
 pub struct ClientMark {
     /// The last command of the client.
     pub command: String,
+    /// The same as the log board writes it.
+    pub short: String,
     /// The node that has that command, and its answer if it is a read.
     pub node: Option<NodeId>,
     pub answer: Option<String>,
@@ -217,7 +219,10 @@ impl Scene {
         };
         let mark = |node: &NodeView| {
             let group = groups.iter().find(|group| group.contains(&node.id));
-            let membership = Membership::of(group.map_or(knows, knows_in), node.id);
+            // A leader acts on its own configuration, even if a newer leader has removed it.
+            let leads = node.running == Running::Running && node.status.role == Role::Leader;
+            let view = leads.then_some(node).or_else(|| group.map_or(knows, knows_in));
+            let membership = Membership::of(view, node.id);
             let received = observed.snapshots().find(|snapshot| snapshot.to == node.id);
             let received = received.map(|snapshot| percent(snapshot.confirmed, snapshot.bytes));
             NodeMark::of(node, now, membership, received)
@@ -420,6 +425,7 @@ impl ClientMark {
         };
         Self {
             command: last.command.to_string(),
+            short: asked_for(last.command),
             node: Some(last.node),
             answer: match last.state {
                 SubmissionState::Read { answer, .. } => Some(crate::i18n::answered(answer)),

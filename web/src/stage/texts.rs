@@ -5,6 +5,7 @@ use crate::say;
 use std::fmt::Display;
 
 pub const LOGS: Text = Text::new("The logs", "Die Logs");
+pub const LOGS_HEADING: Text = Text::new("logs", "Logs");
 pub const INDEX: Text = Text::new("index", "Index");
 pub const STATE: Text = Text::new("state", "Zustand");
 pub const DISK: Text = Text::new("disk", "Platte");
@@ -17,6 +18,7 @@ pub const PROGRESS_KEY: Text = Text::new(
     "square: matchIndex, triangle: nextIndex",
     "Quadrat: matchIndex, Dreieck: nextIndex",
 );
+pub const NEXT_INDEX_KEY: Text = Text::new("triangle: nextIndex", "Dreieck: nextIndex");
 pub const BOOKKEEPING: Text = Text::new(
     "narrow columns: the cluster's own entries",
     "schmale Spalten: eigene Einträge des Clusters",
@@ -87,8 +89,9 @@ pub fn copies(leader: impl Display, stored: usize, needed: usize) -> String {
     }
 }
 
-pub fn progress(matched: u64, next: u64) -> String {
-    format!("matchIndex {matched}, nextIndex {next}")
+pub fn progress(matched: Option<u64>, next: u64) -> String {
+    let matched = matched.map_or_else(String::new, |matched| format!("matchIndex {matched}, "));
+    format!("{matched}nextIndex {next}")
 }
 
 pub fn missing(node: impl Display, index: u64) -> String {

@@ -37,6 +37,7 @@ pub(crate) enum Room {
     Narrow,
     /// It shares the narrow column of the next index.
     WithNext,
+    Hidden,
 }
 
 pub(crate) struct Window<'a> {
@@ -52,6 +53,7 @@ impl Window<'_> {
     fn width(&self, index: u64) -> u32 {
         match (self.room)(index) {
             Room::Wide => WIDE,
+            Room::Hidden => 0,
             Room::WithNext if index < self.longest => 0,
             Room::Narrow | Room::WithNext => self.narrow,
         }
@@ -114,6 +116,8 @@ impl Window<'_> {
                 };
                 columns.push(column(index..=last, kind, offset, width));
                 (offset, index) = (offset + width, last + 1);
+            } else if (self.room)(last) == Room::Hidden {
+                index = last + 1;
             }
         }
         if index <= self.longest {

@@ -61,9 +61,9 @@ impl Grid {
         }
     }
 
-    /// Gives the room of the state to the columns, which real commands need for their longer keys.
-    pub(crate) fn without_state(self) -> Self {
-        let slots = (self.slots * 7 / 8).max(3);
+    /// Gives the room of the state to this number of columns. Real commands need wider ones for their longer keys.
+    pub(crate) fn without_state(self, slots: u32) -> Self {
+        let slots = slots.max(3);
         Self {
             state: self.area.right,
             slots,

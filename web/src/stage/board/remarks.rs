@@ -5,6 +5,7 @@ use crate::lab::focus::Note;
 use crate::stage::board::Places;
 use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::events::Count;
+use crate::stage::board::loss;
 use crate::stage::board::signs::{self, DOT_STEP};
 use crate::stage::board::table::Head;
 use crate::stage::layout::count_as_f64;
@@ -12,6 +13,8 @@ use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_text, push_number, set, set_flag, set_line};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect};
+use raft_lessons::Sign;
+use raft_sim::node_name;
 use web_sys::Element;
 
 /// The mean width of a letter of a remark, relative to the font size.
@@ -20,13 +23,13 @@ const LETTER: f64 = 0.56;
 pub(super) fn headings(layer: &Element, places: &Places) {
     let grid = &places.grid;
     let (y, size) = (grid.top - grid.font * 0.5, grid.font - 1.0);
-    add_text(
-        layer,
-        "heading",
-        Point::new(grid.area.left, y),
-        size,
-        &texts::INDEX,
-    );
+    let has_indexes = !places.table.hidden.contains(&Sign::Indexes);
+    let heading = if has_indexes {
+        texts::INDEX
+    } else {
+        texts::LOGS_HEADING
+    };
+    add_text(layer, "heading", Point::new(grid.area.left, y), size, &heading);
     if grid.state < grid.area.right {
         let at = Point::new(grid.state + 6.0, y);
         add_text(layer, "heading", at, size, &texts::STATE);
@@ -47,13 +50,15 @@ pub(super) fn headings(layer: &Element, places: &Places) {
             Kind::Earlier => format!("\u{2264}{upto}"),
             Kind::Later => format!("\u{2265}{from}"),
         };
-        signs::fitted(
-            layer,
-            "index",
-            Point::new(x, y - size * 0.36),
-            (size, right - left),
-            &text,
-        );
+        if has_indexes {
+            signs::fitted(
+                layer,
+                "index",
+                Point::new(x, y - size * 0.36),
+                (size, right - left),
+                &text,
+            );
+        }
         for row in &places.table.rows {
             for (command, number) in [('M', x), (' ', places.row(row.head.node).centre().y)] {
                 dots.push(command);
@@ -80,9 +85,14 @@ pub(super) fn headings(layer: &Element, places: &Places) {
 }
 
 pub(super) fn remarks(layer: &Element, places: &Places, notes: &[Note]) {
+    if let Some(note) = notes.iter().find(|note| note.is_loss) {
+        return loss::draw(layer, places, note);
+    }
     let table = places.table;
     let mut below: Vec<(String, f64)> = Vec::new();
-    if let Some(compared) = &table.comparison {
+    if let Some(compared) = &table.comparison
+        && !table.hidden.contains(&Sign::Comparisons)
+    {
         let cells = compared
             .cells
             .iter()
@@ -94,7 +104,19 @@ pub(super) fn remarks(layer: &Element, places: &Places, notes: &[Note]) {
     }
     let mut taken = Vec::new();
     for note in notes {
-        below.extend(draw_note(layer, places, note, &mut taken));
+        let Some((mut text, x)) = draw_note(layer, places, note, &mut taken) else {
+            continue;
+        };
+        // Below the board, one of two notes must say which rows it means.
+        if notes.len() > 1 {
+            let names: Vec<_> = note
+                .nodes
+                .iter()
+                .map(|node| node_name(*node).to_string())
+                .collect();
+            text = format!("{}: {text}", names.join(", "));
+        }
+        below.push((text, x));
     }
     for row in &table.rows {
         frame_broken(layer, places, &row.head);
@@ -127,7 +149,15 @@ fn key(places: &Places) -> Option<String> {
         return Some(texts::LYING_DISK.into());
     }
     if places.table.shows_progress() && !places.grid.has_room_below_cells() {
-        return Some(texts::PROGRESS_KEY.into());
+        let is_short = places.table.hides_match_index;
+        return Some(
+            if is_short {
+                texts::NEXT_INDEX_KEY
+            } else {
+                texts::PROGRESS_KEY
+            }
+            .into(),
+        );
     }
     let is_run =
         |column: &Column| column.kind == Kind::Bookkeeping && column.indices.start() < column.indices.end();
@@ -218,6 +248,6 @@ fn centred(layer: &Element, places: &Places, class: &str, (x, line): (f64, u8), 
     set(&text, "text-anchor", "middle");
 }
 
-fn width(text: &str, font: f64) -> f64 {
+pub(super) fn width(text: &str, font: f64) -> f64 {
     count_as_f64(text.chars().take(200).count().max(1)) * font * LETTER
 }

@@ -119,7 +119,9 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, places
         &name,
     );
     draw_storage(backdrop, head, places, band);
-    draw_state(backdrop, head, grid, band);
+    if grid.state < grid.area.right {
+        draw_state(backdrop, head, grid, band);
+    }
     if let Some(progress) = head.progress {
         draw_progress(backdrop, progress, places, band);
     }
@@ -198,21 +200,25 @@ fn draw_progress(backdrop: &Element, (matched, next): (u64, u64), places: &Place
         let span = places.column(index).map(|column| places.span(column));
         span.map_or(beyond, |(left, right)| f64::midpoint(left, right))
     };
-    let (at_match, at_next) = (under(matched), under(next).max(under(matched) + 11.0));
+    let has_match = !places.table.hides_match_index;
+    let at_next = under(next).max(under(matched) + 11.0);
+    let at_match = if has_match { under(matched) } else { at_next };
     let y = band.bottom + if grid.has_room_below_cells() { 7.0 } else { 1.0 };
-    for (x, sign) in [(at_match, "m-4 -3.5h8v7h-8z"), (at_next, "m0 -4.5l5 8h-10z")] {
+    let signs = [(at_match, "m-4 -3.5h8v7h-8z"), (at_next, "m0 -4.5l5 8h-10z")];
+    for (x, sign) in signs.into_iter().skip(usize::from(!has_match)) {
         let path = format!("M{} {}{sign}", decimal(x, 1), decimal(y, 1));
         set(&add(&group, "path", ""), "d", &path);
     }
     if grid.has_room_below_cells() {
-        let text = texts::progress(matched, next);
-        let width = count_as_f64(text.len()) * 6.3 + 10.0;
+        let text = texts::progress(has_match.then_some(matched), next);
+        let font = (grid.font - 4.0).max(10.5);
+        let width = count_as_f64(text.len()) * font * 0.6 + 10.0;
         let fits_after = at_next + width < grid.area.right;
         let x = if fits_after {
             at_next + 10.0
         } else {
             (at_match - width).max(grid.area.left)
         };
-        add_text(&group, "", Point::new(x, y + 3.5), 10.5, &text);
+        add_text(&group, "", Point::new(x, y + font / 3.0), font, &text);
     }
 }

@@ -7,10 +7,12 @@ use crate::stage::board::columns::{Column, Kind, Room, Window};
 use crate::stage::board::events::{self, Comparison, Count};
 use crate::stage::scene::Scene;
 use crate::stage::texts;
+use raft_lessons::Sign;
 use raft_sim::raft::sessions::Request;
 use raft_sim::raft::{Event, Payload};
 use raft_sim::{
-    Cluster, EntryView, Index, Letter, LogId, Micros, NodeId, NodeView, Observed, Role, Running, node_name,
+    Cluster, EntryText, EntryView, Index, Letter, LogId, Micros, NodeId, NodeView, Observed, Role, Running,
+    node_name,
 };
 use std::ops::RangeInclusive;
 
@@ -30,6 +32,9 @@ pub(crate) struct Table {
     pub(crate) count: Option<Count>,
     /// True if entries hover until they are on disk.
     pub(crate) disks: bool,
+    /// The signs that a lesson has not named yet.
+    pub(crate) hidden: Vec<Sign>,
+    pub(crate) hides_match_index: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,7 +148,9 @@ impl Table {
             .collect();
         let room = |index| {
             let is_struck = lost.iter().any(|lost| covers(lost, index));
-            if focus.names_bookkeeping || is_struck {
+            if focus.hides(Sign::NoOps) && has_only_no_ops(cluster, &nodes, index) {
+                Room::Hidden
+            } else if focus.names_bookkeeping || is_struck {
                 Room::Wide
             } else {
                 room(cluster, &nodes, index)
@@ -178,7 +185,8 @@ impl Table {
         let leader = nodes.iter().filter(leads);
         let leader = leader.max_by_key(|node| (Some(node.id) == reader.node, node.status.term));
         let progress = |node: NodeId| {
-            let is_asked = focus.progress || [Some(node), Some(leader?.id)].contains(&reader.node);
+            let is_asked =
+                focus.progress || focus.next_index || [Some(node), Some(leader?.id)].contains(&reader.node);
             let peer = leader?.status.progress.iter().find(|peer| peer.peer == node)?;
             is_asked.then_some((peer.matched.0, peer.next.0))
         };
@@ -200,7 +208,7 @@ impl Table {
         rows.sort_by_key(|row| row.head.island);
         // In a joint configuration, the network shows a count for each set of voters. A lesson's notes
         // replace the count, which may be about another entry.
-        let counts = scene.joint.is_none() && focus.notes.is_empty();
+        let counts = scene.joint.is_none() && focus.notes.is_empty() && !focus.hides(Sign::Counts);
         let count = counts.then(|| events::count(cluster, &nodes, &recent));
         Self {
             columns,
@@ -208,6 +216,8 @@ impl Table {
             comparison,
             count: count.flatten(),
             disks,
+            hidden: focus.hidden.clone(),
+            hides_match_index: focus.next_index && !focus.progress,
         }
     }
 
@@ -245,6 +255,14 @@ impl Table {
 
 fn covers(entries: &RangeInclusive<LogId>, index: u64) -> bool {
     (entries.start().index.0..=entries.end().index.0).contains(&index)
+}
+
+fn has_only_no_ops(cluster: &Cluster, nodes: &[NodeView], index: u64) -> bool {
+    let mut entries = nodes
+        .iter()
+        .filter_map(|node| cluster.entry(node.id, Index(index)))
+        .peekable();
+    entries.peek().is_some() && entries.all(|entry| entry.text == EntryText::Blank)
 }
 
 /// A column is narrow if it holds only bookkeeping. A real cluster writes so much of it that a run shares one.
@@ -436,7 +454,12 @@ impl Source<'_> {
             hovers: is_claimed || self.disks && !entry.durable && Status::of(&entry) == Status::Uncommitted,
             serial: self.sessions.then(|| self.serial(entry.id)).flatten(),
             title: i18n::entry(index, term, &entry::content(&entry), &entry::state(&entry, node)),
-            ..Cell::new(index, term, entry::short_content(&entry), Status::of(&entry))
+            ..Cell::new(
+                index,
+                term,
+                entry::label(self.cluster, &entry),
+                Status::of(&entry),
+            )
         })
     }
 

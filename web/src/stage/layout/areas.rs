@@ -37,6 +37,21 @@ impl Areas {
         (height * share).min(Grid::height_max(count) + MARGIN).max(least)
     }
 
+    /// Moves the network to the middle, for a lesson that hides the board.
+    pub fn without_board(self, size: Size) -> Self {
+        let Self { network, board, .. } = self;
+        let margin = (size.width - network.width()) / 2.0;
+        let bottom = if margin > 0.0 {
+            network.bottom
+        } else {
+            board.bottom
+        };
+        Self {
+            network: Rect::new(margin, network.top, size.width - margin, bottom),
+            ..self
+        }
+    }
+
     pub fn new(count: usize, size: Size, insets: Insets, frame: Frame) -> Self {
         let Frame { panel, has_form, .. } = frame;
         let free = Rect::new(
