@@ -2,18 +2,14 @@
 // Solving and judging are tested in tour.spec.ts.
 import { expect, findings, findingsInBothThemes, test } from "./lab.ts";
 
-test("each challenge card shows its initial cluster and its difficulty", async ({ lab, page }) => {
+test("challenges are listed from easy to hard", async ({ lab, page }) => {
   await lab.open();
   await page.locator('[data-place="challenges"]').click();
   const list = page.locator('[data-dialog="challenges"]');
   await expect(list.locator("[data-begin]")).toHaveCount(12);
   expect(page.url()).toContain("#challenges");
-  await expect(list.locator('[data-picture="ring"]')).toHaveCount(12, { timeout: 30_000 });
-  // Each challenge starts with one leader, drawn with a crown.
-  const nodes = await list.locator("[data-begin]").evaluateAll((all) =>
-    all.map((one) => [one.querySelectorAll(".sketch-node").length, one.querySelectorAll(".sketch-crown").length]),
-  );
-  for (const [discs, crowns] of nodes) expect([discs! >= 3, crowns]).toEqual([true, 1]);
+  const levels = await list.locator("[data-level]").evaluateAll((all) => all.map((one) => one.getAttribute("data-level")));
+  expect(levels).toEqual([...levels].sort());
   await expect(list.locator('[data-begin="elect-c"] [data-level]')).toHaveText("Easy");
   await expect(list.locator('[data-begin="silence"] [data-level]')).toHaveText("Medium");
   await expect(list.locator('[data-begin="figure-8"] [data-level]')).toHaveText("Hard");
@@ -23,13 +19,17 @@ test("each challenge card shows its initial cluster and its difficulty", async (
   expect(page.url()).not.toContain("#");
 });
 
-test("solved challenge shows its number of moves in the list, which Back returns to", async ({ lab, page }) => {
+test("solved challenge says what it teaches, and shows its moves in the list, which Back returns to", async ({ lab, page }) => {
   await page.goto("./#challenges");
   await page.locator('[data-begin="elect-c"]').click();
   await expect(page.locator('[data-dialog="challenges"]')).toHaveCount(0);
   expect(page.url()).toContain("#challenge/elect-c");
+  await expect(page.locator(".course-caption")).toHaveText("Elect C: Make C the leader.");
   await lab.tell("C", "time-out");
   await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
+  await expect(page.locator(".course-solved")).toContainText("Solved");
+  await expect(page.locator(".course-caption")).toContainText("The node that times out first usually wins");
+  expect(await findings(lab)).toEqual([]);
   await page.goBack();
   await expect(page.locator('[data-begin="elect-c"] [data-best]')).toHaveText("Solved in 1 move: best result");
   await expect(page.locator('[data-begin="elect-c"] [data-best] svg')).toBeVisible();

@@ -137,6 +137,12 @@ impl Challenge {
         parse::challenge(text)
     }
 
+    /// Returns what the challenge teaches, to be shown once it is solved.
+    #[must_use]
+    pub fn learned(&self) -> Option<&Caption> {
+        self.task.extras.as_ref()?.learned.as_ref()
+    }
+
     /// Returns the cost of an action in moves. Splitting the network costs one move for each pair of nodes
     /// that it separates. Restoring links costs nothing. Any other action costs one move.
     #[must_use]

@@ -9,8 +9,8 @@ use crate::chapter::Caption;
 use crate::condition::Condition;
 use crate::faults::{Fault, Faults};
 
-const KEYS: [&str; 10] = [
-    "task", "after", "do", "allowed", "goal", "never", "par", "hint", "then", "solve",
+const KEYS: [&str; 11] = [
+    "task", "learned", "after", "do", "allowed", "goal", "never", "par", "hint", "then", "solve",
 ];
 
 pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
@@ -20,7 +20,7 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
         ["challenge", "title", "task", "nodes", "seed", "speed", "cluster"].contains(&line.key)
     };
     let (head, own): (Vec<_>, Vec<_>) = lines.into_iter().partition(is_head);
-    let chapter = header::read(&header::CHALLENGE, &head, &mut faults);
+    let mut chapter = header::read(&header::CHALLENGE, &head, &mut faults);
     let mut draft = Draft::default();
     for line in &own {
         if let Err(what) = draft.take(line, chapter.settings.nodes) {
@@ -42,6 +42,9 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
                 what: format!("a line is missing: {example}"),
             });
         }
+    }
+    if let Some(learned) = draft.learned {
+        chapter.summary.extras.get_or_insert_default().learned = Some(learned);
     }
     match draft.goal {
         Some(goal) if faults.is_empty() => Ok(Challenge {
@@ -73,6 +76,7 @@ struct Draft {
     never: Option<Condition>,
     par: Option<u32>,
     hints: Vec<Caption>,
+    learned: Option<Caption>,
     /// The condition to wait for before the next action of the solution.
     then: Option<Condition>,
     solution: Vec<(Option<Condition>, LessonAction)>,
@@ -117,6 +121,7 @@ impl Draft {
                 // Sorted, so that the page shows the kinds of moves in the same order for every challenge.
                 raft_sim::sort_few(&mut self.allowed, |kind| *kind);
             }
+            "learned" => header::text(self.learned.get_or_insert_default(), line)?,
             "hint" => match line.language {
                 None => self.hints.push(Caption::english(text)),
                 Some("de") => match self.hints.last_mut() {

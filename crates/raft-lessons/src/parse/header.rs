@@ -171,7 +171,7 @@ fn take(format: &Format, line: &Line<'_>, chapter: &mut Chapter) -> Result<(), S
     Ok(())
 }
 
-fn text(caption: &mut Caption, line: &Line<'_>) -> Result<(), String> {
+pub(super) fn text(caption: &mut Caption, line: &Line<'_>) -> Result<(), String> {
     let language = match line.language {
         None => Language::English,
         Some("de") => Language::German,

@@ -53,6 +53,22 @@ fn every_challenge_can_be_solved_in_its_stated_number_of_moves() {
 }
 
 #[test]
+fn every_challenge_says_what_it_teaches_in_both_languages() {
+    for challenge in challenges() {
+        let learned = challenge
+            .learned()
+            .unwrap_or_else(|| panic!("{}", challenge.name));
+        for language in [Language::English, Language::German] {
+            assert!(
+                learned.has(language) && learned.words(language) <= Caption::WORDS_MAX,
+                "{}",
+                challenge.name
+            );
+        }
+    }
+}
+
+#[test]
 fn no_challenge_is_solved_without_moves() {
     for challenge in challenges() {
         let (mut referee, mut run) = Referee::open(challenge.clone()).expect("the challenge starts");

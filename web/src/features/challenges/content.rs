@@ -34,10 +34,9 @@ mod tests {
     use crate::lab::lesson::{CHALLENGES, OpenLesson};
 
     #[test]
-    fn every_difficulty_level_has_a_challenge() {
+    fn challenges_go_from_easy_to_hard() {
         let all = (0..CHALLENGES.len()).map(|number| OpenLesson::challenge(number).unwrap());
         let mut found: Vec<Difficulty> = all.map(|challenge| Difficulty::of(&challenge)).collect();
-        found.sort();
         found.dedup();
         assert_eq!(found, [Difficulty::Easy, Difficulty::Medium, Difficulty::Hard]);
     }

@@ -1,12 +1,9 @@
-//! Page with all challenges. Each card shows a picture of the cluster at the start.
+//! Page with all challenges, from easy to hard.
 
 use crate::browser::address;
 use crate::features::challenges::content::Difficulty;
 use crate::features::challenges::texts as words;
-use crate::features::gallery::drawing::drawing;
-use crate::features::gallery::made::{made, use_pictures};
 use crate::features::gallery::page::CardsPage;
-use crate::features::gallery::picture::Moment;
 use crate::i18n::language;
 use crate::lab::lesson::{CHALLENGES, OpenLesson};
 use crate::ui::icons::Icon;
@@ -28,13 +25,6 @@ pub fn Challenges(props: &ChallengesProps) -> Html {
         let all = (0..CHALLENGES.len()).filter_map(|number| Some((number, OpenLesson::challenge(number)?)));
         all.collect::<Vec<_>>()
     });
-    let names = all.iter().map(|(_, challenge)| key(challenge)).collect();
-    let made_of = std::rc::Rc::clone(&all);
-    use_pictures(names, move |at| {
-        made_of
-            .get(at)
-            .and_then(|(_, challenge)| Moment::before(challenge.clone()))
-    });
     let card = |(number, challenge): &(usize, Challenge)| {
         let best = props.solved.emit(challenge.name.clone());
         card_view(*number, challenge, best, &props.onbegin)
@@ -47,19 +37,12 @@ pub fn Challenges(props: &ChallengesProps) -> Html {
     }
 }
 
-/// Cache key of the card's picture. The prefix avoids a clash with the gallery's pictures.
-fn key(challenge: &Challenge) -> String {
-    format!("challenge/{}", challenge.name)
-}
-
 fn card_view(number: usize, challenge: &Challenge, best: Option<u32>, onbegin: &Callback<usize>) -> Html {
     let onclick = onbegin.reform(move |_: MouseEvent| number);
-    let moment = made(&key(challenge));
     let difficulty = Difficulty::of(challenge);
     html! {
         <li key={challenge.name.clone()}>
             <button type="button" class="run-card" data-begin={challenge.name.clone()} data-solved={best.map(|_| "true")} {onclick}>
-                { drawing(moment.as_ref().map(|moment| &moment.picture)) }
                 <b>{ challenge.title.plain(language()) }</b>
                 <span class="run-says">{ challenge.task.plain(language()) }</span>
                 <span class="run-foot">

@@ -6,6 +6,7 @@ use crate::features::tour::view::{Press, button};
 use crate::i18n::language;
 use crate::lab::lesson::{self, Where};
 use crate::lab::texts as lab_texts;
+use crate::ui::icons::Icon;
 use raft_lessons::{Challenge, Kind, Verdict};
 use yew::prelude::*;
 
@@ -29,6 +30,7 @@ pub(crate) fn challenge_view(
         .collect();
     let lost = matches!(verdict, Verdict::Foul(_));
     let solved = matches!(verdict, Verdict::Solved { .. });
+    let learned = challenge.learned().filter(|_| solved);
     let next = next.filter(|_| solved);
     let name = match verdict {
         Verdict::Open => "open",
@@ -39,13 +41,19 @@ pub(crate) fn challenge_view(
         <div class="course" data-challenge={challenge.name.clone()} data-verdict={name}>
             <div class="course-top">
             <div class="course-says" aria-live="polite">
-                <p class="course-caption" data-caption=""><b>{ challenge.title.plain(language()) }{ ": " }</b>{ said(&challenge.task, onpress) }</p>
+                if let Verdict::Solved { moves, .. } = verdict {
+                    <p class="course-judged course-solved">{ Icon::Tick.html() }{ words::solved(moves, challenge.par) }</p>
+                }
+                <p class="course-caption" data-caption="">
+                    if learned.is_none() { <b>{ challenge.title.plain(language()) }{ ": " }</b> }
+                    { said(learned.unwrap_or(&challenge.task), onpress) }
+                </p>
                 { match verdict {
                     Verdict::Open => html! { <>
                         <p class="quiet course-allowed">{ words::ALLOWED }{ ": " }{ allowed.join(", ") }</p>
                         <p class="quiet" data-standing="">{ standing(moves, challenge.par, playing) }</p>
                     </> },
-                    Verdict::Solved { moves, .. } => html! { <p class="course-judged"><b>{ words::solved(moves, challenge.par) }</b></p> },
+                    Verdict::Solved { .. } => html! {},
                     Verdict::Foul(foul) => html! { <p class="course-judged mistake"><b>{ lesson::foul(foul) }</b></p> },
                 } }
                 { for challenge.hints.iter().take(hints).filter(|_| !solved).map(|hint| html! { <p class="quiet course-hint">{ said(hint, onpress) }</p> }) }
