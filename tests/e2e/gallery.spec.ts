@@ -17,8 +17,6 @@ async function at(lab: Lab, hash: string): Promise<void> {
 }
 
 const SEARCHED = NAMES.filter((name) => written(name, "no-search").length === 0);
-/** Cards in which Raft loses time but no data. */
-const HARMLESS = ["no-pre-vote", "no-start-entry"];
 
 /** Opens the text of a card while its run is shown. */
 async function read(lab: Lab): Promise<void> {
@@ -50,25 +48,18 @@ test("header, menu and address open the gallery, and a card opens its run", asyn
   await expect(list(lab)).toBeVisible();
 });
 
-test("each card shows where its run breaks an invariant, and names the invariant", async ({ lab, page }) => {
+test("each card asks a question, and its picture does not answer it", async ({ lab, page }) => {
   await at(lab, "gallery");
   const drawn = page.locator('[data-card] [data-picture]:not([data-picture="none"])');
   const before = await page.locator('[data-card="retry-twice"]').boundingBox();
   await expect(drawn).toHaveCount(NAMES.length, { timeout: 30_000 });
   // A card does not move when its picture arrives.
   expect(await page.locator('[data-card="retry-twice"]').boundingBox()).toEqual(before);
-  const cards = await page.locator("[data-card]").evaluateAll((all) =>
-    all.map((one) => ({
-      name: one.getAttribute("data-card"),
-      breaks: one.querySelectorAll("[data-picture] :is([data-breaks], [data-broken])").length > 0,
-      law: one.querySelector("[data-law-of]")?.getAttribute("data-law-of") !== "",
-    })),
-  );
-  for (const { name, breaks, law } of cards) expect([name, breaks, law]).toEqual([name, !HARMLESS.includes(name!), !HARMLESS.includes(name!)]);
+  await expect(list(lab).locator(".run-says")).toHaveText(NAMES.map(() => /\?$/));
+  await expect(list(lab).locator("[data-broken], .strike")).toHaveCount(0);
   const log = page.locator('[data-card="figure-8"] [data-leads]');
-  await expect(log.locator("text")).toHaveText(["C", "1", "start", "term 2", /^\d$/]);
-  await expect(log.locator("[data-broken]")).toHaveCount(1);
-  await expect(page.locator('[data-card="half-is-enough"] .sketch-vote[data-breaks]')).toHaveCount(1);
+  await expect(log.locator("text")).toHaveText(["A", "1", "y=1", "term 1", "3"]);
+  await expect(page.locator('[data-card="half-is-enough"] .sketch-crown')).toHaveCount(1);
 });
 
 test("the gallery fills the window below the header, takes the focus and returns it", async ({ lab, page }) => {
@@ -152,12 +143,19 @@ test("a card takes a bet, shows the loss, repeats it with the rule on, and ends 
     await expect(panel(lab)).toHaveAttribute("data-stop", stop);
     await next(lab);
   }
-  // The wiped disk has already broken the invariant, but naming it would give the answer away.
-  await expect(page.locator("[data-card-breaks]")).toHaveCount(0);
-  await page.locator('[data-answer="0"]').click();
-  await expect(page.locator('[data-answer="1"]')).toHaveAttribute("data-right", "true", { timeout: 30_000 });
-  await expect(panel(lab)).toContainText(written("wiped-disk", "done")[0]!);
+  const [sentence, loss] = [page.locator(".course-caption"), page.locator(".board .loss text")];
+  const [bet, result] = written("wiped-disk", "say").slice(3);
+  await expect(sentence).toHaveText(bet!);
+  await expect(page.locator("[data-card-breaks], [data-breaks], [data-broken], .loss")).toHaveCount(0);
+  await page.locator('[data-answer="1"]').click();
+  await expect(page.locator('[data-answer="0"]')).toHaveAttribute("data-right", "true", { timeout: 30_000 });
+  await expect(sentence).toHaveText(bet!);
+  await expect(loss).toHaveText("x=5 is lost");
   await next(lab);
+  await expect(sentence).toHaveText(result!);
+  await expect(loss).toHaveText("x=5 is lost");
+  await next(lab);
+  await expect(loss).toHaveCount(0);
   await expect(panel(lab)).toContainText(written("wiped-disk", "say").at(-1)!);
   expect(page.url()).toContain("#gallery/wiped-disk");
   await expect(async () => {
@@ -191,7 +189,12 @@ test("the line above a card covers nothing, and names the card's invariant once 
       expect(legend.x >= x + width || legend.y >= y + height).toBe(true);
     }).toPass({ timeout: 10_000 });
   }
-  for (let step = 0; step < 3; step++) await next(lab);
+  await next(lab);
+  await lab.command("course-continue").click();
+  // The vote is drawn at the node, not on the board.
+  await expect(page.locator(".label", { hasText: "voted for A" })).toBeVisible();
+  await expect(page.locator(".board .verdict", { hasText: "disk" })).toHaveCount(0);
+  for (let step = 0; step < 2; step++) await next(lab);
   await expect(line).toContainText("This rule is off");
   await page.locator('[data-answer="0"]').click();
   await expect(line).toHaveText("Invariant broken: Election Safety", { timeout: 30_000 });

@@ -142,7 +142,7 @@ impl App {
                     </div>
                 </div>
                 }
-                if let Some(line) = broken_line(&self.lab, self.shown.lesson.as_ref(), &self.shown.invariants) { { line } }
+                if let Some(line) = broken_line(&self.lab, &self.shown.invariants) { { line } }
                 else if !self.shown.invariants.off.is_empty() { { self.rules_off(self.onmend(ctx).as_ref()) } }
                 if !self.lab.note().is_empty() { { moments::note_view(page, &self.sharing.export.onremark()) } }
                 <div class="panes" data-compare={self.controls.comparison.is_open().then_some("true")} inert={present::is_inert(page)}>

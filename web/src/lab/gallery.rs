@@ -9,8 +9,10 @@ mod script;
 pub use card::{Card, Off};
 
 use crate::lab::Lab;
+use crate::lab::focus::Note;
 use crate::lab::lesson::OpenLesson;
 use crate::lab::texts;
+use raft_lessons::Progress;
 use raft_sim::{Recording, Run};
 use std::rc::Rc;
 
@@ -29,6 +31,22 @@ impl Lab {
             }
             _ => format!("gallery/{name}"),
         })
+    }
+
+    /// Returns `true` if a card is open and its bet is not decided. A marked violation would give the answer away.
+    pub fn has_open_bet(&self) -> bool {
+        let (Some(card), Some(OpenLesson::Tour { guide, .. })) = (&self.card, &self.lesson) else {
+            return false;
+        };
+        guide.current() < card.bet || guide.current() == card.bet && guide.progress() != Progress::Done
+    }
+
+    /// Returns the damage of the open card, from the end of its bet to the end of the step that explains it.
+    pub fn card_loss(&self) -> Option<Note> {
+        let (Some(card), Some(OpenLesson::Tour { guide, .. })) = (&self.card, &self.lesson) else {
+            return None;
+        };
+        (!self.has_open_bet() && guide.current() <= card.bet + 1).then(|| card.loss())
     }
 
     /// Opens a card at the step with the index `step`.

@@ -1,7 +1,7 @@
-//! SVG drawing of a card's picture. Screen readers skip it, because the card's text contains the same
-//! information.
+//! SVG drawing of a card's picture. Screen readers skip it, because the card's question describes the
+//! same situation.
 
-use crate::features::gallery::picture::{Disc, Picture, Vote};
+use crate::features::gallery::picture::{Disc, Picture};
 use crate::i18n;
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::scene::hue;
@@ -24,7 +24,6 @@ pub fn drawing(picture: Option<&Picture>) -> Html {
     let (kind, drawn) = match picture {
         None => ("none", html! {}),
         Some(Picture::Logs(logs)) => ("logs", html! { <Logs logs={logs.clone()} /> }),
-        Some(Picture::Votes { nodes, votes }) => ("votes", election(nodes, votes)),
         Some(Picture::Ring { nodes, links }) => ("ring", ring(nodes, links)),
     };
     html! { <svg class="sketch" viewBox={view_box} aria-hidden="true" focusable="false" data-picture={kind}>{ drawn }</svg> }
@@ -54,8 +53,7 @@ fn crown(at: Point) -> Html {
 
 fn disc(node: &Disc, at: Point) -> Html {
     html! {
-        <g class="sketch-node" data-of={node.name.clone()} data-hue={hue(node.term).to_string()} data-leads={node.leads.then_some("true")}
-           data-stopped={node.stopped.then_some("true")}>
+        <g class="sketch-node" data-of={node.name.clone()} data-hue={hue(node.term).to_string()} data-leads={node.leads.then_some("true")}>
             <circle cx={number(at.x)} cy={number(at.y)} r={number(RADIUS)} />
             <text x={number(at.x)} y={number(at.y)}>{ &node.name }</text>
             if node.leads { { crown(Point::new(at.x, at.y - RADIUS - 4.0)) } }
@@ -92,101 +90,6 @@ fn ring(nodes: &[Disc], links: &[(NodeId, NodeId)]) -> Html {
     </> }
 }
 
-/// Draws the leaders at the top and the other nodes below the leader that they voted for.
-fn election(nodes: &[Disc], votes: &[Vote]) -> Html {
-    let seats = election_seats(nodes, votes);
-    let place = |id: NodeId| {
-        let found = seats.iter().find(|(node, _)| *node == id);
-        found.map(|(_, seat)| *seat)
-    };
-    let vote = |vote: &Vote| {
-        let (from, to) = (place(vote.from)?, place(vote.to)?);
-        let (begin, end) = (
-            from.step_towards(to, RADIUS + 3.0),
-            to.step_towards(from, RADIUS + 4.0),
-        );
-        let back = end.step_towards(from, 7.0);
-        let (x, y) = ((end.y - back.y) * 0.6, (back.x - end.x) * 0.6);
-        let head = format!(
-            "M{:.1},{:.1}L{:.1},{:.1}L{:.1},{:.1}Z",
-            end.x,
-            end.y,
-            back.x + x,
-            back.y + y,
-            back.x - x,
-            back.y - y
-        );
-        Some(html! {
-            <g class="sketch-vote" data-breaks={vote.breaks.then_some("true")}>
-                <path d={path(begin, back)} />
-                <path class="sketch-head" d={head} />
-            </g>
-        })
-    };
-    html! { <>
-        { for votes.iter().filter_map(vote) }
-        { for nodes.iter().filter_map(|node| Some(disc(node, place(node.id)?))) }
-    </> }
-}
-
-fn election_seats(nodes: &[Disc], votes: &[Vote]) -> Vec<(NodeId, Point)> {
-    #[allow(clippy::cast_precision_loss, reason = "a cluster has few nodes")]
-    let row = |ids: &[NodeId], y: f64| -> Vec<(NodeId, Point)> {
-        let step = SIZE.0 / ids.len().max(1) as f64;
-        let seat = |(at, id): (usize, &NodeId)| (*id, Point::new(step * (at as f64 + 0.5), y));
-        ids.iter().enumerate().map(seat).collect()
-    };
-    let leaders: Vec<NodeId> = nodes
-        .iter()
-        .filter(|node| node.leads)
-        .map(|node| node.id)
-        .collect();
-    let mut others: Vec<NodeId> = nodes
-        .iter()
-        .filter(|node| !node.leads)
-        .map(|node| node.id)
-        .collect();
-    // From left to right: nodes that voted only for the first leader, then nodes that voted for both or
-    // neither, then nodes that voted only for the second.
-    others.sort_by_key(|id| {
-        let chose = |leader: Option<&NodeId>| {
-            let mut votes = votes.iter();
-            votes.any(|vote| vote.from == *id && Some(&vote.to) == leader)
-        };
-        1 + i32::from(chose(leaders.last())) - i32::from(chose(leaders.first()))
-    });
-    let mut seats = row(&leaders, 40.0);
-    seats.extend(row(&others, 102.0));
-    seats
-}
-
 fn path(from: Point, to: Point) -> String {
     format!("M{:.1},{:.1}L{:.1},{:.1}", from.x, from.y, to.x, to.y)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::features::gallery::picture::Moment;
-    use crate::lab::gallery::tests::cards;
-
-    #[test]
-    fn nodes_in_a_picture_of_an_election_do_not_overlap() {
-        for card in cards() {
-            let moment = Moment::of(&card).unwrap();
-            let Picture::Votes { nodes, votes } = moment.picture else {
-                continue;
-            };
-            let seats = election_seats(&nodes, &votes);
-            assert_eq!(seats.len(), nodes.len(), "{}", card.name);
-            for (at, (_, seat)) in seats.iter().enumerate() {
-                let mut others = seats[at + 1..].iter();
-                assert!(
-                    others.all(|(_, other)| seat.distance(*other) > 2.0 * RADIUS + 10.0),
-                    "{}",
-                    card.name
-                );
-            }
-        }
-    }
 }

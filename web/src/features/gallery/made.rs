@@ -2,7 +2,7 @@
 //! one, and the browser can redraw the page after each of them.
 
 use crate::browser::later;
-use crate::features::gallery::picture::Moment;
+use crate::features::gallery::picture::Picture;
 use crate::i18n::language;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 /// Pause between creating two pictures.
 const PAUSE_MILLIS: i32 = 12;
 
-type Made = BTreeMap<(usize, String), Option<Rc<Moment>>>;
+type Made = BTreeMap<(usize, String), Option<Rc<Picture>>>;
 
 thread_local! {
     /// Pictures by language and card name. They are kept after the gallery is closed.
@@ -24,13 +24,13 @@ fn key(name: &str) -> (usize, String) {
 }
 
 /// Returns a card's picture, or `None` if it has not been created.
-pub fn made(name: &str) -> Option<Rc<Moment>> {
+pub fn made(name: &str) -> Option<Rc<Picture>> {
     MADE.with_borrow(|made| made.get(&key(name)).cloned().flatten())
 }
 
 /// Creates the missing pictures of these cards one by one, and renders the component again after each.
 #[hook]
-pub fn use_pictures(names: Vec<String>, make: impl Fn(usize) -> Option<Moment> + 'static) {
+pub fn use_pictures(names: Vec<String>, make: impl Fn(usize) -> Option<Picture> + 'static) {
     let count = use_state(|| 0_usize);
     use_effect_with((names, *count), move |(names, _)| {
         let missing = MADE.with_borrow(|made| names.iter().position(|name| !made.contains_key(&key(name))));
@@ -39,8 +39,8 @@ pub fn use_pictures(names: Vec<String>, make: impl Fn(usize) -> Option<Moment> +
             let (name, still) = (names[at].clone(), Rc::downgrade(&alive));
             later(PAUSE_MILLIS, move || {
                 if still.upgrade().is_some() {
-                    let moment = make(at).map(Rc::new);
-                    MADE.with_borrow_mut(|made| made.insert(key(&name), moment));
+                    let picture = make(at).map(Rc::new);
+                    MADE.with_borrow_mut(|made| made.insert(key(&name), picture));
                     count.set(*count + 1);
                 }
             });

@@ -6,8 +6,8 @@ use crate::say;
 pub const GALLERY: Text = Text::new("Break Raft", "Raft knacken");
 pub const GALLERY_TITLE: Text = GALLERY;
 pub const GALLERY_HELP: Text = Text::new(
-    "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on.",
-    "Schalte eine Regel ab, wette auf die Folgen und sieh zu. Dann siehst du denselben Moment mit der Regel.",
+    "Switch off one rule, bet on what happens, and watch. Then see the same moment with the rule on. Easy cards come first.",
+    "Schalte eine Regel ab, wette auf die Folgen und sieh zu. Dann siehst du denselben Moment mit der Regel. Die leichten Karten stehen vorn.",
 );
 pub const LOADING: Text = Text::new("Loading the cards …", "Die Karten werden geladen …");
 pub const NOT_LOADED: Text = Text::new(
@@ -16,6 +16,7 @@ pub const NOT_LOADED: Text = Text::new(
 );
 pub const TRY_AGAIN: Text = Text::new("Try again", "Noch einmal versuchen");
 pub const THE_RULE: Text = Text::new("The rule", "Die Regel");
+pub const THE_EXTENSION: Text = Text::new("The extension", "Die Erweiterung");
 pub const WHY_IT_IS_THERE: Text = Text::new("Why it exists", "Wozu es sie gibt");
 pub const WITHOUT_IT: Text = Text::new(
     "Invariants that can be broken without it",
@@ -27,7 +28,6 @@ pub const KEPT_RUN: Text = Text::new("Watch from the start", "Von vorn ansehen")
 pub const ALL_CARDS: Text = Text::new("All cards", "Alle Karten");
 pub const BESIDE: Text = Text::new("Compare with correct Raft", "Mit korrektem Raft vergleichen");
 pub const WATCH: Text = Text::new("Watch", "Ansehen");
-pub const NOTHING_BREAKS: Text = Text::new("No invariant is broken", "Keine Invariante wird verletzt");
 
 pub fn broken(invariant: &str) -> String {
     say!(

@@ -3,14 +3,13 @@
 use crate::features::gallery::drawing::drawing;
 use crate::features::gallery::made::{made, use_pictures};
 use crate::features::gallery::page::CardsPage;
-use crate::features::gallery::picture::Moment;
+use crate::features::gallery::picture::Picture;
 use crate::features::gallery::texts as words;
 use crate::features::invariants::content::InvariantsView;
 use crate::features::search::hunt::{Hunt, HuntMsg};
 use crate::i18n::{self, Text};
 use crate::lab::Lab;
 use crate::lab::gallery::{Card, Off};
-use crate::lab::lesson::Where;
 use crate::ui::dialogs::Dialog;
 use crate::ui::format::with_capital;
 use raft_sim::goal::Goal;
@@ -69,32 +68,28 @@ pub fn Gallery(props: &GalleryProps) -> Html {
             </div>
         },
         GalleryCache::Loaded(cards) => {
-            html! { <ul class="cards">{ for cards.iter().map(|card| card_view(card, onpress)) }</ul> }
+            html! { <ol class="cards">{ for cards.iter().map(|card| card_view(card, onpress)) }</ol> }
         }
     };
-    use_pictures(names, move |at| Moment::of(cards.get(at)?));
+    use_pictures(names, move |at| Picture::of(cards.get(at)?));
     html! {
         <CardsPage name="gallery" title={words::GALLERY_TITLE} says={words::GALLERY_HELP} onopen={Callback::noop()}
                    onclose={props.onclose.clone()}>{ body }</CardsPage>
     }
 }
 
-/// A card in the list: picture, title, short description and the invariant that is violated.
+/// A card in the list: picture, title, question and source of the rule. None of them answers the bet.
 fn card_view(card: &Rc<Card>, onpress: &Callback<Pressed>) -> Html {
-    let (kept, moment) = (Rc::clone(card), made(&card.name));
+    let (kept, picture) = (Rc::clone(card), made(&card.name));
     let onclick = onpress.reform(move |_: MouseEvent| Pressed::Begin(Rc::clone(&kept)));
-    let invariant = moment.as_ref().map(|moment| moment.invariant);
     html! {
         <li key={card.name.clone()}>
             <button type="button" class="run-card" data-card={card.name.clone()} {onclick}>
-                { drawing(moment.as_ref().map(|moment| &moment.picture)) }
+                { drawing(picture.as_deref()) }
                 <b>{ card.title() }</b>
                 <span class="run-says">{ card.summary() }</span>
                 <span class="run-foot">
-                    { for invariant.map(|invariant| match invariant {
-                        Some(invariant) => html! { <span class="run-law" data-law-of={invariant.name()}>{ i18n::invariant_name(invariant) }</span> },
-                        None => html! { <span class="run-law" data-law-of="">{ words::NOTHING_BREAKS }</span> },
-                    }) }
+                    <span class="run-source">{ i18n::section(card.off.section()) }</span>
                     <span class="run-go">{ words::WATCH }</span>
                 </span>
             </button>
@@ -176,7 +171,7 @@ impl Component for CardDialog {
         html! {
             <Dialog name="card" title={card.title()} onclose={props.onclose.clone()}>
                 <dl class="gallery-says" data-shown-card={card.name.clone()}>
-                    <dt>{ words::THE_RULE }</dt>
+                    <dt>{ if card.off == Off::PreVote { words::THE_EXTENSION } else { words::THE_RULE } }</dt>
                     <dd>{ with_capital(card.off.says()) }{ " (" }{ i18n::section(card.off.section()) }{ ")." }</dd>
                     <dt>{ words::WHY_IT_IS_THERE }</dt>
                     <dd>{ card.why() }</dd>
@@ -224,8 +219,8 @@ fn invariants(card: &Card) -> Vec<&'static str> {
 
 /// The line above the stage that names the card's invariant, once the run has violated it. It waits until the
 /// bet is decided, because it would give the answer away.
-pub fn broken_line(lab: &Lab, at: Option<&Where>, invariants: &InvariantsView) -> Option<Html> {
-    let invariant = at?.answer.and(lab.card()?.breaks)?;
+pub fn broken_line(lab: &Lab, invariants: &InvariantsView) -> Option<Html> {
+    let invariant = lab.card()?.breaks.filter(|_| !lab.has_open_bet())?;
     let mut rows = invariants.rows.iter();
     rows.any(|row| row.invariant == invariant && row.is_broken())
         .then(|| {

@@ -2,11 +2,12 @@
 
 use super::script::{self, Beat};
 use crate::i18n::{self, Language, language};
+use crate::lab::focus::Note;
 use crate::lab::texts;
 use raft_lessons::Chapter;
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
-use raft_sim::{Invariant, Recording, Settings};
+use raft_sim::{Invariant, NodeId, Recording, Settings};
 use std::rc::Rc;
 
 /// Defaults of all cards. The timeouts are long, so that only the script starts elections.
@@ -54,11 +55,32 @@ impl Off {
 
 /// A text in English and German.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Translated([String; 2]);
+pub(super) struct Translated(pub(super) [String; 2]);
 
 impl Translated {
     fn now(&self) -> &str {
         &self.0[usize::from(language() == Language::German)]
+    }
+}
+
+/// The damage that a card ends in, and the entries that show it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Loss {
+    pub(super) text: Translated,
+    index: Option<u64>,
+    nodes: Vec<NodeId>,
+}
+
+impl Loss {
+    /// Parses `TEXT` or `TEXT | INDEX | NODE NODE`.
+    fn read(&mut self, value: &str) -> Result<(), String> {
+        let mut parts = value.split(" | ");
+        parts.next().unwrap_or_default().clone_into(&mut self.text.0[0]);
+        let index = parts.next().map(str::parse).transpose();
+        self.index = index.map_err(|_| format!("\"{value}\" has no index"))?;
+        let letters = parts.flat_map(str::bytes).filter(u8::is_ascii_uppercase);
+        self.nodes = letters.map(|name| NodeId(u32::from(name - b'A') + 1)).collect();
+        Ok(())
     }
 }
 
@@ -75,6 +97,9 @@ pub struct Card {
     pub(super) steps: Vec<Vec<Beat>>,
     /// Index of the step from whose beginning the last step replays the run with the rule on.
     pub(super) replay_from: usize,
+    /// Index of the step with the bet. The step after it explains the result.
+    pub bet: usize,
+    pub(super) loss: Loss,
     why: Translated,
     no_search: Translated,
 }
@@ -91,6 +116,15 @@ impl Card {
     /// Returns the index of the step with this name.
     pub fn step(&self, name: &str) -> Option<usize> {
         self.chapter.stop(name)
+    }
+
+    pub(super) fn loss(&self) -> Note {
+        Note {
+            text: self.loss.text.now().to_owned(),
+            nodes: self.loss.nodes.clone(),
+            index: self.loss.index,
+            is_loss: true,
+        }
     }
 
     /// Explains why the rule exists.
@@ -133,7 +167,7 @@ impl Card {
         let mut lesson = format!("chapter: {name}\n{DEFAULTS}");
         let (mut off, mut replay_from, mut steps) = (None, None, Vec::<Vec<Beat>>::new());
         let (mut why, mut no_search) = (Translated::default(), Translated::default());
-        let mut breaks = None;
+        let (mut breaks, mut loss) = (None, Loss::default());
         for line in text.lines() {
             let (key, value) = line.split_once(": ").unwrap_or_default();
             let translation = usize::from(key.ends_with(" de"));
@@ -144,8 +178,10 @@ impl Card {
                 "breaks" => breaks = Some(invariant(value)?),
                 "why" | "why de" => value.clone_into(&mut why.0[translation]),
                 "no-search" | "no-search de" => value.clone_into(&mut no_search.0[translation]),
+                "loss" => loss.read(value)?,
+                "loss de" => value.clone_into(&mut loss.text.0[1]),
                 "from" => replay_from = Some(value),
-                "do" | "and" | "wait" | "check" => {
+                "do" | "and" | "wait" => {
                     let step = steps.last_mut().ok_or("a script needs a `stop`")?;
                     step.push(Beat::read(key, value)?);
                 }
@@ -160,10 +196,13 @@ impl Card {
         let chapter = Chapter::parse(&lesson).map_err(|faults| faults.to_string())?;
         let replay_from = replay_from.and_then(|stop| chapter.stop(stop));
         let replay_from = replay_from.filter(|step| step + 1 < steps.len());
+        let bet = chapter.stops.iter().position(|stop| stop.predict.is_some());
         Ok(Self {
             name: name.to_owned(),
             off: off.ok_or("`off` must name a rule")?,
             replay_from: replay_from.ok_or("`from` must name an earlier stop")?,
+            bet: bet.ok_or("a stop must `ask`")?,
+            loss,
             breaks,
             chapter,
             steps,

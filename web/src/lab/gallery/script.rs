@@ -20,8 +20,6 @@ pub(super) enum Beat {
         wipes: bool,
     },
     Wait(Condition),
-    /// What the step's sentence claims about the end of the step. The tests check it.
-    Check(Condition),
 }
 
 impl Beat {
@@ -29,7 +27,6 @@ impl Beat {
         let wiped = value.strip_suffix(" with an empty disk");
         Ok(match key {
             "wait" => Self::Wait(value.parse()?),
-            "check" => Self::Check(value.parse()?),
             _ => Self::Act {
                 action: wiped.unwrap_or(value).parse()?,
                 at_once: key == "and",
@@ -74,8 +71,10 @@ pub(super) fn chapters(card: &Card) -> Result<[Chapter; 2], String> {
 /// Returns the card's chapter with this run, whose steps end at these marks.
 fn chapter(card: &Card, run: &Run, ends: &[Mark]) -> Result<Chapter, String> {
     let mut chapter = card.chapter.clone();
-    for (stop, (next, _)) in chapter.stops.iter_mut().zip(ends) {
-        stop.wait = Some(format!("event {}", next.0.saturating_sub(1)).parse()?);
+    for (step, (stop, (next, _))) in chapter.stops.iter_mut().zip(ends).enumerate() {
+        let is_still = card.steps[step].is_empty() && step + 1 < card.steps.len();
+        let end = format!("event {}", next.0.saturating_sub(1)).parse()?;
+        stop.wait = (!is_still).then_some(end);
     }
     let recording = run.recording();
     chapter.settings = recording.settings.clone();
@@ -115,7 +114,6 @@ fn play(run: &mut Run, beats: &[Beat]) -> Result<(), String> {
                 }
                 since = mark(run);
             }
-            Beat::Check(_) => {}
         }
     }
     Ok(())

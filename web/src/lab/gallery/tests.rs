@@ -1,11 +1,11 @@
 //! Tests that play the cards as a user does, and compare each step with what it claims.
 
-use super::script::Beat;
 use super::*;
 use crate::i18n::Language;
 use crate::lab::clock::Speed;
+use crate::stage::scene::{Membership, Motion, Scene};
 use raft_lessons::{Guide, NodeNames, Progress};
-use raft_sim::{Invariant, Observed, Settings, letter};
+use raft_sim::{Invariant, Observed, Role, Settings, letter};
 
 pub(crate) fn cards() -> Vec<Rc<Card>> {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/cards.txt");
@@ -47,8 +47,43 @@ fn state(lab: &Lab) -> String {
     )
 }
 
+/// The steps of the first release, whose addresses must keep working.
+const RELEASED: [(&str, &str); 6] = [
+    (
+        "double-vote half-is-enough lease-and-drift no-previous no-start-entry",
+        "fault loss",
+    ),
+    (
+        "commit-unverified cut-too-much lying-disk no-joint reply-too-early",
+        "commit fault loss",
+    ),
+    (
+        "retry-twice stale-candidate stale-read wiped-disk",
+        "commit fault loss",
+    ),
+    ("figure-8 single-server-bug", "apart fault loss"),
+    ("forgotten-vote", "vote fault loss"),
+    ("no-pre-vote", "fault return catch-up"),
+];
+
+fn named(name: &str) -> Rc<Card> {
+    let found = cards().into_iter().find(|card| card.name == name);
+    found.unwrap_or_else(|| panic!("there is no card {name}"))
+}
+
+/// Plays the current step event by event, and calls `visit` at its first moment and after each event.
+fn watch(lab: &mut Lab, mut visit: impl FnMut(&Lab)) {
+    lab.lesson_looks();
+    visit(lab);
+    while guide(lab).progress() != Progress::Done {
+        assert!(lab.run.step_event());
+        lab.lesson_looks();
+        visit(lab);
+    }
+}
+
 #[test]
-fn every_step_ends_in_the_state_that_it_claims() {
+fn every_sentence_is_true_for_as_long_as_it_stands() {
     let mut wrong = Vec::new();
     for card in cards() {
         if let Err(error) = card.chapters() {
@@ -56,25 +91,21 @@ fn every_step_ends_in_the_state_that_it_claims() {
             continue;
         }
         let mut lab = opened(&card, 0);
-        for (number, beats) in card.steps.iter().enumerate() {
-            assert_eq!(guide(&lab).current(), number, "{}", card.name);
-            let since = (lab.cluster().journal().end(), lab.now());
-            if guide(&lab).progress() == Progress::Waits {
-                lab.go_on();
-            }
-            let stop = guide(&lab).stop();
-            let place = format!("{}/{} at {}", card.name, stop.name, state(&lab));
-            println!("{place}");
-            let claims = beats.iter().filter_map(|beat| match beat {
-                Beat::Check(claim) => Some(claim),
-                _ => None,
+        for (number, stop) in card.chapter.stops.iter().enumerate() {
+            let place = format!("{}/{}", card.name, stop.name);
+            assert_eq!(guide(&lab).current(), number, "{place}");
+            assert!(stop.done.is_none(), "{place} replaces its sentence");
+            assert!(!stop.claims().is_empty(), "{place} claims nothing");
+            let has_always = stop.claims().iter().any(|claim| claim.is_always);
+            assert!(number < card.bet || has_always, "{place} has no `always`");
+            let mut first = None;
+            watch(&mut lab, |lab| {
+                if let Some(claim) = guide(lab).false_claim(&lab.run) {
+                    first
+                        .get_or_insert_with(|| format!("{place} at {}: not {}", state(lab), claim.condition));
+                }
             });
-            assert!(claims.clone().count() > 0, "{place} claims nothing");
-            let fails = claims.filter(|claim| !claim.is_met(lab.cluster(), since, &NodeNames::default()));
-            wrong.extend(fails.map(|claim| format!("{place}: not {claim}")));
-            if stop.predict.is_some() && guide(&lab).answer(&lab.run).is_none() {
-                wrong.push(format!("{place}: no answer is right"));
-            }
+            wrong.extend(first);
             if guide(&lab).is_last() && lab.cluster().violations().next().is_some() {
                 wrong.push(format!("{place}: the rule is on"));
             }
@@ -85,13 +116,70 @@ fn every_step_ends_in_the_state_that_it_claims() {
 }
 
 #[test]
+fn every_bet_has_one_right_answer_and_no_button_is_right_in_half_of_them() {
+    let mut right = [0; 3];
+    for card in cards() {
+        let mut lab = opened(&card, card.bet);
+        let since = (lab.cluster().journal().end(), lab.now());
+        lab.go_on();
+        let answers = guide(&lab).stop().predict.iter().flat_map(|bet| &bet.answers);
+        let true_ones =
+            answers.filter(|(_, answer)| answer.is_met(lab.cluster(), since, &NodeNames::default()));
+        assert_eq!(true_ones.count(), 1, "{} at {}", card.name, state(&lab));
+        right[guide(&lab).answer(&lab.run).unwrap()] += 1;
+    }
+    assert!(right.iter().all(|count| 2 * count < cards().len()), "{right:?}");
+}
+
+#[test]
+fn stage_shows_no_damage_until_the_bet_is_decided_and_then_for_one_more_step() {
+    for card in cards() {
+        let mut lab = opened(&card, 0);
+        for step in 0..card.steps.len() {
+            watch(&mut lab, |lab| {
+                let is_over = guide(lab).progress() == Progress::Done;
+                let is_climax = step == card.bet && is_over || step == card.bet + 1;
+                let has_loss = lab.focus().notes.iter().any(|note| note.is_loss);
+                assert_eq!(has_loss, is_climax, "{} {step}", card.name);
+                if step <= card.bet && !is_climax {
+                    let scene = Scene::of(lab, Motion::Smooth);
+                    let is_marked =
+                        scene.broken_entry.is_some() || scene.nodes.iter().any(|node| node.breaks);
+                    assert!(!is_marked, "{} {step}", card.name);
+                }
+            });
+            lab.go_on();
+        }
+    }
+}
+
+#[test]
+fn released_addresses_of_steps_still_open_them() {
+    for (names, steps) in RELEASED {
+        for card in names.split(' ').map(named) {
+            for step in steps.split(' ').chain(["rule", "rule-on"]) {
+                let lab = opened(&card, card.step(step).unwrap_or(0));
+                assert_eq!(guide(&lab).stop().name, step, "{}", card.name);
+            }
+        }
+    }
+}
+
+#[test]
+fn leader_is_drawn_as_a_member_although_a_newer_leader_has_removed_it() {
+    let card = named("single-server-bug");
+    let scene = Scene::of(&opened(&card, card.bet + 1), Motion::Smooth);
+    let leaders = scene.nodes.iter().filter(|node| node.role == Role::Leader);
+    let memberships: Vec<_> = leaders.map(|node| node.membership).collect();
+    assert_eq!(memberships, [Membership::Voter; 2]);
+}
+
+#[test]
 fn invariant_of_the_card_is_violated_when_the_bet_is_decided() {
     let mut wrong = Vec::new();
     for card in cards() {
-        let mut lab = opened(&card, card.steps.len() - 2);
-        if guide(&lab).progress() == Progress::Waits {
-            lab.go_on();
-        }
+        let mut lab = opened(&card, card.bet);
+        lab.go_on();
         let violated: Vec<Invariant> = lab
             .cluster()
             .violations()
@@ -109,21 +197,29 @@ fn invariant_of_the_card_is_violated_when_the_bet_is_decided() {
 
 #[test]
 fn stage_marks_no_violation_before_the_second_vote() {
-    let cards = cards();
-    let card = cards.iter().find(|card| card.name == "forgotten-vote").unwrap();
-    let lab = opened(card, 3);
+    let lab = opened(&named("forgotten-vote"), 3);
     assert!(lab.cluster().violations().next().is_some());
     assert_eq!(crate::lab::last_broken(&lab.run), None);
 }
 
 #[test]
-fn every_card_has_four_or_five_steps_one_bet_and_short_texts_in_both_languages() {
+fn every_card_has_five_to_eight_steps_one_bet_and_short_texts_in_both_languages() {
     for card in cards() {
         let stops = &card.chapter.stops;
-        assert!((4..=5).contains(&stops.len()), "{}", card.name);
+        assert!((5..=8).contains(&stops.len()), "{}", card.name);
+        assert!(card.summary().ends_with('?'), "{} asks nothing", card.name);
+        assert!(
+            card.loss
+                .text
+                .0
+                .iter()
+                .all(|text| (1..=24).contains(&text.chars().count())),
+            "{}",
+            card.name
+        );
         let bets = stops.iter().filter_map(|stop| stop.predict.as_ref());
         assert_eq!(bets.clone().count(), 1, "{}", card.name);
-        let says = stops.iter().flat_map(|stop| [stop.says(false), stop.says(true)]);
+        let says = stops.iter().map(|stop| &stop.caption);
         let asks = bets.flat_map(|bet| bet.answers.iter().map(|(text, _)| text).chain([&bet.question]));
         let notes = stops
             .iter()

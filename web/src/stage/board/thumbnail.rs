@@ -9,7 +9,7 @@ use crate::stage::board::{Places, remarks, row};
 use crate::stage::scene::{Manner, Motion, Scene};
 use crate::stage::svg::{add, make, set};
 use crate::ui::geometry::Rect;
-use raft_sim::{Cluster, Micros, NodeId, Observed, Violation, letter};
+use raft_sim::{Cluster, Micros, NodeId, Observed, letter};
 use raft_tape::trace::{self, Step, Trace};
 use web_sys::Element;
 
@@ -20,11 +20,10 @@ pub struct Thumbnail {
 }
 
 impl Thumbnail {
-    /// The logs at the instant of a violation.
-    pub(crate) fn of(cluster: &Cluster, violation: &Violation) -> Self {
+    /// The logs of a cluster.
+    pub(crate) fn of(cluster: &Cluster) -> Self {
         let (motion, fade) = (Motion::Stepped, Micros(1));
-        let mut scene = Scene::at(cluster, Manner { motion, fade });
-        scene.mark_broken(violation);
+        let scene = Scene::at(cluster, Manner { motion, fade });
         let nodes = cluster.node_ids().filter_map(|node| cluster.node(node));
         let longest = nodes.map(|node| node.status.last.index.0).max();
         let slots = u32::try_from(longest.unwrap_or(0).clamp(4, 6)).unwrap_or(6);

@@ -62,7 +62,7 @@ impl Scene {
                 .messages
                 .extend(delivered(cluster, lab.span_of(REPLAY_MICROS)));
         }
-        if let Some(violation) = last_broken(run) {
+        if let Some(violation) = last_broken(run).filter(|_| !lab.has_open_bet()) {
             scene.mark_broken(violation);
         }
         if !lab.playing() || speed.slower_than(READ) {
