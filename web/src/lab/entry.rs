@@ -4,13 +4,18 @@ use crate::i18n;
 use crate::lab::texts;
 use crate::ui::format::shortened;
 use raft_sim::kv::Command;
-use raft_sim::{EntryText, EntryView, NodeId, NodeView, Running, StoreEntry, node_name};
+use raft_sim::raft::Configuration;
+use raft_sim::{
+    Cluster, EntryText, EntryView, Index, NodeId, NodeView, Observed, Running, StoreEntry, node_name,
+};
 
 /// The maximum number of voters that are shown by name. Larger configurations show only the number of
 /// voters.
 const LETTERS_MAX: usize = 5;
 /// The maximum length of the text of an entry that only real nodes write, in characters.
 const NAME_MAX: usize = 16;
+/// The number of entries to search for the previous configuration.
+const LOOK_BACK: u64 = 32;
 
 /// An entry in short notation, such as `x=5`. The no-op entry at the beginning of a term is "start".
 pub fn short(text: &EntryText) -> String {
@@ -19,10 +24,7 @@ pub fn short(text: &EntryText) -> String {
         EntryText::Command(command) => command_text(command),
         EntryText::Bytes(bytes) => format!("{bytes} B"),
         EntryText::Register => texts::SESSION_SHORT.to_owned(),
-        EntryText::Configuration(members) if members.is_joint() => {
-            format!("{}+{}", who(members.outgoing()), who(members.voters()))
-        }
-        EntryText::Configuration(members) => who(members.voters()),
+        EntryText::Configuration(members) => configuration(members, &[]),
     }
 }
 
@@ -43,6 +45,51 @@ pub fn short_content(entry: &EntryView) -> String {
     }
 }
 
+/// Like [`short_content`], but a configuration leaves out the learners that the one before it already had.
+pub fn label(cluster: &Cluster, entry: &EntryView) -> String {
+    match &entry.text {
+        EntryText::Configuration(members) if !members.learners().is_empty() => {
+            let before = previous_configuration(cluster, entry);
+            configuration(members, before.as_ref().map_or(&[], Configuration::learners))
+        }
+        _ => short_content(entry),
+    }
+}
+
+#[inline(never)]
+fn previous_configuration(cluster: &Cluster, entry: &EntryView) -> Option<Configuration> {
+    let index = entry.id.index;
+    let has_it = |node: &NodeId| {
+        cluster
+            .entry(*node, index)
+            .is_some_and(|copy| copy.id == entry.id)
+    };
+    let node = cluster.node_ids().find(has_it)?;
+    let mut earlier = (index.0.saturating_sub(LOOK_BACK)..index.0).rev();
+    earlier.find_map(|index| match cluster.entry(node, Index(index))?.text {
+        EntryText::Configuration(members) => Some(members),
+        _ => None,
+    })
+}
+
+/// A configuration in a few letters: `ABC→ABD` if it is joint, `+D learns` if it has a learner that is not
+/// `known`, and otherwise its voters.
+#[inline(never)]
+fn configuration(members: &Configuration, known: &[NodeId]) -> String {
+    let (old, new) = (members.outgoing(), members.voters());
+    let mut learners = members.learners().to_vec();
+    learners.retain(|learner| !known.contains(learner));
+    if old.len().max(new.len()) > LETTERS_MAX && members.is_joint() {
+        format!("{}\u{2192}{}", old.len(), count(new))
+    } else if members.is_joint() {
+        format!("{}\u{2192}{}", who(old), who(new))
+    } else if learners.is_empty() {
+        who(new)
+    } else {
+        texts::learn(&who(&learners), learners.len())
+    }
+}
+
 /// Returns true for an entry that the cluster writes for itself, such as a no-op or a session.
 pub const fn is_bookkeeping(entry: &EntryView) -> bool {
     use StoreEntry::{CommandVersion, Comparison, Member, Time};
@@ -60,13 +107,17 @@ pub fn content(entry: &EntryView) -> String {
     }
 }
 
-/// The voters of a configuration: their names, such as `ABD` or `#1,2,4`, or their number if there are many.
-fn who(voters: &[NodeId]) -> String {
-    if voters.len() > LETTERS_MAX {
-        return i18n::nodes(u32::try_from(voters.len()).unwrap_or(u32::MAX));
+/// The names of nodes, such as `ABD` or `#1,2,4`, or their number if there are many.
+fn who(nodes: &[NodeId]) -> String {
+    if nodes.len() > LETTERS_MAX {
+        return count(nodes);
     }
-    let names: String = voters.iter().map(|voter| node_name(*voter).to_string()).collect();
+    let names: String = nodes.iter().map(|node| node_name(*node).to_string()).collect();
     names.replace('#', ",").replacen(',', "#", 1)
+}
+
+fn count(nodes: &[NodeId]) -> String {
+    i18n::nodes(u32::try_from(nodes.len()).unwrap_or(u32::MAX))
 }
 
 /// A command in its short form, such as `x=5`.
@@ -100,6 +151,32 @@ pub fn state(entry: &EntryView, node: &NodeView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use raft_sim::raft::{Change, Step, Transition};
+    use raft_sim::{Action, Instant, Micros, Settings};
+
+    #[test]
+    fn configuration_entries_name_what_they_change() {
+        let mut settings = Settings::plain();
+        settings.nodes = 3;
+        let mut cluster = Cluster::new(settings, 7).unwrap();
+        cluster.run_until(Instant(1_000_000));
+        let (node, d, e) = (cluster.leader().unwrap(), NodeId(4), NodeId(5));
+        for _ in [d, e] {
+            cluster.act(Action::AddNode).unwrap();
+        }
+        let [add_d, add_e] = [d, e].map(|new| Change::one(Step::AddLearner(new)));
+        let promote_d = Change::Steps {
+            steps: vec![Step::AddVoter(d)],
+            transition: Transition::Joint { auto_leave: true },
+        };
+        for change in [add_d, add_e, promote_d] {
+            cluster.act(Action::ChangeMembers { node, change }).unwrap();
+            cluster.run_until(cluster.now().plus(Micros::from_millis(500)));
+        }
+        let entries = (2..).map_while(|index| cluster.entry(node, Index(index)));
+        let labels: Vec<_> = entries.map(|entry| label(&cluster, &entry)).collect();
+        assert_eq!(labels, ["+D learns", "+E learns", "ABC\u{2192}ABCD", "ABCD"]);
+    }
 
     #[test]
     fn commands_in_the_log_are_shown_in_short_notation() {

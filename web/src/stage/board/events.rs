@@ -259,7 +259,7 @@ pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index:
         .node_ids()
         .filter_map(|node| cluster.entry(node, Index(index)));
     if let Some(entry) = copies.find(|entry| is_it(entry.id)) {
-        return (entry.id.term.0, entry::short_content(&entry));
+        return (entry.id.term.0, entry::label(cluster, &entry));
     }
     let written = cluster
         .journal()

@@ -35,10 +35,21 @@ pub(crate) fn fitted(parent: &Element, class: &str, at: Point, (font, room): (f6
 fn fit(text: &str, font: f64, room: f64) -> (f64, String) {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
     let most = |size: f64| (room / size / LETTER + 0.01) as usize;
+    let is_cut = text.chars().nth(most(FONT_MIN.min(font))).is_some();
+    let text = if is_cut { short_configuration(text) } else { text };
     let text = with_short_key(text, most(FONT_READABLE.min(font)));
     let letters = count_as_f64(text.chars().take(64).count().max(1));
     let size = (room / letters / LETTER).clamp(FONT_MIN.min(font), font);
     (size, shortened(&text, most(size).max(2)))
+}
+
+/// Shortens `+D learns` to `+D`, and `ABC→ABCD` to `→ABCD`. Cutting off the end would name the wrong voters.
+fn short_configuration(text: &str) -> &str {
+    match (text.find(' '), text.find('\u{2192}')) {
+        (Some(space), _) if text.starts_with('+') => &text[..space],
+        (_, Some(arrow)) if !text.contains(':') => &text[arrow..],
+        _ => text,
+    }
 }
 
 /// Shortens the key of a command such as `temperature=21` or `count+2`, so that its value stays visible.
@@ -227,6 +238,14 @@ mod tests {
             let (size, text) = fit(text, 14.5, 62.0);
             assert_eq!(text, shown);
             assert!(size >= FONT_READABLE, "{text}: {size}");
+        }
+    }
+
+    #[test]
+    fn configuration_in_a_narrow_cell_keeps_the_new_members() {
+        for (text, narrow) in [("+D learns", "+D"), ("ABC\u{2192}ABCD", "\u{2192}ABCD")] {
+            assert_eq!(fit(text, 14.5, 62.0).1, text);
+            assert_eq!(fit(text, 12.0, 35.0).1, narrow);
         }
     }
 }

@@ -85,7 +85,7 @@ impl Cargo {
                 let term = named.last()?.id.term.0;
                 let mut words: Vec<_> = named
                     .iter()
-                    .map(|entry| shortened(&entry::short_content(entry), LETTERS_MAX))
+                    .map(|entry| shortened(&entry::label(cluster, entry), LETTERS_MAX))
                     .collect();
                 if message.entries > 2 {
                     words.push(format!("+{}", message.entries - 1));
