@@ -215,7 +215,10 @@ pub fn answering(node: Letter) -> String {
 }
 
 pub fn forwarded(node: Letter, to: Letter) -> String {
-    say!("{node} forwards it to {to}", "{node} leitet ihn an {to} weiter")
+    say!(
+        "{node} has forwarded it to {to}",
+        "{node} hat ihn an {to} weitergeleitet"
+    )
 }
 
 pub fn sent_away(node: Letter, hint: Option<Letter>) -> String {

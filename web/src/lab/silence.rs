@@ -1,10 +1,12 @@
-//! Reasons why the client gets no answer: the node is stopped or paused, or the request or its answer was
-//! lost. The client cannot know the reason, so it is taken from the cluster and its journal.
+//! Reasons why the client gets no answer: the node is stopped or paused, the request or its answer was lost,
+//! or the node lags behind the commit. The client cannot know the reason, so it is taken from the cluster and
+//! its journal.
 
 use crate::lab::texts;
 use crate::ui::format::seconds;
 use raft_sim::{
-    Cluster, EventKind, LossReason, Observed, PacketKind, Running, SubmissionState, SubmissionView, node_name,
+    Cluster, EventKind, LogId, LossReason, NodeId, Observed, PacketKind, Running, SubmissionState,
+    SubmissionView, node_name,
 };
 
 /// Maximum number of journal records to search for a lost message.
@@ -18,6 +20,36 @@ pub enum Silence {
     Paused,
     RequestLost(LossReason),
     AnswerLost(LossReason),
+}
+
+/// Reason why a node has not answered a command whose fate is decided.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lag {
+    /// The other disks made a majority (dissertation §10.2.1), but a node applies only what is on its own.
+    Disk,
+    Apply,
+    /// A later leader has committed the entry.
+    CommittedElsewhere,
+    /// A later leader has committed another entry at this index.
+    LostElsewhere,
+}
+
+/// Returns why `node` has not answered the command in `entry`. `None` if nothing is committed at its index.
+#[inline(never)]
+pub(crate) fn lag(cluster: &Cluster, node: NodeId, entry: LogId) -> Option<Lag> {
+    let own = cluster.entry(node, entry.index);
+    if let Some(own) = own.filter(|own| own.id == entry && own.committed) {
+        return Some(if own.durable { Lag::Apply } else { Lag::Disk });
+    }
+    let mut copies = cluster
+        .node_ids()
+        .filter_map(|node| cluster.entry(node, entry.index));
+    let committed = copies.find(|copy| copy.committed_by_leader)?;
+    Some(if committed.id == entry {
+        Lag::CommittedElsewhere
+    } else {
+        Lag::LostElsewhere
+    })
 }
 
 /// Returns why the client gets no answer to this command. `None` if the client is not waiting for an answer,
@@ -76,7 +108,8 @@ pub fn silent(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<Stri
 mod tests {
     use super::*;
     use crate::features::client::content::submissions;
-    use raft_sim::{Action, Instant, Micros, NodeId, Settings};
+    use crate::lab::why::{Question, Why};
+    use raft_sim::{Action, Index, Instant, Micros, Settings};
 
     fn led() -> (Cluster, NodeId) {
         let mut cluster = Cluster::new(Settings::plain(), 7).unwrap();
@@ -157,5 +190,47 @@ mod tests {
         ask(&mut cluster, NodeId(3));
         pass(&mut cluster, 100);
         assert!(told(&cluster).starts_with("C is paused"), "{}", told(&cluster));
+    }
+
+    /// A leader may commit an entry that only its followers have on disk (dissertation §10.2.1).
+    #[test]
+    fn command_committed_without_the_leaders_disk_waits_for_that_disk() {
+        let (mut cluster, leader) = led();
+        cluster.act(Action::StallDisk { node: leader }).unwrap();
+        ask(&mut cluster, leader);
+        pass(&mut cluster, 100);
+        let name = node_name(leader);
+        let waits = format!("committed; {name} waits for its own disk");
+        assert_eq!(told(&cluster), format!("entry 2 is {waits}"));
+        assert_eq!(submissions(&cluster)[0].brief, waits);
+        let why = Why::of(&cluster, Question::Answer(submissions(&cluster)[0].id));
+        assert_eq!(why.numbers[0], format!("Entry 2 is {waits}"));
+    }
+
+    #[test]
+    fn command_on_a_cut_off_leader_shows_what_the_next_leader_has_committed() {
+        for (is_copied, decided) in [(true, "committed"), (false, "lost")] {
+            let mut settings = Settings::plain();
+            (settings.client.retry_after, settings.check_quorum) = (None, false);
+            let mut cluster = Cluster::new(settings, 7).unwrap();
+            cluster.run_until(Instant(1_000_000));
+            let leader = cluster.leader().unwrap();
+            ask(&mut cluster, leader);
+            let copies = |cluster: &Cluster| {
+                let nodes = cluster.node_ids();
+                nodes.filter_map(|node| cluster.entry(node, Index(2))).count()
+            };
+            while is_copied && copies(&cluster) < 5 {
+                assert!(cluster.step());
+            }
+            let groups = vec![vec![leader]];
+            cluster.act(Action::Partition { groups }).unwrap();
+            pass(&mut cluster, 2_000);
+            let name = node_name(leader);
+            assert_eq!(
+                told(&cluster),
+                format!("entry 2 is {decided}; {name} does not know it yet")
+            );
+        }
     }
 }

@@ -9,7 +9,7 @@ use crate::i18n::{self, Text};
 use crate::lab::cause::past;
 use crate::lab::entry::{is_elsewhere, state};
 use crate::lab::member::followed;
-use crate::lab::silence::silent;
+use crate::lab::silence::{lag, silent};
 use crate::lab::texts;
 use crate::ui::format::with_capital;
 use raft_sim::raft::quorum::majority;
@@ -219,6 +219,12 @@ pub fn chain(journal: &Journal, last: &Record) -> (Vec<Step>, bool) {
     let records = all.iter().filter_map(|event| journal.get(*event));
     for record in records.clone() {
         match &record.what {
+            // This exchange is what allows a follower to answer a read, so it is not folded away.
+            EventKind::Sent(packet) if let Some(title) = texts::read_exchange(packet) => {
+                let step = step(record, &mut messages, &mut writes);
+                let why = String::new();
+                steps.push(Step { title, why, ..step });
+            }
             EventKind::Sent(_) if record.id != last.id => messages += 1,
             EventKind::Flushed { .. } if record.id != last.id && slow_write(journal, record).is_none() => {
                 writes += 1;
@@ -459,7 +465,13 @@ fn missing(cluster: &Cluster, question: Question) -> Vec<String> {
             }) = asked
             {
                 let there = cluster.entry(node, entry.index);
-                if let Some(there) = there.filter(|there| there.id == *entry && !there.committed) {
+                if let Some(lag) = lag(cluster, node, *entry) {
+                    said.push(with_capital(&texts::entry_lags(
+                        entry.index.0,
+                        node_name(node),
+                        lag,
+                    )));
+                } else if let Some(there) = there.filter(|there| there.id == *entry) {
                     said.extend(uncommitted(cluster, node, &there));
                 }
             }

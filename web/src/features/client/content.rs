@@ -5,6 +5,7 @@ mod reading;
 use crate::features::client::texts;
 use crate::i18n;
 use crate::lab::silence::{self, silent};
+use crate::lab::texts as lab_texts;
 use crate::ui::format::seconds;
 use raft_sim::kv::Answer;
 use raft_sim::{Cluster, Observed, SubmissionId, SubmissionState, SubmissionView, node_name};
@@ -69,9 +70,11 @@ pub fn submissions_told(cluster: &Cluster) -> Vec<Submission> {
     all
 }
 
+/// Not inlined, so that the browser can load this code later: the page opens without a command.
+#[inline(never)]
 fn row(cluster: &Cluster, submission: &SubmissionView<'_>) -> Submission {
-    let (state, mood) =
-        silent(cluster, submission).map_or_else(|| standing(submission), |silent| (silent, Mood::Open));
+    let (state, mood) = silent(cluster, submission)
+        .map_or_else(|| standing(cluster, submission), |silent| (silent, Mood::Open));
     Submission {
         id: submission.id,
         command: submission.command.to_string(),
@@ -93,18 +96,24 @@ fn brief(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<String> {
         ));
     }
     Some(match submission.state {
-        SubmissionState::Waiting { .. } => texts::WAITS_FOR_MAJORITY.to_owned(),
+        SubmissionState::Waiting { entry } => match silence::lag(cluster, submission.node, *entry) {
+            Some(lag) => lab_texts::lag(node_name(submission.node), lag),
+            None => texts::WAITS_FOR_MAJORITY.to_owned(),
+        },
         SubmissionState::Done { answer, .. } => texts::committed(&answer_text(answer)),
         SubmissionState::Read { answer, .. } => answer_text(answer),
         _ => return None,
     })
 }
 
-fn standing(submission: &SubmissionView<'_>) -> (String, Mood) {
+fn standing(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood) {
     let node = node_name(submission.node);
     match submission.state {
         SubmissionState::Travelling => (i18n::travelling(node, submission.attempts), Mood::Open),
-        SubmissionState::Waiting { entry } => (i18n::waiting(node, entry.index.0), Mood::Open),
+        SubmissionState::Waiting { entry } => match silence::lag(cluster, submission.node, *entry) {
+            Some(lag) => (lab_texts::entry_lags(entry.index.0, node, lag), Mood::Open),
+            None => (i18n::waiting(node, entry.index.0), Mood::Open),
+        },
         SubmissionState::Registering => (i18n::REGISTERING.to_owned(), Mood::Open),
         SubmissionState::PassedOn { to } => (i18n::forwarded(node, node_name(*to)), Mood::Open),
         SubmissionState::Reading => (i18n::reading(node), Mood::Open),

@@ -125,6 +125,7 @@ impl Lines {
             self.teller = Teller::default();
             self.marks.clear();
         }
+        self.teller.network.reads_skip_apply = !settings.rules.reads_wait_for_apply;
         for record in journal.since(self.teller.next.max(journal.start())) {
             let marked = self.marks.last().map_or(0, |mark| mark.next.0);
             if record.id.0 >= marked + EVENTS_PER_MARK {

@@ -43,6 +43,14 @@ pub(super) fn plural(nodes: usize, one: Text, more: Text) -> &'static str {
 pub(super) const CAN_ONE: Text = Text::new("can", "kann");
 pub(super) const CAN_MORE: Text = Text::new("can", "können");
 
+pub(super) fn gets_no_answer(node: NodeId, from: &[NodeId]) -> String {
+    let (node, from) = (node_name(node), names(from));
+    say!(
+        "{node} gets no answer from {from}, so it cannot count a majority",
+        "{node} bekommt von {from} keine Antwort und kann deshalb keine Mehrheit zählen"
+    )
+}
+
 pub fn leads(term: Term, beside: Option<(NodeId, Term)>) -> String {
     match beside {
         Some((other, older)) => {

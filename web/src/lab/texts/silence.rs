@@ -1,7 +1,7 @@
 //! Texts about why the client gets no answer.
 
 use crate::i18n;
-use crate::lab::silence::Silence;
+use crate::lab::silence::{Lag, Silence};
 use crate::say;
 use raft_sim::Letter;
 
@@ -34,4 +34,31 @@ pub fn silent(node: Letter, silence: Silence, again: Option<&str>) -> String {
             "{why}; der Client bekommt keine Antwort"
         ),
     }
+}
+
+#[inline(never)]
+pub fn lag(node: Letter, lag: Lag) -> String {
+    match lag {
+        Lag::Disk => say!(
+            "committed; {node} waits for its own disk",
+            "committet; {node} wartet auf seine eigene Platte"
+        ),
+        Lag::Apply => say!(
+            "committed; {node} has not applied it yet",
+            "committet; {node} hat ihn noch nicht angewendet"
+        ),
+        Lag::CommittedElsewhere => say!(
+            "committed; {node} does not know it yet",
+            "committet; {node} weiß es noch nicht"
+        ),
+        Lag::LostElsewhere => say!(
+            "lost; {node} does not know it yet",
+            "verloren; {node} weiß es noch nicht"
+        ),
+    }
+}
+
+pub fn entry_lags(index: u64, node: Letter, why: Lag) -> String {
+    let why = lag(node, why);
+    say!("entry {index} is {why}", "Eintrag {index} ist {why}")
 }

@@ -6,7 +6,7 @@ use crate::lab::texts::nobody_leads;
 use crate::lab::why::Question;
 use crate::say;
 use raft_sim::raft::{AppendSource, VoteRefusal};
-use raft_sim::{Event, EventId, EventKind, Index, Letter, Role, node_name};
+use raft_sim::{Event, EventId, EventKind, Index, Letter, MessageKind, Packet, PacketKind, Role, node_name};
 
 pub const FORGOTTEN: Text = Text::new(
     "This happened too long ago to explain it from here. Go back in time and ask again.",
@@ -58,6 +58,23 @@ pub fn votes_so_far(node: Letter, yes: usize, no: usize, needed: usize) -> Strin
         "{node} asks for votes: {yes} yes, {no} no, {needed} needed.",
         "{node} bittet um Stimmen: {yes} Ja, {no} Nein, nötig sind {needed}."
     )
+}
+
+/// Describes a follower's request for the leader's commit index, or the reply. `None` for other messages.
+pub fn read_exchange(packet: &Packet) -> Option<String> {
+    let from = node_name(packet.name.from.node()?);
+    let to = node_name(packet.name.to.node()?);
+    Some(match packet.kind {
+        PacketKind::Raft(MessageKind::ReadIndex) => say!(
+            "{from} asks {to} for its commit index",
+            "{from} fragt {to} nach dessen Commit-Index"
+        ),
+        PacketKind::Raft(MessageKind::ReadIndexReply) => say!(
+            "{from} tells {to} its commit index",
+            "{from} nennt {to} seinen Commit-Index"
+        ),
+        _ => return None,
+    })
 }
 
 pub fn asked(question: Question) -> String {
@@ -208,8 +225,8 @@ pub const fn rule(what: &EventKind) -> Option<Text> {
             "Der Client erhält seine Antwort, sobald sein Befehl committet und angewendet ist.",
         ),
         EventKind::ReadBegun { .. } | EventKind::Read { .. } | EventKind::ReadAnswered { .. } => Text::new(
-            "A read must reflect everything that was committed when it arrived, so the leader first makes sure that it is still leader.",
-            "Eine Leseanfrage muss alles berücksichtigen, was committet war, als sie ankam. Deshalb stellt der Leader zuerst sicher, dass er noch Leader ist.",
+            "A read must reflect everything that was committed when it arrived, so the leader first makes sure that it is still leader. A follower asks the leader for its commit index, and waits until it has applied that far.",
+            "Eine Leseanfrage muss alles berücksichtigen, was committet war, als sie ankam. Deshalb stellt der Leader zuerst sicher, dass er noch Leader ist. Ein Follower fragt den Leader nach dessen Commit-Index und wartet, bis er das Log so weit angewendet hat.",
         ),
         EventKind::Superseded { .. } => Text::new(
             "Once another entry is committed at the same index, the replaced entry is never applied.",

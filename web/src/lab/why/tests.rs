@@ -106,6 +106,39 @@ fn explanation_of_a_late_commit_names_the_slow_disk() {
     assert_eq!(slow_writes.count(), 1, "{titles:#?}");
 }
 
+/// Dissertation §6.4.
+#[test]
+fn explanation_of_a_read_at_a_follower_shows_its_exchange_with_the_leader() {
+    for is_behind in [false, true] {
+        let (mut cluster, leader) = elected();
+        let follower = NodeId(1);
+        if is_behind {
+            cluster.act(Action::StallDisk { node: follower }).unwrap();
+        }
+        for (node, command, until) in [(leader, "set x 5", 600_000), (follower, "get x", 800_000)] {
+            let command = command.into();
+            cluster.act(Action::Submit { node, command }).unwrap();
+            cluster.run_until(Instant(until));
+        }
+        if is_behind {
+            cluster.act(Action::UnstallDisk { node: follower }).unwrap();
+            cluster.run_until(Instant(900_000));
+        }
+        let read = cluster.submissions().last().unwrap().id;
+        let why = Why::of(&cluster, Question::Answer(read));
+        assert!(why.rule.contains("A follower asks the leader"), "{}", why.rule);
+        in_order(
+            &why,
+            &[
+                "The client sends get x to A",
+                "A asks B for its commit index",
+                "B tells A its commit index",
+                "The client reads: x = 5",
+            ],
+        );
+    }
+}
+
 #[test]
 fn uncommitted_entry_is_explained_by_the_missing_majority() {
     let (mut cluster, node) = elected();

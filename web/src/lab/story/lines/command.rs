@@ -5,7 +5,7 @@ pub(super) mod texts;
 
 use super::network::Network;
 use super::{Disks, Effect, Line, State, Told};
-use crate::lab::story::texts::{CLIENT, names};
+use crate::lab::story::texts::{CLIENT, gets_no_answer, names};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Outcome};
 use raft_sim::{
@@ -34,6 +34,10 @@ pub(super) struct Command {
     /// The reason for the latest retry, if there was one.
     again: Option<AskReason>,
     answer: Option<Response>,
+    /// The followers that have asked their leader for its commit index, to answer this read.
+    asked_leader: Vec<NodeId>,
+    /// The node whose answer to this read arrived last.
+    answered_by: Option<NodeId>,
     entries: Vec<Entry>,
     /// The term of the command's log entry, if another entry has replaced that entry. The command is not
     /// finished, because the client may retry.
@@ -135,6 +139,8 @@ impl Command {
             node,
             again: None,
             answer: None,
+            asked_leader: Vec::new(),
+            answered_by: None,
             entries: Vec::new(),
             lost: None,
             is_unsure: false,
@@ -185,6 +191,7 @@ impl Command {
             if mine {
                 *taken = true;
                 self.passed_on = None;
+                self.asked_leader.retain(|asked| asked != node);
                 self.submission = Some(*submission);
                 self.node = *node;
                 self.again = (*attempt > 1).then_some(*why);
@@ -197,10 +204,18 @@ impl Command {
             }
             return Effect::Grows;
         }
+        // The answer to a read may come from an earlier attempt, at another node.
+        if let EventKind::Delivered(packet) = &record.what
+            && self.reads
+            && self.submission.map(PacketKind::Answer) == Some(packet.kind)
+        {
+            self.answered_by = packet.name.from.node();
+        }
         let of = match &record.what {
             EventKind::SentAway { submission, .. }
             | EventKind::PassedOn { submission, .. }
             | EventKind::Accepted { submission, .. }
+            | EventKind::ReadBegun { submission }
             | EventKind::Superseded { submission, .. }
             | EventKind::Unknown { submission }
             | EventKind::Answered { submission, .. }
@@ -265,6 +280,10 @@ impl Command {
             EventKind::Sent(packet) if packet.kind == PacketKind::Raft(MessageKind::Propose) => {
                 self.passed_on = Some(record.id);
             }
+            EventKind::Sent(packet) if packet.kind == PacketKind::Raft(MessageKind::ReadIndex) => {
+                self.passed_on = None;
+                self.asked_leader.push(node);
+            }
             EventKind::Delivered(_) => (self.passed_on, self.node) = (Some(record.id), node),
             _ => {}
         }
@@ -287,6 +306,10 @@ impl Command {
                 self.passed_on = record.causes.as_slice().first().copied();
                 self.answer = Some(Response::Forwarded { from, to: *to });
             }
+            EventKind::ReadBegun { .. } => {
+                self.passed_on = record.causes.as_slice().first().copied();
+                self.asked_leader.retain(|node| *node != from);
+            }
             EventKind::Accepted { entry, .. } => {
                 self.lost = None;
                 self.entries.push(Entry::of(*entry, from));
@@ -302,7 +325,7 @@ impl Command {
             EventKind::Unknown { .. } => self.end = Some(End::Unknown),
             EventKind::ReadAnswered { answer, .. } => {
                 self.end = Some(End::Read {
-                    from: self.node,
+                    from: self.answered_by.unwrap_or(self.node),
                     value: crate::i18n::answered(answer),
                 });
             }
@@ -399,7 +422,11 @@ impl Command {
             End::Read { from, value } => Told {
                 subject: CLIENT.into(),
                 says: texts::reads(value),
-                why: texts::read_from(*from),
+                why: if self.asked_leader.contains(from) {
+                    texts::asked_leader(*from, !network.reads_skip_apply)
+                } else {
+                    texts::read_from(*from)
+                },
                 ..told
             },
         }
@@ -410,6 +437,7 @@ impl Command {
         let (node, runs) = (self.node, network.runs(self.node));
         let why = match (self.answer, self.again) {
             _ if !runs => texts::does_not_run(node),
+            _ if self.asked_leader.contains(&node) => texts::asks_leader(node, !network.reads_skip_apply),
             (Some(Response::Forwarded { from, to }), _) => texts::forwards(from, to),
             (Some(Response::Refused { from, leader }), _) if leader == Some(node) => texts::named(from, node),
             (Some(Response::Refused { from, leader }), _) => texts::refused(from, leader),
@@ -460,7 +488,10 @@ impl Command {
         if !network.reaches_majority(entry.leader) {
             return Told {
                 says: texts::STUCK.into(),
-                why: texts::only_these(&network.reach(entry.leader), needed),
+                why: match network.unheard(entry.leader) {
+                    Some(others) => gets_no_answer(entry.leader, &others),
+                    None => texts::only_these(&network.reach(entry.leader), needed),
+                },
                 state: State::Stuck,
                 ..told
             };

@@ -356,10 +356,14 @@ impl Election {
             reach
         };
         let first = reach(&self.candidates[0]);
-        if !first.is_empty() && self.candidates.iter().all(|one| reach(one) == first) {
-            texts::too_few_in_reach(&first, self.needed(network))
-        } else {
-            texts::none_reaches_enough(self.needed(network))
+        if first.is_empty() || self.candidates.iter().any(|one| reach(one) != first) {
+            return texts::none_reaches_enough(self.needed(network));
+        }
+        // A voter that receives the request can vote, even if its answer never arrives.
+        let mut candidates = self.candidates.iter();
+        match candidates.find_map(|one| Some((one.node, network.unheard(one.node)?))) {
+            Some((node, others)) => crate::lab::story::texts::gets_no_answer(node, &others),
+            None => texts::too_few_in_reach(&first, self.needed(network)),
         }
     }
 

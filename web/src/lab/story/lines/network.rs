@@ -40,6 +40,8 @@ pub(super) struct Network {
     transits: [Micros; 3],
     /// The election timeout that ran out last.
     timeout: Option<Micros>,
+    /// True if the rule is off that a read waits for the state machine.
+    pub(super) reads_skip_apply: bool,
 }
 
 impl Network {
@@ -293,6 +295,14 @@ impl Network {
             reached.insert(0, from);
         }
         reached
+    }
+
+    /// Returns the voters whose answers a node does not get, if its own messages reach at least one of them.
+    pub(super) fn unheard(&self, node: NodeId) -> Option<Vec<NodeId>> {
+        let (reach, mut others) = (self.reach(node), self.voters());
+        others.retain(|other| !reach.contains(other));
+        let receives = |other: &NodeId| self.runs(*other) && !self.cut.contains(&(node, *other));
+        (self.runs(node) && others.iter().any(receives)).then_some(others)
     }
 
     /// Returns true if a node can exchange messages with a majority.

@@ -253,6 +253,74 @@ fn explanation_of_unanswered_read_mentions_unreachable_majority() {
     );
 }
 
+/// Dissertation §6.4.
+#[test]
+fn read_at_a_follower_says_that_it_asked_the_leader_for_the_commit_index() {
+    let mut told = Told::new(Settings::plain(), 9);
+    let leader = told.leader();
+    told.set(leader, "set x 5");
+    told.play(200);
+    told.set(NodeId(1), "get x");
+    told.play(30);
+    assert_eq!(
+        told.why("The client asks A for x"),
+        "A asks the leader for its commit index, and waits until it has applied that far"
+    );
+    assert_eq!(
+        told.until("The client reads: x = 5"),
+        "A first asked the leader for its commit index, and waited until it had applied that far"
+    );
+    told.set(leader, "get x");
+    assert_eq!(told.until("The client reads: x = 5"), "E answered");
+}
+
+#[test]
+fn read_at_a_follower_claims_no_step_whose_rule_is_off() {
+    let read = |switch_off: fn(&mut Settings)| {
+        let mut settings = Settings::plain();
+        switch_off(&mut settings);
+        let mut told = Told::new(settings, 9);
+        let leader = told.leader();
+        told.set(leader, "set x 5");
+        told.play(200);
+        told.set(NodeId(1), "get x");
+        told.until("The client reads: x = 5")
+    };
+    assert_eq!(
+        read(|settings| settings.rules.reads_wait_for_apply = false),
+        "A first asked the leader for its commit index"
+    );
+    assert_eq!(
+        read(|settings| settings.rules.followers_ask_leader_for_reads = false),
+        "A answered"
+    );
+}
+
+#[test]
+fn node_that_can_only_send_is_said_to_get_no_answers() {
+    let deafen = |told: &mut Told, to| {
+        for from in (1..=5).map(NodeId).filter(|from| *from != to) {
+            told.act(Action::Cut { from, to });
+        }
+    };
+    let mut told = Told::new(Settings::plain(), 9);
+    told.leader();
+    deafen(&mut told, NodeId(1));
+    let why = told.until("A keeps asking for votes");
+    assert!(
+        why.starts_with("A gets no answer from B, C, D and E, so it cannot count a majority;"),
+        "{why}"
+    );
+    let mut told = Told::new(Settings::plain(), 9);
+    let leader = told.leader();
+    deafen(&mut told, leader);
+    told.set(leader, "set x 5");
+    assert_eq!(
+        told.until("x=5 is stuck"),
+        "E gets no answer from A, B, C and D, so it cannot count a majority"
+    );
+}
+
 #[test]
 fn each_side_of_a_split_network_has_its_own_election() {
     let mut told = Told::new(small(4), 9);

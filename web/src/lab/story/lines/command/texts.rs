@@ -222,3 +222,28 @@ pub(super) fn read_from(node: NodeId) -> String {
     let node = node_name(node);
     say!("{node} answered", "{node} hat geantwortet")
 }
+/// `waits` is false if the rule is off that a read waits for the state machine.
+pub(super) fn asks_leader(node: NodeId, waits: bool) -> String {
+    let node = node_name(node);
+    let then = Text::new(
+        ", and waits until it has applied that far",
+        " und wartet, bis er das Log so weit angewendet hat",
+    );
+    let then = if waits { then.now() } else { "" };
+    say!(
+        "{node} asks the leader for its commit index{then}",
+        "{node} fragt den Leader nach dessen Commit-Index{then}"
+    )
+}
+pub(super) fn asked_leader(node: NodeId, waited: bool) -> String {
+    let node = node_name(node);
+    let then = Text::new(
+        ", and waited until it had applied that far",
+        " und wartete, bis er das Log so weit angewendet hatte",
+    );
+    let then = if waited { then.now() } else { "" };
+    say!(
+        "{node} first asked the leader for its commit index{then}",
+        "{node} fragte erst den Leader nach dessen Commit-Index{then}"
+    )
+}
