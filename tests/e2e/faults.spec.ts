@@ -61,6 +61,8 @@ test("selected message shows its content, its causes and what its delivery would
   await expect(card(lab)).toBeVisible();
   await expect(card(lab).locator("[data-says]")).toContainText("set x 5");
   await expect(card(lab).locator("[data-says]")).toContainText("Previous entry");
+  await expect(card(lab).locator("[data-says]")).toContainText("prevLogIndex");
+  await expect(card(lab).locator("[data-rpc]")).toHaveText("In the paper: AppendEntries");
   await expect(card(lab).locator("[data-follows]")).toContainText("commits entry");
   await expect(card(lab).locator("[data-causes] li").first()).toBeVisible();
   await expect(page.locator(".message-halo")).toBeVisible();

@@ -8,7 +8,7 @@ pub mod settings;
 
 pub use crate::features::inspector::content::entry::{Copy, EntryCard};
 pub use crate::features::inspector::content::link::LinkCard;
-pub use crate::features::inspector::content::message::{Cause, Consequence, Field, MessageCard};
+pub use crate::features::inspector::content::message::{Cause, Consequence, MessageCard};
 pub use crate::features::inspector::content::node::{Group, NodeCard, Peer, role};
 pub use crate::features::inspector::content::settings::NodeSettings;
 
@@ -33,6 +33,8 @@ pub enum Inspector {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
     pub name: &'static str,
+    /// The name in figure 2 of the paper, if it has one.
+    pub in_paper: Option<&'static str>,
     pub value: String,
     pub why: Option<Question>,
 }
@@ -41,8 +43,16 @@ impl Row {
     fn new(name: Text, value: impl Into<String>) -> Self {
         Self {
             name: name.now(),
+            in_paper: None,
             value: value.into(),
             why: None,
+        }
+    }
+
+    fn in_paper(self, name: &'static str) -> Self {
+        Self {
+            in_paper: Some(name),
+            ..self
         }
     }
 

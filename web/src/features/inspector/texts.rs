@@ -3,7 +3,7 @@
 use crate::i18n::Text;
 use crate::say;
 use raft_sim::raft::HaltReason;
-use raft_sim::{Letter, node_name};
+use raft_sim::{Letter, MessageKind, PacketKind, node_name};
 
 // ---- a node -----------------------------------------------------------------------------------------------
 
@@ -39,14 +39,17 @@ pub const OTHERS: Text = Text::new(
     "What the leader knows about the others",
     "Was der Leader über die anderen weiß",
 );
-pub const OTHERS_COLUMNS: [Text; 6] = [
-    Text::new("Node", "Knoten"),
-    Text::new("Stored", "Hat bis"),
-    Text::new("Next", "Nächster"),
+pub const OTHERS_COLUMNS: [Text; 5] = [
+    Text::same("matchIndex"),
+    Text::same("nextIndex"),
     Text::new("Sending", "Sendet"),
-    Text::new("In flight", "Unterwegs"),
+    Text::new("In flight", "Unter\u{ad}wegs"),
     Text::new("Silent for", "Stumm seit"),
 ];
+pub const OTHERS_KEY: Text = Text::new(
+    "matchIndex: the last entry that the node has confirmed. nextIndex: the next entry to send, a guess that goes back when the node refuses.",
+    "matchIndex: der letzte Eintrag, den der Knoten bestätigt hat. nextIndex: der nächste Eintrag, der gesendet wird; eine Vermutung, die sinkt, wenn der Knoten ablehnt.",
+);
 pub const ENTRIES: Text = Text::new("entries", "Einträge");
 pub const TESTS: Text = Text::new("probes", "testweise");
 
@@ -162,6 +165,26 @@ pub const MESSAGE_OVER: Text = Text::new(
 
 /// Label for screen readers.
 pub const MESSAGE_ACTIONS: Text = Text::new("Actions for this message", "Aktionen für diese Nachricht");
+
+/// Names the paper's RPC for a message. `None` if the paper has none.
+pub fn rpc(kind: PacketKind) -> Option<String> {
+    let reply = |name| say!("the reply to {name}", "die Antwort auf {name}");
+    let name = match kind {
+        PacketKind::Raft(MessageKind::RequestVote) => "RequestVote".to_owned(),
+        PacketKind::Raft(MessageKind::RequestVoteReply) => reply("RequestVote"),
+        PacketKind::Raft(MessageKind::AppendEntries) => "AppendEntries".to_owned(),
+        PacketKind::Raft(MessageKind::Heartbeat) => {
+            say!("AppendEntries without entries", "AppendEntries ohne Einträge")
+        }
+        PacketKind::Raft(MessageKind::AppendEntriesReply | MessageKind::HeartbeatReply) => {
+            reply("AppendEntries")
+        }
+        PacketKind::Raft(MessageKind::InstallSnapshot) | PacketKind::Chunk => "InstallSnapshot".to_owned(),
+        PacketKind::ChunkReply => reply("InstallSnapshot"),
+        _ => return None,
+    };
+    Some(say!("In the paper: {name}", "Im Paper: {name}"))
+}
 
 pub fn more_entries(count: u64) -> String {
     say!("and {count} more", "und noch {count}")

@@ -70,13 +70,16 @@ pub fn title(view: &Inspector) -> String {
 const LETTERS_BESIDE: usize = 24;
 
 fn rows(rows: &[Row], onask: &Callback<Question>) -> Html {
-    let letters = |row: &Row| row.name.chars().count() + row.value.chars().count();
+    let letters = |row: &Row| {
+        let name = row.name.chars().count().max(row.in_paper.map_or(0, str::len));
+        name + row.value.chars().count()
+    };
     let asks = rows.iter().any(|row| row.why.is_some());
     html! {
         <dl class={classes!("rows", asks.then_some("asking"))}>
             { for rows.iter().map(|row| html! {
                 <div key={row.name} class={(letters(row) > LETTERS_BESIDE).then_some("long")}>
-                    <dt>{ row.name }</dt>
+                    <dt>{ row.name }{ for row.in_paper.map(|name| html! { <code>{ name }</code> }) }</dt>
                     <dd>{ match row.why {
                         Some(question) => ask(row.name, row.value.clone(), question, onask),
                         None => row.value.clone().into(),

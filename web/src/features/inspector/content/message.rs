@@ -1,10 +1,10 @@
 //! Details of a message: its content, why it was sent, and what would happen if it arrived now. The causes
 //! come from the journal, and the effects from a preview on a copy of the cluster.
 
+use crate::features::inspector::content::Row;
 use crate::features::inspector::texts;
 use crate::features::settings::texts as settings_texts;
 use crate::i18n as all;
-use crate::i18n::Text;
 use crate::ui::format::{seconds, span};
 use raft_sim::raft::{AppendReply, LogId, Message};
 use raft_sim::story::{Description, Importance};
@@ -22,18 +22,17 @@ const FORESIGHT: Micros = Micros::from_millis(120);
 /// Maximum number of journal records to search for the arrival of a message.
 const LOOK_BACK: usize = 2_000;
 
-/// Label and value.
-pub type Field = (Text, String);
-
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessageCard {
     pub name: MessageId,
     pub title: String,
+    /// A sentence that names the paper's RPC, if there is one.
+    pub rpc: Option<String>,
     /// True if the message is in flight.
     pub travels: bool,
     /// Sender, receiver, and times of sending and arrival.
-    pub rows: Vec<Field>,
-    pub says: Vec<Field>,
+    pub rows: Vec<Row>,
+    pub says: Vec<Row>,
     /// Two texts for each listed entry: its index with its term, and its content.
     pub entries: Vec<(String, String)>,
     /// Number of entries that are not listed.
@@ -69,6 +68,7 @@ pub(crate) fn message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
     let mut card = MessageCard {
         name,
         title: all::message(message.kind, name, message.refusal, message.entries),
+        rpc: texts::rpc(message.kind),
         travels: message.lost.is_none() && message.arrives >= cluster.now(),
         rows: way(&message),
         says: Vec::new(),
@@ -106,9 +106,10 @@ fn gone(cluster: &Cluster, name: MessageId) -> MessageCard {
             || texts::MESSAGE_OVER.to_string(),
             |(_, packet)| all::message(packet.kind, name, packet.refusal, packet.entries),
         ),
+        rpc: arrival.and_then(|(_, packet)| texts::rpc(packet.kind)),
         travels: false,
         rows: arrival
-            .map(|(at, _)| (texts::ARRIVED_AT, seconds(at)))
+            .map(|(at, _)| Row::new(texts::ARRIVED_AT, seconds(at)))
             .into_iter()
             .collect(),
         says: Vec::new(),
@@ -119,25 +120,25 @@ fn gone(cluster: &Cluster, name: MessageId) -> MessageCard {
     }
 }
 
-fn way(message: &MessageView) -> Vec<Field> {
+fn way(message: &MessageView) -> Vec<Row> {
     let end = |endpoint: raft_sim::Endpoint| match endpoint.node() {
         Some(node) => node_name(node).to_string(),
         None => all::CLIENT.to_string(),
     };
     let mut rows = vec![
-        (texts::FROM, end(message.name.from)),
-        (texts::TO, end(message.name.to)),
+        Row::new(texts::FROM, end(message.name.from)),
+        Row::new(texts::TO, end(message.name.to)),
     ];
     if message.term.0 > 0 {
-        rows.push((texts::IN_TERM, message.term.to_string()));
+        rows.push(Row::new(texts::IN_TERM, message.term.to_string()));
     }
-    rows.push((texts::SENT_AT, seconds(message.sent)));
+    rows.push(Row::new(texts::SENT_AT, seconds(message.sent)));
     match message.lost {
         Some((at, why)) => {
-            rows.push((texts::LOST_AT, seconds(at)));
-            rows.push((texts::LOST_WHY, all::loss(why).to_string()));
+            rows.push(Row::new(texts::LOST_AT, seconds(at)));
+            rows.push(Row::new(texts::LOST_WHY, all::loss(why).to_string()));
         }
-        None => rows.push((texts::ARRIVES_AT, seconds(message.arrives))),
+        None => rows.push(Row::new(texts::ARRIVES_AT, seconds(message.arrives))),
     }
     rows
 }
@@ -155,14 +156,14 @@ fn yes(is: bool) -> String {
     .to_string()
 }
 
-fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> Vec<Field> {
+fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> Vec<Row> {
     match says {
         MessageContent::Raft(message) => raft_says(message),
         MessageContent::Chunk { upto, from, bytes } => vec![
-            (texts::SNAPSHOT_UPTO, place(upto)),
-            (texts::BYTES, format!("{from} \u{2013} {}", from + bytes)),
+            Row::new(texts::SNAPSHOT_UPTO, place(upto)),
+            Row::new(texts::BYTES, format!("{from} \u{2013} {}", from + bytes)),
         ],
-        MessageContent::Received(bytes) => vec![(texts::BYTES, bytes.to_string())],
+        MessageContent::Received(bytes) => vec![Row::new(texts::BYTES, bytes.to_string())],
         MessageContent::Request => {
             let PacketKind::Request(asked) = message.kind else {
                 return Vec::new();
@@ -170,79 +171,82 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
             let submission = cluster.submissions().find(|submission| submission.id == asked);
             submission.map_or_else(Vec::new, |submission| {
                 vec![
-                    (texts::COMMAND, submission.command.to_string()),
-                    (texts::ATTEMPT, submission.attempts.to_string()),
+                    Row::new(texts::COMMAND, submission.command.to_string()),
+                    Row::new(texts::ATTEMPT, submission.attempts.to_string()),
                 ]
             })
         }
-        MessageContent::SentAway(hint) => vec![(
+        MessageContent::SentAway(hint) => vec![Row::new(
             texts::LEADS,
             hint.map_or_else(|| texts::NONE.to_string(), |node| node_name(node).to_string()),
         )],
         MessageContent::Applied(entry, said) => {
-            let mut rows = vec![(texts::AS_ENTRY, place(entry))];
+            let mut rows = vec![Row::new(texts::AS_ENTRY, place(entry))];
             if let raft_sim::kv::ApplyOutcome::Answer(answer) = said {
-                rows.push((texts::ANSWER, all::answered(answer)));
+                rows.push(Row::new(texts::ANSWER, all::answered(answer)));
             }
             rows
         }
         MessageContent::Read(upto, answer) => vec![
-            (texts::ANSWER, all::answered(answer)),
-            (texts::WAIT_UNTIL_APPLIED, upto.to_string()),
+            Row::new(texts::ANSWER, all::answered(answer)),
+            Row::new(texts::WAIT_UNTIL_APPLIED, upto.to_string()),
         ],
         MessageContent::Superseded(entry, _) => vec![
-            (texts::AS_ENTRY, place(entry)),
-            (texts::ANSWER, texts::REPLACED.to_string()),
+            Row::new(texts::AS_ENTRY, place(entry)),
+            Row::new(texts::ANSWER, texts::REPLACED.to_string()),
         ],
-        _ => vec![(texts::ANSWER, texts::CANNOT_TELL.to_string())],
+        _ => vec![Row::new(texts::ANSWER, texts::CANNOT_TELL.to_string())],
     }
 }
 
-fn raft_says(message: &Message) -> Vec<Field> {
+fn raft_says(message: &Message) -> Vec<Row> {
     match message {
-        Message::PreVote { last } => vec![(texts::SENDER_LAST, place(*last))],
+        Message::PreVote { last } => {
+            vec![Row::new(texts::SENDER_LAST, place(*last)).in_paper("lastLogIndex, lastLogTerm")]
+        }
         Message::RequestVote { last, transfer } => {
-            let mut rows = vec![(texts::SENDER_LAST, place(*last))];
+            let mut rows =
+                vec![Row::new(texts::SENDER_LAST, place(*last)).in_paper("lastLogIndex, lastLogTerm")];
             if *transfer {
-                rows.push((texts::HANDED_OVER, yes(true)));
+                rows.push(Row::new(texts::HANDED_OVER, yes(true)));
             }
             rows
         }
         Message::PreVoteReply { granted } | Message::RequestVoteReply { granted } => {
-            vec![(texts::GRANTED, yes(*granted))]
+            vec![Row::new(texts::GRANTED, yes(*granted)).in_paper("voteGranted")]
         }
         Message::AppendEntries { previous, commit, .. } => vec![
-            (texts::PREVIOUS, place(*previous)),
-            (texts::LEADER_COMMIT, commit.to_string()),
+            Row::new(texts::PREVIOUS, place(*previous)).in_paper("prevLogIndex, prevLogTerm"),
+            Row::new(texts::LEADER_COMMIT, commit.to_string()).in_paper("leaderCommit"),
         ],
         Message::AppendEntriesReply(AppendReply::Accepted { matched }) => vec![
-            (texts::ACCEPTED, yes(true)),
-            (texts::HAS_UP_TO, matched.to_string()),
+            Row::new(texts::ACCEPTED, yes(true)).in_paper("success"),
+            Row::new(texts::HAS_UP_TO, matched.to_string()),
         ],
         Message::AppendEntriesReply(AppendReply::Refused { previous, hint }) => vec![
-            (texts::ACCEPTED, yes(false)),
-            (texts::REFUSED_AFTER, previous.to_string()),
-            (texts::MAY_MATCH, place(*hint)),
+            Row::new(texts::ACCEPTED, yes(false)).in_paper("success"),
+            Row::new(texts::REFUSED_AFTER, previous.to_string()),
+            Row::new(texts::MAY_MATCH, place(*hint)),
         ],
-        Message::InstallSnapshot(snapshot) => vec![(texts::SNAPSHOT_UPTO, place(snapshot.last))],
-        Message::ReadIndex { name } => vec![(texts::READ_NUMBER, name.to_string())],
+        Message::InstallSnapshot(snapshot) => vec![Row::new(texts::SNAPSHOT_UPTO, place(snapshot.last))],
+        Message::ReadIndex { name } => vec![Row::new(texts::READ_NUMBER, name.to_string())],
         Message::ReadIndexReply { name, index } => vec![
-            (texts::READ_NUMBER, name.to_string()),
-            (texts::WAIT_UNTIL_APPLIED, index.to_string()),
+            Row::new(texts::READ_NUMBER, name.to_string()),
+            Row::new(texts::WAIT_UNTIL_APPLIED, index.to_string()),
         ],
         Message::Heartbeat { commit, round } => vec![
-            (texts::LEADER_COMMIT, commit.to_string()),
-            (texts::ROUND, round.0.to_string()),
+            Row::new(texts::LEADER_COMMIT, commit.to_string()).in_paper("leaderCommit"),
+            Row::new(texts::ROUND, round.0.to_string()),
         ],
-        Message::HeartbeatReply { round } => vec![(texts::ROUND, round.0.to_string())],
+        Message::HeartbeatReply { round } => vec![Row::new(texts::ROUND, round.0.to_string())],
         Message::HeartbeatPromise { round, lasts } => vec![
-            (texts::ROUND, round.0.to_string()),
-            (texts::NO_OTHER_VOTE, span(*lasts)),
+            Row::new(texts::ROUND, round.0.to_string()),
+            Row::new(texts::NO_OTHER_VOTE, span(*lasts)),
         ],
-        Message::Propose { command, .. } => vec![(texts::BYTES, command.len().to_string())],
+        Message::Propose { command, .. } => vec![Row::new(texts::BYTES, command.len().to_string())],
         Message::ProposeReply { answer, .. } => vec![match answer {
-            Ok(entry) => (texts::AS_ENTRY, place(*entry)),
-            Err(_) => (texts::TAKEN, yes(false)),
+            Ok(entry) => Row::new(texts::AS_ENTRY, place(*entry)),
+            Err(_) => Row::new(texts::TAKEN, yes(false)),
         }],
         _ => Vec::new(),
     }
@@ -332,7 +336,12 @@ mod tests {
         first(&mut cluster, MessageKind::RequestVoteReply);
         let vote = first(&mut cluster, MessageKind::RequestVoteReply);
         let card = message_card(&cluster, vote);
-        assert!(card.travels && card.says.contains(&(texts::GRANTED, "yes".to_owned())));
+        assert!(card.travels);
+        assert_eq!(
+            card.says,
+            [Row::new(texts::GRANTED, "yes").in_paper("voteGranted")]
+        );
+        assert_eq!(card.rpc.unwrap(), "In the paper: the reply to RequestVote");
         let why: Vec<_> = card
             .causes
             .iter()
@@ -367,12 +376,14 @@ mod tests {
         let append = first(&mut cluster, MessageKind::AppendEntries);
         let card = message_card(&cluster, append);
         assert_eq!(card.entries, [("2, term 1".to_owned(), "set y 5".to_owned())]);
-        assert_eq!(card.says[0], (texts::PREVIOUS, "1, term 1".to_owned()));
+        let previous = Row::new(texts::PREVIOUS, "1, term 1");
+        assert_eq!(card.says[0], previous.in_paper("prevLogIndex, prevLogTerm"));
+        assert_eq!(card.rpc.unwrap(), "In the paper: AppendEntries");
         assert!(!card.follows.is_empty() && !card.causes.is_empty());
         cluster.act(Action::DropMessage { name: append }).unwrap();
         let card = message_card(&cluster, append);
         assert!(!card.travels && card.follows.is_empty());
-        assert!(card.rows.iter().any(|(name, _)| *name == texts::LOST_WHY));
+        assert!(card.rows.iter().any(|row| row.name == texts::LOST_WHY.now()));
     }
 
     #[test]
@@ -382,7 +393,7 @@ mod tests {
         let at = cluster.now();
         cluster.act(Action::DeliverMessage { name: vote }).unwrap();
         let card = message_card(&cluster, vote);
-        assert_eq!(card.rows, [(texts::ARRIVED_AT, seconds(at))]);
+        assert_eq!(card.rows, [Row::new(texts::ARRIVED_AT, seconds(at))]);
         let never = MessageId::new(NodeId(1), NodeId(2), 9_999);
         assert_eq!(message_card(&cluster, never).title, texts::MESSAGE_OVER.now());
     }

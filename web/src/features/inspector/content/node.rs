@@ -119,8 +119,12 @@ fn raft(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     let until = |at: Instant| span(Micros(at.since(now).0.div_ceil(1_000).saturating_mul(1_000)));
     let left = |at: Instant| i18n::timer(&until(at));
     let mut rows = vec![
-        Row::new(i18n::TERM, status.term.to_string()).asked(Question::Term(id)),
-        Row::new(i18n::VOTE, name_or(i18n::NO_VOTE, status.vote)).asked(Question::Vote(id)),
+        Row::new(i18n::TERM, status.term.to_string())
+            .in_paper("currentTerm")
+            .asked(Question::Term(id)),
+        Row::new(i18n::VOTE, name_or(i18n::NO_VOTE, status.vote))
+            .in_paper("votedFor")
+            .asked(Question::Vote(id)),
         Row::new(i18n::LEADER, name_or(i18n::NO_LEADER, status.leader)).asked(Question::Leader(id)),
     ];
     if node.running == Running::Stopped || cluster.is_unobserved(id) {
@@ -160,8 +164,12 @@ fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     let mut rows = vec![
         Row::new(i18n::LAST_ENTRY, place(status.last)).asked(Question::Last(at)),
         Row::new(i18n::ON_DISK, status.durable.to_string()).asked(Question::Disk(at)),
-        Row::new(i18n::COMMIT_INDEX, commit_index(cluster, node)).asked(Question::Commit(at)),
-        Row::new(texts::APPLIED_UP_TO, status.applied.to_string()).asked(Question::Applied(at)),
+        Row::new(i18n::COMMIT_INDEX, commit_index(cluster, node))
+            .in_paper("commitIndex")
+            .asked(Question::Commit(at)),
+        Row::new(texts::APPLIED_UP_TO, status.applied.to_string())
+            .in_paper("lastApplied")
+            .asked(Question::Applied(at)),
     ];
     if let Some(last) = status.snapshot {
         rows.push(Row::new(texts::SNAPSHOT_UPTO, place(last)).asked(Question::Snapshot(at)));
@@ -293,5 +301,25 @@ pub fn role(role: Role) -> &'static str {
         Role::PreCandidate => i18n::PRE_CANDIDATE.now(),
         Role::Candidate => i18n::CANDIDATE.now(),
         Role::Leader => i18n::LEADER_ROLE.now(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raft_sim::Settings;
+
+    #[test]
+    fn node_card_has_the_names_of_figure_2() {
+        let mut cluster = Cluster::new(Settings::plain(), 7).unwrap();
+        cluster.run_until(Instant(1_000_000));
+        let leader = Observed::node(&cluster, cluster.leader().unwrap()).unwrap();
+        let card = node_card(&cluster, &leader);
+        let rows = card.groups.iter().flat_map(|group| &group.rows);
+        let named = rows.filter_map(|row| Some(format!("{} {}", row.in_paper?, row.value)));
+        assert_eq!(
+            named.collect::<Vec<_>>(),
+            ["currentTerm 1", "votedFor D", "commitIndex 1", "lastApplied 1"]
+        );
     }
 }

@@ -2,9 +2,9 @@
 //! it.
 
 use crate::features::command_button::CommandButton;
-use crate::features::inspector::content::{Field, MessageCard};
+use crate::features::inspector::content::MessageCard;
 use crate::features::inspector::texts;
-use crate::features::inspector::view::InspectorProps;
+use crate::features::inspector::view::{InspectorProps, rows};
 use crate::features::settings::texts as settings_texts;
 use crate::features::story::view::why;
 use crate::lab::command::Command;
@@ -21,16 +21,6 @@ pub const MESSAGE_COMMANDS: [Command; 5] = [
     Command::DuplicateMessage,
 ];
 
-fn fields(fields: &[Field]) -> Html {
-    html! {
-        <dl class="rows">
-            { for fields.iter().map(|(name, value)| html! {
-                <div key={name.now()}><dt>{ *name }</dt><dd>{ value }</dd></div>
-            }) }
-        </dl>
-    }
-}
-
 fn told(description: &Description) -> Html {
     html! {
         <>
@@ -45,6 +35,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
     html! {
         <div data-card="message" data-travels={if card.travels { "true" } else { "false" }}>
             <p class="standing">{ &card.title }</p>
+            if let Some(rpc) = &card.rpc { <p class="quiet" data-rpc="">{ rpc }</p> }
             if card.travels {
                 <div class="actions deeds" role="group" aria-label={texts::MESSAGE_ACTIONS}>
                     { for MESSAGE_COMMANDS.into_iter().map(|command| html! {
@@ -53,7 +44,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
                 </div>
             }
             <div data-says="">
-                { fields(&card.says) }
+                { rows(&card.says, &props.onask) }
                 if !card.entries.is_empty() {
                     <h3 class="part">{ settings_texts::ENTRIES }</h3>
                     <ol class="carried">
@@ -94,7 +85,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
                     </ol>
                 </section>
             }
-            { fields(&card.rows) }
+            { rows(&card.rows, &props.onask) }
         </div>
     }
 }

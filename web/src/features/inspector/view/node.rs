@@ -130,7 +130,10 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
                 <table class="peers">
                     <caption>{ texts::OTHERS }</caption>
                     <thead>
-                        <tr>{ for texts::OTHERS_COLUMNS.iter().map(|name| html! { <th scope="col">{ *name }</th> }) }</tr>
+                        <tr>
+                            <th scope="col"><span class="unseen">{ texts::COPY_NODE }</span></th>
+                            { for texts::OTHERS_COLUMNS.iter().map(|name| html! { <th scope="col">{ *name }</th> }) }
+                        </tr>
                     </thead>
                     <tbody>
                         { for card.peers.iter().map(|peer| html! {
@@ -145,6 +148,7 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
                         }) }
                     </tbody>
                 </table>
+                <p class="quiet">{ texts::OTHERS_KEY }</p>
             }
         </>
     }
