@@ -46,6 +46,24 @@ test("menu is short, can list every command, supports arrow keys and letters, an
   await expect.poll(() => focused(lab)).toBe("BODY");
 });
 
+test("palette opens the glossary at a word, and finds the clip as the Share dialog says", async ({ lab, page }) => {
+  await lab.open();
+  const field = page.locator('[data-field="palette"]');
+  for (const [lang, typed, word, save] of [
+    ["en", "nextIndex", "nextindex", "save"],
+    ["de", "Konsistenz", "consistency check", "sichern"],
+  ] as const) {
+    await page.goto(`./?lang=${lang}`);
+    await expect(lab.nodes().first()).toBeVisible();
+    await page.keyboard.press("Control+k");
+    await field.fill(save);
+    await expect(page.locator('.palette-hit[data-item="save-clip"]')).toHaveCount(1);
+    await field.fill(typed);
+    await page.keyboard.press("Enter");
+    await expect(page.locator('[data-dialog="glossary"] [aria-current="true"]')).toHaveAttribute("data-word", word);
+  }
+});
+
 test("palette finds commands and nodes by keyword", async ({ lab, page }) => {
   await lab.open();
   await lab.pause();

@@ -8,6 +8,7 @@ use crate::features::members::state as members;
 use crate::features::request::{Reply, Request};
 use crate::features::settings::state as settings;
 use crate::features::timeline::state as timeline;
+use crate::features::tour::view::Press;
 use crate::features::tour::{lesson as user_lesson, state as tour};
 use crate::features::why::state as why;
 use crate::features::{pointer, preferences, side_panel};
@@ -141,6 +142,10 @@ impl App {
                 return Reply::from(Request::CloseOverlay).and(match choice {
                     Choice::Command(command) => Request::Command(command),
                     Choice::Select(selection) => Request::Select(Some(selection)),
+                    Choice::Word(word) => {
+                        layout.overlay = None;
+                        return self.press(Press::Glossary(Some(word)));
+                    }
                 });
             }
             Request::Act(actions) => {

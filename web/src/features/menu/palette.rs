@@ -81,7 +81,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
         let (chosen, onchoose) = (hit.clone(), props.onchoose.clone());
         let command = match hit.choice {
             Choice::Command(command) => Some(command),
-            Choice::Select(_) => None,
+            Choice::Select(_) | Choice::Word(_) => None,
         };
         let name = command.map(Command::name);
         let disabled_reason = command.and_then(|command| command.disabled_reason(&props.facts));

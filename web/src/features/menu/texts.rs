@@ -8,9 +8,12 @@ pub const ALL_COMMANDS: Text = Text::new("All commands", "Alle Befehle");
 pub const SEARCH: Text = Text::new("Search", "Suchen");
 pub const PAPER: Text = Text::new("The Raft paper (PDF)", "Das Raft-Paper (PDF)");
 pub const SOURCE: Text = Text::new("Source code", "Quellcode");
-pub const PALETTE_FIELD: Text = Text::new("Command, node or link", "Befehl, Knoten oder Verbindung");
+pub const PALETTE_FIELD: Text = Text::new(
+    "Command, node, link or word",
+    "Befehl, Knoten, Verbindung oder Begriff",
+);
 pub const PALETTE_LIST: Text = Text::new("Commands", "Befehle");
-pub const PALETTE_NOTHING: Text = Text::new("No matching command.", "Kein passender Befehl.");
+pub const PALETTE_NOTHING: Text = Text::new("No match.", "Kein Treffer.");
 pub const NOT_NOW: Text = Text::new("unavailable", "nicht möglich");
 pub const SKIP_TO_STAGE: Text = Text::new("Skip to the stage", "Zur Bühne springen");
 

@@ -1,15 +1,16 @@
-//! Search of the command palette: it finds commands, nodes and links by words in their name and description.
+//! Search of the command palette: it finds commands, nodes, links and the words of the glossary.
 
-use crate::i18n::Text;
+use crate::i18n::{Text, language};
 use crate::lab::Selection;
 use crate::lab::command::{Command, Facts, TABLE};
 use crate::lab::texts;
+use raft_lessons::GLOSSARY;
 use raft_sim::{NodeId, node_name, sort_few};
 
 /// Maximum number of results.
 const MOST: usize = 40;
 
-/// A command, node or link that matches the search.
+/// A command, node, link or word that matches the search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hit {
     pub choice: Choice,
@@ -26,11 +27,13 @@ pub struct Hit {
 pub enum Choice {
     Command(Command),
     Select(Selection),
+    /// Open the glossary at the word with this name.
+    Word(&'static str),
 }
 
 /// Synonyms that people use to search for a command.
 #[rustfmt::skip]
-const ALSO: [(Command, Text); 16] = [
+const ALSO: [(Command, Text); 17] = [
     (Command::Play, Text::new("pause hold freeze run", "pause anhalten laufen")),
     (Command::GoLive, Text::new("now present", "jetzt gegenwart")),
     (Command::Stop, Text::new("kill crash", "absturz abstürzen")),
@@ -38,6 +41,7 @@ const ALSO: [(Command, Text); 16] = [
     (Command::HealAll, Text::new("mend repair", "reparieren heilen")),
     (Command::Write, Text::new("set client request submit", "setzen client anfrage senden")),
     (Command::Save, Text::new("export download file", "exportieren speichern datei")),
+    (Command::SaveClip, Text::new("save", "sichern speichern")),
     (Command::Open, Text::new("load import file", "laden importieren datei")),
     (Command::Branches, Text::new("history", "verlauf")),
     (Command::Glossary, Text::new("words terms", "wörter begriffe")),
@@ -51,7 +55,7 @@ const ALSO: [(Command, Text); 16] = [
 
 /// Finds the commands, nodes and links that match all searched words. Matches at the start of words in the
 /// name or its synonyms come first, then other matches in the name, then matches in the description. Within
-/// each of these three groups, available results come first.
+/// each of these three groups, available results come first. Words of the glossary follow the second group.
 pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
     let wanted = folded(words);
     let words: Vec<&str> = wanted.split_whitespace().collect();
@@ -99,12 +103,28 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
             );
         }
     }
+    // An empty search lists what can be done, without the glossary.
+    for word in GLOSSARY.iter().filter(|_| !words.is_empty()) {
+        let called = word.called(language());
+        if let Some(rank) = rank(&words, &folded(called), &folded(word.name), "") {
+            let hit = Hit {
+                choice: Choice::Word(word.name),
+                label: format!("{}: {called}", Command::Glossary.label()),
+                help: word.means(language()),
+                key: None,
+                available: Command::Glossary.available(facts),
+            };
+            found.push(((IN_NAME - CALLED_SO, true, IN_NAME + 1 + rank), hit));
+        }
+    }
     sort_few(&mut found, |(rank, _)| *rank);
     found.into_iter().map(|(_, hit)| hit).take(MOST).collect()
 }
 
 /// Rank of the worst matches in the first group of [`search`]. Better matches have smaller ranks.
 const CALLED_SO: u8 = 3;
+/// Rank of the other matches in the name.
+const IN_NAME: u8 = 4;
 
 fn rank(words: &[&str], label: &str, also: &str, help: &str) -> Option<u8> {
     let whole = words.join(" ");
@@ -119,7 +139,7 @@ fn rank(words: &[&str], label: &str, also: &str, help: &str) -> Option<u8> {
     } else if words.iter().all(|word| begins(label, word) || begins(also, word)) {
         Some(CALLED_SO)
     } else if words.iter().all(in_label) {
-        Some(4)
+        Some(IN_NAME)
     } else {
         let help = folded(help);
         let found = |word: &&str| in_label(word) || help.contains(*word);
@@ -228,9 +248,34 @@ mod tests {
             let first = search(words, &facts).into_iter().next().unwrap();
             let found = match first.choice {
                 Choice::Command(command) => command.name(),
-                Choice::Select(_) => "",
+                Choice::Select(_) | Choice::Word(_) => "",
             };
             assert_eq!(found, name, "{words}: {}", first.label);
+        }
+    }
+
+    #[test]
+    fn search_finds_every_word_of_the_glossary() {
+        for word in GLOSSARY {
+            let found = search(word.called(language()), &facts());
+            let means = word.means(language());
+            assert!(found.iter().any(|hit| hit.help == means), "{}", word.name);
+        }
+        assert_eq!(search("nextIndex", &facts())[0].label, "Glossary: nextIndex");
+    }
+
+    /// The Share dialog promises this.
+    #[test]
+    fn search_for_save_finds_the_recording_the_test_the_svg_and_the_clip() {
+        let found = search("save", &facts());
+        for command in [
+            Command::Save,
+            Command::SaveTest,
+            Command::SaveSvg,
+            Command::SaveClip,
+        ] {
+            let choice = Choice::Command(command);
+            assert!(found.iter().any(|hit| hit.choice == choice), "{command:?}");
         }
     }
 

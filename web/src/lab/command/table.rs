@@ -470,7 +470,7 @@ pub const TABLE: &[Entry] = &[
         |facts| facts.new_version),
     entry(Command::Palette, Group::Page, "palette", &["Ctrl+k"],
         || (Text::new("Search commands", "Befehle suchen"),
-            Text::new("Find a command, a node or a link by its name.", "Findet Befehle, Knoten und Verbindungen nach ihrem Namen.")),
+            Text::new("Find a command, a node, a link or a word of the glossary.", "Findet Befehle, Knoten, Verbindungen und Begriffe aus dem Glossar.")),
         always),
     entry(Command::Menu, Group::Page, "menu", &[],
         || (Text::new("Menu", "Menü"),
