@@ -10,6 +10,7 @@ use crate::features::runs::Runs;
 use crate::features::trace;
 use crate::lab::Lab;
 use crate::lab::live::Errand;
+use raft_lessons::{Lesson, LessonLink};
 use raft_tape::{Feed, Incident, Trace};
 use yew::Callback;
 
@@ -74,6 +75,13 @@ pub struct Sight {
     pub visible: bool,
     /// `true` while a dialog covers the stage.
     pub covered: bool,
+}
+
+/// Returns the text of a lesson, which `raftarium open` serves if it is too long for a link. A value that a client
+/// has stored can make a feed look like one.
+fn served_lesson(file: &[u8]) -> Option<String> {
+    let text = str::from_utf8(file).ok()?;
+    (Lesson::is_one(text) && Feed::decode(file).is_err()).then(|| text.to_owned())
 }
 
 pub struct Live {
@@ -192,6 +200,11 @@ impl Live {
             return opened.map_or(Reply::RENDER, |request| {
                 Reply::from(Request::ShowAll).and(request)
             });
+        }
+        if let Some(text) = news.as_deref().ok().and_then(served_lesson) {
+            self.connection = None;
+            lab.end_live();
+            return Reply::from(Request::ShowAll).and(Request::OpenLesson(LessonLink { text, stop: None }));
         }
         let was_preparing = lab.prepares();
         let taken = news.map(|bytes| Feed::decode(&bytes).and_then(|feed| lab.take_news(&feed)));
