@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { download } from "./download.ts";
 import { daily, expect, findings, Lab, long, test } from "./lab.ts";
+import { LESSON, linkTo } from "./own-lesson.ts";
 
 // The host page and the frame must have different origins, so the host page uses `localhost` instead of 127.0.0.1.
 let server: Server;
@@ -364,4 +365,64 @@ test("run can be saved in the tab opened from a frame with the guide's sandbox a
   const other = new Lab(await opened);
   await expect(other.nodes().first()).toBeVisible();
   expect((await download(other.page, () => other.share("save"))).name).toContain("2a");
+});
+
+test("lesson in a frame has its sentences, question, exercises and Back, and leaves the host's history alone", async ({ page }) => {
+  served = `<!doctype html><iframe src="${frame(`#${linkTo(LESSON)}`)}" width="620" height="480"></iframe>`;
+  await page.goto(around);
+  const inner = page.frameLocator("iframe");
+  const button = (name: string) => inner.locator(`[data-command="${name}"]`);
+  const panel = inner.locator(".course");
+  await expect(inner.locator("[data-caption]")).toContainText("Three nodes <b>wait</b> for a leader");
+  const entries = await page.evaluate(() => history.length);
+  // The glossary is a dialog, which would stop the frame.
+  await inner.locator("dfn").click();
+  await inner.getByRole("button", { name: "Yes" }).click();
+  await expect(inner.locator(".course-judged")).toHaveText("Your answer was wrong.");
+  await expect(inner.getByRole("button", { name: "Yes" })).toHaveAttribute("aria-pressed", "true");
+  await button("course-back").click();
+  await inner.getByRole("button", { name: "No", exact: true }).click();
+  await expect(inner.locator(".course-judged")).toHaveText("You were right.");
+
+  await button("course-continue").press("Enter");
+  await expect(panel).toHaveAttribute("data-progress", "tries");
+  await inner.locator('[data-node][data-role="follower"] [data-disc]').first().click();
+  await expect(panel).toHaveAttribute("data-progress", "done");
+  await button("course-continue").click();
+  await inner.locator('[data-field="command"]').pressSequentially("set x 7\n");
+  await expect(panel).toHaveAttribute("data-stop", "writes");
+  await expect(panel).toHaveAttribute("data-progress", "done");
+  await expect(button("course-continue")).toBeHidden();
+  expect(await page.evaluate(() => history.length)).toBe(entries);
+});
+
+test("frame opens a step of the tour, stays in its chapter, and links to the current step", async ({ lab, page, context }) => {
+  await alone(lab, "#tour/leader/votes");
+  const panel = page.locator(".course");
+  await expect(panel).toHaveAttribute("data-stop", "votes");
+  const buttons = await page.locator("[data-command]:visible").evaluateAll((all) => all.map((each) => each.getAttribute("data-command")));
+  expect(buttons).toEqual(["course-back", "course-continue", "way-out"]);
+  await expect(async () => {
+    const show = lab.command("course-show");
+    await ((await show.isVisible()) ? show.click() : page.keyboard.press("ArrowRight"));
+    expect(await app(lab).getAttribute("data-ended")).toBe("true");
+  }).toPass({ intervals: [0] });
+  await page.keyboard.press("ArrowRight");
+  await expect(panel).toHaveAttribute("data-tour", "leader");
+  const opened = context.waitForEvent("page");
+  await lab.command("way-out").click();
+  await expect(await opened).toHaveURL(new URL(`./#tour/leader/${await panel.getAttribute("data-stop")}`, page.url()).href);
+});
+
+test("frame lists the errors of a lesson", long, async ({ lab, page }) => {
+  await alone(lab, `#${linkTo(LESSON.replace("nodes: 3", "nodes: 30"))}`);
+  await expect(page.locator('[data-dialog="faults"]')).toContainText("line 4: ");
+});
+
+test("embed code that is copied in a chapter names its step", long, async ({ lab, page }) => {
+  await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: undefined }));
+  await page.goto("./#tour/leader/votes");
+  await expect(page.locator(".course")).toHaveAttribute("data-stop", "votes");
+  await lab.share("copy-embed");
+  await expect(page.locator('[data-field="link"]')).toHaveValue(/\?embed=1#tour\/leader\/votes"/);
 });

@@ -1,6 +1,7 @@
 // A teacher's own lesson: opened from a file, shared by its address, refused with a list of all faults.
 import { readFile } from "node:fs/promises";
 import { drop, expect, test } from "./lab.ts";
+import { LESSON } from "./own-lesson.ts";
 
 const root = new URL("../../", import.meta.url);
 /** The lesson and the challenge in the documentation. */
@@ -21,7 +22,8 @@ test("the lesson from the documentation opens from a file and is shared by its a
   await page.goto(address);
   await expect(course).toHaveAttribute("data-stop", "silence");
   await lab.faster(3);
-  await expect(course).toContainText("The other two have elected a new leader");
+  await expect(course).toHaveAttribute("data-progress", "done");
+  await expect(course).toContainText("The leader stops, and the other two elect a new one");
 });
 
 test("a teacher's own challenge keeps its address when its hint is shown", async ({ lab, page }) => {
@@ -50,4 +52,11 @@ test("a damaged lesson link shows a message, and the lab still opens", async ({ 
   await page.goto("./#lesson=AAAA");
   await expect(page.locator("[data-notice]")).toContainText("no lesson");
   await expect(lab.nodes()).toHaveCount(5);
+});
+
+test("a lesson that `raftarium open` serves in place of a link opens", async ({ page }) => {
+  await page.route("**/live/feed", (route) => route.fulfill({ body: LESSON, contentType: "application/octet-stream" }));
+  await page.goto("./?live=7f3a");
+  await page.getByRole("button", { name: "No", exact: true }).click();
+  await expect(page.locator("[data-tour='mine'] [data-caption]")).toHaveText("There is one leader.");
 });

@@ -1,6 +1,6 @@
 //! Keyboard handling: a focused control receives the keys that it uses, and all other keys run commands.
 
-use crate::app::App;
+use crate::app::{App, Msg};
 use crate::browser;
 use crate::features::actions::state as popovers;
 use crate::features::embed::params as embed;
@@ -52,7 +52,7 @@ impl App {
         match action {
             Action::Swallow => Reply::NOTHING,
             Action::Request(request) => request.into(),
-            Action::Press(press) => self.press(press),
+            Action::Press(press) => self.handle(Msg::Tour(tour::Msg::Press(press))),
             Action::Popover(msg) => self.controls.popovers.update(msg, &mut self.lab, &self.layout),
             Action::Diagram => {
                 self.panels.diagram.key(&key, &mut self.lab);
@@ -126,11 +126,17 @@ impl App {
     }
 
     fn embed_key(&self, event: &KeyboardEvent, key: &str) -> Option<Action> {
-        if presses_control(event, key) {
+        if let Some(action) = self.stage_key(event, key) {
+            return Some(action);
+        }
+        if within(event, WRITES) || presses_control(event, key) {
             return None;
         }
-        // Keep the host page from scrolling.
-        self.shortcut(key, embed::allows)
+        let has_panel = self.embed.as_ref().is_some_and(|embedded| embedded.controls);
+        let press = tour::key(key, &self.lab).filter(|_| has_panel);
+        (press.map(Action::Press))
+            .or_else(|| self.shortcut(key, embed::allows))
+            // Keep the host page from scrolling.
             .or_else(|| embed::scrolls(key).then_some(Action::Swallow))
     }
 

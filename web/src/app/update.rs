@@ -2,6 +2,7 @@
 
 use crate::app::{App, Msg, WindowEvent};
 use crate::browser::{self, locale};
+use crate::features::embed::lesson as embed_lesson;
 use crate::features::gallery::state as gallery;
 use crate::features::layout::is_compact;
 use crate::features::members::state as members;
@@ -61,6 +62,9 @@ impl App {
             // An embedded page accepts no files. It does not zoom, because the mouse wheel must scroll the
             // page around it.
             Msg::Import(_) | Msg::Timeline(timeline::Msg::Zoom(_)) if self.embed.is_some() => Reply::NOTHING,
+            Msg::Tour(tour::Msg::Press(press)) if self.embed.is_some() => {
+                embed_lesson::press(press, &lessons.tour, lab, runs)
+            }
             Msg::Key(event) => self.key(&event),
             Msg::Request(request) => request.into(),
             Msg::Branches(msg) => controls.comparison.update(msg, lab, runs),

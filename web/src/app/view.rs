@@ -4,6 +4,7 @@ use crate::app::{App, Msg};
 use crate::browser;
 use crate::features::branches::state as branches;
 use crate::features::command_button::CommandButton;
+use crate::features::embed::lesson as embed_lesson;
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::view::broken_line;
 use crate::features::invariants::view::rule_off;
@@ -89,7 +90,7 @@ impl App {
                     <div class="handy">
                         if let Some(seconds) = self.shown.clip { { clip_view(page, seconds) } }
                         <div role="status">if let Some(hint) = self.scene_hint() { { scenes::hint(page, hint) } }</div>
-                        { self.controls.form.view(page, self.shown.last.as_ref()) }
+                        if tour::has_form(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                         { self.handy_row(ctx) }
                     </div>
                 }
@@ -133,7 +134,7 @@ impl App {
                 <div class="stage-tools">
                     if let Some(view) = live { { self.strip(ctx, view) } }
                     if scenes { { scenes::row(page, self.controls.scenes.current(&self.lab)) } }
-                    if !self.layout.compact { { self.controls.form.view(page, self.shown.last.as_ref()) } }
+                    if !self.layout.compact && tour::has_form(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                     <div class="tools">
                         // One of the scenes splits the network.
                         if !scenes && !self.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
@@ -278,23 +279,30 @@ impl App {
     pub(super) fn embedded_view(&self, ctx: &Context<Self>, embedded: &Embedded) -> Html {
         let page = &self.page(ctx);
         let controls = embedded.controls;
+        let lesson = self.led_view(ctx).filter(|_| controls);
+        let hands_on = controls && embed_lesson::is_hands_on(&self.lab);
+        let has_bar = controls && !tour::in_chapter(&self.lab);
         html! {
             <div class="app embed" data-embed={if controls { "controls" } else { "stage" }}
-                 data-playing={if self.lab.playing() { "true" } else { "false" }}>
+                 data-playing={if self.lab.playing() { "true" } else { "false" }}
+                 data-ended={embed_lesson::has_ended(&self.lab).then_some("true")}>
                 { self.rules_off(None) }
                 { moments::note_view(page, &self.sharing.export.onremark()) }
                 // Without buttons, the stage itself must be focusable to receive key presses.
                 <main class="stage" id="stage" tabindex={(!controls).then_some("0")} aria-label={i18n::STAGE} data-view="ring">
-                    <div class="stage-host" ref={self.controls.pointer.host.clone()} inert=true>
-                        { Html::VRef(self.stage.element().clone().into()) }
-                    </div>
+                    <div inert={!hands_on}>{ self.controls.pointer.view(&self.stage) }</div>
+                    if hands_on { { self.controls.popovers.view(page, &self.stage) } }
                     <div class="stage-foot">{ self.notice_view(ctx) }</div>
                     { embed::node_list(&self.shown.table) }
                 </main>
-                if controls {
-                    { embed::plain_caption(&self.shown.caption) }
+                if controls && embed_lesson::needs_client(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
+                if let Some(lesson) = lesson {
+                    <div class="embed-lesson">{ lesson }if !has_bar { { embedded.way_out() } }</div>
+                } else if controls { { embed::plain_caption(&self.shown.caption) } }
+                if has_bar {
                     { embedded.bar(page, &self.shown.timeline, &self.frames.head, &ctx.link().callback(Msg::Timeline)) }
                 }
+                if matches!(self.layout.overlay, Some(Overlay::Faults(_))) { { self.overlay_view(ctx) } }
                 <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.spoken }</p>
             </div>
         }

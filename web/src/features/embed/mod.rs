@@ -2,6 +2,7 @@
 
 pub mod host;
 pub mod html;
+pub mod lesson;
 pub mod params;
 pub mod state;
 pub mod talk;

@@ -1,6 +1,6 @@
 //! Settings of an embedded page, which are read from its URL, and the commands that an embedded page allows.
 //!
-//! Commands that change the cluster are disabled in a frame. The frame therefore always shows the run that
+//! Outside a lesson's exercises, nothing in a frame changes the cluster. The frame therefore shows the run that
 //! the host page chose, with the same event numbers.
 
 use crate::features::embed::texts;

@@ -145,11 +145,16 @@ impl Embedded {
         }
     }
 
-    /// Updates the link to the full page, so that it opens the same run at the current event.
+    /// Updates the link to the full page, so that it opens the same run at the current event, or the same
+    /// step of a lesson.
     fn point_out(&self, lab: &Lab) {
         let Some(link) = self.way_out.cast::<Element>() else {
             return;
         };
+        if lab.followed().is_some() {
+            let _ = link.set_attribute("href", &(address::page() + "#" + &address::fragment()));
+            return;
+        }
         let run = Link {
             recording: lab.recording(),
             event: lab.event(),
@@ -193,14 +198,21 @@ impl Embedded {
                 <Timeline view={view.clone()} head={head.clone()} onseek={time.reform(timeline::Msg::Seek)}
                         onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(Request::SeekEvent)}
                         onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)} />
-                <a class="way-out" href={address::page()} target="_blank" rel="noopener" ref={self.way_out.clone()}
-                   data-command="way-out" title={texts::OPEN_HELP}
-                   onpointerdown={self.send.reform(|_: PointerEvent| Msg::PointOut)}
-                   onclick={self.send.reform(|_: MouseEvent| Msg::PointOut)}
-                   oncontextmenu={self.send.reform(|_: MouseEvent| Msg::PointOut)}>
-                    <span>{ texts::OPEN }</span>{ Icon::Out.html() }
-                </a>
+                { self.way_out() }
             </div>
+        }
+    }
+
+    /// The link to the full page.
+    pub fn way_out(&self) -> Html {
+        html! {
+            <a class="way-out" href={address::page()} target="_blank" rel="noopener" ref={self.way_out.clone()}
+               data-command="way-out" title={texts::OPEN_HELP}
+               onpointerdown={self.send.reform(|_: PointerEvent| Msg::PointOut)}
+               onclick={self.send.reform(|_: MouseEvent| Msg::PointOut)}
+               oncontextmenu={self.send.reform(|_: MouseEvent| Msg::PointOut)}>
+                <span>{ texts::OPEN }</span>{ Icon::Out.html() }
+            </a>
         }
     }
 }

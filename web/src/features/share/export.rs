@@ -15,6 +15,7 @@ use crate::features::share::texts;
 use crate::i18n;
 use crate::lab::Lab;
 use crate::lab::command::Command;
+use crate::lab::lesson::OpenLesson;
 use crate::stage::Stage;
 use crate::stage::scene::{Motion, Scene};
 use crate::ui::format::seconds;
@@ -139,7 +140,12 @@ impl Export {
     }
 
     fn copy_embed(&self, lab: &mut Lab) {
-        let Some(fragment) = fragment(lab) else { return };
+        // A link to the run would lose the sentences of a chapter. Its address has them.
+        let in_chapter = matches!(lab.followed(), Some(OpenLesson::Tour { .. }));
+        let chapter = Some(address::fragment()).filter(|named| in_chapter && !named.is_empty());
+        let Some(fragment) = chapter.or_else(|| fragment(lab)) else {
+            return;
+        };
         let title = texts::embed_title(lab.cluster().nodes());
         let code = embed::code(&address::page(), &fragment, &title);
         let send = self.send.clone();
