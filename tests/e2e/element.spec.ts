@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { type Locator, type Page, expect, test } from "@playwright/test";
 import { Lab, long } from "./lab.ts";
+import { LESSON, linkTo } from "./own-lesson.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 const TYPES: Record<string, string> = { html: "text/html", js: "text/javascript", css: "text/css", wasm: "application/wasm" };
@@ -290,3 +291,64 @@ for (const device of ["mouse", "keyboard"])
     await press(first.locator("button.send"));
     await expect(first.locator(".stage")).toContainText("x=6");
   });
+
+/** Gives the first cluster of the article one attribute in place of its run. */
+async function withAttribute(page: Page, name: string, value: string): Promise<Locator> {
+  const first = page.locator("raft-cluster").first();
+  await first.evaluate((cluster, [name, value]) => {
+    for (const old of ["scene", "speed", "run", "lesson"]) cluster.removeAttribute(old);
+    cluster.setAttribute(name, value);
+  }, [name, value] as const);
+  return first;
+}
+
+test("a lesson has answer buttons, a verdict, exercises and Back", long, async ({ page }) => {
+  await open(page, "article.html");
+  await page.route("**/mine.txt", (route) => route.fulfill({ body: Buffer.from(`\ufeff${LESSON}`, "utf16le") }));
+  const first = await withAttribute(page, "lesson", "mine.txt");
+  const button = (name: string) => first.getByRole("button", { name, exact: true });
+  const [result, stopped] = [first.locator(".result"), first.locator("[data-node][data-state=stopped]")];
+  await expect(first.locator(".says")).toHaveText("Three nodes <b>wait</b> for a leader.");
+  await first.locator("[data-node=A]").click();
+  await button("Yes").click();
+  await expect(result).toHaveText("Your answer was wrong.");
+  await expect(stopped).toHaveCount(0);
+  await expect(first.locator(".answer[aria-pressed=true]")).toHaveText("Yes");
+  await expect(first.locator(".answer[data-right]")).toHaveText("No");
+  await button("Back").press("Enter");
+  await expect(result).toBeEmpty();
+  await button("No").press("Enter");
+  await expect(result).toHaveText("You were right.");
+
+  await button("Continue").click();
+  await button("Hint").click();
+  await expect(first.locator(".hints")).toHaveText("Click it.");
+  await button("Show me").click();
+  await expect(stopped).toHaveCount(1);
+  await expect(result).toHaveText("Done.");
+  await button("Continue").click();
+  await expect(result).toBeEmpty();
+  await button("Send a command").click();
+  await expect(result).toHaveText("Done.");
+  await expect(first.locator(".next")).toBeHidden();
+});
+
+test("links to a lesson and to the tour open their step", long, async ({ page }) => {
+  await open(page, "article.html");
+  const first = await withAttribute(page, "lesson", `https://example.org/#${linkTo(LESSON)}&stop=stops`);
+  await expect(first.locator(".why")).toHaveText("Stop a follower.");
+  await first.locator("[data-node][data-role=follower]").first().click();
+  await expect(first.locator(".result")).toHaveText("Done.");
+  await expect(first.locator(".board")).toBeVisible();
+  await withAttribute(page, "lesson", `#${linkTo(LESSON.replace("wait: is elected", "hide: logs\nwait: is elected"))}`);
+  await expect(first.locator(".why")).toHaveText("Do all three become leader?");
+  await expect(first.locator(".board")).toBeHidden();
+  await withAttribute(page, "lesson", "#tour/leader/candidate");
+  await expect(first.locator(".says")).toContainText("candidate");
+  await expect(first.locator(".answer").first()).toBeVisible();
+  await withAttribute(page, "run", "#tour/elections/stop-leader");
+  await expect(first.locator(".next")).toHaveText("Show me");
+  await withAttribute(page, "lesson", "#tour/nothing/here");
+  await expect(first.locator(".says")).toHaveText('the tour has no chapter "nothing"');
+  await expect(first.locator(".back")).toBeHidden();
+});

@@ -1,5 +1,5 @@
 // Loads the WebAssembly module once for all clusters of a page.
-import start, { Cluster, speak } from "./program/raftarium.js";
+import start, { Cluster, decode, speak } from "./program/raftarium.js";
 
 export type { Cluster } from "./program/raftarium.js";
 
@@ -12,7 +12,7 @@ export interface Options {
   nodes?: number;
   /** Chooses the random numbers of a new run: up to 16 hexadecimal digits. */
   seed?: string;
-  /** A link to a run, the part of a link after the `#`, or the content of a saved recording. */
+  /** A link to a run, a lesson or a step of the tour, its part after the `#`, or the content of a saved recording. */
   run?: string;
   scene?: Scene;
   /** The text of a lesson file. */
@@ -79,4 +79,4 @@ export async function createCluster({ nodes, seed, run, scene, lesson }: Options
   return cluster;
 }
 
-export { speak };
+export { decode, speak };

@@ -1,6 +1,6 @@
 // The element <raft-cluster>: a living Raft cluster in the middle of a text.
-import { type Cluster, type Options, type Scene, createCluster, load, speak } from "./program.js";
-import type { Change, NodeState, State } from "./program/raftarium.js";
+import { type Cluster, type Options, type Scene, createCluster, decode, load, speak } from "./program.js";
+import type { Change, LessonState, NodeState, State } from "./program/raftarium.js";
 import css from "./style.js";
 
 /** The events of the element. Their details have the fields that `Change` lists. */
@@ -15,8 +15,8 @@ export interface Moment {
 }
 
 const WORDS = {
-  en: { play: "Play", pause: "Pause", next: "Next", send: "Send a command", loading: "Loading …", cluster: "Raft cluster" },
-  de: { play: "Abspielen", pause: "Anhalten", next: "Weiter", send: "Befehl senden", loading: "Lädt …", cluster: "Raft-Cluster" },
+  en: { play: "Play", pause: "Pause", send: "Send a command", loading: "Loading …", cluster: "Raft cluster" },
+  de: { play: "Abspielen", pause: "Anhalten", send: "Befehl senden", loading: "Lädt …", cluster: "Raft-Cluster" },
 };
 
 /** Program and picture are loaded when the element is this near to the window. */
@@ -26,6 +26,14 @@ const CAPTION = 120;
 
 /** The attributes that choose the run. A change of one loads the cluster again. */
 const RUN_ATTRIBUTES = ["nodes", "seed", "scene", "run", "lesson"];
+
+/** The attribute `lesson` is a link into the page, and not the address of a file. */
+const LESSON_LINK = /#(tour(\/|$)|lesson=)/;
+const LESSON_BUTTONS = ["back", "next", "hint"] as const;
+
+type Part =
+  | "frame" | "stage" | "foot" | "text" | "says" | "why" | "result" | "hints" | "answers" | "play" | "send" | "position"
+  | (typeof LESSON_BUTTONS)[number];
 
 // Node.js has no elements, but can use clusters without a picture.
 const Base = globalThis.HTMLElement ?? (class {} as typeof HTMLElement);
@@ -57,6 +65,25 @@ function isLight(color: string): boolean {
   return red + green + blue > 382;
 }
 
+function part(name: string, tag = "div"): HTMLElement {
+  const element = document.createElement(tag);
+  element.className = name;
+  element.setAttribute("part", name);
+  return element;
+}
+
+function button(name: string, label: string, act: () => void): HTMLElement {
+  const element = part(name, "button");
+  element.textContent = label;
+  element.addEventListener("click", act);
+  return element;
+}
+
+/** Leaves an unchanged text alone, so that screen readers do not repeat it. */
+function write(element: Element, text: string): void {
+  if (element.textContent !== text) element.textContent = text;
+}
+
 export class RaftCluster extends Base {
   static observedAttributes = [...RUN_ATTRIBUTES, "speed", "theme", "controls"];
 
@@ -70,7 +97,7 @@ export class RaftCluster extends Base {
   #loading?: Promise<Cluster>;
   /** How many loads have begun. */
   #loads = 0;
-  #parts?: Record<"frame" | "stage" | "foot" | "says" | "why" | "play" | "next" | "send", HTMLElement>;
+  #parts?: Record<Part, HTMLElement>;
   #watchers: { disconnect(): void }[] = [];
   #listening?: AbortController;
   #isSeen = false;
@@ -185,18 +212,6 @@ export class RaftCluster extends Base {
     const root = this.attachShadow({ mode: "open" });
     root.adoptedStyleSheets = [styles()];
     const words = WORDS[this.#language()];
-    const part = (name: string, tag = "div") => {
-      const element = document.createElement(tag);
-      element.className = name;
-      element.setAttribute("part", name);
-      return element;
-    };
-    const button = (name: string, label: string, act: () => void) => {
-      const element = part(name, "button");
-      element.textContent = label;
-      element.addEventListener("click", act);
-      return element;
-    };
     const [frame, stage, foot, caption, says, why] = [
       part("raft"),
       part("stage"),
@@ -207,11 +222,22 @@ export class RaftCluster extends Base {
     ];
     const play = button("play", this.#isPlayedAtOnce() ? words.pause : words.play, () =>
       void this.#do((cluster) => cluster.play(!cluster.state().playing)).catch(() => undefined));
-    const next = button("next", words.next, () => void this.#do((cluster) => cluster.goOn()));
+    const [text, result, hints, answers, position] = [
+      part("text"),
+      part("result", "b"),
+      part("hints", "span"),
+      part("answers"),
+      part("position", "span"),
+    ];
+    answers.role = "group";
+    const lessonButton = (name: (typeof LESSON_BUTTONS)[number]) =>
+      button(name, "", () => this.#inLesson((cluster) => cluster.pressButton(name)));
+    const [back, next, hint] = [lessonButton("back"), lessonButton("next"), lessonButton("hint")];
     let count = 5;
     const send = button("send", words.send, () => void this.send(`set x ${++count}`).catch(() => undefined));
-    caption.append(says, " ", why);
-    foot.append(play, next, send, caption);
+    caption.append(says, " ", why, " ", result, " ", hints);
+    text.append(caption, answers);
+    foot.append(play, back, next, hint, send, position, text);
     frame.append(stage, foot);
     // element.css gives the colour a transition, so that this event reports each change of the page's colours.
     frame.addEventListener("transitionend", ({ target, propertyName }) => {
@@ -222,13 +248,56 @@ export class RaftCluster extends Base {
     stage.addEventListener("keydown", (event) => this.#key(event));
     this.setAttribute("role", this.getAttribute("role") ?? "figure");
     this.ariaLabel ??= words.cluster;
-    this.#parts = { frame, stage, foot, says, why, play, next, send };
+    this.#parts = { frame, stage, foot, text, says, why, result, hints, answers, play, back, next, hint, send, position };
+    this.#showLesson();
     this.#showControls();
   }
 
   #showControls(): void {
     this.#parts!.foot.hidden = this.getAttribute("controls") === "0";
-    this.#parts!.next.hidden = !this.hasAttribute("lesson");
+  }
+
+  /** Shows the question, the verdict and the buttons of a lesson, or removes them. */
+  #showLesson(lesson?: LessonState): void {
+    const parts = this.#parts!;
+    const { foot, text, answers } = parts;
+    if (foot.hasAttribute("data-lesson") !== Boolean(lesson)) {
+      // The text of a lesson is above its buttons, also for the keyboard.
+      if (foot.toggleAttribute("data-lesson")) foot.prepend(text);
+      else foot.append(text);
+      text.ariaLive = lesson ? "polite" : null;
+    }
+    for (const name of ["result", "hints", "position"] as const) write(parts[name], lesson?.[name] ?? "");
+    for (const name of LESSON_BUTTONS) {
+      const label = lesson?.buttons[name];
+      // A hidden button would lose the focus.
+      if (!label && parts[name].matches(":focus")) parts.back.focus({ preventScroll: true });
+      parts[name].hidden = !label;
+      write(parts[name], label ?? "");
+    }
+    parts.send.hidden = lesson?.needsClient === false;
+
+    const labels = lesson?.answers ?? [];
+    answers.ariaLabel = lesson?.task ?? null;
+    answers.hidden = labels.length === 0;
+    if (answers.children.length !== labels.length)
+      answers.replaceChildren(...labels.map((_, index) => button("answer", "", () => this.#inLesson((cluster) => cluster.answer(index)))));
+    labels.forEach((label, index) => {
+      const answer = answers.children[index]!;
+      write(answer, label);
+      answer.ariaPressed = String(lesson?.chosen === index);
+      answer.ariaDisabled = String(lesson?.right !== null);
+      answer.toggleAttribute("data-right", lesson?.right === index);
+    });
+  }
+
+  /** Each step of a lesson sets its own speed, but the attribute has the last word. */
+  #inLesson(act: (cluster: Cluster) => void): void {
+    const speed = this.getAttribute("speed");
+    this.#do((cluster) => {
+      act(cluster);
+      if (speed !== null) cluster.setSpeed(speed);
+    }).catch(() => undefined);
   }
 
   /** Enter and Space press what has the focus, and the arrow keys move the focus. */
@@ -274,6 +343,7 @@ export class RaftCluster extends Base {
       parts.stage.replaceChildren();
       parts.says.textContent = shown.message;
       parts.why.textContent = "";
+      this.#showLesson();
       this.#fire("error", shown);
       throw shown;
     }
@@ -281,19 +351,20 @@ export class RaftCluster extends Base {
 
   async #options(): Promise<Options> {
     const lesson = this.getAttribute("lesson");
+    const link = lesson !== null && LESSON_LINK.test(lesson) ? lesson : undefined;
     return {
       nodes: this.hasAttribute("nodes") ? Number(this.getAttribute("nodes")) : undefined,
       seed: this.getAttribute("seed") ?? undefined,
-      run: this.getAttribute("run") ?? undefined,
+      run: this.getAttribute("run") ?? link,
       scene: (this.getAttribute("scene") as Scene | null) ?? undefined,
-      lesson: lesson === null ? undefined : await fetchText(lesson),
+      lesson: lesson === null || link ? undefined : await fetchText(lesson),
     };
   }
 
   /** Shows a new cluster in place of the present one. */
   #show(cluster: Cluster): void {
     const speed = this.getAttribute("speed");
-    const isLesson = this.hasAttribute("lesson");
+    const isLesson = cluster.state().lesson !== undefined;
     // A lesson has its own speed, and it waits at questions and challenges.
     if (speed !== null || !isLesson) cluster.setSpeed(speed ?? "1/50");
     if (!this.#isPlayedAtOnce()) cluster.play(false);
@@ -344,13 +415,11 @@ export class RaftCluster extends Base {
     const now = performance.now();
     if (!isUrgent && now - this.#told < CAPTION) return;
     this.#told = now;
-    const { playing, caption, why } = this.#cluster.state();
+    const { playing, caption, why, lesson } = this.#cluster.state();
     const words = WORDS[this.#language()];
-    const write = (part: HTMLElement, text: string) => {
-      if (part.textContent !== text) part.textContent = text;
-    };
     write(this.#parts.says, caption);
-    write(this.#parts.why, why);
+    write(this.#parts.why, lesson?.task ?? why);
+    this.#showLesson(lesson);
     write(this.#parts.play, playing ? words.pause : words.play);
   }
 }
@@ -358,7 +427,7 @@ export class RaftCluster extends Base {
 async function fetchText(address: string): Promise<string> {
   const answer = await fetch(address);
   if (!answer.ok) throw new Error(`${address}: ${answer.status}`);
-  return answer.text();
+  return decode(new Uint8Array(await answer.arrayBuffer()));
 }
 
 if (globalThis.customElements && !customElements.get("raft-cluster")) customElements.define("raft-cluster", RaftCluster);

@@ -5,17 +5,18 @@
 //! `stage` for the picture.
 
 mod changes;
+mod lesson;
 mod names;
 mod state;
 
 use crate::changes::{Change, Changes};
 use crate::names::{node, nodes};
 use crate::state::{NodeState, State};
-use raft_lessons::Lesson;
 use raft_sim::link::Link;
 use raft_sim::{
-    Action, EventId, Instant, NodeId, OPENING_SEED, Observed, Recording, Running, Settings, letter,
+    Action, EventId, Instant, NodeId, OPENING_SEED, Observed, Recording, Running, Settings, letter, text_file,
 };
+use raftarium_web::features::embed::lesson::is_hands_on;
 use raftarium_web::features::runs::start::parse_seed;
 use raftarium_web::i18n::{Language, speak};
 use raftarium_web::lab::clock::Speed;
@@ -65,6 +66,12 @@ pub fn speak_language(language: &str) {
     });
 }
 
+/// Returns the text of a lesson file, in any encoding that the page accepts.
+#[wasm_bindgen]
+pub fn decode(file: &[u8]) -> Result<String, JsError> {
+    Ok(text_file::prose(file).map_err(error)?.into_owned())
+}
+
 #[wasm_bindgen]
 impl Cluster {
     /// Creates a cluster of `nodes` nodes, at the start of a new run. `seed` is hexadecimal, as in the page's
@@ -95,10 +102,14 @@ impl Cluster {
     }
 
     /// Opens a run from a link, from the part of a link after the `#`, or from a saved recording. The run is
-    /// paused at the event in the link, or at its start if there is no event.
+    /// paused at the event in the link, or at its start if there is no event. A link to a lesson or to a step of
+    /// the tour begins that lesson.
     pub fn open(&mut self, recording: &str) -> Result<(), JsError> {
         let (recording, event) = if recording.trim_start().starts_with('{') {
             (Recording::from_json(recording).map_err(error)?, None)
+        } else if let Some(begun) = lesson::follow(recording, &mut self.lab) {
+            self.begin_again();
+            return begun.map_err(error);
         } else {
             let link = Link::from_address(recording).map_err(error)?;
             (link.recording, link.event)
@@ -129,14 +140,7 @@ impl Cluster {
 
     /// Begins a lesson, given as the text of a lesson file.
     pub fn lesson(&mut self, text: &str) -> Result<(), JsError> {
-        let lesson = Lesson::check(text).map_err(|faults| {
-            let faults: Vec<_> = faults.iter().map(ToString::to_string).collect();
-            error(faults.join("\n"))
-        })?;
-        match lesson {
-            Lesson::Chapter(chapter) => self.lab.begin_chapter(*chapter, None, 0),
-            Lesson::Challenge(challenge) => self.lab.begin_challenge(*challenge, None),
-        }
+        lesson::begin(text, None, &mut self.lab).map_err(error)?;
         self.begin_again();
         Ok(())
     }
@@ -392,6 +396,21 @@ impl Cluster {
         self.lab.follow();
     }
 
+    /// Presses a button of a lesson. `state().lesson.buttons` says what each of them does now.
+    #[wasm_bindgen(js_name = pressButton)]
+    pub fn press_button(
+        &mut self,
+        #[wasm_bindgen(unchecked_param_type = "keyof LessonState[\"buttons\"]")] button: &str,
+    ) {
+        lesson::press(button, &mut self.lab);
+        self.lab.follow();
+    }
+
+    /// Chooses an answer to the question of a lesson, counted from 0, and lets the run show the right one.
+    pub fn answer(&mut self, index: usize) {
+        self.lab.guess(index);
+    }
+
     /// Moves the keyboard focus from a node, link, message or log entry of the picture in the direction of a
     /// key. Returns false if the key has no such meaning at `from`.
     pub fn rove(&self, from: &Element, key: &str) -> bool {
@@ -399,8 +418,12 @@ impl Cluster {
     }
 
     /// Reacts to a click on a node or a link of the picture: stops or starts the node, cuts or heals the
-    /// link. `x` and `y` are the pointer's position in the window; a key has none.
+    /// link. `x` and `y` are the pointer's position in the window; a key has none. A chapter ignores clicks
+    /// outside its exercises, because its sentences need the cluster as it is.
     pub fn click(&mut self, target: &Element, x: f64, y: f64) -> Result<(), JsError> {
+        if self.lab.followed().is_some() && !is_hands_on(&self.lab) {
+            return Ok(());
+        }
         match Target::of(&aimed(target, Point::new(x, y))) {
             Target::Selection(Selection::Node(node)) => {
                 let name = letter(node).to_string();

@@ -1,12 +1,12 @@
 //! The state of a run and its nodes, as JavaScript programs see it.
 
+use crate::lesson::LessonState;
 use raft_lessons::{Progress, Verdict};
 use raft_sim::raft::Index;
 use raft_sim::{Cluster, EntryText, NodeId, Observed, Role, Running, letter};
-use raftarium_web::features::tour::texts as words;
 use raftarium_web::i18n::language;
 use raftarium_web::lab::Lab;
-use raftarium_web::lab::lesson::{OpenLesson, foul};
+use raftarium_web::lab::lesson::OpenLesson;
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -34,6 +34,8 @@ export interface State {
   caption: string;
   /** The reason for that event. In a lesson, its open question or exercise, or the result of a challenge. */
   why: string;
+  /** Only while a lesson is open. */
+  lesson?: LessonState;
 }
 
 export interface NodeState {
@@ -88,18 +90,21 @@ pub(crate) struct State {
     caption: String,
     /// The reason for that event. In a lesson, its open question or exercise, or the result of a challenge.
     why: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lesson: Option<LessonState>,
 }
 
 impl State {
     pub(crate) fn of(lab: &Lab) -> Self {
         let cluster = lab.cluster();
         let cores = || cluster.node_ids().filter_map(|node| cluster.core(node));
-        let (caption, why) = lab.followed().map_or_else(
+        let lesson = LessonState::of(lab);
+        let (caption, why) = lab.followed().zip(lesson.as_ref()).map_or_else(
             || {
                 let caption = lab.caption();
                 (caption.says, caption.why)
             },
-            lesson_texts,
+            |(lesson, panel)| lesson_texts(lesson, panel),
         );
         Self {
             playing: lab.playing(),
@@ -112,35 +117,29 @@ impl State {
             commit_index: cores().map(|core| core.commit_index().0).max().unwrap_or(0),
             caption,
             why,
+            lesson,
         }
     }
 }
 
 /// Returns the caption of a lesson, and its open question or exercise, or the result of a challenge.
-fn lesson_texts(lesson: &OpenLesson) -> (String, String) {
-    let language = language();
+fn lesson_texts(lesson: &OpenLesson, panel: &LessonState) -> (String, String) {
     match lesson {
         OpenLesson::Tour { guide, .. } => {
-            let (stop, progress) = (guide.stop(), guide.progress());
-            let open = match progress {
-                Progress::Waits => stop.predict.as_ref().map(|predict| &predict.question),
-                Progress::Tries => stop.exercise.as_ref().map(|exercise| &exercise.task),
-                Progress::Done => None,
-            };
-            let caption = stop.says(progress == Progress::Done).plain(language);
-            (
-                caption,
-                open.map_or_else(String::new, |open| open.plain(language)),
-            )
+            let is_done = guide.progress() == Progress::Done;
+            let open = if is_done { "" } else { &panel.task };
+            (guide.stop().says(is_done).plain(language()), open.to_owned())
         }
         OpenLesson::Challenge { referee, .. } => {
-            let challenge = referee.challenge();
-            let result = match referee.verdict() {
-                Verdict::Open => String::new(),
-                Verdict::Solved { moves, .. } => words::solved(moves, challenge.par),
-                Verdict::Foul(broken) => foul(broken).to_string(),
-            };
-            (challenge.task.plain(language), result)
+            let (challenge, is_solved) = (
+                referee.challenge(),
+                matches!(referee.verdict(), Verdict::Solved { .. }),
+            );
+            let says = challenge
+                .learned()
+                .filter(|_| is_solved)
+                .unwrap_or(&challenge.task);
+            (says.plain(language()), panel.result.clone())
         }
     }
 }
@@ -244,7 +243,9 @@ mod tests {
     #[test]
     fn caption_of_a_lesson_is_its_own_text() {
         let mut lab = lab();
-        lab.begin_chapter(Chapter::parse(documented()[0]).unwrap(), None, 0);
+        let lesson = "chapter: mine\ntitle: Mine\nsummary: Mine.\nnodes: 3\nstop: first\n\
+            say: Three nodes elect a [leader].\nwait: is elected\ndone: One of the three nodes is the [leader].\n";
+        lab.begin_chapter(Chapter::parse(lesson).unwrap(), None, 0);
         assert_eq!(texts(&lab), ["Three nodes elect a leader.", ""]);
         lab.go_on();
         assert_eq!(texts(&lab), ["One of the three nodes is the leader.", ""]);
@@ -267,13 +268,13 @@ mod tests {
     }
 
     #[test]
-    fn caption_of_a_challenge_is_its_task_and_then_its_result() {
+    fn caption_of_a_challenge_is_its_task_and_then_what_it_teaches() {
         let mut lab = lab();
         lab.begin_challenge(Challenge::parse(documented()[1]).unwrap(), None);
         assert_eq!(texts(&lab), ["Make C the leader.", ""]);
         lab.show_how();
-        let [task, result] = texts(&lab);
-        assert_eq!(task, "Make C the leader.");
+        let [learned, result] = texts(&lab);
+        assert_eq!(learned, "The node that times out first usually wins.");
         assert!(result.starts_with("Solved."), "{result}");
     }
 }
