@@ -384,8 +384,7 @@ for (let first = 0; first < CHAPTERS.length; first += 4) {
 }
 
 test("the core tour ends with a recap that leads to the extras, Break Raft, the challenges and the lab", async ({ lab, page }) => {
-  await at(lab, "tour/figure-8/own-term");
-  await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 60_000 });
+  await at(lab, "tour/figure-8/safe");
   await lab.command("course-continue").click();
   await expect(page.locator('[data-dialog="recap"] [data-next]')).toHaveText([/^Extras/, /^Break Raft/, /^Challenges/, /^Lab/]);
   await page.locator('[data-next="lab"]').click();

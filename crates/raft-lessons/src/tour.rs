@@ -52,7 +52,7 @@ members/learner three machine
 members/done five
 snapshots/away ready
 snapshots/install too-late go-on
-reading/ask-round value set
+reading/value set
 reading/stale changed
 clients/session ready
 clients/again new-leader

@@ -27,7 +27,8 @@ pub enum Silence {
 pub enum Lag {
     /// The other disks made a majority (dissertation §10.2.1), but a node applies only what is on its own.
     Disk,
-    Apply,
+    /// The node has not applied the entry yet, or has forgotten the client in a restart.
+    NoAnswer,
     /// A later leader has committed the entry.
     CommittedElsewhere,
     /// A later leader has committed another entry at this index.
@@ -39,7 +40,7 @@ pub enum Lag {
 pub(crate) fn lag(cluster: &Cluster, node: NodeId, entry: LogId) -> Option<Lag> {
     let own = cluster.entry(node, entry.index);
     if let Some(own) = own.filter(|own| own.id == entry && own.committed) {
-        return Some(if own.durable { Lag::Apply } else { Lag::Disk });
+        return Some(if own.durable { Lag::NoAnswer } else { Lag::Disk });
     }
     let mut copies = cluster
         .node_ids()

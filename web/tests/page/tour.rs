@@ -1,7 +1,7 @@
 //! Browser test of the tour: every chapter can be played with several seeds. The same test outside the
 //! browser uses twenty seeds.
 
-use raft_lessons::{TOUR, Chapter, autoplay};
+use raft_lessons::{Chapter, TOUR, autoplay};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// Number of seeds for each chapter, in addition to the chapter's own seed.

@@ -140,12 +140,12 @@ pub const RECAP_POINTS: [Text; 5] = [
         "Eine Mehrheit wählt den Leader. Jeder Knoten hat pro Term eine Stimme, also hat kein Term zwei Leader.",
     ),
     Text::new(
-        "An entry is committed once the leader knows that a majority has it. Only then is it applied.",
-        "Ein Eintrag ist committet, sobald der Leader weiß, dass eine Mehrheit ihn hat. Erst dann wird er angewendet.",
+        "A leader commits a new entry once it knows that a majority has it. Only then is the entry applied.",
+        "Ein Leader committet einen neuen Eintrag, sobald er weiß, dass eine Mehrheit ihn hat. Erst dann wird er angewendet.",
     ),
     Text::new(
-        "The leader goes back until a follower's log matches its own, and replaces what conflicts.",
-        "Der Leader geht zurück, bis das Log eines Followers zu seinem passt, und ersetzt, was abweicht.",
+        "The leader finds the last entry that matches a follower's. Uncommitted entries stay if the leader has them; conflicting ones are replaced.",
+        "Der Leader sucht rückwärts die Stelle, bis zu der das Log eines Followers passt. Nicht committete Einträge bleiben, wenn der Leader sie hat; abweichende werden ersetzt.",
     ),
     Text::new(
         "Rule 1: no node votes for a log that is less up-to-date than its own, so a leader has all committed entries.",

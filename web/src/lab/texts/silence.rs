@@ -43,9 +43,9 @@ pub fn lag(node: Letter, lag: Lag) -> String {
             "committed; {node} waits for its own disk",
             "committet; {node} wartet auf seine eigene Platte"
         ),
-        Lag::Apply => say!(
-            "committed; {node} has not applied it yet",
-            "committet; {node} hat ihn noch nicht angewendet"
+        Lag::NoAnswer => say!(
+            "committed; no answer from {node}",
+            "committet; keine Antwort von {node}"
         ),
         Lag::CommittedElsewhere => say!(
             "committed; {node} does not know it yet",

@@ -244,7 +244,9 @@ fn centred(layer: &Element, places: &Places, class: &str, (x, line): (f64, u8), 
     let size = grid.font * (grid.area.width() / width(text, grid.font)).min(1.0);
     let half = width(text, size) / 2.0;
     let x = x.max(grid.area.left + half).min(grid.area.right - half);
-    let text = add_text(layer, class, Point::new(x, grid.footer(line)), size, text);
+    // Clear of the last row's `matchIndex` and `nextIndex`.
+    let lower = if places.table.shows_progress() { 4.0 } else { 0.0 };
+    let text = add_text(layer, class, Point::new(x, grid.footer(line) + lower), size, text);
     set(&text, "text-anchor", "middle");
 }
 
