@@ -286,6 +286,11 @@ impl Members {
         self.known().configuration.contains(&node)
     }
 
+    /// Returns whether a node is in the latest configuration that this node has applied.
+    pub(crate) fn is_applied_member(&self, node: NodeId) -> bool {
+        (self.known().committed.as_ref()).is_some_and(|(nodes, _)| nodes.contains(&node))
+    }
+
     pub(crate) fn leader(&self) -> Option<NodeId> {
         self.known().leader
     }

@@ -26,6 +26,7 @@ pub(super) struct Announcer<M> {
     /// A strong handle would keep the node running after the program has dropped its own.
     node: Weak<Shared<M>>,
     member: Member,
+    is_founder: bool,
     /// The open request, and its time limit.
     pending: Option<(Answer<Vec<u8>>, Instant)>,
     progress_due: Instant,
@@ -46,6 +47,7 @@ impl<M: StateMachine> Announcer<M> {
                 version: own.version,
                 applied: Index::ZERO,
             },
+            is_founder: options.first_members.contains(&own.node),
             pending: None,
             progress_due: after(node.0.host.now(), PROGRESS),
             warning_due: Some(after(node.0.host.now(), MISSING_MEMBER)),
@@ -67,11 +69,12 @@ impl<M: StateMachine> Announcer<M> {
             return retry;
         }
         self.pending = None;
+        // A node that joins without knowing its address keeps the one under which it was added. It applies that
+        // before the entry that makes it a member, so membership must be read first.
+        let is_added = self.is_founder || members.is_applied_member(node.id());
         let known = members.announcement(node.id());
         if self.member.address.is_empty() {
-            // A node that joins without knowing its address keeps the one under which it was added. That is in the
-            // log before the entry that makes it a member.
-            if !members.is_member(node.id()) {
+            if !is_added || !members.is_member(node.id()) {
                 return retry;
             }
             self.member.address.clone_from(&known.member.address);

@@ -106,11 +106,21 @@ fn one_call_at_a_follower_adds_a_voter() {
     });
     assert_eq!(voters, [vec![1, 2, 3], vec![1, 2, 3], vec![1, 2, 3, 4]]);
     assert_eq!(nodes[1].add_member(NEW, "four", LIMIT).wait(), Ok(()));
+}
+
+#[test]
+fn new_node_keeps_the_address_under_which_it_was_added_however_late_it_applies_the_log() {
+    let (network, _, nodes) = cluster();
+    let new = start(NEW, Memory::new(), network.join(NEW));
+    // The state machine applies nothing while this closure runs.
+    let (release, held) = std::sync::mpsc::channel::<()>();
+    let _read = new.read_local(move |_| held.recv());
+    nodes[0].add_member(NEW, "four", LIMIT).wait().unwrap();
+    // Several attempts to announce fit into this time.
+    std::thread::sleep(Duration::from_millis(500));
+    drop(release);
     let announced = eventually(|| nodes[0].members().get(NEW).filter(|member| member.disk != 0));
-    assert_eq!(
-        announced.address, "four",
-        "the new node did not know its own address"
-    );
+    assert_eq!(announced.address, "four");
 }
 
 #[test]
