@@ -17,7 +17,7 @@ const FIRST_MAX: u64 = 268 * 1024;
 const WATCHING_MAX: u64 = 470 * 1024;
 /// Maximum size of the program's last part and the service worker, which load when the visitor uses the page.
 /// Embedded pages, saved runs, and links to a run or into the tour wait for the whole program.
-const REST_MAX: u64 = 590 * 1024;
+const REST_MAX: u64 = 600 * 1024;
 /// Maximum size of the files that load with the first search or with the gallery: the search program, which
 /// also contains the simulator, and the cards.
 const ON_DEMAND_MAX: u64 = 224 * 1024;

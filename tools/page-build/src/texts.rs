@@ -4,9 +4,15 @@ use anyhow::Result;
 
 use crate::files::{list, read_text, source};
 
-/// Returns the cards of Break Raft.
+/// Returns the cards of Break Raft, without comments and claims, which only authors and tests read.
 pub(crate) fn gallery() -> Result<String> {
-    read_text(&source("web/gallery/cards.txt"))
+    let text = read_text(&source("web/gallery/cards.txt"))?;
+    let is_needed = |line: &&str| {
+        !["#", "always: ", "finally: "]
+            .iter()
+            .any(|start| line.starts_with(start))
+    };
+    Ok(text.split_inclusive('\n').filter(is_needed).collect())
 }
 
 /// Returns the tour's chapters, separated by form feeds. `web/src/lab/tour.rs` reads them.
