@@ -369,11 +369,11 @@ const AREAS: Record<string, Checks> = {
       await user.press("unsuspend");
       expect(await cluster.run(50, /from B/)).not.toHaveLength(0);
       await user.press("forget-leader");
-      expect(await cluster.row("B", /^Leader$/)).not.toBe("A");
+      expect(await cluster.row("B", /^Leader$/)).toMatch(/^(?!A$)/);
       await user.press("shut-down");
       await cluster.reaches(node("B", STOPPED), 20);
       await user.press("wipe-disk");
-      expect(await cluster.row("B", /^Term$/)).toBe("0");
+      expect(await cluster.row("B", "currentTerm")).toBe("0");
     },
     "take-snapshot compact": async ({ user, cluster }) => {
       await cluster.tell("B");

@@ -116,7 +116,7 @@ test("the tour begins with one disc, and each sign appears in the step that name
     await expect.poll(shown, { message: stop }).toBe(expected);
   }
   await lab.command("course-take-over").click();
-  await expect.poll(shown).toBe("client ring crown term board index");
+  await expect.poll(shown).toBe("client ring crown term board no-op index");
 });
 
 test("an address and saved progress of an earlier release open the step's successor", async ({ lab, page }) => {
