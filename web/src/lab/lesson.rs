@@ -220,9 +220,15 @@ impl Lab {
         matches!(&self.lesson, Some(OpenLesson::Challenge { referee, .. }) if self.run.place() == referee.begins())
     }
 
-    /// Returns the reason why the open challenge refuses an action: the challenge forbids this kind of
-    /// action, or the current instant is before the start of the challenge.
+    /// Returns the reason why the open lesson refuses an action. The tour and the cards allow actions only in
+    /// exercises, because their sentences describe one run. A challenge may forbid this kind of action, or
+    /// start after the current instant.
     pub(crate) fn refusal(&self, action: &Action) -> Option<String> {
+        if let Some(OpenLesson::Tour { guide, number, .. }) = &self.lesson {
+            let is_built_in = number.is_some() || self.card.is_some();
+            return (is_built_in && guide.progress() != Progress::Tries)
+                .then(|| texts::ONLY_WATCH.to_owned());
+        }
         let Some(OpenLesson::Challenge { referee, .. }) = &self.lesson else {
             return None;
         };

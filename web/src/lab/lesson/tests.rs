@@ -50,6 +50,24 @@ fn time_pauses_when_a_step_of_a_chapter_is_complete() {
 }
 
 #[test]
+fn tour_allows_actions_only_in_exercises_and_after_it_is_opened_in_the_lab() {
+    let cut = || Action::CutBoth {
+        a: NodeId(1),
+        b: NodeId(2),
+    };
+    for number in 1..TOUR.len() {
+        let chapter = OpenLesson::chapter(number).unwrap();
+        for (index, stop) in chapter.stops.iter().enumerate() {
+            let mut lab = lab();
+            lab.begin_chapter(chapter.clone(), Some(number), index);
+            assert_eq!(lab.act(cut()), stop.exercise.is_some(), "{}", stop.name);
+            lab.leave_lesson();
+            assert!(lab.act(cut()));
+        }
+    }
+}
+
+#[test]
 fn chapter_or_challenge_hides_other_branches_until_it_is_closed() {
     let mut lab = lab();
     lab.frame(1_000_000);
