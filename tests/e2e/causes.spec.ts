@@ -153,8 +153,9 @@ test("values that open an explanation are large enough to tap on a phone", long,
   await lab.stepUntil('[data-client][data-state="done"]');
   await lab.inspect(leader);
   const asks = page.locator("[data-inspector] [data-ask]");
+  // The browser reports 44 px as 43.9999 at some positions.
   const small = await asks.evaluateAll((asks) =>
-    asks.map((ask) => ask.getBoundingClientRect()).filter(({ width, height }) => width < 44 || height < 44).length,
+    asks.map((ask) => ask.getBoundingClientRect()).filter(({ width, height }) => Math.min(width, height) < 43.99).length,
   );
   expect(await asks.count()).toBeGreaterThan(9);
   expect(small, "touch targets smaller than 44 pixels").toBe(0);
