@@ -526,7 +526,7 @@ test.describe("on a phone", () => {
     expect(await findings(lab)).toEqual([]);
   });
 
-  test("a swipe on the caption changes the stop, and one on the stage draws a wall @chromium", async ({ lab, page }) => {
+  test("a swipe on the caption changes the stop, and one on the stage of an exercise draws a wall @chromium", async ({ lab, page }) => {
     await at(lab, "tour/partition/two");
     await expect(course(lab)).toHaveAttribute("data-progress", "done");
     const stop = (name: string) => expect(course(lab)).toHaveAttribute("data-stop", name);
@@ -540,8 +540,14 @@ test.describe("on a phone", () => {
     await page.goto("./#tour/leader/waiting");
     await stop("waiting");
     await wallBetween(page, "A", "B");
-    await expect(page.locator('[data-link="A-B"]')).toHaveAttribute("data-cut", "both");
+    await expect(page.getByText("This step is for watching").first()).toBeVisible();
+    await expect(page.locator('[data-link="A-B"]')).toHaveAttribute("data-cut", "none");
     await stop("waiting");
+    await page.goto("./#tour/elections/stop-leader");
+    await stop("stop-leader");
+    await wallBetween(page, "A", "B");
+    await expect(page.locator('[data-link="A-B"]')).toHaveAttribute("data-cut", "both");
+    await stop("stop-leader");
   });
 
   test("the continue button stays in place from stop to stop, and nothing is cut off", long, async ({ lab, page }) => {
