@@ -58,6 +58,9 @@ pub(super) enum Damage {
     /// The node runs with another disk, and must not serve. This is its own, which may be found again.
     WrongDisk(Disk),
     LostFile,
+    /// The database may have commands that were never committed.
+    #[cfg(test)]
+    Salvaged,
 }
 
 pub(super) struct Running<W: Workload> {
@@ -160,6 +163,13 @@ impl<W: Workload> Cluster<W> {
     pub(super) fn leader(&self) -> Option<Node<W::Machine>> {
         let mut nodes = self.ids().into_iter().filter_map(|id| self.node(id));
         nodes.find(|node| node.members().leader() == Some(node.id()))
+    }
+
+    /// Cuts all links of a node.
+    pub(super) fn isolate(&self, node: NodeId) {
+        let others = self.ids().into_iter().filter(|other| *other != node);
+        let links = others.flat_map(|other| [(node, other), (other, node)]);
+        self.network.state().cut.extend(links);
     }
 
     /// Returns the settings and the storage of a node.

@@ -3,8 +3,8 @@
 use crate::simulation::cluster::{Cluster, Damage, Disk};
 use crate::simulation::operator::{self, NODES_MAX};
 use crate::simulation::plan::{Fault, Plan, Target};
+use crate::simulation::report::{count, finding};
 use crate::simulation::workload::Workload;
-use crate::simulation::{finding, report};
 use raft::NodeId;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -21,7 +21,7 @@ pub(super) async fn play<W: Workload>(cluster: Rc<Cluster<W>>, plan: Plan) -> Op
             Target::Nth(position) => ids[position % ids.len()],
         };
         if is_survivable(&cluster, step.fault, node) {
-            report(|report| *report.faults.entry(step.fault.name()).or_default() += 1);
+            count(step.fault.name());
             inject(&cluster, step.fault, node).await?;
         }
         sleep(Duration::from_millis(step.then_wait_ms)).await;
@@ -45,6 +45,8 @@ fn is_survivable(cluster: &Cluster<impl Workload>, fault: Fault, node: NodeId) -
     let server = cluster.server(node);
     match fault {
         Fault::WipedDisk => may_damage,
+        #[cfg(test)]
+        Fault::Salvage => may_damage,
         Fault::LostFile { .. } => may_damage && server.running.is_some() && !server.may_fail,
         Fault::OldDisk => may_damage && server.copies.0.is_some(),
         Fault::DiskBeforeRestore => may_damage && server.before_restore.is_some(),
@@ -100,10 +102,7 @@ async fn inject<W: Workload>(cluster: &Cluster<W>, fault: Fault, node: NodeId) -
                 .for_each(|other| cluster.crash(*other));
             sleep(Duration::from_secs(seconds)).await;
         }
-        Fault::Isolate => {
-            cut(|node, other| (node, other));
-            cut(|node, other| (other, node));
-        }
+        Fault::Isolate => cluster.isolate(node),
         Fault::Deafen => cut(|node, other| (other, node)),
         Fault::Mute => cut(|node, other| (node, other)),
         Fault::BadNetwork {
@@ -128,6 +127,8 @@ async fn inject<W: Workload>(cluster: &Cluster<W>, fault: Fault, node: NodeId) -
             let old = cluster.server(node).before_restore.clone()?;
             swap_disk(cluster, node, &old);
         }
+        #[cfg(test)]
+        Fault::Salvage => W::salvage_in_place(cluster, node).await,
         Fault::LostFile { pick } => lose_file(cluster, node, pick),
         Fault::LostMajority { .. } | Fault::Restore { .. } => W::disaster(cluster, fault).await?,
     }

@@ -3,16 +3,22 @@
 //!
 //! Only the [`host`], the [`network`] and the files are simulated. A [`plan`] lists the faults, a [`workload`] keeps
 //! the cluster busy, and an [`operator`] repairs it as the manual says. The workload is a [`user`]'s state machine,
-//! or our key-value store with its Redis connections.
+//! our key-value store with its Redis connections, or a ledger with its own disk.
 
 #![allow(
     clippy::arithmetic_side_effects,
     reason = "virtual time starts at a fixed date"
 )]
 
+#[cfg(test)]
+mod batch;
 mod cluster;
+#[cfg(test)]
+mod far_behind;
 mod faults;
 mod host;
+#[cfg(test)]
+mod ledger;
 mod network;
 mod operator;
 mod plan;

@@ -61,6 +61,8 @@ pub(super) fn start(cluster: &Cluster<impl Workload>, node: NodeId) {
         StartError::Storage(StorageError::Io { .. }) if server.may_fail => {}
         StartError::Storage(StorageError::Damaged { .. })
             if matches!(server.damage, Some(Damage::LostFile)) => {}
+        #[cfg(test)]
+        _ if matches!(server.damage, Some(Damage::Salvaged)) => {}
         _ if server.damage.is_some() => finding("wrong cause named", format!("node {node}: {error}")),
         _ => finding("healthy node does not start", format!("node {node}: {error}")),
     }
@@ -136,7 +138,7 @@ pub(super) async fn recover<W: Workload>(cluster: &Cluster<W>) -> Option<()> {
 }
 
 /// Waits until each healthy node serves. Returns the last command that the last of them has applied.
-async fn probe_healthy_nodes<W: Workload>(cluster: &Cluster<W>) -> Option<Index> {
+pub(super) async fn probe_healthy_nodes<W: Workload>(cluster: &Cluster<W>) -> Option<Index> {
     let mut index = Index::ZERO;
     for node in cluster.those(|server| server.damage.is_none()) {
         let probe = async || W::probe(cluster, node).await;

@@ -80,6 +80,9 @@ pub(super) enum Fault {
     Restore {
         forgets_nodes: bool,
     },
+    /// Salvage a stopped node with its real database, and start it again.
+    #[cfg(test)]
+    Salvage,
 }
 
 impl Plan {
@@ -220,6 +223,8 @@ impl Fault {
             Self::LostMajority { .. } => "lost majority",
             Self::Restore { forgets_nodes: false } => "restore",
             Self::Restore { .. } => "restore of too few nodes",
+            #[cfg(test)]
+            Self::Salvage => "salvage of a node that starts again",
         }
     }
 }

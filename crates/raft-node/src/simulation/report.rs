@@ -61,6 +61,11 @@ pub(super) fn report(change: impl FnOnce(&mut Report)) {
     REPORT.with_borrow_mut(|report| report.as_mut().map(change));
 }
 
+/// Counts a fault, or another event that the summary lists.
+pub(super) fn count(name: &'static str) {
+    report(|report| *report.faults.entry(name).or_default() += 1);
+}
+
 pub(super) fn finding(kind: &'static str, text: impl std::fmt::Display) {
     let text = text.to_string();
     report(|report| _ = report.finding.get_or_insert((kind, text)));

@@ -35,6 +35,10 @@ pub(super) trait Workload: Sized + 'static {
         Some(())
     }
 
+    /// Causes [`Fault::Salvage`].
+    #[cfg(test)]
+    async fn salvage_in_place(_cluster: &Cluster<Self>, _node: NodeId) {}
+
     /// Returns whether the cluster is between a disaster and its recovery.
     fn is_lost(&self) -> bool {
         false
