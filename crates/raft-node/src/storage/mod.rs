@@ -3,9 +3,9 @@
 mod disk;
 mod memory;
 
-pub use disk::Segments;
 #[cfg(feature = "testing")]
 pub(crate) use disk::simulated::Simulated;
+pub use disk::{IntactPart, Segments};
 pub use memory::Memory;
 
 use raft::{Entries, HardState, Index, Snapshot, Unloaded, Write};
@@ -71,6 +71,14 @@ pub trait Storage: Send + Sync + 'static {
     /// # Errors
     /// The reason could not be stored. The node ends in either case.
     fn reject(&self, _reason: &str) -> Result<(), StorageError> {
+        Ok(())
+    }
+
+    /// Undoes [`reject`](Self::reject), because the running node has the same data as the majority again.
+    ///
+    /// # Errors
+    /// The reason could not be deleted.
+    fn withdraw_rejection(&self) -> Result<(), StorageError> {
         Ok(())
     }
 
@@ -153,7 +161,7 @@ pub enum StorageError {
     #[error("{0}")]
     Foreign(String),
     /// Another node has shown that this disk lacks the cluster's data: see [`Storage::reject`].
-    #[error("the node halted earlier: {reason}. If that node belongs to another cluster, delete {file}")]
+    #[error("the node halted earlier: {reason}. If the other nodes were the wrong ones, delete {file}")]
     Rejected {
         reason: String,
         /// Where the reason is stored.

@@ -82,7 +82,11 @@ impl Content {
         if let Some(first) = write.truncate_from {
             self.truncate(first);
         }
-        for entry in write.entries.iter() {
+        self.append(&write.entries);
+    }
+
+    pub(super) fn append(&mut self, entries: &Entries) {
+        for entry in entries.iter() {
             if self.terms.last().is_none_or(|first| first.term != entry.id.term) {
                 self.terms.push(entry.id);
             }
@@ -93,9 +97,9 @@ impl Content {
             }
             self.last = entry.id;
         }
-        if !write.entries.is_empty() {
-            self.kept_bytes += weight(&write.entries);
-            self.kept.push_back(write.entries.clone());
+        if !entries.is_empty() {
+            self.kept_bytes += weight(entries);
+            self.kept.push_back(entries.clone());
         }
         while self.kept_bytes > self.kept_bytes_max && self.kept.len() > 1 {
             self.kept_bytes -= self.kept.pop_front().as_ref().map_or(0, weight);

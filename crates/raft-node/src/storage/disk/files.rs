@@ -1,5 +1,6 @@
 //! Traits for the file operations in a data directory, so that tests can use a simulated disk.
 
+use crate::storage::StorageError;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 #[cfg(unix)]
@@ -44,6 +45,16 @@ pub(crate) struct OsDirectory {
 }
 
 impl OsDirectory {
+    pub(crate) fn existing(path: &Path) -> Result<Self, StorageError> {
+        let shown = path.display();
+        if !path.is_dir() {
+            return Err(StorageError::Foreign(format!(
+                "there is no data directory {shown}"
+            )));
+        }
+        Self::open(path).map_err(StorageError::io(format!("open the data directory {shown}")))
+    }
+
     pub(crate) fn open(path: &Path) -> io::Result<Self> {
         let new = path
             .ancestors()

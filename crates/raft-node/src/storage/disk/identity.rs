@@ -2,7 +2,7 @@
 
 use crate::storage::StorageError;
 use crate::storage::disk::files::Directory;
-use crate::storage::disk::log::{inspect, missing, read_whole, replace};
+use crate::storage::disk::log::{inspect, missing, newer_format, read_whole, replace};
 use crate::storage::disk::snapshots;
 use raft::{ClusterId, NodeId};
 
@@ -57,11 +57,7 @@ impl Identity {
         let number = |key| value(key).and_then(|value| value.parse::<u64>().ok());
         match number("format") {
             Some(FORMAT) => {}
-            Some(format) => {
-                return Err(StorageError::Foreign(format!(
-                    "{path} has format {format}, which a newer version wrote: start that version"
-                )));
-            }
+            Some(format) => return Err(newer_format(&path, format)),
             None => return Err(damaged(path)),
         }
         let read = || {
@@ -114,6 +110,11 @@ impl Identity {
 
 pub(super) fn reject(directory: &dyn Directory, reason: &str) -> Result<(), StorageError> {
     replace(directory, REJECTED, reason.as_bytes()).map(drop)
+}
+
+pub(super) fn withdraw_rejection(directory: &dyn Directory) -> Result<(), StorageError> {
+    let removed = directory.remove(REJECTED).and_then(|()| directory.sync());
+    removed.map_err(StorageError::io(format!("delete {}", directory.path(REJECTED))))
 }
 
 pub(super) fn check_not_rejected(directory: &dyn Directory) -> Result<(), StorageError> {

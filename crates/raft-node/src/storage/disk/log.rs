@@ -12,9 +12,9 @@ use std::io;
 use std::sync::Arc;
 
 /// File names of segments start with this.
-const PREFIX: &str = "log-";
+pub(super) const PREFIX: &str = "log-";
 /// This file holds the name of the last segment, whose loss nothing else would show.
-const LATEST: &str = "latest-log";
+pub(super) const LATEST: &str = "latest-log";
 /// File names of incomplete files end with this.
 pub(super) const UNFINISHED: &str = ".new";
 
@@ -223,8 +223,9 @@ impl Log {
         let length = last.length + self.buffer.len() as u64;
         let mut write = || -> io::Result<()> {
             self.file.write_all(&self.buffer)?;
-            if length > self.file_bytes {
-                let room = self.sizes.segment.saturating_sub(length);
+            // At least one zero follows the last record. A file without it has been cut short.
+            if length >= self.file_bytes {
+                let room = self.sizes.segment.saturating_sub(length).max(1);
                 let reserved =
                     usize::try_from(room).map_or(self.sizes.reserved, |room| room.min(self.sizes.reserved));
                 self.file.reserve(reserved)?;
@@ -298,9 +299,8 @@ impl Log {
     }
 }
 
-/// Passes each write in the log to `see`, oldest first, without changing any file. If a record is damaged,
-/// the rest of its segment is skipped.
-pub(super) fn inspect(directory: &dyn Directory, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
+/// Returns the names of the segments, oldest first.
+pub(super) fn segment_names(directory: &dyn Directory) -> Result<Vec<String>, StorageError> {
     let names = directory
         .names()
         .map_err(StorageError::io("list the files of the data directory"))?;
@@ -309,7 +309,13 @@ pub(super) fn inspect(directory: &dyn Directory, see: &mut dyn FnMut(&Write)) ->
         .filter(|name| name.starts_with(PREFIX) && !name.ends_with(UNFINISHED))
         .collect();
     names.sort();
-    for name in names {
+    Ok(names)
+}
+
+/// Passes each write in the log to `see`, oldest first, without changing any file. If a record is damaged,
+/// the rest of its segment is skipped.
+pub(super) fn inspect(directory: &dyn Directory, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
+    for name in segment_names(directory)? {
         let bytes = read_whole(directory, &name)?;
         let mut rest = &bytes[..];
         while let Some(record) = Record::read(rest) {
@@ -339,12 +345,7 @@ fn read_segment(
             Kind::Start => match Before::decode(record.content) {
                 Ok(before) if is_first => content.before = before,
                 Ok(_) => {}
-                Err(Some(format)) => {
-                    return Err(StorageError::Foreign(format!(
-                        "{} has format {format}, which a newer version wrote: start that version",
-                        directory.path(&segment.name)
-                    )));
-                }
+                Err(Some(format)) => return Err(newer_format(&directory.path(&segment.name), format)),
                 Err(None) => return Err(damage(directory, segment)),
             },
             Kind::Write => {
@@ -406,6 +407,12 @@ fn damage(directory: &dyn Directory, segment: &Segment) -> StorageError {
                  empty data directory and a new number"
             .to_owned(),
     }
+}
+
+pub(super) fn newer_format(path: &str, format: u64) -> StorageError {
+    StorageError::Foreign(format!(
+        "{path} has format {format}, which a newer version wrote: start that version"
+    ))
 }
 
 /// The error for a file that the data directory has lost.

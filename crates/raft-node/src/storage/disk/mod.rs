@@ -8,11 +8,17 @@ mod fault_tests;
 mod files;
 mod identity;
 mod index;
+mod intact;
+#[cfg(test)]
+mod intact_tests;
 mod log;
 mod record;
+mod scan;
 #[cfg(feature = "testing")]
 pub(super) mod simulated;
 mod snapshots;
+
+pub use intact::IntactPart;
 
 use crate::storage::disk::files::{Directory, OsDirectory};
 use crate::storage::disk::identity::Identity;
@@ -82,17 +88,7 @@ impl Segments {
     /// # Errors
     /// The directory cannot be read.
     pub fn inspect(path: &Path, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
-        if !path.is_dir() {
-            return Err(StorageError::Foreign(format!(
-                "there is no data directory {}",
-                path.display()
-            )));
-        }
-        let directory = OsDirectory::open(path).map_err(StorageError::io(format!(
-            "open the data directory {}",
-            path.display()
-        )))?;
-        log::inspect(&directory, see)
+        log::inspect(&OsDirectory::existing(path)?, see)
     }
 
     fn with(directory: Arc<dyn Directory>, node: NodeId, cluster: ClusterId) -> Self {
@@ -214,6 +210,10 @@ impl Storage for Segments {
 
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError> {
         self.snapshots()?.latest()
+    }
+
+    fn withdraw_rejection(&self) -> Result<(), StorageError> {
+        identity::withdraw_rejection(&*self.directory)
     }
 
     fn reject(&self, reason: &str) -> Result<(), StorageError> {

@@ -1,7 +1,7 @@
 //! Snapshots: one file each, with a checksum at its end.
 
 use crate::storage::disk::files::{Append, Directory, ReadAt};
-use crate::storage::disk::log::UNFINISHED;
+use crate::storage::disk::log::{UNFINISHED, newer_format};
 use crate::storage::{Origin, SnapshotReader, SnapshotWriter, StorageError};
 use raft::{Index, LogId, Snapshot, Term};
 use std::io::{self, Read, Write};
@@ -95,14 +95,55 @@ impl Snapshots {
             snapshots.delete_others(LogId::ZERO, true);
             return Ok((snapshots, None));
         };
-        let reader = snapshots.read(&name(origin, last))?;
-        let snapshot = reader.snapshot.clone();
-        // Read the whole snapshot to detect damage before the node uses it.
-        let (mut data, mut nowhere) = (reader.data, io::sink());
-        let whole = io::copy(&mut data, &mut nowhere);
-        whole.map_err(|_| damaged(&*snapshots.directory, &name(origin, last)))?;
+        let snapshot = snapshots.verify(&name(origin, last))?;
         snapshots.delete_others(last, true);
         Ok((snapshots, Some(snapshot)))
+    }
+
+    /// Finds the latest undamaged snapshot, and changes nothing. Also returns the last entry of each later one,
+    /// with a sentence on why it is unusable.
+    pub(super) fn intact(
+        directory: Arc<dyn Directory>,
+    ) -> Result<(Self, Vec<(LogId, String)>), StorageError> {
+        let names = directory
+            .names()
+            .map_err(StorageError::io("list the files of the data directory"))?;
+        let mut all: Vec<_> = names.iter().filter_map(|name| parse(name)).collect();
+        all.sort_by_key(|(origin, last)| (last.index, *origin == Origin::Taken));
+        let mut snapshots = Self {
+            directory,
+            latest: Arc::default(),
+        };
+        let mut unusable: Vec<(LogId, String)> = Vec::new();
+        for (origin, last) in all.into_iter().rev() {
+            // `latest` could not tell the two files apart.
+            if unusable.iter().any(|(damaged, _)| *damaged == last) {
+                continue;
+            }
+            let name = name(origin, last);
+            let sentence = match snapshots.verify(&name) {
+                Ok(_) => {
+                    snapshots.latest = Arc::new(Mutex::new(Some(last)));
+                    break;
+                }
+                Err(StorageError::Io { action, error })
+                    if error.kind() == io::ErrorKind::PermissionDenied =>
+                {
+                    return Err(StorageError::Io { action, error });
+                }
+                Err(StorageError::Foreign(_)) => "is damaged, or a newer version wrote it",
+                Err(_) => "is damaged",
+            };
+            unusable.push((last, format!("{} {sentence}.", snapshots.directory.path(&name))));
+        }
+        Ok((snapshots, unusable))
+    }
+
+    /// Reads a whole snapshot, to detect damage before it is used.
+    fn verify(&self, name: &str) -> Result<Snapshot, StorageError> {
+        let mut reader = self.read(name)?;
+        io::copy(&mut reader.data, &mut io::sink()).map_err(|_| damaged(&*self.directory, name))?;
+        Ok(reader.snapshot)
     }
 
     /// Deletes all snapshots except `kept`. Received snapshots that are later than `kept` are deleted only at
@@ -180,11 +221,7 @@ impl Snapshots {
             return Err(damaged(&*self.directory, name));
         }
         if start[7] > MARK[7] {
-            let path = self.directory.path(name);
-            return Err(StorageError::Foreign(format!(
-                "{path} has format {}, which a newer version wrote: start that version",
-                start[7]
-            )));
+            return Err(newer_format(&self.directory.path(name), start[7].into()));
         }
         let head = u32::from_le_bytes([start[8], start[9], start[10], start[11]]);
         let before = start.len() as u64 + u64::from(head);
