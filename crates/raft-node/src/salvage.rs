@@ -19,6 +19,8 @@ pub struct Salvaged<M> {
     pub last: LogId,
     /// The time of the log at that entry, in milliseconds since 1970.
     pub time_ms: u64,
+    /// The random id of the cluster, or zero if the log has none.
+    pub(crate) cluster: u64,
 }
 
 /// Applies the snapshot and the whole log of a stopped node to `machine`, the state before the first command.
@@ -26,6 +28,11 @@ pub struct Salvaged<M> {
 ///
 /// The result lacks commands that were committed without this node, and may include commands that were never
 /// committed. If the node has no snapshot yet, [`StateMachine::members_changed`] is not called with the first members.
+///
+/// For a durable state machine, open a *copy* of the node's database. This function writes the rest of the log
+/// into it, committed or not, so the old node must never start with it again.
+///
+/// To read a damaged directory, or one that must not change, use [`IntactPart`](crate::storage::IntactPart).
 ///
 /// # Errors
 /// The storage cannot be read, or a later version wrote it.
@@ -49,6 +56,7 @@ pub fn salvage<M: StateMachine>(storage: &impl Storage, machine: M) -> Result<Sa
     apply(&stored.entries)?;
     Ok(Salvaged {
         time_ms: replica.time_ms,
+        cluster: replica.members.identity().cluster,
         machine: replica.machine,
         last,
     })

@@ -121,7 +121,7 @@ enum Command {
     Backup(backup::Args),
     /// Prepare the data directories of a new cluster from a backup.
     Restore(restore::Args),
-    /// Make a backup from the data directory of one stopped node, when the majority is lost.
+    /// Make a backup from the best of the disks and backups that are left, when the majority is lost.
     Salvage(salvage::Args),
     /// Create TLS certificates for the connections between nodes.
     Certs(certs::Args),

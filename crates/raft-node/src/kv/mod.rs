@@ -12,6 +12,8 @@
 //! ```
 
 mod apply;
+#[doc(hidden)]
+pub mod backup;
 mod commands;
 mod gauges;
 mod header;

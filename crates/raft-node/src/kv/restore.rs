@@ -7,7 +7,7 @@ use crate::{Index, Options, StartError, Storage};
 
 /// A restored log begins after the next multiple of this. The old cluster may have gone on after the backup, but not
 /// so far.
-const INDEX_STEP: u64 = 1_000_000_000_000;
+pub(super) const INDEX_STEP: u64 = 1_000_000_000_000;
 /// It begins at one of this many offsets, by the backup and the cluster's id, so that two restores are unlikely to
 /// share versions.
 const OFFSETS: u64 = 5_000;

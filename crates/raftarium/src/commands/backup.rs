@@ -4,9 +4,12 @@ use crate::Outcome;
 use crate::arguments::cluster::ClusterFile;
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::nodes::backup_file::{Backup, Unfinished, Writer, cannot_write, counted};
+use crate::nodes::backup_file::{
+    self, Destination, Replace, Unfinished, Writer, cannot_write, counted, described,
+};
 use crate::nodes::client::{Client, check, problem};
 use crate::output::terminal::{note, say};
+use raft_node::kv::backup::{Stamp, Summary};
 use std::io::{ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use ureq::http::Response;
@@ -21,7 +24,8 @@ pub(crate) struct Args {
     /// Write nothing: check that FILE is intact and can be restored. Needs no cluster.
     #[arg(long)]
     verify: bool,
-    /// Replace a backup that has keys even if the store is empty.
+    /// Replace FILE even if it is no backup, comes from another cluster, has later writes, or has keys while the
+    /// store is empty.
     #[arg(long, conflicts_with = "verify")]
     force: bool,
 }
@@ -32,11 +36,18 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
         return crate::interruptible(stop, move || verify(&path));
     }
     let config = args.cluster.read()?;
+    let replace = if args.force {
+        Replace::AnyFile
+    } else {
+        Replace::EarlierBackup
+    };
+    let destination = Destination::new(&path, replace)?;
     let response = stop.wait_for(move || check(Client::new(&config).get(None, "/v1/backup")?));
     let response = response.unwrap_or(Err(Error::Interrupted))?;
-    let (unfinished, writer) = Unfinished::create(&path)?;
+    let stamp = Stamp::from_headers(|name| response.headers().get(name)?.to_str().ok());
+    let (unfinished, writer) = Unfinished::create(destination, stamp)?;
     let writer = stop.wait_for(move || download(response, writer, &path));
-    let keys = unfinished.publish(writer.unwrap_or(Err(Error::Interrupted))?, args.force)?;
+    let keys = unfinished.publish(writer.unwrap_or(Err(Error::Interrupted))?)?;
     say!("Saved {} to {}.", counted(keys), args.file.display());
     Ok(Outcome::Success)
 }
@@ -61,13 +72,17 @@ fn download(mut response: Response<ureq::Body>, mut writer: Writer, path: &Path)
 }
 
 fn verify(path: &Path) -> Result<Outcome, Error> {
-    let backup = Backup::read(path)?;
-    let store = backup.load()?;
-    let (shown, keys, index) = (path.display(), counted(store.len() as u64), store.index());
+    let backup = backup_file::read(path)?;
+    let store = backup.load().map_err(backup_file::invalid(path))?;
+    let summary = Summary {
+        keys: store.len() as u64,
+        ..Summary::of(backup.stamp, &store)
+    };
+    let (shown, content) = (path.display(), described(&summary));
     if backup.has_checksum {
-        say!("{shown} is intact, and has {keys}, up to entry {index}.");
+        say!("{shown} is intact, and has {content}.");
     } else {
-        say!("{shown} can be restored, and has {keys}, up to entry {index}.");
+        say!("{shown} can be restored, and has {content}.");
         note("an earlier version wrote it without a checksum, so changed values cannot be detected");
     }
     Ok(Outcome::Success)

@@ -3,14 +3,16 @@
 use crate::Outcome;
 use crate::arguments::cluster::ClusterFile;
 use crate::error::Error;
-use crate::nodes::backup_file::{Backup, counted};
+use crate::nodes::backup_file::{self, counted};
 use crate::nodes::config::Config;
-use crate::nodes::data_directory::is_used;
+use crate::nodes::data_directory::{clear, is_used};
 use crate::output::terminal::{note, say};
+use raft_node::kv::backup::Backup;
 use raft_node::storage::Segments;
 use raft_node::{NodeId, kv};
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::fs;
+use std::path::{Path, PathBuf};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -27,7 +29,7 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     let config = args.cluster.read()?;
     config.warnings.iter().for_each(|warning| note(warning));
-    let backup = Backup::read(&args.file)?;
+    let backup = backup_file::read(&args.file)?;
     match args.node {
         Some(node) => drop(config.node(node)?),
         None => check_one_machine(&config, args)?,
@@ -44,25 +46,63 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
         .map(|(number, _)| number)
         .collect();
     // Check all directories first, so that an error does not leave only some of the nodes restored.
-    let mut directories = chosen.iter().map(|node| config.data_of(*node));
-    if let Some(used) = directories.find(|directory| is_used(directory)) {
+    let directories: Vec<_> = chosen.iter().map(|node| config.data_of(*node)).collect();
+    directories
+        .iter()
+        .try_for_each(|directory| check_empty(directory))?;
+    let ancestors = directories.iter().flat_map(|directory| directory.ancestors());
+    let new: BTreeSet<_> = ancestors.filter(|directory| !directory.exists()).collect();
+    let mut locked = Vec::new();
+    let restore = |node: &u32| restore_node(&config, *node, &backup, &args.file, &mut locked);
+    let restored: Result<Vec<_>, _> = chosen.iter().map(restore).collect();
+    if restored.is_err() {
+        // What is left would block the next attempt, or let only some of the nodes start with the data.
+        locked
+            .into_iter()
+            .for_each(|(directory, _lock)| clear(&directory));
+        new.iter()
+            .rev()
+            .for_each(|directory| drop(fs::remove_dir(directory)));
+    }
+    for ((node, directory), keys) in chosen.iter().zip(&directories).zip(restored?) {
+        say!(
+            "Restored {} for node {node} in {}.",
+            counted(keys),
+            directory.display()
+        );
+    }
+    Ok(Outcome::Success)
+}
+
+/// Returns the number of keys. Adds the directory to `locked` once all that it holds is this command's.
+fn restore_node(
+    config: &Config,
+    node: u32,
+    backup: &Backup,
+    file: &Path,
+    locked: &mut Vec<(PathBuf, Segments)>,
+) -> Result<u64, Error> {
+    let store = backup.load().map_err(backup_file::invalid(file))?;
+    let (options, directory, keys) = (config.options(node), config.data_of(node), store.len() as u64);
+    let failed = |error: &dyn std::fmt::Display| Error::Node(format!("node {node}: {error}"));
+    let disk =
+        Segments::open(&directory, NodeId(node), options.config.cluster).map_err(|error| failed(&error))?;
+    // A node may have run here since the first check.
+    check_empty(&directory)?;
+    let restored = kv::restore(&options, &disk, store);
+    locked.push((directory, disk));
+    restored.map(|()| keys).map_err(|error| failed(&error))
+}
+
+fn check_empty(directory: &Path) -> Result<(), Error> {
+    if is_used(directory) {
         return Err(Error::Usage(format!(
             "{} has the data of a node, and a backup needs an empty directory. Write a config file with \
              another `data` directory for the new cluster, and name it with -c",
-            used.display()
+            directory.display()
         )));
     }
-    for node in chosen {
-        let store = backup.load()?;
-        let keys = counted(store.len() as u64);
-        let (options, directory) = (config.options(node), config.data_of(node));
-        let failed = |error: &dyn std::fmt::Display| Error::Node(format!("node {node}: {error}"));
-        let disk = Segments::open(&directory, NodeId(node), options.config.cluster);
-        kv::restore(&options, &disk.map_err(|error| failed(&error))?, store)
-            .map_err(|error| failed(&error))?;
-        say!("Restored {keys} for node {node} in {}.", directory.display());
-    }
-    Ok(Outcome::Success)
+    Ok(())
 }
 
 /// Returns an error if the nodes are on several machines. If this command prepared all of them on this machine,

@@ -1,26 +1,26 @@
-//! `raftarium salvage`: makes a backup from the data directory of a stopped node.
+//! `raftarium salvage`: makes a backup from the best of the disks and backups that are left.
 
 use crate::Outcome;
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::nodes::backup_file::{Unfinished, cannot_write, counted};
+use crate::nodes::backup_file::{self, Destination, Replace, Unfinished, cannot_write, counted, described};
 use crate::nodes::data_directory;
-use crate::output::date::Date;
-use crate::output::platform;
-use crate::output::terminal::say;
+use crate::output::terminal::{note, say};
 use raft_node::kv::KeyValue;
-use raft_node::storage::Segments;
-use raft_node::{Salvaged, StartError, StateMachine, salvage};
+use raft_node::kv::backup::{Stamp, Summary, choose};
+use raft_node::storage::{IntactPart, StorageError};
+use raft_node::{StartError, StateMachine, salvage};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// Data directory of a stopped node, such as raftarium-cluster/node-1. It is not changed.
-    #[arg(value_name = "DIR")]
-    directory: PathBuf,
-    /// File to write the backup to. Its disk also needs room for a temporary copy of DIR.
+    /// Data directories of stopped nodes, such as raftarium-cluster/node-1, and backups. Name all that are left:
+    /// the one with the most acknowledged writes is saved. None is changed. If they cannot be compared, such as
+    /// those of different clusters, nothing is saved, and the exit status is 3.
+    #[arg(value_name = "SOURCE", required = true)]
+    sources: Vec<PathBuf>,
+    /// File to write the backup to.
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// Replace FILE if it exists.
@@ -28,74 +28,152 @@ pub(crate) struct Args {
     force: bool,
 }
 
+/// What a disk or a backup holds.
+struct Source {
+    path: PathBuf,
+    summary: Summary,
+    is_disk: bool,
+}
+
 pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
-    let (directory, file) = (args.directory.clone(), args.file.display());
-    data_directory::check(&directory)?;
-    // The last regular backup may have more than this disk.
-    if args.file.exists() && !args.force {
-        return Err(Error::Usage(format!(
-            "{file} exists: choose another file, or add --force to replace it"
-        )));
+    // The last regular backup may have more than the sources.
+    let replace = if args.force {
+        Replace::AnyFile
+    } else {
+        Replace::Nothing
+    };
+    let destination = Destination::new(&args.file, replace)?;
+    let paths = args.sources.clone();
+    let chosen = stop.wait_for(move || read_best(&paths));
+    let Some((source, store)) = chosen.unwrap_or(Err(Error::Interrupted))? else {
+        return Ok(Outcome::Inconclusive);
+    };
+    let (unfinished, mut writer) = Unfinished::create(destination, source.summary.stamp)?;
+    let written = stop.wait_for(move || store.freeze()(&mut writer).map(|()| writer));
+    let writer = written
+        .ok_or(Error::Interrupted)?
+        .map_err(cannot_write(&args.file))?;
+    say!(
+        "Saved {} to {}.",
+        counted(unfinished.publish(writer)?),
+        args.file.display()
+    );
+    if let [_] = args.sources[..] {
+        say!("{} has {}.", source.path.display(), described(&source.summary));
+        say!("If other disks or backups are left, name them all, so that the best one is chosen.");
     }
-    let (unfinished, mut writer) = Unfinished::create(&args.file)?;
-    let scratch = Scratch::create(&args.file)?;
-    let copy = scratch.0.clone();
-    let salvaged = stop.wait_for(move || read(&directory, &copy));
-    let salvaged = salvaged.unwrap_or(Err(Error::Interrupted))?;
-    drop(scratch);
-    salvaged.machine.freeze()(&mut writer).map_err(cannot_write(&args.file))?;
-    let keys = counted(unfinished.publish(writer, args.force)?);
-    let time = Date::after_1970(Duration::from_millis(salvaged.time_ms)).with_seconds();
-    let (term, index) = (salvaged.last.term, salvaged.last.index);
-    say!("Saved {keys} to {file}. The log ends in term {term} with entry {index}, at {time}.");
-    say!("Writes that had not reached this node are missing, even if they were acknowledged.");
-    say!("The last writes may include some that were never acknowledged.");
-    say!("If several disks are left, restore the one with the highest term, then the highest entry.");
-    say!("Never restore a directory that was created after the loss: its term says nothing.");
+    if source.is_disk {
+        say!("Writes that had not reached this node are missing, even if they were acknowledged.");
+        say!("The last writes may include some that were never acknowledged.");
+    } else {
+        say!("Writes after this backup are missing, even if they were acknowledged.");
+    }
     Ok(Outcome::Success)
 }
 
-/// Reads the state of a node from a copy of its directory. Opening the directory itself would write to it, and
-/// it may be the last one, on a disk that is failing or read-only.
-fn read(directory: &Path, copy: &Path) -> Result<Salvaged<KeyValue>, Error> {
-    let _lock = data_directory::lock(directory)?;
-    let (node, cluster) = data_directory::owner(directory)?;
-    for file in fs::read_dir(directory).map_err(Error::read(directory))? {
-        let file = file.map_err(Error::read(directory))?;
-        let (from, to) = (file.path(), copy.join(file.file_name()));
-        if from.is_file() && file.file_name() != data_directory::LOCK {
-            let mut from = fs::File::open(&from).map_err(Error::read(&from))?;
-            let copied = platform::create_private(&to).and_then(|mut to| std::io::copy(&mut from, &mut to));
-            copied.map_err(|error| {
-                Error::Disk(format!(
-                    "cannot copy {} to {}: {error}",
-                    file.path().display(),
-                    to.display()
-                ))
-            })?;
+/// Reads all sources, and explains which one it returns. Only one store is in memory at a time.
+fn read_best(paths: &[PathBuf]) -> Result<Option<(Source, KeyValue)>, Error> {
+    if let [path] = paths {
+        return read(path, note).map(Some);
+    }
+    let mut sources = Vec::new();
+    for path in paths {
+        match read(path, note) {
+            Ok((source, _)) => {
+                say!("{}: {}", path.display(), described(&source.summary));
+                sources.push(source);
+            }
+            Err(unusable @ Error::Results { .. }) => say!("Skipped {unusable}."),
+            // The source may be the best one, so a wrong path or a running node must not lead to another.
+            Err(error) => return Err(error),
         }
     }
-    let disk = Segments::open(copy, node, cluster).map_err(StartError::from);
-    disk.and_then(|disk| salvage(&disk, KeyValue::default()))
-        .map_err(|error| {
-            let (copy, directory) = (copy.display().to_string(), directory.display().to_string());
-            Error::Node(error.to_string().replace(&copy, &directory))
-        })
-}
-
-/// A temporary directory, deleted on drop.
-struct Scratch(PathBuf);
-
-impl Scratch {
-    fn create(beside: &Path) -> Result<Self, Error> {
-        let path = beside.with_added_extension(format!("copy-{}", std::process::id()));
-        fs::create_dir(&path).map_err(cannot_write(&path))?;
-        Ok(Self(path))
+    let summaries: Vec<_> = sources.iter().map(|source| source.summary).collect();
+    let best: Vec<_> = choose(&summaries).into_iter().map(|at| &sources[at]).collect();
+    match best[..] {
+        [] => Err(Error::Usage(
+            "none of the sources can be used: look for other disks and backups".to_owned(),
+        )),
+        [best] => {
+            explain_choice(best, &summaries);
+            read(&best.path, |_| ()).map(Some)
+        }
+        _ => {
+            explain_no_choice(&best);
+            Ok(None)
+        }
     }
 }
 
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
+fn explain_choice(best: &Source, all: &[Summary]) {
+    let shown = best.path.display();
+    if (all.iter()).all(|other| other.index == 0 || best.summary.has_terms_like(other)) {
+        say!("Chose {shown}: it has the latest term, and the latest entry of that term.");
+    } else {
+        say!("Chose {shown}: it has the latest entry and the latest time.");
+        note("not all sources name their cluster: check that the chosen one has as many keys as you expect");
+    }
+}
+
+fn explain_no_choice(best: &[&Source]) {
+    let names: Vec<_> = best
+        .iter()
+        .map(|source| source.path.display().to_string())
+        .collect();
+    let names = names.join(" and ");
+    if (best.iter()).any(|source| source.summary.is_of_other_cluster(&best[0].summary)) {
+        say!("Saved nothing: {names} come from different clusters, and each is the best of its own.");
+    } else {
+        say!(
+            "Saved nothing: of {names}, one has the later entry and another the later time, and not all have a term."
+        );
+        say!("A disk with a later entry at an earlier time is that of a deposed leader: leave it out.");
+    }
+    say!(
+        "A cluster with few keys and a later time was probably founded by nodes with empty disks: leave it out."
+    );
+    say!("Run the command again with only the source that you want.");
+}
+
+/// Fails with [`Error::Results`] if the source can be read, but not used. `warn` is told of damage.
+fn read(path: &Path, warn: fn(&str)) -> Result<(Source, KeyValue), Error> {
+    let is_disk = fs::metadata(path).map_err(Error::read(path))?.is_dir();
+    let (stamp, store) = if is_disk {
+        read_disk(path, warn)?
+    } else {
+        let backup = backup_file::read(path)?;
+        (backup.stamp, backup.load().map_err(backup_file::invalid(path))?)
+    };
+    let source = Source {
+        path: path.to_owned(),
+        summary: Summary::of(stamp, &store),
+        is_disk,
+    };
+    Ok((source, store))
+}
+
+fn read_disk(directory: &Path, warn: fn(&str)) -> Result<(Stamp, KeyValue), Error> {
+    data_directory::check(directory)?;
+    let _lock = data_directory::lock(directory)?;
+    let disk = IntactPart::read(directory).map_err(|error| failed(directory, error.into()))?;
+    let salvaged = salvage(&disk, KeyValue::default()).map_err(|error| failed(directory, error))?;
+    disk.damage().iter().for_each(|sentence| warn(sentence));
+    Ok((Stamp::of(&salvaged), salvaged.machine))
+}
+
+fn failed(directory: &Path, error: StartError) -> Error {
+    let problem = match error {
+        // The advice after the first clause is for a cluster that still runs.
+        StartError::Storage(StorageError::Rejected { reason, .. }) => {
+            let ends = [": ", ". "].into_iter().filter_map(|end| reason.find(end));
+            let cause = &reason[..ends.min().unwrap_or(reason.len())];
+            format!("its data is wrong, and the node halted earlier: {cause}")
+        }
+        StartError::Storage(StorageError::Damaged { .. }) => error.to_string(),
+        _ => return Error::Node(format!("{}: {error}", directory.display())),
+    };
+    Error::Results {
+        path: directory.to_owned(),
+        problem,
     }
 }

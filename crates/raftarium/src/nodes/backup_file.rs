@@ -1,186 +1,233 @@
-//! The file format of backups.
-//!
-//! A backup has a mark, the number of its format, a snapshot of the store, and the length of the snapshot.
-//! Format 2 adds a CRC-32C of all that. Numbers are little-endian.
+//! Reads backups, and writes them so that a failure leaves the previous file as it was.
 
 use crate::error::{Error, reason};
+use crate::output::date::Date;
 use crate::output::platform;
-use raft_node::StateMachine;
-use raft_node::kv::{KeyValue, count_keys};
-use std::fs::{self, File};
-use std::io::{self, BufWriter, Read, Write};
+use raft_node::kv::backup::{self, Backup, HEADER_BYTES, Refusal, Stamp, Summary, check_replacement};
+use std::fs::{self, File, TryLockError};
+use std::io::{self, BufWriter, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
-const MARK: &[u8] = b"raftbak";
-const FORMAT: u8 = 2;
-/// The format without a checksum.
-const FORMAT_1: u8 = 1;
-/// The first bytes of a backup, up to this many, include the number of its keys.
-const HEADER_BYTES: u64 = 128;
+/// The extension of a backup that is being written. A random number follows.
+const UNFINISHED: &str = "unfinished";
+/// As many as Linux follows.
+const LINKS_MAX: usize = 40;
+/// How long to wait for another process that is replacing the same file.
+const LOCK_LIMIT: Duration = Duration::from_secs(10);
 
-/// A backup whose length and checksum are right.
-pub(crate) struct Backup {
+pub(crate) type Writer = backup::Writer<BufWriter<File>>;
+
+pub(crate) fn read(path: &Path) -> Result<Backup, Error> {
+    Backup::decode(fs::read(path).map_err(Error::read(path))?).map_err(invalid(path))
+}
+
+/// Returns a function for `map_err` that names the backup which is damaged.
+pub(crate) fn invalid(path: &Path) -> impl FnOnce(io::Error) -> Error {
+    let path = path.to_owned();
+    move |error| Error::Results {
+        path,
+        problem: error.to_string(),
+    }
+}
+
+/// Which existing files a new backup replaces.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Replace {
+    Nothing,
+    EarlierBackup,
+    AnyFile,
+}
+
+/// The place of a new backup: a regular file, or none yet.
+#[derive(Clone)]
+pub(crate) struct Destination {
+    /// After all symbolic links.
     path: PathBuf,
-    snapshot: Vec<u8>,
-    pub(crate) has_checksum: bool,
+    replace: Replace,
 }
 
-impl Backup {
-    pub(crate) fn read(path: &Path) -> Result<Self, Error> {
-        let mut bytes = fs::read(path).map_err(Error::read(path))?;
-        let (format, length) = check(&bytes).map_err(|problem| invalid(path, &problem))?;
-        bytes.drain(..=MARK.len());
-        bytes.truncate(length);
-        Ok(Self {
-            path: path.to_owned(),
-            snapshot: bytes,
-            has_checksum: format != FORMAT_1,
-        })
-    }
-
-    pub(crate) fn load(&self) -> Result<KeyValue, Error> {
-        let mut store = KeyValue::default();
-        let loaded = store.restore(&mut &self.snapshot[..]);
-        loaded.map_err(|error| invalid(&self.path, &error.to_string()))?;
-        Ok(store)
-    }
-}
-
-/// Checks a whole backup. Returns its format and the length of its snapshot.
-fn check(file: &[u8]) -> Result<(u8, usize), String> {
-    const CUT_OFF: &str = "it is cut off";
-    let rest = file.strip_prefix(MARK).ok_or("it is not a backup")?;
-    let (&format, rest) = rest.split_first().ok_or(CUT_OFF)?;
-    let (rest, checksum) = match format {
-        FORMAT_1 => (rest, None),
-        FORMAT => {
-            let (rest, checksum) = rest.split_last_chunk().ok_or(CUT_OFF)?;
-            (rest, Some(u32::from_le_bytes(*checksum)))
-        }
-        _ => {
-            return Err(format!(
-                "it has format {format}: it is damaged, or a newer version of raftarium wrote it"
+impl Destination {
+    pub(crate) fn new(given: &Path, replace: Replace) -> Result<Self, Error> {
+        let shown = given.display();
+        if given == Path::new("-") {
+            return Err(Error::Usage(
+                "a backup cannot go to standard output: name a file".to_owned(),
             ));
         }
-    };
-    let (snapshot, length) = rest.split_last_chunk().ok_or(CUT_OFF)?;
-    if u64::from_le_bytes(*length) != snapshot.len() as u64 {
-        return Err(CUT_OFF.to_owned());
+        match fs::metadata(given) {
+            Ok(file) if !file.is_file() => {
+                return Err(Error::Usage(format!(
+                    "{shown} is not a regular file: choose another name"
+                )));
+            }
+            Ok(_) if replace == Replace::Nothing => return Err(exists(given)),
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(cannot_write(given)(error)),
+            _ => {}
+        }
+        // `canonicalize` fails for a link whose target does not exist yet.
+        let target = |link: &PathBuf| Some(link.parent()?.join(fs::read_link(link).ok()?));
+        let paths = std::iter::successors(Some(given.to_owned()), target);
+        let path = paths.take(LINKS_MAX + 1).last().unwrap_or_default();
+        Ok(Self { path, replace })
     }
-    if checksum.is_some_and(|checksum| checksum != crc32c::crc32c(&file[..=MARK.len() + rest.len()])) {
-        return Err(
-            "it is damaged: its checksum does not match. Use another copy or an earlier backup".into(),
-        );
+
+    /// Returns a path next to the destination that no other process uses. Containers share process ids.
+    pub(crate) fn temporary(&self, kind: &str) -> Result<PathBuf, Error> {
+        let random = getrandom::u64().map_err(|error| Error::Node(format!("no random number: {error}")))?;
+        Ok(self.path.with_added_extension(format!("{kind}-{random:016x}")))
     }
-    Ok((format, snapshot.len()))
+
+    fn directory(&self) -> &Path {
+        let parent = self.path.parent().filter(|parent| !parent.as_os_str().is_empty());
+        parent.unwrap_or(Path::new("."))
+    }
+
+    /// Deletes the unfinished files of killed processes. A running one locks its file before it writes to it.
+    fn delete_abandoned(&self) {
+        let start = self.path.with_added_extension(format!("{UNFINISHED}-"));
+        let start = start.file_name().unwrap_or_default().as_encoded_bytes();
+        let is_random = |rest: &[u8]| rest.len() == 16 && rest.iter().all(u8::is_ascii_hexdigit);
+        for entry in fs::read_dir(self.directory()).into_iter().flatten().flatten() {
+            if (entry.file_name().as_encoded_bytes().strip_prefix(start)).is_some_and(is_random)
+                && entry
+                    .metadata()
+                    .is_ok_and(|file| file.is_file() && file.len() > 0)
+                && File::open(entry.path()).is_ok_and(|file| file.try_lock_shared().is_ok())
+            {
+                let _ = fs::remove_file(entry.path());
+            }
+        }
+    }
+
+    /// Gives a complete backup its name. The old file is locked from the check until it is replaced.
+    fn replace_with(&self, from: &Path, new: &Summary) -> Result<(), Error> {
+        let (path, started) = (&self.path, Instant::now());
+        let rename = || fs::rename(from, path).map_err(cannot_write(path));
+        while started.elapsed() < LOCK_LIMIT {
+            match File::open(path) {
+                // Unlike a rename, a link fails if another process has been faster. Some file systems have none.
+                Err(error) if error.kind() == ErrorKind::NotFound => match fs::hard_link(from, path) {
+                    Ok(()) => return Ok(()),
+                    Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+                    Err(_) => return rename(),
+                },
+                Err(_) if self.replace == Replace::AnyFile => return rename(),
+                Err(error) => return Err(Error::read(path)(error)),
+                // On a file system without locks, the check is still worth making.
+                Ok(old) if !matches!(old.try_lock(), Err(TryLockError::WouldBlock)) && is_at(&old, path) => {
+                    return self.check(&old, new).and_then(|()| rename());
+                }
+                Ok(_) => {}
+            }
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        Err(Error::Usage(format!(
+            "{} was not replaced, because another process keeps it locked: try again",
+            path.display()
+        )))
+    }
+
+    fn check(&self, old: &File, new: &Summary) -> Result<(), Error> {
+        match self.replace {
+            Replace::Nothing => Err(exists(&self.path)),
+            Replace::EarlierBackup => {
+                let mut header = Vec::new();
+                let read = old.take(HEADER_BYTES as u64).read_to_end(&mut header);
+                read.map_err(Error::read(&self.path))?;
+                check_replacement(&header, new).map_err(|refusal| refused(&self.path, &refusal, new))
+            }
+            Replace::AnyFile => Ok(()),
+        }
+    }
 }
 
-fn invalid(path: &Path, problem: &str) -> Error {
-    Error::Results {
-        path: path.to_owned(),
-        problem: problem.to_owned(),
-    }
+/// Returns whether an open file still has this name.
+#[cfg(unix)]
+fn is_at(file: &File, path: &Path) -> bool {
+    use std::os::unix::fs::MetadataExt;
+    let inode = |file: io::Result<fs::Metadata>| file.ok().map(|file| file.ino());
+    inode(file.metadata()) == inode(fs::metadata(path))
 }
 
-/// Returns the number of keys that the header of a backup states, or `None` if the file is not a backup.
-fn keys_in(path: &Path) -> io::Result<Option<u64>> {
-    let mut header = Vec::new();
-    File::open(path)?.take(HEADER_BYTES).read_to_end(&mut header)?;
-    Ok(header
-        .strip_prefix(MARK)
-        .and_then(|rest| count_keys(rest.get(1..)?)))
+#[cfg(not(unix))]
+fn is_at(file: &File, path: &Path) -> bool {
+    let time = |file: io::Result<fs::Metadata>| file.and_then(|file| file.modified()).ok();
+    time(file.metadata()) == time(fs::metadata(path))
+}
+
+fn exists(path: &Path) -> Error {
+    Error::Usage(format!(
+        "{} exists: choose another file, or add --force to replace it",
+        path.display()
+    ))
+}
+
+fn refused(path: &Path, refusal: &Refusal, new: &Summary) -> Error {
+    let (file, new) = (path.display(), described(new));
+    Error::Usage(match refusal {
+        Refusal::Unreadable(problem) => {
+            format!("{file} was not replaced: {problem}. Choose another file, or add --force")
+        }
+        Refusal::EmptyStore(old) => format!(
+            "the store is empty, so {file} was not replaced: it has {}. Check whether the nodes have lost their \
+             data. To save the empty store, choose another file or add --force",
+            counted(old.keys)
+        ),
+        Refusal::OtherCluster(old) => format!(
+            "{file} was not replaced, because it comes from another cluster: it has {}, and the nodes have {new}. \
+             Check whether the nodes have lost their data. After a restore this is expected: move the file away, or \
+             add --force once",
+            described(old)
+        ),
+        Refusal::Later(old) => format!(
+            "{file} was not replaced, because it has later writes: it has {}, and the nodes have sent {new}. Unless \
+             another backup has just finished, check whether the nodes have lost data. To replace it, add --force",
+            described(old)
+        ),
+    })
 }
 
 /// A backup that is being written next to its destination. It is deleted unless it is published.
 pub(crate) struct Unfinished {
     path: PathBuf,
-    destination: PathBuf,
+    file: File,
+    destination: Destination,
 }
 
 impl Unfinished {
     /// Creates the file. Only its owner can read it, because it has all values.
-    pub(crate) fn create(destination: &Path) -> Result<(Self, Writer), Error> {
-        let path = destination.with_added_extension("unfinished");
-        // A file that a crash has left would keep its permissions.
-        let _ = fs::remove_file(&path);
-        let file = platform::create_private(&path).map_err(cannot_write(destination))?;
+    pub(crate) fn create(destination: Destination, stamp: Stamp) -> Result<(Self, Writer), Error> {
+        destination.delete_abandoned();
+        let path = destination.temporary(UNFINISHED)?;
         let unfinished = Self {
+            file: platform::create_private(&path).map_err(cannot_write(&destination.path))?,
             path,
-            destination: destination.to_owned(),
+            destination,
         };
-        let mut writer = Writer {
-            file: BufWriter::new(file),
-            checksum: 0,
-            length: 0,
+        let start = || {
+            let _ = unfinished.file.try_lock();
+            let mut writer = Writer::new(BufWriter::new(unfinished.file.try_clone()?), stamp)?;
+            writer.flush().map(|()| writer)
         };
-        let started = writer.write_all(&[MARK, &[FORMAT]].concat());
-        started.map_err(cannot_write(destination))?;
-        writer.length = 0;
+        let writer = start().map_err(cannot_write(&unfinished.destination.path))?;
         Ok((unfinished, writer))
     }
 
-    /// Completes the backup, gives it its name, and returns the number of keys. An empty backup replaces one
-    /// that has keys only with `force`.
-    pub(crate) fn publish(self, writer: Writer, force: bool) -> Result<u64, Error> {
-        let destination = &self.destination;
-        writer.finish().map_err(cannot_write(destination))?;
-        let keys = keys_in(&self.path).map_err(cannot_write(destination))?;
-        let keys = keys.ok_or_else(|| Error::Node("the node's answer is not a backup".to_owned()))?;
-        if keys == 0
-            && !force
-            && destination.is_file()
-            && let Some(old @ 1..) = keys_in(destination).map_err(Error::read(destination))?
-        {
-            return Err(Error::Usage(format!(
-                "the store is empty, so {} was not replaced: it has {}. Check whether the nodes have lost their \
-                 data. To save the empty store, choose another file or add --force",
-                destination.display(),
-                counted(old)
-            )));
-        }
-        fs::rename(&self.path, destination).map_err(cannot_write(destination))?;
+    /// Completes the backup, gives it its name, and returns the number of keys.
+    pub(crate) fn publish(self, writer: Writer) -> Result<u64, Error> {
+        let finished = writer.finish().and_then(|new| self.file.sync_all().map(|()| new));
+        let new = finished.map_err(cannot_write(&self.destination.path))?;
+        self.destination.replace_with(&self.path, &new)?;
         // Sync the directory, so that the new name survives a crash. Some systems cannot do that.
-        let directory = destination
-            .parent()
-            .filter(|parent| !parent.as_os_str().is_empty());
-        let _ = File::open(directory.unwrap_or(Path::new("."))).and_then(|directory| directory.sync_all());
-        Ok(keys)
+        let _ = File::open(self.destination.directory()).and_then(|directory| directory.sync_all());
+        Ok(new.keys)
     }
 }
 
 impl Drop for Unfinished {
     fn drop(&mut self) {
         let _ = fs::remove_file(&self.path);
-    }
-}
-
-/// Takes the snapshot for an [`Unfinished`] backup.
-pub(crate) struct Writer {
-    file: BufWriter<File>,
-    checksum: u32,
-    /// The length of the snapshot so far, in bytes.
-    length: u64,
-}
-
-impl Writer {
-    fn finish(mut self) -> io::Result<()> {
-        self.write_all(&self.length.to_le_bytes())?;
-        self.file.write_all(&self.checksum.to_le_bytes())?;
-        self.file.flush()?;
-        self.file.get_ref().sync_all()
-    }
-}
-
-impl Write for Writer {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let written = self.file.write(bytes)?;
-        self.checksum = crc32c::crc32c_append(self.checksum, &bytes[..written]);
-        self.length += written as u64;
-        Ok(written)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.file.flush()
     }
 }
 
@@ -198,29 +245,25 @@ pub(crate) fn counted(keys: u64) -> String {
     format!("{keys} key{}", if keys == 1 { "" } else { "s" })
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn backup_with_any_flipped_bit_or_missing_end_is_rejected() {
-        let path = std::env::temp_dir().join(format!("raftarium-bits-{}.raft", std::process::id()));
-        let mut store = KeyValue::default();
-        store.run(&[b"SET", b"balance", b"1000"], 1, 1);
-        let (unfinished, mut writer) = Unfinished::create(&path).unwrap();
-        store.freeze()(&mut writer).unwrap();
-        assert_eq!(unfinished.publish(writer, false).unwrap(), 1);
-        let loaded = Backup::read(&path).unwrap().load().unwrap();
-        assert_eq!(loaded.value_and_version(b"balance").unwrap().0, b"1000");
-        let whole = fs::read(&path).unwrap();
-        fs::remove_file(&path).unwrap();
-        for offset in 0..whole.len() {
-            assert!(check(&whole[..offset]).is_err(), "cut at {offset}");
-            for bit in 0..8 {
-                let mut damaged = whole.clone();
-                damaged[offset] ^= 1 << bit;
-                assert!(check(&damaged).is_err(), "bit {bit} of byte {offset}");
-            }
-        }
-    }
+/// Returns a text such as "5 keys, up to entry 9 (term 2, 2026-01-31T12:00:00Z, cluster 00c0ffee00c0ffee)".
+pub(crate) fn described(summary: &Summary) -> String {
+    let Stamp { term, cluster } = summary.stamp;
+    let time = Date::after_1970(Duration::from_millis(summary.time_ms));
+    let details = [
+        (term != 0).then(|| format!("term {term}")),
+        Some(if summary.index == 0 {
+            "never written".to_owned()
+        } else {
+            time.with_seconds()
+        }),
+        (cluster != 0).then(|| format!("cluster {cluster:016x}")),
+        summary.is_restored().then(|| "after a restore".to_owned()),
+    ];
+    let details: Vec<_> = details.into_iter().flatten().collect();
+    format!(
+        "{}, up to entry {} ({})",
+        counted(summary.keys),
+        summary.index,
+        details.join(", ")
+    )
 }

@@ -1,23 +1,38 @@
-//! Examines a node's data directory without changing it.
+//! A node's data directory, as the commands see it from outside.
 
 use crate::error::Error;
-use raft_node::NodeId;
-use raft_node::raft::ClusterId;
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, DirEntry, File, TryLockError};
 use std::path::Path;
 
-const IDENTITY: &str = "identity";
-pub(crate) const LOCK: &str = "lock";
+const LOCK: &str = "lock";
+
+/// Returns the content of a directory, except for what a new volume has.
+fn files(directory: &Path) -> impl Iterator<Item = DirEntry> {
+    let files = fs::read_dir(directory).into_iter().flatten().flatten();
+    files.filter(|file| file.file_name() != "lost+found")
+}
 
 /// Returns whether a directory contains anything but a lock file, which a failed start may have left.
 pub(crate) fn is_used(directory: &Path) -> bool {
-    let mut files = fs::read_dir(directory).into_iter().flatten().flatten();
-    files.any(|file| file.file_name() != LOCK)
+    files(directory).any(|file| file.file_name() != LOCK)
+}
+
+/// Deletes the files in a directory, as far as that is possible.
+pub(crate) fn clear(directory: &Path) {
+    files(directory).for_each(|file| drop(fs::remove_file(file.path())));
 }
 
 /// Checks that a directory has the data of a node.
 pub(crate) fn check(directory: &Path) -> Result<(), Error> {
-    let is_node = |directory: &Path| directory.join(IDENTITY).exists();
+    // A damaged directory may have lost any of them.
+    let is_data = |name: &str| {
+        name == "identity"
+            || ["log-0", "snapshot-", "received-"]
+                .iter()
+                .any(|start| name.starts_with(start))
+    };
+    let is_node =
+        |directory: &Path| files(directory).any(|file| is_data(&file.file_name().to_string_lossy()));
     if is_node(directory) {
         return Ok(());
     }
@@ -37,23 +52,6 @@ pub(crate) fn check(directory: &Path) -> Result<(), Error> {
              cluster, such as raftarium-cluster/node-1"
         ),
     }))
-}
-
-/// Returns the node and the cluster that a directory belongs to.
-pub(crate) fn owner(directory: &Path) -> Result<(NodeId, ClusterId), Error> {
-    let path = directory.join(IDENTITY);
-    let text = fs::read_to_string(&path).map_err(Error::read(&path))?;
-    let number = |key: &str, radix: u32| {
-        let value = text.lines().find_map(|line| line.strip_prefix(key))?;
-        u32::from_str_radix(value, radix).ok()
-    };
-    match (number("node ", 10), number("cluster ", 16)) {
-        (Some(node), Some(cluster)) => Ok((NodeId(node), ClusterId(cluster))),
-        _ => Err(Error::Results {
-            path,
-            problem: "it is damaged: it names no node or no cluster".to_owned(),
-        }),
-    }
 }
 
 /// Fails if a node runs with this directory. Otherwise, none can start until the result is dropped.

@@ -1,4 +1,4 @@
-//! Tests backups that fail, are interrupted, damaged or empty, and restores for several machines.
+//! Tests what `backup` and `restore` do to files, above all when they fail.
 
 use crate::{Cluster, LIMIT, Ran, assert_done, assert_refused};
 use std::fs;
@@ -8,17 +8,44 @@ use std::process::{Child, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Starts `raftarium backup`, and answers it as a node does that has sent only the first part of the data.
-fn partial_backup(cluster: &Cluster) -> (Child, TcpStream) {
+/// Starts `raftarium backup keys.raft`, and answers it as a node does, except for the end of the response. The
+/// store has one key, and has applied entry `index`, which must be below 128.
+pub(crate) fn partial_backup(cluster: &Cluster, headers: &str, index: u8) -> (Child, TcpStream) {
     let node = TcpListener::bind(("127.0.0.1", cluster.ports[0][2])).unwrap();
     let mut command = cluster.command("backup keys.raft");
     let backup = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let (mut connection, _) = node.accept().unwrap();
     let request = BufReader::new(connection.try_clone().unwrap()).lines();
     assert!(request.map_while(Result::ok).any(|line| line.is_empty()));
-    let part = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nkeys\r\n";
-    connection.write_all(part.as_bytes()).unwrap();
+    let head = format!("HTTP/1.1 200 OK\r\n{headers}Transfer-Encoding: chunked\r\n\r\nb\r\n");
+    let store = [2, index, index, 0, 1, index, 0, 1, 1, b'x', b'7'];
+    let part = [head.as_bytes(), &store, b"\r\n"].concat();
+    connection.write_all(&part).unwrap();
     (backup.unwrap(), connection)
+}
+
+pub(crate) fn complete((backup, mut connection): (Child, TcpStream)) -> Ran {
+    connection.write_all(b"0\r\n\r\n").unwrap();
+    backup.wait_with_output().unwrap().into()
+}
+
+fn names(cluster: &Cluster) -> Vec<String> {
+    let files = fs::read_dir(&cluster.folder).unwrap().flatten();
+    let mut names: Vec<_> = files
+        .map(|file| file.file_name().into_string().unwrap())
+        .collect();
+    names.sort();
+    names
+}
+
+fn wait_for_partial_files(cluster: &Cluster, count: usize) {
+    let is_partial = |name: &&String| {
+        name.contains("unfinished")
+            && fs::metadata(cluster.folder.join(name)).is_ok_and(|file| file.len() > 0)
+    };
+    cluster.wait_for("the partial files", || {
+        names(cluster).iter().filter(is_partial).count() == count
+    });
 }
 
 /// Waits until a backup ends, and checks that it has left no file.
@@ -29,16 +56,14 @@ fn end(cluster: &Cluster, mut backup: Child) -> Ran {
     }
     let _ = backup.kill();
     let ran = Ran::from(backup.wait_with_output().unwrap());
-    let files = fs::read_dir(&cluster.folder).unwrap().flatten();
-    let names: Vec<_> = files.map(|file| file.file_name()).collect();
-    assert_eq!(names, ["cluster.toml"], "{ran:?}");
+    assert_eq!(names(cluster), ["cluster.toml"], "{ran:?}");
     ran
 }
 
 #[test]
 fn backup_reports_a_lost_connection_to_the_node_and_leaves_no_file() {
     let cluster = Cluster::described("cut-off", 1, "");
-    let (backup, connection) = partial_backup(&cluster);
+    let (backup, connection) = partial_backup(&cluster, "", 5);
     drop(connection);
     let ran = end(&cluster, backup);
     assert_eq!(ran.status, Some(2), "{ran:?}");
@@ -50,13 +75,135 @@ fn backup_reports_a_lost_connection_to_the_node_and_leaves_no_file() {
 fn interrupted_backup_leaves_no_file() {
     use rustix::process::{Pid, Signal, kill_process};
     let cluster = Cluster::described("interrupted", 1, "");
-    let (backup, _connection) = partial_backup(&cluster);
-    cluster.wait_for("the partial file", || {
-        cluster.folder.join("keys.raft.unfinished").exists()
-    });
+    let (backup, _connection) = partial_backup(&cluster, "", 5);
+    wait_for_partial_files(&cluster, 1);
     let process = Pid::from_raw(i32::try_from(backup.id()).unwrap()).unwrap();
     kill_process(process, Signal::INT).unwrap();
     assert_eq!(end(&cluster, backup).status, Some(130));
+}
+
+#[test]
+fn of_overlapping_backups_the_latest_complete_one_stays() {
+    // A node of an earlier version sends no headers.
+    for headers in ["", "Raft-Term: 1\r\nRaft-Cluster: 00000000000000aa\r\n"] {
+        let cluster = Cluster::described("overlapping", 1, "");
+        let [older, newer, (failing, connection)] =
+            [5, 6, 7].map(|index| partial_backup(&cluster, headers, index));
+        wait_for_partial_files(&cluster, 3);
+        assert_done(&complete(newer));
+        assert_refused(
+            &complete(older),
+            &["keys.raft was not replaced", "later", "--force"],
+        );
+        drop(connection);
+        assert_eq!(failing.wait_with_output().unwrap().status.code(), Some(2));
+        let verified = cluster.run_offline("backup --verify keys.raft");
+        assert!(
+            verified.out.contains("is intact, and has 1 key, up to entry 6"),
+            "{verified:?}"
+        );
+        assert_eq!(names(&cluster), ["cluster.toml", "keys.raft"]);
+    }
+}
+
+#[test]
+fn backup_deletes_the_partial_file_of_a_killed_one() {
+    let cluster = Cluster::described("killed-backup", 1, "");
+    let (mut killed, _connection) = partial_backup(&cluster, "", 5);
+    wait_for_partial_files(&cluster, 1);
+    killed.kill().unwrap();
+    killed.wait().unwrap();
+    assert_done(&complete(partial_backup(&cluster, "", 6)));
+    assert_eq!(names(&cluster), ["cluster.toml", "keys.raft"]);
+}
+
+#[test]
+fn backup_of_another_cluster_is_replaced_only_by_force() {
+    let mut cluster = Cluster::start("other-cluster", 1);
+    cluster.run("shell mset x 1 y 2");
+    assert_done(&cluster.run("backup keys.raft"));
+    let good = fs::read(cluster.folder.join("keys.raft")).unwrap();
+    cluster.kill(1);
+    fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
+    cluster.start_node(1);
+    cluster.wait_until_ready();
+    // The new cluster has later entries than the backup.
+    cluster.run_with("shell", &"incr z\n".repeat(30));
+    assert_refused(
+        &cluster.run("backup keys.raft"),
+        &["another cluster", "2 keys", "restore", "--force"],
+    );
+    assert_eq!(fs::read(cluster.folder.join("keys.raft")).unwrap(), good);
+    assert_done(&cluster.run("backup keys.raft --force"));
+    assert_done(&cluster.run("backup keys.raft"));
+}
+
+#[cfg(unix)]
+#[test]
+fn backup_and_salvage_follow_links_and_replace_no_other_kind_of_file() {
+    use std::os::unix::fs::{FileTypeExt, symlink};
+    let mut cluster = Cluster::start("destinations", 1);
+    let folder = cluster.folder.clone();
+    fs::create_dir(folder.join("disk")).unwrap();
+    symlink("disk/keys.raft", folder.join("link")).unwrap();
+    let made = std::process::Command::new("mkfifo")
+        .arg(folder.join("pipe"))
+        .status();
+    assert!(made.unwrap().success());
+    let assert_target_has = |cluster: &Cluster, keys: &str| {
+        assert!(folder.join("link").is_symlink());
+        let verified = cluster.run_offline("backup --verify disk/keys.raft");
+        assert!(verified.out.contains(keys), "{verified:?}");
+    };
+    for (key, keys) in [("x", "1 key"), ("y", "2 keys")] {
+        cluster.run(&format!("shell set {key} 1"));
+        assert_done(&cluster.run("backup link"));
+        assert_target_has(&cluster, keys);
+    }
+    assert_refused(
+        &cluster.run("backup cluster.toml"),
+        &["cluster.toml", "not a backup"],
+    );
+    let wrong = [
+        ("pipe", "not a regular file"),
+        ("disk", "not a regular file"),
+        ("-", "standard output"),
+    ];
+    for (file, problem) in wrong {
+        assert_refused(&cluster.run(&format!("backup --force {file}")), &[problem]);
+    }
+    cluster.run("shell set z 1");
+    cluster.kill(1);
+    for (file, problem) in wrong {
+        assert_refused(
+            &cluster.run_offline(&format!("salvage --force node-1 {file}")),
+            &[problem],
+        );
+    }
+    assert_done(&cluster.run_offline("salvage --force node-1 link"));
+    assert_target_has(&cluster, "3 keys");
+    assert!(fs::metadata(folder.join("pipe")).unwrap().file_type().is_fifo());
+    assert!(!folder.join("-").exists());
+}
+
+#[cfg(unix)]
+#[test]
+fn restore_ignores_lost_and_found_and_leaves_nothing_after_a_failure() {
+    let cluster = Cluster::described("failed-restore", 3, "");
+    assert_done(&complete(partial_backup(&cluster, "", 5)));
+    let volume = cluster.folder.join("node-1");
+    fs::create_dir_all(volume.join("lost+found")).unwrap();
+    // The first two nodes are restored before this fails.
+    fs::write(cluster.folder.join("node-3"), "").unwrap();
+    assert_refused(&cluster.run("restore keys.raft"), &["node 3"]);
+    assert_eq!(names(&cluster), ["cluster.toml", "keys.raft", "node-1", "node-3"]);
+    let left = fs::read_dir(&volume)
+        .unwrap()
+        .flatten()
+        .map(|file| file.file_name());
+    assert_eq!(left.collect::<Vec<_>>(), ["lost+found"]);
+    fs::remove_file(cluster.folder.join("node-3")).unwrap();
+    assert_done(&cluster.run("restore keys.raft"));
 }
 
 #[test]
@@ -101,7 +248,7 @@ fn empty_store_replaces_a_backup_with_keys_only_by_force() {
         &["store is empty", "has 1 key.", "--force"],
     );
     assert_eq!(fs::read(&path).unwrap(), good);
-    assert!(!cluster.folder.join("keys.raft.unfinished").exists());
+    assert!(!names(&cluster).concat().contains("unfinished"));
     assert_eq!(
         cluster.run("backup keys.raft --force").out,
         "Saved 0 keys to keys.raft.\n"
@@ -113,10 +260,9 @@ fn empty_store_replaces_a_backup_with_keys_only_by_force() {
 fn only_the_owner_can_read_a_backup() {
     use std::os::unix::fs::PermissionsExt;
     let cluster = Cluster::start("private", 1);
-    for earlier in ["keys.raft", "keys.raft.unfinished"].map(|name| cluster.folder.join(name)) {
-        fs::write(&earlier, "").unwrap();
-        fs::set_permissions(earlier, fs::Permissions::from_mode(0o644)).unwrap();
-    }
+    let earlier = cluster.folder.join("keys.raft");
+    fs::write(&earlier, "").unwrap();
+    fs::set_permissions(earlier, fs::Permissions::from_mode(0o644)).unwrap();
     assert_done(&cluster.run("backup keys.raft"));
     let file = fs::metadata(cluster.folder.join("keys.raft")).unwrap();
     assert_eq!(file.permissions().mode() & 0o777, 0o600);

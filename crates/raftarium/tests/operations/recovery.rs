@@ -1,5 +1,6 @@
 //! Follows the steps of docs/recovery.md. encryption.rs has those for an expired certificate.
 
+use crate::backup::{complete, partial_backup};
 use crate::mistakes::content;
 use crate::{Cluster, LIMIT, assert_done, assert_refused};
 use std::fs;
@@ -96,6 +97,7 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
     cluster.kill(2);
     let empty = cluster.run_offline("salvage node-2 empty.raft");
     assert_refused(&empty, &["halted earlier", "another disk"]);
+    assert!(!empty.err.contains("remove"), "{empty:?}");
     fs::remove_dir_all(cluster.folder.join("node-2")).unwrap();
 
     let salvage = "salvage node-1 keys.raft";
@@ -114,6 +116,87 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
     assert!(after == before, "salvage has changed or left a file");
     assert_refused(&cluster.run_offline(salvage), &["keys.raft exists", "--force"]);
     restore(&mut cluster);
+}
+
+#[test]
+fn salvage_chooses_among_disks_and_backups_by_term_and_then_by_entry() {
+    let mut cluster = Cluster::start("choose", 1);
+    let folder = cluster.folder.clone();
+    cluster.run_with("shell", &"incr x\n".repeat(10));
+    assert_done(&cluster.run("backup early.raft"));
+    cluster.run("shell set y 1");
+    cluster.kill(1);
+    let early = fs::read(folder.join("early.raft")).unwrap();
+    fs::write(folder.join("cut.raft"), &early[..early.len() - 1]).unwrap();
+    let salvage = |sources: &str| {
+        let _ = fs::remove_file(folder.join("best.raft"));
+        cluster.run_offline(&format!("salvage {sources} best.raft"))
+    };
+    let ran = salvage("cut.raft node-1 early.raft");
+    assert!(ran.out.contains("Chose node-1"), "{ran:?}");
+    assert!(ran.out.contains("Saved 2 keys to best.raft"), "{ran:?}");
+    assert!(ran.out.contains("cut.raft: it is cut off"), "{ran:?}");
+    // A typing error must not lead to a worse choice.
+    assert_refused(&salvage("nod-1 early.raft"), &["nod-1", "no such file"]);
+
+    // The backup of a later leader has fewer entries than the disk.
+    let verified = cluster.run_offline("backup --verify early.raft").out;
+    let id = &verified.split_once("cluster ").unwrap().1[..16];
+    let back_up = |id: &str| {
+        let _ = fs::remove_file(folder.join("keys.raft"));
+        let headers = format!("Raft-Term: 90\r\nRaft-Cluster: {id}\r\n");
+        assert_done(&complete(partial_backup(&cluster, &headers, 5)));
+    };
+    back_up(id);
+    let ran = salvage("node-1 keys.raft");
+    assert!(ran.out.contains("Chose keys.raft"), "{ran:?}");
+    let read = |name| fs::read(folder.join(name)).unwrap();
+    assert_eq!(read("best.raft"), read("keys.raft"));
+
+    back_up("00000000000000aa");
+    let ran = salvage("early.raft node-1 keys.raft");
+    assert_eq!(ran.status, Some(3), "{ran:?}");
+    assert!(ran.out.contains("node-1 and keys.raft"), "{ran:?}");
+    assert!(ran.out.contains("different clusters"), "{ran:?}");
+    assert!(!folder.join("best.raft").exists());
+}
+
+#[test]
+fn salvage_saves_what_is_intact_on_a_damaged_disk_and_says_what_is_missing() {
+    let mut cluster = Cluster::start("damaged-disk", 1);
+    assert_done(&cluster.run("shell set a covered"));
+    assert_done(&cluster.run("snapshot 1"));
+    cluster.run_with("shell", "set b second\nset c third\nset d fourth\n");
+    cluster.kill(1);
+    let files = content(&cluster.folder.join("node-1"));
+    let salvage = |kind: &str, value: &str, damage: fn(&mut Vec<u8>, usize), keys: &str| {
+        let is_of_kind =
+            |path: &std::path::Path| path.file_name().unwrap().to_str().unwrap().starts_with(kind);
+        let (path, intact) = files.iter().find(|(path, _)| is_of_kind(path)).unwrap();
+        let mut bytes = intact.clone();
+        let position = bytes
+            .windows(value.len())
+            .position(|part| part == value.as_bytes());
+        damage(&mut bytes, position.unwrap());
+        fs::write(path, bytes).unwrap();
+        let ran = cluster.run_offline("salvage --force node-1 keys.raft");
+        fs::write(path, intact).unwrap();
+        assert!(
+            ran.out.contains(&format!("Saved {keys}")),
+            "{kind} {value}: {ran:?}"
+        );
+        assert!(
+            ran.err
+                .contains(&format!("node-1{}{kind}", std::path::MAIN_SEPARATOR)),
+            "{ran:?}"
+        );
+        assert!(!ran.err.contains("remove"), "{ran:?}");
+    };
+    let flip = |bytes: &mut Vec<u8>, position: usize| bytes[position] ^= 1;
+    salvage("log-", "covered", flip, "4 keys");
+    salvage("snapshot-", "covered", flip, "4 keys");
+    salvage("log-", "third", flip, "2 keys");
+    salvage("log-", "third", Vec::truncate, "2 keys");
 }
 
 #[test]

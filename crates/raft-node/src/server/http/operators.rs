@@ -1,5 +1,6 @@
 //! HTTP API for operators: members, leadership, pauses, snapshots, backups.
 
+use crate::kv::backup::Stamp;
 use crate::server::http::{Failure, Served, bad};
 use crate::{RequestError, StateMachine};
 use axum::Json;
@@ -148,14 +149,16 @@ pub(super) async fn snapshot(State(served): State<Served>) -> Result<StatusCode,
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Responds with a consistent copy of all data, in the format of the store's snapshots.
+/// Responds with a consistent copy of all data, in the format of the store's snapshots. The headers name its term
+/// and its cluster.
 pub(super) async fn backup(State(served): State<Served>) -> Result<Response, Failure> {
     let permit = served.backups.clone().try_acquire_owned().map_err(|_| {
         let text =
             format!("this node is sending {BACKUPS_MAX} backups: use another node, or try again later");
         Failure(StatusCode::SERVICE_UNAVAILABLE, text)
     })?;
-    let frozen = served.requests.read(|store| store.freeze()).await?;
+    let freeze = || served.requests.read(StateMachine::freeze);
+    let (stamp, frozen) = Stamp::read(served.requests.node(), freeze).await?;
     let (sender, mut parts) = tokio::sync::mpsc::channel::<io::Result<Bytes>>(8);
     tokio::task::spawn_blocking(move || {
         let _permit = permit;
@@ -169,7 +172,7 @@ pub(super) async fn backup(State(served): State<Served>) -> Result<Response, Fai
             yield part;
         }
     };
-    Ok(Body::from_stream(parts).into_response())
+    Ok((stamp.headers(), Body::from_stream(parts)).into_response())
 }
 
 /// A writer whose output is sent to the client chunk by chunk, as the body of a response.

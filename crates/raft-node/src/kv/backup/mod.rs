@@ -1,0 +1,10 @@
+//! Backups of the store, without the handling of files. Only for the `raftarium` binary: not a stable API.
+#![allow(clippy::missing_errors_doc, reason = "the errors say what is wrong")]
+
+mod format;
+mod stamp;
+mod summary;
+
+pub use format::{Backup, HEADER_BYTES, Writer};
+pub use stamp::Stamp;
+pub use summary::{Refusal, Summary, check_replacement, choose};
