@@ -15,9 +15,8 @@ impl KeyValue {
             return Reply::OK;
         }
         if now.version >= 2 {
-            let growth = limits::growth(request);
-            if growth > 0 && self.bytes() + growth > self.quota() {
-                return limits::quota_error(self.bytes(), self.quota());
+            if let Err(error) = self.check_quota(request, now) {
+                return error;
             }
             if limits::work(request, &self.data) > WORK_BYTES_MAX {
                 return limits::work_error();

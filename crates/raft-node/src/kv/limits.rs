@@ -167,10 +167,3 @@ pub(super) fn work_error() -> Reply {
         WORK_BYTES_MAX >> 30
     ))
 }
-
-/// Redis clients know `OOM` as the error of a server that has reached `maxmemory`.
-pub(super) fn quota_error(bytes: u64, quota: u64) -> Reply {
-    Reply::Error(format!(
-        "OOM the write would exceed the store's quota ({bytes} of {quota} bytes are used): delete keys, or raise the quota"
-    ))
-}

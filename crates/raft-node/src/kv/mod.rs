@@ -22,6 +22,7 @@ mod limits;
 mod listeners;
 mod once;
 mod pattern;
+mod quota;
 mod removals;
 mod reply;
 #[cfg(feature = "server")]
@@ -47,6 +48,8 @@ pub(crate) use limits::{SET_QUOTA, is_one_of};
 pub use listeners::{Change, Difference, Heard, Listener};
 #[cfg(feature = "server")]
 pub(crate) use pattern::matches;
+#[cfg(feature = "server")]
+pub(crate) use quota::quota_advice;
 pub use reply::Reply;
 #[cfg(feature = "server")]
 pub(crate) use reply_size::ReplySize;

@@ -64,6 +64,11 @@ impl Replies {
         }
     }
 
+    #[cfg(feature = "server")]
+    pub(super) fn next_expiry(&self) -> Option<u64> {
+        self.by_time.get_min().map(|(at, _)| at.saturating_add(KEPT_MS))
+    }
+
     pub(super) const fn bytes(&self) -> u64 {
         self.bytes
     }

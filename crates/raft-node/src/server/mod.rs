@@ -7,6 +7,7 @@ mod http;
 #[cfg(test)]
 pub(crate) mod in_memory;
 mod pipeline;
+mod quota_log;
 mod redis;
 mod requests;
 mod resp;
@@ -160,6 +161,7 @@ impl Server {
         let addresses = (address(redis.as_ref()), address(http.as_ref()));
         let own = addresses.0.map(|address| (node.id(), address.to_string()));
         settings.redis_addresses.extend(own);
+        runtime.spawn(quota_log::run(node.clone(), feed.gauges.clone()));
         let (requests, settings) = (Requests::new(node, settings.limit), Arc::new(settings));
         runtime.spawn(requests.clone().maintain(settings.clone()));
         let clients = Arc::new(Clients::new());

@@ -112,6 +112,7 @@ pub(super) struct Shared {
     evicted: AtomicU64,
     /// The size and the quota of the store when `INFO` could last read them.
     store_bytes: AtomicU64,
+    id_bytes: AtomicU64,
     quota_bytes: AtomicU64,
 }
 
@@ -126,6 +127,7 @@ impl Shared {
             commands: AtomicU64::new(0),
             evicted: AtomicU64::new(0),
             store_bytes: AtomicU64::new(0),
+            id_bytes: AtomicU64::new(0),
             quota_bytes: AtomicU64::new(settings.quota_bytes),
         })
     }

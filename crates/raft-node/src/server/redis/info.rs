@@ -19,11 +19,20 @@ pub(super) async fn reply(requests: &Requests, shared: &Shared, asked: &[&[u8]])
     };
     // Without a majority the store cannot be read. Its keys are then left out.
     let mut keyspace = String::new();
-    let read = |store: &KeyValue| (store.len(), store.expiring_len(), store.bytes(), store.quota());
+    let read = |store: &KeyValue| {
+        (
+            store.len(),
+            store.expiring_len(),
+            store.bytes(),
+            store.id_bytes(),
+            store.quota(),
+        )
+    };
     if (wants("Keyspace") || wants("Memory"))
-        && let Ok((keys, expires, bytes, quota)) = requests.read_at_once(read).await
+        && let Ok((keys, expires, bytes, id_bytes, quota)) = requests.read_at_once(read).await
     {
         shared.store_bytes.store(bytes, Relaxed);
+        shared.id_bytes.store(id_bytes, Relaxed);
         shared.quota_bytes.store(quota, Relaxed);
         keyspace = format!("db0:keys={keys},expires={expires},avg_ttl=0\n");
     }
@@ -48,8 +57,9 @@ pub(super) async fn reply(requests: &Requests, shared: &Shared, asked: &[&[u8]])
         (
             "Memory",
             format!(
-                "used_memory:{}\nmaxmemory:{}\nmaxmemory_policy:noeviction\nmem_clients_normal:{}\n",
+                "used_memory:{}\nused_memory_ids:{}\nmaxmemory:{}\nmaxmemory_policy:noeviction\nmem_clients_normal:{}\n",
                 shared.store_bytes.load(Relaxed),
+                shared.id_bytes.load(Relaxed),
                 shared.quota_bytes.load(Relaxed),
                 shared.memory.bytes()
             ),

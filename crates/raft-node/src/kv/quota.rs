@@ -1,0 +1,53 @@
+//! Refuses writes that could exceed the store's quota.
+
+use crate::kv::{KeyValue, Now, Reply, Request, limits};
+use std::sync::atomic::Ordering;
+
+impl KeyValue {
+    pub(super) fn check_quota(&self, request: &Request<'_>, now: Now) -> Result<(), Reply> {
+        let growth = limits::growth(request);
+        if growth == 0 {
+            return Ok(());
+        }
+        if self.bytes() + growth <= self.quota() {
+            self.gauges.accepted_index.store(now.index, Ordering::Relaxed);
+            return Ok(());
+        }
+        self.gauges.refused_index.store(now.index, Ordering::Relaxed);
+        // Redis clients know `OOM` as the error of a server that has reached `maxmemory`.
+        Err(Reply::Error(format!(
+            "OOM the write would exceed the store's quota {}",
+            quota_advice(self.bytes(), self.id_bytes(), self.quota())
+        )))
+    }
+
+    /// Returns the part of [`KeyValue::bytes`] that request ids and their replies take.
+    pub(crate) const fn id_bytes(&self) -> u64 {
+        self.replies.bytes()
+    }
+
+    /// Like [`KeyValue::next_expiry`], but for request ids, too. They take up the quota until they are deleted.
+    #[cfg(feature = "server")]
+    pub(crate) fn next_deletion(&self) -> Option<u64> {
+        self.next_expiry()
+            .into_iter()
+            .chain(self.replies.next_expiry())
+            .min()
+    }
+}
+
+/// Says what fills the quota, and how to make room.
+pub(crate) fn quota_advice(bytes: u64, id_bytes: u64, quota: u64) -> String {
+    let remedy = if bytes > id_bytes {
+        "delete keys, or raise the quota"
+    } else {
+        "raise the quota"
+    };
+    if id_bytes == 0 {
+        return format!("({bytes} of {quota} bytes are used): {remedy}");
+    }
+    format!(
+        "({bytes} of {quota} bytes are used, {id_bytes} of them by the ids of ONCE and Idempotency-Key, which \
+         stay for 24 hours): {remedy}"
+    )
+}

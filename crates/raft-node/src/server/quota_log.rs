@@ -1,0 +1,86 @@
+//! Logs when the store begins to refuse writes at its quota, and when it accepts them again.
+
+use crate::Node;
+use crate::kv::{Gauges, KeyValue, quota_advice};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+
+const CHECK_EVERY: Duration = Duration::from_millis(500);
+/// Writes work again after this many checks without a refusal. A store at its quota accepts some writes, such as
+/// small ones, and must not log a line for each.
+const QUIET_CHECKS: u32 = 6;
+
+#[derive(Debug, PartialEq, Eq)]
+enum News {
+    Refuses,
+    Accepts,
+}
+
+struct Refusals {
+    /// Refusals up to this entry are known.
+    seen_index: u64,
+    /// The number of checks since the last refusal. `None` while writes work.
+    quiet_checks: Option<u32>,
+}
+
+impl Refusals {
+    fn check(&mut self, refused_index: u64, accepted_index: u64) -> Option<News> {
+        if refused_index > self.seen_index {
+            self.seen_index = refused_index;
+            return self.quiet_checks.replace(0).is_none().then_some(News::Refuses);
+        }
+        self.quiet_checks = self.quiet_checks.map(|checks| checks.saturating_add(1));
+        let works = |checks: &mut u32| *checks >= QUIET_CHECKS && accepted_index > refused_index;
+        self.quiet_checks.take_if(works).map(|_| News::Accepts)
+    }
+}
+
+pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>) {
+    let Ok(status) = node.status().await else { return };
+    let mut refusals = Refusals {
+        // A node that starts applies its log again, with the refusals of the past.
+        seen_index: status.last.index.0,
+        quiet_checks: None,
+    };
+    loop {
+        tokio::time::sleep(CHECK_EVERY).await;
+        let (bytes, quota) = (gauges.bytes.load(Relaxed), gauges.quota_bytes.load(Relaxed));
+        match refusals.check(
+            gauges.refused_index.load(Relaxed),
+            gauges.accepted_index.load(Relaxed),
+        ) {
+            Some(News::Refuses) => log::warn!(
+                "refuses writes at the store's quota {}",
+                quota_advice(bytes, gauges.id_bytes.load(Relaxed), quota)
+            ),
+            Some(News::Accepts) => log::info!("accepts writes again ({bytes} of {quota} bytes are used)"),
+            None => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{News, Refusals};
+
+    #[test]
+    fn store_that_accepts_only_some_writes_is_logged_once() {
+        let mut refusals = Refusals {
+            seen_index: 10,
+            quiet_checks: None,
+        };
+        let mut news = |checks: &mut dyn Iterator<Item = (u64, u64)>| -> Vec<_> {
+            checks
+                .filter_map(|(refused, accepted)| refusals.check(refused, accepted))
+                .collect()
+        };
+        assert_eq!(news(&mut [(10, 9); 20].into_iter()), []);
+        assert_eq!(
+            news(&mut (22..100).map(|index| (index / 2, index))),
+            [News::Refuses]
+        );
+        assert_eq!(news(&mut [(200, 199); 20].into_iter()), []);
+        assert_eq!(news(&mut [(200, 201); 20].into_iter()), [News::Accepts]);
+    }
+}
