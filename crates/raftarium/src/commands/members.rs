@@ -7,7 +7,7 @@ use crate::arguments::cluster::ClusterFile;
 use crate::arguments::values::number;
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::nodes::client::{Client, check, refusal};
+use crate::nodes::client::{Client, check, has_same_leader, refusal};
 use crate::output::terminal::{self, BOLD, note, say};
 use crate::{Common, Outcome, interruptible};
 use serde_json::{Value, json as object};
@@ -23,6 +23,8 @@ const CATCH_UP: Duration = Duration::from_secs(600);
 const NEW_LEADER: Duration = Duration::from_secs(2);
 /// The time limit for a node that was just started to listen.
 const NODE_START: Duration = Duration::from_secs(3);
+/// Time for the members to hear from a leader that has just been elected.
+const FIRST_HEARTBEAT: Duration = Duration::from_millis(500);
 /// Interval between two reports about a member that cannot vote yet.
 const REPORT: Duration = Duration::from_secs(5);
 
@@ -78,7 +80,15 @@ fn list_or_change(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let config = args.cluster.read()?;
     let client = Client::new(&config);
     match &args.change {
-        None => list(&state(&client)?, common),
+        None => {
+            let mut cluster = state(&client)?;
+            let mut members = cluster["members"].as_array().into_iter().flatten();
+            if members.any(|member| is_cut_off(member, &cluster)) {
+                std::thread::sleep(FIRST_HEARTBEAT);
+                cluster = state(&client)?;
+            }
+            list(&cluster, common);
+        }
         Some(Change::History) => history::print(&client, common)?,
         Some(Change::Watch { program }) => return watch::run(&config, program, common, stop),
         Some(Change::Remove { node }) => {
@@ -216,15 +226,23 @@ fn retry(stop: &Stop, attempt: impl Fn() -> Result<Option<String>, Error>) -> Re
 /// is paused.
 fn state(client: &Client<'_>) -> Result<Value, Error> {
     let states = client.states()?;
-    let mut cluster = Client::latest(&states);
+    let latest = Client::latest(&states);
+    let mut cluster = latest.clone();
     for member in cluster["members"].as_array_mut().into_iter().flatten() {
         let state = member["node"].as_u64().and_then(|node| states.get(&node));
         member["answers"] = state.is_some().into();
+        member["knows_leader"] = state.is_some_and(|state| has_same_leader(state, &latest)).into();
         member["paused"] = state.is_some_and(|state| state["paused"] == true).into();
         member["differs"] = state.map(|state| state["differs"].clone()).unwrap_or_default();
         member["applied"] = state.map(|state| state["applied"].clone()).unwrap_or_default();
     }
     Ok(cluster)
+}
+
+/// Returns whether a member runs, but does not hear from the cluster's leader.
+fn is_cut_off(member: &Value, cluster: &Value) -> bool {
+    let runs = member["answers"] == true && member["paused"] != true;
+    runs && member["knows_leader"] == false && !cluster["leader"].is_null()
 }
 
 fn list(cluster: &Value, common: &Common) {
@@ -251,6 +269,7 @@ fn list(cluster: &Value, common: &Common) {
         let state = match (member["answers"] == true, member["paused"] == true, behind) {
             (false, ..) => ", does not answer".to_owned(),
             (_, true, _) => ", paused".to_owned(),
+            _ if is_cut_off(member, cluster) => ", no contact with the leader".to_owned(),
             (.., 0) => String::new(),
             (.., behind) => format!(", {behind} entries behind"),
         };
@@ -258,6 +277,12 @@ fn list(cluster: &Value, common: &Common) {
         // Convert the number to text, because a JSON value ignores the width in a format string.
         let node = member["node"].to_string();
         say!("  node {node:<4} {address:<22} {role}{state}");
+        if is_cut_off(member, cluster) {
+            note(&format!(
+                "node {node} runs, but does not hear from the leader. Its log says whether the others refuse it: \
+                 `name`, `transport` and the authority of the `certificates` must be the same for all nodes"
+            ));
+        }
         if let Some(other) = member["differs"]["node"].as_u64() {
             note(&format!(
                 "node {} has other data than node {other}. Compare both with the other nodes, then replace the one that is wrong: remove \

@@ -4,8 +4,10 @@ use crate::Outcome;
 use crate::arguments::cluster::ClusterFile;
 use crate::arguments::values::number;
 use crate::error::Error;
-use crate::nodes::client::Client;
+use crate::nodes::client::{Client, check};
 use crate::output::terminal::say;
+use raft_node::NodeId;
+use raft_node::raft::TransferError;
 use serde_json::json as object;
 use std::time::{Duration, Instant};
 
@@ -26,7 +28,14 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     let config = args.cluster.read()?;
     let client = Client::new(&config);
-    client.post(None, "/v1/transfer", &object!({ "to": args.node }))?;
+    let leads_already = TransferError::LeadsAlready {
+        node: NodeId(args.node),
+    };
+    if let Err(refusal) = check(client.send(None, "/v1/transfer", &object!({ "to": args.node }))?)
+        && !refusal.to_string().contains(&leads_already.to_string())
+    {
+        return Err(refusal);
+    }
     let started = Instant::now();
     loop {
         let leader = Client::latest(&client.states()?)["leader"].as_u64();

@@ -91,11 +91,22 @@ impl<'a> Client<'a> {
     }
 
     /// Returns the most recent of the states that the members report. A node that is paused, cut off or
-    /// removed reports an old state.
+    /// removed reports an old state. A node of another cluster can have any term, so a leader that a majority
+    /// follows counts first.
     pub(crate) fn latest(states: &BTreeMap<u64, Value>) -> Value {
         let latest = states.values().max_by_key(|state| {
             let number = |key: &str| state[key].as_u64();
-            (number("term"), number("committed"))
+            let members = state["members"].as_array().into_iter().flatten();
+            let voters = members.filter(|member| member["votes"] == true);
+            let (followers, others): (Vec<_>, Vec<_>) = voters.partition(|voter| {
+                let own = voter["node"].as_u64().and_then(|node| states.get(&node));
+                own.is_some_and(|own| has_same_leader(own, state))
+            });
+            (
+                followers.len() > others.len(),
+                number("term"),
+                number("committed"),
+            )
         });
         latest.cloned().unwrap_or_default()
     }
@@ -182,6 +193,11 @@ impl<'a> Client<'a> {
             ),
         }))
     }
+}
+
+/// Returns whether two states of the cluster name the same leader, in the same term.
+pub(crate) fn has_same_leader(state: &Value, other: &Value) -> bool {
+    !state["leader"].is_null() && state["leader"] == other["leader"] && state["term"] == other["term"]
 }
 
 /// Returns the cause of a failed request.
