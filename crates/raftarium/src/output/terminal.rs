@@ -2,6 +2,7 @@
 
 use crate::Outcome;
 use crate::error::{Error, reason};
+use crate::output::stderr_queue;
 use anstyle::{AnsiColor, Style};
 use serde::Serialize;
 use std::io::Write;
@@ -45,11 +46,11 @@ pub(crate) fn line(text: std::fmt::Arguments<'_>) {
 pub(crate) fn stderr_line(text: std::fmt::Arguments<'_>) {
     // One write for the whole line, because the processes of `cluster up` share standard error. If the stream
     // had to remove the colours, it would write the parts between them one by one.
-    let (mut stream, mut line) = (anstream::stderr(), format!("{text}\n"));
-    if stream.current_choice() == anstream::ColorChoice::Never {
+    let mut line = format!("{text}\n");
+    if anstream::stderr().current_choice() == anstream::ColorChoice::Never {
         line = anstream::adapter::strip_str(&line).to_string();
     }
-    let _ = stream.write_all(line.as_bytes());
+    stderr_queue::write(line);
 }
 
 /// Writes bytes to standard output unchanged, for example the content of a file.
@@ -93,6 +94,7 @@ pub(crate) fn note(text: &str) {
 
 fn print_error(error: &impl std::fmt::Display) {
     stderr_line(format_args!("{BAD}error:{BAD:#} {error}"));
+    stderr_queue::flush();
 }
 
 /// Returns the final outcome of a command. `error` says why its result could not be written to a file. If
