@@ -10,6 +10,9 @@ stringData:
     data = "/data"
     password = "change-me"
     quota_mib = 512
+    # Set this to false once all three nodes have been ready. Pods with new volumes then refuse to start, and
+    # cannot found an empty cluster.
+    bootstrap = true
     [nodes.1]
     listen = "0.0.0.0"
     raft = "raftarium-0.raftarium:9001"

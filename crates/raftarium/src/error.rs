@@ -48,11 +48,13 @@ impl Error {
     /// The exit status for all errors except interrupts, failed disks and unusable data. clap also uses it for
     /// invalid arguments.
     pub(crate) const STATUS: u8 = 2;
+    /// The exit status for failed disks and unusable data.
+    pub(crate) const DATA_STATUS: u8 = 4;
 
     pub(crate) const fn status(&self) -> u8 {
         match self {
             Self::Interrupted => 130,
-            Self::Disk(_) | Self::Unrecoverable(_) => 4,
+            Self::Disk(_) | Self::Unrecoverable(_) => Self::DATA_STATUS,
             Self::Usage(_)
             | Self::Read { .. }
             | Self::Write { .. }

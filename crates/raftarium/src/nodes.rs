@@ -8,3 +8,4 @@ pub(crate) mod config;
 pub(crate) mod data_directory;
 pub(crate) mod logger;
 pub(crate) mod process;
+pub(crate) mod removed;

@@ -10,6 +10,8 @@ use crate::live::processes::Processes;
 use crate::live::{LiveCluster, Server};
 use crate::nodes::config::Config;
 use crate::nodes::data_directory::is_used;
+use crate::nodes::removed::removed_nodes;
+use crate::output::stderr_queue;
 use crate::output::terminal::{BOLD, DIM, note, say};
 use std::fs;
 use std::net::TcpListener;
@@ -60,7 +62,7 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
         if !(1..=up.nodes).any(|node| is_used(&up.data.join(config.data_of(node)))) {
             config.name = Some(random_name()?);
         }
-        check_ports(&config)?;
+        check_ports(&config, &[])?;
         if up.tls {
             certs::make(&config, &up.data.join(certs::FOLDER), certs::DAYS)?;
             config.certificates = Some(certs::FOLDER.into());
@@ -69,8 +71,9 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     }
     let config = Config::read(&path)?;
     config.transport.check_built_in()?;
+    let removed = removed_nodes(&config);
     if !is_new {
-        check_ports(&config)?;
+        check_ports(&config, &removed)?;
         if up.nodes != 3 && up.nodes as usize != config.nodes.len() {
             note(&format!(
                 "{} describes {} nodes, so --nodes was not used",
@@ -91,13 +94,15 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
             ));
         }
     }
-    let processes = Processes::new(path.clone(), &config);
+    let processes = Processes::new(path.clone(), &config, &removed);
     let live = || LiveCluster::new(path.clone(), config.clone(), Some(processes.clone()));
     // If another program uses the port of the page, the system chooses another one, so that the cluster can
     // start.
     let server = Server::start(page_port(&config), live()).or_else(|_| Server::start(0, live()))?;
-    introduce(&config, &path, is_new, &server);
+    introduce(&config, &path, is_new, &removed, &server);
+    stderr_queue::start();
     processes.run(stop)?;
+    stderr_queue::flush();
     Ok(Outcome::Success)
 }
 
@@ -124,9 +129,9 @@ fn page_port(config: &Config) -> u16 {
 }
 
 /// Checks the ports before any process starts, so that a port in use causes a single clear error.
-fn check_ports(config: &Config) -> Result<(), Error> {
+fn check_ports(config: &Config, removed: &[u32]) -> Result<(), Error> {
     for (node, settings) in config.numbered() {
-        for address in settings.addresses() {
+        for address in settings.addresses().filter(|_| !removed.contains(&node)) {
             if let Err(error) = TcpListener::bind(address) {
                 let why = crate::error::reason(&error);
                 return Err(Error::Node(format!(
@@ -151,12 +156,16 @@ fn write(config: &Config, path: &Path) -> Result<(), Error> {
     })
 }
 
-fn introduce(config: &Config, path: &Path, is_new: bool, server: &Server) {
+fn introduce(config: &Config, path: &Path, is_new: bool, removed: &[u32], server: &Server) {
     say!("Watch it: {BOLD}{}{BOLD:#}", server.address());
     let directory = path.parent().unwrap_or(Path::new(".")).display();
     let what = if is_new { "A new cluster" } else { "The cluster" };
     say!("{BOLD}{what} in {directory}{BOLD:#}");
     for (node, addresses) in config.numbered() {
+        if removed.contains(&node) {
+            say!("  node {node}   was removed, and is not started");
+            continue;
+        }
         let (redis, http) = (
             addresses.redis.as_deref().unwrap_or("-"),
             addresses.http.as_deref().unwrap_or("-"),

@@ -6,6 +6,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::config::Config;
 use crate::nodes::process;
+use crate::output::stderr_queue;
 use clap::ValueEnum;
 use std::path::PathBuf;
 
@@ -23,7 +24,8 @@ pub(crate) struct Args {
     /// End when the process that started this one ends.
     #[arg(long, hide = true)]
     with_parent: bool,
-    /// End when standard input ends. Unlike --with-parent, this works on every system.
+    /// End when standard input ends, without a transfer of the leadership. Unlike --with-parent, this works on
+    /// every system.
     #[arg(long, hide = true)]
     with_input: bool,
     /// Let HTTP clients cut the connections to other nodes.
@@ -45,9 +47,11 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
         // Without this, the node would keep running after the test or script that started it is killed.
         let _ = rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::TERM));
     }
+    let cluster_stops = Stop::default();
     if args.with_input {
-        stop.on_end_of_input();
+        cluster_stops.on_end_of_input();
     }
+    stderr_queue::start();
     // Operators send SIGHUP to reload a server, and do not expect it to stop.
     #[cfg(unix)]
     crate::interrupt::on_hangup(|| {
@@ -59,7 +63,9 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     let _ = rustix::thread::disable_transparent_huge_pages(true);
     #[cfg(unix)]
     raise_open_files_max();
-    process::run(&Config::read(&args.cluster)?, args.node, args.faults, stop)?;
+    let config = Config::read(&args.cluster)?;
+    process::run(&config, args.node, args.faults, stop, &cluster_stops)?;
+    stderr_queue::flush();
     Ok(Outcome::Success)
 }
 

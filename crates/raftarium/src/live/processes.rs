@@ -37,7 +37,7 @@ enum Process {
     Paused(Child),
     /// Stopped on request.
     Stopped,
-    /// Ended unexpectedly, or could not start.
+    /// Ended unexpectedly, could not start, or is no longer a member.
     Failed,
 }
 
@@ -49,14 +49,21 @@ pub(crate) enum State {
 }
 
 impl Processes {
-    /// Prepares the processes. [`Processes::run`] starts them.
-    pub(crate) fn new(path: PathBuf, config: &Config) -> Self {
+    /// Prepares the processes. [`Processes::run`] starts them, except those of `removed` nodes.
+    pub(crate) fn new(path: PathBuf, config: &Config, removed: &[u32]) -> Self {
         let places = config.numbered();
         let addresses = places
             .iter()
             .map(|(_, place)| place.http.as_ref().unwrap_or(&place.raft).clone())
             .collect();
-        let nodes = places.iter().map(|(node, _)| (*node, Process::Wanted)).collect();
+        let process = |node| {
+            if removed.contains(node) {
+                Process::Failed
+            } else {
+                Process::Wanted
+            }
+        };
+        let nodes = places.iter().map(|(node, _)| (*node, process(node))).collect();
         Self(Arc::new(Shared {
             config: path,
             addresses,
@@ -108,6 +115,11 @@ impl Processes {
                 Err(error) => format!("node {node} cannot start: {error}"),
             },
             Process::Running(child) | Process::Paused(child) => match child.try_wait() {
+                Ok(Some(status)) if status.code() == Some(Error::DATA_STATUS.into()) => {
+                    format!(
+                        "node {node} has ended ({status}), and a restart alone does not help: see its error above"
+                    )
+                }
                 Ok(Some(status)) => format!(
                     "node {node} has ended ({status}). Start it again with: raftarium node -c {} -n {node}",
                     self.0.config.display()
@@ -128,8 +140,7 @@ impl Processes {
             .arg(&self.0.config);
         // The pipe closes however this process ends, and the node then stops.
         command.stdin(Stdio::piped());
-        // Each node has its own process group, so Ctrl-C reaches only this process, which then stops the nodes
-        // one by one.
+        // Each node has its own process group, so Ctrl-C reaches only this process, which then stops the nodes.
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         command.spawn()
@@ -202,9 +213,9 @@ impl Processes {
         result
     }
 
-    /// Stops the nodes one by one, so that each leader can transfer its leadership.
+    /// Stops all nodes at once, so that none is left to start an election.
     fn stop_all(&self) {
-        let children: Vec<_> = self
+        let mut children: Vec<_> = self
             .nodes()
             .iter_mut()
             .filter_map(
@@ -218,8 +229,10 @@ impl Processes {
                 },
             )
             .collect();
-        for (node, mut child) in children {
+        for (_, child) in &mut children {
             drop(child.stdin.take());
+        }
+        for (node, mut child) in children {
             let started = Instant::now();
             while matches!(child.try_wait(), Ok(None)) {
                 if started.elapsed() > STOPS {

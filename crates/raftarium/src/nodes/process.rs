@@ -22,12 +22,20 @@ use std::time::{Duration, SystemTime};
 
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 
-/// Runs a node until it ends, or until `stop` is set.
-pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Result<(), Error> {
+/// Runs a node until it ends, or until one of the flags is set. `cluster_stops` means that all nodes stop, so a
+/// leader needs no successor.
+pub(crate) fn run(
+    config: &Config,
+    node: u32,
+    faults: bool,
+    stop: &Stop,
+    cluster_stops: &Stop,
+) -> Result<(), Error> {
     let addresses = config.node(node)?;
     config.transport.check_built_in()?;
     logger::start(node, config.debug);
     log_start(config, node, addresses);
+    check_bootstrap(config, node, addresses)?;
     let options = config.options(node);
     let tls = certificate_files::read(config, node)?;
     let start = listen(config.transport, addresses, tls).map_err(|error| start_error(error.into()))?;
@@ -46,6 +54,7 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
     // of them.
     settings.check().map_err(|error| Error::Node(error.to_string()))?;
     let disk = Segments::open(&config.data_of(node), NodeId(node), options.config.cluster)
+        .map(|disk| disk.for_snapshot_bytes(options.snapshot_bytes))
         .map_err(|error| start_error(error.into()))?;
     let feed = Arc::new(Feed::default());
     let running = start(&options, disk, feed.store()).map_err(start_error)?;
@@ -53,7 +62,7 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
         running.kill();
         Error::Node(error.to_string())
     })?;
-    let ended = wait(&running, stop);
+    let ended = wait(&running, stop, cluster_stops);
     drop(server);
     match ended {
         Ended::Stopped => Ok(()),
@@ -61,6 +70,29 @@ pub(crate) fn run(config: &Config, node: u32, faults: bool, stop: &Stop) -> Resu
         Ended::Halted(_) | Ended::StateMachine(_) => Err(Error::Unrecoverable(ended.to_string())),
         other => Err(Error::Node(other.to_string())),
     }
+}
+
+/// With `bootstrap = false`, a first member starts only with its data. A majority of empty nodes would found
+/// the cluster again, and acknowledge writes that are lost when a survivor returns.
+fn check_bootstrap(config: &Config, node: u32, addresses: &NodeConfig) -> Result<(), Error> {
+    let directory = config.data_of(node);
+    // The storage explains a directory that cannot be read, or that has lost only some of its files.
+    let has_no_data = match std::fs::read_dir(&directory) {
+        Ok(files) => !files.flatten().any(|file| {
+            let name = file.file_name();
+            name == "identity" || name.to_string_lossy().starts_with("log-")
+        }),
+        Err(error) => error.kind() == ErrorKind::NotFound,
+    };
+    if has_no_data && config.bootstrap == Some(false) && !addresses.joins {
+        return Err(Error::Unrecoverable(format!(
+            "{} has no data, and `bootstrap = false` forbids founding the cluster again. Check that the disk is \
+             mounted. If it is lost, replace node {node} with a node under another number, or restore a backup if \
+             the majority is lost. If node {node} has never run, start it once without that setting",
+            directory.display()
+        )));
+    }
+    Ok(())
 }
 
 /// Starts a node with a transport that already has its port.
@@ -138,11 +170,11 @@ fn start_error(error: StartError) -> Error {
     }
 }
 
-/// Waits until the node ends, and returns the reason. Shuts the node down when `stop` is set. Meanwhile, logs
+/// Waits until the node ends, and returns the reason. Stops the node when a flag is set. Meanwhile, logs
 /// each change of leader.
-fn wait(node: &Node<KeyValue>, stop: &Stop) -> Ended {
+fn wait(node: &Node<KeyValue>, stop: &Stop, cluster_stops: &Stop) -> Ended {
     let (notices, mut leader) = (node.watch(), None);
-    while !stop.is_set() {
+    while !stop.is_set() && !cluster_stops.is_set() {
         match notices.recv_timeout(CHECK_EVERY) {
             Ok(notice) => {
                 if notice.leader != leader && notice.leader != Some(node.id()) {
@@ -157,7 +189,11 @@ fn wait(node: &Node<KeyValue>, stop: &Stop) -> Ended {
             Err(RecvTimeoutError::Disconnected) => return node.wait(),
         }
     }
-    let ended = node.shut_down();
+    let ended = if stop.is_set() {
+        node.shut_down()
+    } else {
+        node.kill()
+    };
     log::info!("has stopped");
     ended
 }
