@@ -53,10 +53,7 @@ fn operator_commands_and_the_shell_work_over_tls() {
     assert!(succeed(&cluster, "shell -n 2 get x").trim_end() == value);
     // Node 1 gets each request first, and redirects at least the second one.
     for node in [2, 3] {
-        cluster.wait_for("a transfer", || {
-            let ran = cluster.run(&format!("transfer {node}"));
-            ran.status == Some(0) || ran.err.contains("leads already")
-        });
+        cluster.make_leader(node);
     }
     succeed(&cluster, "members");
     succeed(&cluster, "backup keys.raft");

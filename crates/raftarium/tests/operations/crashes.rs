@@ -1,13 +1,14 @@
 //! Tests with real processes on this machine: nodes crash, and the cluster continues. All traffic stays on
 //! 127.0.0.1.
 
+use crate::{eventually, redis};
 use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::AtomicBool;
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use torture::{Cluster, FAULTS, LIMIT, Needs, Plan, Redis, Reply, reserve_ports, run};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftarium");
@@ -31,12 +32,6 @@ impl Drop for Folder {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.0);
     }
-}
-
-/// Sends a command to a Redis port. `None` if there is no answer.
-fn ask(port: u16, line: &str) -> Option<Reply> {
-    let words: Vec<_> = line.split(' ').collect();
-    Redis::connect(port, LIMIT).ok()?.ask(&words).ok()
 }
 
 #[test]
@@ -145,15 +140,15 @@ fn cluster_up_starts_three_nodes_and_reuses_their_data() {
             .stderr(Stdio::null())
             .spawn()
             .unwrap();
-        let until = Instant::now() + LIMIT;
         // The id keeps a retry from counting twice.
         let count = format!("ONCE start-{turn} INCR starts");
-        let answer = |port, line| loop {
-            match ask(port, line) {
-                None | Some(Reply::Error(_)) => assert!(Instant::now() < until),
-                Some(reply) => break reply,
-            }
-            sleep(Duration::from_millis(50));
+        let answer = |port, line| {
+            let mut reply = None;
+            assert!(eventually(|| {
+                reply = redis(port, line);
+                !matches!(reply, None | Some(Reply::Error(_)))
+            }));
+            reply.unwrap()
         };
         assert_eq!(answer(base + 1, &count[..]), Reply::Number(turn + 1));
         assert_eq!(
@@ -182,21 +177,16 @@ fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
             .stderr(Stdio::null())
             .spawn()
             .unwrap();
-        let until = Instant::now() + LIMIT;
-        let is_ready = || ask(base + 1, "DBSIZE") == Some(Reply::Number(0));
-        while !is_ready() && Instant::now() < until {
-            sleep(Duration::from_millis(50));
-        }
+        let is_ready = eventually(|| redis(base + 1, "DBSIZE") == Some(Reply::Number(0)));
         let ports = [base + 1, base + 11, base + 21];
         let were_free = ports.map(is_free);
         up.kill().unwrap();
         up.wait().unwrap();
-        assert_eq!(were_free, [false; 3]);
-        let until = Instant::now() + LIMIT;
-        while !ports.into_iter().all(is_free) {
-            assert!(Instant::now() < until, "the node still runs");
-            sleep(Duration::from_millis(50));
-        }
+        assert_eq!((is_ready, were_free), (true, [false; 3]));
+        assert!(
+            eventually(|| ports.into_iter().all(is_free)),
+            "the node still runs"
+        );
         let config = fs::read_to_string(folder.0.join("cluster.toml")).unwrap();
         config
             .lines()
@@ -222,13 +212,12 @@ fn node_of_an_old_ini_file_requires_its_password() {
         .args(["node", "--with-parent", "-n", "1", "-c"])
         .arg(&path);
     let mut node = command.stderr(Stdio::null()).spawn().unwrap();
-    let until = Instant::now() + LIMIT;
     let mut answer = None;
-    while answer.is_none() && Instant::now() < until {
-        sleep(Duration::from_millis(50));
-        answer = ask(base + 1_001, "AUTH x");
-    }
-    let without = ask(base + 1_001, "GET a");
+    let _ = eventually(|| {
+        answer = redis(base + 1_001, "AUTH x");
+        answer.is_some()
+    });
+    let without = redis(base + 1_001, "GET a");
     node.kill().unwrap();
     node.wait().unwrap();
     assert_eq!(answer, Some(Reply::Word("OK".to_owned())));

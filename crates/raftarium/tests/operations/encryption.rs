@@ -1,182 +1,70 @@
 //! Tests clusters whose nodes have certificates and encrypt their messages. All traffic stays on 127.0.0.1.
 
+use crate::{Cluster, Ran, eventually, redis};
 use rcgen::{CertificateParams, DnType, Issuer, KeyPair, date_time_ymd};
-use std::fs::{self, File};
+use std::fs;
 use std::io::{Read, Write};
 use std::net::{TcpStream, UdpSocket};
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
-use torture::reserve_ports;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use torture::{Reply, reserve_ports};
 
-const LIMIT: Duration = Duration::from_secs(30);
-
-/// A folder with a cluster file, and its running nodes.
-struct Cluster {
-    folder: PathBuf,
-    raft: Vec<u16>,
-    redis: Vec<u16>,
-    running: Vec<(usize, Child)>,
+/// Describes three nodes in three files: with certificates, with those of another authority, and without any.
+fn described(name: &str, settings: &str) -> Cluster {
+    let cluster = Cluster::described(&format!("encryption-{name}"), 3, settings);
+    cluster.copy_config("plain.toml", |text| text);
+    cluster.copy_config("foreign.toml", |text| {
+        format!("certificates = \"foreign\"\n{text}")
+    });
+    cluster.edit_config(|text| format!("certificates = \"certs\"\n{text}"));
+    cluster
 }
 
-impl Cluster {
-    fn of_three(name: &str) -> Self {
-        let folder = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).unwrap();
-        let ports: Vec<_> = (reserve_ports().unwrap()..).take(6).collect();
-        let mut text = String::new();
-        for (place, ports) in ports.chunks(2).enumerate() {
-            let (node, raft, redis) = (place + 1, ports[0], ports[1]);
-            text += &format!("[nodes.{node}]\nraft = \"127.0.0.1:{raft}\"\nredis = \"127.0.0.1:{redis}\"\n");
-        }
-        fs::write(folder.join("plain.toml"), &text).unwrap();
-        fs::write(
-            folder.join("cluster.toml"),
-            format!("certificates = \"certs\"\n{text}"),
-        )
-        .unwrap();
-        fs::write(
-            folder.join("foreign.toml"),
-            format!("certificates = \"foreign\"\n{text}"),
-        )
-        .unwrap();
-        Self {
-            folder,
-            raft: ports.chunks(2).map(|ports| ports[0]).collect(),
-            redis: ports.chunks(2).map(|ports| ports[1]).collect(),
-            running: Vec::new(),
-        }
-    }
-
-    /// Runs `raftarium certs`, and returns what it prints. `arguments` is the name of a cluster file,
-    /// followed by options.
-    fn certs(&self, arguments: &str) -> String {
-        let mut words = arguments.split(' ');
-        let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-        let output = command
-            .args(["certs", "-c"])
-            .arg(self.folder.join(words.next().unwrap()))
-            .args(words)
-            .output()
-            .unwrap();
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
-    }
-
-    fn start(&mut self, node: usize, file: &str) {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-        command
-            .args(["node", "-n", &node.to_string(), "-c"])
-            .arg(self.folder.join(file));
-        let report = File::create(self.folder.join(format!("{node}.txt"))).unwrap();
-        let child = command.stdin(Stdio::null()).stderr(report).spawn().unwrap();
-        self.running.push((node, child));
-    }
-
-    fn kill(&mut self, node: usize) {
-        let place = self
-            .running
-            .iter()
-            .position(|(running, _)| *running == node)
-            .unwrap();
-        let (_, mut child) = self.running.remove(place);
-        child.kill().unwrap();
-        child.wait().unwrap();
-    }
-
-    /// Repeats a Redis command until the answer is `expected`.
-    fn expect(&self, node: usize, command: &str, expected: &str) {
-        let until = Instant::now() + LIMIT;
-        while ask(self.redis[node - 1], command).as_deref() != Some(expected) {
-            assert!(Instant::now() < until, "{}", self.report(node));
-            sleep(Duration::from_millis(20));
-        }
-    }
-
-    fn report(&self, node: usize) -> String {
-        fs::read_to_string(self.folder.join(format!("{node}.txt"))).unwrap()
-    }
-
-    /// Waits until one of these nodes has reported `sentence`. Any of them may be the leader, and only the
-    /// leader connects to all other nodes.
-    fn expect_report(&self, nodes: &[usize], sentence: &str) {
-        let until = Instant::now() + LIMIT;
-        loop {
-            let reports: String = nodes.iter().map(|node| self.report(*node)).collect();
-            if reports.contains(sentence) {
-                return;
-            }
-            assert!(Instant::now() < until, "no node says {sentence:?}: {reports}");
-            sleep(Duration::from_millis(20));
-        }
-    }
+/// Runs `raftarium certs` with a config file, and returns what it prints.
+fn certs(cluster: &Cluster, file: &str) -> String {
+    let ran = Ran::from(cluster.command_with(file, "certs").output().unwrap());
+    ran.out + &ran.err
 }
 
-impl Drop for Cluster {
-    fn drop(&mut self) {
-        for (_, child) in &mut self.running {
-            let _ = child.kill();
-            let _ = child.wait();
-        }
-        let _ = fs::remove_dir_all(&self.folder);
-    }
+#[track_caller]
+fn set_x(cluster: &Cluster, node: usize) {
+    cluster.wait_for("a write", || cluster.ask(node, "set x 5").is_some());
 }
 
-fn ask(port: u16, line: &str) -> Option<String> {
-    let mut stream = TcpStream::connect(("127.0.0.1", port)).ok()?;
-    stream.set_read_timeout(Some(LIMIT)).ok()?;
-    let words = line
-        .split(' ')
-        .map(|word| format!("${}\r\n{word}\r\n", word.len()));
-    let words: Vec<_> = words.collect();
-    write!(
-        stream,
-        "*{}\r\n{}*1\r\n$4\r\nQUIT\r\n",
-        words.len(),
-        words.concat()
-    )
-    .ok()?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).ok()?;
-    answer
-        .strip_suffix("+OK\r\n")
-        .map(|answer| answer.trim_end().to_owned())
+#[track_caller]
+fn expect_x(cluster: &Cluster, node: usize) {
+    cluster.wait_for("the value", || cluster.ask(node, "get x").as_deref() == Some("5"));
 }
 
 #[test]
 fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
-    let mut cluster = Cluster::of_three("encryption");
+    let mut cluster = described("refusals", "");
     // Node 3 gets its certificate later, from the same authority.
-    let text = fs::read_to_string(cluster.folder.join("cluster.toml")).unwrap();
-    let (first_two, _) = text.split_once("[nodes.3]").unwrap();
-    fs::write(cluster.folder.join("two.toml"), first_two).unwrap();
-    assert!(cluster.certs("two.toml").contains("for node 1, node 2."));
-    assert!(cluster.certs("cluster.toml").contains("for node 3."));
-    assert!(
-        cluster
-            .certs("cluster.toml")
-            .contains("Every node has a certificate")
-    );
+    cluster.copy_config("two.toml", |text| {
+        text.split_once("[nodes.3]").unwrap().0.to_owned()
+    });
+    assert!(certs(&cluster, "two.toml").contains("for node 1, node 2."));
+    assert!(certs(&cluster, "cluster.toml").contains("for node 3."));
+    assert!(certs(&cluster, "cluster.toml").contains("Every node has a certificate"));
     for node in 1..=3 {
-        cluster.start(node, "cluster.toml");
+        cluster.start_node(node);
     }
-    cluster.expect(1, "SET x 5", "+OK");
-    cluster.expect(3, "GET x", "$1\r\n5");
+    set_x(&cluster, 1);
+    expect_x(&cluster, 3);
 
     cluster.kill(3);
-    cluster.start(3, "plain.toml");
-    cluster.expect_report(
+    cluster.start_node_with(3, "plain.toml");
+    cluster.wait_for_report(
         &[3],
         "accepts only encrypted messages, and node 3 has no certificate: the same authority must sign",
     );
-    cluster.expect_report(&[1, 2], "node 3 does not encrypt its messages");
+    cluster.wait_for_report(&[1, 2], "node 3 does not encrypt its messages");
 
     cluster.kill(3);
-    cluster.certs("foreign.toml");
-    cluster.start(3, "foreign.toml");
-    cluster.expect_report(&[3], "is from another authority: the same authority must sign");
-    cluster.expect_report(&[1, 2], "the certificate of node 3 is from another authority");
+    certs(&cluster, "foreign.toml");
+    cluster.start_node_with(3, "foreign.toml");
+    cluster.wait_for_report(&[3], "is from another authority: the same authority must sign");
+    cluster.wait_for_report(&[1, 2], "the certificate of node 3 is from another authority");
 
     cluster.kill(3);
     let folder = cluster.folder.clone();
@@ -185,12 +73,12 @@ fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
         fs::copy(certificate(3, end), certificate(4, end)).unwrap();
         fs::copy(certificate(2, end), certificate(3, end)).unwrap();
     }
-    cluster.start(3, "cluster.toml");
-    cluster.expect_report(
+    cluster.start_node(3);
+    cluster.wait_for_report(
         &[3],
         "node 3 uses the certificate of another node: start it with its own",
     );
-    cluster.expect_report(
+    cluster.wait_for_report(
         &[1, 2],
         "the node at the address of node 3 has the certificate of another node",
     );
@@ -199,8 +87,8 @@ fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
     for end in ["pem", "key"] {
         fs::copy(certificate(4, end), certificate(3, end)).unwrap();
     }
-    cluster.start(3, "cluster.toml");
-    cluster.expect(3, "GET x", "$1\r\n5");
+    cluster.start_node(3);
+    expect_x(&cluster, 3);
 }
 
 /// Replaces the certificate of node 3 with one that has expired.
@@ -217,70 +105,62 @@ fn expire(folder: &Path) {
 
 #[test]
 fn expired_certificate_is_reported_and_replaced() {
-    let mut cluster = Cluster::of_three("expired");
-    cluster.certs("cluster.toml --days 20");
+    let mut cluster = described("expired", "");
+    cluster.run("certs --days 20");
     expire(&cluster.folder.join("certs"));
     for node in 1..=3 {
-        cluster.start(node, "cluster.toml");
+        cluster.start_node(node);
     }
-    cluster.expect(1, "SET x 5", "+OK");
-    cluster.expect_report(&[1], "certs/node-1.pem is valid until 2");
-    cluster.expect_report(
+    set_x(&cluster, 1);
+    cluster.wait_for_report(&[1], "certs/node-1.pem is valid until 2");
+    cluster.wait_for_report(
         &[3],
         "certs/node-3.pem is valid until 2001-02-03: run `raftarium certs` again",
     );
-    cluster.expect_report(
+    cluster.wait_for_report(
         &[3],
         "refuses this node's certificate, which has expired: replace it",
     );
-    cluster.expect_report(&[1, 2], "the certificate of node 3 has expired: replace it");
+    cluster.wait_for_report(&[1, 2], "the certificate of node 3 has expired: replace it");
     cluster.kill(3);
-    let printed = cluster.certs("cluster.toml");
+    let printed = certs(&cluster, "cluster.toml");
     assert!(printed.contains("for node 1, node 2, node 3."), "{printed}");
-    cluster.start(3, "cluster.toml");
-    cluster.expect(3, "GET x", "$1\r\n5");
+    cluster.start_node(3);
+    expect_x(&cluster, 3);
     for node in 1..=2 {
         cluster.kill(node);
-        cluster.start(node, "cluster.toml");
-        cluster.expect(node, "GET x", "$1\r\n5");
+        cluster.start_node(node);
+        expect_x(&cluster, node);
     }
 }
 
 #[cfg(feature = "grpc")]
 #[test]
 fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
-    let mut cluster = Cluster::of_three("grpc");
+    let mut cluster = described("grpc", "transport = \"grpc\"\n");
     for file in ["cluster.toml", "foreign.toml"] {
-        cluster.certs(file);
-        let text = fs::read_to_string(cluster.folder.join(file)).unwrap();
-        fs::write(cluster.folder.join(file), format!("transport = \"grpc\"\n{text}")).unwrap();
+        certs(&cluster, file);
     }
     for (node, file) in [(1, "cluster.toml"), (2, "cluster.toml"), (3, "foreign.toml")] {
-        cluster.start(node, file);
+        cluster.start_node_with(node, file);
     }
-    cluster.expect(1, "SET x 5", "+OK");
-    cluster.expect_report(&[1, 2], "the certificate of node 3 is from another authority");
+    set_x(&cluster, 1);
+    cluster.wait_for_report(&[1, 2], "the certificate of node 3 is from another authority");
     cluster.kill(3);
-    cluster.start(3, "cluster.toml");
-    cluster.expect(3, "GET x", "$1\r\n5");
+    cluster.start_node(3);
+    expect_x(&cluster, 3);
 }
 
 #[test]
 fn encrypted_cluster_can_use_udp() {
-    let mut cluster = Cluster::of_three("udp");
-    cluster.certs("cluster.toml");
-    let text = fs::read_to_string(cluster.folder.join("cluster.toml")).unwrap();
-    fs::write(
-        cluster.folder.join("udp.toml"),
-        format!("transport = \"udp\"\n{text}"),
-    )
-    .unwrap();
+    let mut cluster = described("udp", "transport = \"udp\"\n");
+    certs(&cluster, "cluster.toml");
     for node in 1..=3 {
-        cluster.start(node, "udp.toml");
+        cluster.start_node(node);
     }
-    cluster.expect(1, "SET x 5", "+OK");
-    cluster.expect(3, "GET x", "$1\r\n5");
-    for port in &cluster.raft {
+    set_x(&cluster, 1);
+    expect_x(&cluster, 3);
+    for [port, ..] in &cluster.ports {
         assert!(
             UdpSocket::bind(("127.0.0.1", *port)).is_err(),
             "no node uses UDP port {port}"
@@ -302,11 +182,8 @@ fn cluster_up_with_tls_refuses_plain_connections() {
         .stderr(Stdio::null())
         .spawn()
         .unwrap();
-    let until = Instant::now() + LIMIT;
-    while ask(base + 1, "SET x 5").as_deref() != Some("+OK") {
-        assert!(Instant::now() < until, "the cluster does not start");
-        sleep(Duration::from_millis(50));
-    }
+    let accepts_writes = || matches!(redis(base + 1, "SET x 5"), Some(Reply::Word(_)));
+    assert!(eventually(accepts_writes), "the cluster does not start");
     let mut plain = TcpStream::connect(("127.0.0.1", base + 2_001)).unwrap();
     plain.write_all(b"raftnode\0\0\0\0").unwrap();
     let mut answer = Vec::new();
@@ -324,21 +201,21 @@ fn cluster_up_with_tls_refuses_plain_connections() {
 
 #[test]
 fn error_for_missing_certificate_files_says_how_to_make_them() {
-    let mut cluster = Cluster::of_three("no-certificates");
-    cluster.start(1, "cluster.toml");
-    cluster.expect_report(
+    let mut cluster = described("no-certificates", "");
+    cluster.start_node(1);
+    cluster.wait_for_report(
         &[1],
         "authority.pem is missing: make the certificates with `raftarium certs`",
     );
-    let printed = cluster.certs("plain.toml");
+    let printed = certs(&cluster, "plain.toml");
     assert!(
         printed.contains("write certificates = \"certs\" at the top of"),
         "{printed}"
     );
-    let printed = cluster.certs("plain.toml");
+    let printed = certs(&cluster, "plain.toml");
     assert!(printed.contains("do not use the certificates yet"), "{printed}");
     fs::remove_file(cluster.folder.join("certs/authority.key")).unwrap();
-    let printed = cluster.certs("plain.toml");
+    let printed = certs(&cluster, "plain.toml");
     assert!(
         printed.contains("copy it from the machine that made"),
         "{printed}"
@@ -347,17 +224,17 @@ fn error_for_missing_certificate_files_says_how_to_make_them() {
 
 #[test]
 fn certs_command_replaces_a_certificate_whose_key_is_missing() {
-    let mut cluster = Cluster::of_three("lost-key");
-    cluster.certs("cluster.toml");
+    let mut cluster = described("lost-key", "");
+    certs(&cluster, "cluster.toml");
     let key = cluster.folder.join("certs/node-2.key");
     fs::remove_file(&key).unwrap();
-    cluster.start(2, "cluster.toml");
-    cluster.expect_report(
+    cluster.start_node(2);
+    cluster.wait_for_report(
         &[2],
         "node-2.key is missing: make the certificates with `raftarium certs`",
     );
-    let printed = cluster.certs("cluster.toml");
+    let printed = certs(&cluster, "cluster.toml");
     assert!(printed.contains("new certificates for node 2."), "{printed}");
-    (1..=2).for_each(|node| cluster.start(node, "cluster.toml"));
-    cluster.expect(2, "SET x 5", "+OK");
+    (1..=2).for_each(|node| cluster.start_node(node));
+    set_x(&cluster, 2);
 }

@@ -1,6 +1,7 @@
 //! Tests saving, checking and opening incident files of real clusters. All traffic stays on 127.0.0.1.
 
-use crate::page::{Folder, LIMIT, Page, agent};
+use crate::LIMIT;
+use crate::page::{Folder, Page, agent};
 use raft_node::kv::KeyValue;
 use raft_node::raft::{self, RuleSet};
 use raft_node::storage::Memory;

@@ -1,7 +1,8 @@
 //! Tests the page that shows a real cluster: the state that it displays, its actions on nodes, and who may
 //! use it. All traffic stays on 127.0.0.1.
 
-use crate::page::{Folder, LIMIT, Page, agent};
+use crate::LIMIT;
+use crate::page::{Folder, Page, agent};
 use raft_tape::{Contact, Place, Step, WatchedNode};
 #[cfg(target_os = "linux")]
 use rustix::process::{Signal, kill_process};

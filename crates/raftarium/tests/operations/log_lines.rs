@@ -1,13 +1,11 @@
 //! Tests what a node's log tells an operator.
 
 use crate::{Cluster, assert_done};
-use std::fs;
 
 /// Waits until node 1 has logged a text. Returns how often it has done so.
 fn expect(cluster: &Cluster, text: &str) -> usize {
-    let log = || fs::read_to_string(cluster.folder.join("1.txt")).unwrap();
-    cluster.wait_for(text, || log().contains(text));
-    log().matches(text).count()
+    cluster.wait_for_report(&[1], text);
+    cluster.report(1).matches(text).count()
 }
 
 #[test]
@@ -25,9 +23,7 @@ fn lone_node_logs_whom_it_waits_for_and_why() {
 #[test]
 fn node_logs_lost_peers_snapshots_and_member_changes() {
     let mut cluster = Cluster::start("log-events", 3);
-    cluster.wait_for("node 1 to lead", || {
-        cluster.run("transfer 1").err.contains("leads already")
-    });
+    cluster.make_leader(1);
     cluster.wait_for("node 1 to know node 3", || {
         cluster.run_offline("log node-1").out.contains("node 3 is at ")
     });
@@ -37,9 +33,42 @@ fn node_logs_lost_peers_snapshots_and_member_changes() {
     expect(&cluster, "is in contact with node 3");
     assert_done(&cluster.run("snapshot 1"));
     expect(&cluster, "saved a snapshot up to entry ");
-    cluster.wait_for("the removal", || {
-        let removed = cluster.run("members remove 3");
-        removed.status == Some(0) || removed.err.contains("node 3 is not a member")
-    });
+    cluster.remove_member(3);
     expect(&cluster, "the members have changed: voters 1, 2; learners none");
+}
+
+#[test]
+fn full_quota_names_the_request_ids_and_is_logged_until_writes_work_again() {
+    let mut cluster = Cluster::described("log-quota", 1, "quota_mib = 1\n");
+    cluster.start_node(1);
+    let memory = || cluster.ask(1, "info memory").unwrap_or_default();
+    let value = "x".repeat(400_000);
+    let run = |line: &str| {
+        let ran = cluster.run_with("shell", &format!("{line}\n"));
+        ran.out + &ran.err
+    };
+    cluster.wait_for("the quota", || {
+        cluster.run_offline("log node-1").out.contains("SET-QUOTA") && cluster.ask(1, "dbsize").is_some()
+    });
+    // The reply that is kept for this id contains the value.
+    run(&format!("set x {value}\nonce large getdel x\nset y {value}"));
+    let ids = "of them by the ids of ONCE and Idempotency-Key, which stay for 24 hours";
+    for _ in 0..3 {
+        let refusal = run(&format!("set z {value}"));
+        assert!(refusal.contains("OOM ") && refusal.contains(ids), "{refusal}");
+    }
+    assert!(memory().contains("used_memory_ids:40"), "{}", memory());
+    expect(&cluster, ids);
+    assert_eq!(run(&format!("del y\nset z {value}")), "1\nOK\n");
+    assert_eq!(expect(&cluster, "accepts writes again"), 1);
+    assert_eq!(
+        expect(&cluster, "warning: refuses writes at the store's quota"),
+        1
+    );
+    run("flushall");
+    let refusal = run(&format!("set z {value}{value}"));
+    assert!(
+        refusal.contains(ids) && !refusal.contains("delete keys"),
+        "{refusal}"
+    );
 }

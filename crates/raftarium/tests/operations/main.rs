@@ -5,6 +5,8 @@ mod backup;
 mod client_tls;
 mod clients;
 #[cfg(unix)]
+mod cluster_up;
+#[cfg(unix)]
 mod crashes;
 #[cfg(unix)]
 mod deployment;
@@ -125,8 +127,13 @@ impl Cluster {
     }
 
     fn start_node(&mut self, node: usize) {
+        self.start_node_with(node, "cluster.toml");
+    }
+
+    /// Starts a node with another config file in the cluster's folder.
+    fn start_node_with(&mut self, node: usize, file: &str) {
         let report = File::create(self.folder.join(format!("{node}.txt"))).unwrap();
-        let mut command = self.command(&format!("node --with-parent -n {node}"));
+        let mut command = self.command_with(file, &format!("node --with-parent -n {node}"));
         self.running[node - 1] = Some(command.stderr(report).spawn().unwrap());
     }
 
@@ -160,21 +167,46 @@ impl Cluster {
     }
 
     /// Waits until a condition is met. `what` describes it in the error.
-    fn wait_for(&self, what: &str, mut is_met: impl FnMut() -> bool) {
-        let until = Instant::now() + LIMIT;
-        while !is_met() {
-            assert!(Instant::now() < until, "waited for: {what}\n{}", self.reports());
-            sleep(Duration::from_millis(20));
-        }
+    #[track_caller]
+    fn wait_for(&self, what: &str, is_met: impl FnMut() -> bool) {
+        assert!(eventually(is_met), "waited for: {what}\n{}", self.reports());
+    }
+
+    /// Waits until one of these nodes has logged a text.
+    #[track_caller]
+    fn wait_for_report(&self, nodes: &[usize], text: &str) {
+        self.wait_for(&format!("{text:?} from one of the nodes {nodes:?}"), || {
+            nodes.iter().any(|node| self.report(*node).contains(text))
+        });
+    }
+
+    #[track_caller]
+    fn make_leader(&self, node: usize) {
+        self.wait_for(&format!("node {node} to lead"), || {
+            self.run(&format!("transfer {node}")).status == Some(0)
+        });
+    }
+
+    /// Removes a member. If it was the leader, the others must elect a new one first.
+    #[track_caller]
+    fn remove_member(&self, node: usize) {
+        self.wait_for(&format!("the removal of node {node}"), || {
+            let removed = self.run(&format!("members remove {node}"));
+            removed.status == Some(0) || removed.err.contains(&format!("node {node} is not a member"))
+        });
     }
 
     /// Prepares a process that runs `raftarium` for this cluster. `arguments` begins with a subcommand, such
     /// as `members`.
     fn command(&self, arguments: &str) -> Command {
+        self.command_with("cluster.toml", arguments)
+    }
+
+    fn command_with(&self, file: &str, arguments: &str) -> Command {
         let mut words = arguments.split_whitespace();
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
         command.arg(words.next().unwrap()).arg("-c");
-        command.arg(self.folder.join("cluster.toml"));
+        command.arg(self.folder.join(file));
         command.args(words).current_dir(&self.folder).stdin(Stdio::null());
         command
     }
@@ -202,20 +234,22 @@ impl Cluster {
     }
 
     fn edit_config(&self, edit: impl FnOnce(String) -> String) {
-        let path = self.folder.join("cluster.toml");
-        fs::write(&path, edit(fs::read_to_string(&path).unwrap())).unwrap();
+        self.copy_config("cluster.toml", edit);
+    }
+
+    /// Writes a changed copy of the config file.
+    fn copy_config(&self, file: &str, edit: impl FnOnce(String) -> String) {
+        let text = fs::read_to_string(self.folder.join("cluster.toml")).unwrap();
+        fs::write(self.folder.join(file), edit(text)).unwrap();
     }
 
     /// Waits until a node ends by itself, and returns its exit status.
     fn exit_status(&mut self, node: usize) -> Option<i32> {
-        let until = Instant::now() + LIMIT;
-        loop {
-            if let Some(status) = self.running[node - 1].as_mut().unwrap().try_wait().unwrap() {
-                return status.code();
-            }
-            assert!(Instant::now() < until, "node {node} runs on\n{}", self.reports());
-            sleep(Duration::from_millis(20));
-        }
+        let child = self.running[node - 1].as_mut().unwrap();
+        let has_ended = eventually(|| child.try_wait().unwrap().is_some());
+        let status = child.try_wait().unwrap();
+        assert!(has_ended, "node {node} runs on\n{}", self.reports());
+        status.unwrap().code()
     }
 
     /// Runs the program with this standard input.
@@ -226,14 +260,22 @@ impl Cluster {
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
         let mut child = command.spawn().unwrap();
-        child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
-        child.wait_with_output().unwrap().into()
+        let mut stdin = child.stdin.take().unwrap();
+        // The program may fill its output before it has read all input.
+        std::thread::scope(|scope| {
+            scope.spawn(move || stdin.write_all(input.as_bytes()).unwrap());
+            child.wait_with_output().unwrap().into()
+        })
     }
 
     /// Returns what the nodes have logged.
     fn reports(&self) -> String {
-        let report = |node| fs::read_to_string(self.folder.join(format!("{node}.txt"))).unwrap_or_default();
-        (1..=self.ports.len()).map(report).collect()
+        (1..=self.ports.len()).map(|node| self.report(node)).collect()
+    }
+
+    /// Returns what a node has logged since its last start.
+    fn report(&self, node: usize) -> String {
+        fs::read_to_string(self.folder.join(format!("{node}.txt"))).unwrap_or_default()
     }
 }
 
@@ -245,6 +287,26 @@ impl Drop for Cluster {
         }
         let _ = fs::remove_dir_all(&self.folder);
     }
+}
+
+/// Repeats a check until it succeeds. Returns `false` if that takes longer than [`LIMIT`].
+#[must_use]
+fn eventually(mut is_met: impl FnMut() -> bool) -> bool {
+    let until = Instant::now() + LIMIT;
+    while !is_met() {
+        if Instant::now() > until {
+            return false;
+        }
+        sleep(Duration::from_millis(20));
+    }
+    true
+}
+
+/// Sends a command to a Redis port, once. `None` if there is no answer.
+#[cfg(unix)]
+fn redis(port: u16, line: &str) -> Option<torture::Reply> {
+    let words: Vec<_> = line.split(' ').collect();
+    torture::Redis::connect(port, LIMIT).ok()?.ask(&words).ok()
 }
 
 /// Returns ports that no other test gets.

@@ -1,13 +1,11 @@
 //! Tests nodes that cannot start: the error names the cause and the remedy, and all files stay unchanged.
 
-use crate::{Cluster, LIMIT, Ran};
+use crate::{Cluster, Ran, eventually};
 use std::collections::BTreeMap;
 use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
 
 /// Tries to start a node, and checks that it reports an error and changes no file. Returns the error.
 #[track_caller]
@@ -24,10 +22,7 @@ fn refused_with_status(status: i32, cluster: &Cluster, node: usize) -> String {
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    let until = Instant::now() + LIMIT;
-    while child.try_wait().unwrap().is_none() && Instant::now() < until {
-        sleep(Duration::from_millis(10));
-    }
+    let _ = eventually(|| child.try_wait().unwrap().is_some());
     let _ = child.kill();
     let ran = Ran::from(child.wait_with_output().unwrap());
     assert_eq!(ran.status, Some(status), "{ran:?}");
@@ -241,4 +236,27 @@ fn data_directory_that_lost_a_file_is_refused_and_the_file_is_named() {
         assert_has(&error, &[&format!("{name} is missing"), "Put the file back"]);
         fs::rename(&aside, &path).unwrap();
     }
+}
+
+#[test]
+fn first_member_without_data_is_refused_if_bootstrap_is_forbidden() {
+    let mut cluster = used("bootstrap");
+    cluster.edit_config(|text| format!("bootstrap = false\n{text}"));
+    cluster.describe_joining_node();
+    (1..=2).for_each(|node| cluster.start_node(node));
+    cluster.wait_for("the value", || {
+        cluster.ask(1, "get key").as_deref() == Some("value")
+    });
+    cluster.wait_for("the empty node to join", || {
+        let added = cluster.run("members add 2");
+        added.status == Some(0) || added.err.contains("is a member already")
+    });
+    (1..=2).for_each(|node| cluster.kill(node));
+    let directory = cluster.folder.join("node-1");
+    fs::remove_dir_all(&directory).unwrap();
+    let parts = ["node-1 has no data", "`bootstrap = false`", "replace node 1"];
+    assert_has(&refused_with_status(4, &cluster, 1), &parts);
+    fs::create_dir_all(directory.join("lost+found")).unwrap();
+    fs::write(directory.join("README"), "").unwrap();
+    assert_has(&refused_with_status(4, &cluster, 1), &parts);
 }

@@ -136,7 +136,9 @@ fn leadership_moves_to_the_chosen_node() {
     let next = leader(&cluster) % 3 + 1;
     assert_done(&cluster.run(&format!("transfer {next}")));
     cluster.wait_for("the new leader", || leader(&cluster) == next);
-    assert_refused(&cluster.run(&format!("transfer {next}")), &["leads already"]);
+    let again = cluster.run(&format!("transfer {next}"));
+    assert_done(&again);
+    assert_eq!(again.out, format!("Node {next} is leader.\n"));
     assert_refused(&cluster.run("transfer 9"), &["node 9 does not vote"]);
     let other = next % 3 + 1;
     assert_done(&cluster.run(&format!("pause {other}")));
@@ -152,9 +154,7 @@ fn leadership_moves_to_the_chosen_node() {
 fn commands_reach_the_new_leader_while_the_former_one_is_paused() {
     let cluster = Cluster::start("former", 3);
     // The program sends commands to node 1 first.
-    cluster.wait_for("node 1 to lead", || {
-        cluster.run("transfer 1").err.contains("leads already")
-    });
+    cluster.make_leader(1);
     assert_done(&cluster.run("pause 1"));
     let mut third = 0;
     cluster.wait_for("another leader", || {
@@ -164,7 +164,7 @@ fn commands_reach_the_new_leader_while_the_former_one_is_paused() {
     cluster.wait_for("the third node to lead", || {
         let ran = cluster.run(&format!("transfer {third}"));
         assert!(!ran.err.contains("paused"), "{ran:?}");
-        ran.status == Some(0) || ran.err.contains("leads already")
+        ran.status == Some(0)
     });
 }
 
@@ -220,6 +220,28 @@ fn paused_node_refuses_clients_until_the_pause_ends() {
         cluster.run_with("shell --node 2", "get x\n").err.is_empty()
     });
     assert_refused(&cluster.run("pause 9"), &["no node 9", "its nodes are 1, 2, 3"]);
+}
+
+#[test]
+fn members_shows_a_node_of_another_cluster_as_without_contact() {
+    let mut cluster = Cluster::described("other-name", 3, "");
+    cluster.copy_config("old.toml", |text| {
+        format!("name = \"old\"\ndata = \"old\"\n{text}")
+    });
+    // Node 1, which the program asks first, keeps the data of an earlier cluster with a high term.
+    (1..=2).for_each(|node| cluster.start_node_with(node, "old.toml"));
+    (1..=6).for_each(|turn| cluster.make_leader(turn % 2 + 1));
+    (1..=2).for_each(|node| cluster.kill(node));
+    cluster.start_node_with(1, "old.toml");
+    (2..=3).for_each(|node| cluster.start_node(node));
+    cluster.wait_for("`members` to show node 1, and no other", || {
+        let listed = cluster.run("members");
+        let mut lines = listed.out.lines();
+        lines.any(|line| line.contains("node 1 ") && line.ends_with(", no contact with the leader"))
+            && listed.out.matches("no contact").count() == 1
+            && listed.err.contains("node 1 runs, but")
+            && listed.err.contains("`name`, `transport`")
+    });
 }
 
 #[test]
@@ -350,16 +372,9 @@ fn removed_node_cannot_connect_although_its_certificate_is_valid() {
         members.filter(|member| member["http"] != "").count() == 3
     });
     cluster.kill(3);
-    // If node 3 was the leader, the others must elect a new one first.
-    cluster.wait_for("the removal of node 3", || {
-        let removed = cluster.run("members remove 3");
-        removed.status == Some(0) || removed.err.contains("node 3 is not a member")
-    });
+    cluster.remove_member(3);
     cluster.start_node(3);
-    cluster.wait_for("the refusal of node 3", || {
-        let report = fs::read_to_string(cluster.folder.join("3.txt")).unwrap();
-        report.contains("node 3 was removed from the cluster: stop it")
-    });
+    cluster.wait_for_report(&[3], "node 3 was removed from the cluster: stop it");
 }
 
 #[cfg(unix)]
@@ -379,9 +394,7 @@ fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
     let patient = text.replace("election_timeout_ms = 200", "election_timeout_ms = 20000");
     fs::write(&description, patient).unwrap();
     cluster.start_node(1);
-    cluster.wait_for("node 1 to lead", || {
-        cluster.run("transfer 1").err.contains("leads already")
-    });
+    cluster.make_leader(1);
     assert_eq!(cluster.run("shell set x old").out, "OK\n");
 
     let request = |line: &str| {

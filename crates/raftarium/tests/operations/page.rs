@@ -1,6 +1,7 @@
 //! A cluster on this machine and the program that serves its page, for tests. All traffic stays on 127.0.0.1.
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "some tests need Linux"))]
 
+use crate::{eventually, free_ports, node_section};
 use raft_node::NodeId;
 use raft_tape::{Contact, Feed, FeedRequest, Place};
 use rustix::process::{Pid, Signal, kill_process};
@@ -10,10 +11,7 @@ use std::io::{BufRead, BufReader};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
-
-pub(crate) const LIMIT: Duration = Duration::from_secs(30);
+use std::time::Duration;
 
 /// Maximum size of an answer, in bytes. The state of a node that has just started has up to 16 MiB.
 const BYTES_MAX: u64 = 1 << 30;
@@ -57,19 +55,12 @@ impl Folder {
         // still start nodes.
         fs::hard_link(env!("CARGO_BIN_EXE_raftarium"), path.join(PROGRAM)).unwrap();
         // The page of `cluster up` prefers the port below the Redis port of node 1, which node 1 needs here.
-        let addresses: Vec<_> = (torture::reserve_ports().unwrap()..)
-            .take(9)
-            .map(|port| SocketAddr::from(([127, 0, 0, 1], port)))
-            .collect();
         let mut text = settings.to_owned();
         let (mut redis, mut http) = (Vec::new(), Vec::new());
-        for (node, addresses) in (1..).zip(addresses.chunks(3)) {
-            text += &format!(
-                "[nodes.{node}]\nraft = \"{}\"\nredis = \"{}\"\nhttp = \"{}\"\n",
-                addresses[0], addresses[1], addresses[2]
-            );
-            redis.push(addresses[1].port());
-            http.push(addresses[2]);
+        for (node, ports) in (1..).zip(free_ports(9).as_chunks().0) {
+            text += &node_section(node, *ports);
+            redis.push(ports[1]);
+            http.push(SocketAddr::from(([127, 0, 0, 1], ports[2])));
         }
         fs::write(path.join("cluster.toml"), text).unwrap();
         Self { path, redis, http }
@@ -141,12 +132,9 @@ impl Page {
         page
     }
 
-    pub(crate) fn wait_for(&self, what: &str, mut is_met: impl FnMut() -> bool) {
-        let until = Instant::now() + LIMIT;
-        while !is_met() {
-            assert!(Instant::now() < until, "waited for: {what}");
-            sleep(Duration::from_millis(20));
-        }
+    #[track_caller]
+    pub(crate) fn wait_for(&self, what: &str, is_met: impl FnMut() -> bool) {
+        assert!(eventually(is_met), "waited for: {what}");
     }
 
     pub(crate) fn request(&self, path: &str, headers: &[(&str, &str)], body: &str) -> (u16, Vec<u8>) {
@@ -221,14 +209,9 @@ impl Page {
     /// Ends the program as Ctrl-C does. Returns `true` if it reports success.
     pub(crate) fn interrupt(&mut self) -> bool {
         kill_process(Pid::from_child(&self.program), Signal::INT).unwrap();
-        let until = Instant::now() + LIMIT;
-        loop {
-            if let Some(status) = self.program.try_wait().unwrap() {
-                return status.success();
-            }
-            assert!(Instant::now() < until, "the program does not end");
-            sleep(Duration::from_millis(20));
-        }
+        let has_ended = || self.program.try_wait().unwrap().is_some();
+        assert!(eventually(has_ended), "the program does not end");
+        self.program.wait().unwrap().success()
     }
 }
 

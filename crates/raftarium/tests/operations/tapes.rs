@@ -1,6 +1,7 @@
 //! Replays the tapes of real nodes, and compares the result with the nodes. All traffic stays on 127.0.0.1.
 
-use crate::page::{Folder, LIMIT, Page};
+use crate::LIMIT;
+use crate::page::{Folder, Page};
 use raft_node::raft::{Entry, Role, Status};
 use raft_node::storage::Segments;
 use raft_sim::{Cluster, NodeId, Tapes, story};

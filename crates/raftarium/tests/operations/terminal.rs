@@ -1,12 +1,12 @@
 //! Tests nodes and commands whose terminal closes, interrupts them, or accepts no output.
 
-use crate::{Cluster, LIMIT};
+use crate::{Cluster, LIMIT, eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::File;
 use std::net::TcpListener;
 use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 fn send(child: &Child, signal: Signal) {
     kill_process(Pid::from_child(child), signal).unwrap();
@@ -20,6 +20,29 @@ fn node_runs_although_it_cannot_write_log_lines() {
     cluster.running[0] = Some(command.stderr(full).spawn().unwrap());
     cluster.wait_until_ready();
     assert_eq!(cluster.run("shell set x 5").out, "OK\n");
+}
+
+#[test]
+fn node_serves_and_ends_although_nobody_reads_its_log() {
+    use std::io::Write;
+    let mut cluster = Cluster::described("blocked", 1, "");
+    let (mut log, _reader) = std::os::unix::net::UnixStream::pair().unwrap();
+    log.set_nonblocking(true).unwrap();
+    while log.write(b"\n").is_ok() {}
+    log.set_nonblocking(false).unwrap();
+    let start = |cluster: &Cluster| {
+        let log = std::os::fd::OwnedFd::from(log.try_clone().unwrap());
+        cluster
+            .command("node --with-parent -n 1")
+            .stderr(log)
+            .spawn()
+            .unwrap()
+    };
+    cluster.running[0] = Some(start(&cluster));
+    cluster.wait_for("a write", || cluster.ask(1, "set x 5").is_some());
+    // A second process finds its ports in use, and ends with an error.
+    cluster.running.push(Some(start(&cluster)));
+    assert_eq!(cluster.exit_status(2), Some(2));
 }
 
 #[test]
@@ -86,10 +109,7 @@ fn interrupt_ends_members_commands_while_nodes_do_not_answer() {
         let mut child = cluster.command(command).stderr(Stdio::null()).spawn().unwrap();
         let _silent = first.accept().unwrap();
         send(&child, Signal::INT);
-        let until = Instant::now() + LIMIT;
-        while child.try_wait().unwrap().is_none() && Instant::now() < until {
-            sleep(Duration::from_millis(10));
-        }
+        let _ = eventually(|| child.try_wait().unwrap().is_some());
         let _ = child.kill();
         assert_eq!(child.wait().unwrap().code(), Some(status), "{command}");
         second.set_nonblocking(true).unwrap();

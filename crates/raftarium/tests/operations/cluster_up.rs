@@ -1,0 +1,73 @@
+//! Tests which nodes `cluster up` starts, and how it stops them.
+
+use crate::{Cluster, eventually};
+use rustix::process::{Pid, Signal, kill_process};
+use std::fs::{self, File};
+use std::process::Command;
+
+/// Runs `cluster up` until a condition is met, and ends it as Ctrl-C does. Returns what it and the nodes printed.
+fn up_until(cluster: &Cluster, mut is_met: impl FnMut(&str) -> bool) -> String {
+    let path = cluster.folder.join("up.txt");
+    let (output, printed) = (File::create(&path).unwrap(), || {
+        fs::read_to_string(&path).unwrap()
+    });
+    let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
+    command.args(["cluster", "up", "--data"]).arg(&cluster.folder);
+    let mut up = command
+        .stdout(output.try_clone().unwrap())
+        .stderr(output)
+        .spawn()
+        .unwrap();
+    let was_met = eventually(|| is_met(&printed()));
+    kill_process(Pid::from_child(&up), Signal::INT).unwrap();
+    assert!(up.wait().unwrap().success() && was_met, "{}", printed());
+    printed()
+}
+
+#[test]
+fn interrupt_stops_the_cluster_without_an_election() {
+    let cluster = Cluster::described("up-interrupt", 3, "");
+    cluster.edit_config(|text| text.replace("election_timeout_ms = 200", "election_timeout_ms = 1500"));
+    // A stall of the machine can also cause an election, but not in each attempt.
+    let mut printed = String::new();
+    let stops_quietly = (0..3).any(|_| {
+        let mut length = 0;
+        printed = up_until(&cluster, |so_far| {
+            length = so_far.len();
+            let is_followed = |node| so_far.contains(&format!("node {node} follows node 1 "));
+            cluster.run("transfer 1").status == Some(0) && (2..=3).all(is_followed)
+        });
+        assert_eq!(printed.matches("has stopped").count(), 3, "{printed}");
+        !printed[length..].contains("follows node")
+    });
+    assert!(stops_quietly, "{printed}");
+}
+
+#[test]
+fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
+    let mut cluster = Cluster::start("up-replaced", 3);
+    cluster.kill(3);
+    cluster.remove_member(3);
+    cluster.describe_joining_node();
+    cluster.start_node(4);
+    cluster.wait_for("node 4 to vote", || {
+        let added = cluster.run("members add 4");
+        added.status == Some(0) || added.err.contains("is a member already")
+    });
+    cluster.wait_until_ready();
+    [1, 2, 4].into_iter().for_each(|node| cluster.kill(node));
+    fs::remove_dir_all(cluster.folder.join("node-3")).unwrap();
+    fs::remove_file(cluster.folder.join("node-2/identity")).unwrap();
+    // Node 5 waits to be added.
+    cluster.describe_joining_node();
+    let printed = up_until(&cluster, |so_far| {
+        so_far.contains("node 2 has ended")
+            && so_far.contains("node 5 starting")
+            && cluster.ask(4, "dbsize").is_some()
+    });
+    assert!(
+        printed.contains("node 3   was removed") && !printed.contains("Start it again"),
+        "{printed}"
+    );
+    assert!(!cluster.folder.join("node-3").exists(), "{printed}");
+}
