@@ -1,22 +1,27 @@
-//! Opens the files in `03ce0a09/`, which the binary of that commit wrote or read. Never write them again.
+//! Opens the files in `03ce0a09/` and `ad1e8522/`, which the binaries of those commits wrote or read. Never write
+//! them again.
 //!
-//! Its node saved a snapshot, then incremented `counter`, deleted `gone` and appended to `greeting`.
+//! Each node saved a snapshot, then incremented `counter`, deleted `gone` and appended to `greeting`. That of
+//! `ad1e8522` had a quota, and used request ids, `SETEX`, `GETDEL`, `SETRANGE` and a script that searches.
 
-use crate::{Cluster, assert_done, assert_refused};
+use crate::{Cluster, assert_done, assert_refused, node_section};
 use std::fs::{self, File};
 use std::path::Path;
 
-const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/operations/03ce0a09");
-/// The original length of the log. The repository omits most of the zeros at its end.
+const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/operations");
+const COMMITS: [&str; 2] = ["03ce0a09", "ad1e8522"];
+/// The original length of each log. The repository omits most of the zeros at its end.
 const LOG_BYTES: u64 = 1_048_647;
 
 /// Returns a stopped cluster with a copy of the files. Its `cluster.toml` has free ports.
-fn copied(name: &str) -> Cluster {
-    let cluster = Cluster::described(name, 1, "");
+fn copied(commit: &str, name: &str) -> Cluster {
+    let cluster = Cluster::described(&format!("released-{commit}-{name}"), 1, "");
     for directory in ["", "node-1"] {
         let to = cluster.folder.join(directory);
         fs::create_dir_all(&to).unwrap();
-        let files = fs::read_dir(Path::new(FILES).join(directory)).unwrap().flatten();
+        let files = fs::read_dir(Path::new(FILES).join(commit).join(directory))
+            .unwrap()
+            .flatten();
         for file in files.filter(|file| file.path().is_file()) {
             fs::write(to.join(file.file_name()), fs::read(file.path()).unwrap()).unwrap();
         }
@@ -28,11 +33,8 @@ fn copied(name: &str) -> Cluster {
         .unwrap()
         .set_len(LOG_BYTES)
         .unwrap();
-    for (old, new) in [33_401, 31_401, 32_401].into_iter().zip(cluster.ports[0]) {
-        cluster.edit_config(|text| text.replace(&format!("127.0.0.1:{old}"), &format!("127.0.0.1: {new}")));
-    }
-    // The space has kept a new port from being taken for an old one.
-    cluster.edit_config(|text| text.replace(": ", ":"));
+    let addresses = node_section(1, cluster.ports[0]);
+    cluster.edit_config(|text| text.split_once("[nodes.1]").unwrap().0.to_owned() + &addresses);
     cluster
 }
 
@@ -48,51 +50,69 @@ fn assert_has_all_data(cluster: &mut Cluster) {
 }
 
 #[test]
-fn data_directory_and_config_of_03ce0a09_open() {
-    assert_has_all_data(&mut copied("released-data"));
+fn released_data_directories_and_configs_open() {
+    for commit in COMMITS {
+        assert_has_all_data(&mut copied(commit, "data"));
+    }
 }
 
 #[test]
-fn backup_of_03ce0a09_is_verified_and_restored() {
-    let mut cluster = copied("released-backup");
-    let verified = cluster.run_offline("backup --verify keys.raft");
-    assert!(
-        verified
-            .out
-            .starts_with("keys.raft can be restored, and has 4 keys, up to entry "),
-        "{verified:?}"
-    );
-    assert!(verified.err.contains("without a checksum"), "{verified:?}");
-    fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
-    assert_done(&cluster.run("restore keys.raft"));
-    assert_has_all_data(&mut cluster);
-    assert_done(&cluster.run("shell del greeting bytes lease counter"));
-    assert_refused(&cluster.run("backup keys.raft"), &["has 4 keys"]);
+fn released_backups_are_verified_and_restored() {
+    for commit in COMMITS {
+        let mut cluster = copied(commit, "backup");
+        let verified = cluster.run_offline("backup --verify keys.raft");
+        let has_checksum = commit != "03ce0a09";
+        let state = if has_checksum {
+            "is intact"
+        } else {
+            "can be restored"
+        };
+        assert!(
+            verified
+                .out
+                .starts_with(&format!("keys.raft {state}, and has 4 keys, up to entry ")),
+            "{verified:?}"
+        );
+        assert_eq!(
+            verified.err.contains("without a checksum"),
+            !has_checksum,
+            "{verified:?}"
+        );
+        fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
+        assert_done(&cluster.run("restore keys.raft"));
+        assert_has_all_data(&mut cluster);
+        assert_done(&cluster.run("shell del greeting bytes lease counter"));
+        assert_refused(&cluster.run("backup keys.raft"), &["has 4 keys"]);
+    }
 }
 
 #[test]
-fn data_directory_of_03ce0a09_can_be_salvaged() {
-    let mut cluster = copied("released-salvage");
-    assert_done(&cluster.run_offline("salvage node-1 salvaged.raft"));
-    fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
-    assert_done(&cluster.run("restore salvaged.raft"));
-    assert_has_all_data(&mut cluster);
+fn released_data_directories_can_be_salvaged() {
+    for commit in COMMITS {
+        let mut cluster = copied(commit, "salvage");
+        assert_done(&cluster.run_offline("salvage node-1 salvaged.raft"));
+        fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
+        assert_done(&cluster.run("restore salvaged.raft"));
+        assert_has_all_data(&mut cluster);
+    }
 }
 
 #[test]
-fn incident_of_03ce0a09_replays() {
-    let checked = copied("released-incident").run_offline("incident check election.incident");
-    assert_eq!(checked.status, Some(0), "{checked:?}");
-    assert!(
-        checked.out.contains("1 election; A is leader at the end"),
-        "{checked:?}"
-    );
+fn released_incidents_replay() {
+    for commit in COMMITS {
+        let checked = copied(commit, "incident").run_offline("incident check election.incident");
+        assert_eq!(checked.status, Some(0), "{checked:?}");
+        assert!(
+            checked.out.contains("1 election; A is leader at the end"),
+            "{checked:?}"
+        );
+    }
 }
 
 /// That version ignored `datadirectory`, and saved the data next to the file.
 #[test]
 fn ini_file_of_03ce0a09_finds_its_data() {
-    let mut cluster = copied("released-ini");
+    let mut cluster = copied("03ce0a09", "ini");
     let port = torture::reserve_ports().unwrap();
     let path = cluster.folder.join("raft.ini");
     let text = fs::read_to_string(&path).unwrap();
