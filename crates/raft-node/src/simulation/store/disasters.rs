@@ -1,18 +1,21 @@
 //! Faults that no Raft survives, and the way back from them.
 
-use crate::kv::{self, KeyValue, Reply};
+use crate::Storage;
+use crate::kv::{self, KeyValue, Reply, Request};
+use crate::replica::Replica;
 use crate::simulation::cluster::Disk;
 use crate::simulation::operator::{self, eventually};
+use crate::simulation::report::count;
 use crate::simulation::store::Cluster;
+use crate::simulation::store::backups::{self, File, choose_source};
 use crate::simulation::store::history::{History, KEYS};
 use crate::simulation::{finding, report};
-use crate::{StateMachine, salvage};
-use raft::NodeId;
+use raft::{Index, NodeId};
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// Wipes the disks of a majority. The empty nodes must stop serving once they meet a survivor, whose disk must
 /// have all that was written.
@@ -20,6 +23,8 @@ pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) 
     let history = cluster.workload.history.borrow().clone()?;
     let calls: [_; KEYS] = std::array::from_fn(|key| history.borrow().begin(key));
     operator::recover(cluster).await?;
+    let mut nightly = File::back_up(cluster).await?;
+    sleep(cluster.random.millis(0..=500)).await;
     let (old, lineage) = (lose_disks(cluster), cluster.random.next());
     let ids = cluster.ids();
     let (survivors, wiped) = ids.split_at(ids.len() / 2);
@@ -34,6 +39,9 @@ pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) 
     if survivors_come_late {
         wiped.iter().for_each(|node| operator::start(cluster, *node));
         sleep(cluster.random.millis(100..=3_000)).await;
+        if let Ok(Some(new)) = timeout(Duration::from_secs(1), File::download(cluster, wiped[0])).await {
+            nightly.replace(new);
+        }
     }
     operator::heal(cluster);
     expect_no_service(cluster, "empty majority serves").await;
@@ -44,30 +52,115 @@ pub(super) async fn lose_majority(cluster: &Cluster, survivors_come_late: bool) 
     }
     cluster.crash_all();
 
-    let (_, storage) = cluster.open(survivors[0], &cluster.server(survivors[0]).disk.clone());
-    let store = salvage(&storage, KeyValue::default()).unwrap().machine;
-    for (call, value) in calls.into_iter().zip(lists(&store)) {
-        if let Err(text) = history.borrow_mut().read(call, &value) {
+    let disk = |node: &NodeId| cluster.server(*node).disk.clone();
+    let Some(survivor) = File::salvage(&disk(&survivors[0])) else {
+        finding("surviving disk is refused", format!("node {}", survivors[0]));
+        return None;
+    };
+    let left = if cluster.random.percent(40) {
+        salvage_damaged(cluster, survivors[0], &history.borrow(), &survivor)
+            .into_iter()
+            .collect()
+    } else {
+        let others = ids[1..].iter().filter_map(|node| File::salvage(&disk(node)));
+        others.chain([survivor.clone()]).collect()
+    };
+    let chosen = choose_source(&history.borrow(), nightly, left)?;
+    for (call, value) in calls.into_iter().zip(survivor.lists()) {
+        if let Err(text) = history.borrow_mut().read(call, value) {
             finding("surviving disk lacks writes", text);
         }
     }
-    restore(cluster, &backup(&store), &old).await
+    restore(cluster, &chosen, &old).await
 }
 
-/// Makes a backup, lets the cluster go on, and then loses all disks.
+/// Damages one file of a disk, and salvages it. `whole` is what the disk held before.
+fn salvage_damaged(cluster: &Cluster, node: NodeId, history: &History, whole: &File) -> Option<File> {
+    count("damaged last disk");
+    let disk = cluster.server(node).disk.clone();
+    let (_, storage) = cluster.open(node, &cluster.copy(&disk));
+    let has_snapshot = storage.recover().unwrap().snapshot.is_some();
+    let mut replica = Replica::offline(KeyValue::default());
+    if let Some(mut snapshot) = storage.open_snapshot().unwrap() {
+        replica.restore(&mut snapshot).unwrap();
+    }
+    let in_snapshot = backups::lists(&replica.machine);
+    let has_whole_log = !has_snapshot
+        || storage
+            .load(Index(1), Index(1), 1)
+            .is_ok_and(|first| !first.is_empty());
+    let name = cluster.random.pick(&disk.files.files());
+    disk.files.damage(&name, |bytes| backups::damage(cluster, bytes));
+    let salvaged = File::salvage(&disk);
+    let is_log = name.starts_with("log-");
+    let is_snapshot = name.starts_with("snapshot-") || name.starts_with("received-");
+    let problem = match &salvaged {
+        None if (is_snapshot && !has_whole_log) || (is_log && !has_snapshot) => None,
+        None => Some("nothing is saved".to_owned()),
+        Some(_) if is_snapshot && !has_whole_log => None,
+        Some(file) => {
+            let intact = if is_log { &in_snapshot } else { whole.lists() };
+            history
+                .lost_write(intact, file.lists())
+                .map(|token| format!("{token} is lost"))
+        }
+    };
+    if let Some(problem) = problem {
+        finding(
+            "intact data is not salvaged",
+            format!("{name} is damaged, and {problem}"),
+        );
+    }
+    salvaged
+}
+
+/// Makes backups, lets the cluster go on, and then loses all disks, or all but that of a deposed leader.
 pub(super) async fn lose_all(cluster: &Cluster, forgets_nodes: bool) -> Option<()> {
+    let history = cluster.workload.history.borrow().clone()?;
     operator::recover(cluster).await?;
-    let data = eventually("a backup", async || cluster.leader()?.read(backup).await.ok()).await?;
-    sleep(cluster.random.millis(0..=2_000)).await;
+    let mut nightly = File::back_up(cluster).await?;
+    let deposed = if cluster.ids().len() > 2 && cluster.random.percent(40) {
+        depose_leader(cluster).await
+    } else {
+        None
+    };
+    let slow = File::back_up(cluster).await?;
+    sleep(cluster.random.millis(0..=1_000)).await;
+    let (mut latest, mut left) = (File::back_up(cluster).await?, Vec::new());
+    if cluster.random.percent(25) {
+        latest.damage(cluster);
+        left.push(latest);
+    } else {
+        nightly.replace(latest);
+    }
+    nightly.replace(slow);
+    sleep(cluster.random.millis(0..=1_000)).await;
     let old = lose_disks(cluster);
+    left.extend(deposed.and_then(|node| File::salvage(&cluster.server(node).disk)));
+    let chosen = choose_source(&history.borrow(), nightly, left)?;
     if forgets_nodes {
         let ids = cluster.ids();
-        prepare(cluster, &data, &ids[..ids.len() / 2]);
+        prepare(cluster, &chosen, &ids[..ids.len() / 2]);
         operator::heal(cluster);
         expect_no_service(cluster, "node without the backup serves").await;
         cluster.crash_all();
     }
-    restore(cluster, &data, &old).await
+    restore(cluster, &chosen, &old).await
+}
+
+/// Cuts the leader off, gives it commands that it cannot commit, and lets it die.
+async fn depose_leader(cluster: &Cluster) -> Option<NodeId> {
+    let leader = cluster.leader()?;
+    count("deposed leader");
+    cluster.isolate(leader.id());
+    let command = Request::Run(vec![b"SET", b"uncommitted", b"1"]).encode();
+    let answers: Vec<_> = (0..cluster.random.between(1..=70))
+        .map(|_| leader.submit(&command))
+        .collect();
+    sleep(Duration::from_millis(50)).await;
+    cluster.crash(leader.id());
+    drop(answers);
+    Some(leader.id())
 }
 
 /// Stops all nodes, and returns their disks.
@@ -83,25 +176,8 @@ fn lose_disks(cluster: &Cluster) -> Vec<Disk> {
     cluster.ids().into_iter().map(disk).collect()
 }
 
-fn backup(store: &KeyValue) -> Vec<u8> {
-    let mut data = Vec::new();
-    store.freeze()(&mut data).unwrap();
-    data
-}
-
-fn read_backup(mut data: &[u8]) -> KeyValue {
-    let mut store = KeyValue::default();
-    store.restore(&mut data).unwrap();
-    store
-}
-
-fn lists(store: &KeyValue) -> [Vec<u8>; KEYS] {
-    let list = |key| store.value_and_version(format!("list-{key}").as_bytes());
-    std::array::from_fn(|key| list(key).unwrap_or_default().0)
-}
-
 /// Gives all nodes new disks, and puts a backup on those of `restored`.
-fn prepare(cluster: &Cluster, data: &[u8], restored: &[NodeId]) {
+fn prepare(cluster: &Cluster, backup: &File, restored: &[NodeId]) {
     // The page would replay two clusters as one, and see violations.
     report(|report| {
         let tapes = std::mem::take(&mut report.tapes);
@@ -115,25 +191,25 @@ fn prepare(cluster: &Cluster, data: &[u8], restored: &[NodeId]) {
         let disk = cluster.empty_disk(ids.clone(), lineage.wrapping_add(is_restored.into()));
         if is_restored {
             let (options, storage) = cluster.open(*node, &disk);
-            kv::restore(&options, &storage, read_backup(data)).unwrap();
+            kv::restore(&options, &storage, backup.load().unwrap().1).unwrap();
         }
         cluster.server(*node).disk = disk;
     }
 }
 
 /// Starts a new cluster from a backup. Its versions must differ from all that the old cluster has given out.
-async fn restore(cluster: &Cluster, data: &[u8], old: &[Disk]) -> Option<()> {
+async fn restore(cluster: &Cluster, backup: &File, old: &[Disk]) -> Option<()> {
     let ids = cluster.ids();
     let hashes = cluster.workload.hashes.lock().unwrap().clone();
     let versions = hashes.keys().filter(|(lineage, ..)| *lineage == old[0].lineage);
     let used = versions.map(|(_, index, _)| *index).max().unwrap_or(0);
-    prepare(cluster, data, &ids);
+    prepare(cluster, backup, &ids);
     for (node, disk) in ids.iter().zip(old) {
         let mut server = cluster.server(*node);
         server.before_restore = Some(disk.clone());
         server.machine.clock_error_ms.store(0, Relaxed);
     }
-    let history = History::of(&lists(&read_backup(data))).unwrap();
+    let history = History::of(backup.lists()).unwrap();
     cluster
         .workload
         .history
@@ -164,7 +240,7 @@ async fn expect_no_service(cluster: &Cluster, kind: &'static str) {
     sleep(Duration::from_millis(1_200)).await;
     for _ in 0..5 {
         for node in cluster.ids().into_iter().filter_map(|id| cluster.node(id)) {
-            if let Ok(Ok(())) = tokio::time::timeout(Duration::from_millis(100), node.read(|_| ())).await {
+            if let Ok(Ok(())) = timeout(Duration::from_millis(100), node.read(|_| ())).await {
                 finding(kind, format!("node {} has answered a read", node.id()));
             }
         }

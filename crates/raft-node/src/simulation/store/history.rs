@@ -80,6 +80,17 @@ impl History {
             .try_for_each(|(position, token)| self.place(call.key, position, &String::from_utf8_lossy(token)))
     }
 
+    /// Returns a write that a client has seen, which is in `source` and not in `chosen`.
+    pub(super) fn lost_write(&self, source: &[Vec<u8>; KEYS], chosen: &[Vec<u8>; KEYS]) -> Option<&str> {
+        (0..KEYS).find_map(|key| {
+            let lost = self.lists[key].known.iter().find(|(position, token)| {
+                let has = |value: &[u8]| value.chunks(TOKEN_BYTES).nth(**position) == Some(token.as_bytes());
+                has(&source[key]) && !has(&chosen[key])
+            });
+            lost.map(|(_, token)| &token[..])
+        })
+    }
+
     /// Starts again with the values of a backup.
     pub(super) fn of(values: &[Vec<u8>; KEYS]) -> Result<Self, String> {
         let mut history = Self::default();

@@ -1,5 +1,6 @@
 //! The key-value store as a workload, with its server and Redis clients.
 
+mod backups;
 mod batch;
 mod checks;
 mod clients;
