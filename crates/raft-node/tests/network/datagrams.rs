@@ -1,7 +1,8 @@
 //! Tests clusters with the UDP transport on a network that loses, duplicates, reorders and corrupts
 //! datagrams.
 
-use crate::{Cluster, LIMIT, length, submit};
+use crate::support::{LIMIT, wait_until};
+use crate::{Cluster, Text, length, submit};
 use raft::NodeId;
 use raft_node::transport::Udp;
 use std::io;
@@ -9,7 +10,7 @@ use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The faults that are active in the network, and the number of datagrams that it has received.
 #[derive(Default)]
@@ -84,13 +85,13 @@ fn forward_datagrams(socket: &UdpSocket, node: SocketAddr, network: &Network) {
 }
 
 fn cluster(network: &Arc<Network>) -> Cluster {
-    let (mut cluster, listening) = Cluster::prepare(3);
-    for (id, tcp) in &listening {
-        let address = proxy(tcp.address(), network);
-        cluster.addresses.insert(*id, address.to_string());
+    let mut cluster = crate::cluster(3);
+    for address in cluster.addresses.values_mut() {
+        *address = proxy(address.parse().unwrap(), network).to_string();
     }
-    for (id, tcp) in listening {
-        cluster.start_with(id, Udp::with(tcp).unwrap()).unwrap();
+    for id in cluster.founders.clone() {
+        let udp = Udp::with(cluster.port(id)).unwrap();
+        cluster.start_with(id, udp, Text::default());
     }
     cluster
 }
@@ -98,16 +99,15 @@ fn cluster(network: &Arc<Network>) -> Cluster {
 /// Submits commands to the leader until the network has received `datagrams` more datagrams. Adds the length
 /// of all acknowledged commands to `written`.
 fn write(cluster: &Cluster, network: &Network, datagrams: usize, written: &mut usize) {
-    let (until, before) = (Instant::now() + LIMIT, network.seen.load(Ordering::Relaxed));
-    while network.seen.load(Ordering::Relaxed) < before + datagrams {
-        assert!(Instant::now() < until, "the nodes send no datagrams");
-        let leader = &cluster.nodes[&cluster.leader()];
+    let before = network.seen.load(Ordering::Relaxed);
+    wait_until(|| {
         let text = [b'x'; 10];
         // Count only acknowledged commands, because the others may or may not be applied.
-        if leader.submit(&text).wait_for(LIMIT).is_ok() {
+        if cluster[cluster.leader()].submit(&text).wait_for(LIMIT).is_ok() {
             *written += text.len();
         }
-    }
+        network.seen.load(Ordering::Relaxed) >= before + datagrams
+    });
 }
 
 #[test]
@@ -132,13 +132,13 @@ fn messages_are_sent_over_tcp_while_datagrams_are_blocked() {
     let network = Arc::new(Network::default());
     network.blocks_all.store(true, Ordering::Relaxed);
     let cluster = cluster(&network);
-    submit(&cluster.nodes[&cluster.leader()], b"before");
+    submit(&cluster[cluster.leader()], b"before");
     network.blocks_all.store(false, Ordering::Relaxed);
     write(&cluster, &network, 200, &mut 0);
     network.blocks_all.store(true, Ordering::Relaxed);
     // Heartbeats must travel by TCP while datagrams are blocked. If they were lost, a follower would start an
     // election within this time.
     thread::sleep(Duration::from_secs(1));
-    submit(&cluster.nodes[&cluster.leader()], b"after");
-    assert!(length(&cluster.nodes[&NodeId(1)]) > 11);
+    submit(&cluster[cluster.leader()], b"after");
+    assert!(length(&cluster[NodeId(1)]) > 11);
 }

@@ -1,19 +1,16 @@
 //! Tests clusters in one process: nodes with real threads, storage in memory, and a network whose connections
 //! can be cut.
 
-use crate::timeouts;
+use crate::support::{self, Cluster, LIMIT, retry, timeouts, wait_until};
 use raft::{Change, Step};
-use raft_node::storage::Memory;
-use raft_node::transport::Local;
-use raft_node::{Command, Frozen, Node, NodeId, Options, RequestError, Session, StateMachine};
-use std::collections::BTreeMap;
+use raft_node::{Command, Frozen, Node, NodeId, RequestError, Session, StateMachine};
 use std::io::{self, Read};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-const LIMIT: Duration = Duration::from_secs(20);
+const FIRST: NodeId = NodeId(1);
 
 /// A state machine that stores the submitted numbers in order, and answers with their count.
 #[derive(Default)]
@@ -51,100 +48,29 @@ impl StateMachine for Ledger {
     }
 }
 
-struct Cluster {
-    network: Local,
-    disks: BTreeMap<NodeId, Memory>,
-    nodes: BTreeMap<NodeId, Node<Ledger>>,
-    first: Vec<NodeId>,
-    gates: BTreeMap<NodeId, Arc<Mutex<()>>>,
+/// Starts a cluster that takes snapshots early.
+fn cluster(count: u32) -> Cluster<Ledger> {
+    let cluster = Cluster::new(count).with(|options| {
+        (options.snapshot_bytes, options.kept_entries) = (2_000, 10);
+        options.addresses = vec![(options.config.id, format!("node {}", options.config.id))];
+    });
+    cluster.started()
 }
 
-impl Cluster {
-    fn of(count: u32) -> Self {
-        let first: Vec<_> = (1..=count).map(NodeId).collect();
-        let mut cluster = Self {
-            network: Local::new(),
-            disks: BTreeMap::new(),
-            nodes: BTreeMap::new(),
-            first: first.clone(),
-            gates: BTreeMap::new(),
-        };
-        first.into_iter().for_each(|id| cluster.start(id));
-        cluster
-    }
-
-    fn start(&mut self, id: NodeId) {
-        let mut options = Options::new(id, self.first.iter().copied());
-        options.snapshot_bytes = 2_000;
-        options.kept_entries = 10;
-        options.addresses = vec![(id, format!("node {id}"))];
-        let disk = self.disks.entry(id).or_default().clone();
-        let ledger = Ledger {
-            gate: self.gates.entry(id).or_default().clone(),
-            ..Ledger::default()
-        };
-        let node = Node::start(&options, disk, self.network.join(id), ledger).unwrap();
-        self.nodes.insert(id, node);
-    }
-
-    fn kill(&mut self, id: NodeId) {
-        self.nodes.remove(&id).unwrap().kill();
-    }
-
-    fn any(&self) -> &Node<Ledger> {
-        self.nodes.values().next().unwrap()
-    }
-
-    fn leader(&self) -> NodeId {
-        let until = Instant::now() + LIMIT;
-        loop {
-            let leader = self.any().wait_for_leader(LIMIT).unwrap();
-            let leads = |node: &Node<Ledger>| {
-                node.status()
-                    .wait()
-                    .is_ok_and(|status| status.role == raft::Role::Leader)
-            };
-            if self.nodes.get(&leader).is_some_and(leads) {
-                return leader;
-            }
-            assert!(Instant::now() < until, "no leader within {LIMIT:?}");
-            thread::sleep(Duration::from_millis(10));
-        }
-    }
-}
-
-/// Submits a command until it is accepted. Panics if the outcome is unknown.
+#[track_caller]
 fn submit(node: &Node<Ledger>, number: u64) -> u64 {
-    let until = Instant::now() + LIMIT;
-    loop {
-        match node.submit(&number.to_le_bytes()).wait_for(LIMIT) {
-            Ok(answer) => return u64::from_le_bytes(answer.try_into().unwrap()),
-            Err(error) if error.is_safe_to_repeat() && Instant::now() < until => {
-                thread::sleep(Duration::from_millis(10));
-            }
-            Err(error) => panic!("{error}"),
-        }
-    }
+    u64::from_le_bytes(support::submit(node, &number.to_le_bytes()).try_into().unwrap())
 }
 
+#[track_caller]
 fn read(node: &Node<Ledger>) -> Vec<u64> {
-    let until = Instant::now() + LIMIT;
-    loop {
-        match node.read(|ledger| ledger.commands.clone()).wait_for(LIMIT) {
-            Ok(commands) => return commands,
-            Err(_) if Instant::now() < until => thread::sleep(Duration::from_millis(10)),
-            Err(error) => panic!("{error}"),
-        }
-    }
+    support::read(node, |ledger| ledger.commands.clone())
 }
 
 #[test]
 fn every_node_accepts_commands_and_reads_the_latest_state() {
-    let cluster = Cluster::of(3);
-    cluster.leader();
-    for node in cluster.nodes.values() {
-        node.reconfigure(timeouts::steady).wait().unwrap();
-    }
+    let cluster = cluster(3);
+    cluster.steady_leader();
     for round in 0..10 {
         for (place, node) in cluster.nodes.values().enumerate() {
             let number = round * 3 + place as u64;
@@ -158,18 +84,18 @@ fn every_node_accepts_commands_and_reads_the_latest_state() {
 
 #[test]
 fn answered_commands_survive_the_loss_of_two_leaders_and_restarts() {
-    let mut cluster = Cluster::of(5);
+    let mut cluster = cluster(5);
     let mut expected = Vec::new();
     for round in 0..2 {
         let leader = cluster.leader();
         for number in round * 100..round * 100 + 50 {
-            submit(&cluster.nodes[&leader], number);
+            submit(&cluster[leader], number);
             expected.push(number);
         }
         cluster.kill(leader);
-        assert_eq!(read(cluster.any()), expected);
+        assert_eq!(read(&cluster[cluster.other_than(leader)]), expected);
     }
-    for id in cluster.first.clone() {
+    for id in cluster.founders.clone() {
         if cluster.nodes.contains_key(&id) {
             cluster.kill(id);
         }
@@ -182,123 +108,87 @@ fn answered_commands_survive_the_loss_of_two_leaders_and_restarts() {
 
 #[test]
 fn restarted_node_catches_up_from_a_snapshot() {
-    let mut cluster = Cluster::of(3);
+    let mut cluster = cluster(3);
     let leader = cluster.leader();
-    let away = cluster.first.iter().copied().find(|id| *id != leader).unwrap();
+    let away = cluster.other_than(leader);
     cluster.kill(away);
     for number in 0..1_000 {
-        submit(&cluster.nodes[&leader], number);
+        submit(&cluster[leader], number);
     }
-    let status = cluster.nodes[&leader].status().wait().unwrap();
+    let status = cluster.status(leader);
     assert!(
         status.base.index.0 > 500,
         "the log was compacted: {:?}",
         status.base
     );
     cluster.start(away);
-    assert_eq!(read(&cluster.nodes[&away]), (0..1_000).collect::<Vec<_>>());
-    assert_eq!(submit(&cluster.nodes[&away], 1_000), 1_001);
+    assert_eq!(read(&cluster[away]), (0..1_000).collect::<Vec<_>>());
+    assert_eq!(submit(&cluster[away], 1_000), 1_001);
 }
 
 #[test]
 fn busy_node_can_receive_two_snapshots_before_it_installs_one() {
-    let cluster = Cluster::of(3);
+    let cluster = cluster(3);
     let leader = cluster.leader();
-    let busy = cluster.first.iter().copied().find(|id| *id != leader).unwrap();
-    let gate = cluster.gates[&busy].lock().unwrap();
-    let snapshot = |id| {
-        let status = cluster.nodes[&id].status().wait().unwrap();
-        status.snapshot.map_or(0, |last| last.index.0)
-    };
-    let until = Instant::now() + LIMIT;
+    let busy = cluster.other_than(leader);
+    let gate = support::read(&cluster[busy], |ledger| ledger.gate.clone());
+    let gate = gate.lock().unwrap();
     let mut submitted = 0;
     let mut write = || {
-        submit(&cluster.nodes[&leader], submitted);
+        submit(&cluster[leader], submitted);
         submitted += 1;
-    };
-    let cut = |is_cut| {
-        for other in &cluster.first {
-            cluster.network.cut(*other, busy, is_cut);
-            cluster.network.cut(busy, *other, is_cut);
-        }
     };
     // The busy node starts to apply this command.
     write();
     for _ in 0..2 {
-        cut(true);
-        let last = cluster.nodes[&busy].status().wait().unwrap().last.index.0;
-        while cluster.nodes[&leader].status().wait().unwrap().base.index.0 <= last {
+        cluster.cut_off(busy, true);
+        let last = cluster.status(busy).last.index.0;
+        while cluster.status(leader).base.index.0 <= last {
             write();
         }
-        cut(false);
-        while snapshot(busy) <= last {
-            assert!(Instant::now() < until, "the busy node receives no snapshot");
-            thread::sleep(Duration::from_millis(10));
-        }
+        cluster.cut_off(busy, false);
+        wait_until(|| {
+            cluster
+                .status(busy)
+                .snapshot
+                .is_some_and(|snapshot| snapshot.index.0 > last)
+        });
     }
     drop(gate);
-    assert_eq!(read(&cluster.nodes[&busy]), (0..submitted).collect::<Vec<_>>());
+    assert_eq!(read(&cluster[busy]), (0..submitted).collect::<Vec<_>>());
 }
 
 #[test]
 fn added_node_votes_and_removed_node_does_not() {
-    let mut cluster = Cluster::of(1);
-    let first = NodeId(1);
-    submit(&cluster.nodes[&first], 7);
-    cluster.nodes[&first]
-        .reconfigure(timeouts::steady)
-        .wait()
-        .unwrap();
-    for id in [NodeId(2), NodeId(3)] {
+    let mut cluster = cluster(1);
+    let [second, third] = [2, 3].map(NodeId);
+    let change = |node: &Node<Ledger>, step| node.change_members(Change::one(step)).wait_for(LIMIT);
+    submit(&cluster[FIRST], 7);
+    for id in [second, third] {
         cluster.start(id);
-        cluster.nodes[&id].reconfigure(timeouts::steady).wait().unwrap();
-        let leader = &cluster.nodes[&first];
-        leader
-            .change_members(Change::one(Step::AddLearner(id)))
-            .wait_for(LIMIT)
-            .unwrap();
-        let until = Instant::now() + LIMIT;
-        while let Err(error) = leader
-            .change_members(Change::one(Step::AddVoter(id)))
-            .wait_for(LIMIT)
-        {
-            assert!(Instant::now() < until, "{error}");
-            thread::sleep(Duration::from_millis(20));
-        }
+        cluster.reconfigure(timeouts::steady);
+        change(&cluster[FIRST], Step::AddLearner(id)).unwrap();
+        retry(|| change(&cluster[FIRST], Step::AddVoter(id)));
     }
-    cluster.nodes[&first]
-        .transfer_leadership(NodeId(2))
+    cluster[FIRST]
+        .transfer_leadership(second)
         .wait_for(LIMIT)
         .unwrap();
-    let until = Instant::now() + LIMIT;
-    while cluster.leader() != NodeId(2) {
-        assert!(Instant::now() < until);
-    }
-    let second = &cluster.nodes[&NodeId(2)];
-    submit(second, 8);
+    wait_until(|| cluster.leader() == second);
+    submit(&cluster[second], 8);
     // The new leader refuses until node 3 has answered it.
-    while let Err(error) = second
-        .change_members(Change::one(Step::Remove(first)))
-        .wait_for(LIMIT)
-    {
-        assert!(Instant::now() < until, "{error}");
-        thread::sleep(Duration::from_millis(20));
-    }
-    cluster.kill(first);
-    assert_eq!(read(&cluster.nodes[&NodeId(3)]), [7, 8]);
-    let members = cluster.nodes[&NodeId(3)].status().wait().unwrap().configuration;
-    assert_eq!(members.voters(), [NodeId(2), NodeId(3)]);
+    retry(|| change(&cluster[second], Step::Remove(FIRST)));
+    cluster.kill(FIRST);
+    assert_eq!(read(&cluster[third]), [7, 8]);
+    assert_eq!(cluster.status(third).configuration.voters(), [second, third]);
 }
 
 #[test]
 fn commands_and_reads_fail_on_a_leader_without_a_majority() {
-    let cluster = Cluster::of(3);
+    let cluster = cluster(3);
     let leader = cluster.leader();
-    for id in &cluster.first {
-        cluster.network.cut(leader, *id, true);
-        cluster.network.cut(*id, leader, true);
-    }
-    let old = &cluster.nodes[&leader];
+    cluster.cut_off(leader, true);
+    let old = &cluster[leader];
     let lost = old.submit(&1_u64.to_le_bytes()).wait_for(Duration::from_secs(2));
     assert!(
         matches!(
@@ -311,21 +201,17 @@ fn commands_and_reads_fail_on_a_leader_without_a_majority() {
         .read(|ledger| ledger.commands.len())
         .wait_for(Duration::from_secs(2));
     assert!(stale.is_err(), "a deposed leader answered a read: {stale:?}");
-    let other = cluster.nodes.iter().find(|(id, _)| **id != leader).unwrap().1;
-    submit(other, 2);
-    for id in &cluster.first {
-        cluster.network.cut(leader, *id, false);
-        cluster.network.cut(*id, leader, false);
-    }
+    submit(&cluster[cluster.other_than(leader)], 2);
+    cluster.cut_off(leader, false);
     assert_eq!(read(old), [2]);
 }
 
 #[test]
 fn session_applies_each_command_once_even_if_the_leader_changes() {
-    let mut cluster = Cluster::of(3);
+    let mut cluster = cluster(3);
     let leader = cluster.leader();
-    let client = cluster.first.iter().copied().find(|id| *id != leader).unwrap();
-    let node = cluster.nodes[&client].clone();
+    let client = cluster.other_than(leader);
+    let node = cluster[client].clone();
     let writer = thread::spawn(move || {
         let mut session = Session::open(&node, LIMIT).unwrap();
         (0..300_u64).for_each(|number| drop(session.submit(&number.to_le_bytes(), LIMIT).unwrap()));
@@ -333,14 +219,14 @@ fn session_applies_each_command_once_even_if_the_leader_changes() {
     thread::sleep(Duration::from_millis(50));
     cluster.kill(leader);
     writer.join().unwrap();
-    assert_eq!(read(&cluster.nodes[&client]), (0..300).collect::<Vec<_>>());
+    assert_eq!(read(&cluster[client]), (0..300).collect::<Vec<_>>());
 }
 
 #[test]
 fn paused_node_refuses_requests_until_it_is_resumed() {
-    let cluster = Cluster::of(3);
+    let cluster = cluster(3);
     let leader = cluster.leader();
-    let node = &cluster.nodes[&leader];
+    let node = &cluster[leader];
     node.pause().wait().unwrap();
     assert_eq!(node.submit(&[0; 8]).wait(), Err(RequestError::Paused));
     node.resume().wait().unwrap();
@@ -349,8 +235,8 @@ fn paused_node_refuses_requests_until_it_is_resumed() {
 
 #[test]
 fn settings_can_be_changed_while_the_node_is_running() {
-    let cluster = Cluster::of(1);
-    let node = cluster.any();
+    let cluster = cluster(1);
+    let node = &cluster[FIRST];
     cluster.leader();
     node.reconfigure(|config| config.command_bytes_max = 40)
         .wait()
@@ -369,25 +255,15 @@ fn settings_can_be_changed_while_the_node_is_running() {
 
 #[test]
 fn members_learn_each_others_addresses_from_the_log() {
-    let cluster = Cluster::of(3);
-    let until = Instant::now() + LIMIT;
+    let cluster = cluster(3);
+    cluster.wait_for_announcements();
     for node in cluster.nodes.values() {
-        while node
-            .members()
-            .all()
-            .iter()
-            .filter(|(_, member)| member.disk != 0)
-            .count()
-            < 3
-        {
-            assert!(Instant::now() < until, "{:?}", node.members().all());
-            thread::sleep(Duration::from_millis(20));
-        }
         assert_eq!(node.members().get(NodeId(2)).unwrap().address, "node 2");
     }
 }
 
 /// A state machine that needs 50 ms for each command, and counts them.
+#[derive(Default)]
 struct Slow(Arc<AtomicU64>);
 
 impl StateMachine for Slow {
@@ -408,44 +284,31 @@ impl StateMachine for Slow {
 
 #[test]
 fn node_shuts_down_without_applying_all_entries_if_no_client_waits() {
-    let (id, disk, commands) = (NodeId(1), Memory::new(), 100);
-    let options = Options::new(id, [id]);
-    let node = Node::start(&options, disk.clone(), Local::new().join(id), Ledger::default()).unwrap();
+    let (mut fast, commands) = (Cluster::<Ledger>::new(1).started(), 100);
     for number in 0..commands {
-        submit(&node, number);
+        submit(&fast[FIRST], number);
     }
-    node.kill();
-    let applied = Arc::<AtomicU64>::default();
-    let node = Node::start(&options, disk, Local::new().join(id), Slow(applied.clone())).unwrap();
-    let until = Instant::now() + LIMIT;
-    while applied.load(Ordering::SeqCst) == 0 {
-        assert!(Instant::now() < until, "nothing was applied within {LIMIT:?}");
-        thread::sleep(Duration::from_millis(1));
-    }
+    fast.kill(FIRST);
+    let (mut slow, applied) = (Cluster::new(1), Arc::<AtomicU64>::default());
+    slow.disks = fast.disks;
+    slow.start_with(FIRST, slow.network.join(FIRST), Slow(applied.clone()));
+    wait_until(|| applied.load(Ordering::SeqCst) > 0);
     // The node then also waits for the announcement of its address.
     thread::sleep(Duration::from_millis(700));
-    node.shut_down();
+    slow[FIRST].shut_down();
     assert!(applied.load(Ordering::SeqCst) < commands);
 }
 
 /// `Local` checks nothing itself, like a transport that a user has written.
 #[test]
 fn node_with_a_wiped_disk_halts_on_any_transport() {
-    let mut cluster = Cluster::of(3);
+    let mut cluster = cluster(3);
     let [first, wiped, third] = [1, 2, 3].map(NodeId);
-    submit(cluster.any(), 1);
-    let until = Instant::now() + LIMIT;
-    while cluster.nodes[&third]
-        .members()
-        .get(wiped)
-        .is_none_or(|member| member.disk == 0)
-    {
-        assert!(Instant::now() < until, "node 2 has not announced its disk");
-        thread::sleep(Duration::from_millis(10));
-    }
+    submit(&cluster[first], 1);
+    cluster.wait_for_announcements();
     // Only nodes 1 and 2 get the second command, so node 3 and an empty node 2 would be a majority without it.
     cluster.kill(third);
-    Session::open(cluster.any(), LIMIT)
+    Session::open(&cluster[first], LIMIT)
         .unwrap()
         .submit(&2_u64.to_le_bytes(), LIMIT)
         .unwrap();
@@ -454,9 +317,9 @@ fn node_with_a_wiped_disk_halts_on_any_transport() {
     cluster.disks.remove(&wiped);
     cluster.start(third);
     cluster.start(wiped);
-    assert!(cluster.nodes[&wiped].wait_for_leader(LIMIT).is_err());
-    let ended = cluster.nodes[&wiped].kill().to_string();
+    assert!(cluster[wiped].wait_for_leader(LIMIT).is_err());
+    let ended = cluster[wiped].kill().to_string();
     assert!(ended.contains("node 3 knows node 2 with another disk"), "{ended}");
     cluster.start(first);
-    assert_eq!(read(&cluster.nodes[&third]), [1, 2]);
+    assert_eq!(read(&cluster[third]), [1, 2]);
 }

@@ -5,6 +5,6 @@ mod disk;
 mod kv;
 mod overflow;
 mod requests;
+#[path = "../support/mod.rs"]
+mod support;
 mod tape;
-#[path = "../support/timeouts.rs"]
-mod timeouts;

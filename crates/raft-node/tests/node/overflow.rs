@@ -1,20 +1,19 @@
 //! Tests the largest times and counters that settings, clocks and files can contain.
 
+use crate::support::{Cluster, alone, wait_until};
 use raft::{Index, Micros};
 use raft_node::kv::{KeyValue, Reply, Request, VERSION};
 use raft_node::metrics::Histogram;
-use raft_node::storage::{Memory, Segments, StorageError};
-use raft_node::transport::{Local, Tcp};
+use raft_node::storage::{Segments, StorageError};
+use raft_node::transport::Local;
 use raft_node::{Command, Node, NodeId, Options, Session, StartError, StateMachine};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-const LIMIT: Duration = Duration::from_secs(20);
 const ID: NodeId = NodeId(1);
 
 #[test]
 fn time_limits_can_be_the_longest_duration() {
-    let (options, network) = (Options::new(ID, [ID]), Local::new());
-    let node = Node::start(&options, Memory::new(), network.join(ID), KeyValue::default()).unwrap();
+    let node = alone::<KeyValue>(|_| {});
     assert_eq!(node.wait_for_leader(Duration::MAX).unwrap(), ID);
     let increment = Request::Run(vec![b"INCR", b"x"]).encode();
     let mut session = Session::open(&node, Duration::MAX).unwrap();
@@ -26,22 +25,17 @@ fn time_limits_can_be_the_longest_duration() {
 /// Such a timeout keeps a node from ever starting an election by itself.
 #[test]
 fn nodes_with_the_longest_election_timeout_connect_and_elect_a_leader() {
-    let transports = [1, 2].map(|id| (NodeId(id), Tcp::listen("127.0.0.1:0").unwrap()));
-    let addresses = transports
-        .each_ref()
-        .map(|(id, tcp)| (*id, tcp.address().to_string()));
-    let nodes = transports.map(|(id, tcp)| {
-        let mut options = Options::new(id, [1, 2].map(NodeId));
-        options.addresses = addresses.to_vec();
+    let cluster = Cluster::<KeyValue>::new(2).over_tcp().with(|options| {
         options.config.election_timeout_min = Micros(u64::MAX - 1);
         options.config.election_timeout_max = Micros(u64::MAX);
-        Node::start(&options, Memory::new(), tcp, KeyValue::default()).unwrap()
     });
-    let started = Instant::now();
-    while nodes[1].wait_for_leader(Duration::from_millis(500)).is_err() {
-        assert!(started.elapsed() < LIMIT, "no leader was elected");
-        nodes[0].campaign().wait().unwrap();
-    }
+    let cluster = cluster.started();
+    wait_until(|| {
+        cluster[ID].campaign().wait().unwrap();
+        cluster[NodeId(2)]
+            .wait_for_leader(Duration::from_millis(500))
+            .is_ok()
+    });
 }
 
 #[test]

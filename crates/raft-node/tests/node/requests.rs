@@ -1,6 +1,7 @@
 //! Tests that every request gets an answer, even if user code panics, the node stops, or thousands of requests
 //! wait.
 
+use crate::support::{LIMIT, eventually, retry, timeouts, wait_until};
 use raft::{Envelope, LogId, Message, Micros, Term};
 use raft_node::storage::Memory;
 use raft_node::transport::{Inbox, Local, TransportError};
@@ -13,9 +14,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::channel;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-const LIMIT: Duration = Duration::from_secs(20);
 const ID: NodeId = NodeId(1);
 
 /// Snapshots cannot be finished while `closed` is locked.
@@ -55,8 +55,7 @@ impl StateMachine for Empty {
 fn start(members: &[NodeId], transport: impl Transport, machine: Empty) -> Node<Empty> {
     let mut options = Options::new(ID, members.iter().copied());
     options.config.heartbeat_interval = Micros::from_millis(100_000);
-    options.config.election_timeout_min = Micros::from_millis(200_000);
-    options.config.election_timeout_max = Micros::from_millis(400_000);
+    timeouts::set(&mut options.config, 200_000);
     Node::start(&options, Memory::new(), transport, machine).unwrap()
 }
 
@@ -64,11 +63,7 @@ fn start(members: &[NodeId], transport: impl Transport, machine: Empty) -> Node<
 fn start_leader(machine: Empty) -> Node<Empty> {
     let node = start(&[ID], Local::new().join(ID), machine);
     node.campaign().wait_for(LIMIT).unwrap();
-    let until = Instant::now() + LIMIT;
-    while let Err(error) = node.submit(b"").wait_for(LIMIT) {
-        assert!(Instant::now() < until, "{error}");
-        thread::sleep(Duration::from_millis(1));
-    }
+    retry(|| node.submit(b"").wait_for(LIMIT));
     node
 }
 
@@ -132,11 +127,8 @@ fn panic_in_transport(on_own_thread: bool, send: impl FnOnce(&Node<Empty>, &Inbo
     let node = start(&[ID, NodeId(2)], transport.clone(), Empty::default());
     send(&node, transport.inbox.get().unwrap());
     // A request that is handled before the message is sent finds a running node without a leader.
-    let mut answer = node.submit(b"").wait_for(LIMIT);
-    let started = Instant::now();
-    while answer == Err(RequestError::NoLeader) && started.elapsed() < LIMIT {
-        answer = node.submit(b"").wait_for(LIMIT);
-    }
+    let submit = || node.submit(b"").wait_for(LIMIT);
+    let answer = eventually(|| Some(submit()).filter(|answer| *answer != Err(RequestError::NoLeader)));
     assert_eq!(answer, Err(RequestError::Stopped));
     let ended = reason_of_end(&node);
     assert!(matches!(ended, Ended::Halted(_)), "{ended:?}");
@@ -158,10 +150,7 @@ fn panic_in_the_transport_on_a_network_thread_stops_the_node() {
             message: Message::PreVote { last: LogId::ZERO },
         };
         // If the protocol's own thread is busy, it answers the request.
-        let until = Instant::now() + LIMIT;
-        while catch_unwind(AssertUnwindSafe(|| inbox.message(request.clone()))).is_ok() {
-            assert!(Instant::now() < until, "no answer is sent on this thread");
-        }
+        wait_until(|| catch_unwind(AssertUnwindSafe(|| inbox.message(request.clone()))).is_err());
     });
 }
 
@@ -190,11 +179,7 @@ fn stopping_node_refuses_requests_while_it_finishes_a_snapshot() {
     let node = start_leader(Empty(gate.clone()));
     let closed = gate.closed.lock().unwrap();
     let _ = node.take_snapshot();
-    let until = Instant::now() + LIMIT;
-    while !gate.is_saving.load(Ordering::SeqCst) {
-        assert!(Instant::now() < until, "no snapshot is taken");
-        thread::sleep(Duration::from_millis(1));
-    }
+    wait_until(|| gate.is_saving.load(Ordering::SeqCst));
     let stopping = node.clone();
     let stopped = thread::spawn(move || stopping.kill());
     // If a command is in progress when the node stops, its outcome is unknown. So wait until the node has stopped.

@@ -1,26 +1,20 @@
 //! Tests the server during failures: increments must not run twice, a replaced leader must not answer reads,
 //! and the server must report changes that a watch has missed, and nodes whose data differ.
 
-use crate::{Client, Cluster, LIMIT, wait_until};
-use raft::{Config, Micros};
-use raft_node::kv::KeyValue;
-use raft_node::server::{Feed, Server, Settings};
-use raft_node::storage::Memory;
-use raft_node::transport::Local;
-use raft_node::{Node, NodeId, Options};
-use std::io::{Read, Write};
-use std::net::TcpStream;
-use std::sync::Arc;
+use crate::differ_at_node_3;
+use crate::support::{Client, Cluster, Connection, Servers, timeouts, wait_until};
+use raft::Config;
+use raft_node::NodeId;
+use raft_node::server::Settings;
 use std::time::{Duration, Instant};
 
 fn patient(config: &mut Config) {
-    config.election_timeout_min = Micros::from_millis(60_000);
-    config.election_timeout_max = Micros::from_millis(120_000);
+    timeouts::set(config, 60_000);
 }
 
 #[test]
 fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
-    let cluster = Cluster::start(|settings| settings.limit = Duration::from_millis(300));
+    let cluster = Servers::start(|settings| settings.limit = Duration::from_millis(300));
     wait_until(|| {
         cluster
             .nodes
@@ -31,7 +25,7 @@ fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
     let mut client = cluster.redis(cut);
     assert_eq!(client.ask_until_known("SET x 0"), "+OK");
     // The node can send but not receive. So its commands are committed, but it does not learn the outcome.
-    cluster.cut_off(cut, false, true);
+    cluster.cut_incoming(cut);
     let mut careful = cluster.redis(cut);
     careful.send("ONCE order-42 INCR y");
     client.send_all(&["INCR x", "INCR x"]);
@@ -40,63 +34,50 @@ fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
     }
     // A command with an id can be repeated safely, because it runs only once.
     assert_eq!(cluster.redis(other).ask_until_known("ONCE order-42 INCR y"), ":1");
-    cluster.cut_off(cut, false, false);
+    cluster.reconnect(cut);
     wait_until(|| client.ask("MGET x y") == "2|1");
     assert_eq!(cluster.redis(other).ask_until_known("MGET x y"), "2|1");
 }
 
 #[test]
 fn replaced_leader_never_returns_stale_data() {
-    let cluster = Cluster::start(|settings| settings.limit = Duration::from_millis(300));
+    let cluster = Servers::start(|settings| settings.limit = Duration::from_millis(300));
     let [old, other, _] = cluster.leader_and_others();
     // With these long timeouts, the old leader does not step down during the test. It can find out that it
     // was replaced only by asking a majority before each read.
     cluster.nodes[old].reconfigure(patient).wait().unwrap();
     let (mut client, mut writer) = (cluster.redis(old), cluster.redis(other));
     assert_eq!(client.ask_until_known("SET x old"), "+OK");
-    cluster.cut_off(old, true, true);
+    cluster.cut_off(old);
     wait_until(|| writer.ask("SET x new") == "+OK");
     let answer = client.ask("GET x");
     assert!(answer.starts_with("-TRYAGAIN no leader is known"), "{answer}");
-    assert!(
-        cluster
-            .http(old, "GET /v1/keys/x HTTP/1.1")
-            .starts_with("HTTP/1.1 503")
-    );
-    cluster.cut_off(old, true, false);
+    cluster.http(old, "GET /v1/keys/x HTTP/1.1").assert_status(503);
+    cluster.reconnect(old);
     wait_until(|| !client.ask("GET x").starts_with('-'));
     assert_eq!(client.ask_until_known("GET x"), "new");
 }
 
 #[test]
 fn node_without_a_leader_is_alive_but_not_ready() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let [_, cut, _] = cluster.leader_and_others();
-    let status = |path: &str| {
-        let answer = cluster.http(cut, &format!("GET {path} HTTP/1.1"));
-        answer.split(' ').nth(1).unwrap().to_owned()
-    };
-    wait_until(|| status("/readyz") == "200");
-    cluster.cut_off(cut, true, true);
-    wait_until(|| status("/readyz") == "503");
-    assert_eq!(status("/livez"), "200");
-    assert_eq!(status("/v1/cluster"), "200");
-    cluster.cut_off(cut, true, false);
-    wait_until(|| status("/readyz") == "200");
+    let status = |path: &str| cluster.http(cut, &format!("GET {path} HTTP/1.1")).status;
+    wait_until(|| status("/readyz") == 200);
+    cluster.cut_off(cut);
+    wait_until(|| status("/readyz") == 503);
+    assert_eq!(status("/livez"), 200);
+    assert_eq!(status("/v1/cluster"), 200);
+    cluster.reconnect(cut);
+    wait_until(|| status("/readyz") == 200);
 }
 
 #[test]
 fn difference_between_the_data_of_nodes_is_reported() {
-    let begin = |id, mut store: KeyValue| {
-        if id == NodeId(3) {
-            store.run(&[b"SET", b"only-here", b"1"], 0, 0);
-        }
-        store
-    };
     let often = |settings: &mut Settings| settings.compare_every = Duration::ZERO;
-    let cluster = Cluster::start_with(often, begin);
+    let cluster = Servers::start_with(often, differ_at_node_3);
     let mut client = cluster.redis(0);
-    let state = |node| cluster.http(node, "GET /v1/cluster HTTP/1.1");
+    let state = |node| cluster.http(node, "GET /v1/cluster HTTP/1.1").text;
     // Each follower compares its data with that of the leader. A leader whose data differs hands over.
     wait_until(|| {
         let [leader, ..] = cluster.leader_and_others();
@@ -111,7 +92,7 @@ fn difference_between_the_data_of_nodes_is_reported() {
     });
     assert!(state(agrees).contains(r#""differs":null"#), "{}", state(agrees));
     let metrics = cluster.http(reports, "GET /metrics HTTP/1.1");
-    assert!(metrics.contains("raft_data_differs 1\n"), "{metrics}");
+    metrics.assert_contains("raft_data_differs 1\n");
     client.ask("DEL only-here");
     wait_until(|| {
         client.ask("INCR x");
@@ -121,57 +102,41 @@ fn difference_between_the_data_of_nodes_is_reported() {
 
 #[test]
 fn request_with_an_id_is_sent_again_when_the_leader_is_lost() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let [leader, other, third] = cluster.leader_and_others();
     let mut client = cluster.redis(other);
     assert_eq!(client.ask("ONCE 1 INCR x"), ":1");
     // The other nodes do not know yet that the leader is gone, so they first forward the following requests
     // to it.
-    cluster.cut_off(leader, true, true);
+    cluster.cut_off(leader);
     client.send("ONCE 2 INCR x");
     let put = "PUT /v1/keys/y HTTP/1.1\nIf-None-Match: *\nIdempotency-Key: 3\n\n5";
-    assert!(cluster.http(third, put).starts_with("HTTP/1.1 204"));
+    cluster.http(third, put).assert_status(204);
     assert_eq!(client.answer(), ":2");
     assert_eq!(client.ask("MGET x y"), "2|5");
 }
 
 #[test]
 fn watch_warns_about_lost_changes_after_restart_from_snapshot() {
-    let (network, disk, id) = (Local::new(), Memory::new(), NodeId(1));
-    let start = || {
-        let feed = Arc::new(Feed::default());
-        let mut options = Options::new(id, [id]);
-        options.kept_entries = 0;
-        let node = Node::start(&options, disk.clone(), network.join(id), feed.store()).unwrap();
-        node.wait_for_leader(LIMIT).unwrap();
-        let mut settings = Settings::default();
-        (settings.redis, settings.http) = (Some("127.0.0.1:0".into()), Some("127.0.0.1:0".into()));
-        let server = Server::start(node.clone(), feed, settings).unwrap();
-        (node, server)
-    };
-    let (node, server) = start();
-    let mut client = Client::to(server.redis().unwrap());
-    assert_eq!(
-        (client.ask("SET x 1"), client.ask("SET x 2")),
-        ("+OK".into(), "+OK".into())
+    let (mut cluster, id) = (
+        Cluster::new(1).with(|options| options.kept_entries = 0),
+        NodeId(1),
     );
-    node.take_snapshot().wait().unwrap();
+    let server = cluster.serve(id, |_| {}, |_, _| {});
+    cluster.leader();
+    let mut client = Client::to(server.redis().unwrap());
+    assert_eq!([client.ask("SET x 1"), client.ask("SET x 2")], ["+OK"; 2]);
+    cluster[id].take_snapshot().wait().unwrap();
     drop(server);
-    node.kill();
+    cluster.kill(id);
 
-    let (_node, server) = start();
+    let server = cluster.serve(id, |_| {}, |_, _| {});
+    cluster.leader();
     let address = server.http().unwrap();
-    let mut stream = TcpStream::connect(address).unwrap();
-    stream.set_read_timeout(Some(LIMIT)).unwrap();
-    let head = format!("GET /v1/watch HTTP/1.1\r\nHost: {address}\r\nLast-Event-ID: 1\r\n\r\n");
-    stream.write_all(head.as_bytes()).unwrap();
+    let request = format!("GET /v1/watch HTTP/1.1\nHost: {address}\nLast-Event-ID: 1\n\n");
+    let mut watch = Connection::open(address, &request);
     assert_eq!(Client::to(server.redis().unwrap()).ask("SET x 3"), "+OK");
-    let mut text = String::new();
-    while !text.contains(r#""value":"3""#) {
-        let mut bytes = [0; 4_096];
-        let read = stream.read(&mut bytes).unwrap();
-        text += &String::from_utf8_lossy(&bytes[..read]);
-    }
+    let text = watch.until(r#""value":"3""#) + &watch.received;
     let (missed, change) = (text.find("event: missed"), text.find("event: change"));
     assert!(
         missed.is_some() && missed < change && !text.contains(r#""value":"2""#),
@@ -181,26 +146,26 @@ fn watch_warns_about_lost_changes_after_restart_from_snapshot() {
 
 #[test]
 fn requests_without_a_time_limit_wait_until_there_is_a_leader() {
-    let cluster = Cluster::start(|settings| settings.limit = Duration::MAX);
+    let cluster = Servers::start(|settings| settings.limit = Duration::MAX);
     let [_, cut, _] = cluster.leader_and_others();
-    cluster.cut_off(cut, true, true);
+    cluster.cut_off(cut);
     wait_until(|| cluster.nodes[cut].status().wait().unwrap().leader.is_none());
     let mut client = cluster.redis(cut);
     client.send_all(&["SET x 1", "GET x"]);
-    cluster.cut_off(cut, true, false);
+    cluster.reconnect(cut);
     assert_eq!([client.answer(), client.answer()], ["+OK", "1"]);
 }
 
 /// The writes are all submitted before the first one times out.
 #[test]
 fn pipelined_writes_with_an_unknown_outcome_share_one_time_limit() {
-    let cluster = Cluster::start(|settings| settings.limit = Duration::from_secs(1));
+    let cluster = Servers::start(|settings| settings.limit = Duration::from_secs(1));
     let [leader, ..] = cluster.leader_and_others();
     let mut client = cluster.redis(leader);
     wait_until(|| client.ask("SET x 0") == "+OK");
     // The leader does not step down, which would fail the writes that it has not appended yet.
     cluster.nodes[leader].reconfigure(patient).wait().unwrap();
-    cluster.cut_off(leader, true, true);
+    cluster.cut_off(leader);
     // One limit for each write would exceed the client's read timeout.
     client.send_all(&["INCR x"; 100]);
     for _ in 0..100 {
@@ -214,9 +179,9 @@ fn pipelined_writes_with_an_unknown_outcome_share_one_time_limit() {
 
 #[test]
 fn pipeline_longer_than_the_read_buffer_waits_for_a_leader_only_once() {
-    let cluster = Cluster::start(|settings| settings.limit = Duration::from_secs(1));
+    let cluster = Servers::start(|settings| settings.limit = Duration::from_secs(1));
     let [_, cut, _] = cluster.leader_and_others();
-    cluster.cut_off(cut, true, true);
+    cluster.cut_off(cut);
     wait_until(|| cluster.nodes[cut].status().wait().unwrap().leader.is_none());
     let mut client = cluster.redis(cut);
     let (started, get) = (Instant::now(), format!("GET {}", "x".repeat(8_000)));
@@ -224,7 +189,7 @@ fn pipeline_longer_than_the_read_buffer_waits_for_a_leader_only_once() {
     for answered in 0..250 {
         assert!(client.answer().starts_with("-TRYAGAIN no leader is known"));
         assert!(
-            started.elapsed() < LIMIT,
+            started.elapsed() < Duration::from_secs(20),
             "only {answered} commands were answered"
         );
     }

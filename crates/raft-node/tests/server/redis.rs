@@ -1,15 +1,14 @@
 //! Tests of the Redis commands that concern the connection or the node.
 
-use crate::{Cluster, wait_until};
-use raft_node::NodeId;
-use raft_node::kv::KeyValue;
+use crate::differ_at_node_3;
+use crate::support::{Servers, wait_until};
 use raft_node::server::Settings;
 use std::io::Write;
 use std::time::Duration;
 
 #[test]
 fn connection_commands_answer_as_in_redis() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     for (line, start) in [
         ("CLIENT GETNAME", "$-1"),
@@ -37,12 +36,12 @@ fn connection_commands_answer_as_in_redis() {
 
 #[test]
 fn info_has_sections_and_does_not_count_keys_without_a_majority() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     client.ask("SET x 1");
     client.ask("SET y 1 EX 999");
     wait_until(|| client.ask("INFO keyspace") == "# Keyspace\r\ndb0:keys=2,expires=1,avg_ttl=0\r\n");
-    cluster.cut_off(0, true, true);
+    cluster.cut_off(0);
     wait_until(|| !client.ask("INFO").contains("db0"));
     let info = client.ask("INFO");
     for field in [
@@ -56,7 +55,7 @@ fn info_has_sections_and_does_not_count_keys_without_a_majority() {
 
 #[test]
 fn paused_node_fails_ping_and_exec_does_not_run_after_its_failed_watch() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let [_, paused, _] = cluster.leader_and_others();
     let mut client = cluster.redis(paused);
     for (watches_again, result) in [(false, "-EXECABORT"), (true, ":1")] {
@@ -77,7 +76,7 @@ fn paused_node_fails_ping_and_exec_does_not_run_after_its_failed_watch() {
 
 #[test]
 fn watch_takes_many_keys_up_to_its_limit() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     let keys: Vec<_> = (0..100_000).map(|key| key.to_string()).collect();
     assert_eq!(client.ask(&format!("WATCH {}", keys.join(" "))), "+OK");
@@ -93,15 +92,9 @@ fn watch_takes_many_keys_up_to_its_limit() {
 
 #[test]
 fn only_the_node_that_differs_from_the_majority_stops_serving() {
-    let begin = |id, mut store: KeyValue| {
-        if id == NodeId(3) {
-            store.run(&[b"SET", b"only-here", b"1"], 0, 0);
-        }
-        store
-    };
     let often = |settings: &mut Settings| settings.compare_every = Duration::from_millis(200);
     for first_leader in [0, 2] {
-        let cluster = Cluster::start_with(often, begin);
+        let cluster = Servers::start_with(often, differ_at_node_3);
         wait_until(|| {
             let [leader, ..] = cluster.leader_and_others();
             let _ = cluster.nodes[leader]
@@ -117,11 +110,7 @@ fn only_the_node_that_differs_from_the_majority_stops_serving() {
         });
         odd.send_all(&["SET y 1", "SET y 2", "PING"]);
         assert!((0..3).all(|_| odd.answer().contains("differs")));
-        assert!(
-            cluster
-                .http(2, "GET /readyz HTTP/1.1")
-                .starts_with("HTTP/1.1 503")
-        );
+        cluster.http(2, "GET /readyz HTTP/1.1").assert_status(503);
         wait_until(|| cluster.leader_and_others()[0] != 2);
         wait_until(|| {
             first.ask("DEL only-here");
@@ -132,7 +121,7 @@ fn only_the_node_that_differs_from_the_majority_stops_serving() {
 
 #[test]
 fn large_values_are_read_by_many_clients_at_once() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let value = "x".repeat(300 << 10);
     assert_eq!(cluster.redis(0).ask(&format!("SET x {value}")), "+OK");
     let mut clients: Vec<_> = (0..8).map(|_| cluster.redis(1)).collect();

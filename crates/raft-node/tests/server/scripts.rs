@@ -1,6 +1,6 @@
 //! Tests `EVAL` and its siblings.
 
-use super::{Client, Cluster, wait_until};
+use crate::support::{Client, Servers, wait_until};
 
 /// Repeats a script that has had no effect, as a client would on a busy machine.
 fn eval(client: &mut Client, script: &str, rest: &str) -> String {
@@ -14,7 +14,7 @@ fn eval(client: &mut Client, script: &str, rest: &str) -> String {
 
 #[test]
 fn values_are_converted_as_in_redis() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     for (script, reply) in [
         (
@@ -63,7 +63,7 @@ fn values_are_converted_as_in_redis() {
 
 #[test]
 fn script_is_found_by_its_hash_until_it_is_flushed() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     let sha = client.ask("SCRIPT LOAD return(7)");
     assert_eq!(client.ask(&format!("EVALSHA {} 0", sha.to_uppercase())), ":7");
@@ -86,7 +86,7 @@ fn script_is_found_by_its_hash_until_it_is_flushed() {
 
 #[test]
 fn bad_script_gets_an_error_and_changes_nothing() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     let (slow, limit) = ("ran for more than", "-ERR the script");
     let nested = format!("return {}1{}", "(".repeat(20_000), ")".repeat(20_000));
@@ -132,7 +132,7 @@ fn bad_script_gets_an_error_and_changes_nothing() {
 
 #[test]
 fn script_above_the_short_budget_gives_the_same_result_once() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     for (count, work) in (1..).zip([
         "for i = 1, 20000 do end",
@@ -146,7 +146,7 @@ fn script_above_the_short_budget_gives_the_same_result_once() {
 
 #[test]
 fn endless_scripts_hold_up_no_other_client() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     // There are more of them than the server has threads.
     let mut endless: Vec<_> = (0..8).map(|_| cluster.redis(0)).collect();
     for client in &mut endless {
@@ -160,7 +160,7 @@ fn endless_scripts_hold_up_no_other_client() {
 
 #[test]
 fn scripts_at_all_nodes_lose_no_update() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     // The second script depends on which keys exist, and on none of their values.
     let scripts = [
         "redis.call('SET', KEYS[1], (redis.call('GET', KEYS[1]) or 0) + 1)",
@@ -187,7 +187,7 @@ fn scripts_at_all_nodes_lose_no_update() {
 
 #[test]
 fn script_keeps_and_sets_lifetimes_and_sees_no_expired_key() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(1);
     client.ask("SET kept 1 EX 1000");
     let end = client.ask("PEXPIRETIME kept");
@@ -203,7 +203,7 @@ fn script_keeps_and_sets_lifetimes_and_sees_no_expired_key() {
 
 #[test]
 fn script_in_a_transaction_sees_its_writes_and_obeys_its_watch() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(0);
     let mut exec = |between: &str| {
         client.ask("WATCH w");
@@ -225,9 +225,9 @@ fn script_in_a_transaction_sees_its_writes_and_obeys_its_watch() {
 
 #[test]
 fn script_at_a_node_without_a_majority_reads_nothing() {
-    let cluster = Cluster::start(|settings| settings.limit = std::time::Duration::from_secs(1));
+    let cluster = Servers::start(|settings| settings.limit = std::time::Duration::from_secs(1));
     let [leader, other, _] = cluster.leader_and_others();
-    cluster.cut_off(leader, true, true);
+    cluster.cut_off(leader);
     wait_until(|| cluster.redis(other).ask("SET x 1") == "+OK");
     let reply = cluster.redis(leader).eval("return redis.call('GET', 'x')", "0");
     assert!(reply.starts_with("-TRYAGAIN"), "{reply}");

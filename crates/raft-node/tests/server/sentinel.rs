@@ -1,12 +1,12 @@
 //! Tests the commands with which clients find another node.
 
-use super::{Cluster, wait_until};
+use crate::support::{Servers, wait_until};
 use raft_node::NodeId;
 
 const MASTER: &str = "SENTINEL get-master-addr-by-name raftarium";
 
-fn cluster() -> Cluster {
-    Cluster::start(|settings| {
+fn cluster() -> Servers {
+    Servers::start(|settings| {
         settings.redis_addresses = (1..=3)
             .map(|node| (NodeId(node), format!("[::{node}]:7000")))
             .collect();
@@ -36,7 +36,7 @@ fn every_node_names_the_leader_and_the_other_nodes() {
 
 #[test]
 fn node_without_other_addresses_names_itself() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     for (node, server) in cluster.servers.iter().enumerate() {
         let own = format!("127.0.0.1|{}", server.redis().unwrap().port());
         wait_until(|| cluster.redis(node).ask(MASTER) == own);
@@ -59,7 +59,7 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
 
     // On a busy machine, another node may lead by now.
     let old = cluster.leader_and_others()[0];
-    cluster.cut_off(old, true, true);
+    cluster.cut_off(old);
     wait_until(|| cluster.redis(old).ask(MASTER) == "$-1");
     assert!(
         cluster
@@ -68,7 +68,7 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
             .contains("|flags|s_down,o_down,master|")
     );
     wait_until(|| cluster.redis((old + 1) % 3).ask("SET x 1") == "+OK");
-    cluster.cut_off(old, true, false);
+    cluster.reconnect(old);
     assert!(
         by_name
             .answer()

@@ -1,11 +1,11 @@
 //! Tests of the store's expiry and quota through the server.
 
-use crate::{Cluster, wait_until};
+use crate::support::{Client, Servers, wait_until};
 use std::time::Duration;
 
 #[test]
 fn no_read_sees_an_expired_key() {
-    let cluster = Cluster::start(|_| {});
+    let cluster = Servers::start(|_| {});
     let mut client = cluster.redis(1);
     let reads = [
         ("GET x", "$-1"),
@@ -14,7 +14,7 @@ fn no_read_sees_an_expired_key() {
         ("DBSIZE", ":0"),
         ("KEYS *", ""),
     ];
-    let set = |client: &mut crate::Client| {
+    let set = |client: &mut Client| {
         assert_eq!(client.ask("SET x 1 PX 10"), "+OK");
         std::thread::sleep(Duration::from_millis(12));
     };
@@ -23,18 +23,16 @@ fn no_read_sees_an_expired_key() {
         assert_eq!(client.ask(read), missing, "{read}");
     }
     set(&mut client);
-    assert!(
-        cluster
-            .http(2, "GET /v1/keys/x HTTP/1.1")
-            .starts_with("HTTP/1.1 404")
-    );
+    cluster.http(2, "GET /v1/keys/x HTTP/1.1").assert_status(404);
     set(&mut client);
-    assert!(cluster.http(0, "GET /v1/keys HTTP/1.1").contains(r#""keys":[]"#));
+    cluster
+        .http(0, "GET /v1/keys HTTP/1.1")
+        .assert_contains(r#""keys":[]"#);
 }
 
 #[test]
 fn quota_of_the_settings_reaches_all_nodes_through_the_log() {
-    let cluster = Cluster::start(|settings| settings.quota_bytes = 1_000);
+    let cluster = Servers::start(|settings| settings.quota_bytes = 1_000);
     for node in &cluster.nodes {
         wait_until(|| node.read(raft_node::kv::KeyValue::quota).wait() == Ok(1_000));
     }
