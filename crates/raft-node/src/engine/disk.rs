@@ -24,6 +24,8 @@ pub(crate) enum Task {
     Load(LoadId, Index, Index, u64),
     /// Delete the entries up to this index, which are in a snapshot.
     Compact(Index),
+    /// Check that the stored data is still there.
+    Check,
 }
 
 /// The disk, which one thread at a time can use.
@@ -43,6 +45,8 @@ struct Writer {
     next: Option<Task>,
     /// Set after an error, or when the node has ended.
     has_ended: bool,
+    /// The number of checks in a row that have failed.
+    failed_checks: u64,
 }
 
 impl Disk {
@@ -64,6 +68,7 @@ impl Disk {
                 metrics,
                 next: None,
                 has_ended: false,
+                failed_checks: 0,
             }),
             waker: OnceLock::new(),
         });
@@ -143,6 +148,10 @@ impl Writer {
                 .load(from, upto, bytes)
                 .map(|entries| Some(Event::Loaded(id, entries))),
             Task::Compact(upto) => self.storage.compact(upto).map(|()| None),
+            Task::Check => {
+                self.check();
+                Ok(None)
+            }
         });
         let failed = done.is_err();
         let event = done.unwrap_or_else(|error| Some(Event::DiskFailed(error)));
@@ -160,6 +169,22 @@ impl Writer {
         });
         self.has_ended = failed || !heard;
         true
+    }
+
+    /// The node goes on after a failed check, because its memory may hold the last copy of the data.
+    fn check(&mut self) {
+        if let Err(error) = self.storage.check() {
+            // Once a minute.
+            if self.failed_checks.is_multiple_of(60) {
+                log::error!(
+                    "{error}. This node's data will not survive a restart: make a backup now, while it runs. Then \
+                     replace the node, or restore the backup if a majority is affected"
+                );
+            }
+            self.failed_checks += 1;
+        } else if std::mem::take(&mut self.failed_checks) > 0 {
+            log::info!("the stored data is back");
+        }
     }
 
     fn save(&self, writes: &[Write]) -> Result<Option<Event>, StorageError> {

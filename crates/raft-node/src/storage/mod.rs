@@ -1,5 +1,6 @@
 //! Storage of a node: its log and its snapshots.
 
+mod boxed;
 mod disk;
 mod memory;
 
@@ -79,6 +80,15 @@ pub trait Storage: Send + Sync + 'static {
     /// # Errors
     /// The reason could not be deleted.
     fn withdraw_rejection(&self) -> Result<(), StorageError> {
+        Ok(())
+    }
+
+    /// Called about once a second. Checks that a restart would still find what was stored.
+    ///
+    /// # Errors
+    /// The data was deleted or replaced. The node logs the error and goes on, because its memory may hold the
+    /// last copy.
+    fn check(&self) -> Result<(), StorageError> {
         Ok(())
     }
 

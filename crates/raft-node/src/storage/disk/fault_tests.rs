@@ -218,3 +218,63 @@ fn latest_snapshot_can_be_opened_while_a_later_one_replaces_it() {
         }
     });
 }
+
+#[test]
+fn check_names_a_file_that_is_deleted_or_replaced() {
+    for (name, is_replaced) in [
+        (LOG, false),
+        (LOG, true),
+        ("identity", false),
+        ("identity", true),
+        ("snapshot-00000000000000000002-1", false),
+    ] {
+        let disk = disk_with(3);
+        let (storage, writer) = unfinished_snapshot(&disk);
+        writer.finish().unwrap();
+        storage.check().unwrap();
+        disk.delete(name);
+        if is_replaced {
+            disk.create(name).unwrap();
+        }
+        let error = storage.check().unwrap_err().to_string();
+        assert!(error.contains(name), "{error}");
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn directory_that_has_replaced_the_nodes_own_is_left_alone() {
+    let parent = tempfile::tempdir().unwrap();
+    let path = parent.path().join("node");
+    let storage = Segments::open(&path, NodeId(1), ClusterId(7)).unwrap();
+    storage.recover().unwrap();
+    storage.check().unwrap();
+    std::fs::remove_dir_all(&path).unwrap();
+    storage.check().unwrap_err();
+    std::fs::create_dir(&path).unwrap();
+    storage.check().unwrap_err();
+    assert!(storage.create_snapshot(&snapshot(), Origin::Taken).is_err());
+}
+
+#[test]
+fn start_does_not_copy_the_log() {
+    let disk = disk_with(3);
+    let before = disk.file_id(LOG).unwrap();
+    assert_eq!(start(&disk).unwrap().entries.len(), 3);
+    assert_eq!(disk.file_id(LOG).unwrap(), before);
+}
+
+#[test]
+fn log_shrinks_in_files_of_the_size_between_snapshots() {
+    let disk = Simulated::healthy();
+    let storage = open(&disk).for_snapshot_bytes(64 << 10);
+    storage.recover().unwrap();
+    let writes: Vec<_> = (1..=4_000).map(entry).collect();
+    writes
+        .chunks(100)
+        .for_each(|writes| storage.write(writes).unwrap());
+    storage.compact(Index(3_999)).unwrap();
+    let logs = disk.files().into_iter().filter(|name| name.starts_with("log-"));
+    let bytes: u64 = logs.map(|name| disk.open(&name).unwrap().length().unwrap()).sum();
+    assert!(bytes < 80 << 10, "{bytes}");
+}

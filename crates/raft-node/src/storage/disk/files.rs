@@ -4,7 +4,7 @@ use crate::storage::StorageError;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 #[cfg(unix)]
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 pub(crate) trait Directory: Send + Sync + 'static {
@@ -13,6 +13,10 @@ pub(crate) trait Directory: Send + Sync + 'static {
     fn open(&self, name: &str) -> io::Result<Box<dyn ReadAt>>;
     /// Creates an empty file, or replaces an existing one.
     fn create(&self, name: &str) -> io::Result<Box<dyn Append>>;
+    /// Opens a file, cuts it to `length` bytes, and goes on writing at `position`.
+    fn reopen(&self, name: &str, length: u64, position: u64) -> io::Result<Box<dyn Append>>;
+    /// Returns a number that changes if a file is replaced, on systems that have one.
+    fn file_id(&self, name: &str) -> io::Result<u64>;
     /// Renames a file. An existing file with the new name is replaced.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
     fn remove(&self, name: &str) -> io::Result<()>;
@@ -45,6 +49,16 @@ pub(crate) struct OsDirectory {
 }
 
 impl OsDirectory {
+    /// Returns the path of a file, unless another directory has taken the place of this one. Another node may
+    /// use that one.
+    fn own(&self, name: &str) -> io::Result<PathBuf> {
+        #[cfg(unix)]
+        if id_of(&fs::metadata(&self.path)?) != id_of(&self.handle.metadata()?) {
+            return Err(io::Error::other("the data directory was replaced"));
+        }
+        Ok(self.path.join(name))
+    }
+
     pub(crate) fn existing(path: &Path) -> Result<Self, StorageError> {
         let shown = path.display();
         if !path.is_dir() {
@@ -79,7 +93,28 @@ impl OsDirectory {
     }
 }
 
+#[cfg(unix)]
+fn id_of(file: &fs::Metadata) -> u64 {
+    file.ino()
+}
+
+#[cfg(not(unix))]
+const fn id_of(_: &fs::Metadata) -> u64 {
+    0
+}
+
 impl Directory for OsDirectory {
+    fn reopen(&self, name: &str, length: u64, position: u64) -> io::Result<Box<dyn Append>> {
+        let mut file = OpenOptions::new().write(true).open(self.own(name)?)?;
+        file.set_len(length)?;
+        file.seek(SeekFrom::Start(position))?;
+        Ok(Box::new(file))
+    }
+
+    fn file_id(&self, name: &str) -> io::Result<u64> {
+        Ok(id_of(&fs::metadata(self.own(name)?)?))
+    }
+
     fn names(&self) -> io::Result<Vec<String>> {
         let files = fs::read_dir(&self.path)?;
         files
@@ -99,16 +134,16 @@ impl Directory for OsDirectory {
             .write(true)
             .create(true)
             .truncate(true)
-            .open(self.path.join(name))?;
+            .open(self.own(name)?)?;
         Ok(Box::new(file))
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        fs::rename(self.path.join(from), self.path.join(to))
+        fs::rename(self.own(from)?, self.path.join(to))
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
-        fs::remove_file(self.path.join(name))
+        fs::remove_file(self.own(name)?)
     }
 
     fn sync(&self) -> io::Result<()> {

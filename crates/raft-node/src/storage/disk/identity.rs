@@ -6,7 +6,7 @@ use crate::storage::disk::log::{inspect, missing, newer_format, read_whole, repl
 use crate::storage::disk::snapshots;
 use raft::{ClusterId, NodeId};
 
-const NAME: &str = "identity";
+pub(super) const NAME: &str = "identity";
 /// This file holds the reason why the directory must not be used.
 const REJECTED: &str = "rejected";
 const FORMAT: u64 = 1;

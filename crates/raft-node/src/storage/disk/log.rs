@@ -30,6 +30,7 @@ struct Segment {
 pub(super) struct Log {
     directory: Arc<dyn Directory>,
     file: Box<dyn Append>,
+    file_id: Option<u64>,
     /// Oldest first. New records are added to the last one.
     segments: VecDeque<Segment>,
     /// The number of the next record. All earlier records are synced.
@@ -130,10 +131,8 @@ impl Log {
         }
         let before = content.before;
         let file = if let Some(last) = segments.back() {
-            // If the last sync before this start failed, the system may return data that is not on the disk.
-            // So write the data again.
             bytes.truncate(usize::try_from(last.length).unwrap_or(usize::MAX));
-            let file = replace(&*directory, &last.name, &bytes)?;
+            let file = resume(&*directory, &last.name, &bytes)?;
             if latest.as_ref() != Some(&last.name) {
                 replace(&*directory, LATEST, last.name.as_bytes())?;
             }
@@ -145,6 +144,9 @@ impl Log {
             file
         };
         let log = Self {
+            file_id: segments
+                .back()
+                .and_then(|last| directory.file_id(&last.name).ok()),
             directory,
             file,
             file_bytes: segments.back().map_or(0, |last| last.length),
@@ -163,6 +165,15 @@ impl Log {
         self.segments
             .front()
             .is_some_and(|first| first.name != segment_name(1))
+    }
+
+    /// Returns the name of a segment that was deleted, or of the last one if it was replaced.
+    pub(super) fn lost_file(&self) -> Option<&str> {
+        let mut names = self.segments.iter().map(|segment| segment.name.as_str());
+        let replaced = names
+            .next_back()
+            .filter(|last| self.directory.file_id(last).ok() != self.file_id);
+        replaced.or_else(|| names.find(|name| self.directory.file_id(name).is_err()))
     }
 
     /// Appends all writes to the log, and syncs the file once. After an error, the end of the log is unknown,
@@ -245,6 +256,7 @@ impl Log {
         let (segment, file) = begin(&*self.directory, self.next, self.before)?;
         self.next += 1;
         self.file = file;
+        self.file_id = self.directory.file_id(&segment.name).ok();
         self.file_bytes = segment.length;
         self.segments.push_back(segment);
         Ok(())
@@ -450,6 +462,28 @@ fn begin(
         stretches: Stretches::default(),
     };
     Ok((segment, file))
+}
+
+/// Opens the last segment, whose intact records are `bytes`, and removes what follows them.
+fn resume(directory: &dyn Directory, name: &str, bytes: &[u8]) -> Result<Box<dyn Append>, StorageError> {
+    // If the last sync before this start failed, the system may return data that is not on the disk. So write the
+    // records of that sync again. They all know the same record as synced.
+    let (mut unsynced, mut synced, mut offset) = (0, 0, 0);
+    while let Some(record) = Record::read(&bytes[offset..]) {
+        if record.synced != synced {
+            (unsynced, synced) = (offset, record.synced);
+        }
+        offset += record.length();
+    }
+    let write = || -> io::Result<_> {
+        let mut file = directory.reopen(name, bytes.len() as u64, unsynced as u64)?;
+        file.write_all(&bytes[unsynced..])?;
+        file.reserve(1)?;
+        file.sync()?;
+        directory.sync()?;
+        Ok(file)
+    };
+    write().map_err(StorageError::io(format!("write {}", directory.path(name))))
 }
 
 /// Replaces a file atomically, and returns the open file.

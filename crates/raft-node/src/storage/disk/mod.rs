@@ -40,6 +40,8 @@ pub struct Segments {
     directory: Arc<dyn Directory>,
     owner: (NodeId, ClusterId),
     open: Mutex<Option<(Log, Snapshots)>>,
+    /// The id of the file with the identity, as the last start wrote it.
+    identity_id: Mutex<Option<u64>>,
     sizes: Sizes,
     /// The file `lock` in the directory. It is locked while a node uses the directory.
     lock: Mutex<Option<File>>,
@@ -82,6 +84,14 @@ impl Segments {
         Ok(storage)
     }
 
+    /// Chooses the size of the log's files for this value of [`Options::snapshot_bytes`](crate::Options). The log
+    /// shrinks only by whole files, which otherwise have 64 MiB.
+    #[must_use]
+    pub fn for_snapshot_bytes(mut self, snapshot_bytes: u64) -> Self {
+        self.sizes.segment = snapshot_bytes.clamp(64 << 10, Sizes::default().segment);
+        self
+    }
+
     /// Passes every write in a data directory to `see`, oldest first. Changes nothing, and works while a node
     /// uses the directory.
     ///
@@ -96,6 +106,7 @@ impl Segments {
             directory,
             owner: (node, cluster),
             open: Mutex::new(None),
+            identity_id: Mutex::new(None),
             sizes: Sizes::default(),
             lock: Mutex::new(None),
         }
@@ -164,6 +175,8 @@ impl Storage for Segments {
             return Err(log::missing(&*self.directory, name));
         }
         let identity = identity.start_again(&*self.directory)?;
+        *self.identity_id.lock().unwrap_or_else(PoisonError::into_inner) =
+            self.directory.file_id(identity::NAME).ok();
         let (entries, unloaded) = content.after(base);
         *self.opened() = Some((log, snapshots));
         Ok(Stored {
@@ -218,6 +231,21 @@ impl Storage for Segments {
 
     fn reject(&self, reason: &str) -> Result<(), StorageError> {
         identity::reject(&*self.directory, reason)
+    }
+
+    fn check(&self) -> Result<(), StorageError> {
+        let identity_id = *self.identity_id.lock().unwrap_or_else(PoisonError::into_inner);
+        let identity = (self.directory.file_id(identity::NAME).ok() != identity_id).then_some(identity::NAME);
+        let lost = self.with_log(|log, snapshots| {
+            let lost = identity.or_else(|| log.lost_file());
+            Ok(lost.map(str::to_owned).or_else(|| snapshots.lost_file()))
+        })?;
+        lost.map_or(Ok(()), |name| {
+            Err(StorageError::Damaged {
+                what: "the data directory".to_owned(),
+                remedy: format!("{} was deleted or replaced", self.directory.path(&name)),
+            })
+        })
     }
 
     fn close(&self) {

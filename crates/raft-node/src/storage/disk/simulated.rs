@@ -15,6 +15,8 @@ struct Content {
     stored: Vec<u8>,
     /// The sectors that the next sync will write.
     dirty: BTreeSet<usize>,
+    /// The length to which the next sync will cut the stored file.
+    cut: Option<usize>,
 }
 
 impl Content {
@@ -100,6 +102,7 @@ impl Disk {
             content.dirty.clear();
             return Err(io::Error::other("the disk has failed"));
         }
+        content.stored.truncate(content.cut.take().unwrap_or(usize::MAX));
         content.store(content.cached.len(), || true);
         Ok(())
     }
@@ -125,6 +128,11 @@ impl Disk {
             *position = contents.len() - 1;
         }
         for content in &mut contents {
+            if let Some(cut) = content.cut.take().filter(|_| draw(2) == 0) {
+                content.stored.truncate(cut);
+            }
+            let uncut = content.stored.get(content.cached.len()..);
+            content.cached.extend(uncut.unwrap_or_default());
             let grown = content.cached.len() - content.stored.len();
             let length = content.stored.len() + usize::try_from(draw(grown as u64 + 1)).unwrap();
             content.store(length, || draw(4) > 0);
@@ -196,6 +204,22 @@ impl Directory for Simulated {
         disk.contents.push(Content::default());
         disk.change(Change::Name(name.to_owned(), content))?;
         Ok(Box::new(Growing(self.clone(), content, 0)))
+    }
+
+    fn reopen(&self, name: &str, length: u64, position: u64) -> io::Result<Box<dyn Append>> {
+        let [length, position] = [length, position].map(|bytes| usize::try_from(bytes).unwrap());
+        let mut disk = self.disk();
+        disk.step()?;
+        let file = *disk.names.get(name).ok_or(io::ErrorKind::NotFound)?;
+        let content = &mut disk.contents[file];
+        content.cached.truncate(length);
+        content.dirty.retain(|sector| sector * SECTOR < length);
+        content.cut = Some(content.cut.map_or(length, |cut| cut.min(length)));
+        Ok(Box::new(Growing(self.clone(), file, position)))
+    }
+
+    fn file_id(&self, name: &str) -> io::Result<u64> {
+        Ok(*self.disk().names.get(name).ok_or(io::ErrorKind::NotFound)? as u64)
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {

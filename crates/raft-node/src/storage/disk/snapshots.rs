@@ -170,6 +170,16 @@ impl Snapshots {
         }
     }
 
+    /// Returns the name of the latest snapshot if it was deleted.
+    pub(super) fn lost_file(&self) -> Option<String> {
+        // Keep the lock, so that no later snapshot deletes this one meanwhile.
+        let latest = self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+        let [taken, received] =
+            latest.map(|last| [Origin::Taken, Origin::Received].map(|origin| name(origin, last)))?;
+        (self.directory.file_id(&taken).is_err() && self.directory.file_id(&received).is_err())
+            .then_some(taken)
+    }
+
     /// Returns whether the data of a received snapshot is on the disk.
     pub(super) fn has(&self, last: LogId) -> bool {
         self.directory.open(&name(Origin::Received, last)).is_ok()
