@@ -1,5 +1,6 @@
 //! Transports, which carry messages between nodes.
 
+mod boxed;
 #[cfg(feature = "grpc")]
 mod grpc;
 mod local;
@@ -37,6 +38,9 @@ const MESSAGE_BYTES_MAX: usize = (1 << 30) + (1 << 20);
 const QUEUE_BYTES_MAX: u64 = 64 << 20;
 /// The maximum number of connections on a transport's port.
 const CONNECTIONS_MAX: usize = 1_000;
+/// What to do if two nodes have different cluster ids.
+const SAME_CLUSTER: &str = "start all nodes with the same cluster name and the same first members. A node that joins \
+                            later is not one of them (`joins = true`, if it has a config file)";
 
 /// Carries messages between nodes. It may lose, delay, repeat and reorder them.
 ///

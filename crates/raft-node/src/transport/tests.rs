@@ -388,7 +388,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
             "another cluster",
             2,
             |inbox| inbox.own.cluster = ClusterId(8),
-            "`joins = true` in cluster.toml, and start all nodes with the same first members",
+            "start all nodes with the same cluster name and the same first members",
         ),
         (
             "a wiped disk",

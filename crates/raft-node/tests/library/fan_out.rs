@@ -5,7 +5,7 @@ use omq_tokio::blocking::Socket;
 use omq_tokio::{Context, SocketType};
 use raft_node::storage::Memory;
 use raft_node::transport::ZeroMq;
-use raft_node::{Node, NodeId, Options};
+use raft_node::{Node, NodeId, Options, Storage, Transport};
 
 fn start(disk: Memory, fan_out: &str) -> (Node<Counter>, String) {
     let transport = ZeroMq::listen("127.0.0.1:0")
@@ -13,6 +13,7 @@ fn start(disk: Memory, fan_out: &str) -> (Node<Counter>, String) {
         .with_fan_out(fan_out)
         .unwrap();
     let address = transport.fan_out_address().unwrap().to_string();
+    let (disk, transport): (Box<dyn Storage>, Box<dyn Transport>) = (Box::new(disk), Box::new(transport));
     let options = Options::new(NodeId(1), [NodeId(1)]);
     (
         Node::start(&options, disk, transport, Counter::default()).unwrap(),
@@ -79,6 +80,21 @@ fn subscriber_gets_each_command_once_and_in_order() {
         assert_eq!(bytes, expected);
         last = index;
     }
+}
+
+#[test]
+fn subscriber_gets_a_whole_burst_of_large_commands() {
+    let (node, address) = start(Memory::new(), "127.0.0.1:0");
+    let (socket, position) = subscribe(&address);
+    submit(&node, b"first");
+    let answers: Vec<_> = (0..40).map(|n| node.submit(&vec![n; 600_000])).collect();
+    for answer in answers {
+        answer.wait_for(LIMIT).unwrap();
+    }
+    let before_last = node.barrier().wait().unwrap().0;
+    submit(&node, b"last");
+    let (commands, has_gap) = follow(&socket, position, before_last + 1);
+    assert_eq!((commands.len(), has_gap), (42, false));
 }
 
 #[test]

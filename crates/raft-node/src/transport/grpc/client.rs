@@ -66,6 +66,11 @@ impl Connection {
             let text = causes
                 .last()
                 .map_or_else(|| status.message().to_owned(), ToString::to_string);
+            // HTTP/2 reads the answer of any other protocol as a huge frame.
+            if text.contains("frame with invalid size") {
+                let text = "it does not answer in gRPC: give all nodes the same transport, and all or none a certificate";
+                return io::Error::new(ErrorKind::PermissionDenied, text);
+            }
             io::Error::new(kind, text.replace(char::is_control, " "))
         })
     }

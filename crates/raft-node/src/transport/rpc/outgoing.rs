@@ -2,7 +2,7 @@
 
 use crate::transport::rpc::snapshot::{Chunks, split};
 use crate::transport::rpc::{ANSWER_LIMIT, Identity, Queue, Runtime};
-use crate::transport::{Inbox, TransportError, is_bulk};
+use crate::transport::{Inbox, SAME_CLUSTER, TransportError, is_bulk};
 use raft::{Envelope, NodeId};
 use std::collections::HashMap;
 use std::io::{self, ErrorKind, Read};
@@ -152,8 +152,8 @@ async fn call<C: Client>(
                 return Ok(client);
             }
             let text = format!(
-                "{address} is node {node} of cluster {cluster:08x}, and this cluster is {:08x}: check the addresses, give \
-                 a node that joins later `joins = true` in cluster.toml, and start all nodes with the same first members",
+                "{address} is node {node} of cluster {cluster:08x}, and this cluster is {:08x}: check the addresses, \
+                 and {SAME_CLUSTER}",
                 own.cluster
             );
             Err(io::Error::new(ErrorKind::PermissionDenied, text))

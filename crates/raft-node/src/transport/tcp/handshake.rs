@@ -231,9 +231,11 @@ fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Purpose), String> {
     }
     if hello.cluster != own.cluster.0 {
         return Err(format!(
-            "node {} belongs to cluster {:08x}, and node {from} to cluster {:08x}: give a node that joins later `joins = true` in \
-             cluster.toml, and start all nodes with the same first members",
-            own.node, own.cluster.0, hello.cluster
+            "node {} belongs to cluster {:08x}, and node {from} to cluster {:08x}: {}",
+            own.node,
+            own.cluster.0,
+            hello.cluster,
+            crate::transport::SAME_CLUSTER
         ));
     }
     if hello.to != own.node.0 {

@@ -24,6 +24,7 @@ pub(super) fn options() -> Options {
     // Subscribers send only the names of topics.
     // No pings: libzmq can abort if one arrives while its queue is full. The positions keep a connection busy.
     let options = Options::new().max_message_size(1 << 10);
+    let options = options.transmit_slot_cap(BYTES_MAX);
     options.send_hwm(MESSAGES_MAX).tcp_user_timeout(STUCK)
 }
 

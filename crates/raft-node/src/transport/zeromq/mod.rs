@@ -63,10 +63,12 @@ impl ZeroMq {
     ///
     /// - If the previous index is higher, it has missed commands, because it was slow or disconnected. After a
     ///   snapshot, the previous index is that of the snapshot, so there may have been none.
-    /// - If a command's index is not higher, it is a duplicate: a restarted node publishes its log again. All nodes
-    ///   publish the same commands, so a subscriber can connect to several.
+    /// - If a command's index is not higher, it is a duplicate: a restarted node publishes the commands that it
+    ///   applies again, which excludes those that a durable state machine already has. All nodes publish the same
+    ///   commands, so a subscriber can connect to several.
     ///
-    /// The node never waits for a subscriber.
+    /// The node never waits for a subscriber: it queues up to 16,384 commands and 64 MiB, and drops further ones. No
+    /// call fetches the commands that a subscriber has missed, so after a gap it must read the state itself.
     ///
     /// # Errors
     /// See [`ZeroMq::listen`].
