@@ -42,7 +42,7 @@ impl IntactPart {
         Self::of(Arc::new(OsDirectory::existing(path)?))
     }
 
-    #[cfg(feature = "testing")]
+    #[cfg(test)]
     pub(crate) fn simulated(disk: super::simulated::Simulated) -> Result<Self, StorageError> {
         Self::of(Arc::new(disk))
     }

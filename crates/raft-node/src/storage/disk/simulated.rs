@@ -178,6 +178,7 @@ impl Simulated {
     }
 
     /// Changes the content of a file, as a defect of the disk would.
+    #[cfg(test)]
     pub(crate) fn damage(&self, name: &str, change: impl FnOnce(&mut Vec<u8>)) {
         let mut disk = self.disk();
         let content = disk.names[name];
