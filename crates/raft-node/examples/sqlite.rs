@@ -15,10 +15,12 @@ use std::time::Duration;
 
 const LIMIT: Duration = Duration::from_secs(10);
 
-/// The log is on the disk already, so a transaction need not be synced. WAL mode keeps it atomic.
+/// The log is on the disk already, so a transaction need not be synced. WAL mode keeps it atomic. Without
+/// `fullfsync`, a sync on macOS does not reach the disk.
 const SCHEMA: &str = "
     PRAGMA journal_mode = WAL;
     PRAGMA synchronous = NORMAL;
+    PRAGMA fullfsync = ON;
     CREATE TABLE IF NOT EXISTS notes (id INTEGER PRIMARY KEY, text TEXT NOT NULL);
     CREATE TABLE IF NOT EXISTS raft (applied INTEGER NOT NULL, syncs INTEGER NOT NULL);
     INSERT INTO raft SELECT 0, 0 WHERE NOT EXISTS (SELECT * FROM raft);";
@@ -185,7 +187,7 @@ fn main() -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_node::testing::{Simulation, check_state_machine};
+    use raft_node::testing::{Simulation, check_durable_state_machine};
 
     /// Returns a function that opens an empty database each time.
     fn empty_databases() -> impl Fn() -> Notes {
@@ -193,22 +195,29 @@ mod tests {
         move || Notes::open(&directory.path().join(count.replace(count.get() + 1).to_string())).unwrap()
     }
 
+    fn reopen(notes: Notes) -> Notes {
+        drop(notes.connection);
+        Notes::open(&notes.path).unwrap()
+    }
+
+    fn rows(notes: &Notes) -> String {
+        let mut rows = Vec::new();
+        dump(&notes.connection, &mut rows).unwrap();
+        String::from_utf8(rows).unwrap()
+    }
+
     #[test]
     fn notes_keep_the_rules_of_a_state_machine() {
         let commands = [
             "add a", "add b\r", "delete 2", "delete 2", "nonsense", "add c", "delete 1",
         ];
-        check_state_machine(empty_databases(), &commands).unwrap();
+        check_durable_state_machine(empty_databases(), reopen, rows, &commands).unwrap();
     }
 
     #[test]
     fn notes_are_the_same_on_all_nodes_through_faults() {
-        let rows = |notes: &Notes| {
-            let mut rows = Vec::new();
-            dump(&notes.connection, &mut rows).unwrap();
-            String::from_utf8(rows).unwrap()
-        };
         Simulation::with_state(empty_databases(), rows)
+            .reopen(reopen)
             .commands(|random| format!("{} {}", random.pick(&["add", "delete"]), random.below(50)))
             .seeds(0..2)
             .run()

@@ -13,7 +13,6 @@
 #[cfg(test)]
 mod batch;
 mod cluster;
-#[cfg(test)]
 mod far_behind;
 mod faults;
 mod host;

@@ -1,12 +1,16 @@
 //! Tests what a user of the library builds on: events, durable state machines, the simulation and the checks.
 
 mod conformance;
+#[cfg(feature = "server")]
+mod differs;
 mod durable;
 mod events;
 #[cfg(feature = "zeromq")]
 mod fan_out;
+mod first_version;
 #[cfg(feature = "server")]
 mod monitor;
+mod planted_database;
 mod simulation;
 #[path = "../support/mod.rs"]
 mod support;

@@ -87,7 +87,7 @@ fn simulate(bug: Bug, seeds: u64) -> Result<(), Failure> {
 }
 
 fn assert_found(bug: Bug, kind: &str, text: &str, commands_max: usize) {
-    let failure = simulate(bug, 50).unwrap_err();
+    let failure = simulate(bug, 20).unwrap_err();
     println!("{failure}");
     let file = failure.incident.as_ref().unwrap();
     let incident = Incident::decode(&std::fs::read(file).unwrap()).unwrap();

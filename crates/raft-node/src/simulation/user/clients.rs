@@ -2,11 +2,12 @@
 
 use crate::simulation::cluster::{Cluster, Disk};
 use crate::simulation::random::Random;
-use crate::simulation::user::Setup;
-use crate::simulation::user::failure::{with_words, words};
+use crate::simulation::user::failure::with_words;
 use crate::simulation::user::observed::{Checks, Observed, Records};
+use crate::simulation::user::{Reopen, Setup};
 use crate::simulation::workload::Workload;
-use crate::simulation::{finding, operator};
+use crate::simulation::{far_behind, finding, operator};
+use crate::testing::words;
 use crate::{Answer, Index, Node, NodeId, RequestError, StateMachine};
 use raft::sessions::Request;
 use raft::{ClientId, Serial};
@@ -22,6 +23,7 @@ const ATTEMPT: Duration = Duration::from_secs(1);
 
 pub(super) struct Script<M> {
     new: Rc<dyn Fn() -> M>,
+    reopen: Reopen<M>,
     checks: Arc<Checks<M>>,
     version: u32,
     random: Random,
@@ -36,6 +38,7 @@ impl<M> Script<M> {
     pub(super) fn new(setup: &Setup<M>, seed: u64, commands: &[Vec<u8>]) -> Self {
         Self {
             new: setup.new.clone(),
+            reopen: setup.reopen.clone(),
             checks: setup.checks.clone(),
             version: setup.version,
             random: Random::new(seed).fork().fork(),
@@ -46,9 +49,9 @@ impl<M> Script<M> {
         }
     }
 
-    fn next_command(&self) -> Option<&[u8]> {
+    fn next_command(&self, end: usize) -> Option<&[u8]> {
         let mut records = self.records.lock();
-        let command = self.commands.get(records.sent)?;
+        let command = self.commands[..end].get(records.sent)?;
         records.sent += 1;
         Some(command)
     }
@@ -72,7 +75,7 @@ impl<M: StateMachine> Workload for Script<M> {
             random: self.random.fork(),
             last: Index::ZERO,
         };
-        observed.open()
+        observed.open(self.reopen.as_deref())
     }
 
     fn serve(_: &Node<Observed<M>>) {}
@@ -80,7 +83,16 @@ impl<M: StateMachine> Workload for Script<M> {
     fn start_clients(cluster: &Rc<Cluster<Self>>) {
         for _ in 0..CLIENTS {
             let (cluster, random) = (cluster.clone(), cluster.random.fork());
-            spawn_local(Client { cluster, random }.run());
+            spawn_local(async move {
+                let client = Client {
+                    cluster: &cluster,
+                    random,
+                    avoided: None,
+                };
+                // The last commands wait until a follower is cut off.
+                client.run(cluster.workload.commands.len() * 7 / 8).await;
+                cluster.workload.active_clients.update(|count| count - 1);
+            });
         }
     }
 
@@ -95,6 +107,7 @@ impl<M: StateMachine> Workload for Script<M> {
         cluster.workload.is_calm.set(true);
         let is_done = async || (cluster.workload.active_clients.get() == 0).then_some(());
         operator::eventually("the clients get their answers", is_done).await;
+        catch_up_by_snapshot(cluster).await;
         let id = cluster.ids()[0];
         let snapshot = async || {
             let node = cluster.node(id)?;
@@ -106,15 +119,38 @@ impl<M: StateMachine> Workload for Script<M> {
     }
 }
 
-struct Client<M: StateMachine> {
-    cluster: Rc<Cluster<Script<M>>>,
-    random: Random,
+/// Sends the last commands while a follower is cut off, which then restores a snapshot over the state that it has.
+async fn catch_up_by_snapshot<M: StateMachine>(cluster: &Cluster<Script<M>>) -> Option<Index> {
+    let follower = match cluster.ids().len() {
+        1 => None,
+        _ => Some(far_behind::isolate_follower(cluster).await?),
+    };
+    let client = Client {
+        cluster,
+        random: cluster.random.fork(),
+        avoided: follower,
+    };
+    let send = async || {
+        client.run(cluster.workload.commands.len()).await;
+        Some(())
+    };
+    operator::eventually("the clients get their answers", send).await?;
+    far_behind::compact_others(cluster, follower?).await?;
+    operator::heal(cluster);
+    operator::probe_healthy_nodes(cluster).await
 }
 
-impl<M: StateMachine> Client<M> {
-    async fn run(self) {
+struct Client<'a, M: StateMachine> {
+    cluster: &'a Cluster<Script<M>>,
+    random: Random,
+    avoided: Option<NodeId>,
+}
+
+impl<M: StateMachine> Client<'_, M> {
+    /// Sends commands from the list, up to the position `end`.
+    async fn run(&self, end: usize) {
         let (script, mut session) = (&self.cluster.workload, None);
-        while let Some(command) = script.next_command() {
+        while let Some(command) = script.next_command(end) {
             if self.random.percent(50) {
                 let answer = self
                     .repeat(false, |node| node.submit(&with_words::<M>(command)))
@@ -128,7 +164,6 @@ impl<M: StateMachine> Client<M> {
                 sleep(self.random.millis(1..=800)).await;
             }
         }
-        script.active_clients.update(|count| count - 1);
     }
 
     async fn submit_in_session(
@@ -165,7 +200,9 @@ impl<M: StateMachine> Client<M> {
         ask: impl Fn(&Node<Observed<M>>) -> Answer<Vec<u8>>,
     ) -> Option<Vec<u8>> {
         loop {
-            if let Some(node) = self.cluster.node(self.random.pick(&self.cluster.ids())) {
+            let mut ids = self.cluster.ids();
+            ids.retain(|id| Some(*id) != self.avoided);
+            if let Some(node) = self.cluster.node(self.random.pick(&ids)) {
                 match timeout(ATTEMPT, ask(&node))
                     .await
                     .unwrap_or(Err(RequestError::Unknown))
@@ -184,11 +221,11 @@ impl<M: StateMachine> Client<M> {
         let Some(answer) = answer else { return };
         let records = self.cluster.workload.records.lock();
         let mut known = records
-            .answers
+            .commands
             .values()
             .rev()
-            .filter(|(known, _)| known == command);
-        if !known.any(|(_, known)| known.as_ref().is_some_and(|(_, known)| *known == answer)) {
+            .filter(|known| known.bytes == command);
+        if !known.any(|known| known.answer.as_ref().is_some_and(|(_, known)| *known == answer)) {
             let (command, answer) = (words::<M>(command), answer.escape_ascii());
             finding(
                 "wrong answer",

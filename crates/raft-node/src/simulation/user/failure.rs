@@ -2,7 +2,7 @@
 
 use crate::StateMachine;
 use crate::simulation::user::Outcome;
-use crate::testing::shortened;
+use crate::testing::words;
 use std::fmt::{self, Write};
 use std::path::PathBuf;
 
@@ -13,8 +13,9 @@ const LISTED_MAX: usize = 20;
 #[non_exhaustive]
 pub struct Failure {
     pub seed: u64,
-    /// `not deterministic`, `restore does not undo freeze`, `broken invariant`, `wrong applied index`, `panic`, or
-    /// something that went wrong in the nodes, such as `no recovery`.
+    /// `not deterministic`, `restore does not undo freeze`, `broken invariant` or `panic`. For a durable state machine
+    /// also `wrong applied index`, `result depends on the batch`, `restore is not atomic` or `reopen changes the
+    /// state`. Or something that went wrong in the nodes, such as `no recovery`.
     pub kind: &'static str,
     /// The commands of the shrunk run in words, in the order of the log.
     pub commands: Vec<String>,
@@ -37,9 +38,9 @@ impl Failure {
             "{kind}: {details}\n\nSeed {seed}, with {} nodes, shrunk to:\n{plan}",
             plan.nodes
         );
-        let log = records.answers.iter();
+        let log = records.commands.iter();
         let log: Vec<_> = log
-            .map(|(index, (command, ..))| (index, words::<M>(command)))
+            .map(|(index, command)| (index, words::<M>(&command.bytes)))
             .collect();
         let hidden = log.len().saturating_sub(LISTED_MAX);
         if hidden > 0 {
@@ -77,10 +78,6 @@ impl fmt::Debug for Failure {
 }
 
 impl std::error::Error for Failure {}
-
-pub(super) fn words<M: StateMachine>(command: &[u8]) -> String {
-    shortened(M::describe(command).unwrap_or_else(|| command.escape_ascii().to_string()))
-}
 
 /// Puts a command's description and a zero byte before it. The page shows an entry up to that byte.
 pub(super) fn with_words<M: StateMachine>(command: &[u8]) -> Vec<u8> {

@@ -3,6 +3,7 @@
 mod clients;
 mod failure;
 mod observed;
+mod replay;
 
 pub use failure::Failure;
 
@@ -25,14 +26,16 @@ const COMMANDS: usize = 300;
 const SHRINKING_MAX: Duration = Duration::from_secs(400);
 
 type Generator = Box<dyn FnMut(&Random) -> Vec<u8>>;
+type Reopen<M> = Option<Rc<dyn Fn(M) -> M>>;
 
 /// Runs your state machine on real nodes in virtual time, through crashes, partitions, full and wiped disks, wrong
 /// clocks and member changes.
 ///
-/// Each seed is a cluster of one, three or five nodes, whose clients send 300 commands. After every command, the
-/// simulation checks your invariants, and compares the answer and the state with those of the other nodes. After
-/// every `restore`, it compares the state with the one that was frozen. A failure is shrunk to few commands and
-/// faults.
+/// Each seed is a cluster of one, three or five nodes, whose clients send 300 commands. After every command, or every
+/// batch of a durable state machine, the simulation checks your invariants, and compares the answers and the state
+/// with those of the other nodes. After every `restore`, it compares the state with the one that was frozen. Each
+/// seed ends with a snapshot that is restored over existing data. A failure is shrunk to few commands and faults.
+/// The [module](crate::testing#what-the-tests-cannot-see) lists what the simulation cannot see.
 ///
 /// ```
 /// # use raft_node::{Command, Frozen, StateMachine};
@@ -69,6 +72,7 @@ type Generator = Box<dyn FnMut(&Random) -> Vec<u8>>;
 #[must_use = "nothing happens until `run`"]
 pub struct Simulation<M> {
     new: Rc<dyn Fn() -> M>,
+    reopen: Reopen<M>,
     checks: Checks<M>,
     generator: Option<Generator>,
     seeds: Range<u64>,
@@ -87,14 +91,15 @@ impl<M: StateMachine> Simulation<M> {
     /// Like [`Simulation::of`], but compares what `state` returns, such as the rows of a database.
     ///
     /// For a [durable](StateMachine::applied) state machine, `new` must create an empty one each time. The
-    /// simulation keeps its disk with `freeze` and `restore`, and loses the latest transactions in a crash. It does
-    /// not test whether your `sync` works.
+    /// simulation keeps its disk with `freeze` and `restore`, and loses the latest transactions in a crash. To test
+    /// what your database really stores, add [`Simulation::reopen`].
     pub fn with_state<S: Debug + PartialEq + Send + 'static>(
         new: impl Fn() -> M + 'static,
         state: impl Fn(&M) -> S + Send + Sync + 'static,
     ) -> Self {
         Self {
             new: Rc::new(new),
+            reopen: None,
             checks: Checks {
                 state: Box::new(move |machine| Box::new(state(machine))),
                 invariants: Vec::new(),
@@ -112,7 +117,19 @@ impl<M: StateMachine> Simulation<M> {
         self
     }
 
-    /// Adds a condition that must hold after every command and every member change.
+    /// Sets the function that closes a [durable](StateMachine::applied) state machine and opens its database again,
+    /// as a restart does. It must keep nothing from memory. It may lose the transactions since the last
+    /// [`sync`](StateMachine::sync), as a power cut does.
+    ///
+    /// The simulation then checks that the database holds the state that its index names: when a node starts, after
+    /// commands and member changes, and after a `restore` that succeeds or fails halfway.
+    pub fn reopen(mut self, reopen: impl Fn(M) -> M + 'static) -> Self {
+        self.reopen = Some(Rc::new(reopen));
+        self
+    }
+
+    /// Adds a condition that must hold after every command and every member change. A durable state machine gets its
+    /// commands in batches, and is checked after each batch.
     pub fn invariant(mut self, name: &str, holds: impl Fn(&M) -> bool + Send + Sync + 'static) -> Self {
         self.checks.invariants.push((name.to_owned(), Box::new(holds)));
         self
@@ -145,6 +162,7 @@ impl<M: StateMachine> Simulation<M> {
         );
         let setup = Setup {
             new: self.new,
+            reopen: self.reopen,
             checks: Arc::new(self.checks),
             version: self.version,
         };
@@ -162,6 +180,7 @@ impl<M: StateMachine> Simulation<M> {
 
 struct Setup<M> {
     new: Rc<dyn Fn() -> M>,
+    reopen: Reopen<M>,
     checks: Arc<Checks<M>>,
     version: u32,
 }
@@ -178,7 +197,8 @@ impl<M: StateMachine> Setup<M> {
         let script = Script::new(self, plan.seed, commands);
         let records = script.records.clone();
         // Every run has tapes, because one with a machine that is not deterministic cannot be repeated.
-        let report = run(&plan, script, true);
+        let mut report = run(&plan, script, true);
+        self.replay(&records, &mut report);
         Outcome {
             plan,
             report,

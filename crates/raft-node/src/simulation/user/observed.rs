@@ -3,32 +3,18 @@
 use crate::simulation::cluster::Database;
 use crate::simulation::finding;
 use crate::simulation::random::Random;
-use crate::simulation::user::failure::{without_words, words};
-use crate::testing::shortened;
+use crate::simulation::user::failure::without_words;
+use crate::testing::replay::{BAD_REOPEN, BAD_SNAPSHOT, NOT_DETERMINISTIC, WRONG_INDEX, check_members_index};
+use crate::testing::state::{State, difference};
+use crate::testing::{shortened, words};
 use crate::{Command, Configuration, Frozen, Index, NodeId, StateMachine};
-use std::any::Any;
 use std::collections::BTreeMap;
-use std::fmt::Debug;
 use std::io::{self, Read};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-const NOT_DETERMINISTIC: &str = "not deterministic";
-const BAD_SNAPSHOT: &str = "restore does not undo freeze";
-const WRONG_INDEX: &str = "wrong applied index";
 /// The chance that a transaction of a durable state machine reaches its disk without a sync.
 const STORED_PERCENT: u64 = 20;
 
-pub(super) trait State: Any + Debug + Send {
-    fn equals(&self, other: &dyn State) -> bool;
-}
-
-impl<S: Any + Debug + PartialEq + Send> State for S {
-    fn equals(&self, other: &dyn State) -> bool {
-        (other as &dyn Any).downcast_ref() == Some(self)
-    }
-}
-
-type Answer = (NodeId, Vec<u8>);
 type Function<M, T> = Box<dyn Fn(&M) -> T + Send + Sync>;
 
 pub(super) struct Checks<M> {
@@ -42,11 +28,19 @@ pub(super) struct Records(Arc<Mutex<Recorded>>);
 
 #[derive(Default)]
 pub(super) struct Recorded {
-    /// The command, and its answer unless the state machine has panicked.
-    pub(super) answers: BTreeMap<Index, (Vec<u8>, Option<Answer>)>,
+    pub(super) commands: BTreeMap<Index, Applied>,
+    pub(super) members: BTreeMap<Index, Configuration>,
     states: BTreeMap<Index, (NodeId, Box<dyn State>)>,
     /// The number of commands that the clients have taken from their list.
     pub(super) sent: usize,
+}
+
+pub(super) struct Applied {
+    pub(super) bytes: Vec<u8>,
+    pub(super) time_ms: u64,
+    pub(super) version: u32,
+    /// `None` if the state machine has panicked.
+    pub(super) answer: Option<(NodeId, Vec<u8>)>,
 }
 
 impl Records {
@@ -68,11 +62,31 @@ pub(super) struct Observed<M> {
 
 impl<M: StateMachine> Observed<M> {
     /// Loads what a durable state machine had stored before a crash.
-    pub(super) fn open(mut self) -> Self {
-        let stored = self.database.lock().unwrap().clone();
-        if let Some(stored) = stored {
-            // The error is a finding already.
-            let _ = self.restore(&mut &stored[..]);
+    pub(super) fn open(mut self, reopen: Option<&dyn Fn(M) -> M>) -> Self {
+        let Some(stored) = self.database.lock().unwrap().clone() else {
+            return self;
+        };
+        // An error of `restore` is a finding already.
+        let (Ok(()), Some(reopen)) = (self.restore(&mut &stored[..]), reopen) else {
+            return self;
+        };
+        if let Err(error) = self.machine.sync() {
+            finding(BAD_REOPEN, format!("`sync` has failed: {error}"));
+        }
+        let before = self.applied().unwrap_or_default();
+        self.machine = reopen(self.machine);
+        let after = self.applied().unwrap_or_default();
+        if let Some(lines) = self.difference(|_| ["before".to_owned(), "after".to_owned()]) {
+            finding(
+                BAD_REOPEN,
+                format!("the state after entry {}, which was synced:{lines}", self.last),
+            );
+        } else if after != before {
+            let text = format!(
+                "`applied` returned {before} after `restore` and `sync`, and returns {after} after `reopen`: store the \
+                 index in the same transaction as the change"
+            );
+            finding(WRONG_INDEX, text);
         }
         self
     }
@@ -84,15 +98,14 @@ impl<M: StateMachine> Observed<M> {
         Ok(())
     }
 
-    /// Returns the state of the first node at this index and that of this node, if they differ.
-    fn difference(&self) -> Option<(NodeId, String, String)> {
+    /// Compares the state with that of the first node at this index. `names` gets that node, and names both states.
+    fn difference(&self, names: impl FnOnce(NodeId) -> [String; 2]) -> Option<String> {
         let (state, mut records) = ((self.checks.state)(&self.machine), self.records.lock());
         let Some((node, known)) = records.states.get(&self.last) else {
             records.states.insert(self.last, (self.node, state));
             return None;
         };
-        let shown = |state: &dyn State| shortened(format_args!("{state:?}"));
-        (!State::equals(&**known, &*state)).then(|| (*node, shown(&**known), shown(&*state)))
+        difference(names(*node).each_ref().map(String::as_str), [&**known, &*state])
     }
 
     fn check_change(&mut self, index: Index, change: impl Fn() -> String) -> io::Result<()> {
@@ -110,11 +123,9 @@ impl<M: StateMachine> Observed<M> {
             );
             finding("broken invariant", text);
         }
-        if let Some((node, theirs, ours)) = self.difference() {
-            let (change, own) = (change(), self.node);
-            let text = format!(
-                "entry {index} ({change}) led to two states:\n  node {node}: {theirs}\n  node {own}: {ours}\n{CAUSES}"
-            );
+        if let Some(lines) = self.difference(|first| [first, self.node].map(|node| format!("on node {node}")))
+        {
+            let text = format!("entry {index} ({}) led to two states:{lines}\n{CAUSES}", change());
             finding(NOT_DETERMINISTIC, text);
         }
         if self.machine.applied().is_some() && self.random.percent(STORED_PERCENT) {
@@ -125,7 +136,11 @@ impl<M: StateMachine> Observed<M> {
 
     fn check_answer(&self, Command { index, bytes, .. }: Command<'_>, answer: &[u8]) {
         let mut records = self.records.lock();
-        let (_, known) = records.answers.entry(index).or_default();
+        let known = &mut records
+            .commands
+            .get_mut(&index)
+            .expect("recorded before it ran")
+            .answer;
         let (node, known) = known.get_or_insert_with(|| (self.node, answer.to_vec()));
         if known != answer {
             let [theirs, ours] = [known, answer].map(|answer| shortened(answer.escape_ascii()));
@@ -155,10 +170,12 @@ impl<M: StateMachine> StateMachine for Observed<M> {
             .collect();
         for command in commands {
             let mut records = self.records.lock();
-            records
-                .answers
-                .entry(command.index)
-                .or_insert((command.bytes.to_vec(), None));
+            records.commands.entry(command.index).or_insert_with(|| Applied {
+                bytes: command.bytes.to_vec(),
+                time_ms: command.time_ms,
+                version: command.version,
+                answer: None,
+            });
         }
         let answers = self.machine.apply_all(commands)?;
         if let Some(&Command { index, bytes, .. }) = commands.last() {
@@ -177,7 +194,13 @@ impl<M: StateMachine> StateMachine for Observed<M> {
     }
 
     fn members_changed(&mut self, index: Index, members: &Configuration) -> io::Result<()> {
+        self.records.lock().members.insert(index, members.clone());
+        let before = (self.checks.state)(&self.machine);
         self.machine.members_changed(index, members)?;
+        let states = [&*before, &*(self.checks.state)(&self.machine)];
+        if let Err(text) = check_members_index(&self.machine, index, states) {
+            finding(WRONG_INDEX, text);
+        }
         self.check_change(index, || format!("the members are {:?}", members.members()))
     }
 
@@ -207,14 +230,14 @@ impl<M: StateMachine> StateMachine for Observed<M> {
         let failed =
             |error: &io::Error| finding(BAD_SNAPSHOT, format!("the snapshot after entry {last}: {error}"));
         self.machine.restore(data).inspect_err(failed)?;
-        if let Some((_, frozen, restored)) = self.difference() {
+        if let Some(lines) = self.difference(|_| ["frozen".to_owned(), "restored".to_owned()]) {
             let or_kept = if was_used {
                 ", or that `restore` keeps from the state before"
             } else {
                 ""
             };
             let text = format!(
-                "the snapshot after entry {last}:\n  frozen:   {frozen}\n  restored: {restored}\nLook for a field that \
+                "the snapshot after entry {last}:{lines}\nLook for a field that \
                  is missing from the snapshot{or_kept}, or that `freeze` shares with later commands."
             );
             finding(BAD_SNAPSHOT, text);
