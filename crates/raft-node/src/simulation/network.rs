@@ -24,6 +24,8 @@ pub(super) struct State {
     /// The chance that a message is lost, and the chance that it is repeated.
     pub(super) loss_percent: u64,
     pub(super) extra_delay_ms: u64,
+    /// Cut a link as soon as a snapshot has crossed it, so that no entries follow.
+    pub(super) cuts_after_snapshot: bool,
 }
 
 impl Network {
@@ -41,6 +43,7 @@ impl Network {
     pub(super) fn heal(&self) {
         let mut state = self.state();
         state.cut.clear();
+        state.cuts_after_snapshot = false;
         (state.loss_percent, state.extra_delay_ms) = (0, 0);
     }
 
@@ -111,6 +114,11 @@ impl Transport for Port {
             return Err(io::ErrorKind::ConnectionReset.into());
         }
         io::copy(data, &mut incoming)?;
+        let mut state = self.network.state();
+        if state.cuts_after_snapshot {
+            state.cut.insert((envelope.from, envelope.to));
+        }
+        drop(state);
         incoming.finish(envelope)
     }
 

@@ -26,8 +26,11 @@ pub(super) async fn salvage_in_place(cluster: &Cluster, id: NodeId) {
     let disk = cluster.server(id).disk.clone();
     let mut machine = cluster.workload.machine(id, &disk);
     (machine.committed, machine.stored_percent) = (None, 100);
-    // The disk may be broken.
-    drop(salvage(&cluster.open(id, &disk).1, machine));
+    // `salvage` does not know the first members, so an empty database would lack their row.
+    if !machine.rows.is_empty() {
+        // The disk may be broken.
+        drop(salvage(&cluster.open(id, &disk).1, machine));
+    }
     sleep(cluster.random.millis(0..=1_500)).await;
     operator::heal(cluster);
     let read = async {
@@ -60,7 +63,7 @@ pub(super) async fn snapshots_of_restarted_leaders(cluster: &Cluster, follower: 
     for half in halves {
         cluster.network.heal();
         half.iter().for_each(|node| operator::start(cluster, *node));
-        if let Ok(Some(())) = timeout(PATIENCE, next_snapshot(cluster, follower)).await {
+        if timeout(PATIENCE, next_snapshot(cluster)).await.is_ok() {
             count("snapshot from a restarted leader");
         }
         cluster.isolate(follower);
@@ -82,11 +85,9 @@ pub(super) async fn snapshots_of_restarted_leaders(cluster: &Cluster, follower: 
     }
 }
 
-async fn next_snapshot(cluster: &Cluster, id: NodeId) -> Option<()> {
-    let node = cluster.node(id)?;
-    let before = node.status().await.ok()?.base;
-    while node.status().await.ok()?.base == before {
-        sleep(Duration::from_millis(2)).await;
+async fn next_snapshot(cluster: &Cluster) {
+    cluster.network.state().cuts_after_snapshot = true;
+    while cluster.network.state().cut.is_empty() {
+        sleep(Duration::from_millis(10)).await;
     }
-    Some(())
 }

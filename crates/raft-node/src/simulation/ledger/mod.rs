@@ -35,7 +35,7 @@ struct Ledgers {
 impl Ledgers {
     fn new(seed: u64) -> Self {
         let random = Random::new(!seed);
-        let in_memory_percent = random.pick(&[0, 0, 40]);
+        let in_memory_percent = random.pick(&[0, 40]);
         let nodes = (1..).take(operator::NODES_MAX).map(NodeId);
         Self {
             committed: Committed::default(),
