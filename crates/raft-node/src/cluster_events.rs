@@ -28,6 +28,9 @@ pub enum ClusterEvent {
     Reachable(NodeId),
     /// This node was removed from the cluster, and should be shut down.
     Removed,
+    /// This node has ended by itself, for example because its disk or its state machine failed. No event follows.
+    /// [`Node::wait`](crate::Node::wait) returns the reason.
+    Failed,
 }
 
 /// The events of a node. As an [`Iterator`] it blocks, and ends when the node has ended.
@@ -86,6 +89,7 @@ pub(crate) struct View {
     pub(crate) members: BTreeSet<NodeId>,
     pub(crate) unreachable: BTreeSet<NodeId>,
     pub(crate) is_removed: bool,
+    pub(crate) has_failed: bool,
 }
 
 /// The readers of a node's events.
@@ -137,9 +141,9 @@ impl Subscriptions {
         }
     }
 
-    pub(crate) fn end(&self) {
+    pub(crate) fn end(&self, has_failed: bool) {
         let mut state = self.lock();
-        state.has_ended = true;
+        (state.has_ended, state.view.has_failed) = (true, has_failed);
         self.wake(state);
     }
 
@@ -184,13 +188,17 @@ impl Reader {
         }
         let lost = new.unreachable.difference(&old.unreachable);
         events.extend(lost.copied().map(ClusterEvent::Unreachable));
+        // A removed node no longer watches its peers.
         let back = old
             .unreachable
             .difference(&new.unreachable)
-            .filter(|node| new.members.contains(node));
+            .filter(|node| new.members.contains(node) && !new.is_removed);
         events.extend(back.copied().map(ClusterEvent::Reachable));
         if new.is_removed && !old.is_removed {
             events.push_back(ClusterEvent::Removed);
+        }
+        if new.has_failed && !old.has_failed {
+            events.push_back(ClusterEvent::Failed);
         }
     }
 }
@@ -198,6 +206,25 @@ impl Reader {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn removed_node_does_not_report_a_dead_peer_as_reachable() {
+        let subscriptions = Subscriptions::default();
+        let view = View {
+            members: [NodeId(3)].into(),
+            ..View::default()
+        };
+        subscriptions.publish(View {
+            unreachable: [NodeId(3)].into(),
+            ..view.clone()
+        });
+        let mut events = subscriptions.subscribe();
+        subscriptions.publish(View {
+            is_removed: true,
+            ..view
+        });
+        assert_eq!(events.nth(2), Some(ClusterEvent::Removed));
+    }
 
     #[test]
     fn reader_that_falls_behind_has_a_bounded_queue_and_ends_at_the_current_state() {
@@ -211,7 +238,7 @@ mod tests {
                 ..View::default()
             });
         }
-        subscriptions.end();
+        subscriptions.end(false);
         let events: Vec<_> = events.collect();
         let (leader, term) = (Some(NodeId(1)), Term(5_000));
         assert_eq!(events.len(), UNREAD_MAX + 1);

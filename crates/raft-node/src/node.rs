@@ -5,6 +5,8 @@ mod announcements;
 mod reads;
 mod start;
 mod tape;
+#[cfg(all(test, feature = "server"))]
+mod tests;
 
 pub use reads::MaybeStale;
 
@@ -115,11 +117,20 @@ impl<M: StateMachine> Node<M> {
         self.request(Body::Introduce(&Announcement::address(node, address).encode()))
     }
 
-    /// Takes a snapshot now, regardless of the log's size. The answer arrives once the snapshot is on the
-    /// disk.
+    /// Takes a snapshot now, regardless of the log's size. The answer arrives once the disk has a snapshot with
+    /// every command that this node had applied before the call.
     pub fn take_snapshot(&self) -> Answer<()> {
         let (sender, answer) = Answer::channel();
         let _ = self.0.events.send(Event::TakeSnapshot(sender));
+        answer
+    }
+
+    /// Stores whether this node's data differs from that of the majority. While it does, the node sends no snapshot,
+    /// and cannot start again.
+    #[cfg(feature = "server")]
+    pub(crate) fn set_data_differs(&self, differs: bool) -> Answer<()> {
+        let (sender, answer) = Answer::channel();
+        let _ = self.0.events.send(Event::DataDiffers(differs, sender));
         answer
     }
 

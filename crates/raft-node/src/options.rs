@@ -22,7 +22,8 @@ pub struct Options {
     /// The command version of this program, counted from 1. It tells the other nodes which commands this
     /// program understands. Raise it when the state machine gets new kinds of commands, or changes what an
     /// existing command does. Once all members have been updated, the new version becomes the
-    /// [`Command::version`](crate::Command::version). So the nodes can be updated one by one.
+    /// [`Command::version`](crate::Command::version). So the nodes can be updated one by one. A new cluster
+    /// begins with the lowest version of the nodes that its first leader has met.
     pub version: u32,
     /// The node takes a snapshot when the entries applied since the last snapshot have at least this total
     /// size, in bytes.

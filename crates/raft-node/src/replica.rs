@@ -24,8 +24,12 @@ pub(crate) type Applied = (u64, Result<Vec<u8>, RequestError>);
 
 pub(crate) struct Replica<M> {
     pub(crate) machine: M,
-    /// What a durable state machine had already applied when it was opened or restored.
-    pub(crate) skips_upto: Option<Index>,
+    is_durable: bool,
+    /// What the state machine had already applied when it was opened or restored. One in memory can be ahead of the
+    /// log, too, after a snapshot from a durable one.
+    pub(crate) skips_upto: Index,
+    /// The last entry that was applied or skipped.
+    position: Index,
     sessions: Sessions,
     /// The commands of sessions that were skipped, so that this node has no answer for a retry.
     lost_answers: BTreeMap<ClientId, Serial>,
@@ -52,7 +56,9 @@ impl<M: StateMachine> Replica<M> {
     pub(crate) fn new(machine: M, members: Members, clock: LogClock, own: (NodeId, u64)) -> Self {
         let sessions = Sessions::new(Limits::default()).expect("the usual limits are valid");
         Self {
-            skips_upto: machine.applied(),
+            is_durable: machine.applied().is_some(),
+            skips_upto: machine.applied().unwrap_or_default(),
+            position: Index::ZERO,
             machine,
             sessions,
             lost_answers: BTreeMap::new(),
@@ -80,11 +86,11 @@ impl<M: StateMachine> Replica<M> {
     }
 
     pub(crate) const fn is_durable(&self) -> bool {
-        self.skips_upto.is_some()
+        self.is_durable
     }
 
     fn has_applied(&self, index: Index) -> bool {
-        self.skips_upto >= Some(index)
+        self.skips_upto >= index
     }
 
     /// Applies entries, and calls `on_answer` for those that clients of this node have submitted.
@@ -99,6 +105,7 @@ impl<M: StateMachine> Replica<M> {
     ) -> Result<(), String> {
         let mut batch = Batch::new(on_answer);
         for Entry { id, payload } in entries {
+            self.position = id.index;
             if let Some(founders) = self.founders.take().filter(|_| id.index == Index(1)) {
                 self.members_changed(id.index, &founders)?;
             }

@@ -31,6 +31,8 @@ pub fn begin_after<M: StateMachine>(
     storage: &impl Storage,
     machine: M,
 ) -> Result<(), StartError> {
+    // A durable state machine would skip the new entries up to its index.
+    let last = last.max(machine.applied().unwrap_or_default().next());
     // The bytes of a snapshot may differ between nodes with the same state, so they cannot be compared.
     begin(
         Beginning {
@@ -66,8 +68,6 @@ pub(crate) fn begin<M: StateMachine>(
         let text = "the data directory is in use already: a backup goes into an empty one".to_owned();
         return Err(StorageError::Foreign(text).into());
     }
-    // A durable state machine would skip the new entries up to its index.
-    let last = last.max(machine.applied().unwrap_or_default().next());
     let snapshot = Snapshot {
         last: LogId::new(Term(1), last),
         configuration: options.configuration()?,

@@ -1,11 +1,11 @@
 //! Runs the protocol: passes events to [`raft::Node`], and its outputs to the other threads. Never waits for
 //! the disk or the network.
 
-use crate::announcement::Announcement;
 use crate::clock::LogClock;
 use crate::cluster_events::Subscriptions;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
+use crate::engine::founding::Founding;
 use crate::engine::inbox::{Backpressure, Own};
 use crate::engine::membership::Membership;
 use crate::engine::proposals::Batches;
@@ -13,16 +13,15 @@ use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
 use crate::engine::{Event, disk, machine};
-use crate::entry::{Body, Request, with_time};
+use crate::entry::with_time;
 use crate::handshake::{Halt, Peers, is_hello};
 use crate::host::{Host, Tasks, Worker};
-use crate::members::Identity;
 use crate::metrics::Metrics;
 use crate::transport::Transport;
 use crate::{Ended, Members, RequestError, Storage};
 use raft::{
     Envelope, HaltReason, Index, Input, Instant, Message, NodeId, Outcome, Output, ProposeError, Proposed,
-    ReadError, Role, Term, Ticket,
+    ReadError, Role, Term, Ticket, Write,
 };
 use raft_tape::RecordedNode;
 use std::collections::HashMap;
@@ -56,9 +55,11 @@ pub(crate) struct Core {
     pub(crate) clock: LogClock,
     pub(crate) peers: Peers,
     pub(crate) status_log: StatusLog,
-    /// While this node leads a cluster without an identity: its term, and the entry that it must apply before it
-    /// proposes one.
-    pub(crate) founding: Option<(Term, Index)>,
+    pub(crate) founding: Founding,
+    /// The log had this entry at the start, and so had a durable state machine.
+    pub(crate) in_database: Option<Index>,
+    /// This node's data differs from that of the majority, so no other node may get it.
+    pub(crate) data_differs: bool,
     /// The term in which each open command was forwarded to the leader.
     pub(crate) forwarded: HashMap<Ticket, Term>,
     pub(crate) membership: Membership,
@@ -96,6 +97,8 @@ impl Core {
         self.node.expect_inputs(self.now());
         let has_round_ended = self.peers.run_round(self.node.configuration());
         if has_round_ended {
+            self.snapshots.end_pause();
+            self.give_to_disk(disk::Task::Check);
             self.status_log.round_ended(&self.node, &self.peers, &self.clock);
         }
         let mut handled = 0;
@@ -107,6 +110,7 @@ impl Core {
             match self.inbox.try_recv() {
                 Ok(event) => {
                     self.handle(event);
+                    self.propose_first_version();
                     handled += 1;
                 }
                 Err(TryRecvError::Empty) => break,
@@ -125,6 +129,7 @@ impl Core {
             .is_some_and(|deadline| deadline <= self.now())
         {
             self.input(Input::Timeout);
+            self.propose_first_version();
         }
         while let Some((output, _causes)) = self.node.poll_output() {
             self.carry_out(output);
@@ -222,44 +227,6 @@ impl Core {
         !batch.is_empty()
     }
 
-    /// Gives the cluster its identity. A leader proposes one at most once, and only after it has applied all that
-    /// earlier leaders have committed, so the log never holds two.
-    fn propose_identity(&mut self) {
-        let term = self.node.term();
-        if self.node.role() != Role::Leader || self.founding == Some((term, Index(u64::MAX))) {
-            return;
-        }
-        let needed = self.founding.filter(|(known, _)| *known == term);
-        let needed = needed.map_or(self.node.log().last().index, |(_, index)| index);
-        self.founding = Some((term, needed));
-        if self.node.applied_index() < needed {
-            return;
-        }
-        let known = self.members.identity();
-        if known.cluster == 0 {
-            let time_ms = self.clock.now_ms();
-            #[allow(clippy::cast_possible_truncation, reason = "the lower half is random enough")]
-            let cluster = raft::draw::mix(self.own.disk as u64, time_ms).max(1);
-            let body = Announcement::of_identity(Identity { cluster, ..known }).encode();
-            let (node, run, ticket) = (self.own.node, self.own.run, self.own_ticket());
-            let request = Request {
-                time_ms,
-                node,
-                run,
-                number: ticket.0,
-                body: Body::Introduce(&body),
-            };
-            if self
-                .node
-                .propose_or_forward(self.now(), ticket, &request.encode())
-                .is_err()
-            {
-                return;
-            }
-        }
-        self.founding = Some((term, Index(u64::MAX)));
-    }
-
     fn receive(&mut self, mut envelope: Envelope) {
         if is_hello(&envelope) {
             match self.peers.handle_hello(&envelope, self.node.configuration()) {
@@ -317,7 +284,7 @@ impl Core {
                 self.receive(envelope);
             }
             Event::Unreachable(peer) => self.input(Input::Unreachable { peer }),
-            Event::ReadLocal(ticket) => self.machine.send(machine::Task::Read(ticket)),
+            Event::ReadLocal(ticket) => self.machine.send(machine::Task::ReadLocal(ticket)),
             Event::Read(ticket) if self.membership.is_removed => self.fail(ticket, RequestError::NotAMember),
             Event::Read(ticket) => {
                 if let Err(error) = self.node.read(self.now(), ticket) {
@@ -341,23 +308,29 @@ impl Core {
             Event::Persisted(upto) => self.input(Input::Persisted { upto }),
             Event::Loaded(id, entries) => self.input(Input::EntriesLoaded { id, entries }),
             Event::Applied(upto) => self.input(Input::Applied { upto }),
-            Event::TakeSnapshot(sender) => {
-                self.snapshots.requests.push(sender);
-                self.machine.send(machine::Task::Freeze);
+            Event::TakeSnapshot(sender) => self.machine.send(machine::Task::Freeze(Some(sender))),
+            Event::SnapshotWanted(upto, sender) => self.snapshots.requests.push((upto, sender)),
+            #[cfg(feature = "server")]
+            Event::DataDiffers(differs, sender) => {
+                self.set_data_differs(differs);
+                let _ = sender.send(Ok(()));
             }
             Event::Frozen(upto, frozen, has_data) => {
-                self.snapshots.save(self.node.snapshot_at(upto), frozen, has_data);
+                (self.snapshots).save(upto, self.node.snapshot_at(upto), frozen, has_data);
                 self.send_waiting_snapshots();
             }
             Event::SnapshotLacksData(envelope) => {
-                self.snapshots.waiting.push(envelope);
-                if self.snapshots.waiting.len() == 1 && self.snapshots.saving.is_none() {
+                if self.snapshots.wait_for_data(envelope) {
                     self.machine.send(machine::Task::FreezeWithData);
                 }
             }
             Event::SnapshotSaved(upto) => {
                 self.snapshot_saved(upto);
-                self.send_waiting_snapshots();
+                self.start_next_snapshot();
+            }
+            Event::CopyFailed(error) => {
+                self.snapshots.copy_failed(&error);
+                self.start_next_snapshot();
             }
             Event::SnapshotSent(to, arrived) => {
                 self.snapshots.sent(to, arrived);
@@ -378,11 +351,11 @@ impl Core {
     /// Passes an output to the thread that handles it.
     fn carry_out(&mut self, output: Output) {
         match output {
-            Output::Persist(write) => self.give_to_disk(disk::Task::Write(write)),
+            Output::Persist(write) => self.persist(write),
             Output::Send(envelope) if self.cut.contains(&envelope.to) => {}
             Output::Send(envelope) => self.send(envelope),
             Output::SendSnapshot(Envelope { to, .. })
-                if self.cut.contains(&to) || !self.peers.is_open(to) =>
+                if self.data_differs || self.cut.contains(&to) || !self.peers.is_open(to) =>
             {
                 let _ = self.events.send(Event::SnapshotSent(to, false));
             }
@@ -407,6 +380,44 @@ impl Core {
             }
             Output::Event(_) => {}
             other => unreachable!("this version does not know the output {other:?}"),
+        }
+    }
+
+    /// Ends the node instead of deleting an entry that its database has. The log stays as it is, so that the next
+    /// start ends in the same way.
+    fn persist(&mut self, write: Write) {
+        if write.snapshot.is_some() && self.failed.is_none() {
+            // The snapshot replaces the database.
+            self.in_database = None;
+        }
+        if let Some(first) = write
+            .truncate_from
+            .filter(|first| self.in_database >= Some(*first))
+        {
+            self.failed = Some(Ended::StateMachine(format!(
+                "its database has entry {first}, which was never committed. `salvage` does that, so it needs a copy of the \
+                 database. Remove this node from the cluster, and add an empty one under another number"
+            )));
+            self.input(Input::Stop);
+        }
+        if self.in_database.is_none() || !matches!(self.failed, Some(Ended::StateMachine(_))) {
+            self.give_to_disk(disk::Task::Write(write));
+        }
+    }
+
+    #[cfg(feature = "server")]
+    fn set_data_differs(&mut self, differs: bool) {
+        self.data_differs = differs;
+        let stored = if differs {
+            self.storage.reject(
+                "its data differs from that of the majority: remove this node from the cluster, and add an empty one under \
+                 another number",
+            )
+        } else {
+            self.storage.withdraw_rejection()
+        };
+        if let Err(error) = stored {
+            log::warn!("{error}");
         }
     }
 
@@ -443,8 +454,15 @@ impl Core {
         }
     }
 
+    fn start_next_snapshot(&mut self) {
+        self.send_waiting_snapshots();
+        if self.snapshots.is_wanted() {
+            self.machine.send(machine::Task::Freeze(None));
+        }
+    }
+
     fn snapshot_saved(&mut self, upto: Index) {
-        self.snapshots.saved();
+        self.snapshots.saved(upto);
         self.metrics.snapshots.fetch_add(1, Ordering::Relaxed);
         log::info!("saved a snapshot up to entry {upto}");
         let previous = self.node.snapshot().map_or(Index::ZERO, |known| known.last.index);

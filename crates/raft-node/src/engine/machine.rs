@@ -1,5 +1,6 @@
 //! The state machine's thread: applies commands, answers clients, and freezes the state for snapshots.
 
+use crate::answer::Sender;
 use crate::engine::events::Events;
 use crate::engine::requests::{Request, Requests};
 use crate::engine::{Event, catch_panic};
@@ -16,14 +17,16 @@ use std::sync::mpsc::{Receiver, TryRecvError};
 /// Tasks of the state machine's thread.
 pub(crate) enum Task {
     Apply(Entries),
-    /// Freeze the state for a snapshot now.
-    Freeze,
+    /// Freeze the state for a snapshot now. The sender waits for a snapshot that has this state.
+    Freeze(Option<Sender<()>>),
     /// Like `Freeze`, but with the data of a durable state machine, for a follower.
     FreezeWithData,
     /// Replace the state with this snapshot, or with a later one that has replaced it on the disk.
     Install(Snapshot),
     /// Run a client's read request.
     Read(Ticket),
+    /// Like `Read`, for a request that accepts any state.
+    ReadLocal(Ticket),
     /// Report to a client that its request failed.
     Fail(Ticket, RequestError),
     /// A command was forwarded to the leader of this term, which has ended without an answer.
@@ -44,6 +47,9 @@ pub(crate) struct Machine<M> {
     pub(crate) gives_up: Arc<AtomicBool>,
     /// The last entry that was applied.
     pub(crate) upto: Index,
+    /// The last entry that a durable state machine had at the start, until it is known to be committed.
+    /// [`salvage`](crate::salvage) also applies entries that are not.
+    pub(crate) unconfirmed: Option<Index>,
     /// The term of that entry, if the node has applied one since its start.
     pub(crate) term: Term,
     pub(crate) doubts: Vec<(Ticket, Term)>,
@@ -70,6 +76,7 @@ impl<M: StateMachine> Machine<M> {
         match task {
             Task::Apply(entries) => {
                 self.upto = self.apply(&entries)?;
+                self.unconfirmed.take_if(|index| *index <= self.upto);
                 self.resolve_doubts();
             }
             Task::Doubt(ticket, term) => {
@@ -84,7 +91,12 @@ impl<M: StateMachine> Machine<M> {
                 }
                 self.upto = snapshot.last.index;
             }
-            Task::Freeze => self.bytes = self.snapshot_bytes,
+            Task::Freeze(sender) => {
+                if let Some(sender) = sender {
+                    let _ = self.events.send(Event::SnapshotWanted(self.upto, sender));
+                }
+                self.bytes = self.snapshot_bytes;
+            }
             Task::FreezeWithData => {
                 self.bytes = 0;
                 let _ = self
@@ -92,9 +104,13 @@ impl<M: StateMachine> Machine<M> {
                     .send(Event::Frozen(self.upto, self.replica.freeze(), true));
                 return Ok(Next::Now);
             }
-            Task::Read(ticket) => {
+            Task::Read(ticket) if self.unconfirmed.is_some() => {
+                self.fail(ticket, RequestError::NoLeader);
+                return Ok(Next::Now);
+            }
+            Task::Read(ticket) | Task::ReadLocal(ticket) => {
                 if let Some(Request::Query(query)) = self.requests.take(ticket.0) {
-                    let applied = self.upto.max(self.replica.skips_upto.unwrap_or_default());
+                    let applied = self.upto.max(self.replica.skips_upto);
                     query(Ok((&self.replica.machine, applied)));
                 }
                 return Ok(Next::Now);
@@ -156,8 +172,14 @@ impl<M: StateMachine> Machine<M> {
             return Err(format!("the snapshot up to {} is not on the disk", expected.last));
         };
         self.bytes = 0;
-        let restored = self.replica.restore(&mut reader);
+        let is_unconfirmed = self.unconfirmed.take().is_some();
+        let trusted = Index(if is_unconfirmed { 0 } else { u64::MAX });
+        let restored = self.replica.restore_trusting(&mut reader, trusted);
         let restored = restored.map_err(|error| error.to_string())?;
+        if is_unconfirmed {
+            // The log that could refute the old data is gone.
+            (self.replica.machine.sync()).map_err(|error| format!("cannot sync: {error}"))?;
+        }
         self.replica
             .observer
             .skipped_to(restored.max(reader.snapshot.last.index));

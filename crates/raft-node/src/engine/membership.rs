@@ -116,6 +116,7 @@ impl Core {
             unreachable: watched.filter(|peer| self.peers.is_unreachable(*peer)).collect(),
             members: members.into_iter().collect(),
             is_removed: state.is_removed,
+            has_failed: false,
         });
     }
 }

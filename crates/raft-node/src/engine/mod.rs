@@ -4,6 +4,7 @@
 pub(crate) mod core;
 pub(crate) mod disk;
 pub(crate) mod events;
+pub(crate) mod founding;
 mod handover;
 pub(crate) mod inbox;
 pub(crate) mod machine;
@@ -50,6 +51,11 @@ pub(crate) enum Event {
     /// The entries up to this index were applied.
     Applied(Index),
     TakeSnapshot(crate::answer::Sender<()>),
+    /// The sender waits for a snapshot that has this entry.
+    SnapshotWanted(Index, crate::answer::Sender<()>),
+    /// Whether this node's data differs from that of the majority. The answer arrives once that is on the disk.
+    #[cfg(feature = "server")]
+    DataDiffers(bool, crate::answer::Sender<()>),
     /// The state machine was frozen for a snapshot of the state after this entry. The flag is false if the
     /// snapshot leaves out the data of a durable state machine.
     Frozen(Index, Frozen, bool),
@@ -57,6 +63,8 @@ pub(crate) enum Event {
     SnapshotLacksData(Envelope),
     /// The snapshot up to this index is on disk.
     SnapshotSaved(Index),
+    /// The data of a durable state machine could not be copied for a follower.
+    CopyFailed(StorageError),
     /// The transfer of a snapshot to another node has ended. The flag is true if the snapshot arrived.
     SnapshotSent(NodeId, bool),
     DiskFailed(StorageError),

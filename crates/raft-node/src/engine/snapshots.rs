@@ -4,7 +4,7 @@ use crate::Frozen;
 use crate::answer::Sender;
 use crate::engine::events::Events;
 use crate::engine::{Event, catch_panic, catch_storage_panic};
-use crate::host::{Host, Job, Worker, once};
+use crate::host::{Host, Job, Worker, after, once};
 use crate::replica::has_data;
 use crate::storage::{Origin, Storage, StorageError};
 use crate::transport::Transport;
@@ -12,25 +12,33 @@ use raft::{Envelope, Index, Message, NodeId, Snapshot};
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 /// The log keeps the entries after a sent snapshot until this number of later snapshots has been saved. Without
 /// a limit, a receiver that hangs would fill the disk.
 const SAVED_MEANWHILE_MAX: u32 = 16;
+/// The pause after a failed copy of a database. It doubles with each further failure.
+const PAUSE: Duration = Duration::from_secs(1);
+const PAUSE_MAX: Duration = Duration::from_secs(16);
 
 pub(crate) struct Snapshots {
     host: Arc<dyn Host>,
     storage: Arc<dyn Storage>,
     events: Events,
     kept_entries: u64,
+    is_durable: bool,
     pub(crate) saving: Option<Worker>,
     /// Whether the snapshot that is being saved, or was saved last, has the state machine's data.
     has_data: bool,
     /// The messages that wait for a snapshot with data.
-    pub(crate) waiting: Vec<Envelope>,
+    waiting: Vec<Envelope>,
+    /// The end of the pause after a failed copy.
+    paused_until: Option<Instant>,
+    next_pause: Duration,
     /// The nodes that are receiving a snapshot, or have received one and still need the entries after it.
     sending: BTreeMap<NodeId, Sending>,
-    /// The requests that wait for the next snapshot.
-    pub(crate) requests: Vec<Sender<()>>,
+    /// The requests that wait for a snapshot, each with the entry that it must have.
+    pub(crate) requests: Vec<(Index, Sender<()>)>,
 }
 
 /// A snapshot for another node.
@@ -48,15 +56,19 @@ impl Snapshots {
         storage: Arc<dyn Storage>,
         events: Events,
         kept_entries: u64,
+        is_durable: bool,
     ) -> Self {
         Self {
             host,
             storage,
             events,
             kept_entries,
+            is_durable,
             saving: None,
             has_data: false,
             waiting: Vec::new(),
+            paused_until: None,
+            next_pause: PAUSE,
             sending: BTreeMap::new(),
             requests: Vec::new(),
         }
@@ -105,15 +117,27 @@ impl Snapshots {
         }
     }
 
-    /// Starts saving a snapshot, unless one is being saved. `None` means that no entry has been applied since the
-    /// last snapshot. The result is an [`Event::SnapshotSaved`].
-    pub(crate) fn save(&mut self, snapshot: Option<Snapshot>, frozen: Frozen, has_data: bool) {
+    /// Makes a message wait for a snapshot with data. Returns whether the data has to be frozen now.
+    pub(crate) fn wait_for_data(&mut self, envelope: Envelope) -> bool {
+        self.waiting.push(envelope);
+        self.waiting.len() == 1 && self.saving.is_none() && self.paused_until.is_none()
+    }
+
+    /// Starts saving the state after the entry `upto`, unless a snapshot is being saved. `None` means that a snapshot
+    /// has that entry already. The result is an [`Event::SnapshotSaved`].
+    pub(crate) fn save(&mut self, upto: Index, snapshot: Option<Snapshot>, frozen: Frozen, has_data: bool) {
         if self.saving.is_some() {
             return;
         }
         self.has_data = has_data;
         let Some(snapshot) = snapshot else {
-            return self.saved();
+            return self.saved(upto);
+        };
+        // A durable state machine is copied only for followers. The node itself can do without that snapshot.
+        let failed = if has_data && self.is_durable {
+            Event::CopyFailed
+        } else {
+            Event::DiskFailed
         };
         let (storage, events) = (self.storage.clone(), self.events.clone());
         let save = move || {
@@ -125,7 +149,7 @@ impl Snapshots {
                 }
                 file.finish().map(|()| Event::SnapshotSaved(snapshot.last.index))
             });
-            let _ = events.send(saved.unwrap_or_else(Event::DiskFailed));
+            let _ = events.send(saved.unwrap_or_else(failed));
         };
         self.saving = self
             .host
@@ -140,13 +164,41 @@ impl Snapshots {
                 self.send(envelope, transport.clone(), false);
             }
         }
-        self.saving.is_none() && !self.waiting.is_empty()
+        self.saving.is_none() && self.paused_until.is_none() && !self.waiting.is_empty()
     }
 
-    pub(crate) fn saved(&mut self) {
+    pub(crate) fn saved(&mut self, upto: Index) {
         self.saving = None;
-        for request in self.requests.drain(..) {
+        if self.has_data {
+            self.next_pause = PAUSE;
+        }
+        for (_, request) in self.requests.extract_if(.., |(wanted, _)| *wanted <= upto) {
             let _ = request.send(Ok(()));
+        }
+    }
+
+    /// Returns whether a request needs a snapshot that has not been started.
+    pub(crate) fn is_wanted(&self) -> bool {
+        self.saving.is_none() && !self.requests.is_empty()
+    }
+
+    /// Holds the waiting messages back for a while, so that a full disk is not filled again and again.
+    pub(crate) fn copy_failed(&mut self, error: &StorageError) {
+        let pause = self.next_pause;
+        log::warn!(
+            "cannot copy the state machine for a follower that is far behind, and tries again in {pause:?}: {error}"
+        );
+        (self.saving, self.has_data) = (None, false);
+        self.paused_until = Some(after(self.host.now(), pause));
+        self.next_pause = pause.saturating_mul(2).min(PAUSE_MAX);
+    }
+
+    /// Fails the waiting transfers once the pause is over. The protocol starts them again if they are still needed.
+    pub(crate) fn end_pause(&mut self) {
+        if self.paused_until.take_if(|end| *end <= self.host.now()).is_some() {
+            for envelope in self.waiting.drain(..) {
+                let _ = self.events.send(Event::SnapshotSent(envelope.to, false));
+            }
         }
     }
 

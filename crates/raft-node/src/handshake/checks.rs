@@ -173,6 +173,11 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
         (1.., 0) if !may_join(ours, theirs) => {
             format!("node {node} began with a backup, and node {peer} did not: {advice}")
         }
+        (1.., 1..) if ours.backup != theirs.backup && may_join(theirs, ours) => {
+            return Err(Objection::Halt(Halt::WrongData(format!(
+                "it began with another backup than a majority, which includes node {peer}: {advice}"
+            ))));
+        }
         (1.., 1..) if ours.backup != theirs.backup => {
             format!("nodes {node} and {peer} began with different backups: {advice}")
         }

@@ -48,6 +48,8 @@ struct Peer {
     /// The start of the peer that this node has accepted.
     accepted: Option<DiskState>,
     has_said_hello: bool,
+    /// The command version in the last hello that this node has accepted.
+    version: Option<u32>,
     held: VecDeque<Envelope>,
     hello_sent: Option<Instant>,
     /// The peer's wall clock, and when it was read.
@@ -154,7 +156,7 @@ impl Peers {
         if (envelope.to, envelope.cluster) != (own.node, own.cluster) || from == own.node {
             self.warn(from, format!(
                 "node {from} of cluster {:08x} looks for node {} here, and this is node {} of cluster {:08x}: check the \
-                 addresses and the first members",
+                 addresses, the first members and the name of the cluster",
                 envelope.cluster.0, envelope.to, own.node, own.cluster.0
             ));
             return Ok(None);
@@ -194,7 +196,7 @@ impl Peers {
                 Some(refusal)
             }
             Ok(()) => {
-                (peer.accepted, peer.is_heard) = (Some(hello.own), true);
+                (peer.accepted, peer.is_heard, peer.version) = (Some(hello.own), true, Some(hello.version));
                 peer.reading = Some((Duration::from_millis(hello.time_ms), now));
                 self.members.set_configured_address(from, &hello.address);
                 self.compare_clocks(configuration);
@@ -245,6 +247,13 @@ impl Peers {
             Some(leader) if leader.silent_rounds < LOST_AFTER_MIN => leader.reports_removal,
             _ => leader != Some(self.own.node) && self.peers.values().any(|peer| peer.reports_removal),
         }
+    }
+
+    /// Returns the command version that a node understands, if this node has met it.
+    pub(crate) fn version(&self, node: NodeId) -> Option<u32> {
+        let peer = self.peers.get(&node)?;
+        // Programs without the handshake do not tell.
+        peer.version.or(peer.is_open.then_some(1))
     }
 
     pub(crate) fn is_unreachable(&self, node: NodeId) -> bool {

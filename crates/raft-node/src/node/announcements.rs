@@ -17,7 +17,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// Interval at which a node announces the last command that it has applied. It announces nothing if there are
 /// no new commands.
 const PROGRESS: Duration = Duration::from_secs(2);
-/// After this time, a node warns that a member which has never started holds the command version back.
+/// After this time, a node warns that other members hold the command version back.
 const MISSING_MEMBER: Duration = Duration::from_secs(30);
 
 /// Announces a node's address and disk as soon as there is a leader, and later its progress, so that the other
@@ -99,13 +99,11 @@ impl<M: StateMachine> Announcer<M> {
         } else if version > members.version() {
             (leader == Some(node.id())).then(|| node.request(Body::Raise(&version.to_le_bytes())))
         } else if self.member.version > members.version() {
-            if self
-                .warning_due
-                .take_if(|due| now >= *due && version == 0)
-                .is_some()
-            {
+            if self.warning_due.take_if(|due| now >= *due).is_some() {
                 let (old, new) = (members.version(), self.member.version);
-                log::warn!("uses command version {old} instead of {new} until every member has started once");
+                log::warn!(
+                    "uses command version {old} instead of {new} until every member has started with this version"
+                );
             }
             // The announcement of the last member may arrive at any moment.
             None

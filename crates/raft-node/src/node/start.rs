@@ -6,6 +6,7 @@ use crate::cluster_events::Subscriptions;
 use crate::engine::core::Core;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
+use crate::engine::founding::Founding;
 use crate::engine::inbox::{Backpressure, Inbox, Own};
 use crate::engine::machine::Machine;
 use crate::engine::membership::Membership;
@@ -63,11 +64,13 @@ impl<M: StateMachine> Node<M> {
         replica.understands = own.version;
         replica.founders = Some(options.configuration()?);
         let (applied, restored) = load(&mut replica, &*storage, &stored)?;
-        (replica.observer).skipped_to(applied.max(replica.skips_upto.unwrap_or_default()));
+        (replica.observer).skipped_to(applied.max(replica.skips_upto));
         #[cfg(feature = "zeromq")]
         let observer = replica.observer.clone();
         let protocol = recover(options, config.clone(), stored)?;
         check_durable_machine(replica.skips_upto, protocol.log().last().index.max(restored))?;
+        let is_durable = replica.is_durable();
+        let unconfirmed = Some(replica.skips_upto).filter(|index| *index > applied.max(restored));
         members.set_on_disk(protocol.log().last().index);
         members.set_configuration(protocol.configuration().members());
         let (started, tape) = (host.now(), tape::new(&**host, own, options.tape_bytes));
@@ -90,6 +93,7 @@ impl<M: StateMachine> Node<M> {
             bytes: 0,
             gives_up: gives_up.clone(),
             upto: applied,
+            unconfirmed,
             term: Term::ZERO,
             doubts: Vec::new(),
             metrics: metrics.clone(),
@@ -122,6 +126,7 @@ impl<M: StateMachine> Node<M> {
                 storage.clone(),
                 events.clone(),
                 options.kept_entries,
+                is_durable,
             ),
             watchers: Watchers::new(new_watchers),
             metrics: metrics.clone(),
@@ -135,7 +140,9 @@ impl<M: StateMachine> Node<M> {
                 options.unreachable_after,
             ),
             status_log: StatusLog::default(),
-            founding: None,
+            founding: Founding::default(),
+            in_database: unconfirmed,
+            data_differs: false,
             forwarded: HashMap::new(),
             membership: Membership::default(),
             subscriptions: subscriptions.clone(),
@@ -222,7 +229,12 @@ fn load<M: StateMachine>(
     if stored.snapshot.is_some()
         && let Some(mut snapshot) = storage.open_snapshot()?
     {
-        restored = replica.restore(&mut snapshot).map_err(StartError::Snapshot)?;
+        // An earlier snapshot may have taken the database beyond the end of this log.
+        let last = stored
+            .entries
+            .last()
+            .map_or(applied.max(stored.unloaded.upto), |last| last.index);
+        restored = (replica.restore_trusting(&mut snapshot, last)).map_err(StartError::Snapshot)?;
     }
     // The last entries of the log may not be committed, but their announcements count too. Without the latest
     // one, this node could accept a node that runs with an old copy of its disk.
@@ -238,14 +250,14 @@ fn load<M: StateMachine>(
 }
 
 /// A durable state machine that is ahead of the log would skip commands that it has never seen.
-fn check_durable_machine(applied: Option<Index>, last: Index) -> Result<(), StartError> {
-    match applied {
-        Some(applied) if applied > last => Err(StartError::StateMachine(format!(
-            "it has applied entry {applied}, and the log ends at entry {last}: use the database and the storage of the same \
-             node, or start a new cluster with `begin_with`"
-        ))),
-        _ => Ok(()),
+fn check_durable_machine(applied: Index, last: Index) -> Result<(), StartError> {
+    if applied <= last {
+        return Ok(());
     }
+    Err(StartError::StateMachine(format!(
+        "it has applied entry {applied}, and the log ends at entry {last}: use the database and the storage of the same node, \
+         or start a new cluster with `begin_with`"
+    )))
 }
 
 fn recover(options: &Options, config: Config, stored: Stored) -> Result<raft::Node, StartError> {
@@ -304,8 +316,9 @@ impl<M> Shutdown<M> {
             saving.join();
         }
         self.storage.close();
+        let has_failed = ended != Ended::Stopped;
         let _ = self.ended.set(ended);
-        self.subscriptions.end();
+        self.subscriptions.end(has_failed);
     }
 }
 

@@ -6,7 +6,7 @@ use crate::replica::Replica;
 use crate::storage::SnapshotReader;
 use crate::{Frozen, StateMachine};
 use raft::sessions::Sessions;
-use raft::{ClientId, Index, Serial};
+use raft::{ClientId, Index, NodeId, Serial};
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, ErrorKind, Read, Write};
 
@@ -14,6 +14,8 @@ use std::io::{self, Cursor, ErrorKind, Read, Write};
 const WITH_DATA: u8 = 1;
 /// Nothing follows the header, because the state machine has its data on its own disk.
 const WITHOUT_DATA: u8 = 2;
+/// Stands for the applied index of a state machine in memory, if lost answers follow it.
+const NO_INDEX: Index = Index(u64::MAX);
 
 struct Header {
     has_data: bool,
@@ -21,7 +23,7 @@ struct Header {
     announcements: Vec<Announcement>,
     sessions: Sessions,
     version: u32,
-    /// What [`StateMachine::applied`] returned.
+    /// What [`StateMachine::applied`] returned. For a state machine in memory, only if it was ahead of the log.
     applied: Option<Index>,
     lost_answers: BTreeMap<ClientId, Serial>,
 }
@@ -55,9 +57,11 @@ impl<M: StateMachine> Replica<M> {
         }
         write_number(u64::from(self.version), &mut header);
         // Earlier versions ignore what follows.
-        if let Some(applied) = self.machine.applied() {
-            write_number(applied.0, &mut header);
-            self.forget_lost_answers();
+        self.forget_lost_answers();
+        let ahead = Some(self.skips_upto).filter(|index| *index > self.position);
+        let applied = self.machine.applied().or(ahead);
+        if applied.is_some() || !self.lost_answers.is_empty() {
+            write_number(applied.unwrap_or(NO_INDEX).0, &mut header);
             for (client, serial) in &self.lost_answers {
                 write_number(client.0, &mut header);
                 write_number(serial.0, &mut header);
@@ -69,6 +73,16 @@ impl<M: StateMachine> Replica<M> {
     /// Replaces the replicated state with a snapshot. Returns the entry up to which the snapshot's state machine
     /// had applied the log, which may be later than the snapshot's last entry.
     pub(crate) fn restore(&mut self, reader: &mut SnapshotReader) -> io::Result<Index> {
+        self.restore_trusting(reader, Index(u64::MAX))
+    }
+
+    /// Like [`Replica::restore`], but also replaces the data of a durable state machine that has applied entries
+    /// after `trusted`.
+    pub(crate) fn restore_trusting(
+        &mut self,
+        reader: &mut SnapshotReader,
+        trusted: Index,
+    ) -> io::Result<Index> {
         let header = Header::read(&mut reader.data)?;
         (self.sessions, self.lost_answers) = (header.sessions, header.lost_answers);
         (self.version, self.time_ms) = (header.version, header.time_ms);
@@ -81,31 +95,39 @@ impl<M: StateMachine> Replica<M> {
         let configuration = &reader.snapshot.configuration;
         self.members.set_committed_configuration(configuration.members());
 
-        let needed = header.applied.unwrap_or(reader.snapshot.last.index);
-        let is_current = |applied: Index| applied >= needed && applied > Index::ZERO;
+        self.position = reader.snapshot.last.index;
+        let needed = header.applied.unwrap_or(self.position);
+        // A snapshot in which no node has run is that of `begin_with`. The database may be the user's only one.
+        let has_run = (self.introduced.iter()).any(|known| known.identity().is_none_or(|id| id.cluster != 0));
+        let is_trusted = |applied| applied <= trusted || !has_run;
+        let is_current = |applied: Index| applied >= needed && applied > Index::ZERO && is_trusted(applied);
         if header.has_data && !self.machine.applied().is_some_and(is_current) {
             self.machine.restore(&mut reader.data)?;
         }
-        self.skips_upto = self.machine.applied();
-        match self.skips_upto {
-            Some(applied) if applied >= header.applied.unwrap_or_default() => Ok(needed),
-            None if header.has_data => Ok(needed),
-            applied => Err(behind(applied.unwrap_or_default(), needed, header.has_data)),
-        }
+        self.skips_upto = match self.machine.applied() {
+            Some(applied) if applied >= header.applied.unwrap_or_default() => applied,
+            None if header.has_data => header.applied.unwrap_or_default(),
+            applied => return Err(self.behind(applied.unwrap_or_default(), needed, header.has_data)),
+        };
+        Ok(needed)
     }
-}
 
-fn behind(applied: Index, needed: Index, was_restored: bool) -> io::Error {
-    io::Error::other(if was_restored {
-        format!(
-            "`applied` returns {applied} after `restore`, and returned {needed} at `freeze`: put it into the snapshot"
-        )
-    } else {
-        format!(
-            "it has applied entries up to {applied}, and the log has deleted those up to {needed}, so its database is lost or \
-             an old copy: remove this node from the cluster, and add an empty one under another number"
-        )
-    })
+    fn behind(&self, applied: Index, needed: Index, was_restored: bool) -> io::Error {
+        let problem =
+            format!("it has applied entries up to {applied}, and the log has deleted those up to {needed}");
+        io::Error::other(if was_restored {
+            format!(
+                "`applied` returns {applied} after `restore`, and returned {needed} at `freeze`: put it into the snapshot"
+            )
+        } else if self.own.0 == NodeId(0) {
+            format!("{problem}: use a state machine with a copy of this node's database")
+        } else {
+            format!(
+                "{problem}, so its database is lost or an old copy: remove this node from the cluster, and add an empty one \
+                 under another number"
+            )
+        })
+    }
 }
 
 /// Returns whether a snapshot holds the state machine's data. Leaves the reader where it was.
@@ -154,7 +176,7 @@ impl Header {
             announcements,
             sessions,
             version,
-            applied: number().map(Index),
+            applied: number().map(Index).filter(|index| *index != NO_INDEX),
             lost_answers: std::iter::from_fn(|| Some((ClientId(number()?), Serial(number()?)))).collect(),
         })
     }

@@ -1,6 +1,6 @@
 //! Requests to the store. They are retried if that is safe.
 
-use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
+use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, Votes};
 use crate::server::Settings;
 use crate::{Node, RequestError};
 use raft::Status;
@@ -18,8 +18,6 @@ const PAUSE_MAX: Duration = Duration::from_millis(80);
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Interval between two checks for expired keys.
 const EXPIRE: Duration = Duration::from_millis(100);
-/// How long the first writes wait for a new cluster to agree on its command version.
-const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Time limit for a readiness check. Kubernetes waits for one second.
 pub(super) const READY: Duration = Duration::from_millis(800);
@@ -36,7 +34,6 @@ fn without_effect(error: RequestError) -> RequestError {
 pub(super) struct Requests {
     node: Node<KeyValue>,
     limit: Duration,
-    has_waited_for_version: Arc<AtomicBool>,
     data_differs: Arc<AtomicBool>,
 }
 
@@ -45,7 +42,6 @@ impl Requests {
         Self {
             node,
             limit,
-            has_waited_for_version: Arc::default(),
             data_differs: Arc::default(),
         }
     }
@@ -58,35 +54,8 @@ impl Requests {
     /// effect, for example during an election, or if it has an id, which prevents it from running twice.
     pub(super) async fn submit(&self, request: &Request<'_>) -> Result<Reply, RequestError> {
         let (bytes, has_id) = (request.encode(), matches!(request, Request::Once { .. }));
-        let started = Instant::now();
-        self.wait_for_version(started).await;
-        let answer = self.repeat(started, has_id, || self.node.submit(&bytes).into_future());
+        let answer = self.repeat(Instant::now(), has_id, || self.node.submit(&bytes).into_future());
         Ok(Reply::decode(&answer.await?))
-    }
-
-    /// A new cluster uses command version 1 until all members have announced theirs. Waits for that, once, so
-    /// that the first requests do not get the old behaviour. Waits again when the last member has announced it,
-    /// until the leader has raised the version.
-    async fn wait_for_version(&self, started: Instant) {
-        while self.node.cluster_version() < VERSION {
-            let is_due = self.node.members().common_version() >= VERSION;
-            if !is_due && self.has_waited_for_version.load(Ordering::Relaxed) {
-                return;
-            }
-            let Ok(status) = self.node.status().await else {
-                return;
-            };
-            let members = status.configuration.members();
-            let mut announced = members.iter().filter_map(|id| self.node.members().get(*id));
-            let has_old_member = announced.any(|member| member.run > 0 && member.version < VERSION);
-            if has_old_member
-                || started.elapsed() >= VERSION_TIMEOUT.min(self.limit.checked_div(4).unwrap_or_default())
-            {
-                let is_final = has_old_member || status.leader.is_some();
-                return self.has_waited_for_version.store(is_final, Ordering::Relaxed);
-            }
-            sleep(PAUSE).await;
-        }
     }
 
     /// Submits an encoded request without an id.
@@ -225,6 +194,9 @@ impl Requests {
         };
         let stops = is_outvoted.unwrap_or(had_stopped);
         self.data_differs.store(stops, Ordering::Relaxed);
+        if stops != had_stopped {
+            let _ = self.node.set_data_differs(stops).await;
+        }
         if stops && !had_stopped {
             log::error!(
                 "has other data than the majority, and stops serving clients: remove this node from the cluster, and add an \
@@ -237,7 +209,7 @@ impl Requests {
             let _ = timeout(ATTEMPT_TIMEOUT, self.node.submit(&report).into_future()).await;
         }
         if stops && status.role == raft::Role::Leader {
-            // A leader would pass its data on in snapshots.
+            // This node sends no snapshots, so a follower that needs one would wait for ever.
             let peers = status
                 .progress
                 .iter()
@@ -248,8 +220,8 @@ impl Requests {
         }
     }
 
-    /// Runs periodic tasks. Every node votes on the data. The leader also deletes expired keys, writes its quota
-    /// to the log, and starts the comparisons.
+    /// Runs periodic tasks. Every node votes on the data. The leader also deletes expired keys and ids, writes
+    /// its quota to the log, and starts the comparisons.
     pub(super) async fn maintain(self, settings: Arc<Settings>) {
         let mut compared = Instant::now();
         let (mut pause, mut votes) = (EXPIRE, None);
@@ -272,7 +244,7 @@ impl Requests {
             let id = status.id.0;
             let read = self
                 .node
-                .read(move |store| (store.next_expiry(), store.checkpoint(id), store.quota()));
+                .read(move |store| (store.next_deletion(), store.checkpoint(id), store.quota()));
             let Ok((due, checkpoint, quota)) = read.await else {
                 continue;
             };

@@ -4,7 +4,8 @@ use crate::{FOUNDERS, LIMIT, eventually, submit};
 use raft_node::storage::Memory;
 use raft_node::testing::Simulation;
 use raft_node::transport::Local;
-use raft_node::{Command, Ended, Frozen, Index, Node, NodeId, Options, StartError, StateMachine, begin_with};
+use raft_node::{Command, Ended, Frozen, Index, Node, NodeId, Options, StartError, StateMachine};
+use raft_node::{Storage, begin_with, salvage};
 use std::io::{self, Read};
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -21,6 +22,12 @@ struct Content {
     synced: [u64; 2],
     calls: Vec<&'static str>,
     longest_batch: usize,
+    /// Does not say what it has applied, like an earlier version of the same program.
+    is_in_memory: bool,
+    /// The number of copies that will fail.
+    failing_copies: u32,
+    /// Copies wait for this lock.
+    gate: Arc<Mutex<()>>,
 }
 
 impl Database {
@@ -56,7 +63,8 @@ impl StateMachine for Database {
     }
 
     fn applied(&self) -> Option<Index> {
-        Some(Index(self.content().state[1]))
+        let content = self.content();
+        (!content.is_in_memory).then_some(Index(content.state[1]))
     }
 
     fn sync(&mut self) -> io::Result<()> {
@@ -66,8 +74,16 @@ impl StateMachine for Database {
     }
 
     fn freeze(&self) -> Frozen {
-        let state = self.call("freeze").state;
-        Box::new(move |file| Ok(serde_json::to_writer(file, &state)?))
+        let mut content = self.call("freeze");
+        let (state, gate, fails) = (content.state, content.gate.clone(), content.failing_copies > 0);
+        content.failing_copies -= u32::from(fails);
+        Box::new(move |file| {
+            drop(gate.lock());
+            if fails {
+                return Err(io::ErrorKind::StorageFull.into());
+            }
+            Ok(serde_json::to_writer(file, &state)?)
+        })
     }
 
     fn restore(&mut self, data: &mut dyn Read) -> io::Result<()> {
@@ -164,35 +180,186 @@ fn waiting_commands_share_a_transaction() {
 #[test]
 fn error_of_the_database_stops_the_node() {
     let node = alone(&Memory::new(), &Database::default()).unwrap();
+    let events = node.events();
     submit(&node, b"");
     assert!(node.submit(b"fail").wait().is_err());
+    assert_eq!(events.last(), Some(raft_node::ClusterEvent::Failed));
     assert_eq!(
         node.wait(),
         Ended::StateMachine("the database is full".to_owned())
     );
 }
 
-/// Node 1 needs node 3 to commit anything, so its database is ahead of all that it knows to be committed.
+/// The disks and databases of three nodes, which take snapshots only when they are asked to.
+#[derive(Default)]
+struct Three {
+    network: Local,
+    parts: [(Memory, Database); 3],
+}
+
+impl Three {
+    fn start(&self, position: usize) -> Node<Database> {
+        let (id, (disk, database)) = (FOUNDERS[position], self.parts[position].clone());
+        let mut options = Options::new(id, FOUNDERS);
+        (options.kept_entries, options.config.check_quorum) = (0, false);
+        Node::start(&options, disk, self.network.join(id), database).unwrap()
+    }
+
+    /// Applies 21 commands without node 3, and stops. Node 1 then needs node 3 to commit anything, so its database
+    /// is ahead of all that it knows to be committed.
+    fn with_third_far_behind() -> Self {
+        let three = Self::default();
+        let nodes = [three.start(0), three.start(1)];
+        for _ in 0..20 {
+            submit(&nodes[0], b"");
+        }
+        nodes[0].take_snapshot().wait_for(LIMIT).unwrap();
+        submit(&nodes[0], b"");
+        nodes.iter().for_each(|node| _ = node.kill());
+        three
+    }
+}
+
 #[test]
 fn restarted_leader_copies_its_database_for_a_follower_that_is_far_behind() {
-    let network = Local::new();
-    let parts: [(Memory, Database); 3] = Default::default();
-    let start = |position: usize| {
-        let (id, (disk, database)) = (FOUNDERS[position], parts[position].clone());
-        Node::start(&options(id, &FOUNDERS), disk, network.join(id), database).unwrap()
-    };
-    let nodes = [start(0), start(1)];
-    for _ in 0..20 {
-        submit(&nodes[0], b"");
-    }
-    nodes[0].take_snapshot().wait_for(LIMIT).unwrap();
-    submit(&nodes[0], b"");
-    nodes.iter().for_each(|node| _ = node.kill());
-    let (_first, third) = (start(0), start(2));
+    let three = Three::with_third_far_behind();
+    let (_first, third) = (three.start(0), three.start(2));
     assert_eq!(submit(&third, b""), b"22");
-    assert!(parts[0].1.calls("freeze") > 0 && parts[2].1.calls("restore") > 0);
+    assert!(three.parts[0].1.calls("freeze") > 0 && three.parts[2].1.calls("restore") > 0);
     third.kill();
-    assert_eq!(submit(&start(2), b""), b"23");
+    assert_eq!(submit(&three.start(2), b""), b"23");
+}
+
+#[test]
+fn machine_in_memory_skips_the_commands_that_a_durable_one_has_put_into_its_snapshot() {
+    let three = Three::with_third_far_behind();
+    three.parts[2].1.content().is_in_memory = true;
+    let (_first, third) = (three.start(0), three.start(2));
+    assert_eq!(submit(&third, b""), b"22");
+    third.kill();
+    assert_eq!(submit(&three.start(2), b""), b"23");
+}
+
+#[test]
+fn failed_copy_only_delays_the_follower() {
+    let three = Three::with_third_far_behind();
+    three.parts[0].1.content().failing_copies = 1;
+    let (_first, third) = (three.start(0), three.start(2));
+    assert_eq!(submit(&third, b""), b"22");
+    assert_eq!(three.parts[0].1.content().failing_copies, 0);
+}
+
+/// An earlier snapshot from another leader can leave the database in this state.
+#[test]
+fn database_that_is_ahead_of_the_log_is_replaced_by_the_received_snapshot() {
+    let three = Three::with_third_far_behind();
+    let (_first, third) = (three.start(0), three.start(2));
+    submit(&third, b"");
+    third.kill();
+    three.parts[2].1.content().state = [500, 1_000];
+    assert_eq!(submit(&three.start(2), b""), b"23");
+}
+
+#[test]
+fn node_never_serves_the_uncommitted_entries_that_salvage_has_applied() {
+    for gets_snapshot in [false, true] {
+        let three = Three::default();
+        let nodes = [0, 1, 2].map(|position| three.start(position));
+        submit(&nodes[0], b"");
+        let old = eventually(|| {
+            let leader = nodes[0].wait_for_leader(LIMIT).unwrap().0 as usize - 1;
+            nodes[leader].barrier().wait().ok().map(|_| leader)
+        });
+        let others = [(old + 1) % 3, (old + 2) % 3];
+        others.iter().for_each(|position| _ = nodes[*position].kill());
+        (0..30).for_each(|_| drop(nodes[old].submit(b"never committed")));
+        eventually(|| {
+            let status = nodes[old].status().wait().unwrap();
+            (status.durable.0 >= status.commit.0 + 30).then_some(())
+        });
+        nodes[old].kill();
+        let (disk, database) = &three.parts[old];
+        salvage(disk, database.clone()).unwrap();
+        let mut running = others.map(|position| three.start(position));
+        assert_eq!(submit(&running[0], b""), b"2");
+        if gets_snapshot {
+            for node in &running {
+                eventually(|| node.barrier().wait().ok());
+                node.take_snapshot().wait_for(LIMIT).unwrap();
+            }
+            // The leader still holds its first messages for the old one.
+            running.iter().for_each(|node| _ = node.kill());
+            running = others.map(|position| three.start(position));
+        }
+        assert_eq!(
+            eventually(|| running[0]
+                .read(|database| database.content().state[0])
+                .wait()
+                .ok()),
+            2
+        );
+        for _ in 0..2 {
+            let node = three.start(old);
+            let count =
+                eventually(
+                    || match node.read(|database| database.content().state[0]).wait_for(LIMIT) {
+                        Err(raft_node::RequestError::Stopped) => Some(None),
+                        read => read.ok().map(Some),
+                    },
+                );
+            assert_eq!(count, gets_snapshot.then_some(2));
+            assert_eq!(
+                node.kill().to_string().contains("never committed"),
+                !gets_snapshot
+            );
+        }
+    }
+}
+
+#[test]
+fn salvage_without_the_database_asks_for_a_copy() {
+    let error = salvage(&used().0, Database::default()).map(drop).unwrap_err();
+    assert!(
+        error.to_string().contains("a copy of this node's database"),
+        "{error}"
+    );
+}
+
+#[test]
+fn node_that_begins_with_a_later_database_than_the_majority_halts() {
+    let three = Three::default();
+    for (position, (disk, database)) in three.parts.iter().enumerate() {
+        database.content().state = if position == 2 { [13, 13] } else { [10, 10] };
+        begin_with(&options(FOUNDERS[position], &FOUNDERS), disk, database.clone()).unwrap();
+    }
+    let nodes = [0, 1, 2].map(|position| three.start(position));
+    assert_eq!(submit(&nodes[0], b""), b"11");
+    eventually(|| nodes[2].status().wait().err());
+    let ended = nodes[2].wait().to_string();
+    assert!(ended.contains("another backup than a majority"), "{ended}");
+}
+
+#[test]
+fn snapshot_that_is_asked_for_during_another_one_has_the_later_commands() {
+    let (disk, database) = <(Memory, Database)>::default();
+    database.content().is_in_memory = true;
+    let gate = database.content().gate.clone();
+    let node = alone(&disk, &database).unwrap();
+    submit(&node, b"");
+    let closed = gate.lock();
+    let first = node.take_snapshot();
+    eventually(|| (database.calls("freeze") > 0).then_some(()));
+    submit(&node, b"");
+    let second = node.take_snapshot();
+    let wanted = node
+        .read_local(|database| database.content().state[1])
+        .wait()
+        .unwrap()
+        .value;
+    node.status().wait().unwrap();
+    drop(closed);
+    first.wait_for(LIMIT).and(second.wait_for(LIMIT)).unwrap();
+    assert!(disk.open_snapshot().unwrap().unwrap().snapshot.last.index.0 >= wanted);
 }
 
 /// The simulated clients repeat commands of sessions at restarted nodes, and check every answer.

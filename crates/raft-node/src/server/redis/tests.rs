@@ -180,3 +180,39 @@ async fn writes_that_have_arrived_run_as_one_batch() {
         .await;
     assert_eq!(socket.out.len(), 200 * b"+OK\r\n".len());
 }
+
+#[tokio::test]
+async fn idle_leader_deletes_expired_request_ids() {
+    use crate::kv::{Request, VERSION};
+    use crate::{Command, Index, StateMachine};
+    let mut store = KeyValue::default();
+    // The entries of the start delete only a few of them.
+    for index in 1..=1_500 {
+        let (id, request) = (index.to_string(), Box::new(Request::Run(vec![b"DEL", b"x"])));
+        let bytes = Request::Once {
+            id: id.as_bytes(),
+            request,
+        }
+        .encode();
+        store.apply(Command {
+            index: Index(index),
+            time_ms: 1_000,
+            version: VERSION,
+            bytes: &bytes,
+        });
+    }
+    assert!(store.bytes() > 1_500 * 512);
+    let (id, disk) = (NodeId(1), Memory::new());
+    let options = Options::new(id, [id]);
+    crate::begin_after(Index(1_500), &options, &disk, store).unwrap();
+    let node = Node::start(&options, disk, Local::new().join(id), KeyValue::default()).unwrap();
+    let _server = InMemory::start(node.clone(), Settings::default());
+    let is_empty = async {
+        while node.read(KeyValue::bytes).await != Ok(0) {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(30), is_empty)
+        .await
+        .unwrap();
+}
