@@ -275,7 +275,8 @@ fn node_never_serves_the_uncommitted_entries_that_salvage_has_applied() {
         (0..30).for_each(|_| drop(nodes[old].submit(b"never committed")));
         eventually(|| {
             let status = nodes[old].status().wait().unwrap();
-            (status.durable.0 >= status.commit.0 + 30).then_some(())
+            // A leader holds some commands back while many are uncommitted.
+            (status.durable == status.last.index && status.durable.0 > status.commit.0 + 2).then_some(())
         });
         nodes[old].kill();
         let (disk, database) = &three.parts[old];

@@ -62,8 +62,8 @@ impl IntactPart {
 
     pub(super) fn of(directory: Arc<dyn Directory>) -> Result<Self, StorageError> {
         identity::check_not_rejected(&*directory)?;
-        let scan = Scan::of(&*directory)?;
-        let (snapshots, unusable) = Snapshots::intact(directory.clone())?;
+        let (scan, snapshot_files) = (Scan::of(&*directory)?, directory.path("snapshot-*"));
+        let (snapshots, unusable) = Snapshots::intact(directory)?;
         let snapshot = snapshots.latest()?.map(|reader| reader.snapshot);
         let base = snapshot.as_ref().map_or(LogId::ZERO, |snapshot| snapshot.last);
         let chunks = scan.after(base);
@@ -76,8 +76,10 @@ impl IntactPart {
         let mut damage = scan.damage;
         damage.extend(unusable.into_iter().map(|(_, sentence)| sentence));
         if !is_complete && damage.is_empty() {
-            let (snapshot, log) = (directory.path("snapshot-*"), log::PREFIX);
-            damage.push(format!("{snapshot} or the oldest {log}* is missing."));
+            damage.push(format!(
+                "{snapshot_files} or the oldest {}* is missing.",
+                log::PREFIX
+            ));
         }
         if !is_complete && last == Index::ZERO {
             return Err(StorageError::Damaged {
