@@ -276,7 +276,7 @@ fn node_never_serves_the_uncommitted_entries_that_salvage_has_applied() {
         eventually(|| {
             let status = nodes[old].status().wait().unwrap();
             // A leader holds some commands back while many are uncommitted.
-            (status.durable == status.last.index && status.durable.0 > status.commit.0 + 2).then_some(())
+            (status.durable == status.last.index && status.durable.0 > status.commit.0 + 12).then_some(())
         });
         nodes[old].kill();
         let (disk, database) = &three.parts[old];
