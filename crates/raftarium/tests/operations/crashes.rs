@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::AtomicBool;
 use std::thread::sleep;
 use std::time::Duration;
-use torture::{Cluster, FAULTS, LIMIT, Needs, Plan, Redis, Reply, reserve_ports, run};
+use torture::{Cluster, FAULTS, Needs, Plan, Reply, reserve_ports, run};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftarium");
 
@@ -114,7 +114,7 @@ fn time_in_which_a_node_is_frozen_does_not_count_against_its_scripts() {
                 cluster.freeze(1, Duration::from_millis(800));
             }
         });
-        let mut redis = Redis::connect(port, LIMIT).unwrap();
+        let mut redis = torture::Redis::connect(port, torture::LIMIT).unwrap();
         let mut runs = 0;
         while runs == 0 || !freezes.is_finished() {
             match redis.ask(&["EVAL", SCRIPT, "0"]).unwrap() {
