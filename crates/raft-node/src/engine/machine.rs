@@ -48,7 +48,7 @@ pub(crate) struct Machine<M> {
     /// The last entry that was applied.
     pub(crate) upto: Index,
     /// The last entry that a durable state machine had at the start, until it is known to be committed.
-    /// [`salvage`](crate::salvage) also applies entries that are not.
+    /// [`salvage`](crate::salvage()) also applies entries that are not.
     pub(crate) unconfirmed: Option<Index>,
     /// The term of that entry, if the node has applied one since its start.
     pub(crate) term: Term,

@@ -10,7 +10,7 @@ use raft::{Entries, EntriesBuilder, HardState, Index, LogId, Snapshot, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-/// What is intact in the data directory of a stopped node, for [`salvage`](crate::salvage): the latest undamaged
+/// What is intact in the data directory of a stopped node, for [`salvage`](crate::salvage()): the latest undamaged
 /// snapshot, and the entries that follow it without a gap.
 ///
 /// It never changes the directory, so no node can start with it. It holds the log in memory.
