@@ -118,11 +118,12 @@ fn correct_machine_with_a_hash_map_has_no_findings() {
 
 #[test]
 fn iteration_over_a_hash_map_is_named() {
-    // The order of a hash map is not in the seed, so how far the run shrinks is a matter of luck.
+    // The order of a hash map is not in the seed. So luck decides how far the run shrinks, and whether two nodes
+    // differ or only the replay does. Both name the command in brackets.
     assert_found(
         Bug::IteratesOverHashMap,
         "not deterministic",
-        "(free a seat) led to two states",
+        "(free a seat)",
         300,
     );
 }
