@@ -42,6 +42,11 @@ pub enum RequestError {
     /// The server has found that this node's data differs from that of the majority.
     #[error("this node's data differs from that of the majority: ask another node")]
     DataDiffers,
+    /// The server takes no writes, because this node's stored data was deleted or replaced.
+    #[error(
+        "this node's data directory was deleted, so it takes no writes: make a backup now, while it runs"
+    )]
+    DataDeleted,
     /// The node has stopped. The other nodes may still apply the command.
     #[error("the node has stopped")]
     Stopped,
@@ -86,7 +91,8 @@ impl RequestError {
             | Self::NotApplied
             | Self::Busy { .. }
             | Self::Paused
-            | Self::DataDiffers => true,
+            | Self::DataDiffers
+            | Self::DataDeleted => true,
             Self::Unknown
             | Self::TooLong { .. }
             | Self::Stopped

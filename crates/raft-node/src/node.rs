@@ -63,6 +63,8 @@ struct Shared<M> {
     /// The protocol's worker, which ends after all others.
     worker: Mutex<Option<Worker>>,
     ended: Arc<OnceLock<Ended>>,
+    #[cfg(feature = "server")]
+    is_deleted: Arc<std::sync::atomic::AtomicBool>,
     tape: Option<Tape>,
     /// The node's clock shows the time since this moment.
     started: Clock,
@@ -132,6 +134,12 @@ impl<M: StateMachine> Node<M> {
         let (sender, answer) = Answer::channel();
         let _ = self.0.events.send(Event::DataDiffers(differs, sender));
         answer
+    }
+
+    /// Returns whether the last [`Storage::check`](crate::Storage::check) has failed.
+    #[cfg(feature = "server")]
+    pub(crate) fn is_data_deleted(&self) -> bool {
+        self.0.is_deleted.load(std::sync::atomic::Ordering::Relaxed)
     }
 
     #[cfg(feature = "server")]

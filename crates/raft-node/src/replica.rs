@@ -6,7 +6,7 @@ mod observer;
 mod snapshot;
 
 pub(crate) use observer::Observer;
-pub(crate) use snapshot::has_data;
+pub(crate) use snapshot::{Restore, has_data};
 
 use crate::announcement::Announcement;
 use crate::clock::LogClock;

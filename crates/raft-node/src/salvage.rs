@@ -1,6 +1,6 @@
 //! Reads the state from the storage of a stopped node, for when no majority is left.
 
-use crate::replica::Replica;
+use crate::replica::{Replica, Restore};
 use crate::{StartError, StateMachine, Storage};
 use raft::{Entries, Index, LogId};
 use std::io;
@@ -41,7 +41,9 @@ pub fn salvage<M: StateMachine>(storage: &impl Storage, machine: M) -> Result<Sa
     let mut replica = Replica::offline(machine);
     let mut last = LogId::ZERO;
     if let Some(mut reader) = storage.open_snapshot()? {
-        replica.restore(&mut reader).map_err(StartError::Snapshot)?;
+        replica
+            .restore(&mut reader, Restore::Offline)
+            .map_err(StartError::Snapshot)?;
         last = reader.snapshot.last;
     }
     let mut apply = |entries: &Entries| {

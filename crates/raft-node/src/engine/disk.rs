@@ -10,7 +10,7 @@ use crate::metrics::Metrics;
 use crate::storage::{Storage, StorageError};
 use raft::{Index, LoadId, NodeId, Write};
 use std::io;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, TryRecvError, channel};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::task::Waker;
@@ -47,6 +47,8 @@ struct Writer {
     has_ended: bool,
     /// The number of checks in a row that have failed.
     failed_checks: u64,
+    /// Set while the checks fail.
+    is_deleted: Arc<AtomicBool>,
 }
 
 impl Disk {
@@ -57,6 +59,7 @@ impl Disk {
         storage: Arc<dyn Storage>,
         events: Events,
         metrics: Arc<Metrics>,
+        is_deleted: Arc<AtomicBool>,
     ) -> io::Result<(Arc<Self>, Tasks<Task>, Worker)> {
         let (sender, tasks) = channel();
         let disk = Arc::new(Self {
@@ -69,6 +72,7 @@ impl Disk {
                 next: None,
                 has_ended: false,
                 failed_checks: 0,
+                is_deleted,
             }),
             waker: OnceLock::new(),
         });
@@ -173,7 +177,9 @@ impl Writer {
 
     /// The node goes on after a failed check, because its memory may hold the last copy of the data.
     fn check(&mut self) {
-        if let Err(error) = self.storage.check() {
+        let checked = self.storage.check();
+        self.is_deleted.store(checked.is_err(), Ordering::Relaxed);
+        if let Err(error) = checked {
             // Once a minute.
             if self.failed_checks.is_multiple_of(60) {
                 log::error!(

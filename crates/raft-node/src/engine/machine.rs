@@ -6,7 +6,7 @@ use crate::engine::requests::{Request, Requests};
 use crate::engine::{Event, catch_panic};
 use crate::host::Next;
 use crate::metrics::Metrics;
-use crate::replica::Replica;
+use crate::replica::{Replica, Restore};
 use crate::storage::Storage;
 use crate::{RequestError, StateMachine};
 use raft::{Entries, Index, Snapshot, Term, Ticket};
@@ -173,8 +173,12 @@ impl<M: StateMachine> Machine<M> {
         };
         self.bytes = 0;
         let is_unconfirmed = self.unconfirmed.take().is_some();
-        let trusted = Index(if is_unconfirmed { 0 } else { u64::MAX });
-        let restored = self.replica.restore_trusting(&mut reader, trusted);
+        let how = if is_unconfirmed {
+            Restore::Replacing
+        } else {
+            Restore::IfBehind
+        };
+        let restored = self.replica.restore(&mut reader, how(&*self.storage));
         let restored = restored.map_err(|error| error.to_string())?;
         if is_unconfirmed {
             // The log that could refute the old data is gone.

@@ -20,7 +20,7 @@ use crate::host::{Host, Job, Next, Step, Tasks, Worker};
 use crate::metrics::Metrics;
 use crate::node::announcements::Announcer;
 use crate::node::{Shared, tape};
-use crate::replica::Replica;
+use crate::replica::{Replica, Restore};
 use crate::salvage::for_each_batch;
 use crate::storage::Stored;
 use crate::{Ended, Members, Node, Options, StartError, StateMachine, Storage, Transport};
@@ -81,7 +81,7 @@ impl<M: StateMachine> Node<M> {
         let (watchers, new_watchers) = channel();
         let requests = Arc::new(Requests::new(options.requests_max));
         let (backpressure, metrics) = (Backpressure::default(), Arc::new(Metrics::default()));
-        let gives_up = Arc::new(AtomicBool::new(false));
+        let [gives_up, is_deleted]: [Arc<AtomicBool>; 2] = Default::default();
         let spawn = |job, name: &str, step| host.spawn(job, format!("{name} {}", own.node), step);
 
         let mut machine = Machine {
@@ -102,9 +102,15 @@ impl<M: StateMachine> Node<M> {
         let machine_worker = spawn(Job::Machine, "machine", Box::new(move || machine.step(&tasks)))
             .map_err(StartError::Thread)?;
         let machine_tasks = Tasks::new(to_machine, &machine_worker);
-        let (disk, disk_tasks, disk_worker) =
-            Disk::spawn(host, own.node, storage.clone(), events.clone(), metrics.clone())
-                .map_err(StartError::Thread)?;
+        let (disk, disk_tasks, disk_worker) = Disk::spawn(
+            host,
+            own.node,
+            storage.clone(),
+            events.clone(),
+            metrics.clone(),
+            is_deleted.clone(),
+        )
+        .map_err(StartError::Thread)?;
         let subscriptions = Subscriptions::default();
         let core = Core {
             node: RecordedNode::new(protocol, tape.as_ref(), Instant::ZERO),
@@ -193,6 +199,8 @@ impl<M: StateMachine> Node<M> {
             subscriptions,
             worker: Mutex::new(Some(worker)),
             ended,
+            #[cfg(feature = "server")]
+            is_deleted,
             tape,
             started,
         }));
@@ -214,7 +222,7 @@ fn config(options: &Options, stored: &Stored) -> Config {
 }
 
 /// Loads the snapshot into a new replica, and the members' announcements from the log. Returns the last entry
-/// of the snapshot, and the result of [`Replica::restore`].
+/// of the snapshot, and the last entry whose data any snapshot has brought.
 fn load<M: StateMachine>(
     replica: &mut Replica<M>,
     storage: &dyn Storage,
@@ -229,12 +237,10 @@ fn load<M: StateMachine>(
     if stored.snapshot.is_some()
         && let Some(mut snapshot) = storage.open_snapshot()?
     {
-        // An earlier snapshot may have taken the database beyond the end of this log.
-        let last = stored
-            .entries
-            .last()
-            .map_or(applied.max(stored.unloaded.upto), |last| last.index);
-        restored = (replica.restore_trusting(&mut snapshot, last)).map_err(StartError::Snapshot)?;
+        restored =
+            (replica.restore(&mut snapshot, Restore::IfBehind(storage))).map_err(StartError::Snapshot)?;
+        // An earlier snapshot may have taken the database further than this one.
+        restored = restored.max(storage.highest_restored()?);
     }
     // The last entries of the log may not be committed, but their announcements count too. Without the latest
     // one, this node could accept a node that runs with an old copy of its disk.

@@ -3,10 +3,10 @@
 use crate::announcement::Announcement;
 use crate::entry::{read_number, write_number};
 use crate::replica::Replica;
-use crate::storage::SnapshotReader;
+use crate::storage::{SnapshotReader, Storage};
 use crate::{Frozen, StateMachine};
 use raft::sessions::Sessions;
-use raft::{ClientId, Index, NodeId, Serial};
+use raft::{ClientId, Index, Serial};
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, ErrorKind, Read, Write};
 
@@ -16,6 +16,17 @@ const WITH_DATA: u8 = 1;
 const WITHOUT_DATA: u8 = 2;
 /// Stands for the applied index of a state machine in memory, if lost answers follow it.
 const NO_INDEX: Index = Index(u64::MAX);
+
+/// What [`Replica::restore`] does with the database of a durable state machine.
+#[derive(Clone, Copy)]
+pub(crate) enum Restore<'a> {
+    /// Replaces it if it has less than the snapshot. The storage is that of the running node.
+    IfBehind(&'a dyn Storage),
+    /// Replaces it in any case, because it may have entries that were never committed.
+    Replacing(&'a dyn Storage),
+    /// Like `IfBehind`, without a node.
+    Offline,
+}
 
 struct Header {
     has_data: bool,
@@ -72,17 +83,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// Replaces the replicated state with a snapshot. Returns the entry up to which the snapshot's state machine
     /// had applied the log, which may be later than the snapshot's last entry.
-    pub(crate) fn restore(&mut self, reader: &mut SnapshotReader) -> io::Result<Index> {
-        self.restore_trusting(reader, Index(u64::MAX))
-    }
-
-    /// Like [`Replica::restore`], but also replaces the data of a durable state machine that has applied entries
-    /// after `trusted`.
-    pub(crate) fn restore_trusting(
-        &mut self,
-        reader: &mut SnapshotReader,
-        trusted: Index,
-    ) -> io::Result<Index> {
+    pub(crate) fn restore(&mut self, reader: &mut SnapshotReader, how: Restore<'_>) -> io::Result<Index> {
         let header = Header::read(&mut reader.data)?;
         (self.sessions, self.lost_answers) = (header.sessions, header.lost_answers);
         (self.version, self.time_ms) = (header.version, header.time_ms);
@@ -97,37 +98,42 @@ impl<M: StateMachine> Replica<M> {
 
         self.position = reader.snapshot.last.index;
         let needed = header.applied.unwrap_or(self.position);
-        // A snapshot in which no node has run is that of `begin_with`. The database may be the user's only one.
-        let has_run = (self.introduced.iter()).any(|known| known.identity().is_none_or(|id| id.cluster != 0));
-        let is_trusted = |applied| applied <= trusted || !has_run;
-        let is_current = |applied: Index| applied >= needed && applied > Index::ZERO && is_trusted(applied);
+        let may_keep = !matches!(how, Restore::Replacing(_));
+        let is_current = |applied: Index| may_keep && applied >= needed && applied > Index::ZERO;
         if header.has_data && !self.machine.applied().is_some_and(is_current) {
+            if let Restore::IfBehind(storage) | Restore::Replacing(storage) = how
+                && self.is_durable()
+                && needed > self.position
+                && needed > storage.highest_restored().map_err(io::Error::other)?
+            {
+                storage.set_highest_restored(needed).map_err(io::Error::other)?;
+            }
             self.machine.restore(&mut reader.data)?;
         }
         self.skips_upto = match self.machine.applied() {
             Some(applied) if applied >= header.applied.unwrap_or_default() => applied,
             None if header.has_data => header.applied.unwrap_or_default(),
-            applied => return Err(self.behind(applied.unwrap_or_default(), needed, header.has_data)),
+            applied => return Err(behind(applied.unwrap_or_default(), needed, header.has_data, how)),
         };
         Ok(needed)
     }
+}
 
-    fn behind(&self, applied: Index, needed: Index, was_restored: bool) -> io::Error {
-        let problem =
-            format!("it has applied entries up to {applied}, and the log has deleted those up to {needed}");
-        io::Error::other(if was_restored {
-            format!(
-                "`applied` returns {applied} after `restore`, and returned {needed} at `freeze`: put it into the snapshot"
-            )
-        } else if self.own.0 == NodeId(0) {
-            format!("{problem}: use a state machine with a copy of this node's database")
-        } else {
-            format!(
-                "{problem}, so its database is lost or an old copy: remove this node from the cluster, and add an empty one \
+fn behind(applied: Index, needed: Index, was_restored: bool, how: Restore<'_>) -> io::Error {
+    let problem =
+        format!("it has applied entries up to {applied}, and the log has deleted those up to {needed}");
+    io::Error::other(if was_restored {
+        format!(
+            "`applied` returns {applied} after `restore`, and returned {needed} at `freeze`: put it into the snapshot"
+        )
+    } else if matches!(how, Restore::Offline) {
+        format!("{problem}: use a state machine with a copy of this node's database")
+    } else {
+        format!(
+            "{problem}, so its database is lost or an old copy: remove this node from the cluster, and add an empty one \
                  under another number"
-            )
-        })
-    }
+        )
+    })
 }
 
 /// Returns whether a snapshot holds the state machine's data. Leaves the reader where it was.

@@ -417,7 +417,7 @@ impl Connection {
     }
 
     fn may_submit(&self) -> bool {
-        !self.pipeline.has_timed_out() && self.requests.check_data().is_ok()
+        !self.pipeline.has_timed_out() && self.requests.check_writable().is_ok()
     }
 
     /// `answer_writes` adds the answers later, in order.

@@ -1,6 +1,6 @@
 //! Requests to the store. They are retried if that is safe.
 
-use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, Votes};
+use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::server::Settings;
 use crate::{Node, RequestError};
 use raft::Status;
@@ -18,6 +18,8 @@ const PAUSE_MAX: Duration = Duration::from_millis(80);
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Interval between two checks for expired keys.
 const EXPIRE: Duration = Duration::from_millis(100);
+/// How long a write waits for the leader to raise the command version.
+const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Time limit for a readiness check. Kubernetes waits for one second.
 pub(super) const READY: Duration = Duration::from_millis(800);
@@ -54,12 +56,28 @@ impl Requests {
     /// effect, for example during an election, or if it has an id, which prevents it from running twice.
     pub(super) async fn submit(&self, request: &Request<'_>) -> Result<Reply, RequestError> {
         let (bytes, has_id) = (request.encode(), matches!(request, Request::Once { .. }));
-        let answer = self.repeat(Instant::now(), has_id, || self.node.submit(&bytes).into_future());
+        self.check_writable()?;
+        let started = Instant::now();
+        self.wait_for_version(started).await;
+        let answer = self.repeat(started, has_id, || self.node.submit(&bytes).into_future());
         Ok(Reply::decode(&answer.await?))
+    }
+
+    /// When the last member has been updated, waits for the new command version, so that the request does not get
+    /// the old behaviour.
+    async fn wait_for_version(&self, started: Instant) {
+        let is_due =
+            || self.node.cluster_version() < VERSION && self.node.members().common_version() >= VERSION;
+        while is_due()
+            && started.elapsed() < VERSION_TIMEOUT.min(self.limit.checked_div(4).unwrap_or_default())
+        {
+            sleep(PAUSE).await;
+        }
     }
 
     /// Submits an encoded request without an id.
     pub(super) async fn submit_bytes(&self, bytes: &[u8]) -> Result<Vec<u8>, RequestError> {
+        self.check_writable()?;
         self.repeat(Instant::now(), false, || self.node.submit(bytes).into_future())
             .await
     }
@@ -102,8 +120,17 @@ impl Requests {
         Ok(())
     }
 
-    /// Checks that the store can be read at once.
+    /// Also fails if a write would not survive a restart. Reads go on then, so that the operator can make a backup.
+    pub(super) fn check_writable(&self) -> Result<(), RequestError> {
+        if self.node.is_data_deleted() {
+            return Err(RequestError::DataDeleted);
+        }
+        self.check_data()
+    }
+
+    /// Checks that the node takes writes, and that the store can be read at once.
     pub(super) async fn is_ready(&self) -> Result<(), RequestError> {
+        self.check_writable()?;
         self.read_at_once(|_| ()).await
     }
 

@@ -21,6 +21,8 @@ pub(super) struct Cluster<W: Workload> {
     pub(super) network: Network,
     /// The members have stored each other's announcements. Before that, nobody could recognize a wiped disk.
     pub(super) are_acquainted: Cell<bool>,
+    /// The command version of the program with which nodes start.
+    pub(super) version: Cell<u32>,
     servers: RefCell<BTreeMap<NodeId, Server<W>>>,
     started: Instant,
     /// After this many bytes, a node takes a snapshot and begins a new segment.
@@ -76,6 +78,7 @@ impl<W: Workload> Cluster<W> {
         let random = Random::new(plan.seed).fork();
         let cluster = Self {
             network: Network::new(random.fork()),
+            version: Cell::new(workload.version()),
             workload,
             are_acquainted: Cell::new(false),
             servers: RefCell::default(),
@@ -175,7 +178,7 @@ impl<W: Workload> Cluster<W> {
     /// Returns the settings and the storage of a node.
     pub(super) fn open(&self, node: NodeId, disk: &Disk) -> (Options, Segments) {
         let mut options = Options::new(node, disk.founders.iter().copied());
-        options.version = self.workload.version();
+        options.version = self.version.get();
         (options.snapshot_bytes, options.kept_entries) = (self.snapshot_bytes, 8);
         options.tape_bytes = if self.records { 16 << 20 } else { 0 };
         let segment = self.snapshot_bytes / 2;

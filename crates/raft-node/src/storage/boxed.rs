@@ -44,6 +44,14 @@ macro_rules! forward {
                 (**self).withdraw_rejection()
             }
 
+            fn set_highest_restored(&self, applied: Index) -> Result<(), StorageError> {
+                (**self).set_highest_restored(applied)
+            }
+
+            fn highest_restored(&self) -> Result<Index, StorageError> {
+                (**self).highest_restored()
+            }
+
             fn check(&self) -> Result<(), StorageError> {
                 (**self).check()
             }

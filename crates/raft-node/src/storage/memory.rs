@@ -21,6 +21,7 @@ struct Content {
     /// A snapshot from the leader that is not in use yet. It replaces `snapshot` when a [`Write`] refers to
     /// it.
     received: Option<Data>,
+    highest_restored: Index,
 }
 
 #[derive(Clone, Debug)]
@@ -110,6 +111,15 @@ impl Storage for Memory {
             origin,
             bytes: Vec::new(),
         }))
+    }
+
+    fn set_highest_restored(&self, applied: Index) -> Result<(), StorageError> {
+        self.content().highest_restored = applied;
+        Ok(())
+    }
+
+    fn highest_restored(&self) -> Result<Index, StorageError> {
+        Ok(self.content().highest_restored)
     }
 
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError> {

@@ -83,6 +83,23 @@ pub trait Storage: Send + Sync + 'static {
         Ok(())
     }
 
+    /// Stores that the database of a durable state machine is about to get entries up to `applied` from a snapshot,
+    /// although the log ends earlier. Without this, the node refuses to start if a later snapshot has less.
+    ///
+    /// # Errors
+    /// The index could not be stored. The node ends.
+    fn set_highest_restored(&self, _applied: Index) -> Result<(), StorageError> {
+        Ok(())
+    }
+
+    /// Returns the last index given to [`set_highest_restored`](Self::set_highest_restored), or zero.
+    ///
+    /// # Errors
+    /// The index cannot be read.
+    fn highest_restored(&self) -> Result<Index, StorageError> {
+        Ok(Index::ZERO)
+    }
+
     /// Called about once a second. Checks that a restart would still find what was stored.
     ///
     /// # Errors

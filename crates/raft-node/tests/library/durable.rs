@@ -249,15 +249,34 @@ fn failed_copy_only_delays_the_follower() {
     assert_eq!(three.parts[0].1.content().failing_copies, 0);
 }
 
-/// An earlier snapshot from another leader can leave the database in this state.
 #[test]
-fn database_that_is_ahead_of_the_log_is_replaced_by_the_received_snapshot() {
+fn database_that_is_ahead_of_the_log_is_refused_unless_a_snapshot_has_brought_it_there() {
     let three = Three::with_third_far_behind();
+    let ahead = three.parts[0].1.applied().unwrap();
     let (_first, third) = (three.start(0), three.start(2));
     submit(&third, b"");
     third.kill();
-    three.parts[2].1.content().state = [500, 1_000];
-    assert_eq!(submit(&three.start(2), b""), b"23");
+    let (disk, database) = &three.parts[2];
+    assert_eq!(disk.highest_restored().unwrap(), ahead);
+    let start = || {
+        let options = options(FOUNDERS[2], &FOUNDERS);
+        Node::start(
+            &options,
+            disk.clone(),
+            Local::new().join(FOUNDERS[2]),
+            database.clone(),
+        )
+        .map(|node| node.kill())
+    };
+    // As with an old copy of the storage. The database may be the last one.
+    database.content().state = [500, 1_000];
+    assert!(matches!(start(), Err(StartError::StateMachine(_))));
+    assert_eq!(database.content().state, [500, 1_000]);
+
+    // As after an earlier snapshot, from another leader.
+    disk.set_highest_restored(Index(1_000)).unwrap();
+    start().unwrap();
+    assert_eq!(database.content().state, [500, 1_000]);
 }
 
 #[test]

@@ -68,6 +68,25 @@ fn node_that_lost_its_disk_is_replaced() {
 }
 
 #[test]
+fn nodes_whose_directories_were_deleted_take_no_writes_and_give_a_backup() {
+    let mut cluster = with_data("deleted");
+    for node in 1..=3 {
+        fs::remove_dir_all(cluster.folder.join(format!("node-{node}"))).unwrap();
+    }
+    for node in 1..=3 {
+        cluster.wait_for_report(&[node], "make a backup now");
+    }
+    let refused = cluster.run("shell set x 9");
+    assert!(format!("{}{}", refused.out, refused.err).contains("takes no writes"));
+    for request in ["PUT /v1/keys/x", "GET /readyz"] {
+        assert!(http_line(&cluster, request, "Content-Length: 0", "HTTP").contains("503"));
+    }
+    assert_done(&cluster.run("backup keys.raft"));
+    (1..=3).for_each(|node| cluster.kill(node));
+    restore(&mut cluster);
+}
+
+#[test]
 fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
     let mut cluster = with_data("lost-majority");
     assert_done(&cluster.run("shell set y 1"));

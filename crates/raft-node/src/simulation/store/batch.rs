@@ -1,9 +1,10 @@
 //! The tests that run the store in simulation.
 
+use crate::kv::VERSION;
 use crate::simulation::batch::Batch;
 use crate::simulation::plan::Plan;
 use crate::simulation::store::{Cluster, Store, checks};
-use crate::simulation::{operator, run, run_script};
+use crate::simulation::{finding, operator, run, run_script};
 use raft::NodeId;
 use std::rc::Rc;
 use std::time::Duration;
@@ -28,15 +29,21 @@ fn same_seed_gives_the_same_run() {
 }
 
 #[test]
-fn new_command_version_is_used_as_soon_as_the_last_member_has_started() {
+fn new_command_version_is_used_as_soon_as_the_last_member_is_updated() {
     let script = async |cluster: Rc<Cluster>| {
-        operator::start(&cluster, NodeId(1));
-        operator::start(&cluster, NodeId(2));
-        // This ends just after a progress check of the first two.
-        tokio::time::sleep(Duration::from_millis(4_500)).await;
-        operator::start(&cluster, NodeId(3));
+        cluster.version.set(VERSION - 1);
+        operator::heal(&cluster);
+        cluster.version.set(VERSION);
+        for node in cluster.ids() {
+            tokio::time::sleep(Duration::from_millis(4_500)).await;
+            if cluster.node(node).map(|node| node.cluster_version()) != Some(VERSION - 1) {
+                finding("wrong version", format!("node {node}, before its update"));
+            }
+            cluster.stop(node);
+            operator::start(&cluster, node);
+        }
         let first = cluster.node(NodeId(1))?;
-        while first.members().common_version() < crate::kv::VERSION {
+        while first.members().common_version() < VERSION {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         checks::healthy_cluster(&cluster).await;

@@ -2,7 +2,7 @@
 
 use crate::Storage;
 use crate::kv::{self, KeyValue, Reply, Request};
-use crate::replica::Replica;
+use crate::replica::{Replica, Restore};
 use crate::simulation::cluster::Disk;
 use crate::simulation::operator::{self, eventually};
 use crate::simulation::report::count;
@@ -82,7 +82,7 @@ fn salvage_damaged(cluster: &Cluster, node: NodeId, history: &History, whole: &F
     let has_snapshot = storage.recover().unwrap().snapshot.is_some();
     let mut replica = Replica::offline(KeyValue::default());
     if let Some(mut snapshot) = storage.open_snapshot().unwrap() {
-        replica.restore(&mut snapshot).unwrap();
+        replica.restore(&mut snapshot, Restore::Offline).unwrap();
     }
     let in_snapshot = backups::lists(&replica.machine);
     let has_whole_log = !has_snapshot

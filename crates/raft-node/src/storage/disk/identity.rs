@@ -4,11 +4,13 @@ use crate::storage::StorageError;
 use crate::storage::disk::files::Directory;
 use crate::storage::disk::log::{inspect, missing, newer_format, read_whole, replace};
 use crate::storage::disk::snapshots;
-use raft::{ClusterId, NodeId};
+use raft::{ClusterId, Index, NodeId};
 
 pub(super) const NAME: &str = "identity";
 /// This file holds the reason why the directory must not be used.
 const REJECTED: &str = "rejected";
+/// This file holds the result of [`Storage::highest_restored`](crate::Storage::highest_restored), if it is not zero.
+const RESTORED: &str = "restored";
 const FORMAT: u64 = 1;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +80,7 @@ impl Identity {
         if known.cluster != cluster {
             return Err(StorageError::Foreign(format!(
                 "{path} belongs to cluster {:08x}, and this node to cluster {:08x}: give a node that joins later `joins = true` in \
-                 cluster.toml, because `name` and the first members must stay as they were. Choose an empty directory only for a new cluster, or for a \
+                 the server's config file, because `name` and the first members must stay as they were. Choose an empty directory only for a new cluster, or for a \
                  node that was never a member",
                 known.cluster.0, cluster.0
             )));
@@ -126,6 +128,19 @@ pub(super) fn check_not_rejected(directory: &dyn Directory) -> Result<(), Storag
         reason,
         file: directory.path(REJECTED),
     })
+}
+
+pub(super) fn set_highest_restored(directory: &dyn Directory, applied: Index) -> Result<(), StorageError> {
+    replace(directory, RESTORED, applied.0.to_string().as_bytes()).map(drop)
+}
+
+/// A damaged file counts as zero, with which a start is at worst refused.
+pub(super) fn highest_restored(directory: &dyn Directory) -> Result<Index, StorageError> {
+    if directory.open(RESTORED).is_err() {
+        return Ok(Index::ZERO);
+    }
+    let bytes = read_whole(directory, RESTORED)?;
+    Ok(Index(String::from_utf8_lossy(&bytes).parse().unwrap_or_default()))
 }
 
 fn damaged(path: String) -> StorageError {

@@ -233,6 +233,14 @@ impl Storage for Segments {
         identity::reject(&*self.directory, reason)
     }
 
+    fn set_highest_restored(&self, applied: Index) -> Result<(), StorageError> {
+        identity::set_highest_restored(&*self.directory, applied)
+    }
+
+    fn highest_restored(&self) -> Result<Index, StorageError> {
+        identity::highest_restored(&*self.directory)
+    }
+
     fn check(&self) -> Result<(), StorageError> {
         let identity_id = *self.identity_id.lock().unwrap_or_else(PoisonError::into_inner);
         let identity = (self.directory.file_id(identity::NAME).ok() != identity_id).then_some(identity::NAME);
