@@ -4,6 +4,7 @@ use crate::simulation::cluster::Database;
 use crate::simulation::random::Random;
 use crate::simulation::report::{count, finding};
 use crate::{Command, Configuration, Frozen, Index, NodeId, StateMachine};
+use std::cell::Cell;
 use std::io::{self, ErrorKind, Read};
 use std::sync::{Arc, Mutex};
 
@@ -53,6 +54,8 @@ pub(super) struct Ledger {
     pub(super) stored_percent: u64,
     /// The chance that a copy of the database fails.
     pub(super) failed_copy_percent: u64,
+    /// The pause doubles with each failed copy, so a long series would outlast the time for a recovery.
+    pub(super) failed_copies_left: Cell<u32>,
     pub(super) random: Random,
 }
 
@@ -124,7 +127,10 @@ impl StateMachine for Ledger {
 
     fn freeze(&self) -> Frozen {
         let data = encode(&self.rows);
-        let fails = self.database.is_some() && self.random.percent(self.failed_copy_percent);
+        let fails = self.database.is_some()
+            && self.random.percent(self.failed_copy_percent)
+            && self.failed_copies_left.get() > 0;
+        self.failed_copies_left.update(|left| left - u32::from(fails));
         Box::new(move |file| {
             if fails {
                 count("failed copy of a database");

@@ -75,6 +75,7 @@ impl Workload for Ledgers {
             database: stored.is_some().then(|| disk.database.clone()),
             stored_percent: self.random.pick(&[0, 30, 100]),
             failed_copy_percent: self.failed_copy_percent,
+            failed_copies_left: Cell::new(3),
             random: self.random.fork(),
         }
     }
