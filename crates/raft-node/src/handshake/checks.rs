@@ -141,9 +141,16 @@ fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> R
         // The cluster has accepted both disks, and the peer has yet to catch up.
         return Ok(());
     }
-    if identity.backup != 0 && (identity.cluster == 0 || identity.cluster != hello.cluster) {
+    if identity.backup != 0 && identity.cluster == 0 {
         return Err(Objection::Refuse(format!(
-            "node {peer} has its data from before the restore: stop it, and restore the same backup on all first members"
+            "node {peer} has its data from before the restore of node {node}. If the other nodes still serve, keep them: \
+             remove node {node}, and add an empty node under another number. Only to replace the whole cluster, restore \
+             the same backup on all first members"
+        )));
+    }
+    if identity.backup != 0 && identity.cluster != hello.cluster {
+        return Err(Objection::Refuse(format!(
+            "node {peer} has its data from before the restore: stop it, and restore this cluster's backup on that node only"
         )));
     }
     Err(Objection::Halt(Halt::WrongData(format!(

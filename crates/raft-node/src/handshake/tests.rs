@@ -4,6 +4,7 @@ use crate::announcement::Announcement;
 use crate::clock::LogClock;
 use crate::engine::inbox::Own;
 use crate::handshake::Peers;
+use crate::handshake::hello::Hello;
 use crate::host::{Host, Job, Step, Worker};
 use crate::members::Identity;
 use crate::{Member, Members};
@@ -100,6 +101,44 @@ fn nodes_of_different_clusters_or_backups_do_not_talk() {
         meet([(0, 8), (5, 0)]),
         Err(2),
         "a forgotten restore, noticed late"
+    );
+}
+
+#[test]
+fn node_that_is_restored_alone_does_not_advise_wiping_the_others() {
+    let (mut healthy, members, _) = node(
+        1,
+        Identity {
+            cluster: 5,
+            backup: 0,
+        },
+    );
+    members.announce(Announcement {
+        node: NodeId(2),
+        member: Member {
+            disk: 77,
+            ..Member::default()
+        },
+        cluster: Some(5),
+    });
+    healthy.is_open(NodeId(2));
+    let (mut restored, ..) = node(
+        2,
+        Identity {
+            cluster: 0,
+            backup: 8,
+        },
+    );
+    restored
+        .handle_hello(&healthy.outbox[0], &configuration())
+        .unwrap();
+    let answer = format!(
+        "{:?}",
+        Hello::read(&restored.outbox[0]).map(|hello| hello.refusal)
+    );
+    assert!(
+        answer.contains("If the other nodes still serve, keep them"),
+        "{answer}"
     );
 }
 

@@ -130,7 +130,8 @@ fn explain_no_choice(best: &[&Source]) {
         say!("A disk with a later entry at an earlier time is that of a deposed leader: leave it out.");
     }
     say!(
-        "A cluster with few keys and a later time was probably founded by nodes with empty disks: leave it out."
+        "A cluster with few keys and a later time was probably founded by nodes with empty disks: leave it out, unless \
+         it is marked \"after a restore\" and you have restored it."
     );
     say!("Run the command again with only the source that you want.");
 }

@@ -158,7 +158,8 @@ fn is_at(file: &File, path: &Path) -> bool {
 
 fn exists(path: &Path) -> Error {
     Error::Usage(format!(
-        "{} exists: choose another file, or add --force to replace it",
+        "{} exists, and the last argument is the file to write. If this one is a source, name a new file after it. \
+         Otherwise choose another file, or add --force to replace it",
         path.display()
     ))
 }
@@ -176,8 +177,8 @@ fn refused(path: &Path, refusal: &Refusal, new: &Summary) -> Error {
         ),
         Refusal::OtherCluster(old) => format!(
             "{file} was not replaced, because it comes from another cluster: it has {}, and the nodes have {new}. \
-             Check whether the nodes have lost their data. After a restore this is expected: move the file away, or \
-             add --force once",
+             Check whether the nodes have lost their data. After a restore this is expected: move the file away, and \
+             keep it. --force would overwrite it",
             described(old)
         ),
         Refusal::Later(old) => format!(

@@ -88,7 +88,8 @@ fn check_bootstrap(config: &Config, node: u32, addresses: &NodeConfig) -> Result
         return Err(Error::Unrecoverable(format!(
             "{} has no data, and `bootstrap = false` forbids founding the cluster again. Check that the disk is \
              mounted. If it is lost, replace node {node} with a node under another number, or restore a backup if \
-             the majority is lost. If node {node} has never run, start it once without that setting",
+             the majority is lost. If the other nodes were just restored, restore this one from the same backup. If the \
+             cluster has never run, start node {node} once without that setting",
             directory.display()
         )));
     }

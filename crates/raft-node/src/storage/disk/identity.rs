@@ -81,7 +81,7 @@ impl Identity {
             return Err(StorageError::Foreign(format!(
                 "{path} belongs to cluster {:08x}, and this node to cluster {:08x}: give a node that joins later `joins = true` in \
                  the server's config file, because `name` and the first members must stay as they were. Choose an empty directory only for a new cluster, or for a \
-                 node that was never a member",
+                 node that has never held an entry of this cluster",
                 known.cluster.0, cluster.0
             )));
         }
