@@ -136,7 +136,7 @@ impl<M: StateMachine> Node<M> {
         answer
     }
 
-    /// Returns whether the last [`Storage::check`](crate::Storage::check) has failed.
+    /// Returns whether the last [`Storage::check`] has failed.
     #[cfg(feature = "server")]
     pub(crate) fn is_data_deleted(&self) -> bool {
         self.0.is_deleted.load(std::sync::atomic::Ordering::Relaxed)
