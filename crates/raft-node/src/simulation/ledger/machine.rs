@@ -63,7 +63,12 @@ impl Ledger {
     fn add(&mut self, index: Index, number: u64) {
         self.rows.push((index.0, number));
         if let Some(committed) = &self.committed {
-            committed.check(self.node, &self.rows);
+            // A salvaged node skips the rows that it has. It can learn that they are committed before any other node
+            // has applied them. If it is wrong, the others will differ from it.
+            let known = committed.0.lock().unwrap().len();
+            for end in self.rows.len().min(known + 1)..=self.rows.len() {
+                committed.check(self.node, &self.rows[..end]);
+            }
         }
     }
 
