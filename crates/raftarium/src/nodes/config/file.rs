@@ -20,6 +20,10 @@ impl Config {
 fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, String> {
     let text = decode(bytes);
     let text = text.trim_start_matches('\u{feff}');
+    if text.contains('\0') {
+        // The parser would quote it, and it may be a backup with the store's values.
+        return Err("it is not a text file, so it cannot be the config file".to_owned());
+    }
     let beside = path.parent().unwrap_or(Path::new("."));
     let extension = path.extension().unwrap_or_default();
     let (mut config, former_data) = if extension.eq_ignore_ascii_case("ini") {
@@ -236,6 +240,15 @@ mod tests {
         let config = config.unwrap();
         let data = [1, 2].map(|node| config.data_of(node).strip_prefix(&root).unwrap().to_owned());
         (config, data)
+    }
+
+    #[test]
+    fn binary_file_is_not_quoted() {
+        let error = toml(b"raft\x03\0\0\0secret").unwrap_err();
+        assert!(
+            error.contains("not a text file") && !error.contains("secret"),
+            "{error}"
+        );
     }
 
     #[test]
