@@ -88,6 +88,8 @@ pub struct Program {
     /// The program and its arguments.
     command: Vec<OsString>,
     pub(crate) directory: Option<PathBuf>,
+    /// The adapter of a lab can end the check, with a line that gives the reason.
+    pub(crate) is_lab: bool,
     limits: Limits,
 }
 
@@ -97,6 +99,7 @@ impl Program {
         Self {
             command,
             directory: None,
+            is_lab: false,
             limits,
         }
     }
@@ -136,8 +139,8 @@ struct Process {
 struct Stderr {
     lines: VecDeque<String>,
     count: u64,
-    /// A Go program has panicked. Its first lines after that matter, not its last.
-    has_panicked: bool,
+    /// The number of lines since a Go program has panicked. The first of those matter, not the last.
+    since_panic: usize,
 }
 
 /// Calls `handle` with each line, or with parts of [`LINE_MAX`] bytes, until it returns false.
@@ -227,14 +230,15 @@ impl Process {
 impl Stderr {
     fn push(&mut self, line: String) {
         if line.starts_with("panic: ") || line.starts_with("fatal error: ") {
-            self.has_panicked = true;
-            self.lines.clear();
-        } else if self.has_panicked && self.lines.len() == STDERR_LINES {
+            self.since_panic = 1;
+        } else if self.since_panic == STDERR_LINES {
             return;
+        } else if self.since_panic > 0 {
+            self.since_panic += 1;
         }
         self.count += 1;
         self.lines.push_back(line);
-        if self.lines.len() > STDERR_LINES {
+        while self.lines.len() > STDERR_LINES + self.since_panic {
             self.lines.pop_front();
         }
     }
@@ -286,6 +290,12 @@ impl Nodes for Processes<'_> {
             let Ok((id, output)) = self.lines.recv_timeout(left.min(CHECK_EVERY)) else {
                 continue;
             };
+            if let Some(Output::Line(line)) = &output
+                && let Some(reason) = line.strip_prefix("cannot check: ")
+                && self.program.is_lab
+            {
+                return Err(Problem::Start(printable(reason, 300)));
+            }
             // The last lines of a process that was replaced do not count.
             if let Some((node, process)) = self
                 .running

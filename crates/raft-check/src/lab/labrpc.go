@@ -20,7 +20,8 @@ type Body = map[string]interface{}
 var (
 	// ID is the name of this node.
 	ID      string
-	output  = json.NewEncoder(os.Stdout)
+	stdout  = os.Stdout
+	output  = json.NewEncoder(stdout)
 	mutex   sync.Mutex
 	lastID  int
 	waiting = map[string]chan Body{}
@@ -79,6 +80,7 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 func copyByGob(from interface{}, to interface{}) {
 	var buffer bytes.Buffer
 	if err := labgob.NewEncoder(&buffer).Encode(from); err != nil {
+		checkType(reflect.TypeOf(from), map[reflect.Type]bool{})
 		panic(err)
 	}
 	if err := labgob.NewDecoder(&buffer).Decode(to); err != nil {
@@ -93,6 +95,7 @@ func Encode(kind string, value interface{}) Body {
 	// gob rejects a struct without fields, which a lab in its first stage may have.
 	if copied.Elem().Kind() == reflect.Struct && copied.Elem().NumField() > 0 {
 		copyByGob(value, copied.Interface())
+		checkValue(reflect.ValueOf(value))
 		body = toJSON(copied).(Body)
 	}
 	body["type"] = kind
@@ -124,7 +127,8 @@ func toJSON(value reflect.Value) interface{} {
 		}
 		return toJSON(value.Elem())
 	case reflect.Interface:
-		if _, isText := value.Interface().(string); isText || value.IsNil() {
+		switch value.Interface().(type) {
+		case nil, int, string:
 			return value.Interface()
 		}
 		var buffer bytes.Buffer
@@ -159,11 +163,15 @@ func toJSON(value reflect.Value) interface{} {
 func fromJSON(source interface{}, value reflect.Value) {
 	items, isList := source.([]interface{})
 	body, isBody := source.(Body)
+	number, isNumber := source.(json.Number)
 	switch {
 	case source == nil:
 	case value.Kind() == reflect.Ptr:
 		value.Set(reflect.New(value.Type().Elem()))
 		fromJSON(source, value.Elem())
+	case value.Kind() == reflect.Interface && isNumber:
+		command, _ := number.Int64()
+		value.Set(reflect.ValueOf(int(command)))
 	case value.Kind() == reflect.Interface && isList:
 		var box boxed
 		data, _ := base64.StdEncoding.DecodeString(items[1].(string))

@@ -9,14 +9,19 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"LAB/labrpc"
 	raft "LAB/raft"
 )
 
 type Body = labrpc.Body
+
+// Commands are ints, as in the lab's tester. A write is its value, and a read is firstRead plus its client's number.
+const firstWrite, lastWrite, firstRead = 70001, 80000, 1000000
 
 type Message struct {
 	Src  string
@@ -27,6 +32,15 @@ type Raft interface {
 	Start(command interface{}) (int, int, bool)
 }
 
+type Snapshotter interface {
+	Snapshot(index int, snapshot []byte)
+}
+
+// Labs of 2021 and 2022 let Raft decide whether the service takes a snapshot.
+type SnapshotJudge interface {
+	CondInstallSnapshot(term int, index int, snapshot []byte) bool
+}
+
 type Service struct {
 	raft      reflect.Value
 	persister reflect.Value
@@ -34,10 +48,12 @@ type Service struct {
 	value     interface{}
 	applied   int
 	snapshots chan Message
+	// If not 0, a snapshot follows each index that is a multiple of this.
+	snapshotEvery int32
 
 	mutex sync.Mutex
 	// The clients that wait, by their commands.
-	waiting map[string]Message
+	waiting map[int]Message
 }
 
 func reply(request Message, body Body) {
@@ -59,6 +75,22 @@ func call(receiver reflect.Value, names string, arguments ...interface{}) []refl
 	return nil
 }
 
+func integer(value interface{}) int {
+	number, _ := strconv.Atoi(fmt.Sprint(value))
+	return number
+}
+
+// hasSnapshots is false for the lab of 2020, where each solution has its own interface for them.
+func hasSnapshots() bool {
+	makeRaft := reflect.TypeOf(raft.Make)
+	for _, name := range []string{"SnapshotValid", "Snapshot", "SnapshotIndex", "SnapshotTerm"} {
+		if _, ok := makeRaft.In(3).Elem().FieldByName(name); !ok {
+			return false
+		}
+	}
+	return makeRaft.Out(0).Implements(reflect.TypeOf((*Snapshotter)(nil)).Elem())
+}
+
 func start(init Message) *Service {
 	labrpc.ID = init.Body["node_id"].(string)
 	ends, me := []*labrpc.ClientEnd{}, 0
@@ -72,15 +104,22 @@ func start(init Message) *Service {
 	s := &Service{
 		persister: reflect.New(makeRaft.Type().In(2).Elem()),
 		snapshots: make(chan Message, 1),
-		waiting:   map[string]Message{},
+		waiting:   map[int]Message{},
 	}
 	if state, ok := init.Body["state"].([]interface{}); ok {
 		raftState, _ := base64.StdEncoding.DecodeString(fmt.Sprint(state[0]))
 		snapshot, _ := base64.StdEncoding.DecodeString(fmt.Sprint(state[1]))
 		call(s.persister, "Save SaveStateAndSnapshot", raftState, snapshot)
-		_ = json.Unmarshal(snapshot, &s.value)
+		s.value, _ = decodeSnapshot(snapshot)
 	}
-	reply(init, Body{"type": "init_ok", "supports": []string{"restart", "snapshot", "applied", "lost"}})
+	supports := []string{"restart", "applied", "lost"}
+	if _, ok := makeRaft.Type().Out(0).MethodByName("GetState"); ok {
+		supports = append(supports, "state")
+	}
+	if hasSnapshots() {
+		supports = append(supports, "snapshot", "snapshot_every")
+	}
+	reply(init, Body{"type": "init_ok", "supports": supports})
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
 	s.raft = makeRaft.Call([]reflect.Value{reflect.ValueOf(ends), reflect.ValueOf(me), s.persister, applyCh})[0]
 	s.raft = reflect.ValueOf(s.raft.Interface())
@@ -100,51 +139,69 @@ func (s *Service) applyAll(applyCh reflect.Value) {
 		} else if chosen == 0 {
 			s.apply(message)
 		} else {
-			data, _ := json.Marshal(s.value)
-			call(s.raft, "Snapshot", s.applied, data)
+			s.takeSnapshot()
 			reply(message.Interface().(Message), Body{"type": "take_snapshot_ok"})
 		}
 	}
 }
 
+func (s *Service) takeSnapshot() {
+	s.raft.Interface().(Snapshotter).Snapshot(s.applied, encodeSnapshot(s.applied, s.value))
+}
+
+func (s *Service) restore(term int, index int, data []byte) {
+	// Some solutions pass on whatever their persister has when they start, even if that is nothing.
+	if len(data) == 0 && index <= 0 {
+		return
+	}
+	if judge, ok := s.raft.Interface().(SnapshotJudge); ok && !judge.CondInstallSnapshot(term, index, data) {
+		return
+	}
+	report := Body{"type": "restored", "index": index}
+	value, isIntact := decodeSnapshot(data)
+	if !isIntact {
+		report["is_damaged"] = true
+	}
+	s.value, s.applied = value, index
+	labrpc.Send("c0", report, nil)
+}
+
 func (s *Service) apply(message reflect.Value) {
 	field := message.FieldByName
-	if valid := field("SnapshotValid"); valid.IsValid() && valid.Bool() {
-		index, data := int(field("SnapshotIndex").Int()), field("Snapshot").Bytes()
-		// Labs before 2023 let Raft decide whether the service takes the snapshot.
-		decision := call(s.raft, "CondInstallSnapshot", int(field("SnapshotTerm").Int()), index, data)
-		if decision == nil || decision[0].Bool() {
-			_ = json.Unmarshal(data, &s.value)
-			s.applied = index
-			labrpc.Send("c0", Body{"type": "restored", "index": index}, nil)
-		}
+	if hasSnapshots() && field("SnapshotValid").Bool() {
+		s.restore(int(field("SnapshotTerm").Int()), int(field("SnapshotIndex").Int()), field("Snapshot").Bytes())
 		return
 	}
 	if !field("CommandValid").Bool() {
 		return
 	}
 	s.applied = int(field("CommandIndex").Int())
-	command, _ := field("Command").Interface().(string)
+	command, _ := field("Command").Interface().(int)
 	answer, report := Body{"type": "read_ok", "value": s.value}, Body{"type": "applied", "index": s.applied}
-	var value int
-	if _, err := fmt.Sscanf(command, "x=%d", &value); err == nil {
-		s.value, report["value"], answer = value, value, Body{"type": "write_ok"}
+	if firstWrite <= command && command <= lastWrite {
+		s.value, report["value"], answer = command, command, Body{"type": "write_ok"}
 	}
 	labrpc.Send("c0", report, nil)
 	s.mutex.Lock()
-	defer s.mutex.Unlock()
 	if request, ok := s.waiting[command]; ok {
 		delete(s.waiting, command)
 		reply(request, answer)
 	}
+	s.mutex.Unlock()
+	if every := int(atomic.LoadInt32(&s.snapshotEvery)); every > 0 && s.applied > 0 && s.applied%every == 0 {
+		s.takeSnapshot()
+	}
 }
 
-func (s *Service) submit(request Message, command string) {
+func (s *Service) submit(request Message, command int) {
 	s.mutex.Lock()
 	s.waiting[command] = request
 	s.mutex.Unlock()
-	if _, _, isLeader := s.raft.Interface().(Raft).Start(command); !isLeader {
+	index, term, isLeader := s.raft.Interface().(Raft).Start(command)
+	if !isLeader {
 		reply(request, Body{"type": "error", "code": 11, "text": "not the leader"})
+	} else if request.Body["type"] == "write" {
+		labrpc.Send("c0", Body{"type": "started", "index": index, "term": term, "value": command}, nil)
 	}
 }
 
@@ -152,11 +209,19 @@ func (s *Service) handle(message Message) {
 	kind := fmt.Sprint(message.Body["type"])
 	switch kind {
 	case "write":
-		s.submit(message, fmt.Sprint("x=", message.Body["value"]))
+		s.submit(message, integer(message.Body["value"]))
 	case "read":
-		s.submit(message, "read by "+message.Src)
+		s.submit(message, firstRead+integer(strings.TrimPrefix(message.Src, "c")))
+	case "get_state":
+		state := call(s.raft, "GetState")
+		reply(message, Body{"type": "get_state_ok", "term": state[0].Interface(), "is_leader": state[1].Interface()})
 	case "take_snapshot":
-		s.snapshots <- message
+		if every := integer(message.Body["every"]); every > 0 {
+			atomic.StoreInt32(&s.snapshotEvery, int32(every))
+			reply(message, Body{"type": "take_snapshot_ok"})
+		} else {
+			s.snapshots <- message
+		}
 	case "crash":
 		var state interface{}
 		persister := s.persister
@@ -178,6 +243,7 @@ func (s *Service) handle(message Message) {
 		if argsType.Kind() == reflect.Ptr {
 			args = reflect.New(argsType.Elem())
 		}
+		renumberSnapshot(message.Body)
 		labrpc.Decode(message.Body, args.Interface())
 		if argsType.Kind() != reflect.Ptr {
 			args = args.Elem()

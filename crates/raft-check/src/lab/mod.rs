@@ -12,8 +12,13 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
 
-const LABRPC: &str = include_str!("labrpc.go");
-const MAIN: &str = include_str!("main.go");
+/// Our files, by their places in the lab.
+const ADAPTER: [(&str, &str); 4] = [
+    ("labrpc/raftarium.go", include_str!("labrpc.go")),
+    ("labrpc/raftarium_fields.go", include_str!("fields.go")),
+    ("raftarium_check/main.go", include_str!("main.go")),
+    ("raftarium_check/snapshot.go", include_str!("snapshot.go")),
+];
 /// The lab's package, since 2025 and before.
 const PACKAGES: [&str; 2] = ["raft1", "raft"];
 /// The files of the lab's tester in that package contain one of these.
@@ -56,6 +61,7 @@ impl Lab {
             &limits,
         )?;
         let mut program = Program::new(vec![binary.into()], limits);
+        program.is_lab = true;
         // Some solutions write log files.
         program.directory = Some(directory.path().to_owned());
         Ok(Self {
@@ -152,11 +158,8 @@ fn write_overlay(module: &Path, package: &Path, directory: &Path) -> io::Result<
     );
     let network =
         read(&root.join("labrpc/labrpc.go"))?.replace("*ClientEnd) Call(", "*ClientEnd) replacedCall(");
-    let mut added = vec![
-        ("labrpc/labrpc.go", network),
-        ("labrpc/raftarium.go", fill(LABRPC)),
-        ("raftarium_check/main.go", fill(MAIN)),
-    ];
+    let mut added = vec![("labrpc/labrpc.go", network)];
+    added.extend(ADAPTER.map(|(path, source)| (path, fill(source))));
     added.extend((!tester.is_empty()).then(|| ("tester1/raftarium.go", annotations(&tester))));
     for (number, (path, text)) in added.into_iter().enumerate() {
         let file = directory.join(format!("{number}.go"));
