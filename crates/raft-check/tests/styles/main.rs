@@ -1,0 +1,224 @@
+//! Tests the checker on generated Rafts in many styles.
+//!
+//! `CHECK_STYLES=0..150` chooses the seeds, and `--nocapture` shows the failures and the totals.
+
+mod bug;
+mod message;
+mod program;
+mod raft;
+mod spelling;
+mod style;
+
+use bug::BUGS;
+use program::Program;
+use raft_check::{Mapping, Problem, Report, Settings, Verdict, check, exams};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use style::{Entries, HeartbeatReply, Hint, Outcome, Style};
+
+/// The worst verdict of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Grade {
+    Passed,
+    CannotTell,
+    Broken,
+    /// The program could not be checked at all.
+    Problem,
+}
+
+fn seeds(sample: Range<u64>) -> Range<u64> {
+    std::env::var("CHECK_STYLES").map_or(sample, |range| {
+        let (start, end) = range
+            .split_once("..")
+            .expect("CHECK_STYLES must be a range, such as 0..150");
+        start.parse().unwrap()..end.parse().unwrap()
+    })
+}
+
+/// Checks a program with the mapping that its style needs.
+fn run(style: Style, seed: u64, only: &[String]) -> Result<Report, Problem> {
+    let mapping = style
+        .odd_name
+        .map(|(field, name)| format!("[fields]\n{field} = {name:?}"));
+    run_with(&mapping.unwrap_or_default(), style, seed, only)
+}
+
+fn run_with(mapping: &str, style: Style, seed: u64, only: &[String]) -> Result<Report, Problem> {
+    let mut settings = Settings::default();
+    (settings.only, settings.seed, settings.jobs) = (only.to_vec(), seed, 1);
+    settings.mapping = Mapping::parse(mapping).unwrap();
+    let seed = (seed << 32).into();
+    check(&Program { style, seed }, &settings, &|_, _| {})
+}
+
+fn grade(result: &Result<Report, Problem>) -> Grade {
+    match result {
+        Err(_) => Grade::Problem,
+        Ok(report) if report.count(Verdict::Broken) > 0 => Grade::Broken,
+        Ok(report) if report.count(Verdict::Passed) < report.exams.len() => Grade::CannotTell,
+        Ok(_) => Grade::Passed,
+    }
+}
+
+/// Prints a style, and the exams that it did not pass.
+fn print(label: &str, style: Style, result: &Result<Report, Problem>) {
+    println!("{label}: {:?}: {style:?}", grade(result));
+    let findings = match result {
+        Ok(report) => &report.exams,
+        Err(problem) => return println!("  {problem}"),
+    };
+    let mut failed: Vec<_> = findings
+        .iter()
+        .filter(|finding| finding.verdict != Verdict::Passed)
+        .collect();
+    failed.sort_by_key(|finding| (finding.verdict != Verdict::Broken, &finding.reason));
+    for alike in failed.chunk_by(|first, second| first.reason == second.reason) {
+        let (finding, more) = (alike[0], alike.len() - 1);
+        println!(
+            "  {} (+{more}): {:?}: {}",
+            finding.rule.name, finding.verdict, finding.reason
+        );
+        for (message, answer) in &finding.messages {
+            println!("      {message}   {answer}");
+        }
+    }
+}
+
+/// Returns whether a check without a mapping asks for one, and accuses nobody.
+fn asks_for_mapping(style: Style, seed: u64) -> bool {
+    let result = run_with("", style, seed, &[]);
+    let has_draft = result.as_ref().is_ok_and(|report| report.draft_mapping.is_some());
+    let asks = has_draft && grade(&result) == Grade::CannotTell;
+    if !asks {
+        print(
+            &format!("seed {seed} without a mapping (draft: {has_draft})"),
+            style,
+            &result,
+        );
+    }
+    asks
+}
+
+#[derive(Default)]
+struct Totals(BTreeMap<Grade, Vec<u64>>);
+
+impl Totals {
+    fn add(&mut self, grade: Grade, seed: u64) {
+        self.0.entry(grade).or_default().push(seed);
+    }
+
+    fn count(&self, grade: Grade) -> usize {
+        self.0.get(&grade).map_or(0, Vec::len)
+    }
+
+    fn print(&self, title: &str) {
+        for (grade, seeds) in &self.0 {
+            println!("{title}: {} {grade:?}: {seeds:?}", seeds.len());
+        }
+    }
+}
+
+#[test]
+fn no_correct_style_is_broken_and_nine_of_ten_pass() {
+    let (seeds, mut totals, mut unasked) = (seeds(0..10), Totals::default(), Vec::new());
+    for seed in seeds.clone() {
+        let style = Style::draw(seed);
+        let result = run(style, seed, &[]);
+        totals.add(grade(&result), seed);
+        if grade(&result) != Grade::Passed {
+            print(&format!("seed {seed}"), style, &result);
+        }
+        if style.odd_name.is_some() && !asks_for_mapping(style, seed) {
+            unasked.push(seed);
+        }
+    }
+    totals.print("correct styles");
+    assert_eq!(
+        (totals.count(Grade::Broken), totals.count(Grade::Problem)),
+        (0, 0)
+    );
+    assert!(unasked.is_empty(), "no mapping was asked for: {unasked:?}");
+    assert!(10 * totals.count(Grade::Passed) >= 9 * seeds.count());
+}
+
+/// A small sample of seeds would miss these. Each is from a public program.
+#[test]
+fn rare_choices_pass_the_exams_that_they_affect() {
+    type Choice = fn(&mut Style);
+    let choices: [(Choice, &str); 8] = [
+        (
+            |style| style.entries = Entries::List(&["key", "value", "op", "term"]),
+            "conflict",
+        ),
+        (|style| style.hint = Hint::AfterCommit, "lagging-follower"),
+        (|style| style.restores_late = true, "install-snapshot"),
+        (
+            |style| style.heartbeat_reply = HeartbeatReply::AlwaysFalse,
+            "candidate-yields",
+        ),
+        (|style| style.outcome = Outcome::Number, "one-vote"),
+        (|style| style.first_node = Some(0), "one-vote"),
+        (|style| style.first_node = Some(1), "one-vote"),
+        (|style| style.needs_envelope_id = true, "one-vote"),
+    ];
+    let mut failed = Vec::new();
+    for (number, (choose, exam)) in choices.into_iter().enumerate() {
+        let mut style = Style::default();
+        choose(&mut style);
+        let result = run(style, 0, &[exam.to_owned()]);
+        if grade(&result) != Grade::Passed {
+            print(&format!("choice {number}"), style, &result);
+            failed.push(number);
+        }
+    }
+    assert!(failed.is_empty(), "{failed:?}");
+}
+
+#[test]
+fn unknown_name_for_the_previous_index_asks_for_a_mapping() {
+    let odd_name = Some(("prev_log_index", "prevLog"));
+    assert!(asks_for_mapping(
+        Style {
+            odd_name,
+            ..Style::default()
+        },
+        0
+    ));
+}
+
+#[test]
+fn no_style_passes_with_a_bug() {
+    let (exams, mut totals) = (exams(), Totals::default());
+    for seed in seeds(0..23) {
+        let (bug, exam) = BUGS[usize::try_from(seed).unwrap() % BUGS.len()];
+        let topic = exams
+            .iter()
+            .find(|rule| rule.name == exam)
+            .map(|rule| rule.topic.to_string());
+        let style = Style::draw(seed).with(bug);
+        let result = run(style, seed, topic.as_slice());
+        totals.add(grade(&result), seed);
+        if grade(&result) != Grade::Broken {
+            print(&format!("seed {seed} with {bug:?}"), style, &result);
+        }
+    }
+    totals.print("styles with a bug");
+    assert_eq!(
+        (totals.count(Grade::Passed), totals.count(Grade::Problem)),
+        (0, 0)
+    );
+}
+
+#[test]
+fn each_bug_breaks_its_exam_in_the_plain_style() {
+    let mut missed = Vec::new();
+    for (bug, exam) in BUGS {
+        let style = Style::default().with(bug);
+        let result = run(style, 0, &[exam.to_owned()]);
+        if grade(&result) != Grade::Broken {
+            print(&format!("{bug:?} in {exam}"), style, &result);
+            missed.push(bug);
+        }
+    }
+    assert!(missed.is_empty(), "{missed:?}");
+}

@@ -1,0 +1,633 @@
+//! The Raft of Figures 2 and 13, with a key-value store whose reads go through the log.
+
+use crate::bug::Bug;
+use crate::message::{Append, AppendReply, Entry, Message, Snapshot, VoteRequest};
+use crate::style::{HeartbeatReply, Hint, InSnapshot, Style};
+use fastrand::Rng;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+const TICK: Duration = Duration::from_millis(10);
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Persistent {
+    term: i64,
+    voted_for: Option<usize>,
+    snapshot: Snapshot,
+    /// The entries after the snapshot.
+    log: Vec<Entry>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Role {
+    #[default]
+    Follower,
+    PreCandidate,
+    Candidate,
+    Leader,
+}
+
+pub(crate) enum Effect {
+    Request {
+        to: usize,
+        id: u64,
+        message: Message,
+    },
+    /// `client` is the request, as it was passed to [`Raft::submit`].
+    Answer {
+        client: Value,
+        body: Value,
+    },
+    Applied(Entry),
+    Restored(i64),
+}
+
+#[derive(Default)]
+pub(crate) struct Raft {
+    pub(crate) now: Duration,
+    pub(crate) effects: Vec<Effect>,
+    pub(crate) disk: Persistent,
+    pub(crate) leader: Option<usize>,
+    style: Style,
+    rng: Rng,
+    me: usize,
+    size: usize,
+    state: Persistent,
+    role: Role,
+    commit: i64,
+    applied: i64,
+    store: Map<String, Value>,
+    /// The next election, or the leader's next heartbeat.
+    timer: Duration,
+    apply_at: Option<Duration>,
+    leader_heard_at: Duration,
+    votes: Vec<usize>,
+    wins: u32,
+    next: Vec<i64>,
+    matched: Vec<i64>,
+    last_id: u64,
+    /// The previous and the last index of each request that was sent as the leader of this term.
+    sent: BTreeMap<u64, (i64, i64)>,
+    /// Clients by the index and term of their entries.
+    waiting: BTreeMap<(i64, i64), Value>,
+}
+
+impl Raft {
+    pub(crate) fn new(
+        style: Style,
+        (me, size): (usize, usize),
+        disk: Option<Persistent>,
+        now: Duration,
+        seed: u64,
+    ) -> Self {
+        let disk = disk.unwrap_or_else(|| Persistent {
+            term: style.initial_term,
+            ..Persistent::default()
+        });
+        let mut raft = Self {
+            now,
+            style,
+            rng: Rng::with_seed(seed),
+            me,
+            size,
+            commit: disk.snapshot.last_included_index,
+            state: disk.clone(),
+            disk,
+            ..Self::default()
+        };
+        raft.reset_timer();
+        raft.restore();
+        raft
+    }
+
+    pub(crate) fn deadline(&self) -> Duration {
+        self.apply_at.map_or(self.timer, |at| at.min(self.timer))
+    }
+
+    pub(crate) fn tick(&mut self) {
+        if self.apply_at.take_if(|at| *at <= self.now).is_some() {
+            self.apply();
+        }
+        if self.timer <= self.now {
+            match self.role {
+                Role::Leader => self.heartbeat(),
+                _ if self.style.pre_vote => self.campaign(Role::PreCandidate),
+                _ => self.campaign(Role::Candidate),
+            }
+            self.restore();
+        }
+    }
+
+    /// Returns the reply.
+    pub(crate) fn receive(
+        &mut self,
+        from: usize,
+        in_reply_to: Option<u64>,
+        message: Message,
+    ) -> Option<Message> {
+        self.observe_term(&message);
+        let term = self.state.term;
+        let sent = in_reply_to.and_then(|id| self.sent.get(&id).copied());
+        match message {
+            Message::PreVote(request) => {
+                let has_leader = self.role == Role::Leader
+                    || (self.leader.is_some() && self.now < self.leader_heard_at + self.timers().0);
+                let vote_granted = request.term > term && !has_leader && self.is_up_to_date(request);
+                return Some(Message::PreVoteReply { term, vote_granted });
+            }
+            Message::RequestVote(request) => {
+                let vote_granted = self.vote(request);
+                return Some(Message::RequestVoteReply { term, vote_granted });
+            }
+            Message::AppendEntries(append) => {
+                let is_heartbeat = append.entries.is_empty();
+                let mut reply = self.append(append);
+                match self.style.heartbeat_reply {
+                    HeartbeatReply::AlwaysFalse if is_heartbeat => {
+                        reply = AppendReply {
+                            term,
+                            ..AppendReply::default()
+                        }
+                    }
+                    HeartbeatReply::None if is_heartbeat => return None,
+                    _ => {}
+                }
+                return Some(Message::AppendEntriesReply(reply));
+            }
+            Message::InstallSnapshot {
+                term: theirs,
+                leader_id,
+                snapshot,
+            } => {
+                let mut match_index = 0;
+                if theirs == term {
+                    match_index = snapshot.last_included_index;
+                    self.follow(leader_id);
+                    self.install(snapshot);
+                }
+                return Some(Message::InstallSnapshotReply { term, match_index });
+            }
+            Message::PreVoteReply {
+                vote_granted: true, ..
+            } if self.role == Role::PreCandidate => self.count_vote(from),
+            Message::RequestVoteReply {
+                term: theirs,
+                vote_granted: true,
+            } if self.role == Role::Candidate && theirs == term => {
+                self.count_vote(from);
+            }
+            Message::AppendEntriesReply(reply) => self.track(from, sent, reply),
+            Message::InstallSnapshotReply { term, match_index } => {
+                self.track(
+                    from,
+                    sent,
+                    AppendReply {
+                        term,
+                        success: true,
+                        match_index,
+                        ..AppendReply::default()
+                    },
+                );
+            }
+            _ => {}
+        }
+        None
+    }
+
+    /// Takes a client's request. Returns false if this node does not lead.
+    pub(crate) fn submit(&mut self, client: &Value) -> bool {
+        if self.role != Role::Leader {
+            return false;
+        }
+        self.push(&client["body"]);
+        self.waiting
+            .insert((self.last(), self.state.term), client.clone());
+        if !self.style.sends_with_heartbeat {
+            self.peers().for_each(|peer| self.replicate(peer));
+        }
+        true
+    }
+
+    pub(crate) fn take_snapshot(&mut self) {
+        if self.applied > self.base() {
+            self.compact(Snapshot {
+                last_included_index: self.applied,
+                last_included_term: self.term_at(self.applied).unwrap(),
+                data: self.store.clone(),
+            });
+            self.persist_with_snapshot();
+        }
+    }
+
+    // Elections
+
+    fn observe_term(&mut self, message: &Message) {
+        let (term, is_heartbeat) = match message {
+            Message::PreVote(_) => return,
+            Message::AppendEntries(append) => (append.term, append.entries.is_empty()),
+            Message::RequestVote(VoteRequest { term, .. })
+            | Message::AppendEntriesReply(AppendReply { term, .. })
+            | Message::PreVoteReply { term, .. }
+            | Message::RequestVoteReply { term, .. }
+            | Message::InstallSnapshot { term, .. }
+            | Message::InstallSnapshotReply { term, .. } => (*term, false),
+        };
+        if term > self.state.term {
+            if self.role == Role::Leader || self.style.new_term_resets_timer {
+                self.reset_timer();
+            }
+            (self.state.term, self.state.voted_for) = (term, None);
+            (self.role, self.leader) = (Role::Follower, None);
+            if !(is_heartbeat && self.has(Bug::HeartbeatTermNotPersisted)) {
+                self.persist();
+            }
+        }
+    }
+
+    fn campaign(&mut self, role: Role) {
+        let request = VoteRequest {
+            term: self.state.term + 1,
+            candidate_id: self.me,
+            last_log_index: self.last(),
+            last_log_term: self.last_term(),
+        };
+        (self.role, self.leader, self.votes) = (role, None, vec![self.me]);
+        self.reset_timer();
+        if role == Role::PreCandidate {
+            return self
+                .peers()
+                .for_each(|peer| self.send(peer, Message::PreVote(request)));
+        }
+        (self.state.term, self.state.voted_for) = (request.term, Some(self.me));
+        self.persist();
+        self.peers()
+            .for_each(|peer| self.send(peer, Message::RequestVote(request)));
+    }
+
+    fn is_up_to_date(&self, request: VoteRequest) -> bool {
+        match self.style.bug {
+            Some(Bug::VoteIgnoresLog) => true,
+            Some(Bug::VoteIgnoresLastTerm) => request.last_log_index >= self.last(),
+            _ => (request.last_log_term, request.last_log_index) >= (self.last_term(), self.last()),
+        }
+    }
+
+    fn vote(&mut self, request: VoteRequest) -> bool {
+        let is_free = self
+            .state
+            .voted_for
+            .is_none_or(|node| node == request.candidate_id)
+            || self.has(Bug::VotesTwice);
+        let is_granted = request.term == self.state.term && is_free && self.is_up_to_date(request);
+        if is_granted {
+            self.state.voted_for = Some(request.candidate_id);
+            self.persist();
+        }
+        if self.role != Role::Leader && (is_granted || self.has(Bug::RefusedVoteResetsTimer)) {
+            self.reset_timer();
+        }
+        is_granted
+    }
+
+    fn count_vote(&mut self, from: usize) {
+        if !self.votes.contains(&from) || self.has(Bug::CountsVotesTwice) {
+            self.votes.push(from);
+        }
+        match self.role {
+            _ if self.votes.len() <= self.size / 2 => {}
+            Role::PreCandidate => self.campaign(Role::Candidate),
+            _ => self.lead(),
+        }
+    }
+
+    fn lead(&mut self) {
+        (self.role, self.wins) = (Role::Leader, self.wins + 1);
+        (self.next, self.matched) = (vec![self.last() + 1; self.size], vec![0; self.size]);
+        self.sent.clear();
+        if self.has(Bug::WinningClearsVote) {
+            self.state.voted_for = None;
+        }
+        if self.style.no_op {
+            self.push(&json!({ "type": "noop" }));
+        }
+        self.heartbeat();
+    }
+
+    // The follower
+
+    fn follow(&mut self, leader: usize) {
+        if self.role == Role::Candidate && self.has(Bug::YieldingClearsVote) {
+            self.state.voted_for = None;
+        }
+        (self.role, self.leader, self.leader_heard_at) = (Role::Follower, Some(leader), self.now);
+        self.reset_timer();
+    }
+
+    fn append(&mut self, mut append: Append) -> AppendReply {
+        let refusal = AppendReply {
+            term: self.state.term,
+            log_length: self.last(),
+            ..AppendReply::default()
+        };
+        if append.term < self.state.term && !self.has(Bug::AcceptsOldLeader) {
+            return refusal;
+        }
+        self.follow(append.leader_id);
+        self.restore();
+        let success = |match_index| AppendReply {
+            success: true,
+            match_index,
+            ..refusal
+        };
+        let next_index = self.commit + 1;
+        let retry = |conflict_index, conflict_term| AppendReply {
+            conflict_index,
+            conflict_term,
+            next_index,
+            ..refusal
+        };
+        let (previous, base) = (append.prev_log_index, self.base());
+        let end = append.entries.last().map_or(previous, |entry| entry.index);
+        match self.term_at(previous) {
+            None if previous > base => return retry(self.last() + 1, 0),
+            None if self.has(Bug::DropsAppendAcrossSnapshot) => return success(end),
+            None if self.has(Bug::MisplacesAppendFromStart) && previous == 0 => {
+                append.entries.iter_mut().for_each(|entry| entry.index += base);
+            }
+            None => match self.style.in_snapshot {
+                InSnapshot::Trim => append.entries.retain(|entry| entry.index > base),
+                InSnapshot::Refuse => return retry(base + 1, 0),
+                InSnapshot::ConfirmCommitted => return success(self.commit),
+            },
+            Some(term) if term != append.prev_log_term && !self.has(Bug::IgnoresPreviousTerm) => {
+                let first = self.state.log.iter().find(|entry| entry.term == term);
+                return retry(first.map_or(base + 1, |entry| entry.index), term);
+            }
+            Some(_) => {}
+        }
+        for entry in append.entries {
+            if self.term_at(entry.index) != Some(entry.term) || self.has(Bug::TruncatesWithoutConflict) {
+                self.state.log.retain(|kept| kept.index < entry.index);
+                self.state.log.push(entry);
+                self.persist();
+            }
+        }
+        self.commit_to(append.leader_commit.min(end));
+        success(if self.has(Bug::ConfirmsOwnTail) {
+            self.last()
+        } else {
+            end
+        })
+    }
+
+    fn install(&mut self, snapshot: Snapshot) {
+        let index = snapshot.last_included_index;
+        if index
+            <= if self.has(Bug::RestoresOldSnapshot) {
+                self.base()
+            } else {
+                self.commit
+            }
+        {
+            return;
+        }
+        if self.term_at(index) != Some(snapshot.last_included_term) {
+            self.state.log.clear();
+        }
+        self.compact(snapshot);
+        if !self.has(Bug::InstalledSnapshotNotPersisted) {
+            self.persist_with_snapshot();
+        }
+        (self.commit, self.applied) = (index, 0);
+        if !self.style.restores_late {
+            self.restore();
+        }
+    }
+
+    // The leader
+
+    fn push(&mut self, body: &Value) {
+        self.state.log.push(Entry {
+            index: self.last() + 1,
+            term: self.state.term,
+            op: body["type"].as_str().unwrap().to_owned(),
+            key: body["key"].clone(),
+            value: body["value"].clone(),
+        });
+        self.persist();
+    }
+
+    fn heartbeat(&mut self) {
+        self.timer = self.now + self.timers().1;
+        if self.wins == 1 || !self.has(Bug::SilentAfterSecondWin) {
+            self.peers().for_each(|peer| self.replicate(peer));
+        }
+    }
+
+    fn replicate(&mut self, peer: usize) {
+        let (term, leader_id, previous) = (self.state.term, self.me, self.next[peer] - 1);
+        let (message, end) = if let Some(prev_log_term) = self.term_at(previous) {
+            let later = self.state.log.iter().filter(|entry| entry.index > previous);
+            let entries: Vec<_> = later
+                .take(self.style.batch_max.unwrap_or(usize::MAX))
+                .cloned()
+                .collect();
+            let end = entries.last().map_or(previous, |entry| entry.index);
+            let append = Append {
+                term,
+                leader_id,
+                prev_log_index: previous,
+                prev_log_term,
+                entries,
+                leader_commit: self.commit,
+            };
+            (Message::AppendEntries(append), end)
+        } else {
+            let snapshot = self.state.snapshot.clone();
+            (
+                Message::InstallSnapshot {
+                    term,
+                    leader_id,
+                    snapshot,
+                },
+                self.base(),
+            )
+        };
+        self.send(peer, message);
+        self.sent.insert(self.last_id, (previous, end));
+    }
+
+    /// Updates a follower's progress from its reply.
+    fn track(&mut self, peer: usize, sent: Option<(i64, i64)>, reply: AppendReply) {
+        if self.role != Role::Leader || reply.term != self.state.term {
+            return;
+        }
+        let (previous, end) = match sent {
+            None if self.style.omits_in_reply_to => (self.next[peer] - 1, reply.match_index),
+            None => return,
+            Some((previous, end))
+                if previous == end && self.style.heartbeat_reply == HeartbeatReply::AlwaysFalse =>
+            {
+                return;
+            }
+            Some((previous, _)) if self.style.match_index => (previous, reply.match_index),
+            Some(range) => range,
+        };
+        let before = self.next[peer];
+        let next = match self.style.hint {
+            _ if reply.success => {
+                self.matched[peer] = self.matched[peer].max(end.min(self.last()));
+                self.count_copies();
+                before
+            }
+            Hint::None => before.min(previous),
+            Hint::LogLength => before.min(previous).min(reply.log_length + 1),
+            Hint::Conflict if reply.conflict_index > 0 => {
+                let last = self
+                    .state
+                    .log
+                    .iter()
+                    .rfind(|entry| entry.term == reply.conflict_term);
+                last.map_or(reply.conflict_index, |entry| entry.index + 1)
+            }
+            Hint::AfterCommit if reply.next_index > 0 => reply.next_index,
+            // The refused request was from an earlier term.
+            Hint::Conflict | Hint::AfterCommit => before,
+        };
+        self.next[peer] = next.min(self.last() + 1).max(self.matched[peer] + 1);
+        if !self.style.sends_with_heartbeat && self.next[peer] != before && self.next[peer] <= self.last() {
+            self.replicate(peer);
+        }
+    }
+
+    fn count_copies(&mut self) {
+        let mut matched = self.matched.clone();
+        matched[self.me] = self.last();
+        matched.sort_unstable();
+        let index = match self.style.bug {
+            Some(Bug::CommitNeedsAll) => matched[0],
+            Some(Bug::CommitsOnMinority) => matched[self.size / 2 + 1],
+            _ => matched[self.size / 2],
+        };
+        if self.term_at(index) == Some(self.state.term) || self.has(Bug::CommitsOldTerms) {
+            self.commit_to(index);
+        }
+    }
+
+    // The service
+
+    fn commit_to(&mut self, index: i64) {
+        self.commit = self.commit.max(index);
+        if !self.style.applies_at_tick {
+            self.apply();
+        } else if self.commit > self.applied {
+            self.apply_at.get_or_insert(self.now + TICK);
+        }
+    }
+
+    fn restore(&mut self) {
+        if self.applied < self.base() {
+            (self.applied, self.store) = (self.base(), self.state.snapshot.data.clone());
+            self.effects.push(Effect::Restored(self.applied));
+        }
+    }
+
+    fn apply(&mut self) {
+        while let Some(entry) = self
+            .entry(self.applied + 1)
+            .filter(|entry| entry.index <= self.commit)
+            .cloned()
+        {
+            self.applied = entry.index;
+            let key = entry.key.to_string();
+            let body = match self.store.get(&key) {
+                _ if entry.op == "write" => {
+                    self.store.insert(key, entry.value.clone());
+                    json!({ "type": "write_ok" })
+                }
+                Some(value) => json!({ "type": "read_ok", "value": value }),
+                None => json!({ "type": "error", "code": 20 }),
+            };
+            let client = self.waiting.remove(&(entry.index, entry.term));
+            self.effects.push(Effect::Applied(entry));
+            self.effects
+                .extend(client.map(|client| Effect::Answer { client, body }));
+        }
+    }
+
+    // The log and the disk
+
+    const fn base(&self) -> i64 {
+        self.state.snapshot.last_included_index
+    }
+
+    fn last(&self) -> i64 {
+        self.state.log.last().map_or(self.base(), |entry| entry.index)
+    }
+
+    fn last_term(&self) -> i64 {
+        self.term_at(self.last()).unwrap()
+    }
+
+    fn entry(&self, index: i64) -> Option<&Entry> {
+        self.state.log.get(usize::try_from(index - self.base() - 1).ok()?)
+    }
+
+    fn term_at(&self, index: i64) -> Option<i64> {
+        let in_log = self.entry(index).map(|entry| entry.term);
+        in_log.or((index == self.base()).then_some(self.state.snapshot.last_included_term))
+    }
+
+    fn compact(&mut self, snapshot: Snapshot) {
+        self.state
+            .log
+            .retain(|entry| entry.index > snapshot.last_included_index);
+        self.state.snapshot = snapshot;
+    }
+
+    fn persist_with_snapshot(&mut self) {
+        self.disk = self.state.clone();
+    }
+
+    fn persist(&mut self) {
+        self.persist_with_snapshot();
+        match self.style.bug {
+            Some(Bug::VoteNotPersisted) => self.disk.voted_for = None,
+            Some(Bug::LogNotPersisted) => self.disk.log.clear(),
+            Some(Bug::PersistsEmptySnapshot) => self.disk.snapshot.data.clear(),
+            _ => {}
+        }
+    }
+
+    // Helpers
+
+    fn has(&self, bug: Bug) -> bool {
+        self.style.bug == Some(bug)
+    }
+
+    fn peers(&self) -> impl Iterator<Item = usize> + use<> {
+        let me = self.me;
+        (0..self.size).filter(move |node| *node != me)
+    }
+
+    fn send(&mut self, to: usize, message: Message) {
+        self.last_id += 1;
+        self.effects.push(Effect::Request {
+            to,
+            id: self.last_id,
+            message,
+        });
+    }
+
+    /// The shortest election timeout, and the heartbeat interval.
+    fn timers(&self) -> (Duration, Duration) {
+        let (election, heartbeat) = self.style.timers_ms.unwrap_or((150, 50));
+        (Duration::from_millis(election), Duration::from_millis(heartbeat))
+    }
+
+    fn reset_timer(&mut self) {
+        self.timer = self.now + self.timers().0 * self.rng.u32(1_000..2_000) / 1_000;
+    }
+}

@@ -1,0 +1,246 @@
+//! The choices in which correct Rafts differ.
+
+use crate::bug::Bug;
+use fastrand::Rng;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Names {
+    #[default]
+    Snake,
+    Camel,
+    Go,
+    Short,
+    /// As in Martin Kleppmann's lecture notes.
+    Kleppmann,
+}
+
+/// How a message names a node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Ids {
+    #[default]
+    Text,
+    Position,
+    NumberInName,
+}
+
+/// How a reply says yes or no.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    #[default]
+    Bool,
+    Number,
+    Enum,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Entries {
+    #[default]
+    Object,
+    ObjectWithIndex,
+    List(&'static [&'static str]),
+}
+
+/// What a refused append says about where to retry.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Hint {
+    #[default]
+    None,
+    LogLength,
+    Conflict,
+    AfterCommit,
+}
+
+/// What a follower does with an append that begins inside its snapshot.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum InSnapshot {
+    #[default]
+    Trim,
+    Refuse,
+    ConfirmCommitted,
+}
+
+/// The reply to an append without entries.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum HeartbeatReply {
+    #[default]
+    Normal,
+    /// The leader reads only its term.
+    AlwaysFalse,
+    None,
+}
+
+/// The default is the Raft of Figure 2, as our guide spells it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Style {
+    pub(crate) names: Names,
+    /// A field of Figure 2, and a name for it that the checker cannot know.
+    pub(crate) odd_name: Option<(&'static str, &'static str)>,
+    pub(crate) wraps_fields: bool,
+    pub(crate) omits_zeros: bool,
+    pub(crate) counts_from_zero: bool,
+    pub(crate) initial_term: i64,
+    pub(crate) ids: Ids,
+    pub(crate) outcome: Outcome,
+    pub(crate) entries: Entries,
+    /// A snapshot's data is sent as an object, not encoded in a string.
+    pub(crate) data_as_object: bool,
+    pub(crate) omits_in_reply_to: bool,
+
+    pub(crate) hint: Hint,
+    pub(crate) match_index: bool,
+    pub(crate) in_snapshot: InSnapshot,
+    pub(crate) heartbeat_reply: HeartbeatReply,
+    pub(crate) batch_max: Option<usize>,
+    pub(crate) sends_with_heartbeat: bool,
+    pub(crate) no_op: bool,
+    pub(crate) applies_at_tick: bool,
+    /// The service gets a snapshot only with the next append or timeout.
+    pub(crate) restores_late: bool,
+    pub(crate) new_term_resets_timer: bool,
+    pub(crate) pre_vote: bool,
+    /// The shortest election timeout and the heartbeat interval, if not those of our guide.
+    pub(crate) timers_ms: Option<(u64, u64)>,
+    pub(crate) forwards: bool,
+
+    /// The number in the first node's name, if the program relies on it.
+    pub(crate) first_node: Option<usize>,
+    pub(crate) needs_envelope_id: bool,
+    pub(crate) lacks_restarts: bool,
+    pub(crate) lacks_snapshots: bool,
+    pub(crate) lacks_applied: bool,
+
+    pub(crate) bug: Option<Bug>,
+}
+
+/// Picks a value by its weight.
+fn pick<T: Copy>(rng: &mut Rng, choices: &[(u32, T)]) -> T {
+    let mut left = rng.u32(..choices.iter().map(|(weight, _)| weight).sum::<u32>());
+    for (weight, choice) in choices {
+        match left.checked_sub(*weight) {
+            Some(rest) => left = rest,
+            None => return *choice,
+        }
+    }
+    unreachable!()
+}
+
+impl Style {
+    pub(crate) fn draw(seed: u64) -> Self {
+        let rng = &mut Rng::with_seed(seed);
+        let one_in = |rng: &mut Rng, count| rng.u32(..count) == 0;
+        let odd_names = [
+            (3, ("prev_log_index", "prevLog")),
+            (1, ("prev_log_term", "anchor")),
+            (1, ("last_log_index", "tip")),
+            (1, ("leader_commit", "decided")),
+            (1, ("entries", "batch")),
+            (1, ("term", "epoch")),
+        ];
+        let names = [
+            (3, Names::Snake),
+            (2, Names::Camel),
+            (3, Names::Go),
+            (1, Names::Short),
+            (1, Names::Kleppmann),
+        ];
+        let entries = [
+            (5, Entries::Object),
+            (4, Entries::ObjectWithIndex),
+            (1, Entries::List(&["term", "op", "key", "value"])),
+            (1, Entries::List(&["index", "term", "op", "key", "value"])),
+            (1, Entries::List(&["key", "value", "op", "term"])),
+        ];
+        let hints = [Hint::None, Hint::LogLength, Hint::Conflict, Hint::AfterCommit];
+        let in_snapshot = [InSnapshot::Trim, InSnapshot::Refuse, InSnapshot::ConfirmCommitted];
+        let heartbeat_replies = [
+            (22, HeartbeatReply::Normal),
+            (2, HeartbeatReply::AlwaysFalse),
+            (1, HeartbeatReply::None),
+        ];
+        let timers_ms = [
+            (4, None),
+            (2, Some((300, 100))),
+            (1, Some((1_000, 150))),
+            (1, Some((2_000, 500))),
+        ];
+        let style = Self {
+            names: pick(rng, &names),
+            odd_name: Some(pick(rng, &odd_names)).filter(|_| one_in(rng, 15)),
+            wraps_fields: one_in(rng, 6),
+            omits_zeros: one_in(rng, 6),
+            counts_from_zero: one_in(rng, 3),
+            initial_term: one_in(rng, 5).into(),
+            ids: pick(rng, &[(5, Ids::Text), (2, Ids::Position), (1, Ids::NumberInName)]),
+            outcome: pick(
+                rng,
+                &[(8, Outcome::Bool), (1, Outcome::Number), (1, Outcome::Enum)],
+            ),
+            entries: pick(rng, &entries),
+            omits_in_reply_to: one_in(rng, 4),
+            hint: pick(rng, &hints.map(|hint| (1, hint))),
+            match_index: one_in(rng, 3),
+            in_snapshot: pick(rng, &in_snapshot.map(|choice| (1, choice))),
+            heartbeat_reply: pick(rng, &heartbeat_replies),
+            batch_max: pick(rng, &[(4, None), (1, Some(1)), (1, Some(3))]),
+            sends_with_heartbeat: one_in(rng, 3),
+            no_op: one_in(rng, 4),
+            applies_at_tick: one_in(rng, 3),
+            restores_late: one_in(rng, 5),
+            new_term_resets_timer: one_in(rng, 2),
+            pre_vote: one_in(rng, 6),
+            timers_ms: pick(rng, &timers_ms),
+            forwards: one_in(rng, 3),
+            first_node: pick(rng, &[(14, None), (1, Some(0)), (1, Some(1))]),
+            needs_envelope_id: one_in(rng, 16),
+            lacks_restarts: one_in(rng, 3),
+            lacks_snapshots: one_in(rng, 3),
+            lacks_applied: one_in(rng, 3),
+            data_as_object: one_in(rng, 2),
+            bug: None,
+        };
+        style.made_correct()
+    }
+
+    /// Changes the choices that would be wrong next to the others.
+    fn made_correct(mut self) -> Self {
+        if self.names == Names::Kleppmann {
+            // His messages have lengths instead of indexes.
+            (self.counts_from_zero, self.match_index) = (false, true);
+        }
+        // Maelstrom, which sends an `id`, begins with n0.
+        self.needs_envelope_id &= self.first_node != Some(1);
+        // Only the request tells the leader that a refusal is for a heartbeat.
+        self.omits_in_reply_to &= self.heartbeat_reply != HeartbeatReply::AlwaysFalse;
+        // Without the request, only the reply can say what it confirms.
+        self.match_index |= self.omits_in_reply_to;
+        let can_move_on = match self.in_snapshot {
+            InSnapshot::Trim => true,
+            InSnapshot::Refuse => matches!(self.hint, Hint::Conflict | Hint::AfterCommit),
+            InSnapshot::ConfirmCommitted => self.match_index,
+        };
+        if !can_move_on {
+            self.in_snapshot = InSnapshot::Trim;
+        }
+        self
+    }
+
+    /// Adds a bug, and changes the choices that would make it harmless or hide it.
+    pub(crate) fn with(mut self, bug: Bug) -> Self {
+        match bug {
+            Bug::CommitsOldTerms => (self.no_op, self.heartbeat_reply) = (false, HeartbeatReply::Normal),
+            Bug::ConfirmsOwnTail => (self.match_index, self.heartbeat_reply) = (true, HeartbeatReply::Normal),
+            Bug::RefusedVoteResetsTimer => self.pre_vote = false,
+            Bug::VoteNotPersisted | Bug::LogNotPersisted | Bug::HeartbeatTermNotPersisted => {
+                self.lacks_restarts = false;
+            }
+            Bug::DropsAppendAcrossSnapshot | Bug::MisplacesAppendFromStart => self.lacks_snapshots = false,
+            Bug::RestoresOldSnapshot => (self.lacks_snapshots, self.lacks_applied) = (false, false),
+            Bug::PersistsEmptySnapshot | Bug::InstalledSnapshotNotPersisted => {
+                (self.lacks_snapshots, self.lacks_restarts) = (false, false);
+            }
+            _ => {}
+        }
+        self.bug = Some(bug);
+        self
+    }
+}
