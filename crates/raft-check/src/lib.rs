@@ -13,6 +13,7 @@
 
 mod check;
 mod cluster_run;
+mod directory;
 mod exam;
 mod json;
 mod lab;

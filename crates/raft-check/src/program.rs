@@ -1,15 +1,16 @@
 //! Runs the program under test as processes, each in its own process group, and limits what is kept of their output.
 
+use crate::directory::{self, Directory};
 use crate::json::printable;
 use crate::nodes::{Launch, Nodes, Output, Problem};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -25,9 +26,10 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Kills all processes that checks have started. Call it before exiting in the middle of a check.
+/// Kills all processes that checks have started, and removes their directories. Call it before exiting in the middle of a check.
 pub fn kill_all() {
     lock(&GROUPS).iter().copied().for_each(kill_group);
+    directory::remove_all();
 }
 
 #[cfg(unix)]
@@ -87,8 +89,8 @@ impl Limits {
 pub struct Program {
     /// The program and its arguments.
     command: Vec<OsString>,
-    pub(crate) directory: Option<PathBuf>,
-    /// The adapter of a lab can end the check, with a line that gives the reason.
+    state_files: OnceLock<Vec<PathBuf>>,
+    /// A lab needs nothing of the user's directory, and its adapter can end the check with a reason.
     pub(crate) is_lab: bool,
     limits: Limits,
 }
@@ -98,7 +100,7 @@ impl Program {
     pub const fn new(command: Vec<OsString>, limits: Limits) -> Self {
         Self {
             command,
-            directory: None,
+            state_files: OnceLock::new(),
             is_lab: false,
             limits,
         }
@@ -114,6 +116,11 @@ impl Launch for Program {
             running: BTreeMap::new(),
             sender,
             lines,
+            directory: if self.is_lab {
+                Directory::empty()
+            } else {
+                Directory::like_current(&self.state_files)
+            },
         })
     }
 }
@@ -127,6 +134,8 @@ struct Processes<'a> {
     running: BTreeMap<usize, Process>,
     sender: SyncSender<Line>,
     lines: Receiver<Line>,
+    /// Dropped after the processes.
+    directory: io::Result<Directory<'a>>,
 }
 
 struct Process {
@@ -157,7 +166,7 @@ fn read_lines(pipe: impl Read, mut handle: impl FnMut(&[u8]) -> bool) {
 }
 
 impl Process {
-    fn start(program: &Program, sender: SyncSender<Line>) -> io::Result<Self> {
+    fn start(program: &Program, directory: Option<&Path>, sender: SyncSender<Line>) -> io::Result<Self> {
         let (name, arguments) = program.command.split_first().ok_or(io::ErrorKind::NotFound)?;
         let mut command = Command::new(name);
         command
@@ -167,8 +176,8 @@ impl Process {
             .stderr(Stdio::piped());
         // Python would leave a cache next to the user's files.
         command.env("PYTHONDONTWRITEBYTECODE", "1");
-        if let Some(directory) = &program.directory {
-            command.current_dir(directory);
+        if let Some(directory) = directory {
+            command.current_dir(directory).env("PWD", directory);
         }
         let mut group = Group::spawn(&mut command)?;
         let (id, child) = (group.0.id(), &mut group.0);
@@ -252,24 +261,31 @@ impl Nodes for Processes<'_> {
     fn start(&mut self, node: usize) -> Result<(), Problem> {
         self.program.limits.check()?;
         self.running.remove(&node);
-        let process = Process::start(self.program, self.sender.clone()).map_err(|error| {
-            let name = self
-                .program
-                .command
-                .first()
-                .map(|name| name.to_string_lossy())
-                .unwrap_or_default();
-            let advice = match error.kind() {
-                io::ErrorKind::NotFound => {
-                    "there is no such program. For one in this directory, write ./ before its name".to_owned()
-                }
-                io::ErrorKind::PermissionDenied => {
-                    "it is not executable. Run chmod +x, or put its interpreter before it".to_owned()
-                }
-                _ => error.to_string(),
-            };
-            Problem::Start(format!("cannot start {}: {advice}", printable(&name, 200)))
+        let directory = self.directory.as_ref().map_err(|error| {
+            Problem::Start(format!(
+                "cannot prepare a working directory for the program: {error}"
+            ))
         })?;
+        let process =
+            Process::start(self.program, directory.path(), self.sender.clone()).map_err(|error| {
+                let name = self
+                    .program
+                    .command
+                    .first()
+                    .map(|name| name.to_string_lossy())
+                    .unwrap_or_default();
+                let advice = match error.kind() {
+                    io::ErrorKind::NotFound => {
+                        "there is no such program. For one in this directory, write ./ before its name"
+                            .to_owned()
+                    }
+                    io::ErrorKind::PermissionDenied => {
+                        "it is not executable. Run chmod +x, or put its interpreter before it".to_owned()
+                    }
+                    _ => error.to_string(),
+                };
+                Problem::Start(format!("cannot start {}: {advice}", printable(&name, 200)))
+            })?;
         self.running.insert(node, process);
         Ok(())
     }

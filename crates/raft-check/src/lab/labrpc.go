@@ -23,8 +23,9 @@ var (
 	stdout  = os.Stdout
 	output  = json.NewEncoder(stdout)
 	mutex   sync.Mutex
-	lastID  int
 	waiting = map[string]chan Body{}
+	// Ids differ after a restart, so that a late reply cannot reach a new call. They are far from all commands.
+	lastID = 100000000 + int(time.Now().UnixNano()/1e4%1e9)
 )
 
 // A solution may print whatever it likes, so standard output is kept for messages.

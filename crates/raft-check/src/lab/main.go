@@ -47,6 +47,7 @@ type Service struct {
 	// Only the goroutine that applies commands uses these. As in the lab's tester, it also calls Snapshot.
 	value     interface{}
 	applied   int
+	restored  int
 	snapshots chan Message
 	// If not 0, a snapshot follows each index that is a multiple of this.
 	snapshotEvery int32
@@ -162,7 +163,7 @@ func (s *Service) restore(term int, index int, data []byte) {
 	if !isIntact {
 		report["is_damaged"] = true
 	}
-	s.value, s.applied = value, index
+	s.value, s.applied, s.restored = value, index, index
 	labrpc.Send("c0", report, nil)
 }
 
@@ -175,13 +176,23 @@ func (s *Service) apply(message reflect.Value) {
 	if !field("CommandValid").Bool() {
 		return
 	}
-	s.applied = int(field("CommandIndex").Int())
+	index := int(field("CommandIndex").Int())
 	command, _ := field("Command").Interface().(int)
-	answer, report := Body{"type": "read_ok", "value": s.value}, Body{"type": "applied", "index": s.applied}
-	if firstWrite <= command && command <= lastWrite {
-		s.value, report["value"], answer = command, command, Body{"type": "write_ok"}
+	isWrite := firstWrite <= command && command <= lastWrite
+	report := Body{"type": "applied", "index": index}
+	if isWrite {
+		report["value"] = command
 	}
 	labrpc.Send("c0", report, nil)
+	// The tester of 2021 ignores a command that a snapshot has overtaken.
+	if s.restored > 0 && index <= s.restored {
+		return
+	}
+	s.applied = index
+	answer := Body{"type": "read_ok", "value": s.value}
+	if isWrite {
+		s.value, answer = command, Body{"type": "write_ok"}
+	}
 	s.mutex.Lock()
 	if request, ok := s.waiting[command]; ok {
 		delete(s.waiting, command)

@@ -2,6 +2,9 @@
 //!
 //! `go build -overlay` gives the lab's network our own `Call`, and adds a `main`, so nothing in the user's directory changes.
 
+mod needed;
+
+use crate::directory::Temporary;
 use crate::json::printable;
 use crate::nodes::{Launch, Nodes, Problem};
 use crate::program::{CHECK_EVERY, Group, Limits, Program};
@@ -10,7 +13,6 @@ use std::fs;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use tempfile::TempDir;
 
 /// Our files, by their places in the lab.
 const ADAPTER: [(&str, &str); 4] = [
@@ -21,13 +23,22 @@ const ADAPTER: [(&str, &str); 4] = [
 ];
 /// The lab's package, since 2025 and before.
 const PACKAGES: [&str; 2] = ["raft1", "raft"];
-/// The files of the lab's tester in that package contain one of these.
-const TESTER_MARKS: [&str; 3] = ["\"testing\"", "rfsrv struct", "*Test)"];
+/// The oldest Go that builds the adapter is 1.18.
+const GO_MIN: u32 = 18;
+/// Packages of the standard library, with the version of Go that has added them.
+const NEW_PACKAGES: [(&str, u32); 6] = [
+    ("cmp", 21),
+    ("log/slog", 21),
+    ("maps", 21),
+    ("slices", 21),
+    ("math/rand/v2", 22),
+    ("iter", 23),
+];
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 pub struct Lab {
     program: Program,
-    _directory: TempDir,
+    _directory: Temporary,
 }
 
 impl Launch for Lab {
@@ -45,25 +56,19 @@ impl Lab {
         let failed = |error: io::Error| {
             Problem::Start(format!("cannot prepare the lab in {}: {error}", path.display()))
         };
-        let (module, package) = find(&path.canonicalize().map_err(failed)?).ok_or_else(|| {
+        let package = find(&path.canonicalize().map_err(failed)?).ok_or_else(|| {
             Problem::Usage(format!(
-                "{} has no lab: name the directory with go.mod, which has raft/raft.go or raft1/raft.go",
+                "{} has no lab: name the directory that has raft/raft.go or raft1/raft.go",
                 path.display()
             ))
         })?;
-        let directory = TempDir::with_prefix("raftarium-lab-").map_err(failed)?;
-        write_overlay(&module, &package, directory.path()).map_err(failed)?;
+        let layout = Layout::of(package).map_err(failed)?;
+        let directory = Temporary::new().map_err(failed)?;
+        write_overlay(&layout, directory.path()).map_err(failed)?;
         let binary = directory.path().join("node");
-        compile(
-            package.parent().unwrap_or(&module),
-            directory.path(),
-            &binary,
-            &limits,
-        )?;
+        compile(&layout, directory.path(), &binary, &limits)?;
         let mut program = Program::new(vec![binary.into()], limits);
         program.is_lab = true;
-        // Some solutions write log files.
-        program.directory = Some(directory.path().to_owned());
         Ok(Self {
             program,
             _directory: directory,
@@ -71,22 +76,41 @@ impl Lab {
     }
 }
 
-/// Returns the directory with `go.mod`, and that of the Raft package.
-fn find(path: &Path) -> Option<(PathBuf, PathBuf)> {
+/// Returns the directory of the Raft package.
+fn find(path: &Path) -> Option<PathBuf> {
     let within = [path.to_owned(), path.join("src")]
         .into_iter()
-        .flat_map(|module| PACKAGES.map(|name| module.join(name)));
-    let mut packages = [path.to_owned()]
-        .into_iter()
-        .chain(within)
-        .filter(|package| package.join("raft.go").is_file());
-    let package = packages.next()?;
-    let module = package
-        .ancestors()
-        .skip(1)
-        .take(2)
-        .find(|module| module.join("go.mod").is_file())?;
-    Some((module.to_owned(), package))
+        .flat_map(|root| PACKAGES.map(|name| root.join(name)));
+    let mut packages = [path.to_owned()].into_iter().chain(within);
+    packages.find(|package| package.join("raft.go").is_file())
+}
+
+struct Layout {
+    package: PathBuf,
+    /// The directory with `labrpc` and the Raft package.
+    root: PathBuf,
+    /// What the solution's imports have before `labrpc`: a module's path, or in 2020 `../` or nothing.
+    prefix: String,
+}
+
+impl Layout {
+    fn of(package: PathBuf) -> io::Result<Self> {
+        let import = |token: &str| {
+            let prefix = token.strip_prefix('"')?.strip_suffix("labrpc\"")?;
+            (prefix.is_empty() || prefix.ends_with('/')).then(|| prefix.to_owned())
+        };
+        let prefix = (sources(&package)?.iter())
+            .find_map(|(_, text)| needed::tokens(text).into_iter().find_map(import));
+        Ok(Self {
+            root: package.parent().unwrap_or(&package).to_owned(),
+            prefix: prefix.ok_or_else(|| io::Error::other("its Raft does not import labrpc"))?,
+            package,
+        })
+    }
+
+    fn is_module(&self) -> bool {
+        !matches!(self.prefix.as_str(), "" | "../")
+    }
 }
 
 fn read(path: &Path) -> io::Result<String> {
@@ -113,49 +137,33 @@ fn sources(directory: &Path) -> io::Result<Vec<(PathBuf, String)>> {
         .collect()
 }
 
-fn write_overlay(module: &Path, package: &Path, directory: &Path) -> io::Result<()> {
-    let manifest = read(&module.join("go.mod"))?;
-    let name = manifest
-        .lines()
-        .find_map(|line| line.trim_start_matches('\u{feff}').trim().strip_prefix("module "));
-    let name = name
-        .ok_or_else(|| io::Error::other("go.mod names no module"))?
-        .trim()
-        .trim_matches('"');
-    // The lab may be a part of a larger module.
-    let root = package.parent().unwrap_or(module);
-    let import = |path: &Path| {
-        let parts = path
-            .strip_prefix(module)
-            .unwrap_or(path)
-            .iter()
-            .map(|part| part.to_string_lossy());
-        parts.fold(name.to_owned(), |import, part| format!("{import}/{part}"))
-    };
+fn write_overlay(layout: &Layout, directory: &Path) -> io::Result<()> {
+    let Layout {
+        package,
+        root,
+        prefix,
+    } = layout;
+    let name = package.file_name().unwrap_or_default().to_string_lossy();
     let fill = |source: &str| {
         source
-            .replace("\"LAB/raft\"", &format!("{:?}", import(package)))
-            .replace("\"LAB/", &format!("\"{}/", import(root)))
+            .replace("\"LAB/raft\"", &format!("\"LAB/{name}\""))
+            .replace("\"LAB/", &format!("\"{prefix}"))
     };
 
     // An empty replacement deletes a file.
     let mut replace = BTreeMap::<PathBuf, PathBuf>::new();
     let tester = sources(&root.join("tester1"))?;
-    let is_tester = |(_, text): &(PathBuf, String)| {
-        TESTER_MARKS.iter().any(|mark| text.contains(mark)) && !text.contains("func Make(")
-    };
-    let removed = (sources(package)?.into_iter().filter(is_tester)).chain(
-        tester
+    // Since 2025, the tester needs a module from the internet. Before, it can stay.
+    if !tester.is_empty() {
+        let own = sources(package)?;
+        let needed = needed::needed(&own.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>());
+        let unused = own
             .iter()
-            .filter(|(path, _)| !path.ends_with("persister.go"))
-            .cloned(),
-    );
-    // Since 2025, the tester needs a module from the internet. Before, it can stay: solutions may use its helpers.
-    replace.extend(
-        removed
-            .filter(|_| !tester.is_empty())
-            .map(|(path, _)| (path, PathBuf::new())),
-    );
+            .zip(needed)
+            .filter_map(|(file, is_needed)| (!is_needed).then_some(file));
+        let removed = unused.chain(tester.iter().filter(|(path, _)| !path.ends_with("persister.go")));
+        replace.extend(removed.map(|(path, _)| (path.clone(), PathBuf::new())));
+    }
     let network =
         read(&root.join("labrpc/labrpc.go"))?.replace("*ClientEnd) Call(", "*ClientEnd) replacedCall(");
     let mut added = vec![("labrpc/labrpc.go", network)];
@@ -180,39 +188,91 @@ fn annotations(tester: &[(PathBuf, String)]) -> String {
     })
 }
 
-fn compile(root: &Path, directory: &Path, binary: &Path, limits: &Limits) -> Result<(), Problem> {
-    let log = directory.join("build.txt");
+fn compile(layout: &Layout, directory: &Path, binary: &Path, limits: &Limits) -> Result<(), Problem> {
     let mut go = Command::new("go");
-    go.args(["build", "-buildvcs=false", "-mod=readonly", "-overlay"])
+    go.args(["build", "-buildvcs=false", "-overlay"])
         .arg(directory.join("overlay.json"));
+    if layout.is_module() {
+        go.arg("-mod=readonly")
+            .env("GO111MODULE", "on")
+            .env("GOWORK", "off");
+    } else {
+        // `labrpc` is found only inside GOPATH, and `../labrpc` only outside.
+        let gopath = layout.root.parent().filter(|_| layout.prefix.is_empty());
+        go.env("GO111MODULE", "off")
+            .env("GOPATH", gopath.unwrap_or(directory));
+    }
     go.arg("-o")
         .arg(binary)
         .arg("./raftarium_check")
-        .current_dir(root)
-        .env("GOWORK", "off");
-    let started = fs::File::create(&log)
-        .and_then(|log| Group::spawn(go.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log)));
-    let mut build = started.map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => {
-            Problem::Start("--lab needs Go 1.18 or later, and `go` is not on the PATH".to_owned())
-        }
-        _ => Problem::Start(format!("cannot start go: {error}")),
-    })?;
-    let status = loop {
-        limits.check()?;
-        match build.0.try_wait().transpose() {
-            Some(status) => break status,
-            None => std::thread::sleep(CHECK_EVERY),
-        }
-    };
-    if status.is_ok_and(|status| status.success()) {
+        .current_dir(&layout.root);
+    let (is_built, output) = run(&mut go, directory, limits)?;
+    if is_built {
         return Ok(());
     }
-    let output = read(&log).unwrap_or_default();
-    let start = "the lab does not compile. Go says:".to_owned();
+    let (_, version) = run(
+        Command::new("go").arg("version").current_dir(directory),
+        directory,
+        limits,
+    )?;
+    let wanted = wanted_go(&layout.root, &output);
+    let start = match minor_version(&version, "go1.") {
+        Some(found) if found < wanted => format!(
+            "the lab does not compile with Go 1.{found}, which is on the PATH. It is written for Go 1.{wanted} or \
+             later: install that, unless this shows another cause. Go says:"
+        ),
+        _ => "the lab does not compile. Go says:".to_owned(),
+    };
     Err(Problem::Start(
         output.lines().take(15).fold(start, |text, line| {
             format!("{text}\n    {}", printable(line, 200))
         }),
+    ))
+}
+
+/// Returns the minor version of Go that `go.mod` or a missing package asks for.
+fn wanted_go(root: &Path, errors: &str) -> u32 {
+    let manifest = root
+        .ancestors()
+        .find_map(|module| read(&module.join("go.mod")).ok());
+    let missing = NEW_PACKAGES
+        .iter()
+        .filter(|(name, _)| errors.contains(&format!("package {name} is not in")));
+    let declared = minor_version(&manifest.unwrap_or_default(), "\ngo 1.");
+    missing
+        .map(|(_, version)| *version)
+        .chain(declared)
+        .fold(GO_MIN, u32::max)
+}
+
+fn minor_version(text: &str, after: &str) -> Option<u32> {
+    let (_, rest) = text.split_once(after)?;
+    rest.split(|letter: char| !letter.is_ascii_digit())
+        .next()?
+        .parse()
+        .ok()
+}
+
+/// Returns whether Go has succeeded, and its output.
+fn run(go: &mut Command, directory: &Path, limits: &Limits) -> Result<(bool, String), Problem> {
+    let log = directory.join("go.txt");
+    let started = fs::File::create(&log)
+        .and_then(|log| Group::spawn(go.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log)));
+    let mut process = started.map_err(|error| match error.kind() {
+        io::ErrorKind::NotFound => Problem::Start(format!(
+            "--lab needs Go 1.{GO_MIN} or later, and `go` is not on the PATH"
+        )),
+        _ => Problem::Start(format!("cannot start go: {error}")),
+    })?;
+    let status = loop {
+        limits.check()?;
+        match process.0.try_wait().transpose() {
+            Some(status) => break status,
+            None => std::thread::sleep(CHECK_EVERY),
+        }
+    };
+    Ok((
+        status.is_ok_and(|status| status.success()),
+        read(&log).unwrap_or_default(),
     ))
 }

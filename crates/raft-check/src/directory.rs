@@ -1,0 +1,204 @@
+//! Keeps the files of one group of nodes away from all others.
+//!
+//! A program runs in the user's directory, where build tools have their caches, until a file there is named after a
+//! node, such as `state-n1.json`. From then on, each group gets a temporary directory with links to everything else.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, OnceLock, PoisonError};
+use std::time::{Duration, SystemTime};
+use std::{env, fs, io};
+
+/// The limits of a search for state files. The first also limits the links in a directory.
+const ENTRIES_MAX: usize = 5_000;
+const DEPTH_MAX: usize = 3;
+/// Programs and their settings are no state, whatever their names.
+const NO_STATE: [&str; 14] = [
+    "conf", "config", "toml", "yaml", "yml", "ini", "trace", "py", "js", "ts", "rb", "sh", "go", "rs",
+];
+
+static TEMPORARY: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+/// Removes the temporary directories whose owners will not be dropped.
+pub(crate) fn remove_all() {
+    for path in TEMPORARY.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+        let _ = fs::remove_dir_all(path);
+    }
+}
+
+/// A directory that is removed when the value is dropped.
+pub(crate) struct Temporary(tempfile::TempDir);
+
+impl Temporary {
+    /// Takes the first free number: `go run` compiles again for each path that it has not seen.
+    pub(crate) fn new() -> io::Result<Self> {
+        let mut builder = tempfile::Builder::new();
+        #[cfg(unix)]
+        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+        let numbered = (0..100).find_map(|number| {
+            let name = format!("raftarium-check-{number}");
+            builder.clone().prefix(&name).rand_bytes(0).tempdir().ok()
+        });
+        let directory = numbered.map_or_else(|| builder.prefix("raftarium-check-").tempdir(), Ok)?;
+        let mut all = TEMPORARY.lock().unwrap_or_else(PoisonError::into_inner);
+        all.insert(directory.path().to_owned());
+        Ok(Self(directory))
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        self.0.path()
+    }
+}
+
+impl Drop for Temporary {
+    fn drop(&mut self) {
+        (TEMPORARY.lock().unwrap_or_else(PoisonError::into_inner)).remove(self.path());
+    }
+}
+
+/// The working directory of a group of nodes. Drop it after their processes have ended.
+pub(crate) struct Directory<'a> {
+    own: Option<(Temporary, PathBuf)>,
+    /// What the user's directory was like at the start, if the nodes run in it.
+    shared: Option<(Listing, &'a OnceLock<Vec<PathBuf>>)>,
+}
+
+impl<'a> Directory<'a> {
+    pub(crate) fn empty() -> io::Result<Self> {
+        let temporary = Temporary::new()?;
+        let path = temporary.path().to_owned();
+        Ok(Self {
+            own: Some((temporary, path)),
+            shared: None,
+        })
+    }
+
+    /// `known` remembers the state files of the program, for later groups.
+    pub(crate) fn like_current(known: &'a OnceLock<Vec<PathBuf>>) -> io::Result<Self> {
+        let listing = Listing::of(env::current_dir()?);
+        let mut state = listing.state.clone();
+        state.extend(known.get().into_iter().flatten().cloned());
+        if state.is_empty() || cfg!(not(unix)) {
+            return Ok(Self {
+                own: None,
+                shared: cfg!(unix).then_some((listing, known)),
+            });
+        }
+        let temporary = Temporary::new()?;
+        let inside = |path: &Path| temporary.path().join(path.strip_prefix("/").unwrap_or(path));
+        // Parents are there too, for `../bin/node` or a `go.mod` further up.
+        let real: BTreeSet<_> = state.iter().flat_map(|path| path.ancestors().skip(1)).collect();
+        for directory in real.iter().filter(|directory| directory.is_dir()) {
+            fs::create_dir_all(inside(directory))?;
+            let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+            for path in entries.take(ENTRIES_MAX).map(|entry| entry.path()) {
+                let is_hidden = directory.starts_with(&listing.root) && is_state(&path);
+                if !is_hidden && !real.contains(path.as_path()) {
+                    #[cfg(unix)]
+                    std::os::unix::fs::symlink(&path, inside(&path))?;
+                }
+            }
+        }
+        let path = inside(&listing.root);
+        Ok(Self {
+            own: Some((temporary, path)),
+            shared: None,
+        })
+    }
+
+    /// Returns `None` for the user's directory.
+    pub(crate) fn path(&self) -> Option<&Path> {
+        self.own.as_ref().map(|(_, path)| path.as_path())
+    }
+}
+
+impl Drop for Directory<'_> {
+    /// Removes the state files that the nodes have created in the user's directory. It had none before.
+    fn drop(&mut self) {
+        let Some((before, known)) = &self.shared else {
+            return;
+        };
+        let state = Listing::of(before.root.clone()).state;
+        if !state.is_empty() {
+            let _ = known.set(state.clone());
+        }
+        // An old file can appear because the user has moved it. Some file systems round times to 2 s.
+        let is_new = |path: &&PathBuf| {
+            let modified = path.symlink_metadata().and_then(|file| file.modified());
+            before.is_complete && modified.is_ok_and(|time| time + Duration::from_secs(2) >= before.time)
+        };
+        for path in state.iter().filter(is_new) {
+            let _ = fs::remove_file(path).or_else(|_| fs::remove_dir_all(path));
+            let parents = path.ancestors().skip(1);
+            for parent in parents.take_while(|parent| !before.directories.contains(*parent)) {
+                let _ = fs::remove_dir(parent);
+            }
+        }
+    }
+}
+
+/// The result of a search for state files.
+struct Listing {
+    root: PathBuf,
+    time: SystemTime,
+    state: Vec<PathBuf>,
+    directories: BTreeSet<PathBuf>,
+    is_complete: bool,
+}
+
+impl Listing {
+    fn of(root: PathBuf) -> Self {
+        let (time, mut state, mut directories) = (SystemTime::now(), Vec::new(), BTreeSet::new());
+        let (mut waiting, mut left) = (VecDeque::from([(root.clone(), 1)]), ENTRIES_MAX);
+        while let Some((directory, depth)) = waiting.pop_front() {
+            for entry in fs::read_dir(&directory)
+                .into_iter()
+                .flatten()
+                .flatten()
+                .take(left)
+            {
+                left -= 1;
+                let is_of_a_tool = [".git", "target", "node_modules"]
+                    .iter()
+                    .any(|name| entry.file_name() == *name);
+                if is_state(&entry.path()) {
+                    state.push(entry.path());
+                } else if depth < DEPTH_MAX
+                    && !is_of_a_tool
+                    && entry.file_type().is_ok_and(|kind| kind.is_dir())
+                {
+                    waiting.push_back((entry.path(), depth + 1));
+                }
+            }
+            directories.insert(directory);
+        }
+        Self {
+            root,
+            time,
+            state,
+            directories,
+            is_complete: left > 0,
+        }
+    }
+}
+
+/// Whether a file or directory is named after a node, as in `state-n1.json` or `n2`.
+fn is_state(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let mut words = name.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let is_node = |word: &str| matches!(word.as_bytes(), [b'n', b'0'..=b'5']);
+    words.clone().any(is_node) && !words.any(|word| NO_STATE.contains(&word)) && !is_executable(path)
+}
+
+#[cfg(unix)]
+fn is_executable(path: &Path) -> bool {
+    use std::os::unix::fs::PermissionsExt;
+    // On a disk of Windows, every file looks executable.
+    path.extension().is_none()
+        && (path.metadata()).is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o100 != 0)
+}
+
+#[cfg(not(unix))]
+fn is_executable(_: &Path) -> bool {
+    false
+}
