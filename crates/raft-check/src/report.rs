@@ -16,6 +16,20 @@ pub enum Topic {
     Cluster,
 }
 
+impl Topic {
+    /// The letter of the part of MIT's lab that covers the topic. The lab has no reads.
+    #[must_use]
+    pub const fn part(self) -> Option<char> {
+        match self {
+            Self::Elections => Some('A'),
+            Self::Replication | Self::Commit => Some('B'),
+            Self::Restarts | Self::Cluster => Some('C'),
+            Self::Snapshots => Some('D'),
+            Self::Reads => None,
+        }
+    }
+}
+
 impl std::fmt::Display for Topic {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.pad(&format!("{self:?}").to_lowercase())
@@ -48,6 +62,16 @@ pub struct Rule {
     /// The rules of our own core without which it fails this exam: see `raftarium mutants --list`.
     #[serde(default)]
     pub mutants: Vec<String>,
+}
+
+impl Rule {
+    /// Returns `true` for the name of the exam, its topic, and its part of MIT's lab: `3A`, or `2A` before 2024.
+    #[must_use]
+    pub fn is_named(&self, name: &str) -> bool {
+        let letter = name.strip_prefix(['2', '3']).map(str::to_uppercase);
+        let is_part = |part: char| letter == Some(part.to_string());
+        self.name == name || self.topic.to_string() == name || self.topic.part().is_some_and(is_part)
+    }
 }
 
 #[derive(Clone, Debug, Serialize)]
