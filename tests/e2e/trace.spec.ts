@@ -18,6 +18,7 @@ for (const [name, size] of Object.entries(SIZES))
     expect(await findingsInBothThemes(lab, (theme) => `trace-${name}-${theme}`)).toEqual([]);
 
     const ownLog = dialog(lab).locator("[data-row]").first();
+    await expect(ownLog.locator(".row-name")).toHaveText("you");
     await dialog(lab).locator('[data-step="1"]').click();
     await expect(page.locator("[data-json]")).toContainText('"prev_log_index":0');
     await expect(ownLog).not.toContainText("x=70001");
@@ -26,6 +27,18 @@ for (const [name, size] of Object.entries(SIZES))
     await expect(ownLog).toContainText("x=70001");
     await page.keyboard.press("Escape");
     await expect(dialog(lab)).toHaveCount(0);
+  });
+
+for (const [name, size] of Object.entries(SIZES))
+  test(`a long trace opens with its heading and its last step in sight (${name})`, async ({ lab, page }) => {
+    await page.setViewportSize(size);
+    const trace = JSON.parse(TRACE) as { steps: unknown[] };
+    trace.steps = Array.from({ length: 8 }, () => trace.steps).flat();
+    await dropTrace(lab, JSON.stringify(trace));
+    const last = dialog(lab).locator("[data-proof]");
+    await expect(last.locator("input")).toBeChecked();
+    await expect(last).toBeInViewport({ ratio: 0.9 });
+    await expect(dialog(lab).locator("h2")).toBeInViewport({ ratio: 1 });
   });
 
 test("the page opens the trace that `raftarium open` serves", async ({ lab, page }) => {

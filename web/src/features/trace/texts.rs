@@ -14,8 +14,8 @@ pub(super) const CARD: Text = Text::new(
     "Ansehen, was ohne diese Regel passiert",
 );
 pub(super) const EXAM: Text = Text::new(
-    "A is your node. The logs show what the messages so far prove.",
-    "A ist dein Knoten. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
+    "The first row is your node. The logs show what the messages so far prove.",
+    "Die erste Zeile ist dein Knoten. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
 );
 pub(super) const CLUSTER: Text = Text::new(
     "All nodes are yours. The logs show what the messages so far prove.",

@@ -5,10 +5,12 @@ use crate::features::layout::is_compact;
 use crate::features::trace::texts;
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::layout::count_as_f64;
+use crate::stage::svg::set;
 use crate::ui::geometry::Rect;
 use raft_tape::Trace;
 use raft_tape::trace::Step;
 use std::rc::Rc;
+use web_sys::Element;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -22,6 +24,17 @@ pub fn TracePage(TraceProps { trace, onclose }: &TraceProps) -> Html {
     // The last message is the proof.
     let chosen = use_state(|| usize::MAX);
     let selected = (*chosen).min(trace.steps.len().saturating_sub(1));
+    let list = use_node_ref();
+    {
+        let (list, chosen) = (list.clone(), chosen.clone());
+        use_effect_with(trace.clone(), move |_| {
+            chosen.set(usize::MAX);
+            // `scrollIntoView` would scroll the page too, and hide its heading on a phone.
+            if let Some(list) = list.cast::<Element>() {
+                list.set_scroll_top(list.scroll_height());
+            }
+        });
+    }
     // Radio buttons bring the arrow keys with them.
     let line = |(number, step): (usize, &Step)| {
         let chosen = chosen.clone();
@@ -47,7 +60,7 @@ pub fn TracePage(TraceProps { trace, onclose }: &TraceProps) -> Html {
                         { board(trace, step) }
                         <figcaption>{ if trace.is_exam { texts::EXAM } else { texts::CLUSTER } }</figcaption>
                     </figure>
-                    <div class="trace-steps" role="radiogroup" aria-label={texts::MESSAGES} lang="en">
+                    <div ref={list} class="trace-steps" role="radiogroup" aria-label={texts::MESSAGES} lang="en">
                         { for trace.steps.iter().enumerate().map(line) }
                     </div>
                     <div class="trace-raw">
@@ -80,6 +93,17 @@ fn board(trace: &Trace, step: &Step) -> Html {
     };
     let height = 26.0 + pitch * count_as_f64(step.rows.len());
     let drawn = Thumbnail::of_trace(trace, step).draw(Rect::new(2.0, 0.0, width - 2.0, height - 2.0));
+    // The messages and the reason call the first node "you".
+    if let (true, Ok(Some(name))) = (trace.is_exam, drawn.query_selector(".row-name")) {
+        name.set_text_content(Some("you"));
+        let (size, shift) = if is_compact() {
+            ("9", "-2.5")
+        } else {
+            ("12", "-1.5")
+        };
+        set(&name, "font-size", size);
+        set(&name, "dy", shift);
+    }
     html! {
         <svg class="sketch" viewBox={format!("0 0 {width} {height}")} aria-hidden="true" focusable="false">
             { Html::VRef(drawn.into()) }
