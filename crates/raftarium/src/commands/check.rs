@@ -1,5 +1,6 @@
 //! `raftarium check`: checks the user's own Raft.
 
+mod course;
 mod report;
 
 use crate::arguments::values::number;
@@ -8,7 +9,9 @@ use crate::interrupt::Stop;
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, say};
 use crate::{Common, Outcome};
-use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Verdict};
+use course::Course;
+use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Topic, Verdict};
+use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -48,8 +51,8 @@ pub(crate) struct Args {
     /// List the exams.
     #[arg(long)]
     list: bool,
-    /// Give only this exam, or those of this topic. Can be repeated.
-    #[arg(long, value_name = "EXAM|TOPIC")]
+    /// Give only this exam, or those of this topic or part of MIT's lab, such as 3A. Can be repeated.
+    #[arg(long, value_name = "EXAM|TOPIC|PART")]
     only: Vec<String>,
     /// TOML file with your names for fields that are not recognised.
     #[arg(long, value_name = "FILE")]
@@ -100,12 +103,15 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     }
     let report = check(args, stop)?;
     let (traces, error) = save_traces(&report, &args.traces);
+    let course = args.lab.as_deref().map(Course::of_lab);
     if common.json {
         let mut document = serde_json::json!(report);
+        let topics = report.exams.iter().map(|exam| exam.rule.topic);
+        add_parts(&mut document, topics, course.unwrap_or(Course::SINCE_2024));
         (document["command"], document["traces"]) = ("check".into(), serde_json::json!(traces));
         terminal::json(&document);
     } else {
-        report::print(&report, &args.subject(), &traces);
+        report::print(&report, &args.subject(), &traces, course);
     }
     let outcome = match (report.count(Verdict::Broken), report.count(Verdict::Passed)) {
         (1.., _) => Outcome::Failure,
@@ -118,16 +124,30 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 fn list(common: &Common) {
     let exams = raft_check::exams();
     if common.json {
-        return terminal::json(&serde_json::json!({ "command": "check", "exams": exams }));
+        let mut document = serde_json::json!({ "command": "check", "exams": exams });
+        add_parts(
+            &mut document,
+            exams.iter().map(|exam| exam.topic),
+            Course::SINCE_2024,
+        );
+        return terminal::json(&document);
     }
+    let width = exams.iter().map(|exam| exam.name.len() + 1).max().unwrap_or(0);
     for exam in exams {
         say!(
-            "{:<12} {:<21} {} ({})",
+            "{:<12} {:<3} {:<width$} {} ({})",
             exam.topic,
+            Course::SINCE_2024.part(exam.topic).as_deref().unwrap_or("-"),
             exam.name,
             exam.title,
             exam.section
         );
+    }
+}
+
+fn add_parts(document: &mut Value, topics: impl Iterator<Item = Topic>, course: Course) {
+    for (number, topic) in topics.enumerate() {
+        document["exams"][number]["part"] = course.part(topic).into();
     }
 }
 

@@ -1,11 +1,14 @@
 //! Prints the result of `raftarium check`.
 
+use super::course::{Course, with_numbers};
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_check::{Finding, Report, Verdict};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// One bug often fails several exams, so only the first ones are shown in full.
 const DETAILED_MAX: usize = 3;
+/// A reason ends with these words and with indented lines, if the program has written to standard error.
+const STDERR: &str = " Its last lines on standard error:";
 
 /// The file of each exam's trace.
 pub(super) type Traces = BTreeMap<String, String>;
@@ -18,17 +21,33 @@ pub(super) fn quoted(word: &str) -> String {
     format!("'{}'", word.replace('\'', "'\\''").replace(char::is_control, "?"))
 }
 
-pub(super) fn print(report: &Report, subject: &str, traces: &Traces) {
+/// With a `course`, the report uses its parts and its numbers of servers.
+pub(super) fn print(report: &Report, subject: &str, traces: &Traces, course: Option<Course>) {
+    if report.exams.is_empty() && course.is_some() {
+        return say!(
+            "That exam does not apply to this lab. Snapshots need a method `Snapshot`, and the lab has no reads."
+        );
+    }
     if report.exams.is_empty() {
         return say!(
             "That exam does not apply to this program. Restarts and snapshots need \"supports\": [\"restart\", \"snapshot\"] in `init_ok`."
         );
     }
-    print_summary(report);
-    let with = |verdict| report.exams.iter().filter(move |exam| exam.verdict == verdict);
+    print_summary(report, course);
+    let worded = |exam: &Finding| course.map_or_else(|| exam.clone(), |_| with_numbers(exam));
+    let exams: Vec<_> = report.exams.iter().map(worded).collect();
+    let with = |verdict| exams.iter().filter(move |exam| exam.verdict == verdict);
+    if course.is_some() && with(Verdict::Broken).chain(with(Verdict::CannotTell)).count() > 0 {
+        say!(
+            "{DIM}In an exam, you are server 0. Traces have letters for servers: A is 0, B is 1, C is 2, and so on.{DIM:#}"
+        );
+    }
+    let mut stderr = Stderr::default();
     for (number, exam) in with(Verdict::Broken).enumerate() {
         if number < DETAILED_MAX {
-            print_broken(exam, subject, traces);
+            let part = course.and_then(|course| course.part(exam.rule.topic));
+            print_broken(exam, part, &mut stderr);
+            print_commands(exam, subject, traces);
         } else {
             let gap = if number == DETAILED_MAX { "\n" } else { "" };
             say!(
@@ -38,26 +57,8 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces) {
             );
         }
     }
-    for (verdict, label) in [
-        (Verdict::CannotTell, "CANNOT TELL"),
-        (Verdict::NotWrittenYet, "NOT WRITTEN YET"),
-    ] {
-        let mut by_reason: Vec<(&str, Vec<&str>)> = Vec::new();
-        for exam in with(verdict) {
-            match by_reason.iter_mut().find(|(reason, _)| *reason == exam.reason) {
-                Some((_, names)) => names.push(&exam.rule.name),
-                None => by_reason.push((&exam.reason, vec![&exam.rule.name])),
-            }
-        }
-        for (reason, names) in by_reason {
-            let names = if names.len() > 4 {
-                format!("{} exams", names.len())
-            } else {
-                names.join(", ")
-            };
-            say!("\n{WARN}{label}{WARN:#}  {names}\n  {reason}");
-        }
-    }
+    print_groups("CANNOT TELL", with(Verdict::CannotTell), &mut stderr);
+    print_groups("NOT WRITTEN YET", with(Verdict::NotWrittenYet), &mut stderr);
     if let Some(draft) = &report.draft_mapping {
         say!("\nSave this as map.toml, complete it, and add --map map.toml:\n\n{draft}");
     }
@@ -68,7 +69,7 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces) {
     }
 }
 
-fn print_summary(report: &Report) {
+fn print_summary(report: &Report, course: Option<Course>) {
     if !report.understood.is_empty() {
         let log = report
             .first_index
@@ -79,38 +80,54 @@ fn print_summary(report: &Report) {
             log.unwrap_or_default()
         );
     }
-    let counts = report
-        .exams
-        .chunk_by(|a, b| a.rule.topic == b.rule.topic)
-        .map(|exams| {
-            let passed = exams
-                .iter()
-                .filter(|exam| exam.verdict == Verdict::Passed)
-                .count();
-            let is_broken = exams.iter().any(|exam| exam.verdict == Verdict::Broken);
-            let style = if is_broken {
-                BAD
-            } else if passed == exams.len() {
-                GOOD
-            } else {
-                WARN
-            };
-            format!(
-                "{} {style}{passed} of {}{style:#}",
-                exams[0].rule.topic,
-                exams.len()
-            )
-        });
+    let mut exams: Vec<_> = report.exams.iter().collect();
+    exams.sort_by_key(|exam| (course.and(exam.rule.topic.part()), exam.rule.topic));
+    let heading = |exam: &Finding| {
+        let part = course.and_then(|course| course.heading(exam.rule.topic));
+        part.unwrap_or_else(|| exam.rule.topic.to_string())
+    };
+    let counts = exams.chunk_by(|a, b| heading(a) == heading(b)).map(|exams| {
+        let count = |verdict| exams.iter().filter(|exam| exam.verdict == verdict).count();
+        let passed = count(Verdict::Passed);
+        let style = if count(Verdict::Broken) > 0 {
+            BAD
+        } else if passed == exams.len() {
+            GOOD
+        } else {
+            WARN
+        };
+        format!(
+            "{} {style}{passed} of {}{style:#}",
+            heading(exams[0]),
+            exams.len()
+        )
+    });
     say!("{}", counts.collect::<Vec<_>>().join("   "));
 }
 
-fn print_broken(exam: &Finding, subject: &str, traces: &Traces) {
-    let rule = &exam.rule;
+fn print_broken(exam: &Finding, part: Option<String>, stderr: &mut Stderr) {
+    let part = part.map(|part| part + ", ").unwrap_or_default();
     say!(
-        "\n{BAD}BROKEN{BAD:#}  {BOLD}{}{BOLD:#} ({})",
-        rule.title,
-        rule.section
+        "\n{BAD}BROKEN{BAD:#}  {BOLD}{}{BOLD:#} ({part}{})",
+        exam.rule.title,
+        exam.rule.section
     );
+    print_messages(exam);
+    say!("  {}", stderr.without_repetition(&exam.reason));
+    if let Some(hint) = &exam.hint {
+        say!("  Likely cause: {hint}");
+    }
+}
+
+fn print_commands(exam: &Finding, subject: &str, traces: &Traces) {
+    let name = &exam.rule.name;
+    say!("  {DIM}Again:{DIM:#}  raftarium check --only {name} {subject}");
+    if let Some(file) = traces.get(name) {
+        say!("  {DIM}See it:{DIM:#} raftarium open {}", quoted(file));
+    }
+}
+
+fn print_messages(exam: &Finding) {
     let answered = exam.messages.iter().filter(|(_, answer)| !answer.is_empty());
     let width = answered.map(|(line, _)| line.chars().count()).max().unwrap_or(0);
     for (number, (line, answer)) in (1..).zip(&exam.messages) {
@@ -119,15 +136,84 @@ fn print_broken(exam: &Finding, subject: &str, traces: &Traces) {
             format!("  {number:>2}  {line:<width$}   {answer}").trim_end()
         );
     }
-    say!("  {}", exam.reason);
-    if let Some(hint) = &exam.hint {
-        say!("  Likely cause: {hint}");
+}
+
+/// Prints each reason once, with the names of its exams. The first ones come with messages and standard error.
+fn print_groups<'a>(label: &str, exams: impl Iterator<Item = &'a Finding>, stderr: &mut Stderr) {
+    let mut groups: Vec<(String, Vec<&Finding>)> = Vec::new();
+    for exam in exams {
+        let reason = without_stderr(&exam.reason);
+        match groups.iter_mut().find(|(known, _)| *known == reason) {
+            Some((_, group)) => group.push(exam),
+            None => groups.push((reason, vec![exam])),
+        }
     }
-    say!(
-        "  {DIM}Again:{DIM:#}  raftarium check --only {} {subject}",
-        rule.name
-    );
-    if let Some(file) = traces.get(&rule.name) {
-        say!("  {DIM}See it:{DIM:#} raftarium open {}", quoted(file));
+    let (mut with_messages, mut with_stderr) = (0, 0);
+    for (reason, group) in groups {
+        let names: Vec<_> = group.iter().map(|exam| exam.rule.name.as_str()).collect();
+        let names = if names.len() > 4 {
+            format!("{} exams", names.len())
+        } else {
+            names.join(", ")
+        };
+        say!("\n{WARN}{label}{WARN:#}  {names}");
+        let example = group.iter().find(|exam| !exam.messages.is_empty());
+        if let Some(exam) = example.filter(|_| with_messages < DETAILED_MAX) {
+            with_messages += 1;
+            if group.len() > 1 {
+                say!("  For example, in {}:", exam.rule.name);
+            }
+            print_messages(exam);
+        }
+        let example = group.iter().find(|exam| exam.reason != reason);
+        if let Some(exam) = example.filter(|_| with_stderr < DETAILED_MAX) {
+            with_stderr += 1;
+            say!("  {}", stderr.without_repetition(&exam.reason));
+        } else {
+            say!("  {reason}");
+        }
+    }
+}
+
+fn is_stderr(line: &str) -> bool {
+    line.starts_with("    ")
+}
+
+fn without_stderr(reason: &str) -> String {
+    let lines: Vec<_> = reason.lines().filter(|line| !is_stderr(line)).collect();
+    lines.join("\n").replace(STDERR, "")
+}
+
+/// The lines of the program's standard error that the report has shown.
+#[derive(Default)]
+struct Stderr(BTreeSet<String>);
+
+impl Stderr {
+    /// Returns a reason without the lines that an earlier one had.
+    fn without_repetition(&mut self, reason: &str) -> String {
+        const GAP: &str = "    (as above)";
+        let mut lines: Vec<_> = (reason.lines())
+            .map(|line| if self.0.contains(line) { GAP } else { line })
+            .collect();
+        lines.dedup_by(|a, b| (*a, *b) == (GAP, GAP));
+        (self.0).extend(reason.lines().filter(|line| is_stderr(line)).map(str::to_owned));
+        lines.join("\n")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{STDERR, Stderr, without_stderr};
+
+    #[test]
+    fn lines_of_standard_error_are_shown_once() {
+        let reason = |lines: &str| format!("No answer.{STDERR}{}", lines.replace(' ', "\n    "));
+        let mut stderr = Stderr::default();
+        assert_eq!(stderr.without_repetition(&reason(" a a b")), reason(" a a b"));
+        assert_eq!(
+            stderr.without_repetition(&reason(" a b c")),
+            format!("No answer.{STDERR}\n    (as above)\n    c")
+        );
+        assert_eq!(without_stderr(&reason(" a b")), "No answer.");
     }
 }

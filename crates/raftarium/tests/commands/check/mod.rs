@@ -99,11 +99,53 @@ fn starters_answer_and_have_nothing_written_yet() {
 }
 
 #[test]
+fn list_has_the_part_of_each_exam() {
+    let list = raftarium("check --list --json").json();
+    let part = |name: &str| {
+        let mut exams = list["exams"].as_array().unwrap().iter();
+        exams.find(|exam| exam["name"] == name).unwrap()["part"].clone()
+    };
+    let names = [
+        "one-vote",
+        "gap",
+        "match-reset",
+        "log-survives",
+        "cluster-run",
+        "send-snapshot",
+    ];
+    assert_eq!(names.map(part), ["3A", "3B", "3B", "3C", "3C", "3D"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn report_on_a_lab_has_its_parts_and_its_numbers_of_servers() {
+    let directory = lab::lab(
+        "lab-parts",
+        false,
+        &lab::ELECTIONS.replace("r.vote == -1", "true"),
+    );
+    let test = "package raft\nfunc TestInitialElection2A(t *testing.T) {}\n";
+    std::fs::write(directory.join("src/raft/test_test.go"), test).unwrap();
+    let ran = check_in(&directory, "--only one-vote --only 2b --lab src");
+    for text in [
+        "2A elections 0 of 1   2B log 0 of ",
+        "(2A, §5.2)",
+        "server 2 -> server 0  term 2: vote for me? My log is empty   server 0: granted",
+        "You had already voted for server 1 in that term",
+        "A is 0, B is 1",
+    ] {
+        assert!(ran.out.contains(text), "{text}: {}{}", ran.out, ran.err);
+    }
+    let trace = std::fs::read_to_string(directory.join("one-vote.trace")).unwrap();
+    assert!(trace.contains("C -> you") && !trace.contains("server 2"));
+}
+
+#[test]
 fn guide_counts_the_exams_and_names_only_those_that_exist() {
     let guide = include_str!("../../../../../docs/check.md");
     let list = raftarium("check --list").out;
-    // The last line is the cluster run.
-    assert!(guide.contains(&format!(" {} short exams", list.lines().count() - 1)));
+    let exams = list.lines().filter(|line| !line.contains(" cluster-"));
+    assert!(guide.contains(&format!(" {} short exams", exams.count())));
     for rest in guide.split("--only ").skip(1) {
         let name = rest.split([' ', '`']).next().unwrap();
         assert!(list.split_whitespace().any(|word| word == name), "{name}");
