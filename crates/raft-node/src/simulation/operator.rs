@@ -6,6 +6,7 @@ use crate::simulation::workload::Workload;
 use crate::storage::StorageError;
 use crate::{Ended, Index, StartError};
 use raft::{Change, NodeId, Step};
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -166,10 +167,13 @@ async fn replace(cluster: &Cluster<impl Workload>, old: NodeId) -> Option<()> {
     eventually(&format!("node {old} is removed"), remove).await?;
     cluster.add(new, cluster.empty_disk(healthy.founders, healthy.lineage));
     start(cluster, new);
+    // The new node knows no leader, so it cannot add itself. An operator makes that mistake at most once.
+    let has_asked_new = Cell::new(false);
     let add = async || {
-        let asked = cluster
-            .random
-            .pick(&cluster.those(|server| server.damage.is_none()));
+        let mut nodes = cluster.those(|server| server.damage.is_none());
+        nodes.retain(|node| *node != new || !has_asked_new.get());
+        let asked = cluster.random.pick(&nodes);
+        has_asked_new.update(|has_asked| has_asked || asked == new);
         let added = cluster.node(asked)?.add_member(new, "", Duration::from_secs(3));
         added.await.ok()
     };
