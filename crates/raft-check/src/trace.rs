@@ -1,16 +1,17 @@
-//! Cuts a run down to the messages that matter, and works out what they prove about each log.
+//! Cuts a run down to the messages that matter.
+
+mod logs;
 
 use crate::json::printable;
-use crate::message::{Entry, Kind, Meaning, Party, Request};
+use crate::message::{Kind, Meaning, Party, Request};
 use crate::report::Finding;
 use crate::wire::{Event, Transcript};
-use raft_tape::trace::{Cell, Row, Step, Trace};
+use raft_tape::trace::{Step, Trace};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The limits for the terminal and for the page.
 const LINES_MAX: usize = 14;
 const STEPS_MAX: usize = 60;
-const COLUMNS: i64 = 7;
 
 pub(crate) fn letter(node: usize) -> char {
     ['A', 'B', 'C', 'D', 'E'].get(node).copied().unwrap_or('?')
@@ -92,6 +93,8 @@ pub(crate) fn essence(transcript: &Transcript, proof: Option<usize>) -> Vec<usiz
             | Meaning::Read
             | Meaning::Applied(..)
             | Meaning::Restored(_)
+            | Meaning::Started { .. }
+            | Meaning::GetState
             | Meaning::TakeSnapshot => true,
             _ => false,
         };
@@ -133,6 +136,8 @@ fn describe(transcript: &Transcript, number: usize) -> String {
         Meaning::Applied(index, None) => format!("apply {index}"),
         Meaning::Restored(index) => format!("apply the snapshot up to {index}"),
         Meaning::Restart => "crash, and restart".to_owned(),
+        Meaning::Started { index, term, .. } => format!("Start returns index {index}, term {term}"),
+        Meaning::GetState => "GetState".to_owned(),
         Meaning::TakeSnapshot => "take a snapshot".to_owned(),
         Meaning::State(..) | Meaning::Other => String::new(),
     }
@@ -151,7 +156,13 @@ pub(crate) struct Evidence<'a> {
 
 impl Evidence<'_> {
     pub(crate) fn attach(&self, mut finding: Finding) -> Finding {
-        finding.messages = self.lines();
+        let all = Evidence {
+            shown: BTreeSet::from_iter([self.shown.clone(), self.election()].concat())
+                .into_iter()
+                .collect(),
+            ..*self
+        };
+        finding.messages = all.lines();
         finding.trace = Some(Trace {
             exam: finding.rule.name.clone(),
             title: finding.rule.title.clone(),
@@ -160,10 +171,43 @@ impl Evidence<'_> {
             reason: finding.reason.clone(),
             hint: finding.hint.clone(),
             is_exam: self.is_exam,
-            steps: self.steps(),
+            steps: all.steps(),
             ..Trace::default()
         });
         finding
+    }
+
+    /// If the evidence is that two nodes lead the same term, returns the vote requests of that term with their replies.
+    fn election(&self) -> Vec<usize> {
+        let events = &self.transcript.events;
+        let led = |number: usize| {
+            let request = events[number].request();
+            request
+                .filter(|request| request.kind.is_from_leader())
+                .map(|request| request.term)
+        };
+        let (false, &[first, last]) = (self.is_exam, &self.shown[..]) else {
+            return Vec::new();
+        };
+        let is_rival = |term: &i64| led(last) == Some(*term) && events[first].from != events[last].from;
+        let Some(term) = led(first).filter(is_rival) else {
+            return Vec::new();
+        };
+        // One request for each candidate and voter: a granted one, or else an answered one.
+        let mut best = BTreeMap::new();
+        for (number, event) in events[..last].iter().enumerate() {
+            let asked = event.reply().map_or(number, |reply| reply.request);
+            let is_vote = |request: &Request| request.kind == Kind::Vote && request.term == term;
+            if events[asked].request().is_some_and(is_vote) {
+                let rank = event.reply().map(|reply| (reply.is_yes, event.is_delivered));
+                let known =
+                    (best.entry((events[asked].from, events[asked].to))).or_insert((rank, [asked, number]));
+                if rank > known.0 {
+                    *known = (rank, [asked, number]);
+                }
+            }
+        }
+        best.into_values().flat_map(|(_, events)| events).collect()
     }
 
     fn name(&self, party: Party) -> String {
@@ -224,7 +268,7 @@ impl Evidence<'_> {
 
     fn steps(&self) -> Vec<Step> {
         let shown = &self.shown[self.shown.len().saturating_sub(STEPS_MAX)..];
-        let (mut logs, mut steps) = (vec![Log::default(); self.nodes], Vec::new());
+        let (mut rows, mut steps) = (logs::rows(self, shown).into_iter(), Vec::new());
         let mut stderr = BTreeMap::<Party, Vec<String>>::new();
         for (number, event) in self
             .transcript
@@ -233,171 +277,22 @@ impl Evidence<'_> {
             .enumerate()
             .take(shown.last().map_or(0, |last| last + 1))
         {
-            learn(&mut logs, self.transcript, event);
             stderr
                 .entry(event.from)
                 .or_default()
                 .extend(event.stderr.iter().cloned());
             if shown.contains(&number) {
                 let mut stderr = stderr.remove(&event.from).unwrap_or_default();
-                let step = Step {
+                steps.push(Step {
                     ms: u32::try_from(event.at.as_millis()).unwrap_or(u32::MAX),
                     route: self.route(event),
                     text: self.text(number),
                     json: printable(&event.line, 4_000),
                     stderr: stderr.split_off(stderr.len().saturating_sub(20)),
-                    rows: Vec::new(),
-                };
-                steps.push((step, logs.clone()));
-                logs.iter_mut().for_each(|log| log.lost.clear());
+                    rows: rows.next().unwrap_or_default(),
+                });
             }
         }
-        let longest = steps
-            .iter()
-            .flat_map(|(_, logs)| logs)
-            .map(Log::last)
-            .max()
-            .unwrap_or(0);
-        let first = (self.index.map_or(longest, |index| longest.min(index + 2)) - COLUMNS + 1).max(1);
-        let with_rows = |(step, logs): (Step, Vec<Log>)| Step {
-            rows: logs.iter().map(|log| log.row(first)).collect(),
-            ..step
-        };
-        steps.into_iter().map(with_rows).collect()
-    }
-}
-
-/// What messages have proved about a node.
-#[derive(Clone, Default)]
-struct Log {
-    term: i64,
-    leads: bool,
-    commit: i64,
-    entries: BTreeMap<i64, Entry>,
-    /// Entries that the node had confirmed, and has just been seen to lack.
-    lost: BTreeMap<i64, Entry>,
-}
-
-impl Log {
-    fn last(&self) -> i64 {
-        self.entries
-            .keys()
-            .chain(self.lost.keys())
-            .copied()
-            .max()
-            .unwrap_or(0)
-    }
-
-    const fn enter(&mut self, term: i64) {
-        if term > self.term {
-            (self.term, self.leads) = (term, false);
-        }
-    }
-
-    fn lose_from(&mut self, index: i64) {
-        self.lost.append(&mut self.entries.split_off(&index));
-    }
-
-    fn has(&mut self, index: i64, entry: Entry) {
-        match self.entries.get(&index) {
-            _ if index < 1 => return,
-            Some(known) if known.term == entry.term && entry.value.is_none() => return,
-            Some(known) if known.term != entry.term => self.lose_from(index),
-            _ => {}
-        }
-        self.entries.insert(index, entry);
-        self.lost.remove(&index);
-    }
-
-    fn row(&self, first: i64) -> Row {
-        let unsigned = |number: i64| u32::try_from(number).unwrap_or(0);
-        let cell = |index| {
-            let entry = self.entries.get(&index).or(self.lost.get(&index));
-            Cell {
-                index: unsigned(index),
-                term: entry.map(|entry| unsigned(entry.term)),
-                text: entry
-                    .and_then(|entry| entry.value)
-                    .map(|value| format!("x={value}"))
-                    .unwrap_or_default(),
-                is_lost: self.lost.contains_key(&index),
-            }
-        };
-        Row {
-            term: unsigned(self.term),
-            leads: self.leads,
-            commit: unsigned(self.commit),
-            cells: (first..=self.last().min(first + COLUMNS - 1)).map(cell).collect(),
-        }
-    }
-}
-
-fn learn(logs: &mut [Log], transcript: &Transcript, event: &Event) {
-    let (Party::Node(from), to) = (event.from, event.to) else {
-        if let (Meaning::Restart, Party::Node(node)) = (&event.meaning, event.to) {
-            (logs[node].leads, logs[node].commit) = (false, 0);
-        }
-        return;
-    };
-    let sender = if let Party::Node(to) = to {
-        logs[to].clone()
-    } else {
-        Log::default()
-    };
-    let log = &mut logs[from];
-    match &event.meaning {
-        Meaning::State(term, entries) => {
-            *log = Log {
-                term: *term,
-                entries: (1..).zip(entries.iter().copied()).collect(),
-                ..Log::default()
-            };
-        }
-        Meaning::Applied(index, _) | Meaning::Restored(index) => log.commit = log.commit.max(*index),
-        Meaning::Request(request) if request.term >= log.term && request.kind != Kind::PreVote => {
-            log.enter(request.term);
-            log.leads = request.kind.is_from_leader();
-            log.commit = log.commit.max(request.commit.unwrap_or(0));
-            log.has(
-                request.index,
-                Entry {
-                    term: request.log_term,
-                    value: None,
-                },
-            );
-            request
-                .numbered()
-                .for_each(|(index, entry)| log.has(index, entry));
-            if request.kind == Kind::Vote {
-                log.lose_from(request.index + 1);
-            }
-        }
-        Meaning::Reply(reply) => {
-            let Some((_, request)) = transcript.asked(reply) else {
-                return;
-            };
-            if request.kind != Kind::PreVote {
-                log.enter(reply.term.unwrap_or(0));
-            }
-            let has_previous = log
-                .entries
-                .get(&request.index)
-                .is_some_and(|entry| entry.term == request.log_term);
-            match (request.kind, reply.is_yes) {
-                (Kind::Append | Kind::Snapshot, Some(true) | None) if request.term >= log.term => {
-                    // An append that is accepted proves that the logs agree up to its end (§5.3).
-                    sender
-                        .entries
-                        .range(..=request.end())
-                        .for_each(|(index, entry)| log.has(*index, *entry));
-                    log.commit = log.commit.max(request.commit.unwrap_or(0).min(request.end()));
-                }
-                (Kind::Append, Some(false)) if has_previous && request.term >= log.term => {
-                    log.lose_from(request.index);
-                }
-                _ => {}
-            }
-        }
-        _ => {}
+        steps
     }
 }

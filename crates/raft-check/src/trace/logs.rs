@@ -1,0 +1,311 @@
+//! Works out what the messages of a run prove about each node's log.
+
+use crate::message::{Entry, Kind, Meaning, Party, Reply, Request};
+use crate::wire::{Event, Transcript};
+use raft_tape::trace::{Cell, Row};
+use std::collections::{BTreeMap, BTreeSet};
+
+const COLUMNS: i64 = 7;
+
+/// Returns the rows of all nodes after each of the `shown` events, with the columns around `index`.
+pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<Row>> {
+    let mut run = Run {
+        transcript: evidence.transcript,
+        is_exam: evidence.is_exam,
+        last: shown.last().copied().unwrap_or(0),
+        logs: vec![Log::default(); evidence.nodes],
+    };
+    let mut steps = Vec::new();
+    for number in 0..shown.last().map_or(0, |last| last + 1) {
+        run.learn(number);
+        if shown.contains(&number) {
+            steps.push((number, run.logs.clone()));
+            run.logs.iter_mut().for_each(|log| log.lost.clear());
+        }
+    }
+    let all = steps.iter().flat_map(|(_, logs)| logs);
+    let longest = all.map(Log::last).max().unwrap_or(0);
+    let first = (evidence.index.map_or(longest, |index| longest.min(index + 2)) - COLUMNS + 1).max(1);
+    let rows = |(number, logs): &(usize, Vec<Log>)| {
+        let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.doubted);
+        logs.iter().zip(&run.logs).map(row).collect()
+    };
+    steps.iter().map(rows).collect()
+}
+
+#[derive(Clone, Copy)]
+struct Known {
+    entry: Entry,
+    /// The latest event that shows the node to have it.
+    proof: usize,
+}
+
+/// What messages have proved about a node.
+#[derive(Clone, Default)]
+struct Log {
+    term: i64,
+    leads: bool,
+    /// The highest term in which it has led, or accepted a leader. Its vote requests up to that are outdated.
+    led_term: i64,
+    commit: i64,
+    /// Entries up to here may be in a snapshot.
+    commit_max: i64,
+    entries: BTreeMap<i64, Known>,
+    /// Entries that the node had confirmed, and has just been seen to lack.
+    lost: BTreeMap<i64, Entry>,
+    /// The index and the last proof of each entry that may have gone at any time after that proof.
+    doubted: BTreeSet<(i64, usize)>,
+    /// The event at which an exam has last set this peer's log.
+    set_at: usize,
+}
+
+impl Log {
+    fn last(&self) -> i64 {
+        let indexes = self.entries.keys().chain(self.lost.keys());
+        indexes.copied().max().unwrap_or(0)
+    }
+
+    const fn enter(&mut self, term: i64) {
+        if term > self.term {
+            (self.term, self.leads) = (term, false);
+        }
+    }
+
+    fn commit(&mut self, index: i64) {
+        (self.commit, self.commit_max) = (self.commit.max(index), self.commit_max.max(index));
+    }
+
+    fn term_at(&self, index: i64) -> Option<i64> {
+        self.entries.get(&index).map(|known| known.entry.term)
+    }
+
+    /// Returns `true` if the log is known to have the entry that a request refers to.
+    fn matches(&self, request: &Request) -> bool {
+        request.index == 0 || self.term_at(request.index) == Some(request.log_term)
+    }
+
+    fn doubt(&mut self, is_doubtful: impl Fn(i64, &Known) -> bool) {
+        let doubted = (self.entries).extract_if(.., |index, known| is_doubtful(*index, known));
+        (self.doubted).extend(doubted.map(|(index, known)| (index, known.proof)));
+    }
+
+    /// Notes that the entries from `first` are gone. So may be all that have not been seen since these were.
+    fn lose_from(&mut self, first: i64) {
+        let Some((_, &Known { proof, .. })) = self.entries.range(first..).next() else {
+            return;
+        };
+        let lost = self.entries.range(first..);
+        self.lost.extend(lost.map(|(index, known)| (*index, known.entry)));
+        self.doubt(|index, known| index >= first || known.proof <= proof);
+    }
+
+    /// Notes that the node has an entry. One of another term is replaced, and nothing is known of those after it.
+    fn store(&mut self, index: i64, mut entry: Entry, proof: usize) {
+        match self.entries.get(&index) {
+            _ if index < 1 || entry.term < 1 => return,
+            Some(known) if known.entry.term == entry.term => entry.value = entry.value.or(known.entry.value),
+            Some(_) => drop(self.entries.split_off(&index)),
+            None => {}
+        }
+        self.entries.insert(index, Known { entry, proof });
+        self.lost.remove(&index);
+    }
+
+    /// Notes that the node still has a known entry, and so all before it (§5.3).
+    fn renew(&mut self, index: i64, proof: usize) {
+        (self.entries.range_mut(..=index)).for_each(|(_, known)| known.proof = proof);
+    }
+
+    /// Learns from a request that the node has sent.
+    fn sends(&mut self, request: &Request, number: usize) {
+        let is_outdated =
+            request.term < self.term || (request.kind == Kind::Vote && request.term <= self.led_term);
+        if is_outdated || request.kind == Kind::PreVote {
+            return;
+        }
+        (self.term, self.leads) = (request.term, request.kind.is_from_leader());
+        if self.leads {
+            self.led_term = request.term;
+        }
+        self.commit(request.commit.unwrap_or(0));
+        if self.matches(request) {
+            self.renew(request.index, number);
+        }
+        let previous = Entry {
+            term: request.log_term,
+            value: None,
+        };
+        let named = [(request.index, previous)].into_iter().chain(request.numbered());
+        for (index, entry) in named.filter(|(index, entry)| *index > 0 && entry.term > 0) {
+            if self.term_at(index).is_some_and(|term| term != entry.term) {
+                self.lose_from(index);
+            }
+            // Terms never fall along a log.
+            let before = self.entries.range(..index).next_back();
+            if before.is_some_and(|(_, known)| known.entry.term > entry.term) {
+                self.doubt(|before, _| before < index);
+            }
+            self.store(index, entry, number);
+        }
+        if request.kind == Kind::Vote {
+            self.lose_from(request.index + 1);
+        }
+    }
+
+    /// Learns from a success. It proves nothing about an unknown previous entry: the node may not have compared it.
+    fn appends(&mut self, request: &Request, number: usize) {
+        if self.matches(request) {
+            self.renew(request.index, number);
+            self.commit(request.commit.unwrap_or(0).min(request.end()));
+        }
+        (request.numbered()).for_each(|(index, entry)| self.store(index, entry, number));
+    }
+
+    /// Learns that the node has taken a snapshot from the leader with the log `leader`.
+    fn installs(&mut self, request: &Request, leader: &Self, number: usize) {
+        if self.matches(request) {
+            self.renew(request.index, number);
+        } else if request.index > self.commit_max {
+            self.entries.clear();
+            if leader.matches(request) {
+                let covered = leader.entries.range(..=request.index);
+                covered.for_each(|(index, known)| self.store(*index, known.entry, number));
+            }
+        }
+    }
+
+    /// The row after the event `number`. `doubted` is from the end of the run.
+    fn row(&self, first: i64, number: usize, doubted: &BTreeSet<(i64, usize)>) -> Row {
+        let unsigned = |number: i64| u32::try_from(number).unwrap_or(0);
+        let cell = |index| {
+            let is_proved =
+                |known: &&Known| known.proof == number || !doubted.contains(&(index, known.proof));
+            let known = self.entries.get(&index).filter(is_proved);
+            let entry = known.map(|known| &known.entry).or(self.lost.get(&index));
+            Cell {
+                index: unsigned(index),
+                term: entry.map(|entry| unsigned(entry.term)),
+                text: entry
+                    .and_then(|entry| entry.value)
+                    .map(|value| format!("x={value}"))
+                    .unwrap_or_default(),
+                is_lost: self.lost.contains_key(&index),
+            }
+        };
+        Row {
+            term: unsigned(self.term),
+            leads: self.leads,
+            commit: unsigned(self.commit),
+            cells: (first..=self.last().min(first + COLUMNS - 1)).map(cell).collect(),
+        }
+    }
+}
+
+struct Run<'a> {
+    transcript: &'a Transcript,
+    is_exam: bool,
+    /// The last event that is shown.
+    last: usize,
+    logs: Vec<Log>,
+}
+
+impl Run<'_> {
+    fn learn(&mut self, number: usize) {
+        let events = &self.transcript.events;
+        let event = &events[number];
+        let ((Party::Node(node), _) | (_, Party::Node(node))) = (event.from, event.to) else {
+            return;
+        };
+        let log = &mut self.logs[node];
+        match &event.meaning {
+            Meaning::Restart => (log.term, log.leads, log.led_term, log.commit) = (0, false, 0, 0),
+            Meaning::State(term, entries) => {
+                *log = Log::default();
+                (log.term, log.set_at) = (*term, number);
+                (1..)
+                    .zip(entries)
+                    .for_each(|(index, entry)| log.store(index, *entry, number));
+            }
+            Meaning::Applied(index, value) => {
+                // A node may apply an entry before it confirms the append that has brought it.
+                let is_new = log.entries.values().all(|known| known.entry.value != *value);
+                let known = log.entries.get(index).and_then(|known| known.entry.value);
+                if is_new && value.and(known).is_some() {
+                    log.entries.split_off(index);
+                }
+                log.commit(*index);
+            }
+            Meaning::Restored(index) => {
+                let brings = |event: &&Event| {
+                    let is_it = |request: &Request| request.kind == Kind::Snapshot && request.index == *index;
+                    event.to == Party::Node(node) && event.is_delivered && event.request().is_some_and(is_it)
+                };
+                if let Some(asked) = events[..number].iter().rfind(brings) {
+                    self.install(node, asked, number);
+                }
+                self.logs[node].commit(*index);
+            }
+            Meaning::Request(request) => log.sends(request, number),
+            Meaning::Reply(reply) => self.learn_reply(node, reply, number),
+            _ => {}
+        }
+    }
+
+    fn install(&mut self, node: usize, asked: &Event, number: usize) {
+        if let (Party::Node(leader), Some(request)) = (asked.from, asked.request()) {
+            let leader = self.logs[leader].clone();
+            self.logs[node].installs(request, &leader, number);
+        }
+    }
+
+    fn learn_reply(&mut self, node: usize, reply: &Reply, number: usize) {
+        let asked = self.transcript.asked(reply);
+        let Some((asked, request)) = asked.filter(|(_, request)| request.kind != Kind::PreVote) else {
+            return;
+        };
+        let log = &mut self.logs[node];
+        log.enter(reply.term.unwrap_or(0));
+        // In a cluster run, several requests are on their way at once.
+        let is_paired = reply.is_paired || self.is_exam;
+        if !is_paired || reply.error.is_some() || request.term < log.term || reply.request < log.set_at {
+            return;
+        }
+        match (request.kind, reply.is_yes) {
+            (Kind::Vote, Some(true)) => log.enter(request.term),
+            (Kind::Append | Kind::Snapshot | Kind::Heartbeat, Some(true) | None) => {
+                (log.term, log.leads, log.led_term) = (request.term, false, request.term);
+                match request.kind {
+                    Kind::Append => log.appends(request, number),
+                    Kind::Snapshot => self.install(node, asked, number),
+                    _ => {}
+                }
+            }
+            (Kind::Append, _) if self.denies_previous(node, request, reply, number) => {
+                let log = &mut self.logs[node];
+                log.lose_from(request.index);
+                // A refusal may have other causes, unless the verdict rests on it.
+                if number != self.last {
+                    log.lost.clear();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns `true` if a refusal suggests that the node has lost the entry before those of the append.
+    fn denies_previous(&self, node: usize, request: &Request, reply: &Reply, number: usize) -> bool {
+        let log = &self.logs[node];
+        let known = log.entries.get(&request.index).filter(|_| log.matches(request));
+        let since = known.and_then(|known| self.transcript.events.get(known.proof..reply.request));
+        let may_delete = |event: &Event| match &event.meaning {
+            Meaning::Request(other) => other != request && other.kind.is_from_leader(),
+            other => matches!(other, Meaning::Restart | Meaning::TakeSnapshot),
+        };
+        let mut received = (since.into_iter().flatten()).filter(|event| event.to == Party::Node(node));
+        // Programs also refuse all heartbeats, the first append of a term, or one that begins in their snapshot.
+        (number == self.last || !request.entries.is_empty())
+            && reply.term.is_none_or(|term| term == request.term)
+            && request.index > log.commit_max
+            && received.any(|event| event.is_delivered && may_delete(event))
+    }
+}

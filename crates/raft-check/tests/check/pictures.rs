@@ -1,0 +1,152 @@
+//! What a trace draws is proved by its messages, and agrees with the verdict.
+
+use crate::virtual_time::Core;
+use crate::{report, without};
+use raft_check::exams;
+use raft_tape::trace::{Row, Step, Trace};
+
+fn trace(core: &Core, exam: &str) -> Option<Trace> {
+    report(core, &[exam]).exams.pop()?.trace
+}
+
+/// The term of each entry, `?` if it is unknown, and `x` if it is lost.
+fn terms(row: &Row) -> String {
+    let cells = row.cells.iter().map(|cell| match cell.term {
+        _ if cell.is_lost => "x".to_owned(),
+        Some(term) => term.to_string(),
+        None => "?".to_owned(),
+    });
+    cells.collect::<Vec<_>>().join(" ")
+}
+
+fn logs(step: &Step) -> Vec<String> {
+    step.rows.iter().map(terms).collect()
+}
+
+fn intact(row: &Row) -> impl Iterator<Item = (u32, u32)> {
+    let cells = row.cells.iter().filter(|cell| !cell.is_lost);
+    cells.filter_map(|cell| Some((cell.index, cell.term?)))
+}
+
+fn sender(step: &Step) -> Option<usize> {
+    let name = step.route.split(' ').next()?.replace("you", "A");
+    ["A", "B", "C", "D", "E"]
+        .iter()
+        .position(|letter| *letter == name)
+}
+
+/// Returns what is wrong with a node's row in a step.
+fn flaw(trace: &Trace, step: &Step, node: usize) -> Option<&'static str> {
+    let (row, is_sender) = (&step.rows[node], sender(step) == Some(node));
+    let entries: Vec<_> = intact(row).collect();
+    let has_lost = row.cells.iter().any(|cell| cell.is_lost);
+    let end = step.text.split_once("vote for me? My log ").filter(|_| is_sender);
+    let end = end.filter(|_| trace.is_exam && !step.text.contains("would"));
+    let drawn_end = entries.last().map_or("is empty".to_owned(), |(index, term)| {
+        format!("ends at {index} (term {term})")
+    });
+    let flaws = [
+        (
+            !entries.is_sorted_by_key(|(_, term)| *term),
+            "the terms of its log fall",
+        ),
+        (
+            row.term > 0 && node > 0 && entries.iter().any(|(_, term)| *term > row.term),
+            "it has an entry from a term that it has not reached",
+        ),
+        (
+            has_lost && trace.is_exam && node > 0,
+            "a peer of the checker loses an entry",
+        ),
+        (
+            has_lost && is_sender && step.text.starts_with("success"),
+            "a success is taken for the proof of a loss",
+        ),
+        (
+            end.is_some_and(|(_, end)| !end.starts_with(&drawn_end)),
+            "its log does not end where it says",
+        ),
+    ];
+    flaws.into_iter().find_map(|(is_so, flaw)| is_so.then_some(flaw))
+}
+
+#[track_caller]
+pub(crate) fn assert_true(trace: &Trace) {
+    for step in &trace.steps {
+        for node in 0..step.rows.len() {
+            if let Some(flaw) = flaw(trace, step, node) {
+                panic!(
+                    "{}, {:?}: node {node}: {flaw}: {:?}",
+                    trace.exam,
+                    step.text,
+                    logs(step)
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn no_picture_contradicts_its_messages() {
+    let mut count = 0;
+    for exam in exams() {
+        for trace in (exam.mutants.iter()).filter_map(|rule| trace(&without(rule), &exam.name)) {
+            assert_true(&trace);
+            count += 1;
+        }
+    }
+    assert!(count > 30, "only {count} traces");
+}
+
+#[test]
+fn delayed_success_shows_the_entries_of_its_request() {
+    let trace = trace(&without("stale_append_replies_ignored"), "late-confirmation").unwrap();
+    let rows = &trace.steps.last().unwrap().rows;
+    let has_new = |row: &Row| intact(row).any(|(_, term)| term > 1);
+    assert_eq!(
+        rows.iter().map(has_new).collect::<Vec<_>>(),
+        [true, false, false, true, false]
+    );
+    assert!(intact(&rows[1]).count() >= 3);
+}
+
+#[test]
+fn entries_that_may_be_gone_are_unknown_after_their_last_proof() {
+    let trace = trace(&without("truncates_only_on_conflict"), "late-append").unwrap();
+    let own: Vec<_> = trace.steps.iter().map(|step| terms(&step.rows[0])).collect();
+    assert_eq!(own, ["", "2 2 2", "2 ? ?", "2 ? ?", "2 ? ?", "2 ? x"]);
+}
+
+#[test]
+fn wrongly_accepted_append_does_not_repair_the_entry_before_it() {
+    let trace = trace(&without("append_checks_previous_term"), "previous-term").unwrap();
+    assert_eq!(logs(trace.steps.last().unwrap())[..3], ["2 2 4", "2 2", "2 3 4"]);
+}
+
+#[test]
+fn two_leaders_are_shown_with_the_votes_of_their_term() {
+    let core = |seed| Core {
+        seed,
+        ..without("leader_yields_to_later_term")
+    };
+    let mut traces = (0..12).filter_map(|seed| trace(&core(seed), "cluster-run"));
+    let trace = traces
+        .find(|trace| trace.title.starts_with("Election Safety"))
+        .unwrap();
+    let last = trace.steps.last().unwrap();
+    let (term, _) = last.text.split_once(':').unwrap();
+    let count = |text: &str| {
+        trace
+            .steps
+            .iter()
+            .filter(|step| step.text.starts_with(text))
+            .count()
+    };
+    assert!(
+        count(&format!("{term}: vote for me?")) >= 1 && count("granted") >= 1,
+        "{trace:#?}"
+    );
+    let leads = |row: &&Row| row.leads && format!("term {}", row.term) == term;
+    assert_eq!(last.rows.iter().filter(leads).count(), 2);
+    assert_true(&trace);
+}
