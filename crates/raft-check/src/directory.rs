@@ -12,6 +12,7 @@ use std::{env, fs, io};
 /// The limits of a search for state files. The first also limits the links in a directory.
 const ENTRIES_MAX: usize = 5_000;
 const DEPTH_MAX: usize = 3;
+const SCRIPT_BYTES_MAX: u64 = 1 << 20;
 /// Programs and their settings are no state, whatever their names.
 const NO_STATE: [&str; 14] = [
     "conf", "config", "toml", "yaml", "yml", "ini", "trace", "py", "js", "ts", "rb", "sh", "go", "rs",
@@ -92,8 +93,12 @@ impl<'a> Directory<'a> {
             fs::create_dir_all(inside(directory))?;
             let entries = fs::read_dir(directory).into_iter().flatten().flatten();
             for path in entries.take(ENTRIES_MAX).map(|entry| entry.path()) {
-                let is_hidden = directory.starts_with(&listing.root) && is_state(&path);
-                if !is_hidden && !real.contains(path.as_path()) {
+                let is_within = directory.starts_with(&listing.root);
+                if real.contains(path.as_path()) || (is_within && is_state(&path)) {
+                    continue;
+                }
+                // A script may save next to itself, and would follow a link to find that place.
+                if !(is_within && is_script(&path) && fs::copy(&path, inside(&path)).is_ok()) {
                     #[cfg(unix)]
                     std::os::unix::fs::symlink(&path, inside(&path))?;
                 }
@@ -180,6 +185,15 @@ impl Listing {
             is_complete: left > 0,
         }
     }
+}
+
+fn is_script(path: &Path) -> bool {
+    let is_small = |file: fs::Metadata| file.is_file() && file.len() <= SCRIPT_BYTES_MAX;
+    let end = path.extension().unwrap_or_default();
+    ["py", "js", "mjs", "ts", "rb", "sh"]
+        .iter()
+        .any(|script| end == *script)
+        && path.symlink_metadata().is_ok_and(is_small)
 }
 
 /// Whether a file or directory is named after a node, as in `state-n1.json` or `n2`.
