@@ -1,6 +1,6 @@
 //! A program that cannot be checked gets a sentence with the cause, and leaves no process behind.
 
-use super::{Ran, check_in, command, folder};
+use super::{RAFTARIUM, Ran, check_in, command, files, folder};
 use rustix::process::{Pid, Signal, kill_process};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -118,4 +118,78 @@ fn ctrl_c_leaves_no_process() {
     kill_process(Pid::from_child(&check), Signal::INT).unwrap();
     assert_eq!(check.wait_with_output().unwrap().status.code(), Some(130));
     assert_all_ended(&directory);
+}
+
+#[test]
+fn lines_before_and_after_a_panic_are_kept() {
+    let script = "seq 500 >&2; echo 'panic: no luck' >&2; seq 1000 1500 >&2";
+    let ran = check_in(&with_script("check-panic", script), "-- sh node.sh");
+    assert!(
+        ran.err.contains("500\n    panic: no luck\n    1000"),
+        "{}",
+        ran.err
+    );
+}
+
+#[test]
+fn state_files_are_not_shared_between_exams_nor_left_behind() {
+    // The node refuses to start with the state of another group, or without its settings.
+    let script = format!(
+        "read -r init; id=${{init#*node_id\\\":\\\"}}; id=${{id%%\\\"*}}
+        test ! -e data/state-$id.json && test -e settings && mkdir -p data && echo new > data/state-$id.json || exit 9
+        (printf '%s\\n' \"$init\"; cat) | {RAFTARIUM} maelstrom"
+    );
+    let directory = with_script("check-state", &script);
+    let (work, old) = (directory.join("work"), directory.join("work/data/state-n1.json"));
+    std::fs::create_dir(&work).unwrap();
+    std::fs::write(work.join("settings"), "").unwrap();
+    let check = || {
+        let mut check = command("check --only one-vote --only late-append -- sh ../node.sh");
+        let temporary = folder("check-state-temporary");
+        let ran = Ran::from(
+            check
+                .current_dir(&work)
+                .env("TMPDIR", &temporary)
+                .output()
+                .unwrap(),
+        );
+        assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
+        assert_eq!(temporary.read_dir().unwrap().count(), 0);
+    };
+    check();
+    assert_eq!(work.read_dir().unwrap().count(), 1);
+
+    std::fs::create_dir(work.join("data")).unwrap();
+    std::fs::write(&old, "old").unwrap();
+    check();
+    assert_eq!(files(&work), ["./data/state-n1.json", "./settings"]);
+    assert_eq!(std::fs::read_to_string(old).unwrap(), "old");
+}
+
+#[test]
+fn ctrl_c_leaves_no_working_directory() {
+    let directory = with_script("check-state-interrupted", STUBBORN);
+    let temporary = folder("check-state-interrupted-temporary");
+    for name in ["state-n1.json", "pids"] {
+        std::fs::write(directory.join(name), "").unwrap();
+    }
+    let mut check = command("check -- sh node.sh");
+    let check = check.current_dir(&directory).env("TMPDIR", &temporary);
+    let check = check.stderr(Stdio::piped()).spawn().unwrap();
+    wait_until("no node has started", || !pids(&directory).is_empty());
+    let count = || temporary.read_dir().unwrap().count();
+    let during = count();
+    kill_process(Pid::from_child(&check), Signal::INT).unwrap();
+    check.wait_with_output().unwrap();
+    assert!(during > 0 && count() == 0, "{during}");
+}
+
+#[test]
+fn script_that_saves_next_to_itself_leaves_an_old_state_file_alone() {
+    let script = r#"echo new > "$(dirname "$(readlink -f "$0")")/state-n1.json" && echo saved >&2"#;
+    let directory = with_script("check-state-beside", script);
+    let old = directory.join("state-n1.json");
+    std::fs::write(&old, "old").unwrap();
+    assert!(check_in(&directory, "-- sh node.sh").err.contains("saved"));
+    assert_eq!(std::fs::read_to_string(old).unwrap(), "old");
 }

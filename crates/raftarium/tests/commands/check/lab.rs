@@ -1,9 +1,12 @@
-//! Tests `--lab` on a skeleton of MIT's lab, in both of its layouts.
+//! Tests `--lab` on a skeleton of MIT's lab, in the layouts of all years.
 
 use super::{Ran, check_in, command, files, folder, verdicts};
-use std::path::PathBuf;
+use raft_check::{Lab, Launch, Limits, Nodes, Output};
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-const ELECTIONS: &str = include_str!("elections.go");
+pub(super) const ELECTIONS: &str = include_str!("elections.go");
 const NETWORK: &str = "package labrpc
 type ClientEnd struct{ endname interface{} }
 func (e *ClientEnd) Call(string, interface{}, interface{}) bool { return false }
@@ -16,7 +19,7 @@ const PERSISTER: &str = "type Persister struct{}
 func (*Persister) ReadRaftState() []byte { return nil }
 ";
 
-fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
+pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
     let file = |path: &'static str, text: &str| (path, text.to_owned());
     let mut files = vec![
         file("go.mod", "module 6.5840\n\ngo 1.18\n"),
@@ -28,6 +31,15 @@ fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
         files.extend([
             file("raft1/raft.go", &raft.replace("*Persister", "*tester.Persister")),
             file("tester1/persister.go", &format!("package tester\n{PERSISTER}")),
+            // The tester's own files in the package. 2026 has added the second.
+            file(
+                "raft1/server.go",
+                "package raft\ntype rfsrv struct{ proxy *Rfproxy }\n",
+            ),
+            file(
+                "raft1/proxy.go",
+                "package raft\nimport \"6.5840/tester1\"\ntype Rfproxy struct{ dc *tester.DaemonClnt }\n",
+            ),
             // The check must not need the tester's modules, which come from the internet.
             file(
                 "tester1/config.go",
@@ -96,5 +108,140 @@ fn lab_that_cannot_be_built_gets_the_reason() {
     ] {
         assert_eq!(ran.status, Some(2));
         assert!(ran.err.contains(reason), "{reason}: {}", ran.err);
+    }
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn lab_of_2020_builds_without_a_module() {
+    for prefix in ["../", ""] {
+        let directory = lab("lab-2020", false, &ELECTIONS.replace("6.5840/", prefix));
+        std::fs::remove_file(directory.join("src/go.mod")).unwrap();
+        let lab = build(&directory);
+        let mut nodes = lab.nodes();
+        assert_eq!(
+            init(&mut *nodes)["supports"],
+            json!(["restart", "applied", "lost"])
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn lab_for_a_newer_go_is_told_so() {
+    let directory = lab(
+        "lab-newer",
+        false,
+        &ELECTIONS.replace("// more imports", "_ \"future\""),
+    );
+    std::fs::write(directory.join("src/go.mod"), "module 6.5840\n\ngo 1.999\n").unwrap();
+    let mut check = command("check --lab src");
+    check.current_dir(&directory).env("GOTOOLCHAIN", "local");
+    let ran = Ran::from(check.output().unwrap());
+    assert!(ran.err.contains("It is written for Go 1.999"), "{}", ran.err);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn lower_case_field_is_named_unless_it_is_harmless() {
+    let lower = ELECTIONS.replace("VoteGranted", "voteGranted");
+    let all_lower = ELECTIONS.replace(
+        "Heartbeat struct{ Term, Leader int }",
+        "Heartbeat struct{ term, leader int }",
+    );
+    for (raft, field) in [
+        (lower, "`voteGranted` of Vote"),
+        (
+            all_lower.replace("heartbeat.Term", "heartbeat.term"),
+            "`term` of Heartbeat",
+        ),
+    ] {
+        let ran = check_in(&lab("lab-lower-case", false, &raft), "--only one-vote --lab src");
+        assert_eq!((ran.status, ran.err.lines().count()), (Some(2), 1), "{}", ran.err);
+        assert!(ran.err.contains(field), "{}", ran.err);
+    }
+    let harmless = ELECTIONS
+        .replace("Term, Leader int", "Term, Leader, note int")
+        .replace("{term, r.me}", "{term, r.me, 1}");
+    let ran = check_in(
+        &lab("lab-lower-case", false, &harmless),
+        "--only one-vote --lab src",
+    );
+    assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
+}
+
+fn build(directory: &Path) -> Lab {
+    Lab::build(directory, Limits::default()).unwrap()
+}
+
+/// Sends a message, and returns the next one of a type.
+fn ask(nodes: &mut dyn Nodes, body: &Value, kind: &str) -> Value {
+    nodes.send(0, &json!({ "src": "c1", "body": body }).to_string());
+    loop {
+        let next = nodes.next(Duration::from_secs(60));
+        let Ok(Some((_, Output::Line(line)))) = next else {
+            panic!("no {kind}: {next:?} {:?}", nodes.stderr(0));
+        };
+        let body = serde_json::from_str::<Value>(&line).unwrap()["body"].take();
+        if body["type"] == kind {
+            return body;
+        }
+    }
+}
+
+fn init(nodes: &mut dyn Nodes) -> Value {
+    nodes.start(0).unwrap();
+    ask(
+        nodes,
+        &json!({ "type": "init", "node_id": "n1", "node_ids": ["n1"] }),
+        "init_ok",
+    )
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn adapter_calls_the_lab_as_its_tester_does() {
+    let lab = build(&lab("lab-service", false, include_str!("single.go")));
+    let nodes = &mut *lab.nodes();
+    let supports = json!([
+        "restart",
+        "applied",
+        "lost",
+        "state",
+        "snapshot",
+        "snapshot_every"
+    ]);
+    assert_eq!(init(nodes)["supports"], supports);
+    let state = ask(nodes, &json!({ "type": "get_state" }), "get_state_ok");
+    assert_eq!((&state["term"], &state["is_leader"]), (&json!(7), &json!(true)));
+
+    ask(
+        nodes,
+        &json!({ "type": "take_snapshot", "every": 2 }),
+        "take_snapshot_ok",
+    );
+    let started = ask(nodes, &json!({ "type": "write", "value": 70_001 }), "started");
+    assert_eq!(
+        json!([started["index"], started["term"], started["value"]]),
+        json!([1, 7, 70_001])
+    );
+    let taken = ask(
+        nodes,
+        &json!({ "type": "write", "value": 70_002 }),
+        "Raft.Install",
+    );
+    assert_eq!(
+        json!([taken["LastIncludedIndex"], taken["Command"]]),
+        json!([2, 70_002])
+    );
+
+    let (read, intact) = (json!({ "type": "read" }), taken["Data"].as_str().unwrap());
+    let changed = format!("B{}", &intact[1..]);
+    for (index, data, value) in [(10, "", None), (20, intact, Some(70_002)), (2, &changed, None)] {
+        let install = json!({ "type": "Raft.Install", "LastIncludedIndex": index, "Data": data });
+        let restored = ask(nodes, &install, "restored");
+        assert_eq!(restored["index"], index);
+        assert_eq!(restored["is_damaged"] == true, value.is_none(), "{index}");
+        assert_eq!(ask(nodes, &read, "read_ok")["value"], json!(value));
     }
 }
