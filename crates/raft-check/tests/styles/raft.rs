@@ -339,6 +339,7 @@ impl Raft {
         let success = |match_index| AppendReply {
             success: true,
             match_index,
+            log_length: 0,
             ..refusal
         };
         let next_index = self.commit + 1;

@@ -228,7 +228,9 @@ impl Style {
     pub(crate) fn with(mut self, bug: Bug) -> Self {
         match bug {
             Bug::CommitsOldTerms => (self.no_op, self.heartbeat_reply) = (false, HeartbeatReply::Normal),
-            Bug::ConfirmsOwnTail => (self.match_index, self.heartbeat_reply) = (true, HeartbeatReply::Normal),
+            Bug::ConfirmsOwnTail => {
+                (self.match_index, self.no_op, self.heartbeat_reply) = (true, false, HeartbeatReply::Normal);
+            }
             Bug::RefusedVoteResetsTimer => self.pre_vote = false,
             Bug::VoteNotPersisted | Bug::LogNotPersisted | Bug::HeartbeatTermNotPersisted => {
                 self.lacks_restarts = false;
