@@ -127,7 +127,7 @@ fn wrongly_accepted_append_does_not_repair_the_entry_before_it() {
 fn two_leaders_are_shown_with_the_votes_of_their_term() {
     let core = |seed| Core {
         seed,
-        ..without("leader_yields_to_later_term")
+        ..without("election_needs_majority")
     };
     let mut traces = (0..12).filter_map(|seed| trace(&core(seed), "cluster-run"));
     let trace = traces
@@ -142,10 +142,7 @@ fn two_leaders_are_shown_with_the_votes_of_their_term() {
             .filter(|step| step.text.starts_with(text))
             .count()
     };
-    assert!(
-        count(&format!("{term}: vote for me?")) >= 1 && count("granted") >= 1,
-        "{trace:#?}"
-    );
+    assert!(count(&format!("{term}: vote for me?")) >= 2, "{trace:#?}");
     let leads = |row: &&Row| row.leads && format!("term {}", row.term) == term;
     assert_eq!(last.rows.iter().filter(leads).count(), 2);
     assert_true(&trace);
