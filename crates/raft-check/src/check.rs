@@ -1,10 +1,14 @@
 //! Runs the parts of a check, several exams at a time.
 
-use crate::exam::Exam;
+use crate::cluster_run::{self, Faults};
+use crate::exam::{Exam, Outcome, followed_by};
+use crate::listen;
+use crate::message::Meaning;
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Report, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Mapping, Spelling};
-use crate::{cluster_run, listen};
+use crate::trace::Evidence;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 #[derive(Clone, Debug)]
@@ -40,11 +44,39 @@ impl Default for Settings {
     }
 }
 
-/// Returns the rules of all exams, and that of the cluster run.
+enum Job {
+    Exam(Box<Exam>),
+    ClusterRun(Faults),
+}
+
+impl Job {
+    /// By topic.
+    fn all() -> Vec<Self> {
+        let exams = Exam::all().into_iter().map(|exam| Self::Exam(Box::new(exam)));
+        let mut jobs: Vec<_> = exams.chain(Faults::ALL.map(Self::ClusterRun)).collect();
+        jobs.sort_by_cached_key(|job| job.rule().topic);
+        jobs
+    }
+
+    fn rule(&self) -> Rule {
+        match self {
+            Self::Exam(exam) => exam.rule.clone(),
+            Self::ClusterRun(faults) => faults.rule(),
+        }
+    }
+
+    fn needs(&self) -> Vec<Ability> {
+        match self {
+            Self::Exam(exam) => exam.needs(),
+            Self::ClusterRun(faults) => faults.needs(),
+        }
+    }
+}
+
+/// Returns the rules of all exams, and those of the cluster runs.
 #[must_use]
 pub fn exams() -> Vec<Rule> {
-    let exams = Exam::all().into_iter().map(|exam| exam.rule);
-    exams.chain([cluster_run::rule()]).collect()
+    Job::all().iter().map(Job::rule).collect()
 }
 
 /// Checks a program. `progress` is called with the number of finished exams and that of all, from any thread.
@@ -56,7 +88,7 @@ pub fn check(
     settings: &Settings,
     progress: &(dyn Fn(usize, usize) + Sync),
 ) -> Result<Report, Problem> {
-    let is_named = |rule: &Rule, name: &String| rule.name == *name || rule.topic.to_string() == *name;
+    let is_named = |rule: &Rule, name: &String| rule.is_named(name);
     let all = exams();
     if let Some(name) = settings
         .only
@@ -70,23 +102,22 @@ pub fn check(
     let is_chosen =
         |rule: &Rule| settings.only.is_empty() || settings.only.iter().any(|name| is_named(rule, name));
     let spelling = &listen::listen(launch, &settings.mapping, !settings.has_adapter)?;
-    let exams = Exam::all()
-        .into_iter()
-        .filter(|exam| is_chosen(&exam.rule) && applies(exam, spelling));
-    // The cluster run is `None`. It takes longest, so it starts first.
-    let cluster_run = is_chosen(&cluster_run::rule()).then_some(None);
-    let jobs: Vec<_> = cluster_run.into_iter().chain(exams.map(Some)).collect();
+    let (mut jobs, others): (Vec<_>, Vec<_>) = (Job::all().into_iter())
+        .filter(|job| applies(job, spelling))
+        .partition(|job| is_chosen(&job.rule()));
+    // The cluster runs take longest, so they start first.
+    jobs.sort_by_key(|job| matches!(job, Job::Exam(_)));
     let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
     let work = || {
         let mut findings = Vec::new();
         while let Some(job) = jobs.get(next.fetch_add(1, Ordering::Relaxed)) {
-            findings.push(run(job.as_ref(), launch, spelling, settings)?);
+            findings.push(run(job, launch, spelling, settings)?);
             progress(done.fetch_add(1, Ordering::Relaxed) + 1, jobs.len());
         }
         Ok(findings)
     };
     let stop_others = |_: &Problem| next.store(jobs.len(), Ordering::Relaxed);
-    let mut findings = std::thread::scope(|scope| {
+    let outcomes = std::thread::scope(|scope| {
         let workers: Vec<_> = (0..settings.jobs.max(1))
             .map(|_| scope.spawn(|| work().inspect_err(stop_others)))
             .collect();
@@ -95,9 +126,24 @@ pub fn check(
                 .join()
                 .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         });
-        results.collect::<Result<Vec<Vec<Finding>>, Problem>>()
-    })?
-    .concat();
+        results.collect::<Result<Vec<Vec<Outcome>>, Problem>>()
+    })?;
+    let outcomes: Vec<_> = outcomes.into_iter().flatten().collect();
+    let mut verdicts: BTreeMap<_, _> = (outcomes.iter())
+        .map(|outcome| (outcome.finding.rule.name.clone(), outcome.finding.verdict))
+        .collect();
+    for job in &others {
+        let name = job.rule().name;
+        if (outcomes.iter().filter_map(|outcome| outcome.simpler.as_ref()))
+            .any(|(simpler, _)| *simpler == name)
+        {
+            verdicts.insert(name, run(job, launch, spelling, settings)?.finding.verdict);
+        }
+    }
+    let mut findings: Vec<_> = outcomes
+        .into_iter()
+        .map(|outcome| compare(outcome, &verdicts))
+        .collect();
     findings.sort_by_key(|finding| all.iter().position(|rule| rule.name == finding.rule.name));
     if !settings.hints {
         for finding in &mut findings {
@@ -111,66 +157,138 @@ pub fn check(
             .has(Ability::Replicates)
             .then_some(spelling.reader.previous.offset + 1),
         election_timeout_ms: spelling.timeout.as_millis(),
-        draft_mapping: needs_mapping(spelling).then(|| settings.mapping.draft(&spelling.unknown)),
+        draft_mapping: (needs_mapping(spelling) || spelling.doubts.fields(true).is_some())
+            .then(|| spelling.doubts.draft(&settings.mapping)),
         exams: findings,
     })
 }
 
-fn needs_mapping(spelling: &Spelling) -> bool {
-    !spelling.unknown.is_empty() && !spelling.has(Ability::Replicates)
+/// One bug fails many exams. Only the simplest of them explains it well, so the others point there.
+fn compare(Outcome { mut finding, simpler }: Outcome, verdicts: &BTreeMap<String, Verdict>) -> Finding {
+    let Some((name, what)) = simpler else {
+        return finding;
+    };
+    match (verdicts.get(&name), finding.verdict) {
+        (Some(Verdict::Broken), _) => {
+            let reason = followed_by(
+                &what,
+                &format!("`{name}` is broken too, which can be the cause. Fix that first."),
+            );
+            return Finding::new(&finding.rule, Verdict::CannotTell, reason);
+        }
+        (_, Verdict::Broken) => {}
+        (Some(Verdict::Passed), _) => {
+            finding.reason +=
+                &format!(" That step worked in `{name}`, so look at the messages that came before it here.");
+        }
+        _ => finding.reason += &format!(" Settle `{name}` first, which is about that step."),
+    }
+    finding
 }
 
-fn applies(exam: &Exam, spelling: &Spelling) -> bool {
+fn needs_mapping(spelling: &Spelling) -> bool {
+    !spelling.doubts.messages.is_empty() && !spelling.has(Ability::Replicates)
+}
+
+fn applies(job: &Job, spelling: &Spelling) -> bool {
     let supports = |feature: &str| spelling.supports.iter().any(|known| known == feature);
-    exam.needs().into_iter().all(|ability| match ability {
+    job.needs().into_iter().all(|ability| match ability {
         Ability::Persists => supports("restart"),
         Ability::Snapshots => supports("snapshot"),
         _ => ability.missing().is_some() || spelling.has(ability),
-    }) && (exam.rule.topic != Topic::Reads || spelling.has(Ability::OwnClients))
+    }) && (job.rule().topic != Topic::Reads || spelling.has(Ability::OwnClients))
 }
 
-fn run(
-    exam: Option<&Exam>,
-    launch: &dyn Launch,
-    spelling: &Spelling,
-    settings: &Settings,
-) -> Result<Finding, Problem> {
-    let rule = exam.map_or_else(cluster_run::rule, |exam| exam.rule.clone());
-    let needs = exam.map_or(
-        vec![Ability::Campaigns, Ability::Votes, Ability::Leads],
-        Exam::needs,
-    );
-    if let Some(missing) = needs
-        .into_iter()
-        .filter(|ability| !spelling.has(*ability))
-        .find_map(Ability::missing)
-    {
-        return Ok(if needs_mapping(spelling) {
-            let reason = format!(
-                "In a calm cluster, {missing} in a way that was understood. A mapping would settle it."
-            );
-            Finding::new(&rule, Verdict::CannotTell, reason)
-        } else {
-            let hang = spelling.hang.as_deref().unwrap_or_default();
-            let reason = format!("In a calm cluster, {missing}. {hang}");
-            Finding::new(&rule, Verdict::NotWrittenYet, reason.trim_end())
-        });
+/// Judges an exam that cannot be given, because the calm run has not shown something that it needs.
+fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spelling) -> Finding {
+    if let Some(obstacle) = &spelling.obstacle {
+        return Finding::new(rule, Verdict::CannotTell, obstacle);
     }
-    let finding = match exam {
-        Some(exam) => exam.give(launch, spelling),
-        None => cluster_run::run(launch, spelling, settings.seed),
-    };
-    match finding {
-        Ok(mut finding) if finding.verdict == Verdict::Broken && needs_mapping(spelling) => {
-            finding.verdict = Verdict::CannotTell;
-            finding.reason += " But some of your messages were not understood. A mapping would settle it.";
-            Ok(finding)
-        }
-        Err(Problem::TimeLimit) => Ok(Finding::new(
-            &rule,
+    if needs_mapping(spelling) {
+        let reason =
+            format!("In a calm cluster, {missing} in a way that was understood. A mapping would settle it.");
+        return Finding::new(rule, Verdict::CannotTell, reason);
+    }
+    let hang = spelling.hang.as_deref().unwrap_or_default();
+    // The lab's skeleton neither persists nor hangs, and persistence is written after elections and replication.
+    let seems_written =
+        spelling.has(Ability::Adapter) && (spelling.has(Ability::Persists) || !hang.is_empty());
+    match ability.first_exam().filter(|_| seems_written) {
+        None => Finding::new(
+            rule,
+            Verdict::NotWrittenYet,
+            format!("In a calm cluster, {missing}. {hang}").trim_end(),
+        ),
+        Some(first) if first != rule.name => Finding::new(
+            rule,
             Verdict::CannotTell,
-            "The time limit has passed: raise it with --time-limit.",
-        )),
-        other => other,
+            format!("In a calm cluster, {missing}. Fix `{first}` first."),
+        ),
+        Some(_) => {
+            let (events, mut seen) = (&spelling.calm.events, BTreeSet::new());
+            let is_new = |number: &usize| match &events[*number].meaning {
+                Meaning::Request(request) => seen.insert((Some(request.kind), None)),
+                Meaning::Reply(reply) => seen.insert((
+                    spelling.calm.asked(reply).map(|(_, request)| request.kind),
+                    Some(reply.is_yes),
+                )),
+                Meaning::Write(_) => seen.insert((None, None)),
+                Meaning::Answer(asked, _) if matches!(events[*asked].meaning, Meaning::Write(_)) => {
+                    seen.insert((None, Some(None)))
+                }
+                _ => false,
+            };
+            let evidence = Evidence {
+                transcript: &spelling.calm,
+                nodes: 3,
+                shown: (0..events.len()).filter(is_new).collect(),
+                is_exam: false,
+                index: None,
+            };
+            let reason = format!("Three of your servers ran without any fault, twice, and {missing}. {hang}");
+            evidence.attach(Finding::new(rule, Verdict::Broken, reason.trim_end()))
+        }
     }
+}
+
+fn run(job: &Job, launch: &dyn Launch, spelling: &Spelling, settings: &Settings) -> Result<Outcome, Problem> {
+    let (rule, needs) = (job.rule(), job.needs());
+    let cannot_tell = |reason: &str| Ok(Finding::new(&rule, Verdict::CannotTell, reason).into());
+    let unsure = spelling
+        .doubts
+        .fields(needs.contains(&Ability::Snapshots))
+        .map(|fields| {
+            format!("The checker is not sure where your messages have {fields}. A mapping would settle it.")
+        });
+    if let (Some(unsure), true) = (
+        &unsure,
+        needs.contains(&Ability::Replicates) || matches!(job, Job::ClusterRun(_)),
+    ) {
+        return cannot_tell(unsure);
+    }
+    let mut missing = needs.iter().filter(|ability| !spelling.has(**ability));
+    if let Some((ability, text)) = missing.find_map(|ability| Some((*ability, ability.missing()?))) {
+        return Ok(without_ability(&rule, ability, text, spelling).into());
+    }
+    let outcome = match job {
+        Job::Exam(exam) => exam.give(launch, spelling),
+        Job::ClusterRun(faults) => {
+            cluster_run::run(launch, spelling, *faults, settings.seed).map(Outcome::from)
+        }
+    };
+    let mut outcome = match outcome {
+        Err(Problem::TimeLimit) => {
+            return cannot_tell("The time limit has passed: raise it with --time-limit.");
+        }
+        other => other?,
+    };
+    let finding = &mut outcome.finding;
+    if let (Some(obstacle), true) = (&spelling.obstacle, finding.verdict != Verdict::Passed) {
+        return cannot_tell(obstacle);
+    }
+    if finding.verdict == Verdict::Broken && (unsure.is_some() || needs_mapping(spelling)) {
+        let doubt = "But some of your messages were not understood. A mapping would settle it.";
+        (finding.verdict, finding.reason) = (Verdict::CannotTell, followed_by(&finding.reason, doubt));
+    }
+    Ok(outcome)
 }

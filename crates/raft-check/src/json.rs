@@ -17,8 +17,11 @@ pub(crate) fn parts(value: &Value) -> Vec<Part<'_>> {
         next += 1;
         if pointer.matches('/').count() < DEPTH_MAX {
             let members = value.as_object().into_iter().flatten();
-            let escaped = |key: &str| key.replace('~', "~0").replace('/', "~1");
-            let members = members.map(|(key, value)| (format!("{pointer}/{}", escaped(key)), value));
+            let joined = |key: &str| match key.bytes().find(|byte| matches!(byte, b'~' | b'/')) {
+                Some(_) => format!("{pointer}/{}", key.replace('~', "~0").replace('/', "~1")),
+                None => [&pointer, "/", key].concat(),
+            };
+            let members = members.map(|(key, value)| (joined(key), value));
             all.extend(members.take(PARTS_MAX.saturating_sub(all.len())));
         }
     }
@@ -33,7 +36,10 @@ pub(crate) fn name(pointer: &str, count: usize) -> String {
         .nth(count - 1)
         .map_or(0, |(start, _)| start);
     let letters = pointer[start..].chars().filter(|letter| letter.is_alphanumeric());
-    letters.map(|letter| letter.to_ascii_lowercase()).collect()
+    let mut name = String::with_capacity(pointer.len() - start);
+    name.extend(letters);
+    name.make_ascii_lowercase();
+    name
 }
 
 pub(crate) fn number(value: &Value) -> Option<i64> {

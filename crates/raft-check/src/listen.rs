@@ -3,13 +3,13 @@
 //! The run has two leaders and a node that falls behind, so that terms, ids and indexes vary. It ends early where a
 //! half-written Raft does.
 
-use crate::message::{Answer, Kind, Meaning, Party, Request, VALUES};
+use crate::message::{Answer, Kind, Meaning, Party, Reply, Request, VALUES};
 use crate::nodes::{Launch, Problem};
 use crate::probe;
-use crate::spelling::{Ability, Mapping, Reader, Spelling, Writer};
-use crate::wire::{Event, Transcript, Wire};
-use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use crate::spelling::{Ability, Case, Dialect, Doubts, Mapping, Reader, Spelling, Writer, calibrate};
+use crate::wire::{Event, INIT_SLOW, Transcript, Wire};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 const NODES: usize = 3;
@@ -30,7 +30,17 @@ struct Listener<'a> {
     timeout: Duration,
     heartbeat: Option<Duration>,
     next_value: i64,
+}
+
+/// What a calm run has shown.
+struct Calm {
+    events: Vec<Event>,
+    supports: Vec<String>,
+    timeout: Duration,
+    heartbeat: Duration,
     persists: bool,
+    hang: Option<String>,
+    has_crashed: bool,
 }
 
 pub(crate) fn listen(
@@ -38,61 +48,167 @@ pub(crate) fn listen(
     mapping: &Mapping,
     has_own_clients: bool,
 ) -> Result<Spelling, Problem> {
-    let reader = Reader {
+    let mut reader = Reader {
         mapping: mapping.clone(),
         ..Reader::default()
     };
-    let mut listener = Listener {
-        wire: Wire::new(launch.nodes(), &reader, NODES),
-        isolated: None,
-        leader: None,
-        timeout: Duration::from_millis(100),
-        heartbeat: None,
-        next_value: VALUES.start,
-        persists: false,
+    let mut calm = Calm::run(launch, &reader, has_own_clients);
+    // The other dialect may help a program. A lab that seems finished gets a second chance before it is blamed.
+    let runs_again = match &calm {
+        Ok(calm) if has_own_clients => calm.health() < Calm::HEALTHY && calm.health() != Calm::SILENT,
+        Ok(calm) => calm.health() < Calm::HEALTHY && (calm.persists || calm.hang.is_some()),
+        Err(problem) => has_own_clients && matches!(problem, Problem::Exit(_) | Problem::Output(_)),
     };
-    listener.wire.client = 0;
-    match listener.run() {
-        // The exams show which messages make it end.
-        Err(Problem::Exit(_) | Problem::Flood(_))
-            if listener.isolated.is_some() || listener.heartbeat.is_some() => {}
-        other => other?,
+    if runs_again {
+        let other = Reader {
+            dialect: if has_own_clients {
+                Dialect::Maelstrom
+            } else {
+                reader.dialect
+            },
+            ..reader.clone()
+        };
+        match Calm::run(launch, &other, has_own_clients) {
+            Ok(better) if Some(better.health()) > calm.as_ref().ok().map(Calm::health) => {
+                (reader, calm) = (other, Ok(better));
+            }
+            Err(Problem::Interrupted) => return Err(Problem::Interrupted),
+            _ => {}
+        }
     }
-    let hang = has_own_clients.then(|| listener.find_hang()).flatten();
-    let Listener {
-        wire,
-        timeout,
-        heartbeat,
-        persists,
-        ..
-    } = listener;
-    let (supports, events) = (wire.supports.clone(), wire.transcript.events.clone());
-    drop(wire);
-    let reader = calibrate(reader.clone(), &events);
-    let transcript = Transcript::reread(&events, &reader);
+    let calm = calm?;
+    let reader = calibrate(reader, &calm.events);
+    let transcript = Transcript::reread(&calm.events, &reader);
     let mut spelling = Spelling {
         writer: Writer::learn(&transcript, &reader),
+        doubts: Doubts::find(&transcript, &reader),
         reader,
         abilities: Vec::new(),
-        supports,
-        timeout,
-        heartbeat: heartbeat.unwrap_or(timeout / 3),
-        unknown: unknown(&transcript),
-        hang,
+        supports: calm.supports,
+        timeout: calm.timeout,
+        heartbeat: calm.heartbeat,
+        unanswered: [Kind::Append, Kind::Heartbeat].into_iter().filter(|kind| is_unanswered(&transcript, *kind)).collect(),
+        obstacle: (calm.events.iter().find_map(Event::unknown_receiver)).map(|receiver| {
+            format!(
+                "Your program sends messages to {receiver:?}, which get no answer: a check has only the nodes in `init` \
+                 and clients, and none of Maelstrom's services."
+            )
+        }),
+        hang: calm.hang,
+        calm: transcript,
     };
-    spelling.abilities = abilities(&transcript, &spelling);
-    spelling.abilities.extend(persists.then_some(Ability::Persists));
+    spelling.abilities = abilities(&spelling.calm, &spelling);
     spelling
         .abilities
-        .extend(has_own_clients.then_some(Ability::OwnClients));
+        .extend(calm.persists.then_some(Ability::Persists));
+    (spelling.abilities).push(if has_own_clients {
+        Ability::OwnClients
+    } else {
+        Ability::Adapter
+    });
+    probe::learn_vote_refusal(launch, &mut spelling)?;
     if spelling.has(Ability::Replicates) {
-        let messages: Vec<_> = events.iter().map(|event| event.body().to_string()).collect();
+        let messages: Vec<_> = calm.events.iter().map(|event| event.body().to_string()).collect();
         if let Some(typo) = mapping.find_typo(&messages) {
             return Err(Problem::Usage(typo));
         }
-        probe::learn_append_replies(launch, &mut spelling)?;
+        if probe::begins_with_a_log(launch, &spelling)? {
+            spelling.obstacle = Some(
+                "A fresh copy of your program began with the log of an earlier one. Keep its files in the current \
+                 directory under the node's name, or in memory, and delete those that it has left."
+                    .to_owned(),
+            );
+        } else if spelling.doubts.fields(false).is_none() {
+            probe::learn_append_replies(launch, &mut spelling)?;
+            let is_flag = spelling
+                .reader
+                .yes
+                .get(&Kind::Append)
+                .is_some_and(serde_json::Value::is_boolean);
+            if !is_flag && !spelling.writer.has_accepted_entries() {
+                let text = "The checker has not learned which value in your replies to appends means success. Give them a \
+                            field `success` that is true or false.";
+                spelling.obstacle = Some(text.to_owned());
+            }
+        }
     }
     Ok(spelling)
+}
+
+impl Calm {
+    const HEALTHY: (bool, bool, usize, bool) = (true, true, 2 * NODES, true);
+    const SILENT: (bool, bool, usize, bool) = (true, true, 0, false);
+
+    fn run(launch: &dyn Launch, reader: &Reader, has_own_clients: bool) -> Result<Self, Problem> {
+        let mut listener = Listener {
+            wire: Wire::new(launch.nodes(), reader, NODES),
+            isolated: None,
+            leader: None,
+            timeout: Duration::from_millis(100),
+            heartbeat: None,
+            next_value: VALUES.start,
+        };
+        listener.wire.client = 0;
+        if reader.dialect == Dialect::Maelstrom {
+            // This is the second run, so the program is compiled.
+            listener.wire.init_limit = 2 * INIT_SLOW;
+        }
+        let has_crashed = match listener.run() {
+            // The exams show which messages make it end.
+            Err(problem @ (Problem::Exit(_) | Problem::Flood(_)))
+                if listener.isolated.is_some() || listener.heartbeat.is_some() =>
+            {
+                matches!(problem, Problem::Exit(_))
+            }
+            other => other.map(|()| false)?,
+        };
+        Ok(Self {
+            hang: (!has_crashed)
+                .then(|| listener.find_hang(has_own_clients))
+                .flatten(),
+            persists: listener.ask_for_state(),
+            events: std::mem::take(&mut listener.wire.transcript.events),
+            supports: std::mem::take(&mut listener.wire.supports),
+            timeout: listener.timeout,
+            heartbeat: listener.heartbeat.unwrap_or(listener.timeout / 3),
+            has_crashed,
+        })
+    }
+
+    /// Orders runs by how well they went: no crash, no message to a node that does not exist, the number of nodes that
+    /// spoke plus that of nodes that had a leader, and a confirmed write.
+    fn health(&self) -> (bool, bool, usize, bool) {
+        let is_stray = |event: &Event| event.unknown_receiver().is_some_and(|name| name.starts_with('n'));
+        let between = || {
+            self.events
+                .iter()
+                .filter(|event| matches!((event.from, event.to), (Party::Node(_), Party::Node(_))))
+        };
+        let spoke: BTreeSet<_> = between().map(|event| event.from).collect();
+        let led = between().filter(|event| {
+            event
+                .request()
+                .is_some_and(|request| request.kind.is_from_leader())
+        });
+        let led: BTreeSet<_> = led.flat_map(|event| [event.from, event.to]).collect();
+        (
+            !self.has_crashed,
+            !self.events.iter().any(is_stray),
+            spoke.len() + led.len(),
+            (self.events.iter()).any(|event| matches!(event.meaning, Meaning::Answer(_, Answer::Written))),
+        )
+    }
+}
+
+fn is_unanswered(transcript: &Transcript, kind: Kind) -> bool {
+    let (events, counts) = (
+        || transcript.events.iter(),
+        |request: &Request| request.kind == kind && request.is_idle(),
+    );
+    let sent = events().filter(|event| event.is_delivered && event.request().is_some_and(counts));
+    let answered = (events().filter_map(|event| transcript.asked(event.reply()?)))
+        .filter(|(_, request)| counts(request));
+    2 * answered.count() < sent.count()
 }
 
 impl Listener<'_> {
@@ -128,13 +244,23 @@ impl Listener<'_> {
             self.heal()?;
             // An election in between may give the lead to a node that still has the entries.
             for _ in 0..3 {
-                let mut requests = self.wire.transcript.events.iter().filter_map(Event::request);
-                if requests.all(|request| request.kind != Kind::Snapshot) {
+                let transcript = &self.wire.transcript;
+                let is_confirmed = |reply: &Reply| {
+                    (transcript.asked(reply)).is_some_and(|(_, request)| {
+                        request.kind == Kind::Snapshot && reply.term <= Some(request.term)
+                    })
+                };
+                if !transcript
+                    .events
+                    .iter()
+                    .filter_map(Event::reply)
+                    .any(is_confirmed)
+                {
                     self.send_snapshot()?;
                 }
             }
         }
-        self.ask_for_state()
+        Ok(())
     }
 
     /// Listens for as long as messages come in a stream, so that a loop that sends without waiting reaches its limit.
@@ -149,15 +275,24 @@ impl Listener<'_> {
     }
 
     /// Tells a program that hangs from one that is unfinished: the second still answers a client, if only with an error.
-    fn find_hang(&mut self) -> Option<String> {
-        if self.leader.is_some() {
+    fn find_hang(&mut self, has_own_clients: bool) -> Option<String> {
+        if self.leader.is_some() && has_own_clients {
             return None;
         }
         for node in 0..NODES {
-            let read = self.wire.read(node);
-            if self.wait_for_answer(read).ok()?.is_none() {
+            let (asked, text) = if has_own_clients {
                 let text = "A node did not answer a client either. If you have written all that, look for an endless loop or a \
                             deadlock, and flush standard output after each message";
+                (self.wire.read(node), text)
+            } else {
+                let text = "GetState did not return: look for an endless loop or a deadlock";
+                (
+                    self.wire
+                        .control(node, json!({ "type": "get_state" }), Meaning::GetState),
+                    text,
+                )
+            };
+            if self.wait_for_answer(asked).ok()?.is_none() {
                 return Some(self.wire.with_stderr(node, text.to_owned()));
             }
         }
@@ -279,9 +414,14 @@ impl Listener<'_> {
         let (Some(node), value) = (self.isolated.take(), self.next_value - 1) else {
             return Ok(());
         };
-        let until = self.wire.now() + self.overdue();
+        let (until, mut leader) = (self.wire.now() + self.overdue(), self.leader);
         while let Some(number) = self.wire.next(until)? {
             self.route(number);
+            // The node has deposed the leader. The next one may find out what it lacks only with a new entry.
+            if let Some((_, new)) = self.leader.filter(|_| self.leader > leader) {
+                leader = self.leader;
+                self.wire.read(new);
+            }
             let event = self.wire.event(number);
             let accepted = event
                 .reply()
@@ -315,81 +455,19 @@ impl Listener<'_> {
         self.heal()
     }
 
-    fn ask_for_state(&mut self) -> Result<(), Problem> {
-        if let (Some((_, leader)), true) = (self.leader, self.wire.can("restart")) {
-            let request = self
-                .wire
-                .control(leader, json!({ "type": "crash" }), Meaning::Restart);
-            self.wait_for_answer(request)?;
-            let answer = self.wire.transcript.answer(request);
-            self.persists =
-                answer.is_some_and(|(number, _)| !self.wire.event(number).body()["state"].is_null());
-        }
-        Ok(())
+    /// Returns whether a node has persisted something. It may end after its answer.
+    fn ask_for_state(&mut self) -> bool {
+        let node = self.leader.map_or(0, |(_, leader)| leader);
+        self.wire.can("restart")
+            && [node, (node + 1) % NODES].into_iter().any(|node| {
+                let request = self
+                    .wire
+                    .control(node, json!({ "type": "crash" }), Meaning::Restart);
+                let _ = self.wait_for_answer(request);
+                let answer = self.wire.transcript.answer(request);
+                answer.is_some_and(|(number, _)| !self.wire.event(number).body()["state"].is_null())
+            })
     }
-}
-
-/// Finds out how the program counts. `events` have their indexes as the program writes them.
-fn calibrate(mut reader: Reader, events: &[Event]) -> Reader {
-    let of_kind = |kind| {
-        events
-            .iter()
-            .filter_map(Event::request)
-            .filter(move |request| request.kind == kind)
-    };
-    let appends = || of_kind(Kind::Append).filter(|request| !request.entries.is_empty());
-    if let Some(first) = appends().min_by_key(|request| request.index) {
-        (reader.previous.empty, reader.previous.offset) = (first.index, first.index);
-        reader.previous.term = first.log_term;
-    }
-    let (base, end) = (reader.previous.offset, appends().map(Request::end).max());
-    let mut idle =
-        of_kind(Kind::Append).filter(|request| request.entries.is_empty() && request.commit > Some(base + 1));
-    reader.empty_is_heartbeat = end.is_none()
-        || idle.all(|request| request.index <= base)
-            && of_kind(Kind::Append).any(|request| request.entries.is_empty());
-
-    let commits = || events.iter().filter_map(|event| event.request()?.commit);
-    // Some programs send the number of committed entries, and count indexes from 0.
-    reader.commit.offset = base + i64::from(end.is_some() && commits().max() == end.map(|end| end + 1));
-    reader.commit.empty = commits().min().unwrap_or(base).min(reader.commit.offset);
-
-    if let Some(first) = of_kind(Kind::Vote).next() {
-        (reader.last.empty, reader.last.offset, reader.last.term) =
-            (first.index, first.index, first.log_term);
-    }
-    // The longest log in the second election holds all entries that the first leader has sent.
-    let first_term = appends().map(|request| request.term).min();
-    let sent = appends()
-        .filter(|request| Some(request.term) == first_term)
-        .map(Request::end)
-        .max();
-    let later = of_kind(Kind::Vote).filter(|request| Some(request.log_term) == first_term);
-    if let (Some(sent), Some(last)) = (sent, later.map(|request| request.index).max())
-        && (last - sent).abs() <= 1
-        && (last - (sent - base) - reader.last.empty).abs() <= 1
-    {
-        reader.last.offset = last - (sent - base);
-    }
-
-    // In a calm cluster, most requests succeed.
-    let transcript = Transcript::reread(events, &reader);
-    let mut outcomes = BTreeMap::<Kind, Vec<&Value>>::new();
-    for reply in transcript.events.iter().filter_map(Event::reply) {
-        if let (Some((_, request)), Some(outcome)) = (transcript.asked(reply), &reply.outcome) {
-            outcomes.entry(request.kind).or_default().push(outcome);
-        }
-    }
-    for (kind, all) in outcomes {
-        let count = |value: &&&Value| all.iter().filter(|other| other == value).count();
-        let most = if kind.is_from_leader() {
-            all.iter().max_by_key(count)
-        } else {
-            all.first()
-        };
-        reader.yes.extend(most.map(|value| (kind, (*value).clone())));
-    }
-    reader
 }
 
 fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
@@ -413,7 +491,7 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
     let is_final = |answer: &Answer| ![Answer::UNSUPPORTED, Answer::UNAVAILABLE].contains(answer);
     let found = [
         (Ability::Campaigns, writer.has_request(Kind::Vote, true)),
-        (Ability::Votes, writer.has_reply(Kind::Vote)),
+        (Ability::Votes, writer.has_reply(Kind::Vote, Case::Accepted)),
         (Ability::Leads, sends(&|request| request.kind.is_from_leader())),
         (
             Ability::Follows,
@@ -424,6 +502,7 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
             !writer.values().is_empty()
                 && replies(&|request, is_yes| !request.entries.is_empty() && is_yes == Some(true)),
         ),
+        (Ability::NamesLastEntry, writer.names_last_entry()),
         (
             Ability::Answers,
             answers(&|asked, answer| matches!(asked, Meaning::Write(_)) && is_final(answer)),
@@ -449,34 +528,5 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
     found
         .into_iter()
         .filter_map(|(ability, has)| has.then_some(ability))
-        .collect()
-}
-
-/// Returns one sample of each type of message between nodes that was not understood.
-fn unknown(transcript: &Transcript) -> Vec<Value> {
-    let is_unknown = |event: &&Event| {
-        let is_unclear = event.reply().is_some_and(|reply| {
-            reply.error.is_none()
-                && reply.outcome.is_none()
-                && transcript
-                    .asked(reply)
-                    .is_some_and(|(_, request)| request.kind == Kind::Vote || !request.entries.is_empty())
-        });
-        matches!((event.from, event.to), (Party::Node(_), Party::Node(_)))
-            && (event.meaning == Meaning::Other || is_unclear)
-    };
-    let bodies = transcript.events.iter().filter(is_unknown).map(Event::body);
-    let by_type: BTreeMap<_, _> = bodies.map(|body| (body["type"].to_string(), body)).collect();
-    let is_of_client = |body: &Value| {
-        ["read", "write", "error"].iter().any(|word| {
-            body["type"]
-                .as_str()
-                .is_some_and(|name| name.trim_end_matches("_ok") == *word)
-        })
-    };
-    by_type
-        .into_values()
-        .filter(|body| !is_of_client(body))
-        .take(6)
         .collect()
 }

@@ -60,6 +60,11 @@ impl Request {
         }
     }
 
+    /// A leader's message without entries or a snapshot.
+    pub(crate) const fn is_idle(&self) -> bool {
+        matches!(self.kind, Kind::Append | Kind::Heartbeat) && self.entries.is_empty()
+    }
+
     /// The last index that a receiver confirms by accepting the request.
     pub(crate) fn end(&self) -> i64 {
         self.index + length(&self.entries)
@@ -112,6 +117,11 @@ pub(crate) enum Answer {
     /// The value of the key, or `None` if it has none.
     Read(Option<i64>),
     Error(i64),
+    /// What the lab's `GetState` has returned.
+    State {
+        term: i64,
+        is_leader: bool,
+    },
     /// The answer to `init`, `crash` or `take_snapshot`.
     Done,
 }
@@ -134,6 +144,13 @@ pub(crate) enum Meaning {
     Applied(i64, Option<i64>),
     /// The node has replaced its state machine with a snapshot up to this index.
     Restored(i64),
+    /// The lab's `Start` has accepted a write, and returned this index and term.
+    Started {
+        value: i64,
+        index: i64,
+        term: i64,
+    },
+    GetState,
     Restart,
     TakeSnapshot,
     /// No message: an exam gives a peer this term and this log.
@@ -180,6 +197,7 @@ impl fmt::Display for Answer {
             Self::Written | Self::Done => f.write_str("ok"),
             Self::Read(Some(value)) => write!(f, "x is {value}"),
             Self::Read(None) => f.write_str("x has no value"),
+            Self::State { term, is_leader } => write!(f, "term {term}, leader: {is_leader}"),
             Self::Error(code) => write!(f, "error {code}"),
         }
     }

@@ -1,9 +1,9 @@
-//! Learns how a follower answers appends, by leading three fresh nodes through each case with different numbers.
+//! Finds out how a follower answers appends, by leading fresh copies of the program through each case.
 
 use crate::message::{Entry, Kind, Meaning, Party, Request, length, prefix, term_at};
 use crate::nodes::{Launch, Problem};
 use crate::spelling::{Case, Sample, Spelling};
-use crate::wire::Wire;
+use crate::wire::{Event, Wire};
 use serde_json::Value;
 use std::time::Duration;
 
@@ -20,6 +20,219 @@ struct Probe<'a> {
     log: Vec<Entry>,
     commit: i64,
     samples: Vec<(Sample, Value)>,
+}
+
+/// Returns whether a fresh node already has entries, because it has read the files of another run.
+pub(crate) fn begins_with_a_log(launch: &dyn Launch, spelling: &Spelling) -> Result<bool, Problem> {
+    let mut wire = Wire::new(launch.nodes(), &spelling.reader, 3);
+    let mut first_request = || {
+        wire.start(0)?;
+        wire.init(&[0], &Value::Null)?;
+        let until = wire.now() + spelling.overdue();
+        while wire
+            .transcript
+            .events
+            .iter()
+            .all(|event| event.request().is_none())
+            && wire.next(until)?.is_some()
+        {}
+        Ok(wire
+            .transcript
+            .events
+            .iter()
+            .find_map(Event::request)
+            .map(|request| request.index))
+    };
+    match first_request() {
+        Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(false),
+        // A no-op may be there from the start.
+        other => other.map(|index| index > Some(1)),
+    }
+}
+
+/// A calm cluster may refuse no vote. If a refusal is not just another flag, it cannot be made from a grant.
+pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -> Result<(), Problem> {
+    let Spelling { reader, writer, .. } = &*spelling;
+    if writer.has_reply(Kind::Vote, Case::Refused)
+        || reader.yes.get(&Kind::Vote).is_none_or(Value::is_boolean)
+    {
+        return Ok(());
+    }
+    let (mut wire, mut found) = (Wire::new(launch.nodes(), reader, 3), None);
+    let mut ask_twice = || {
+        wire.start(0)?;
+        wire.init(&[0], &Value::Null)?;
+        let request = Request::new(Kind::Vote, 9);
+        for from in [1, 2] {
+            let Some(mut written) = writer.request(reader, &request, (from, 0), 0) else {
+                break;
+            };
+            written.body["msg_id"] = wire.next_id().into();
+            if let Reaction::Reply(body) = call(
+                &mut wire,
+                spelling,
+                (from, 0),
+                &written.body,
+                (request.term, from == 1),
+            )? && from == 2
+            {
+                let sample = Sample {
+                    from: 0,
+                    to: from,
+                    case: Case::Refused,
+                    request: request.clone(),
+                    request_body: written.body,
+                    term: request.term,
+                    log: Vec::new(),
+                    commit: 0,
+                };
+                found = Some((sample, body));
+            }
+        }
+        Ok(())
+    };
+    match ask_twice() {
+        Ok(()) | Err(Problem::Exit(_) | Problem::Flood(_)) => drop(wire),
+        Err(problem) => return Err(problem),
+    }
+    if let Some((sample, body)) = found {
+        spelling.writer.add_reply(&spelling.reader, &sample, body);
+    }
+    Ok(())
+}
+
+/// What a copy of the program does with a request.
+#[derive(Clone)]
+pub(crate) enum Reaction {
+    Reply(Value),
+    /// It leaves a heartbeat without a reply, as it does in a calm cluster.
+    Silence,
+    /// It does not do what Figure 2 says.
+    Unusable,
+}
+
+/// Gives a fresh copy the log and the term of a sample, and sends it the sample's request.
+pub(crate) fn ask_copy(
+    launch: &dyn Launch,
+    spelling: &Spelling,
+    nodes: usize,
+    sample: &Sample,
+) -> Result<Reaction, Problem> {
+    let mut wire = Wire::new(launch.nodes(), &spelling.reader, nodes);
+    let (node, request) = (sample.from, &sample.request);
+    let is_new =
+        sample.case == Case::Accepted && !request.entries.is_empty() && request.end() == length(&sample.log);
+    let log = if is_new {
+        prefix(&sample.log, request.index)
+    } else {
+        &sample.log
+    };
+    let values = spelling.writer.values();
+    let with_value = |(entry, value): (&Entry, &i64)| Entry {
+        value: Some(*value),
+        ..*entry
+    };
+    let rival = (0..nodes)
+        .find(|other| ![node, sample.to].contains(other))
+        .unwrap_or(0);
+    let (leader, term) = match log.last() {
+        _ if sample.term > request.term => (rival, sample.term),
+        Some(last) if last.term == request.term => (sample.to, last.term),
+        _ => (rival, request.term - 1),
+    };
+    let setup = Request {
+        entries: log.iter().zip(values.iter().cycle()).map(with_value).collect(),
+        commit: Some(sample.commit.min(length(log))),
+        ..Request::new(
+            if log.is_empty() {
+                spelling.writer.heartbeat()
+            } else {
+                Kind::Append
+            },
+            term,
+        )
+    };
+    let mut ask = || {
+        wire.start(node)?;
+        wire.init(&[node], &Value::Null)?;
+        if !log.is_empty() || sample.term > request.term {
+            let Some(mut written) = spelling
+                .writer
+                .request(&spelling.reader, &setup, (leader, node), 0)
+            else {
+                return Ok(Reaction::Unusable);
+            };
+            written.body["msg_id"] = wire.next_id().into();
+            if let Reaction::Unusable =
+                call(&mut wire, spelling, (leader, node), &written.body, (term, true))?
+            {
+                return Ok(Reaction::Unusable);
+            }
+        }
+        let expected = (sample.term, sample.case == Case::Accepted);
+        call(
+            &mut wire,
+            spelling,
+            (sample.to, node),
+            &sample.request_body,
+            expected,
+        )
+    };
+    match ask() {
+        Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(Reaction::Unusable),
+        other => other,
+    }
+}
+
+/// Sends a request whose reply must have this term and outcome. It is sent twice, because the first may only raise the term.
+fn call(
+    wire: &mut Wire<'_>,
+    spelling: &Spelling,
+    (from, to): (usize, usize),
+    body: &Value,
+    (term, is_yes): (i64, bool),
+) -> Result<Reaction, Problem> {
+    let mut reaction = Reaction::Unusable;
+    for _ in 0..2 {
+        let sent = wire.record(Party::Node(from), Party::Node(to), body, Meaning::Other);
+        wire.deliver(sent);
+        let is_idle = wire.event(sent).request().is_some_and(Request::is_idle);
+        let may_skip = wire
+            .event(sent)
+            .request()
+            .is_some_and(|request| spelling.may_skip_reply(request));
+        let answer = reply_to(wire, sent, if may_skip { STALE_LIMIT } else { ANSWER_LIMIT })?;
+        let Some((event, reply)) = answer.and_then(|event| Some((event, event.reply()?))) else {
+            if may_skip {
+                return Ok(Reaction::Silence);
+            }
+            continue;
+        };
+        if reply.error.is_none() && reply.term.is_none_or(|own| own == term) {
+            if reply.is_yes.is_none_or(|said| said == is_yes) {
+                return Ok(Reaction::Reply(event.body()));
+            }
+            // Some followers accept every empty append. Their leaders must cope with that.
+            if is_idle {
+                reaction = Reaction::Reply(event.body());
+            }
+        }
+    }
+    Ok(reaction)
+}
+
+fn reply_to<'a>(wire: &'a mut Wire<'_>, sent: usize, limit: Duration) -> Result<Option<&'a Event>, Problem> {
+    let until = wire.now() + limit;
+    while let Some(number) = wire.next(until)? {
+        if wire
+            .event(number)
+            .reply()
+            .is_some_and(|reply| reply.request == sent)
+        {
+            return Ok(Some(wire.event(number)));
+        }
+    }
+    Ok(None)
 }
 
 pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling) -> Result<(), Problem> {
@@ -52,7 +265,7 @@ pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling)
             if !is_disturbed {
                 samples
                     .into_iter()
-                    .for_each(|(sample, body)| spelling.writer.add_reply(&sample, body));
+                    .for_each(|(sample, body)| spelling.writer.add_reply(&spelling.reader, &sample, body));
                 break;
             }
         }
@@ -85,7 +298,7 @@ impl Probe<'_> {
         let (first, last) = (length(&log[..old]), length(&log[..old + new]));
         let beyond = last + length(&log[..gap]);
         let (leader, rival) = ((self.node + 1) % 3, (self.node + 2) % 3);
-        let commit = i64::from(self.node > 0) * (first - 1);
+        let commit = [0, 1, 2][self.node];
         for (from, term, log, after, upto, case) in [
             // The first append only raises the term. Some programs do no more than that.
             (leader, term, &log, last, last + 1, Case::EmptyLog),
@@ -135,32 +348,27 @@ impl Probe<'_> {
             self.log.extend(&request.entries);
             self.commit = request.commit.unwrap_or(0);
         }
-        let until = self.wire.now()
-            + if case == Case::Refused {
-                STALE_LIMIT
-            } else {
-                ANSWER_LIMIT
+        let may_skip = case == Case::Refused || self.spelling.may_skip_reply(&request);
+        let answer = reply_to(
+            &mut self.wire,
+            sent,
+            if may_skip { STALE_LIMIT } else { ANSWER_LIMIT },
+        )?;
+        if let Some((event, reply)) = answer.and_then(|event| Some((event, event.reply()?))) {
+            let sample = Sample {
+                from: self.node,
+                to: from,
+                case,
+                request,
+                request_body: written.body,
+                term: self.term,
+                log: self.log.clone(),
+                commit: self.commit,
             };
-        while let Some(number) = self.wire.next(until)? {
-            let event = self.wire.event(number);
-            if let Some(reply) = event.reply().filter(|reply| reply.request == sent) {
-                let sample = Sample {
-                    from: self.node,
-                    to: from,
-                    case,
-                    request,
-                    request_body: written.body,
-                    term: self.term,
-                    log: self.log.clone(),
-                    commit: self.commit,
-                };
-                // A wrong answer is for the exams to find. It is no sample of this case.
-                let is_right =
-                    reply.is_yes == Some(case == Case::Accepted) || sample.request.entries.is_empty();
-                self.samples
-                    .extend((is_right && !is_first && reply.error.is_none()).then(|| (sample, event.body())));
-                break;
-            }
+            // A wrong answer is for the exams to find. It is no sample of this case.
+            let is_right = reply.is_yes == Some(case == Case::Accepted) || sample.request.entries.is_empty();
+            (self.samples)
+                .extend((is_right && !is_first && reply.error.is_none()).then(|| (sample, event.body())));
         }
         Ok(())
     }

@@ -1,9 +1,9 @@
 //! The pipes to a group of nodes, and the record of all that went through them.
 
-use crate::json::{number, printable};
+use crate::json::{name, number, parts, printable};
 use crate::message::{Answer, Kind, Meaning, Party, Reply, Request};
 use crate::nodes::{Nodes, Output, Problem};
-use crate::spelling::{Read, Reader};
+use crate::spelling::{Dialect, Read, Reader};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use std::time::Duration;
 /// The time in which a program must answer `init`. `cargo run` and `go run` may compile it first.
 const INIT_LIMIT: Duration = Duration::from_secs(30);
 /// If the time limit passes after this long without an answer to `init`, the missing answer is the likelier cause.
-const INIT_SLOW: Duration = Duration::from_secs(3);
+pub(crate) const INIT_SLOW: Duration = Duration::from_secs(3);
 /// The limits for one exam or cluster run.
 const EVENTS_MAX: usize = 30_000;
 const BYTES_MAX: usize = 32 << 20;
@@ -38,6 +38,39 @@ pub(crate) struct Event {
 impl Event {
     pub(crate) fn body(&self) -> Value {
         serde_json::from_str::<Value>(&self.line).map_or(Value::Null, |mut message| message["body"].take())
+    }
+
+    /// Returns whether it goes from node to node, is not understood, and is no forwarded request of a client or its answer.
+    pub(crate) fn is_unknown(&self) -> bool {
+        let is_of_client = |body: Value| {
+            let kind = body["type"].as_str().unwrap_or_default().trim_end_matches("_ok");
+            ["read", "write", "error"].contains(&kind)
+                || parts(&body).iter().any(|(pointer, _)| name(pointer, 1) == "key")
+        };
+        matches!(
+            (self.from, self.to, &self.meaning),
+            (Party::Node(_), Party::Node(_), Meaning::Other)
+        ) && !is_of_client(self.body())
+    }
+
+    /// Says what is wrong with a snapshot that a node restores after it has applied this index.
+    pub(crate) fn bad_snapshot(&self, applied: i64) -> Option<String> {
+        match self.meaning {
+            Meaning::Restored(index) if index < applied => Some(format!(
+                "gave the service a snapshot up to {index}, although it had entry {applied} already"
+            )),
+            Meaning::Restored(_) if self.body()["is_damaged"] == true => Some(
+                "gave the service a snapshot whose data is empty or damaged. The leader or the follower has lost it".to_owned(),
+            ),
+            _ => None,
+        }
+    }
+
+    /// The `dest` of a message that has no receiver here, such as one for a service of Maelstrom.
+    pub(crate) fn unknown_receiver(&self) -> Option<String> {
+        let is_unknown = matches!(self.from, Party::Node(_)) && self.to == Party::Unknown;
+        let message: Value = serde_json::from_str(is_unknown.then_some(&self.line)?).ok()?;
+        Some(printable(message["dest"].as_str()?, 40))
     }
 
     pub(crate) const fn request(&self) -> Option<&Request> {
@@ -82,7 +115,7 @@ impl Transcript {
         let (number, id) = (self.events.len(), body["msg_id"].to_string());
         match (event.from, event.to) {
             (Party::Node(_), Party::Node(_)) => event.meaning = self.between_nodes(&event, body, reader),
-            (Party::Node(_), Party::Client(_)) => event.meaning = self.to_client(event.to, body),
+            (Party::Node(_), Party::Client(_)) => event.meaning = self.to_client(event.to, body, reader),
             (Party::Client(_), _) => {
                 _ = self
                     .by_id
@@ -118,17 +151,27 @@ impl Transcript {
         let Some(&request) = named.or(latest.max()) else {
             return Meaning::Other;
         };
-        let kind = self.events[request]
-            .request()
-            .map_or(Kind::Append, |request| request.kind);
-        Meaning::Reply(reader.reply(body, kind, request, named.is_some()))
+        self.events[request].request().map_or(Meaning::Other, |asked| {
+            Meaning::Reply(reader.reply(body, asked, request, named.is_some()))
+        })
     }
 
-    fn to_client(&self, client: Party, body: &Value) -> Meaning {
+    fn to_client(&self, client: Party, body: &Value, reader: &Reader) -> Meaning {
         let (value, index) = (number(&body["value"]), number(&body["index"]));
+        let (index, term) = (
+            index.map(|index| index - reader.applied_offset),
+            number(&body["term"]).unwrap_or(0),
+        );
         let answer = match (body["type"].as_str(), number(&body["code"]), index) {
             (Some("applied"), _, Some(index)) => return Meaning::Applied(index, value),
             (Some("restored"), _, Some(index)) => return Meaning::Restored(index),
+            (Some("started"), _, Some(index)) => {
+                return value.map_or(Meaning::Other, |value| Meaning::Started { value, index, term });
+            }
+            (Some("get_state_ok"), ..) => Answer::State {
+                term,
+                is_leader: body["is_leader"] == true,
+            },
             (Some("write_ok"), ..) => Answer::Written,
             (Some("read_ok"), ..) if value.is_some() || body["value"].is_null() => Answer::Read(value),
             // Maelstrom's code for "key does not exist".
@@ -169,11 +212,9 @@ pub(crate) struct Wire<'a> {
     pub(crate) supports: Vec<String>,
     /// The number of the last client. Each request has its own, so that none looks like a retry.
     pub(crate) client: u64,
+    pub(crate) init_limit: Duration,
     last_id: u64,
-}
-
-pub(crate) fn node_id(node: usize) -> String {
-    format!("n{}", node + 1)
+    lines_sent: u64,
 }
 
 impl<'a> Wire<'a> {
@@ -188,7 +229,9 @@ impl<'a> Wire<'a> {
             supports: Vec::new(),
             // Entries in exams come from the first clients.
             client: 100,
+            init_limit: INIT_LIMIT,
             last_id: 0,
+            lines_sent: 0,
         }
     }
 
@@ -213,7 +256,9 @@ impl<'a> Wire<'a> {
 
     /// Sends `init`, and waits for the answers. Returns the other messages of that time.
     pub(crate) fn init(&mut self, nodes: &[usize], state: &Value) -> Result<Vec<usize>, Problem> {
-        let ids: Vec<_> = (0..self.size).map(node_id).collect();
+        let ids: Vec<_> = (0..self.size)
+            .map(|node| self.reader.dialect.name(node))
+            .collect();
         let mut waiting = BTreeMap::new();
         for node in nodes {
             let mut body = json!({ "type": "init", "node_id": ids[*node], "node_ids": ids });
@@ -224,7 +269,7 @@ impl<'a> Wire<'a> {
         }
         let (sent, mut others) = (self.now(), Vec::new());
         while let Some(&node) = waiting.keys().next() {
-            let next = match self.next(sent + INIT_LIMIT) {
+            let next = match self.next(sent + self.init_limit) {
                 Err(Problem::TimeLimit) if self.now() > sent + INIT_SLOW => None,
                 next => next?,
             };
@@ -288,7 +333,7 @@ impl<'a> Wire<'a> {
     /// Records a message that the checker has made. It is not delivered yet.
     pub(crate) fn record(&mut self, from: Party, to: Party, body: &Value, meaning: Meaning) -> usize {
         let id = |party| match party {
-            Party::Node(node) => node_id(node),
+            Party::Node(node) => self.reader.dialect.name(node),
             Party::Client(client) => format!("c{client}"),
             Party::Unknown => String::new(),
         };
@@ -317,8 +362,19 @@ impl<'a> Wire<'a> {
     pub(crate) fn deliver(&mut self, number: usize) {
         if let Party::Node(node) = self.event(number).to {
             self.transcript.mark_delivered(number);
-            self.nodes.send(node, &self.transcript.events[number].line);
+            self.send(node, self.event(number).line.clone());
         }
+    }
+
+    fn send(&mut self, node: usize, mut line: String) {
+        self.lines_sent += 1;
+        if self.reader.dialect == Dialect::Maelstrom
+            && let Ok(mut message) = serde_json::from_str::<Value>(&line)
+        {
+            message["id"] = self.lines_sent.into();
+            line = message.to_string();
+        }
+        self.nodes.send(node, &line);
     }
 
     /// Drops a message. A program that blocks in its calls learns that this one has failed.
@@ -327,8 +383,8 @@ impl<'a> Wire<'a> {
         let event = self.event(request);
         if let (Party::Node(node), true) = (event.from, self.can("lost")) {
             let body = json!({ "type": "lost", "in_reply_to": event.body()["msg_id"] });
-            let line = json!({ "src": "c0", "dest": node_id(node), "body": body });
-            self.nodes.send(node, &line.to_string());
+            let line = json!({ "src": "c0", "dest": self.reader.dialect.name(node), "body": body });
+            self.send(node, line.to_string());
         }
     }
 
@@ -349,6 +405,11 @@ impl<'a> Wire<'a> {
         };
         let message = serde_json::from_str::<Value>(&line).unwrap_or_default();
         let (Some(to), true) = (message["dest"].as_str(), message["body"].is_object()) else {
+            if line.matches("\"dest\"").count() > 1 && message.is_null() {
+                let text = "the program wrote two messages on one line. If several threads print, let each hold a lock \
+                            while it writes a message with its newline";
+                return Err(Problem::Output(self.with_stderr(node, text.to_owned())));
+            }
             let text = format!(
                 "the program wrote this to standard output, and it is not a message: \"{}\". A message is one line of JSON \
                  with `src`, `dest` and `body`. Print everything else to standard error",
@@ -381,7 +442,9 @@ impl<'a> Wire<'a> {
     }
 
     fn party(&self, id: &str) -> Party {
-        let node = (0..self.size).find(|node| node_id(*node) == id).map(Party::Node);
+        let node = (0..self.size)
+            .find(|node| self.reader.dialect.name(*node) == id)
+            .map(Party::Node);
         let client = id.strip_prefix('c').and_then(|number| number.parse().ok());
         node.or(client.map(Party::Client)).unwrap_or(Party::Unknown)
     }

@@ -1,30 +1,78 @@
 //! Runs three nodes of the program with delays, loss and partitions, while clients read and write.
 
 mod linearizable;
+mod recovery;
+mod restarts;
 mod rules;
 
+use crate::cluster_run::restarts::Life;
 use crate::cluster_run::rules::Rules;
-use crate::message::{Party, VALUES};
+use crate::message::{Meaning, Party, VALUES};
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
 use crate::trace::{Evidence, sentence};
 use crate::wire::Wire;
 use fastrand::Rng;
-use std::collections::BTreeSet;
+use serde_json::json;
+use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 const NODES: usize = 3;
 const REQUESTS: u32 = 200;
 
-pub(crate) fn rule() -> Rule {
-    Rule {
-        name: "cluster-run".to_owned(),
-        topic: Topic::Cluster,
-        title: "A cluster stays safe under delay, loss and partitions".to_owned(),
-        section: "Figure 3".to_owned(),
-        card: None,
-        mutants: Vec::new(),
+/// The lab's tester takes a snapshot after this many entries.
+const SNAPSHOT_EVERY: u32 = 10;
+
+/// What goes wrong in a run. Each includes those before it, if the program supports them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Faults {
+    Network,
+    Restarts,
+    Snapshots,
+}
+
+impl Faults {
+    pub(crate) const ALL: [Self; 3] = [Self::Network, Self::Restarts, Self::Snapshots];
+
+    pub(crate) fn rule(self) -> Rule {
+        let (name, topic, title) = match self {
+            Self::Network => (
+                "cluster-run",
+                Topic::Cluster,
+                "A cluster stays safe under delay, loss and partitions",
+            ),
+            Self::Restarts => (
+                "cluster-restarts",
+                Topic::Restarts,
+                "A cluster stays safe and recovers when nodes restart",
+            ),
+            Self::Snapshots => (
+                "cluster-snapshots",
+                Topic::Snapshots,
+                "A cluster stays safe and recovers while it takes snapshots",
+            ),
+        };
+        Rule {
+            name: name.to_owned(),
+            topic,
+            title: title.to_owned(),
+            section: "Figure 3".to_owned(),
+            card: None,
+            mutants: Vec::new(),
+        }
+    }
+
+    pub(crate) fn needs(self) -> Vec<Ability> {
+        let more = match self {
+            Self::Network => None,
+            Self::Restarts => Some(Ability::Persists),
+            Self::Snapshots => Some(Ability::Snapshots),
+        };
+        [Ability::Campaigns, Ability::Votes, Ability::Leads]
+            .into_iter()
+            .chain(more)
+            .collect()
     }
 }
 
@@ -36,6 +84,20 @@ struct Violation {
     reason: String,
     events: Vec<usize>,
     index: Option<i64>,
+}
+
+/// Why a run ends early.
+enum End {
+    Violation(Box<Violation>),
+    /// The cluster has not recovered. A busy machine can cause that once.
+    Stuck(Box<Violation>),
+    Problem(Problem),
+}
+
+impl From<Problem> for End {
+    fn from(problem: Problem) -> Self {
+        Self::Problem(problem)
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -54,9 +116,43 @@ struct Run<'a> {
     fault: Fault,
     /// Messages on their way, by time of arrival.
     delayed: BTreeSet<(Duration, usize)>,
+    faults: Faults,
+    lives: [Life; NODES],
+    /// The value of the latest write.
+    value: i64,
 }
 
-pub(crate) fn run(launch: &dyn Launch, spelling: &Spelling, seed: u64) -> Result<Finding, Problem> {
+pub(crate) fn run(
+    launch: &dyn Launch,
+    spelling: &Spelling,
+    faults: Faults,
+    seed: u64,
+) -> Result<Finding, Problem> {
+    let (first, is_stuck) = run_once(launch, spelling, faults, seed)?;
+    if !is_stuck {
+        return Ok(first);
+    }
+    let (second, _) = run_once(launch, spelling, faults, seed.wrapping_add(1))?;
+    if second.verdict == Verdict::Broken {
+        return Ok(second);
+    }
+    Ok(Finding {
+        verdict: Verdict::CannotTell,
+        reason: format!(
+            "{} That happened in only one run of two. Run this exam again.",
+            first.reason
+        ),
+        ..first
+    })
+}
+
+/// Also returns whether the finding is only that the cluster is stuck.
+fn run_once(
+    launch: &dyn Launch,
+    spelling: &Spelling,
+    faults: Faults,
+    seed: u64,
+) -> Result<(Finding, bool), Problem> {
     let mut run = Run {
         wire: Wire::new(launch.nodes(), &spelling.reader, NODES),
         spelling,
@@ -64,93 +160,144 @@ pub(crate) fn run(launch: &dyn Launch, spelling: &Spelling, seed: u64) -> Result
         random: Rng::with_seed(seed),
         fault: Fault::None,
         delayed: BTreeSet::new(),
+        faults,
+        lives: Default::default(),
+        value: VALUES.start + 1_000,
     };
-    let violation = match run.run() {
-        Ok(Some(violation)) => Some(violation),
+    let end = run.run().err();
+    let events = &run.wire.transcript.events;
+    let (violation, is_stuck) = match end {
+        Some(End::Violation(violation)) => (Some(*violation), false),
+        Some(End::Stuck(stuck)) => linearizable::check(&run.wire.transcript)
+            .map_or((Some(*stuck), true), |wrong| (Some(wrong), false)),
         // The messages so far still count.
-        Ok(None) | Err(Problem::Flood(_)) => linearizable::check(&run.wire.transcript),
-        Err(Problem::Exit(text)) => {
-            let last = run.wire.transcript.events.len();
-            Some(Violation {
+        None | Some(End::Problem(Problem::Flood(_))) => (linearizable::check(&run.wire.transcript), false),
+        Some(End::Problem(Problem::Exit(text))) => {
+            let crash = Violation {
                 title: "A node must survive delayed and lost messages",
                 section: "§5.1",
                 card: None,
                 reason: sentence(&text),
-                events: (last.saturating_sub(6)..last).collect(),
+                events: (events.len().saturating_sub(6)..events.len()).collect(),
                 index: None,
-            })
+            };
+            (Some(crash), false)
         }
-        Err(problem) => return Err(problem),
+        Some(End::Problem(problem)) => return Err(problem),
     };
     let Some(violation) = violation else {
-        return Ok(match run.rules.leader {
-            Some(_) => Finding::new(&rule(), Verdict::Passed, ""),
-            None => Finding::new(
-                &rule(),
+        let (verdict, reason) = match run.rules.leader {
+            Some(_) => (Verdict::Passed, ""),
+            None => (
                 Verdict::CannotTell,
-                "No node became the leader. Fix the exams about elections first.",
+                "No node became the leader. Settle `majority-wins` first.",
             ),
-        });
+        };
+        return Ok((Finding::new(&faults.rule(), verdict, reason), false));
     };
     let rule = Rule {
         title: violation.title.to_owned(),
         section: violation.section.to_owned(),
         card: violation.card.map(str::to_owned),
-        ..rule()
+        ..faults.rule()
     };
+    let mut shown = BTreeSet::from_iter(violation.events);
+    let between = shown.first().copied().unwrap_or(0)..shown.last().copied().unwrap_or(0);
+    shown.extend(
+        between
+            .rev()
+            .filter(|number| events[*number].meaning == Meaning::Restart)
+            .take(NODES),
+    );
     let evidence = Evidence {
         transcript: &run.wire.transcript,
         nodes: NODES,
-        shown: BTreeSet::from_iter(violation.events).into_iter().collect(),
+        shown: shown.into_iter().collect(),
         is_exam: false,
         index: violation.index,
     };
-    Ok(evidence.attach(Finding::new(&rule, Verdict::Broken, violation.reason)))
+    Ok((
+        evidence.attach(Finding::new(&rule, Verdict::Broken, violation.reason)),
+        is_stuck,
+    ))
 }
 
 impl Run<'_> {
-    fn run(&mut self) -> Result<Option<Violation>, Problem> {
+    fn run(&mut self) -> Result<(), End> {
         for number in self.wire.start_all()? {
             self.route(number);
         }
+        (0..NODES).for_each(|node| self.schedule_snapshots(node));
         let timeout = self.spelling.timeout;
         let length = (24 * timeout).clamp(Duration::from_secs(6), Duration::from_secs(30));
         let start = self.wire.now();
-        let (mut next_fault, mut next_request, mut value) =
-            (start + 2 * timeout, start, VALUES.start + 1_000);
+        let (mut next_fault, mut next_request) = (start + 2 * timeout, start);
         while self.wire.now() < start + length {
-            let arrival = self.delayed.first().map_or(start + length, |(at, _)| *at);
-            if let Some(number) = self.wire.next(arrival.min(next_fault).min(next_request))? {
-                if let Err(violation) = self.rules.check(&self.wire.transcript, number) {
-                    return Ok(Some(violation));
-                }
-                self.route(number);
-            }
+            self.step(next_fault.min(next_request))?;
             let now = self.wire.now();
-            while let Some((_, number)) = self.delayed.first().copied().filter(|(at, _)| *at <= now) {
-                self.delayed.pop_first();
-                self.deliver(number);
-            }
             if now >= next_fault {
                 self.change_fault();
+                self.crash_some();
                 next_fault = now + timeout * self.random.u32(10..30) / 10;
             }
             if now >= next_request {
-                let node = self
-                    .rules
-                    .leader
-                    .filter(|_| self.random.bool())
-                    .unwrap_or(self.random.usize(..NODES));
-                if self.spelling.has(Ability::Reads) && self.random.u32(..3) == 0 {
-                    self.wire.read(node);
-                } else if self.spelling.has(Ability::Replicates) {
-                    value += 1;
-                    self.wire.write(node, value);
-                }
+                self.request();
                 next_request = now + length / REQUESTS;
             }
         }
-        Ok(None)
+        if self.faults == Faults::Network || !self.spelling.has(Ability::Answers) {
+            return Ok(());
+        }
+        self.recover()
+    }
+
+    /// Handles at most one message of a node, and delivers those that are due.
+    fn step(&mut self, until: Duration) -> Result<(), End> {
+        let arrival = self.delayed.first().map_or(until, |(at, _)| *at);
+        let mut sent = VecDeque::from_iter(self.wire.next(arrival.min(until))?);
+        while let Some(number) = sent.pop_front() {
+            if self.is_after_crash(number) {
+                sent.extend(self.handle_crash(number)?);
+                continue;
+            }
+            (self.rules.check(&self.wire.transcript, number))
+                .map_err(|violation| End::Violation(Box::new(violation)))?;
+            self.route(number);
+        }
+        let now = self.wire.now();
+        while let Some((_, number)) = self.delayed.first().copied().filter(|(at, _)| *at <= now) {
+            self.delayed.pop_first();
+            self.deliver(number);
+        }
+        Ok(())
+    }
+
+    fn request(&mut self) {
+        let node = (self.rules.leader.filter(|_| self.random.bool())).unwrap_or(self.random.usize(..NODES));
+        if self.spelling.has(Ability::Reads) && self.random.u32(..3) == 0 {
+            self.wire.read(node);
+        } else if self.spelling.has(Ability::Replicates) {
+            self.value += 1;
+            self.wire.write(node, self.value);
+        }
+        if self.faults == Faults::Snapshots
+            && !self.spelling.has(Ability::Adapter)
+            && self.random.u32(..SNAPSHOT_EVERY) < 2
+        {
+            let node = self.random.usize(..NODES);
+            self.wire
+                .control(node, json!({ "type": "take_snapshot" }), Meaning::TakeSnapshot);
+        }
+    }
+
+    fn schedule_snapshots(&mut self, node: usize) {
+        if self.faults == Faults::Snapshots && self.spelling.has(Ability::Adapter) {
+            self.wire.control(
+                node,
+                json!({ "type": "take_snapshot", "every": SNAPSHOT_EVERY }),
+                Meaning::Other,
+            );
+        }
     }
 
     fn change_fault(&mut self) {
@@ -180,6 +327,9 @@ impl Run<'_> {
     }
 
     fn deliver(&mut self, number: usize) {
+        if self.is_cut_by_crash(number) {
+            return self.wire.lose(number);
+        }
         self.rules.deliver(&self.wire.transcript, number);
         self.wire.deliver(number);
     }

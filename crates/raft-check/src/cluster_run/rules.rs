@@ -28,6 +28,10 @@ pub(super) struct Rules {
     committed: BTreeMap<i64, (i64, i64, [usize; 2])>,
     applied: BTreeMap<i64, (Option<i64>, usize)>,
     last_applied: [Option<(i64, usize)>; NODES],
+    /// A node that has restarted goes on after its snapshot, wherever that ends.
+    has_restarted: [bool; NODES],
+    /// The index of the snapshot that each node has restored last.
+    restored: [i64; NODES],
     /// Some replies do not name their requests.
     has_unpaired_replies: bool,
     /// The appends that were delivered, but are not counted as confirmed.
@@ -70,6 +74,23 @@ impl Rules {
         self.delivered.extend(event.request().map(|_| number));
     }
 
+    pub(super) const fn restart(&mut self, node: usize) {
+        (
+            self.last_applied[node],
+            self.restored[node],
+            self.has_restarted[node],
+        ) = (None, 0, true);
+    }
+
+    /// Returns a node that has not applied this write, although another one has.
+    pub(super) fn lacks(&self, value: i64) -> Option<usize> {
+        let (index, _) = self
+            .applied
+            .iter()
+            .find(|(_, (known, _))| *known == Some(value))?;
+        (self.last_applied.iter()).position(|last| last.is_none_or(|(last, _)| last < *index))
+    }
+
     /// Checks a message that a node has just sent.
     pub(super) fn check(&mut self, transcript: &Transcript, number: usize) -> Checked {
         let event = &transcript.events[number];
@@ -100,8 +121,20 @@ impl Rules {
             }
             Meaning::Applied(index, value) => self.check_applied(from, *index, *value, number),
             Meaning::Restored(index) => {
-                self.last_applied[from] = Some((*index, number));
-                Ok(())
+                let (applied, before) = self.last_applied[from]
+                    .replace((*index, number))
+                    .unwrap_or((0, number));
+                self.restored[from] = *index;
+                event.bad_snapshot(applied).map_or(Ok(()), |text| {
+                    let title = "A snapshot only moves the service forward, with the leader's data";
+                    violation(
+                        title,
+                        "§7",
+                        format!("{}'s Raft {text}.", letter(from)),
+                        &[before, number],
+                    )
+                    .at(*index, None)
+                })
             }
             _ => Ok(()),
         }
@@ -266,10 +299,15 @@ impl Rules {
     }
 
     fn check_applied(&mut self, node: usize, index: i64, value: Option<i64>, number: usize) -> Checked {
+        // Until 2021, the lab's services skipped what a snapshot had covered.
+        if index <= self.restored[node] {
+            return Ok(());
+        }
+        let may_jump = std::mem::take(&mut self.has_restarted[node]) && self.last_applied[node].is_none();
         let (previous, event) = self.last_applied[node]
             .replace((index, number))
             .unwrap_or((0, number));
-        if index != previous + 1 {
+        if index != previous + 1 && !may_jump {
             let reason = format!("{} applied index {index} after {previous}.", letter(node));
             return violation(
                 "A node applies each entry once, in log order",

@@ -1,23 +1,27 @@
 //! One attempt at an exam: the node under test, and the peers that answer it.
 
 use crate::exam::commits::Commits;
+use crate::exam::copies::Copies;
 use crate::exam::peer::Peer;
-use crate::exam::script::{Line, Manner, Step};
+use crate::exam::script::{Line, Manner, Send, Step};
+use crate::json::printable;
 use crate::message::{Entry, Kind, Meaning, Party, Request, VALUES, prefix};
 use crate::nodes::{Launch, Problem};
-use crate::spelling::{Case, Sample, Spelling, Written};
+use crate::probe::Reaction;
+use crate::spelling::{Ability, Case, Sample, Spelling, Written};
 use crate::wire::{Event, Wire};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 pub(super) const YOU: usize = 0;
+const REPLY: &str = "a follower's reply";
 
 /// Why an attempt ends before its script does.
 pub(super) enum Stop {
     Passed,
-    /// The node has started an election at the wrong moment.
-    Disturbed,
+    /// The node's timer has fired at the wrong moment.
+    Disturbed(String),
     Unclear(String),
     /// The node has sent something that breaks the rule.
     Wrong(String),
@@ -33,6 +37,7 @@ impl From<Problem> for Stop {
 }
 
 pub(super) struct Attempt<'a> {
+    launch: &'a dyn Launch,
     pub(super) wire: Wire<'a>,
     pub(super) spelling: &'a Spelling,
     /// The first is a placeholder for the node under test.
@@ -54,11 +59,28 @@ pub(super) struct Attempt<'a> {
     pub(super) guessed: BTreeSet<String>,
     /// The event that breaks the rule, if it is not the last one.
     pub(super) proof: Option<usize>,
+    /// The line of the script that runs.
+    pub(super) line: usize,
+    /// The latest leader, and a heartbeat that says nothing new.
+    pub(super) keep_alive: Option<(usize, Send)>,
+    /// Without these, the checker fills in the hints of its replies by the rules that it has inferred.
+    copies: Option<&'a mut Copies>,
+    pub(super) has_inferred_hints: bool,
+    /// How long the node has waited for each copy.
+    pub(super) pauses: Vec<Duration>,
+    /// The `type` or the receiver of a message that the node may be waiting for an answer to.
+    pub(super) unanswered: Option<String>,
 }
 
 impl<'a> Attempt<'a> {
-    pub(super) fn new(launch: &'a dyn Launch, spelling: &'a Spelling, nodes: usize) -> Self {
+    pub(super) fn new(
+        launch: &'a dyn Launch,
+        spelling: &'a Spelling,
+        nodes: usize,
+        copies: Option<&'a mut Copies>,
+    ) -> Self {
         Self {
+            launch,
             wire: Wire::new(launch.nodes(), &spelling.reader, nodes),
             spelling,
             peers: (0..nodes).map(|_| Peer::default()).collect(),
@@ -73,6 +95,12 @@ impl<'a> Attempt<'a> {
             asked: 0,
             guessed: BTreeSet::new(),
             proof: None,
+            line: 0,
+            keep_alive: None,
+            copies,
+            has_inferred_hints: false,
+            pauses: Vec::new(),
+            unanswered: None,
         }
     }
 
@@ -82,22 +110,16 @@ impl<'a> Attempt<'a> {
             self.pass(3 * self.spelling.timeout)?;
         }
         self.init(&Value::Null)?;
-        for line in script {
-            match self.step(&line.step) {
-                Err(Stop::Wrong(text) | Stop::Overdue(text)) if !line.is_judged => {
-                    return Err(Stop::Unclear(format!(
-                        "The exam did not get to its point. {text} Fix the other exams first."
-                    )));
-                }
-                other => other?,
-            }
+        for (number, line) in script.iter().enumerate() {
+            self.line = number;
+            self.step(&line.step)?;
         }
         Ok(())
     }
 
     pub(super) fn init(&mut self, state: &Value) -> Result<(), Stop> {
         for number in self.wire.init(&[YOU], state)? {
-            self.observe(number);
+            self.observe(number)?;
         }
         Ok(())
     }
@@ -153,9 +175,12 @@ impl<'a> Attempt<'a> {
         limit: Duration,
         mut is_awaited: impl FnMut(&Self, &Event) -> bool,
     ) -> Result<Option<usize>, Stop> {
-        let until = self.wire.now() + limit;
-        while let Some(number) = self.wire.next(until)? {
-            self.observe(number);
+        let (until, pauses) = (self.wire.now() + limit, self.pauses.len());
+        while let Some(number) = self
+            .wire
+            .next(until + self.pauses[pauses..].iter().sum::<Duration>())?
+        {
+            self.observe(number)?;
             if is_awaited(self, self.wire.event(number)) {
                 return Ok(Some(number));
             }
@@ -177,12 +202,18 @@ impl<'a> Attempt<'a> {
         self.wait(time, |_, _| false).map(drop)
     }
 
-    fn observe(&mut self, number: usize) {
+    fn observe(&mut self, number: usize) -> Result<(), Problem> {
         self.commits.check(&self.wire.transcript, number);
         let event = self.wire.event(number);
         let (Party::Node(to @ 1..), Some(request)) = (event.to, event.request().cloned()) else {
+            if event.is_unknown() {
+                self.unanswered = Some(printable(
+                    event.body()["type"].as_str().unwrap_or("a message"),
+                    40,
+                ));
+            }
             self.wire.transcript.events[number].is_delivered |= self.wire.event(number).reply().is_some();
-            return;
+            return Ok(());
         };
         let request_body = event.body();
         if request.kind != Kind::PreVote {
@@ -191,10 +222,11 @@ impl<'a> Attempt<'a> {
         let peer = &mut self.peers[to];
         let is_welcome = self.grants_pre_votes && request.kind == Kind::PreVote;
         let Some(case) = peer.handle(&request).or(is_welcome.then_some(Case::Accepted)) else {
-            return self.wire.lose(number);
+            self.wire.lose(number);
+            return Ok(());
         };
         self.wire.transcript.mark_delivered(number);
-        let copies = if request.kind == Kind::Vote && peer.votes == Some(Manner::VotesTwice) {
+        let count = if request.kind == Kind::Vote && peer.votes == Some(Manner::VotesTwice) {
             2
         } else {
             1
@@ -211,17 +243,56 @@ impl<'a> Attempt<'a> {
         };
         if peer.holds(sample.request.kind, case) {
             peer.held.push((number, sample));
-        } else {
-            (0..copies).for_each(|_| self.answer(number, &sample, false));
+            return Ok(());
         }
+        (0..count).try_for_each(|_| self.answer(number, &sample, false))
+    }
+
+    /// Returns a peer's reply, or `None` if the program would send none.
+    fn reply(&mut self, sample: &Sample) -> Result<Option<Written>, Problem> {
+        let (spelling, request) = (self.spelling, &sample.request);
+        let is_plain = sample.case == Case::Accepted && !spelling.may_skip_reply(request);
+        let mut written = spelling.writer.reply(&spelling.reader, sample);
+        let is_about_log =
+            matches!(request.kind, Kind::Append | Kind::Heartbeat) && spelling.has(Ability::Replicates);
+        if is_about_log
+            && written
+                .as_ref()
+                .is_none_or(|written| written.has_hints || !is_plain)
+        {
+            let Some(copies) = &mut self.copies else {
+                self.has_inferred_hints = true;
+                return Ok(written);
+            };
+            let before = self.wire.now();
+            let reaction = copies.react(self.launch, spelling, self.peers.len(), sample)?;
+            self.pauses.push(self.wire.now() - before);
+            match reaction {
+                Reaction::Reply(body) => {
+                    written = Some(Written {
+                        body,
+                        guessed: Vec::new(),
+                        has_hints: true,
+                    })
+                }
+                // A leader of an old term must hear of the new one.
+                Reaction::Silence if sample.case != Case::Refused => return Ok(None),
+                Reaction::Silence => {}
+                Reaction::Unusable if written.as_ref().is_some_and(|written| !written.has_hints) => {}
+                Reaction::Unusable => _ = self.guessed.insert(REPLY.to_owned()),
+            }
+        }
+        if written.is_none() {
+            self.guessed.insert(REPLY.to_owned());
+        }
+        Ok(written)
     }
 
     /// Sends a peer's reply to the request with the event `number`.
-    pub(super) fn answer(&mut self, number: usize, sample: &Sample, is_late: bool) {
-        let Spelling { reader, writer, .. } = self.spelling;
-        let Some(mut written) = writer.reply(reader, sample) else {
-            self.guessed.insert("a reply".to_owned());
-            return self.wire.lose(number);
+    pub(super) fn answer(&mut self, number: usize, sample: &Sample, is_late: bool) -> Result<(), Problem> {
+        let Some(mut written) = self.reply(sample)? else {
+            self.wire.lose(number);
+            return Ok(());
         };
         if !written.body["msg_id"].is_null() {
             written.body["msg_id"] = self.wire.next_id().into();
@@ -240,6 +311,7 @@ impl<'a> Attempt<'a> {
         if let Meaning::Reply(reply) = &mut self.wire.transcript.events[sent].meaning {
             (reply.request, reply.is_paired) = (number, true);
         }
+        Ok(())
     }
 
     pub(super) fn send(&mut self, from: usize, written: Written, is_late: bool) -> usize {

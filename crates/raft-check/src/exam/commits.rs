@@ -2,12 +2,15 @@
 
 use crate::message::{Answer, Entry, Meaning, length, prefix, term_at};
 use crate::wire::Transcript;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct Commits {
     index: i64,
-    values: BTreeSet<i64>,
+    /// The committed writes, by index.
+    values: BTreeMap<i64, i64>,
+    /// The index of the write that the node has applied last. `None` if it may have left out some.
+    position: Option<i64>,
     /// The last index that each peer has confirmed to the node, by term.
     confirmed: BTreeMap<i64, BTreeMap<usize, i64>>,
     /// The indexes after which the node may apply its next command. After a restart, there are two.
@@ -23,7 +26,11 @@ pub(super) struct Commits {
 impl Commits {
     pub(super) fn commit(&mut self, log: &[Entry]) {
         self.index = self.index.max(length(log));
-        self.values.extend(log.iter().filter_map(|entry| entry.value));
+        self.values.extend(
+            (1..)
+                .zip(log)
+                .filter_map(|(index, entry)| Some((index, entry.value?))),
+        );
     }
 
     /// Notes that a peer has told the node, as the leader of `term`, that it has the entries in `log`.
@@ -31,18 +38,13 @@ impl Commits {
         let confirmed = self.confirmed.entry(term).or_default();
         let own = confirmed.entry(peer).or_default();
         *own = length(log).max(*own);
-        for index in 1..=length(log) {
-            let copies = 1 + confirmed
-                .values()
-                .filter(|confirmed| **confirmed >= index)
-                .count();
+        let is_committed = |index: &i64| {
+            let copies = 1 + confirmed.values().filter(|confirmed| *confirmed >= index).count();
             // An entry that all nodes have is safe, whatever its term (§5.4.2).
-            if copies == nodes || (copies > nodes / 2 && term_at(log, index) == Some(term)) {
-                self.index = self.index.max(index);
-                self.values
-                    .extend(prefix(log, index).iter().filter_map(|entry| entry.value));
-            }
-        }
+            copies == nodes || (copies > nodes / 2 && term_at(log, *index) == Some(term))
+        };
+        let last = (1..=length(log)).rfind(is_committed);
+        self.commit(prefix(log, last.unwrap_or(0)));
     }
 
     pub(super) const fn take_snapshot(&mut self) {
@@ -50,7 +52,14 @@ impl Commits {
     }
 
     pub(super) fn restart(&mut self) {
-        (self.applied, self.last_applied) = (vec![0, self.snapshot], 0);
+        (self.applied, self.last_applied, self.position) = (vec![0, self.snapshot], 0, None);
+    }
+
+    fn index_of(&self, value: i64) -> Option<i64> {
+        self.values
+            .iter()
+            .find(|(_, known)| **known == value)
+            .map(|(index, _)| *index)
     }
 
     /// Checks a message of the node.
@@ -63,14 +72,18 @@ impl Commits {
             Meaning::Request(ref request) => (request.commit.filter(|commit| *commit > self.index))
                 .map(|commit| format!("You announced commit index {commit}, but {known}.")),
             Meaning::Answer(asked, Answer::Written) => match transcript.events[asked].meaning {
-                Meaning::Write(value) if !self.values.contains(&value) => Some(format!(
+                Meaning::Write(value) if self.index_of(value).is_none() => Some(format!(
                     "You confirmed the write of {value} to its client, but its entry is not committed."
                 )),
                 _ => None,
             },
             Meaning::Restored(index) => {
+                let before = self.last_applied;
                 (self.applied, self.last_applied, self.snapshot) = (vec![index], index, index);
-                None
+                self.position = None;
+                transcript.events[number]
+                    .bad_snapshot(before)
+                    .map(|text| format!("You {text}."))
             }
             Meaning::Applied(index, value) => {
                 let after = std::mem::replace(&mut self.applied, vec![index]);
@@ -79,14 +92,21 @@ impl Commits {
                     after.contains(&(index - 1)),
                 );
                 self.last_applied = index;
+                let due =
+                    (self.position.take()).and_then(|position| self.values.range(position + 1..).next());
+                let due = due.map(|(_, value)| *value);
+                self.position = value.and_then(|value| self.index_of(value));
                 match value {
-                    Some(value) if !self.values.contains(&value) => Some(format!(
+                    Some(value) if self.position.is_none() => Some(format!(
                         "You applied x={value} at index {index}, and that entry is not committed."
                     )),
                     _ if !is_next && index != previous + 1 => {
                         Some(format!("You applied index {index} after {previous}."))
                     }
-                    _ => None,
+                    Some(value) => (due.filter(|due| *due != value)).map(|due| {
+                        format!("You applied x={value} at index {index}, but that entry is x={due}.")
+                    }),
+                    None => None,
                 }
             }
             _ => None,

@@ -2,19 +2,24 @@
 
 mod attempt;
 mod commits;
+mod copies;
+mod exchange;
+mod lab_calls;
 mod peer;
 mod script;
 mod steps;
 
 use crate::exam::attempt::{Attempt, Stop};
+use crate::exam::copies::Copies;
 use crate::exam::script::{Line, Step};
+use crate::message::Kind;
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Verdict};
 use crate::spelling::{Ability, Spelling};
 use crate::trace::{self, Evidence};
 use serde::Deserialize;
 
-const ATTEMPTS_MAX: usize = 6;
+const ATTEMPTS_MAX: usize = 7;
 /// How often a wrong message must be seen, and how often an overdue one must be missed.
 const WRONG_MIN: usize = 2;
 const OVERDUE_MIN: usize = 3;
@@ -37,11 +42,32 @@ pub(crate) struct Exam {
     /// What it needs besides that which its script shows.
     #[serde(default)]
     needs: Vec<Ability>,
+    /// A simpler exam. If that is broken too, it is the likelier cause.
+    after: Option<String>,
+    /// The exam is about the hints in replies, so copies of the program write them from the first attempt on.
+    #[serde(default)]
+    real_replies: bool,
     #[serde(deserialize_with = "script::parse")]
     script: Vec<Line>,
     /// Why a failure is wrong.
     why: String,
     hint: String,
+}
+
+/// The result of an exam, before it is compared with that of a simpler one.
+pub(crate) struct Outcome {
+    pub(crate) finding: Finding,
+    /// A simpler exam that may fail for the same reason, and what the node has done in this one.
+    pub(crate) simpler: Option<(String, String)>,
+}
+
+impl From<Finding> for Outcome {
+    fn from(finding: Finding) -> Self {
+        Self {
+            finding,
+            simpler: None,
+        }
+    }
 }
 
 const fn three() -> usize {
@@ -68,50 +94,74 @@ impl Exam {
             .flat_map(|line| line.step.needs())
             .chain(self.needs.clone())
             .collect();
+        let asks_for_vote = |line: &Line| matches!(line.step, Step::Send(_, send) if send.kind == Kind::Vote);
+        if needs.contains(&Ability::Replicates) && self.script.iter().any(asks_for_vote) {
+            needs.push(Ability::NamesLastEntry);
+        }
         needs.sort();
         needs
     }
 
     /// Gives the exam until its result is clear. Timing may disturb an attempt, and a failure must repeat to count.
-    pub(crate) fn give(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Finding, Problem> {
+    pub(crate) fn give(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
         let (mut wrong, mut overdue, mut unclear) = (0, 0, 0);
-        let mut doubt = String::new();
+        let (mut doubt, mut copies) = (String::new(), Copies::default());
         for number in 1..=ATTEMPTS_MAX {
-            let mut attempt = Attempt::new(launch, spelling, self.nodes);
-            let (what, is_crash) = match attempt.run(&self.script) {
-                Ok(()) | Err(Stop::Passed) if wrong == 0 => {
-                    return Ok(Finding::new(&self.rule, Verdict::Passed, ""));
-                }
-                Ok(()) | Err(Stop::Passed) => continue,
-                Err(Stop::Disturbed) => {
-                    doubt = "Your node's own timer disturbed the exam each time. Try it on an idle machine."
-                        .to_owned();
-                    continue;
-                }
-                Err(Stop::Unclear(text) | Stop::Problem(Problem::Flood(text))) => {
+            let copies = (number > 1 || self.real_replies).then_some(&mut copies);
+            let mut attempt = Attempt::new(launch, spelling, self.nodes, copies);
+            let stop = attempt.run(&self.script).err().unwrap_or(Stop::Passed);
+            let is_judged = self.script[attempt.line].is_judged;
+            let was_slow = attempt.pauses.iter().any(|pause| *pause > spelling.timeout / 2);
+            match stop {
+                Stop::Passed if wrong == 0 => return Ok(Finding::new(&self.rule, Verdict::Passed, "").into()),
+                Stop::Passed => {}
+                Stop::Problem(Problem::Flood(text)) | Stop::Unclear(text) => {
                     (doubt, unclear) = (trace::sentence(&text), unclear + 1);
                     if unclear == 2 {
                         break;
                     }
-                    continue;
                 }
-                Err(Stop::Problem(Problem::Exit(text))) => (trace::sentence(&text), true),
-                Err(Stop::Problem(problem)) => return Err(problem),
-                Err(Stop::Wrong(text)) => (text, false),
-                Err(Stop::Overdue(text)) => {
+                Stop::Problem(problem) if !matches!(problem, Problem::Exit(_)) => return Err(problem),
+                // The checker may have caused that with a reply that the program would never send.
+                _ if attempt.has_inferred_hints => {}
+                Stop::Disturbed(text) => {
+                    doubt = format!(
+                        "{text}. No attempt of {ATTEMPTS_MAX} got further. See what resets your election timer, and what \
+                         ends your leadership. If the machine is busy, use `--jobs 1`."
+                    );
+                }
+                Stop::Overdue(text) if was_slow => {
+                    doubt = format!(
+                        "{text} But it had to wait for copies of your program that were slow to start. Use `--jobs 1`."
+                    );
+                }
+                Stop::Wrong(text) | Stop::Overdue(text) if !is_judged => {
+                    (doubt, unclear) = (format!("The exam did not get to its point. {text}"), unclear + 1);
+                    if unclear == 2 {
+                        return Ok(self.blocked(&attempt, &doubt));
+                    }
+                }
+                Stop::Overdue(text) => {
                     overdue += 1;
                     doubt = format!(
-                        "{text} That happened {overdue} times in {number} attempts. Try it on an idle machine."
+                        "{text} That happened in only {overdue} of {ATTEMPTS_MAX} attempts. Run this exam again."
                     );
-                    if overdue < OVERDUE_MIN {
-                        continue;
+                    if overdue == OVERDUE_MIN {
+                        return Ok(self.overdue(&attempt, text));
                     }
-                    return Ok(self.broken(&attempt, &text, false));
                 }
-            };
-            wrong += 1;
-            if wrong == WRONG_MIN {
-                return Ok(self.broken(&attempt, &what, is_crash));
+                Stop::Wrong(text) => {
+                    wrong += 1;
+                    if wrong == WRONG_MIN {
+                        return Ok(self.broken(&attempt, text));
+                    }
+                }
+                Stop::Problem(problem) => {
+                    wrong += 1;
+                    if wrong == WRONG_MIN {
+                        return Ok(self.crashed(&attempt, trace::sentence(&problem.to_string())));
+                    }
+                }
             }
         }
         if wrong > 0 {
@@ -119,39 +169,105 @@ impl Exam {
                 "It failed once in {ATTEMPTS_MAX} attempts, which may be a race. Run this exam again."
             );
         }
-        Ok(Finding::new(&self.rule, Verdict::CannotTell, doubt))
+        Ok(Finding::new(&self.rule, Verdict::CannotTell, doubt).into())
     }
 
-    fn broken(&self, attempt: &Attempt<'_>, what: &str, is_crash: bool) -> Finding {
-        let is_late_init = self
-            .script
-            .first()
-            .is_some_and(|line| line.step == Step::LateInit);
-        let mut finding = if is_crash && !is_late_init {
-            let rule = Rule {
-                title: "A node must not crash".to_owned(),
-                card: None,
-                ..self.rule.clone()
-            };
-            Finding::new(
-                &rule,
-                Verdict::Broken,
-                format!("A correct cluster can send these messages. {what}"),
-            )
+    /// A step before the point of the exam has failed.
+    fn blocked(&self, attempt: &Attempt<'_>, what: &str) -> Outcome {
+        let is_lead = |line: &Line| matches!(line.step, Step::Lead(_));
+        let (before, line) = (&self.script[..attempt.line], &self.script[attempt.line]);
+        let simpler = if is_lead(line) && before.iter().any(is_lead) {
+            Some("second-win")
         } else {
-            Finding {
-                hint: Some(self.hint.clone()),
-                ..Finding::new(&self.rule, Verdict::Broken, format!("{what} {}", self.why))
-            }
+            line.step.basic_exam()
         };
-        let guessed = Vec::from_iter(attempt.guessed.iter().cloned()).join(", ");
-        if !guessed.is_empty() {
-            finding.verdict = Verdict::CannotTell;
-            finding.reason = format!(
-                "{what} But the checker had to guess {guessed} in its own messages. If a field does not matter to the \
-                 receiver, list it under `ignore` in a mapping."
-            );
+        let mut finding = self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, what));
+        finding.trace = None;
+        Outcome {
+            finding,
+            simpler: simpler
+                .filter(|name| *name != self.rule.name)
+                .map(|name| (name.to_owned(), what.to_owned())),
         }
+    }
+
+    fn overdue(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+        let Some(kind) = &attempt.unanswered else {
+            return self.broken(attempt, what);
+        };
+        let reason = format!(
+            "{what} But you sent `{kind}`, which is not in Figure 2, so the checker's peers gave no answer."
+        );
+        self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, reason))
+            .into()
+    }
+
+    fn crashed(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+        if self.script[0].step == Step::LateInit {
+            return self.broken(attempt, what);
+        }
+        let rule = Rule {
+            title: "A node must not crash".to_owned(),
+            card: None,
+            ..self.rule.clone()
+        };
+        let finding = Finding::new(
+            &rule,
+            Verdict::Broken,
+            format!("A correct cluster can send these messages. {what}"),
+        );
+        self.unless_guessed(attempt, finding, &what).into()
+    }
+
+    fn broken(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+        let line = &self.script[attempt.line];
+        let finding = Finding {
+            hint: Some(line.hint.as_ref().unwrap_or(&self.hint).clone()),
+            ..Finding::new(
+                &self.rule,
+                Verdict::Broken,
+                followed_by(&what, line.why.as_ref().unwrap_or(&self.why)),
+            )
+        };
+        let finding = self.unless_guessed(attempt, finding, &what);
+        // These steps only show the log.
+        let shows_log = matches!(
+            line.step,
+            Step::Campaign { last: Some(_), .. } | Step::LastTerm(_) | Step::KeepWrite
+        );
+        let simpler = self
+            .after
+            .as_deref()
+            .or(line.step.basic_exam().filter(|_| shows_log));
+        let simpler = simpler.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
+        Outcome {
+            simpler: simpler.map(|name| (name.to_owned(), what)),
+            finding,
+        }
+    }
+
+    fn unless_guessed(&self, attempt: &Attempt<'_>, mut finding: Finding, what: &str) -> Finding {
+        let (fields, others): (Vec<_>, Vec<_>) = attempt
+            .guessed
+            .iter()
+            .cloned()
+            .partition(|name| name.starts_with('`'));
+        let doubt = match (fields.join(", "), others.join(", ")) {
+            (fields, _) if !fields.is_empty() => format!(
+                "But the checker had to guess {fields} in its own messages. If the receiver does not use such a field, list \
+                 it under `ignore` in a mapping."
+            ),
+            (_, others) if !others.is_empty() => format!(
+                "But the checker had to guess {others}, because your nodes showed none that follows Figure 2. Fix the \
+                 exams on followers first: `--only replication`."
+            ),
+            _ => return self.with_evidence(attempt, finding),
+        };
+        (finding.verdict, finding.reason) = (Verdict::CannotTell, followed_by(what, &doubt));
+        self.with_evidence(attempt, finding)
+    }
+
+    fn with_evidence(&self, attempt: &Attempt<'_>, finding: Finding) -> Finding {
         let evidence = Evidence {
             transcript: &attempt.wire.transcript,
             nodes: self.nodes,
@@ -161,4 +277,10 @@ impl Exam {
         };
         evidence.attach(finding)
     }
+}
+
+/// Adds a sentence to a text that may end with lines from standard error.
+pub(crate) fn followed_by(text: &str, sentence: &str) -> String {
+    let gap = if text.contains('\n') { "\n  " } else { " " };
+    format!("{text}{gap}{sentence}")
 }

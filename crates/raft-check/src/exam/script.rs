@@ -8,6 +8,9 @@ pub(super) struct Line {
     /// The step is the point of the exam. If any other fails, the exam cannot tell.
     pub(super) is_judged: bool,
     pub(super) step: Step,
+    /// What replaces the exam's `why` and `hint` if this step fails.
+    pub(super) why: Option<String>,
+    pub(super) hint: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +18,7 @@ pub(super) enum Expected {
     Yes,
     No,
     Any,
-    /// A refusal passes the exam.
+    /// A refusal passes the exam, and so does a reply that confirms only a part of an append.
     YesOrPass,
 }
 
@@ -28,6 +31,17 @@ pub(super) struct Send {
     pub(super) commit: i64,
     pub(super) is_late: bool,
     pub(super) expected: Expected,
+}
+
+impl Send {
+    pub(super) const HEARTBEAT: Self = Self {
+        kind: Kind::Heartbeat,
+        after: None,
+        upto: None,
+        commit: 0,
+        is_late: false,
+        expected: Expected::Any,
+    };
 }
 
 /// How a peer treats the node's requests from now on.
@@ -59,9 +73,13 @@ pub(super) enum Step {
     Holding(usize, usize),
     Campaign {
         term: i64,
-        last: Option<(i64, i64)>,
+        /// The index of the last entry, and perhaps its term.
+        last: Option<(i64, Option<i64>)>,
     },
-    CampaignDespite(usize),
+    /// Checks the term of the last entry in the latest vote request.
+    LastTerm(i64),
+    /// While the peer repeats a request of this kind.
+    CampaignDespite(usize, Kind),
     StayFollower(usize),
     Lead(i64),
     /// Without a term, that of the node's latest election.
@@ -77,20 +95,46 @@ pub(super) enum Step {
     Read,
     /// The index of the only entry whose value a read may return. `None` if it must not be answered.
     Answer(Option<i64>),
+    AnswerWithValue,
     Apply(i64),
+    /// What `GetState` must say about being the leader.
+    GetState(bool),
+    /// Whether `Start` must have accepted the latest write.
+    Start(bool),
     KeepWrite,
     Wait,
+    WaitBriefly,
     WaitForLease,
     LateInit,
     Restart,
     TakeSnapshot,
+    SnapshotEvery(i64),
 }
 
 impl Step {
+    /// The simplest exam that has a step of this kind as its point.
+    pub(super) const fn basic_exam(&self) -> Option<&'static str> {
+        Some(match self {
+            Self::Send(_, send) => match (send.kind, send.expected) {
+                (Kind::Vote, Expected::Yes) => "first-vote",
+                (Kind::Vote, _) => "shorter-log",
+                (Kind::Heartbeat, _) => "quiet-follower",
+                (_, Expected::No) => "previous-term",
+                _ => "append",
+            },
+            Self::Campaign { last: None, .. } => "new-term",
+            Self::Campaign { .. } | Self::LastTerm(_) | Self::KeepWrite => "append",
+            Self::Lead(_) => "majority-wins",
+            Self::Confirm => "majority-commits",
+            Self::Apply(_) => "follower-applies",
+            _ => return None,
+        })
+    }
+
     pub(super) fn needs(&self) -> Vec<Ability> {
         use Ability::{
-            Answers, Campaigns, Follows, Leads, OwnClients, Persists, Replicates, ReportsApplied, Snapshots,
-            Votes,
+            Adapter, Answers, Campaigns, Follows, Leads, NamesLastEntry, OwnClients, Persists, Replicates,
+            Snapshots, Votes,
         };
         match self {
             Self::Is { log: Some(log), .. } if !log.is_empty() => {
@@ -100,10 +144,16 @@ impl Step {
             Self::Send(_, send) if send.kind == Kind::Snapshot => vec![Snapshots],
             Self::Send(..) | Self::Behave(_, Manner::Follows) => vec![Campaigns, Votes, Leads, Follows],
             Self::Lead(_) | Self::NotLead(_) => vec![Campaigns, Votes, Leads],
-            Self::Campaign { .. } => vec![Campaigns],
+            Self::Campaign { last: None, .. } => vec![Campaigns],
+            Self::Campaign { .. } | Self::KeepWrite => vec![Campaigns, NamesLastEntry],
+            Self::GetState(_) | Self::Start(_) => vec![Adapter],
+            Self::SnapshotEvery(_) => vec![Adapter, Snapshots],
             Self::Write | Self::WriteUnseen => vec![Replicates],
-            Self::Confirm | Self::CommitNothingElse | Self::ConfirmNothingElse | Self::Read => vec![Answers],
-            Self::Apply(_) => vec![Answers, ReportsApplied],
+            Self::Apply(_)
+            | Self::Confirm
+            | Self::CommitNothingElse
+            | Self::ConfirmNothingElse
+            | Self::Read => vec![Answers],
             Self::LateInit => vec![OwnClients],
             Self::Restart => vec![Persists],
             Self::TakeSnapshot => vec![Snapshots],
@@ -114,18 +164,28 @@ impl Step {
 
 pub(super) fn parse<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Line>, D::Error> {
     let text = String::deserialize(deserializer)?;
-    let lines = text
+    let mut script = Vec::<Line>::new();
+    for line in text
         .lines()
-        .map(|line| line.split('#').next().unwrap_or_default().trim());
-    let parsed = lines.filter(|line| !line.is_empty()).map(|line| {
-        let words: Vec<_> = line.trim_start_matches('!').split_whitespace().collect();
-        let step = step(&words).ok_or_else(|| serde::de::Error::custom(format!("not a step: {line}")))?;
-        Ok(Line {
-            is_judged: line.starts_with('!'),
-            step,
-        })
-    });
-    parsed.collect()
+        .map(|line| line.split('#').next().unwrap_or_default().trim())
+    {
+        match (line.split_once(": "), script.last_mut()) {
+            (Some(("why", text)), Some(last)) => last.why = Some(text.to_owned()),
+            (Some(("hint", text)), Some(last)) => last.hint = Some(text.to_owned()),
+            _ if line.is_empty() => {}
+            _ => {
+                let words: Vec<_> = line.trim_start_matches('!').split_whitespace().collect();
+                script.push(Line {
+                    is_judged: line.starts_with('!'),
+                    step: step(&words)
+                        .ok_or_else(|| serde::de::Error::custom(format!("not a step: {line}")))?,
+                    why: None,
+                    hint: None,
+                });
+            }
+        }
+    }
+    Ok(script)
 }
 
 fn peer(word: &str) -> Option<usize> {
@@ -138,27 +198,22 @@ fn peer(word: &str) -> Option<usize> {
 fn step(words: &[&str]) -> Option<Step> {
     let number = |word: &str| word.parse::<i64>().ok();
     Some(match *words {
-        ["you", "campaign", "in", "term", term] => Step::Campaign {
+        ["you", "campaign", "in", "term", term, ref rest @ ..] => Step::Campaign {
             term: number(term)?,
-            last: None,
+            last: match *rest {
+                [] => None,
+                ["with", "entry", index] => Some((number(index)?, None)),
+                ["with", "entry", index, "of", "term", of] => Some((number(index)?, Some(number(of)?))),
+                _ => return None,
+            },
         },
-        [
-            "you",
-            "campaign",
-            "in",
-            "term",
-            term,
-            "with",
-            "entry",
-            index,
-            "of",
-            "term",
-            of,
-        ] => Step::Campaign {
-            term: number(term)?,
-            last: Some((number(index)?, number(of)?)),
-        },
-        ["you", "campaign", "despite", from] => Step::CampaignDespite(peer(from)?),
+        ["that", "entry", "is", "of", "term", term] => Step::LastTerm(number(term)?),
+        ["you", "campaign", "despite", from] => Step::CampaignDespite(peer(from)?, Kind::Heartbeat),
+        ["you", "campaign", "while", from, "asks"] => Step::CampaignDespite(peer(from)?, Kind::Vote),
+        ["GetState", "returns", is_leader] => Step::GetState(is_leader.parse().ok()?),
+        ["Start", "returned", is_leader] => Step::Start(is_leader.parse().ok()?),
+        ["you", "answer", "with", "a", "value"] => Step::AnswerWithValue,
+        ["you", "take", "a", "snapshot", "every", count] => Step::SnapshotEvery(number(count)?),
         ["you", "campaign", "with", "the", "write"] => Step::KeepWrite,
         ["you", "follow", from] => Step::StayFollower(peer(from)?),
         ["you", "lead", "in", "term", term] => Step::Lead(number(term)?),
@@ -178,6 +233,7 @@ fn step(words: &[&str]) -> Option<Step> {
         ["write", "at", "a", "follower"] => Step::WriteUnseen,
         ["read"] => Step::Read,
         ["wait"] => Step::Wait,
+        ["wait", "briefly"] => Step::WaitBriefly,
         ["wait", "until", "a", "lease", "ends"] => Step::WaitForLease,
         ["wait", "before", "init"] => Step::LateInit,
         ["wait", "until", from, "holds", count] => Step::Holding(peer(from)?, count.parse().ok()?),
@@ -245,7 +301,7 @@ fn send(words: &[&str]) -> Option<Send> {
             ["granted" | "accepted"] => Expected::Yes,
             ["refused"] => Expected::No,
             ["any"] => Expected::Any,
-            ["granted", "or", "pass"] => Expected::YesOrPass,
+            ["granted" | "accepted", "or", "pass"] => Expected::YesOrPass,
             _ => return None,
         },
     })

@@ -1,26 +1,23 @@
 //! What each step of an exam does, and when it has failed.
 
 use crate::exam::attempt::{Attempt, Stop, YOU};
-use crate::exam::script::{Expected, Manner, Send, Step};
-use crate::message::{Answer, Kind, Meaning, Party, Reply, Request, length, prefix, term_at};
-use crate::spelling::Spelling;
+use crate::exam::exchange::ANSWER_LIMIT;
+use crate::exam::script::{Manner, Send, Step};
+use crate::message::{Answer, Kind, Meaning, Party, Request, prefix};
+use crate::spelling::Ability;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// How long the node has to answer a request. After half of that, the request is sent again.
-const ANSWER_LIMIT: Duration = Duration::from_secs(3);
-/// The same for a request that it may ignore.
-const SILENCE: Duration = Duration::from_millis(400);
 /// A node has this long to handle a message that it does not answer.
-const GRACE: Duration = Duration::from_millis(60);
+pub(super) const GRACE: Duration = Duration::from_millis(60);
 
-type Done = Result<(), Stop>;
+pub(super) type Done = Result<(), Stop>;
 
-fn name(peer: usize) -> char {
+pub(super) fn name(peer: usize) -> char {
     crate::trace::letter(peer)
 }
 
-fn wrong(text: impl Into<String>) -> Done {
+pub(super) fn wrong(text: impl Into<String>) -> Done {
     Err(Stop::Wrong(text.into()))
 }
 
@@ -52,7 +49,8 @@ impl Attempt<'_> {
             }
             Step::Campaign { term, last } => return self.campaign(term, last),
             Step::KeepWrite => return self.campaign_with_write(),
-            Step::CampaignDespite(peer) => return self.campaign_despite(peer),
+            Step::LastTerm(term) => return self.check_last_entry(None, Some(term)),
+            Step::CampaignDespite(peer, kind) => return self.campaign_despite(peer, kind),
             Step::StayFollower(peer) => return self.stay_follower(peer),
             Step::Lead(term) => return self.lead(term),
             Step::NotLead(term) => {
@@ -83,18 +81,33 @@ impl Attempt<'_> {
                 return self.pass(GRACE);
             }
             Step::Answer(index) => return self.answer_read(index),
+            Step::AnswerWithValue => {
+                if let Some((_, Answer::Read(None))) = self.wait_for_answer(spelling.overdue())? {
+                    return wrong("You answered \"x has no value\".");
+                }
+            }
+            Step::GetState(is_leader) => return self.get_state(is_leader),
+            Step::Start(is_leader) => return self.check_start(is_leader),
+            Step::SnapshotEvery(count) => {
+                self.control(
+                    &json!({ "type": "take_snapshot", "every": count }),
+                    Meaning::Other,
+                )?;
+            }
             Step::Apply(index) => return self.apply(index),
             Step::Wait => return self.pass(spelling.watch()),
+            Step::WaitBriefly => return self.pass(GRACE),
             Step::WaitForLease => return self.pass(2 * spelling.timeout),
             Step::LateInit => {}
             Step::Restart => {
-                let state = self.control("crash", Meaning::Restart)?;
+                self.keep_alive = None;
+                let state = self.control(&json!({ "type": "crash" }), Meaning::Restart)?;
                 self.wire.start(YOU)?;
                 self.commits.restart();
                 return self.init(&state["state"]);
             }
             Step::TakeSnapshot => {
-                self.control("take_snapshot", Meaning::TakeSnapshot)?;
+                self.control(&json!({ "type": "take_snapshot" }), Meaning::TakeSnapshot)?;
                 self.commits.take_snapshot();
                 return self.pass(GRACE);
             }
@@ -102,7 +115,7 @@ impl Attempt<'_> {
         Ok(())
     }
 
-    fn set_peer(&mut self, peer: usize, term: i64, log: Option<&[i64]>) {
+    pub(super) fn set_peer(&mut self, peer: usize, term: i64, log: Option<&[i64]>) {
         self.peers[peer].term = self.term(term);
         if let Some(log) = log {
             self.peers[peer].log = self.log(log);
@@ -112,8 +125,9 @@ impl Attempt<'_> {
             .record(Party::Node(peer), Party::Unknown, &Value::Null, state);
     }
 
-    fn control(&mut self, kind: &str, meaning: Meaning) -> Result<Value, Stop> {
-        self.asked = self.wire.control(YOU, json!({ "type": kind }), meaning);
+    pub(super) fn control(&mut self, body: &Value, meaning: Meaning) -> Result<Value, Stop> {
+        let kind = body["type"].as_str().unwrap_or_default();
+        self.asked = self.wire.control(YOU, body.clone(), meaning);
         let answer = self.wait_for_answer(ANSWER_LIMIT)?;
         let (number, _) = answer.ok_or_else(|| {
             Stop::Unclear(format!("Your node did not finish `{kind}`. Look for a deadlock."))
@@ -121,173 +135,12 @@ impl Attempt<'_> {
         Ok(self.wire.event(number).body())
     }
 
-    fn request(&self, peer: usize, send: Send) -> Request {
-        let (log, term) = (&self.peers[peer].log, self.peers[peer].term);
-        let kind = if send.kind == Kind::Heartbeat {
-            self.spelling.writer.heartbeat()
-        } else {
-            send.kind
-        };
-        let upto = send
-            .upto
-            .or(send.after.filter(|_| send.kind == Kind::Heartbeat))
-            .unwrap_or(length(log));
-        let index = match send.kind {
-            Kind::Append => send.after.unwrap_or(0),
-            _ => upto,
-        };
-        Request {
-            index: if kind == Kind::Heartbeat { 0 } else { index },
-            log_term: term_at(log, index).unwrap_or(0),
-            entries: prefix(log, upto)[prefix(log, index).len()..].to_vec(),
-            commit: Some(send.commit),
-            ..Request::new(kind, term)
-        }
-    }
-
-    /// Sends a peer's request, and returns its event.
-    fn ask(&mut self, peer: usize, send: Send) -> Result<usize, Stop> {
-        let Spelling { reader, writer, .. } = self.spelling;
-        let request = self.request(peer, send);
-        let sequence = if send.is_late {
-            1
-        } else {
-            10 + length(&self.wire.transcript.events)
-        };
-        let written = writer.request(reader, &request, (peer, YOU), sequence);
-        let mut written = written.ok_or_else(|| {
-            Stop::Unclear("The checker has no sample of a message that the exam needs.".to_owned())
-        })?;
-        written.body["msg_id"] = self.wire.next_id().into();
-        let log = &self.peers[peer].log;
-        self.commits.commit(prefix(
-            log,
-            if send.kind == Kind::Snapshot {
-                request.index
-            } else {
-                send.commit
-            },
-        ));
-        if request.kind.is_from_leader() && request.term >= self.sent_term {
-            self.leaders_log.clone_from(log);
-        }
-        self.sent_term = self.sent_term.max(request.term);
-        Ok(self.send(peer, written, send.is_late))
-    }
-
-    /// Sends a request, and returns the reply with its event.
-    fn call(&mut self, peer: usize, send: Send) -> Result<Option<(usize, Reply)>, Stop> {
-        let first = self.wire.transcript.events.len();
-        let limits = match send.expected {
-            // A node that has a leader may ignore a vote request.
-            Expected::Yes if send.kind == Kind::Vote => [SILENCE, SILENCE],
-            Expected::Yes => [SILENCE, ANSWER_LIMIT],
-            _ => [SILENCE / 2, SILENCE / 2],
-        };
-        for limit in limits {
-            self.ask(peer, send)?;
-            let found = self.wait(limit, |_, event| {
-                event.reply().is_some_and(|reply| reply.request >= first)
-            })?;
-            if let Some(number) = found {
-                return Ok(self
-                    .wire
-                    .event(number)
-                    .reply()
-                    .map(|reply| (number, reply.clone())));
-            }
-        }
-        Ok(None)
-    }
-
-    fn exchange(&mut self, peer: usize, send: Send) -> Done {
-        let known_term = self.sent_term.max(self.own_term);
-        let mut reply = self.call(peer, send)?;
-        let term = self.peers[peer].term;
-        let is_ignored = reply
-            .as_ref()
-            .is_none_or(|(_, reply)| reply.is_yes == Some(false) && reply.term < Some(term));
-        if send.kind == Kind::Vote && is_ignored && term > known_term {
-            // A node may stay loyal to its leader until its own timeout (dissertation §4.2.3).
-            self.wait_for_request(self.spelling.overdue(), |request| !request.kind.is_from_leader())?;
-            let (top, real) = self.top_term();
-            let real = real.max(self.own_term + 1);
-            self.bind_term(top, real);
-            self.set_peer(peer, top, None);
-            reply = self.call(peer, send)?;
-        }
-        if send.kind != Kind::Vote
-            && term > known_term
-            && reply
-                .as_ref()
-                .is_some_and(|(_, reply)| reply.term < Some(term) && reply.is_yes != Some(true))
-        {
-            // A node may only adopt a newer term, and leave the rest to the leader's next attempt.
-            reply = self.call(peer, send)?;
-        }
-        let (request, is_current) = (self.request(peer, send), self.peers[peer].term >= known_term);
-        let has_moved_on = |term: i64| term > request.term || (term == request.term && term > known_term);
-        let has_later_term = reply
-            .as_ref()
-            .is_some_and(|(_, reply)| reply.term > Some(request.term));
-        if is_current && (has_later_term || has_moved_on(self.own_term) && self.own_term > known_term) {
-            return Err(Stop::Disturbed);
-        }
-        let what = match request.kind {
-            Kind::Vote => "vote request",
-            Kind::Append if !request.entries.is_empty() => "append",
-            Kind::Snapshot => "snapshot",
-            _ => "heartbeat",
-        };
-        let Some((number, reply)) = reply else {
-            return match send.expected {
-                Expected::Yes => Err(Stop::Unclear(self.wire.with_stderr(
-                    YOU,
-                    format!(
-                        "Your node did not answer {}'s {what} ({request}). Look for a deadlock",
-                        name(peer)
-                    ),
-                ))),
-                Expected::YesOrPass => Err(Stop::Passed),
-                Expected::No | Expected::Any => Ok(()),
-            };
-        };
-        self.proof = Some(number);
-        if let Some(error) = &reply.error {
-            return Err(Stop::Unclear(format!(
-                "Your node answered {}'s {what} with an error: {error}",
-                name(peer)
-            )));
-        }
-        // Before it has a log, a program often leaves the flag of a heartbeat's reply alone.
-        let has_flag = request.kind != Kind::Heartbeat
-            || self.spelling.reader.yes.get(&request.kind) != Some(&false.into());
-        let is_yes = !has_later_term && reply.is_yes.filter(|_| has_flag).unwrap_or(true);
-        let (yes, no) = if request.kind == Kind::Vote {
-            ("granted", "refused")
-        } else {
-            ("accepted", "refused")
-        };
-        match (send.expected, is_yes) {
-            (Expected::Yes, false) => wrong(format!("You {no} {}'s {what}.", name(peer))),
-            (Expected::No, true) if what == "append" && !self.spelling.writer.looks_accepted(&self.wire.event(number).body()) => {
-                Err(Stop::Unclear("Your reply says success, but differs from those that accept entries. Name the field that tells the two apart as `success` in a mapping.".to_owned()))
-            }
-            (Expected::No, true) => wrong(format!("You {yes} {}'s {what}.", name(peer))),
-            (Expected::YesOrPass, false) => Err(Stop::Passed),
-            _ => Ok(()),
-        }
-    }
-
     fn release(&mut self, peer: usize, only_old: bool) -> Done {
         let term = self.own_term;
         let released: Vec<_> = (self.peers[peer].held)
             .extract_if(.., |(_, held)| !only_old || held.request.term < term)
             .collect();
-        released
-            .iter()
-            .for_each(|(number, sample)| self.answer(*number, sample, true));
-        Ok(())
+        Ok((released.iter()).try_for_each(|(number, sample)| self.answer(*number, sample, true))?)
     }
 
     fn next_campaign(&mut self) -> Result<Request, Stop> {
@@ -302,20 +155,39 @@ impl Attempt<'_> {
         })
     }
 
-    fn campaign(&mut self, term: i64, last: Option<(i64, i64)>) -> Done {
+    fn campaign(&mut self, term: i64, last: Option<(i64, Option<i64>)>) -> Done {
         let request = self.next_campaign()?;
         self.bind_term(term, request.term);
-        let proof = self.proof;
         // The requests to the other peers are on their way.
         self.pass(GRACE / 3)?;
-        self.proof = proof;
-        match last.map(|(index, term)| (index, self.term(term))) {
-            Some((index, term)) if (request.index, request.log_term) != (index, term) => wrong(format!(
-                "You say that your log ends at {} (term {}), but it must end at {index} (term {term}).",
-                request.index, request.log_term
-            )),
-            _ => Ok(()),
+        last.map_or(Ok(()), |(index, term)| self.check_last_entry(Some(index), term))
+    }
+
+    fn check_last_entry(&mut self, index: Option<i64>, term: Option<i64>) -> Done {
+        let term = term.map(|term| self.term(term));
+        let votes = self
+            .wire
+            .transcript
+            .events
+            .iter()
+            .enumerate()
+            .filter_map(|(number, event)| {
+                let request = event.request().filter(|request| request.kind == Kind::Vote)?;
+                (event.from == Party::Node(YOU)).then_some((number, request))
+            });
+        let Some((number, request)) = votes.min_by_key(|(_, request)| -request.term) else {
+            return Ok(());
+        };
+        self.proof = Some(number);
+        let index = index.unwrap_or(request.index);
+        if request.index == index && term.is_none_or(|term| term == request.log_term) {
+            return Ok(());
         }
+        let term = term.map(|term| format!(" (term {term})")).unwrap_or_default();
+        wrong(format!(
+            "You say that your log ends at {} (term {}), but it must end at {index}{term}.",
+            request.index, request.log_term
+        ))
     }
 
     fn campaign_with_write(&mut self) -> Done {
@@ -334,17 +206,8 @@ impl Attempt<'_> {
         }
     }
 
-    const HEARTBEAT: Send = Send {
-        kind: Kind::Heartbeat,
-        after: None,
-        upto: None,
-        commit: 0,
-        is_late: false,
-        expected: Expected::Any,
-    };
-
-    /// Sends heartbeats until the node campaigns. Returns whether it did, and the longest wait for an answer.
-    fn beat(&mut self, peer: usize, time: Duration) -> Result<(bool, Duration), Stop> {
+    /// Repeats a request until the node campaigns. Returns whether it did, and the longest wait for an answer.
+    fn beat(&mut self, peer: usize, kind: Kind, time: Duration) -> Result<(bool, Duration), Stop> {
         let pause = self.spelling.heartbeat.min(self.spelling.timeout / 5);
         let (until, mut answered, mut longest) = (self.wire.now() + time, self.wire.now(), Duration::ZERO);
         // A node may still repeat a request of the election that it has lost.
@@ -353,7 +216,13 @@ impl Attempt<'_> {
             request.kind == Kind::PreVote || request.kind == Kind::Vote && request.term > term
         };
         while self.wire.now() < until {
-            self.ask(peer, Self::HEARTBEAT)?;
+            self.ask(
+                peer,
+                Send {
+                    kind,
+                    ..Send::HEARTBEAT
+                },
+            )?;
             self.proof = self.wait(pause, |_, event| {
                 longest = longest.max(event.at - answered);
                 answered = if event.reply().is_some() {
@@ -371,10 +240,14 @@ impl Attempt<'_> {
     }
 
     fn stay_follower(&mut self, peer: usize) -> Done {
-        match self.beat(peer, 3 * self.spelling.timeout)? {
+        match self.beat(peer, Kind::Heartbeat, 3 * self.spelling.timeout)? {
             (false, _) => Ok(()),
             // The machine was too busy to deliver the heartbeats in time.
-            (true, longest) if longest > self.spelling.timeout * 2 / 5 => Err(Stop::Disturbed),
+            (true, longest) if longest > self.spelling.timeout * 2 / 5 => Err(Stop::Disturbed(format!(
+                "You started an election while {} sent heartbeats, but you had not answered one for {} ms",
+                name(peer),
+                longest.as_millis()
+            ))),
             (true, _) => Err(Stop::Overdue(format!(
                 "You started an election while {} sent heartbeats.",
                 name(peer)
@@ -382,9 +255,9 @@ impl Attempt<'_> {
         }
     }
 
-    fn campaign_despite(&mut self, peer: usize) -> Done {
+    fn campaign_despite(&mut self, peer: usize, kind: Kind) -> Done {
         let limit = self.spelling.overdue();
-        match self.beat(peer, limit)? {
+        match self.beat(peer, kind, limit)? {
             (true, _) => Ok(()),
             (false, _) => Err(overdue("You started no election", limit)),
         }
@@ -455,7 +328,10 @@ impl Attempt<'_> {
             .filter(|peer| peer.follows == Some(Manner::Follows));
         let must_lead = at_leader && followers.count() >= self.peers.len() / 2;
         match self.wire.transcript.answer(self.asked) {
-            Some((_, &Answer::UNAVAILABLE)) if must_lead => Err(Stop::Disturbed),
+            Some((_, &Answer::UNAVAILABLE)) if must_lead => Err(Stop::Disturbed(
+                "You refused a write, although you had won the election and a majority followed you"
+                    .to_owned(),
+            )),
             _ => Ok(()),
         }
     }
@@ -477,7 +353,9 @@ impl Attempt<'_> {
         let (term, limit) = (self.own_term, self.spelling.overdue());
         match self.wait_for_answer(limit)? {
             Some((_, Answer::Written)) => Ok(()),
-            _ if self.own_term > term => Err(Stop::Disturbed),
+            _ if self.own_term > term => Err(Stop::Overdue(
+                "You started a new election instead of confirming the write, although a majority followed you.".to_owned(),
+            )),
             Some((_, answer)) => Err(Stop::Overdue(format!("You answered the write with {answer}."))),
             None => Err(overdue("You did not confirm the write", limit)),
         }
@@ -525,8 +403,21 @@ impl Attempt<'_> {
         let limit = self.spelling.overdue();
         let is_done =
             |attempt: &Self| attempt.commits.last_applied >= index || attempt.commits.violation.is_some();
-        if !is_done(self) && self.wait(limit, |attempt, _| is_done(attempt))?.is_none() {
-            return Err(overdue(&format!("You did not apply entry {index}"), limit));
+        let until = self.wire.now() + limit;
+        // A node may apply only when it next hears from its leader, and must not campaign in the meantime.
+        let pause = self.spelling.heartbeat.min(self.spelling.timeout / 3);
+        let mut heartbeats = 0;
+        while !is_done(self) && self.wait(pause, |attempt, _| is_done(attempt))?.is_none() {
+            heartbeats += 1;
+            if heartbeats > 3 && !self.spelling.has(Ability::ReportsApplied) {
+                break;
+            }
+            if self.wire.now() > until {
+                return Err(overdue(&format!("You did not apply entry {index}"), limit));
+            }
+            if let Some((peer, heartbeat)) = self.keep_alive {
+                self.ask(peer, heartbeat)?;
+            }
         }
         self.check_commits()
     }

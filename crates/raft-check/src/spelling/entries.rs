@@ -2,7 +2,8 @@
 
 use crate::json::{number, parts};
 use crate::message::{Entry, VALUES};
-use crate::spelling::names::{Field, Mapping};
+use crate::spelling::names::Field;
+use crate::spelling::reader::Reader;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
@@ -27,6 +28,13 @@ pub(super) fn split(entries: &Value) -> Vec<Value> {
     (0..count.unwrap_or(0)).map(|at| Value::Object(row(at))).collect()
 }
 
+/// Returns the entries of an append as the program wrote them.
+pub(super) fn of(body: &Value, reader: &Reader) -> Vec<Value> {
+    let parts = parts(body);
+    let found = reader.mapping.find(&parts, Field::Entries);
+    found.map(|(_, entries)| split(entries)).unwrap_or_default()
+}
+
 /// Puts entries together in the layout of `sample`.
 pub(super) fn join(entries: Vec<Value>, sample: &Value) -> Value {
     let Some(columns) = sample.as_object() else {
@@ -41,23 +49,34 @@ pub(super) fn join(entries: Vec<Value>, sample: &Value) -> Value {
     columns.keys().map(column).collect::<Map<_, _>>().into()
 }
 
-/// Returns the pointer to an entry's term. In a tuple, it is the first number.
-pub(super) fn term_pointer(entry: &Value, mapping: &Mapping) -> Option<String> {
-    if let Some(tuple) = entry.as_array() {
-        return Some(format!(
-            "/{}",
-            tuple.iter().position(|part| number(part).is_some())?
-        ));
-    }
-    Some(mapping.find(&parts(entry), Field::EntryTerm)?.0.clone())
+/// Returns the pointer to an entry's term. Until its position in a list is known, the first number stands in for it.
+pub(super) fn term_pointer(entry: &Value, reader: &Reader) -> Option<String> {
+    let Some(list) = entry.as_array() else {
+        return Some(reader.mapping.find(&parts(entry), Field::EntryTerm)?.0.clone());
+    };
+    let position = match reader.term_position {
+        Some(position @ ..0) => list.len().checked_add_signed(position)?,
+        Some(position) => position.unsigned_abs(),
+        None => list.iter().position(|part| number(part).is_some())?,
+    };
+    Some(format!("/{position}"))
+}
+
+/// Gives the items of a list their positions as keys, so that they have the same pointers in an object.
+pub(super) fn as_object(entry: &Value) -> Value {
+    let member = |(position, item): (usize, &Value)| (position.to_string(), item.clone());
+    (entry.as_array()).map_or_else(
+        || entry.clone(),
+        |list| list.iter().enumerate().map(member).collect(),
+    )
 }
 
 /// Returns `None` if the entry has no term.
-pub(super) fn read(entry: &Value, mapping: &Mapping) -> Option<Entry> {
+pub(super) fn read(entry: &Value, reader: &Reader) -> Option<Entry> {
     let mut values = BTreeSet::new();
     collect_values(entry, &mut values);
     Some(Entry {
-        term: number(entry.pointer(&term_pointer(entry, mapping)?)?)?,
+        term: number(entry.pointer(&term_pointer(entry, reader)?)?)?,
         value: values.pop_first().filter(|_| values.is_empty()),
     })
 }

@@ -1,15 +1,21 @@
 //! How a program spells the messages of Raft.
 
+mod calibrate;
+mod doubts;
 mod entries;
 mod names;
 mod reader;
 mod template;
 mod writer;
 
+pub(crate) use calibrate::calibrate;
+pub(crate) use doubts::Doubts;
 pub use names::Mapping;
-pub(crate) use reader::{Read, Reader};
+pub(crate) use reader::{Dialect, Read, Reader};
 pub(crate) use writer::{Case, Sample, Writer, Written};
 
+use crate::message::{Kind, Request};
+use crate::wire::Transcript;
 use std::time::Duration;
 
 /// Something that a program was seen to do, and that an exam can need.
@@ -21,6 +27,8 @@ pub(crate) enum Ability {
     Leads,
     Follows,
     Replicates,
+    /// Its vote requests say where its log ends.
+    NamesLastEntry,
     Answers,
     Reads,
     Persists,
@@ -29,12 +37,27 @@ pub(crate) enum Ability {
     OwnClients,
     /// It reports what it applies.
     ReportsApplied,
+    /// It is a lab: our adapter reports what `GetState` and `Start` return, and takes snapshots while it applies.
+    Adapter,
     /// Its leader was seen to send a commit index beyond the entries of an append, or beyond an empty append.
     ShortAppends,
     ShortHeartbeats,
 }
 
 impl Ability {
+    /// The simplest exam that needs it, if it comes before persistence in the lab.
+    pub(crate) const fn first_exam(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Campaigns => "first-election",
+            Self::Votes => "first-vote",
+            Self::Leads => "majority-wins",
+            Self::Follows => "quiet-follower",
+            Self::Replicates => "append",
+            Self::Answers => "majority-commits",
+            _ => return None,
+        })
+    }
+
     /// Says what is missing. `None` if a complete Raft may lack the ability, so that the exam does not apply.
     pub(crate) const fn missing(self) -> Option<&'static str> {
         Some(match self {
@@ -43,11 +66,16 @@ impl Ability {
             Self::Leads => "no node sent a heartbeat after it got the votes",
             Self::Follows => "no node answered a heartbeat",
             Self::Replicates => "no follower accepted an entry with a client's write",
+            Self::NamesLastEntry => "no vote request said where the candidate's log ends",
             Self::Answers => "no write was committed and answered",
             Self::Reads => "no read was answered",
-            Self::Persists => "the leader had persisted nothing for a restart",
+            Self::Persists => "no node had persisted anything for a restart",
             Self::Snapshots => "no leader sent a snapshot",
-            Self::OwnClients | Self::ReportsApplied | Self::ShortAppends | Self::ShortHeartbeats => {
+            Self::OwnClients
+            | Self::ReportsApplied
+            | Self::Adapter
+            | Self::ShortAppends
+            | Self::ShortHeartbeats => {
                 return None;
             }
         })
@@ -64,15 +92,24 @@ pub(crate) struct Spelling {
     /// About how long it takes until a follower starts an election.
     pub(crate) timeout: Duration,
     pub(crate) heartbeat: Duration,
-    /// A sample of each message between nodes that was not understood.
-    pub(crate) unknown: Vec<serde_json::Value>,
-    /// A sentence about a node that has stopped answering before the cluster had a leader.
+    pub(crate) doubts: Doubts,
+    /// The kinds of request that its followers mostly leave without a reply if they have no entries.
+    pub(crate) unanswered: Vec<Kind>,
+    /// A sentence about something that it relies on, and that a check does not provide. Any exam may fail for that.
+    pub(crate) obstacle: Option<String>,
+    /// A sentence about a node that has stopped answering in the calm run.
     pub(crate) hang: Option<String>,
+    /// The run from which all this was learned.
+    pub(crate) calm: Transcript,
 }
 
 impl Spelling {
     pub(crate) fn has(&self, ability: Ability) -> bool {
         self.abilities.contains(&ability)
+    }
+
+    pub(crate) fn may_skip_reply(&self, request: &Request) -> bool {
+        request.is_idle() && self.unanswered.contains(&request.kind)
     }
 
     /// The time after which something that must happen is overdue, even on a busy machine.

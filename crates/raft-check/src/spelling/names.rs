@@ -4,6 +4,7 @@ use crate::json::{Part, name, number, printable};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -51,11 +52,42 @@ pub struct Mapping {
     ignore: Vec<String>,
     #[serde(default)]
     fields: BTreeMap<Field, String>,
+    /// Every message asks about the same few pointers, and comparing names is slow.
+    #[serde(skip)]
+    known: Arc<Mutex<BTreeMap<String, Vec<(Shape, Matches)>>>>,
 }
+
+/// The limit for `known`, because a program may use data as keys.
+const KNOWN_MAX: usize = 2_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Shape {
+    Number,
+    Flag,
+    Text,
+    List,
+    Other,
+}
+
+impl Shape {
+    fn of(value: &Value) -> Self {
+        match value {
+            Value::Bool(_) => Self::Flag,
+            Value::String(_) => Self::Text,
+            _ if number(value).is_some() => Self::Number,
+            _ if value.is_array() || value.is_null() || super::entries::is_columns(value) => Self::List,
+            _ => Self::Other,
+        }
+    }
+}
+
+/// For each field that a part can be, its rank among other parts. The lowest is the field.
+type Matches = BTreeMap<Field, (usize, bool)>;
 
 const TERMS: &[&str] = &[
     "term",
     "currentterm",
+    "cterm",
     "curterm",
     "currterm",
     "myterm",
@@ -91,7 +123,7 @@ impl Mapping {
     }
 
     /// Returns this mapping with lines to fill in, and the messages that were not understood.
-    pub(crate) fn draft(&self, unknown: &[Value]) -> String {
+    pub(super) fn draft(&self, unknown: &[Value], guesses: &BTreeMap<Field, Option<String>>) -> String {
         let mut draft = "# These messages were not understood:\n".to_owned();
         for body in unknown {
             draft += &format!("#   {}\n", printable(&body.to_string(), 200));
@@ -100,15 +132,21 @@ impl Mapping {
             draft += &format!("ignore = {:?}\n", self.ignore);
         }
         draft += "# Give your name for each field of Figure 2 that you spell differently, and delete the others.\n\
-                  # entry_term is the term inside an entry.\n[fields]\n";
+                  # entry_term is the term inside an entry. If an entry is a list, give its position, from \"0\".\n[fields]\n";
         let usual = |field: Field| match field {
             Field::EntryTerm => self.name(field).map_or("term".to_owned(), String::clone),
             _ => field.to_string(),
         };
         let mut fields: BTreeMap<_, _> = FIGURE_2.map(|field| (field, usual(field))).into();
         fields.extend(self.fields.clone());
+        fields.extend((guesses.iter()).filter_map(|(field, name)| Some((*field, name.clone()?))));
         (fields.iter()).fold(draft, |draft, (field, name)| {
-            format!("{draft}{field} = {name:?}\n")
+            let remark = match guesses.get(field) {
+                Some(Some(_)) => "    # a guess: check it",
+                Some(None) => "    # not found",
+                None => "",
+            };
+            format!("{draft}{field} = {name:?}{remark}\n")
         })
     }
 
@@ -119,12 +157,26 @@ impl Mapping {
         // These are left over from a draft.
         known.extend(FIGURE_2.map(|field| name(&field.to_string(), 1)));
         let is_typo = |(field, mapped): &(&Field, &String)| {
-            FIGURE_2.contains(field) && !known.contains(&name(mapped, 1))
+            let is_position = **field == Field::EntryTerm && self.term_position().is_some();
+            FIGURE_2.contains(field) && !is_position && !known.contains(&name(mapped, 1))
         };
         let (field, mapped) = self.fields.iter().find(is_typo)?;
         Some(format!(
             "the mapping has {field} = {mapped:?}, but no message has such a field. Correct that line, or delete it"
         ))
+    }
+
+    pub(super) fn term_position(&self) -> Option<isize> {
+        self.fields.get(&Field::EntryTerm)?.parse().ok()
+    }
+
+    /// Returns whether this part has the field's name in Figure 2 or in the mapping, and not only a similar one.
+    pub(super) fn is_named(&self, pointer: &str, field: Field) -> bool {
+        let usual = match field {
+            Field::EntryTerm => Field::Term.to_string(),
+            _ => field.to_string(),
+        };
+        ([&usual].into_iter().chain(self.name(field))).any(|known| name(known, 1) == name(pointer, 1))
     }
 
     fn name(&self, field: Field) -> Option<&String> {
@@ -143,22 +195,38 @@ impl Mapping {
 
     /// Returns the outermost part that is this field.
     pub(crate) fn find<'a, 'b>(&self, parts: &'b [Part<'a>], field: Field) -> Option<&'b Part<'a>> {
-        let mapped = self.name(field).map(|mapped| name(mapped, 1));
-        let by_mapping = parts.iter().find(|(pointer, _)| Some(name(pointer, 1)) == mapped);
-        by_mapping.or_else(|| {
-            let is_field = |(pointer, value): &&Part<'_>| {
-                !self.ignores(pointer)
-                    && [1, 2, 3]
-                        .iter()
-                        .any(|keys| field.matches(&name(pointer, *keys), value))
-            };
+        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        let ranked = parts.iter().filter_map(|part @ (pointer, value)| {
+            let shape = Shape::of(value);
+            let mut shapes = known.get(pointer).into_iter().flatten();
+            if let Some((_, matches)) = shapes.find(|(known, _)| *known == shape) {
+                return Some((*matches.get(&field)?, part));
+            }
+            let matches = self.matches(pointer, shape);
+            let rank = matches.get(&field).copied();
+            if known.len() < KNOWN_MAX {
+                known.entry(pointer.clone()).or_default().push((shape, matches));
+            }
+            Some((rank?, part))
+        });
+        ranked.min_by_key(|(rank, _)| *rank).map(|(_, part)| part)
+    }
+
+    fn matches(&self, pointer: &str, shape: Shape) -> Matches {
+        let names = [1, 2, 3].map(|keys| name(pointer, keys));
+        let rank = |field: Field| {
+            if self.name(field).is_some_and(|mapped| name(mapped, 1) == names[0]) {
+                return Some((0, false));
+            }
             // Of `Term` and `CurTerm`, or of `LastIncludedLogIndex` and `LastIncludedCommandIndex`, the first is meant.
-            let is_plain = |pointer: &str| {
-                name(pointer, 1) == "term" || (field.is_index() && name(pointer, 1).contains("log"))
-            };
-            (parts.iter().filter(is_field))
-                .min_by_key(|(pointer, _)| (pointer.matches('/').count(), !is_plain(pointer)))
-        })
+            let is_plain = names[0] == "term" || (field.is_index() && names[0].contains("log"));
+            (!self.ignores(pointer) && names.iter().any(|name| field.matches(name, shape)))
+                .then(|| (pointer.matches('/').count(), !is_plain))
+        };
+        let others = [Field::PreVote, Field::LastIncludedIndex, Field::LastIncludedTerm];
+        (FIGURE_2.into_iter().chain(others))
+            .filter_map(|field| Some((field, rank(field)?)))
+            .collect()
     }
 
     /// Returns the field of a reply that tells success from failure.
@@ -197,18 +265,20 @@ impl Field {
         )
     }
 
-    fn matches(self, name: &str, value: &Value) -> bool {
+    fn matches(self, name: &str, shape: Shape) -> bool {
         let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
-        let is_number = number(value).is_some();
+        let (is_number, is_flag) = (shape == Shape::Number, shape == Shape::Flag);
+        let is_scalar = is_number || shape == Shape::Text;
         let is_index = is_number
             && ["index", "idx", "length", "len", "logid"]
                 .iter()
                 .any(|end| name.ends_with(end));
         let is_term = is_number && name.ends_with("term");
         let is_snapshot = has(&["includ", "snap"]);
-        let is_last = (has(&["last", "latest"]) || name.starts_with("log"))
-            && !is_snapshot
-            && !has(&["appl", "commit"]);
+        let is_last =
+            (has(&["last", "latest", "candidatelog"]) || name.starts_with("log") || name.starts_with("clog"))
+                && !is_snapshot
+                && !has(&["appl", "commit"]);
         let is_previous = name.starts_with("pre") || has(&["prevlog"]);
         match self {
             Self::Term => is_number && TERMS.contains(&name),
@@ -221,14 +291,15 @@ impl Field {
             Self::LastIncludedTerm => is_snapshot && is_term,
             Self::LeaderCommit => is_number && !is_term && has(&["commit"]),
             Self::Entries => {
-                let is_list = value.is_array() || value.is_null() || super::entries::is_columns(value);
-                is_list
+                shape == Shape::List
                     && (has(&["entrie", "entrys"])
                         || ["entry", "log", "logs", "logentry", "suffix"].contains(&name))
             }
-            Self::PreVote => value.is_boolean() && (has(&["prevote"]) || name == "pre"),
-            Self::VoteGranted => value.is_boolean() && has(GRANTED),
-            Self::Success => value.is_boolean() && has(SUCCESS),
+            Self::PreVote => is_flag && (has(&["prevote"]) || name == "pre"),
+            Self::VoteGranted => is_flag && has(GRANTED) || is_scalar && name.ends_with("granted"),
+            Self::Success => {
+                is_flag && has(SUCCESS) || is_scalar && ["success", "issuccess", "succeeded"].contains(&name)
+            }
         }
     }
 }

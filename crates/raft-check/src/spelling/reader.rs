@@ -17,6 +17,27 @@ pub(crate) enum Read {
     Other,
 }
 
+/// How the checker addresses nodes. Maelstrom's code differs from its documentation, and programs rely on either.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Dialect {
+    /// The first node is `n1`.
+    #[default]
+    Documented,
+    /// The first node is `n0`, and each message has an `id` next to its `src`.
+    Maelstrom,
+}
+
+impl Dialect {
+    /// The number in a node's name.
+    pub(crate) fn number(self, node: usize) -> usize {
+        node + usize::from(self == Self::Documented)
+    }
+
+    pub(crate) fn name(self, node: usize) -> String {
+        format!("n{}", self.number(node))
+    }
+}
+
 /// The numbers with which a program says "no entry".
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Origin {
@@ -48,12 +69,19 @@ impl Origin {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Reader {
     pub(crate) mapping: Mapping,
+    pub(crate) dialect: Dialect,
+    /// Where an entry that is a list has its term. A negative position counts from the end.
+    pub(crate) term_position: Option<isize>,
+    /// What the program adds to the indexes that it reports as applied.
+    pub(crate) applied_offset: i64,
+    /// Replies to messages without entries say "refused" whatever the receiver has done.
+    pub(crate) idle_replies_have_no_outcome: bool,
     pub(crate) last: Origin,
     pub(crate) previous: Origin,
     pub(crate) commit: Origin,
     /// Appends without entries say nothing about the log.
     pub(crate) empty_is_heartbeat: bool,
-    /// The value that means success, for each kind whose reply has no flag for that.
+    /// The outcome of a successful reply to each kind. Null if it has none.
     pub(crate) yes: BTreeMap<Kind, Value>,
 }
 
@@ -65,6 +93,26 @@ pub(super) struct Pointers {
     pub(super) log_term: Option<String>,
     pub(super) entries: Option<String>,
     pub(super) commit: Option<String>,
+}
+
+impl Pointers {
+    pub(super) fn all(&self) -> Vec<&String> {
+        [
+            &self.term,
+            &self.index,
+            &self.log_term,
+            &self.entries,
+            &self.commit,
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
+    }
+
+    /// Returns whether a part is one of these fields, or inside one.
+    pub(super) fn covers(&self, pointer: &str) -> bool {
+        (self.all().iter()).any(|known| format!("{pointer}/").starts_with(&format!("{known}/")))
+    }
 }
 
 /// The words that name a message: its `type`, and the key of an object that wraps its fields.
@@ -107,7 +155,7 @@ impl Reader {
                 () if says(&["prevote"]) => &[Kind::PreVote],
                 () if says(&["vote"]) || has(Field::VoteGranted) => VOTES,
                 () if says(&["heartbeat"]) => &[Kind::Heartbeat],
-                () if says(&["append", "snapshot"]) || has(Field::Success) => FROM_LEADER,
+                () if says(&["append", "snap"]) || has(Field::Success) => FROM_LEADER,
                 () => &[],
             });
         }
@@ -117,9 +165,7 @@ impl Reader {
             .is_some_and(|(_, flag)| **flag == true);
         let kind = match () {
             () if !has(Field::Term) => return Read::Other,
-            () if says(&["snapshot"])
-                || (has(Field::LastIncludedIndex) && !is_append && !says(&["vote"])) =>
-            {
+            () if says(&["snap"]) || (has(Field::LastIncludedIndex) && !is_append && !says(&["vote"])) => {
                 Kind::Snapshot
             }
             () if says(&["prevote"]) || is_pre_vote => Kind::PreVote,
@@ -175,7 +221,7 @@ impl Reader {
         let mut request = Request::new(kind, value(&pointers.term)?);
         request.commit = value(&pointers.commit).map(|commit| self.commit.read(commit).max(0));
         for entry in part(&pointers.entries).map(entries::split).unwrap_or_default() {
-            request.entries.push(entries::read(&entry, &self.mapping)?);
+            request.entries.push(entries::read(&entry, self)?);
         }
         if kind == Kind::Append && request.entries.is_empty() && self.empty_is_heartbeat {
             request.kind = Kind::Heartbeat;
@@ -187,16 +233,20 @@ impl Reader {
         Some(request)
     }
 
-    pub(crate) fn reply(&self, body: &Value, kind: Kind, request: usize, is_paired: bool) -> Reply {
-        let parts = parts(body);
+    pub(crate) fn reply(&self, body: &Value, asked: &Request, request: usize, is_paired: bool) -> Reply {
+        let (parts, kind) = (parts(body), asked.kind);
         let error =
             (body["type"] == "error").then(|| printable(body["text"].as_str().unwrap_or("no text"), 200));
         let outcome = self.mapping.outcome(&parts, !kind.is_from_leader());
         let outcome = outcome.filter(|_| error.is_none());
-        let is_yes = outcome.and_then(|(pointer, value)| match value.as_bool() {
-            Some(flag) => Some(flag != is_negative(pointer)),
-            None => Some(self.yes.get(&kind)? == *value),
-        });
+        let yes = self.yes.get(&kind).filter(|yes| !yes.is_null());
+        let is_yes = match outcome {
+            _ if error.is_some() || asked.is_idle() && self.idle_replies_have_no_outcome => None,
+            Some((pointer, Value::Bool(flag))) => Some(*flag != is_negative(pointer)),
+            Some((_, value)) => self.yes.get(&kind).map(|yes| yes == *value),
+            // Go leaves out a field that is false or 0 if it has the tag `omitempty`.
+            None => yes.map(|yes| *yes == false || *yes == 0),
+        };
         Reply {
             request,
             is_paired,

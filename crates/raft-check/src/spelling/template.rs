@@ -4,8 +4,9 @@
 //! or a fact plus a small number.
 
 use crate::json::{self, name, number, parts};
-use crate::wire::node_id;
+use crate::spelling::reader::Dialect;
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// Programs count from -1, 0 or 1, and some send the next index instead of the last.
 const OFFSET_MAX: i64 = 2;
@@ -23,6 +24,7 @@ const ID_WORDS: &[&str] = &[
     "node",
     "leader",
     "candidate",
+    "cand",
     "who",
 ];
 const RECEIVER_WORDS: &[&str] = &["to", "dest", "dst", "target", "receiver"];
@@ -32,32 +34,39 @@ const RECEIVER_WORDS: &[&str] = &["to", "dest", "dst", "target", "receiver"];
 pub(super) struct Facts {
     pub(super) from: usize,
     pub(super) to: usize,
+    pub(super) dialect: Dialect,
     /// In the order of preference. The first is the sender's term.
     pub(super) numbers: Vec<i64>,
     /// For a reply, the body of the request.
     pub(super) request: Value,
 }
 
+/// How a field names a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Id {
+    Position,
+    Number,
+    Name,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Source {
-    Sender { as_text: bool },
-    Receiver { as_text: bool },
+    Sender(Id),
+    Receiver(Id),
     Fact { which: usize, offset: i64 },
     Echo(String),
 }
 
 impl Source {
     fn value(&self, facts: &Facts) -> Value {
-        let id = |node: usize, as_text| {
-            if as_text {
-                node_id(node).into()
-            } else {
-                node.into()
-            }
+        let id = |node: usize, id| match id {
+            Id::Position => node.into(),
+            Id::Number => facts.dialect.number(node).into(),
+            Id::Name => facts.dialect.name(node).into(),
         };
         match self {
-            Self::Sender { as_text } => id(facts.from, *as_text),
-            Self::Receiver { as_text } => id(facts.to, *as_text),
+            Self::Sender(form) => id(facts.from, *form),
+            Self::Receiver(form) => id(facts.to, *form),
             Self::Fact { which, offset } => facts.numbers.get(*which).map(|fact| fact + offset).into(),
             Self::Echo(pointer) => facts.request.pointer(pointer).cloned().unwrap_or_default(),
         }
@@ -67,7 +76,8 @@ impl Source {
 #[derive(Clone, Debug)]
 pub(super) struct Template {
     pub(super) sample: Value,
-    fields: Vec<(String, Source)>,
+    /// Each with the rules that explain it, the most likely first.
+    fields: Vec<(String, Vec<Source>)>,
     /// The fields that no rule explains. They keep the value of the sample.
     pub(super) unexplained: Vec<String>,
 }
@@ -75,7 +85,7 @@ pub(super) struct Template {
 impl Template {
     /// `known` are the pointers that the caller fills in. `base` is what the program adds to its indexes.
     pub(super) fn fit(samples: &[(Value, Facts)], known: &[&String], base: i64) -> Option<Self> {
-        let (sample, first) = samples.first()?;
+        let sample = &samples.first()?.0;
         let mut template = Self {
             sample: sample.clone(),
             fields: Vec::new(),
@@ -85,22 +95,32 @@ impl Template {
             ["/msg_id", "/in_reply_to", "/type"].contains(&pointer)
                 || (known.iter()).any(|known| format!("{pointer}/").starts_with(&format!("{known}/")))
         };
-        for (pointer, value) in parts(sample)
-            .into_iter()
-            .filter(|(pointer, value)| !value.is_object() && !is_known(pointer))
-        {
-            let found = |body: &Value| body.pointer(&pointer).cloned().unwrap_or_default();
+        // Go may leave out a field that is 0, so each field is explained from the first sample that has it.
+        let mut fields = BTreeMap::new();
+        for (body, facts) in samples {
+            for (pointer, value) in parts(body) {
+                if !value.is_object()
+                    && !is_known(&pointer)
+                    && (value.is_number() || std::ptr::eq(body, sample))
+                {
+                    fields.entry(pointer).or_insert((value, facts));
+                }
+            }
+        }
+        for (pointer, (value, first)) in fields {
+            let missing = value.is_number().then_some(0);
+            let found = |body: &Value| body.pointer(&pointer).cloned().unwrap_or_else(|| missing.into());
             let fits = |source: &Source| {
                 samples
                     .iter()
                     .all(|(body, facts)| source.value(facts) == found(body))
             };
             let is_constant = samples.iter().all(|(body, _)| found(body) == *value);
-            match candidates(&pointer, value, first, is_constant.then_some(base))
-                .into_iter()
-                .find(fits)
-            {
-                Some(source) => template.fields.push((pointer, source)),
+            let mut sources = candidates(&pointer, value, first, is_constant.then_some(base));
+            sources.retain(fits);
+            match sources.first() {
+                Some(Source::Fact { .. }) if !is_constant => template.fields.push((pointer, sources)),
+                Some(source) => template.fields.push((pointer, vec![source.clone()])),
                 None if is_constant
                     && (number(value).is_none_or(|value| value.abs() < LARGE)
                         || samples.iter().any(|(_, facts)| facts.numbers != first.numbers)) => {}
@@ -115,10 +135,29 @@ impl Template {
     }
 
     pub(super) fn fill_into(&self, mut body: Value, facts: &Facts) -> Value {
-        for (pointer, source) in &self.fields {
-            json::set(&mut body, pointer, source.value(facts));
+        for (pointer, sources) in &self.fields {
+            json::set(&mut body, pointer, sources[0].value(facts));
         }
         body
+    }
+
+    /// Returns the fields that no rule explains, and those whose rules disagree about these facts.
+    pub(super) fn guessed(&self, facts: &Facts) -> impl Iterator<Item = &String> {
+        let is_ambiguous = |(_, sources): &&(String, Vec<Source>)| {
+            (sources.iter()).any(|source| source.value(facts) != sources[0].value(facts))
+        };
+        let ambiguous = self
+            .fields
+            .iter()
+            .filter(is_ambiguous)
+            .map(|(pointer, _)| pointer);
+        self.unexplained.iter().chain(ambiguous)
+    }
+
+    /// Returns whether a field may depend on the sender's log.
+    pub(super) fn has_hints(&self) -> bool {
+        let is_hint = |source: &Source| matches!(source, Source::Fact { which: 2.., .. });
+        !self.unexplained.is_empty() || self.fields.iter().any(|(_, sources)| sources.iter().any(is_hint))
     }
 }
 
@@ -127,7 +166,7 @@ impl Template {
 fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Option<i64>) -> Vec<Source> {
     let is_constant = base_if_constant.is_some();
     let (word, as_text) = (name(pointer, 1), value.is_string());
-    let mut ids = [Source::Sender { as_text }, Source::Receiver { as_text }];
+    let mut ids = [Source::Sender, Source::Receiver];
     let is_receiver = RECEIVER_WORDS
         .iter()
         .any(|known| word.trim_end_matches("id") == *known);
@@ -137,7 +176,10 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
         || ID_WORDS
             .iter()
             .any(|known| word.ends_with(known) && word != "time");
-    let mut sources: Vec<_> = ids.into_iter().filter(|_| is_id).collect();
+    let ids = ids
+        .map(|id| [Id::Position, Id::Number, Id::Name].map(id))
+        .concat();
+    let mut sources = if is_id { ids.clone() } else { Vec::new() };
 
     let is_large = number(value).is_some_and(|value| value >= LARGE);
     sources.extend(
@@ -170,6 +212,7 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
         );
     }
     if !is_constant {
+        sources.extend(ids);
         sources.extend(
             parts(&facts.request)
                 .into_iter()

@@ -4,7 +4,7 @@ use crate::json::{self, name, number, parts};
 use crate::message::{Entry, Kind, Party, Request, length, prefix, term_at};
 use crate::spelling::entries;
 use crate::spelling::names::{Field, is_negative};
-use crate::spelling::reader::{Pointers, Reader};
+use crate::spelling::reader::{Dialect, Pointers, Reader};
 use crate::spelling::template::{Facts, Template};
 use crate::wire::Transcript;
 use serde_json::Value;
@@ -46,7 +46,7 @@ impl Sample {
         (self.request.kind, self.case, self.request.entries.is_empty())
     }
 
-    fn facts(&self) -> Facts {
+    fn facts(&self, dialect: Dialect) -> Facts {
         let (request, log) = (&self.request, &self.log);
         let term = |index| term_at(log, index).unwrap_or(0);
         let first_of_term = |index: i64| {
@@ -75,6 +75,7 @@ impl Sample {
         Facts {
             from: self.from,
             to: self.to,
+            dialect,
             numbers,
             request: self.request_body.clone(),
         }
@@ -85,6 +86,8 @@ impl Sample {
 pub(crate) struct Written {
     pub(crate) body: Value,
     pub(crate) guessed: Vec<String>,
+    /// It has fields that may depend on the sender's log, such as a conflict index.
+    pub(crate) has_hints: bool,
 }
 
 struct Form {
@@ -105,7 +108,7 @@ pub(crate) struct Writer {
     entry: Option<Template>,
 }
 
-fn request_facts(request: &Request, from: usize, to: usize) -> Facts {
+fn request_facts(request: &Request, from: usize, to: usize, dialect: Dialect) -> Facts {
     let Request {
         term,
         index,
@@ -116,6 +119,7 @@ fn request_facts(request: &Request, from: usize, to: usize) -> Facts {
     Facts {
         from,
         to,
+        dialect,
         numbers: vec![
             term,
             index,
@@ -129,11 +133,12 @@ fn request_facts(request: &Request, from: usize, to: usize) -> Facts {
     }
 }
 
-/// `writes` is the number of entries up to this one that are not no-ops.
+/// `index` is as the program counts. `writes` is the number of entries up to this one that are not no-ops.
 fn entry_facts(term: i64, index: i64, writes: i64) -> Facts {
     Facts {
         from: usize::MAX - 1,
         to: usize::MAX - 1,
+        dialect: Dialect::default(),
         numbers: vec![term, index, writes],
         request: Value::Null,
     }
@@ -157,9 +162,7 @@ impl Writer {
             };
             if let Some(request) = event.request() {
                 let body = event.body();
-                let pointer = reader.pointers(&body, request.kind).entries.unwrap_or_default();
-                let items = body.pointer(&pointer).filter(|_| !request.entries.is_empty());
-                let items = items.map(entries::split).unwrap_or_default();
+                let items = entries::of(&body, reader);
                 log.extend(
                     request
                         .numbered()
@@ -169,7 +172,7 @@ impl Writer {
                 let samples = requests
                     .entry((request.kind, request.entries.is_empty()))
                     .or_default();
-                samples.push((body, request_facts(request, from, to)));
+                samples.push((body, request_facts(request, from, to, reader.dialect)));
             } else if let Some(reply) = event.reply().filter(|reply| reply.error.is_none())
                 && let Some((asked, request)) = transcript
                     .asked(reply)
@@ -187,18 +190,18 @@ impl Writer {
                     log: Vec::new(),
                     commit: 0,
                 };
-                writer.add_reply(&sample, event.body());
+                writer.add_reply(reader, &sample, event.body());
             }
         }
         for (key, samples) in requests {
             let form = Form::fit(key.0, samples, transcript, reader);
             writer.requests.extend(form.map(|form| (key, form)));
         }
-        writer.learn_entries(log);
+        writer.learn_entries(log, reader.previous.offset);
         writer
     }
 
-    fn learn_entries(&mut self, log: BTreeMap<i64, (Entry, Value)>) {
+    fn learn_entries(&mut self, log: BTreeMap<i64, (Entry, Value)>, base: i64) {
         let (mut samples, mut commands) = (Vec::new(), 0);
         // The read follows the first eight writes, and may or may not have an entry.
         for (index, (entry, item)) in log
@@ -207,15 +210,18 @@ impl Writer {
             .take(8)
         {
             commands += 1;
-            samples.push((item.clone(), entry_facts(entry.term, index, commands)));
+            samples.push((
+                entries::as_object(&item),
+                entry_facts(entry.term, index + base, commands),
+            ));
             self.entries.extend(entry.value.map(|value| (value, item)));
         }
         self.entry = Template::fit(&samples, &[], 0);
     }
 
-    pub(crate) fn add_reply(&mut self, sample: &Sample, body: Value) {
+    pub(crate) fn add_reply(&mut self, reader: &Reader, sample: &Sample, body: Value) {
         let samples = self.replies.entry(sample.key()).or_default();
-        let facts = sample.facts();
+        let facts = sample.facts(reader.dialect);
         if samples
             .iter()
             .filter(|(_, known)| known.numbers == facts.numbers)
@@ -236,10 +242,19 @@ impl Writer {
         self.requests.contains_key(&(kind, is_empty))
     }
 
-    pub(crate) fn has_reply(&self, kind: Kind) -> bool {
+    pub(crate) fn names_last_entry(&self) -> bool {
+        let form = self.requests.get(&(Kind::Vote, true));
+        form.is_some_and(|form| form.pointers.index.is_some() && form.pointers.log_term.is_some())
+    }
+
+    pub(crate) fn has_accepted_entries(&self) -> bool {
+        self.replies.contains_key(&(Kind::Append, Case::Accepted, false))
+    }
+
+    pub(crate) fn has_reply(&self, kind: Kind, wanted: Case) -> bool {
         self.replies
             .keys()
-            .any(|(known, case, _)| (*known, *case) == (kind, Case::Accepted))
+            .any(|(known, case, _)| (*known, *case) == (kind, wanted))
     }
 
     /// The kind of message with which an idle leader usually shows that it is alive.
@@ -271,7 +286,8 @@ impl Writer {
     ) -> Option<Written> {
         let (kind, is_empty) = (request.kind, request.entries.is_empty());
         let form = (self.requests.get(&(kind, is_empty))).or_else(|| self.requests.get(&(kind, false)))?;
-        let mut body = form.template.fill(&request_facts(request, from, to));
+        let facts = request_facts(request, from, to, reader.dialect);
+        let mut body = form.template.fill(&facts);
         let origin = reader.origin(kind);
         let Pointers {
             term,
@@ -309,18 +325,25 @@ impl Writer {
             json::set(&mut body, pointer, joined);
         }
         body.as_object_mut()?.remove("in_reply_to");
-        let mut guessed = guesses(&form.template, reader);
+        let mut guessed = guesses(&form.template, &facts, reader);
         let needs_index = kind != Kind::Heartbeat && request.index > 0;
         if needs_index && (index.is_none() || log_term.is_none()) {
             guessed.push("the index and term of a log entry".to_owned());
         }
-        Some(Written { body, guessed })
+        Some(Written {
+            body,
+            guessed,
+            has_hints: false,
+        })
     }
 
     fn entry(&self, reader: &Reader, index: i64, entry: Entry) -> Option<Value> {
         let item = self.entries.get(&entry.value?)?.clone();
-        let mut item = (self.entry.as_ref()?).fill_into(item, &entry_facts(entry.term, index, index));
-        let pointer = entries::term_pointer(&item, &reader.mapping)?;
+        let mut item = (self.entry.as_ref()?).fill_into(
+            item,
+            &entry_facts(entry.term, index + reader.previous.offset, index),
+        );
+        let pointer = entries::term_pointer(&item, reader)?;
         json::set(&mut item, &pointer, entry.term.into());
         Some(item)
     }
@@ -344,7 +367,8 @@ impl Writer {
             .chain(outcome.map(|(pointer, _)| pointer))
             .collect();
         let template = Template::fit(samples, &known, reader.previous.offset)?;
-        let (mut body, mut guessed) = (template.fill(&sample.facts()), guesses(&template, reader));
+        let facts = sample.facts(reader.dialect);
+        let (mut body, mut guessed) = (template.fill(&facts), guesses(&template, &facts, reader));
         if let Some(pointer) = term {
             // The grant of a pre-vote has the term of the candidate, or the one before.
             let behind = body
@@ -379,7 +403,11 @@ impl Writer {
         if !body["in_reply_to"].is_null() {
             body["in_reply_to"] = sample.request_body["msg_id"].clone();
         }
-        Some(Written { body, guessed })
+        Some(Written {
+            body,
+            guessed,
+            has_hints: template.has_hints(),
+        })
     }
 
     /// Returns whether a reply to an append has the same flags as those that have accepted entries. If not, it may be
@@ -400,10 +428,9 @@ impl Writer {
     }
 }
 
-fn guesses(template: &Template, reader: &Reader) -> Vec<String> {
+fn guesses(template: &Template, facts: &Facts, reader: &Reader) -> Vec<String> {
     let unexplained = template
-        .unexplained
-        .iter()
+        .guessed(facts)
         .filter(|pointer| !reader.mapping.ignores(pointer));
     let key = |pointer: &String| {
         format!(
@@ -425,18 +452,7 @@ impl Form {
         // Go may leave out fields that are 0, so the sample with the most fields comes first.
         samples.sort_by_key(|(body, _)| std::cmp::Reverse(parts(body).len()));
         let pointers = reader.pointers(&samples.first()?.0, kind);
-        let Pointers {
-            term,
-            index,
-            log_term,
-            entries,
-            commit,
-        } = &pointers;
-        let known: Vec<_> = [term, index, log_term, entries, commit]
-            .into_iter()
-            .flatten()
-            .collect();
-        let mut template = Template::fit(&samples, &known, reader.previous.offset)?;
+        let mut template = Template::fit(&samples, &pointers.all(), reader.previous.offset)?;
         let mut replies = transcript.events.iter().filter_map(|event| {
             let (asked, request) = transcript.asked(event.reply()?)?;
             (request.kind == kind).then(|| (asked.body(), event.body()))
@@ -446,6 +462,13 @@ impl Form {
             (answer.pointer(pointer))
                 .is_some_and(|value| number(value).is_some() && asked.pointer(pointer) == Some(value))
         };
+        // The data of a snapshot is sent as it was seen.
+        let is_data = |pointer: &String| {
+            ["data", "snapshot", "state", "store"]
+                .iter()
+                .any(|word| name(&pointer.replace('/', ""), 1).contains(word))
+        };
+        (template.unexplained).retain(|pointer| kind != Kind::Snapshot || !is_data(pointer));
         let counters = template.unexplained.extract_if(.., is_echoed).collect();
         Some(Self {
             template,

@@ -1,5 +1,6 @@
 //! Tests the checker on our own core, in virtual time.
 
+mod pictures;
 mod spellings;
 mod virtual_time;
 
@@ -71,7 +72,8 @@ fn our_core_passes_every_exam() {
                 },
                 &[],
             ),
-            exams().len() - 2,
+            // Four need the lab, and two a leader that sends a commit index beyond its append.
+            exams().len() - 6,
         );
     }
 }

@@ -1,0 +1,87 @@
+//! Checks that a cluster agrees again once the faults have ended.
+//!
+//! A correct leader may repair a log by one entry for each heartbeat, so the limit is on the time without progress.
+
+use crate::cluster_run::{End, Fault, NODES, Run, Violation};
+use crate::message::{Answer, Kind, Meaning, Party};
+use crate::trace::letter;
+use crate::wire::Event;
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Run<'_> {
+    pub(super) fn recover(&mut self) -> Result<(), End> {
+        self.fault = Fault::None;
+        let (first, limit) = (self.wire.transcript.events.len(), 2 * self.spelling.overdue());
+        let ends = self
+            .wire
+            .transcript
+            .events
+            .iter()
+            .filter_map(|event| Some(event.request()?.end()));
+        // The writes from now on make no progress by themselves.
+        let last_index = ends.max().unwrap_or(0);
+        let (mut seen, mut checked, mut confirmed) = (BTreeSet::new(), first, None);
+        let (mut progress, mut next_write) = (self.wire.now(), self.wire.now());
+        let mut writes = BTreeMap::new();
+        while self.wire.now() < progress + limit {
+            if self.wire.now() >= next_write {
+                if confirmed.is_none() {
+                    self.value += 1;
+                    let node = self.rules.leader.unwrap_or(self.random.usize(..NODES));
+                    writes.insert(self.wire.write(node, self.value), self.value);
+                }
+                next_write = self.wire.now() + self.spelling.timeout;
+            }
+            self.step(next_write)?;
+            for event in &self.wire.transcript.events[checked..] {
+                let news = match &event.meaning {
+                    Meaning::Answer(asked, Answer::Written) => {
+                        confirmed = confirmed.or(writes.get(asked).copied());
+                        None
+                    }
+                    Meaning::Request(request)
+                        if request.kind == Kind::Append
+                            && (request.index <= last_index || confirmed.is_some()) =>
+                    {
+                        Some((event.from, event.to, request.index))
+                    }
+                    Meaning::Applied(index, _) if *index <= last_index || confirmed.is_some() => {
+                        Some((event.from, event.to, *index))
+                    }
+                    _ => None,
+                };
+                if news.is_some_and(|news| seen.insert(news)) {
+                    progress = event.at;
+                }
+            }
+            checked = self.wire.transcript.events.len();
+            if confirmed.is_some_and(|value| self.rules.lacks(value).is_none()) {
+                return Ok(());
+            }
+        }
+        let behind = confirmed.and_then(|value| self.rules.lacks(value));
+        let what = behind.map_or("no write was confirmed".to_owned(), |node| {
+            format!("{}'s service did not get the last write", letter(node))
+        });
+        let is_shown = |event: &Event| {
+            (event.request().is_some() || event.reply().is_some())
+                && behind.is_none_or(|node| [event.from, event.to].contains(&Party::Node(node)))
+        };
+        let events = &self.wire.transcript.events;
+        Err(End::Stuck(Box::new(Violation {
+            title: "A cluster agrees again when the faults have ended",
+            section: "§5.5",
+            card: None,
+            reason: format!(
+                "All nodes ran and no message was lost, but {what}. Nothing moved for {} s.",
+                limit.as_secs()
+            ),
+            events: (first..events.len())
+                .rev()
+                .filter(|number| is_shown(&events[*number]))
+                .take(8)
+                .collect(),
+            index: None,
+        })))
+    }
+}

@@ -1,0 +1,92 @@
+//! Crashes the nodes of a cluster run, and starts them again from what they have persisted.
+
+use crate::cluster_run::{Faults, NODES, Run};
+use crate::message::{Meaning, Party};
+use crate::nodes::Problem;
+use crate::spelling::Ability;
+use serde_json::json;
+use std::time::Duration;
+
+/// Where a node is between two crashes.
+#[derive(Default)]
+pub(super) struct Life {
+    /// The event that has asked for its persistent state, until it has answered.
+    crash: Option<usize>,
+    /// The first event of its present process.
+    first_event: usize,
+    /// Until then it is cut off, so that no late reply to the earlier process reaches it.
+    cut_off_until: Duration,
+}
+
+impl Run<'_> {
+    pub(super) fn crash_some(&mut self) {
+        if self.faults == Faults::Network || !self.spelling.has(Ability::Persists) {
+            return;
+        }
+        let any = self.random.usize(..NODES);
+        let nodes = match self.random.u32(..6) {
+            0 => Vec::from_iter(0..NODES),
+            1 => vec![any],
+            2 => vec![self.rules.leader.unwrap_or(any)],
+            _ => Vec::new(),
+        };
+        for node in nodes {
+            if self.lives[node].crash.is_none() {
+                self.lives[node].crash = Some(self.wire.control(
+                    node,
+                    json!({ "type": "crash" }),
+                    Meaning::Restart,
+                ));
+            }
+        }
+    }
+
+    pub(super) fn is_after_crash(&self, number: usize) -> bool {
+        let Party::Node(node) = self.wire.event(number).from else {
+            return false;
+        };
+        self.lives[node].crash.is_some() || number < self.lives[node].first_event
+    }
+
+    /// Handles a message of a process that has crashed. Returns the messages that have come during its restart.
+    pub(super) fn handle_crash(&mut self, number: usize) -> Result<Vec<usize>, Problem> {
+        let event = &mut self.wire.transcript.events[number];
+        match (event.from, &event.meaning) {
+            (Party::Node(node), Meaning::Answer(asked, _)) if self.lives[node].crash == Some(*asked) => {
+                let state = event.body()["state"].take();
+                self.wire.start(node)?;
+                self.rules.restart(node);
+                let first_event = self.wire.transcript.events.len();
+                let sent = self.wire.init(&[node], &state)?;
+                self.lives[node] = Life {
+                    crash: None,
+                    first_event,
+                    cut_off_until: self.wire.now() + self.spelling.timeout / 2,
+                };
+                self.schedule_snapshots(node);
+                Ok(sent)
+            }
+            // It may rest on something that was persisted after the state was copied.
+            _ => {
+                event.meaning = Meaning::Other;
+                Ok(Vec::new())
+            }
+        }
+    }
+
+    /// Returns whether a message, or the request that it answers, is from before the restart of either end.
+    pub(super) fn is_cut_by_crash(&self, number: usize) -> bool {
+        let event = self.wire.event(number);
+        let first = event
+            .reply()
+            .filter(|reply| reply.is_paired)
+            .map_or(number, |reply| reply.request);
+        [event.from, event.to].into_iter().any(|party| match party {
+            Party::Node(node) => {
+                let life = &self.lives[node];
+                life.crash.is_some() || first < life.first_event || self.wire.now() < life.cut_off_until
+            }
+            _ => false,
+        })
+    }
+}

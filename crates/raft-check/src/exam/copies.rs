@@ -1,0 +1,61 @@
+//! Lets the program play its own peer: a fresh copy with the peer's log gives the reply, with the program's own hints.
+
+use crate::json::{parts, set};
+use crate::message::Entry;
+use crate::nodes::{Launch, Problem};
+use crate::probe::{Reaction, ask_copy};
+use crate::spelling::{Sample, Spelling};
+
+/// The limit for one exam.
+const COPIES_MAX: usize = 60;
+
+/// What copies have replied so far. Each costs a process, so all attempts at an exam share them.
+#[derive(Default)]
+pub(super) struct Copies(Vec<(Sample, Reaction)>);
+
+impl Copies {
+    pub(super) fn react(
+        &mut self,
+        launch: &dyn Launch,
+        spelling: &Spelling,
+        nodes: usize,
+        sample: &Sample,
+    ) -> Result<Reaction, Problem> {
+        let Some((known, reaction)) = self.0.iter().find(|(known, _)| is_alike(known, sample)) else {
+            if self.0.len() == COPIES_MAX {
+                return Ok(Reaction::Unusable);
+            }
+            let reaction = ask_copy(launch, spelling, nodes, sample)?;
+            self.0.push((sample.clone(), reaction.clone()));
+            return Ok(reaction);
+        };
+        let mut reaction = reaction.clone();
+        let written = |sample| {
+            spelling
+                .writer
+                .reply(&spelling.reader, sample)
+                .map(|written| written.body)
+        };
+        // The checker's own replies to the two differ only in what they repeat from the request, such as its id.
+        if let (Reaction::Reply(body), Some(old), Some(new)) =
+            (&mut reaction, written(known), written(sample))
+        {
+            for (pointer, value) in parts(&new) {
+                if !value.is_object() && old.pointer(&pointer) != Some(value) {
+                    set(body, &pointer, value.clone());
+                }
+            }
+        }
+        Ok(reaction)
+    }
+}
+
+fn is_alike(a: &Sample, b: &Sample) -> bool {
+    let facts = |sample: &Sample| {
+        let terms = |entries: &[Entry]| entries.iter().map(|entry| entry.term).collect::<Vec<_>>();
+        let request = &sample.request;
+        let peer = (sample.from, sample.term, terms(&sample.log), sample.commit);
+        (peer, request.kind, request.to_string(), terms(&request.entries))
+    };
+    facts(a) == facts(b)
+}

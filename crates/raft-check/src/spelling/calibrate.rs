@@ -1,0 +1,167 @@
+//! Learns from a calm run how a program counts, and how its replies say yes.
+
+use crate::json::number;
+use crate::message::{Kind, Meaning, Request};
+use crate::spelling::entries;
+use crate::spelling::reader::Reader;
+use crate::wire::{Event, Transcript};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// No entry is a longer list.
+const POSITIONS_MAX: isize = 16;
+
+/// `events` have their indexes as the program writes them.
+pub(crate) fn calibrate(mut reader: Reader, events: &[Event]) -> Reader {
+    reader.term_position =
+        (reader.mapping.term_position()).or_else(|| term_positions(&reader, events).first().copied());
+    let events = &Transcript::reread(events, &reader).events;
+    learn_origins(&mut reader, events);
+    learn_outcomes(&mut reader, events);
+    reader
+}
+
+/// Returns the positions at which entries that are lists have the term of the leader that has made them.
+pub(super) fn term_positions(reader: &Reader, events: &[Event]) -> Vec<isize> {
+    let (mut seen, mut lists) = (BTreeSet::new(), Vec::new());
+    for (event, request) in events.iter().filter_map(|event| Some((event, event.request()?))) {
+        let items = entries::of(&event.body(), reader).into_iter();
+        lists.extend(
+            (items.filter(|item| item.is_array() && seen.insert(item.to_string())))
+                .map(|item| (item, request.term)),
+        );
+    }
+    // Positions from the start and from the end may mean the same items.
+    let mut fitting = BTreeMap::new();
+    for position in (0..POSITIONS_MAX).chain(-POSITIONS_MAX..0) {
+        let reader = Reader {
+            term_position: Some(position),
+            ..reader.clone()
+        };
+        let term = |(item, sent_in): &(Value, i64)| {
+            let pointer = entries::term_pointer(item, &reader)?;
+            let term = number(item.pointer(&pointer)?).filter(|term| term <= sent_in)?;
+            Some((pointer, term == *sent_in))
+        };
+        if let Some(terms) = lists.iter().map(term).collect::<Option<Vec<_>>>()
+            // A leader may be deposed before it has sent an entry.
+            && 4 * terms.iter().filter(|(_, is_equal)| *is_equal).count() > 3 * terms.len()
+        {
+            fitting.entry(terms).or_insert(position);
+        }
+    }
+    let count = |terms: &[(String, bool)]| terms.iter().filter(|(_, is_equal)| *is_equal).count();
+    let best = fitting.keys().map(|terms| count(terms)).max();
+    fitting.retain(|terms, _| Some(count(terms)) == best);
+    fitting.into_values().collect()
+}
+
+fn learn_origins(reader: &mut Reader, events: &[Event]) {
+    let of_kind = |kind| {
+        events
+            .iter()
+            .filter_map(Event::request)
+            .filter(move |request| request.kind == kind)
+    };
+    let appends = || of_kind(Kind::Append).filter(|request| !request.entries.is_empty());
+    if let Some(first) = appends().min_by_key(|request| request.index) {
+        (reader.previous.empty, reader.previous.offset) = (first.index, first.index);
+        reader.previous.term = first.log_term;
+    }
+    let (base, end) = (reader.previous.offset, appends().map(Request::end).max());
+    let mut idle =
+        of_kind(Kind::Append).filter(|request| request.entries.is_empty() && request.commit > Some(base + 1));
+    reader.empty_is_heartbeat = end.is_none()
+        || idle.all(|request| request.index <= base)
+            && of_kind(Kind::Append).any(|request| request.entries.is_empty());
+
+    let commits = || events.iter().filter_map(|event| event.request()?.commit);
+    // Some programs send the number of committed entries, and count indexes from 0.
+    reader.commit.offset = base + i64::from(end.is_some() && commits().max() == end.map(|end| end + 1));
+    reader.commit.empty = commits().min().unwrap_or(base).min(reader.commit.offset);
+
+    if let Some(first) = of_kind(Kind::Vote).next() {
+        (reader.last.empty, reader.last.offset, reader.last.term) =
+            (first.index, first.index, first.log_term);
+    }
+    // The longest log in the second election holds all entries that the first leader has sent.
+    let first_term = appends().map(|request| request.term).min();
+    let sent = appends()
+        .filter(|request| Some(request.term) == first_term)
+        .map(Request::end)
+        .max();
+    let later = of_kind(Kind::Vote).filter(|request| Some(request.log_term) == first_term);
+    if let (Some(sent), Some(last)) = (sent, later.map(|request| request.index).max())
+        && (last - sent).abs() <= 1
+        && (last - (sent - base) - reader.last.empty).abs() <= 1
+    {
+        reader.last.offset = last - (sent - base);
+    }
+
+    let applied = events.iter().filter_map(|event| match event.meaning {
+        Meaning::Applied(index, _) => Some(index),
+        _ => None,
+    });
+    if applied.min() == Some(base + 1) {
+        reader.applied_offset = base;
+    }
+}
+
+fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
+    let transcript = Transcript::reread(events, reader);
+    let requests = || {
+        transcript
+            .events
+            .iter()
+            .filter_map(|event| Some((event.from, event.request()?)))
+    };
+    let led: BTreeSet<_> = (requests().filter(|(_, request)| request.kind.is_from_leader()))
+        .map(|(from, request)| (from, request.term))
+        .collect();
+    let campaigned: BTreeSet<_> = (requests().filter(|(_, request)| request.kind == Kind::Vote))
+        .map(|(from, request)| (from, request.term))
+        .collect();
+    // For each kind, the outcomes by how surely they mean yes.
+    let mut outcomes = BTreeMap::<Kind, BTreeMap<u8, Vec<&Value>>>::new();
+    let mut answered = BTreeSet::new();
+    for event in &transcript.events {
+        if let Some(reply) = event.reply()
+            && let Some((asked, request)) = transcript.asked(reply).filter(|_| reply.error.is_none())
+        {
+            let outcome = reply.outcome.as_ref().unwrap_or(&Value::Null);
+            let has_won = led.contains(&(asked.from, request.term));
+            let knew_term = answered.contains(&(event.from, request.term));
+            let sureness = match request.kind {
+                Kind::Vote | Kind::PreVote => {
+                    u8::from(has_won && !campaigned.contains(&(event.from, request.term)))
+                }
+                Kind::Append if request.entries.is_empty() => 0,
+                // Any log continues with entry 1.
+                Kind::Append => 1 + u8::from(request.index == 0 && knew_term),
+                Kind::Heartbeat | Kind::Snapshot => 0,
+            };
+            answered.insert((event.from, request.term));
+            outcomes
+                .entry(request.kind)
+                .or_default()
+                .entry(sureness)
+                .or_default()
+                .push(outcome);
+        }
+    }
+    for (kind, mut all) in outcomes {
+        let all = all.pop_last().map(|(_, surest)| surest).unwrap_or_default();
+        let count = |value: &&&Value| all.iter().filter(|other| other == value).count();
+        // The first of equally frequent ones: the first request of a run has no reason to fail.
+        let most = all.iter().rev().max_by_key(count);
+        reader.yes.extend(most.map(|value| (kind, (*value).clone())));
+    }
+
+    let transcript = Transcript::reread(events, reader);
+    let idle = transcript.events.iter().filter_map(Event::reply).filter(|reply| {
+        (transcript.asked(reply))
+            .is_some_and(|(_, request)| request.is_idle() && reply.term <= Some(request.term))
+    });
+    let (refused, others): (Vec<_>, Vec<_>) = idle.partition(|reply| reply.is_yes == Some(false));
+    reader.idle_replies_have_no_outcome = refused.len() > 2 * others.len();
+}
