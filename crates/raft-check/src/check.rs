@@ -178,10 +178,16 @@ fn compare(Outcome { mut finding, simpler }: Outcome, verdicts: &BTreeMap<String
         }
         (_, Verdict::Broken) => {}
         (Some(Verdict::Passed), _) => {
-            finding.reason +=
-                &format!(" That step worked in `{name}`, so look at the messages that came before it here.");
+            let advice =
+                format!("That step worked in `{name}`, so look at the messages that came before it here.");
+            finding.reason = followed_by(&what, &advice);
         }
-        _ => finding.reason += &format!(" Settle `{name}` first, which is about that step."),
+        _ => {
+            finding.reason = followed_by(
+                &what,
+                &format!("Settle `{name}` first, which is about that step."),
+            )
+        }
     }
     finding
 }

@@ -2,11 +2,11 @@
 //!
 //! A program runs in the user's directory, where build tools have their caches, until a file there is named after a
 //! node, such as `state-n1.json`. From then on, each group gets a temporary directory with links to everything else.
+//! Nothing in the user's directory is deleted: a name does not prove who has written a file.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, OnceLock, PoisonError};
-use std::time::{Duration, SystemTime};
+use std::sync::{Mutex, PoisonError};
 use std::{env, fs, io};
 
 /// The limits of a search for state files. The first also limits the links in a directory.
@@ -58,32 +58,24 @@ impl Drop for Temporary {
 }
 
 /// The working directory of a group of nodes. Drop it after their processes have ended.
-pub(crate) struct Directory<'a> {
+pub(crate) struct Directory {
     own: Option<(Temporary, PathBuf)>,
-    /// What the user's directory was like at the start, if the nodes run in it.
-    shared: Option<(Listing, &'a OnceLock<Vec<PathBuf>>)>,
 }
 
-impl<'a> Directory<'a> {
+impl Directory {
     pub(crate) fn empty() -> io::Result<Self> {
         let temporary = Temporary::new()?;
         let path = temporary.path().to_owned();
         Ok(Self {
             own: Some((temporary, path)),
-            shared: None,
         })
     }
 
-    /// `known` remembers the state files of the program, for later groups.
-    pub(crate) fn like_current(known: &'a OnceLock<Vec<PathBuf>>) -> io::Result<Self> {
-        let listing = Listing::of(env::current_dir()?);
-        let mut state = listing.state.clone();
-        state.extend(known.get().into_iter().flatten().cloned());
+    pub(crate) fn like_current() -> io::Result<Self> {
+        let root = env::current_dir()?;
+        let state = find_state(&root);
         if state.is_empty() || cfg!(not(unix)) {
-            return Ok(Self {
-                own: None,
-                shared: cfg!(unix).then_some((listing, known)),
-            });
+            return Ok(Self { own: None });
         }
         let temporary = Temporary::new()?;
         let inside = |path: &Path| temporary.path().join(path.strip_prefix("/").unwrap_or(path));
@@ -93,7 +85,7 @@ impl<'a> Directory<'a> {
             fs::create_dir_all(inside(directory))?;
             let entries = fs::read_dir(directory).into_iter().flatten().flatten();
             for path in entries.take(ENTRIES_MAX).map(|entry| entry.path()) {
-                let is_within = directory.starts_with(&listing.root);
+                let is_within = directory.starts_with(&root);
                 if real.contains(path.as_path()) || (is_within && is_state(&path)) {
                     continue;
                 }
@@ -104,10 +96,9 @@ impl<'a> Directory<'a> {
                 }
             }
         }
-        let path = inside(&listing.root);
+        let path = inside(&root);
         Ok(Self {
             own: Some((temporary, path)),
-            shared: None,
         })
     }
 
@@ -117,74 +108,29 @@ impl<'a> Directory<'a> {
     }
 }
 
-impl Drop for Directory<'_> {
-    /// Removes the state files that the nodes have created in the user's directory. It had none before.
-    fn drop(&mut self) {
-        let Some((before, known)) = &self.shared else {
-            return;
-        };
-        let state = Listing::of(before.root.clone()).state;
-        if !state.is_empty() {
-            let _ = known.set(state.clone());
-        }
-        // An old file can appear because the user has moved it. Some file systems round times to 2 s.
-        let is_new = |path: &&PathBuf| {
-            let modified = path.symlink_metadata().and_then(|file| file.modified());
-            before.is_complete && modified.is_ok_and(|time| time + Duration::from_secs(2) >= before.time)
-        };
-        for path in state.iter().filter(is_new) {
-            let _ = fs::remove_file(path).or_else(|_| fs::remove_dir_all(path));
-            let parents = path.ancestors().skip(1);
-            for parent in parents.take_while(|parent| !before.directories.contains(*parent)) {
-                let _ = fs::remove_dir(parent);
-            }
-        }
-    }
-}
-
-/// The result of a search for state files.
-struct Listing {
-    root: PathBuf,
-    time: SystemTime,
-    state: Vec<PathBuf>,
-    directories: BTreeSet<PathBuf>,
-    is_complete: bool,
-}
-
-impl Listing {
-    fn of(root: PathBuf) -> Self {
-        let (time, mut state, mut directories) = (SystemTime::now(), Vec::new(), BTreeSet::new());
-        let (mut waiting, mut left) = (VecDeque::from([(root.clone(), 1)]), ENTRIES_MAX);
-        while let Some((directory, depth)) = waiting.pop_front() {
-            for entry in fs::read_dir(&directory)
-                .into_iter()
-                .flatten()
-                .flatten()
-                .take(left)
+fn find_state(root: &Path) -> Vec<PathBuf> {
+    let (mut waiting, mut left, mut state) =
+        (VecDeque::from([(root.to_owned(), 1)]), ENTRIES_MAX, Vec::new());
+    while let Some((directory, depth)) = waiting.pop_front() {
+        for entry in fs::read_dir(&directory)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .take(left)
+        {
+            left -= 1;
+            let is_of_a_tool = [".git", "target", "node_modules"]
+                .iter()
+                .any(|name| entry.file_name() == *name);
+            if is_state(&entry.path()) {
+                state.push(entry.path());
+            } else if depth < DEPTH_MAX && !is_of_a_tool && entry.file_type().is_ok_and(|kind| kind.is_dir())
             {
-                left -= 1;
-                let is_of_a_tool = [".git", "target", "node_modules"]
-                    .iter()
-                    .any(|name| entry.file_name() == *name);
-                if is_state(&entry.path()) {
-                    state.push(entry.path());
-                } else if depth < DEPTH_MAX
-                    && !is_of_a_tool
-                    && entry.file_type().is_ok_and(|kind| kind.is_dir())
-                {
-                    waiting.push_back((entry.path(), depth + 1));
-                }
+                waiting.push_back((entry.path(), depth + 1));
             }
-            directories.insert(directory);
-        }
-        Self {
-            root,
-            time,
-            state,
-            directories,
-            is_complete: left > 0,
         }
     }
+    state
 }
 
 fn is_script(path: &Path) -> bool {

@@ -6,11 +6,11 @@ use crate::nodes::{Launch, Nodes, Output, Problem};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -89,7 +89,6 @@ impl Limits {
 pub struct Program {
     /// The program and its arguments.
     command: Vec<OsString>,
-    state_files: OnceLock<Vec<PathBuf>>,
     /// A lab needs nothing of the user's directory, and its adapter can end the check with a reason.
     pub(crate) is_lab: bool,
     limits: Limits,
@@ -100,7 +99,6 @@ impl Program {
     pub const fn new(command: Vec<OsString>, limits: Limits) -> Self {
         Self {
             command,
-            state_files: OnceLock::new(),
             is_lab: false,
             limits,
         }
@@ -119,7 +117,7 @@ impl Launch for Program {
             directory: if self.is_lab {
                 Directory::empty()
             } else {
-                Directory::like_current(&self.state_files)
+                Directory::like_current()
             },
         })
     }
@@ -135,7 +133,7 @@ struct Processes<'a> {
     sender: SyncSender<Line>,
     lines: Receiver<Line>,
     /// Dropped after the processes.
-    directory: io::Result<Directory<'a>>,
+    directory: io::Result<Directory>,
 }
 
 struct Process {

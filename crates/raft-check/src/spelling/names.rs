@@ -279,7 +279,7 @@ impl Field {
             (has(&["last", "latest", "candidatelog"]) || name.starts_with("log") || name.starts_with("clog"))
                 && !is_snapshot
                 && !has(&["appl", "commit"]);
-        let is_previous = name.starts_with("pre") || has(&["prevlog"]);
+        let is_previous = name.starts_with("pre") || has(&["prevlog", "pervlog"]);
         match self {
             Self::Term => is_number && TERMS.contains(&name),
             Self::EntryTerm => is_number && (name == "t" || has(&["term"])),

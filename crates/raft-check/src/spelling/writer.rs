@@ -357,10 +357,12 @@ impl Writer {
         let mut keys = nearest.flat_map(|case| [(kind, case, is_empty), (kind, case, !is_empty)]);
         let (key, samples) = keys.find_map(|key| self.replies.get_key_value(&key))?;
         let parts = parts(&samples.first()?.0);
-        let term = reader
-            .mapping
-            .find(&parts, Field::Term)
-            .map(|(pointer, _)| pointer);
+        // Go may leave out a term that is 0.
+        let find_term = |(body, _): &(Value, Facts)| {
+            Some(reader.mapping.find(&json::parts(body), Field::Term)?.0.clone())
+        };
+        let term = samples.iter().find_map(find_term);
+        let term = term.as_ref();
         let outcome = reader.mapping.outcome(&parts, is_vote);
         let known: Vec<_> = term
             .into_iter()
@@ -371,10 +373,7 @@ impl Writer {
         let (mut body, mut guessed) = (template.fill(&facts), guesses(&template, &facts, reader));
         if let Some(pointer) = term {
             // The grant of a pre-vote has the term of the candidate, or the one before.
-            let behind = body
-                .pointer(pointer)
-                .and_then(number)
-                .map_or(0, |term| samples[0].1.numbers[1] - term);
+            let behind = samples[0].1.numbers[1] - body.pointer(pointer).and_then(number).unwrap_or(0);
             let term = if kind == Kind::PreVote && case == Case::Accepted {
                 sample.request.term - behind.clamp(0, 1)
             } else {

@@ -86,7 +86,9 @@ fn each_rule_that_is_switched_off_fails_the_exam_that_names_it() {
             let report = report(&without(rule), &[&exam.name]);
             match report.exams.first() {
                 Some(finding) if finding.verdict == Verdict::Broken => {
-                    assert!(finding.trace.as_ref().unwrap().is_valid());
+                    let trace = finding.trace.as_ref().unwrap();
+                    assert!(trace.is_valid());
+                    pictures::assert_true(trace);
                 }
                 _ => missed.push(format!("{rule} in {}: {:?}", exam.name, failures(&report))),
             }

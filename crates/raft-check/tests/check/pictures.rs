@@ -2,7 +2,6 @@
 
 use crate::virtual_time::Core;
 use crate::{report, without};
-use raft_check::exams;
 use raft_tape::trace::{Row, Step, Trace};
 
 fn trace(core: &Core, exam: &str) -> Option<Trace> {
@@ -84,18 +83,6 @@ pub(crate) fn assert_true(trace: &Trace) {
             }
         }
     }
-}
-
-#[test]
-fn no_picture_contradicts_its_messages() {
-    let mut count = 0;
-    for exam in exams() {
-        for trace in (exam.mutants.iter()).filter_map(|rule| trace(&without(rule), &exam.name)) {
-            assert_true(&trace);
-            count += 1;
-        }
-    }
-    assert!(count > 30, "only {count} traces");
 }
 
 #[test]

@@ -132,7 +132,7 @@ fn lines_before_and_after_a_panic_are_kept() {
 }
 
 #[test]
-fn state_files_are_not_shared_between_exams_nor_left_behind() {
+fn state_files_are_not_shared_between_exams() {
     // The node refuses to start with the state of another group, or without its settings.
     let script = format!(
         "read -r init; id=${{init#*node_id\\\":\\\"}}; id=${{id%%\\\"*}}
@@ -157,12 +157,10 @@ fn state_files_are_not_shared_between_exams_nor_left_behind() {
         assert_eq!(temporary.read_dir().unwrap().count(), 0);
     };
     check();
-    assert_eq!(work.read_dir().unwrap().count(), 1);
-
-    std::fs::create_dir(work.join("data")).unwrap();
+    let after_first = files(&work);
     std::fs::write(&old, "old").unwrap();
     check();
-    assert_eq!(files(&work), ["./data/state-n1.json", "./settings"]);
+    assert_eq!(files(&work), after_first);
     assert_eq!(std::fs::read_to_string(old).unwrap(), "old");
 }
 
