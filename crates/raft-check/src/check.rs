@@ -186,7 +186,7 @@ fn compare(Outcome { mut finding, simpler }: Outcome, verdicts: &BTreeMap<String
             finding.reason = followed_by(
                 &what,
                 &format!("Settle `{name}` first, which is about that step."),
-            )
+            );
         }
     }
     finding

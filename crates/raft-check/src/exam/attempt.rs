@@ -273,7 +273,7 @@ impl<'a> Attempt<'a> {
                         body,
                         guessed: Vec::new(),
                         has_hints: true,
-                    })
+                    });
                 }
                 // A leader of an old term must hear of the new one.
                 Reaction::Silence if sample.case != Case::Refused => return Ok(None),

@@ -199,25 +199,22 @@ impl Doubts {
             .map(|seen| seen.request.end())
             .chain(log.last().map(|(index, _)| *index))
             .max();
-        match samples.iter().find_map(|seen| seen.pointers.commit.as_ref()) {
-            Some(pointer) => {
-                if self.fields.is_empty()
-                    && samples.iter().any(|seen| seen.request.commit > last)
-                    && !reader.mapping.is_named(pointer, Field::LeaderCommit)
-                {
-                    self.add(Field::LeaderCommit, Some(pointer), &samples);
-                }
+        if let Some(pointer) = samples.iter().find_map(|seen| seen.pointers.commit.as_ref()) {
+            if self.fields.is_empty()
+                && samples.iter().any(|seen| seen.request.commit > last)
+                && !reader.mapping.is_named(pointer, Field::LeaderCommit)
+            {
+                self.add(Field::LeaderCommit, Some(pointer), &samples);
             }
-            None => {
-                let is_taken = |pointer: &&String| {
-                    self.fields
-                        .values()
-                        .flatten()
-                        .any(|key| name(key, 1) == name(pointer, 1))
-                };
-                if let Some(pointer) = spare(&samples, true).iter().find(|pointer| !is_taken(pointer)) {
-                    self.add(Field::LeaderCommit, Some(pointer), &samples);
-                }
+        } else {
+            let is_taken = |pointer: &&String| {
+                self.fields
+                    .values()
+                    .flatten()
+                    .any(|key| name(key, 1) == name(pointer, 1))
+            };
+            if let Some(pointer) = spare(&samples, true).iter().find(|pointer| !is_taken(pointer)) {
+                self.add(Field::LeaderCommit, Some(pointer), &samples);
             }
         }
     }

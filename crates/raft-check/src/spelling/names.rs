@@ -54,8 +54,10 @@ pub struct Mapping {
     fields: BTreeMap<Field, String>,
     /// Every message asks about the same few pointers, and comparing names is slow.
     #[serde(skip)]
-    known: Arc<Mutex<BTreeMap<String, Vec<(Shape, Matches)>>>>,
+    known: Arc<Mutex<Known>>,
 }
+
+type Known = BTreeMap<String, Vec<(Shape, Matches)>>;
 
 /// The limit for `known`, because a program may use data as keys.
 const KNOWN_MAX: usize = 2_000;
