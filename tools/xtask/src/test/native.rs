@@ -50,7 +50,7 @@ pub(super) fn first() -> Result<()> {
 
 const PROGRAMS: &str = "--lib --test=core --test=codec --test=codec_memory --example=three_nodes --test=tape --test=memory \
     --test=replay --test=simulation --test=lessons --test=check --test=cluster --test=compatibility --test=exported \
-    --test=operations";
+    --test=operations --test=styles";
 
 /// Runs some tests of the build that plain `cargo test` makes.
 fn workspace(filter: &str) -> Result<Cmd<'static>> {
