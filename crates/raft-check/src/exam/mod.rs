@@ -110,7 +110,9 @@ impl Exam {
             let copies = (number > 1 || self.real_replies).then_some(&mut copies);
             let mut attempt = Attempt::new(launch, spelling, self.nodes, copies);
             let stop = attempt.run(&self.script).err().unwrap_or(Stop::Passed);
-            let is_judged = self.script[attempt.line].is_judged;
+            let line = &self.script[attempt.line];
+            // A node that does not campaign has said nothing about its log.
+            let is_judged = line.is_judged && !(line.step.shows_log() && matches!(stop, Stop::Overdue(_)));
             let was_slow = attempt.pauses.iter().any(|pause| *pause > spelling.timeout / 2);
             match stop {
                 Stop::Passed if wrong == 0 => return Ok(Finding::new(&self.rule, Verdict::Passed, "").into()),
@@ -230,15 +232,10 @@ impl Exam {
             )
         };
         let finding = self.unless_guessed(attempt, finding, &what);
-        // These steps only show the log.
-        let shows_log = matches!(
-            line.step,
-            Step::Campaign { last: Some(_), .. } | Step::LastTerm(_) | Step::KeepWrite
-        );
         let simpler = self
             .after
             .as_deref()
-            .or(line.step.basic_exam().filter(|_| shows_log));
+            .or(line.step.basic_exam().filter(|_| line.step.shows_log()));
         let simpler = simpler.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
         Outcome {
             simpler: simpler.map(|name| (name.to_owned(), what)),

@@ -112,6 +112,14 @@ pub(super) enum Step {
 }
 
 impl Step {
+    /// Returns whether the step waits for an election only to see where the log ends.
+    pub(super) const fn shows_log(&self) -> bool {
+        matches!(
+            self,
+            Self::Campaign { last: Some(_), .. } | Self::LastTerm(_) | Self::KeepWrite
+        )
+    }
+
     /// The simplest exam that has a step of this kind as its point.
     pub(super) const fn basic_exam(&self) -> Option<&'static str> {
         Some(match self {

@@ -174,11 +174,12 @@ impl Mapping {
 
     /// Returns whether this part has the field's name in Figure 2 or in the mapping, and not only a similar one.
     pub(super) fn is_named(&self, pointer: &str, field: Field) -> bool {
+        let spelled_out = |key: &str| name(key, 1).replace("idx", "index");
         let usual = match field {
             Field::EntryTerm => Field::Term.to_string(),
             _ => field.to_string(),
         };
-        ([&usual].into_iter().chain(self.name(field))).any(|known| name(known, 1) == name(pointer, 1))
+        ([&usual].into_iter().chain(self.name(field))).any(|known| spelled_out(known) == spelled_out(pointer))
     }
 
     fn name(&self, field: Field) -> Option<&String> {
