@@ -28,10 +28,6 @@ type Message struct {
 	Body Body
 }
 
-type Raft interface {
-	Start(command interface{}) (int, int, bool)
-}
-
 type Snapshotter interface {
 	Snapshot(index int, snapshot []byte)
 }
@@ -110,6 +106,10 @@ func start(init Message) *Service {
 	if state, ok := init.Body["state"].([]interface{}); ok {
 		raftState, _ := base64.StdEncoding.DecodeString(fmt.Sprint(state[0]))
 		snapshot, _ := base64.StdEncoding.DecodeString(fmt.Sprint(state[1]))
+		// The tester of 2020 leaves it nil, and solutions rely on that.
+		if len(snapshot) == 0 {
+			snapshot = nil
+		}
 		call(s.persister, "Save SaveStateAndSnapshot", raftState, snapshot)
 		s.value, _ = decodeSnapshot(snapshot)
 	}
@@ -208,7 +208,9 @@ func (s *Service) submit(request Message, command int) {
 	s.mutex.Lock()
 	s.waiting[command] = request
 	s.mutex.Unlock()
-	index, term, isLeader := s.raft.Interface().(Raft).Start(command)
+	// Solutions may give the type of a command another name.
+	started := call(s.raft, "Start", command)
+	index, term, isLeader := started[0].Interface(), started[1].Interface(), started[2].Bool()
 	if !isLeader {
 		reply(request, Body{"type": "error", "code": 11, "text": "not the leader"})
 	} else if request.Body["type"] == "write" {

@@ -39,7 +39,7 @@ func decodeSnapshot(data []byte) (value interface{}, isIntact bool) {
 	return commands[0], true
 }
 
-var snapshotIndex = regexp.MustCompile(`(?i)^(last_?)?(includ|snap).*(index|idx)$`)
+var snapshotIndex = regexp.MustCompile(`(?i)^(last_?)?(include|snap).*(index|idx)$`)
 
 // renumberSnapshot writes the index of an InstallSnapshot request into its data: exams reuse data at other indexes.
 func renumberSnapshot(request Body) {
