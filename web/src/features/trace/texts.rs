@@ -26,3 +26,5 @@ pub(super) const STDERR: Text = Text::new("Standard error before it", "Standardf
 pub(super) fn message_at(ms: u32) -> String {
     say!("The message, after {ms} ms", "Die Nachricht, nach {ms} ms")
 }
+/// The user's node, as the messages of a trace call it. They are always in English.
+pub(super) const YOU: &str = "you";

@@ -95,7 +95,7 @@ fn board(trace: &Trace, step: &Step) -> Html {
     let drawn = Thumbnail::of_trace(trace, step).draw(Rect::new(2.0, 0.0, width - 2.0, height - 2.0));
     // The messages and the reason call the first node "you".
     if let (true, Ok(Some(name))) = (trace.is_exam, drawn.query_selector(".row-name")) {
-        name.set_text_content(Some("you"));
+        name.set_text_content(Some(texts::YOU));
         let (size, shift) = if is_compact() {
             ("9", "-2.5")
         } else {
