@@ -77,3 +77,8 @@ pub(crate) fn printable(text: &str, most: usize) -> String {
     }
     shown
 }
+
+/// Returns whether a pointer is `outer`, or leads into it.
+pub(crate) fn is_within(pointer: &str, outer: &str) -> bool {
+    (pointer.strip_prefix(outer)).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}

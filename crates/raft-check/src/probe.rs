@@ -1,4 +1,4 @@
-//! Finds out how a follower answers appends, by leading fresh copies of the program through each case.
+//! Asks fresh copies of the program what a calm run does not show, such as how it refuses.
 
 use crate::message::{Entry, Kind, Meaning, Party, Request, length, prefix, term_at};
 use crate::nodes::{Launch, Problem};
@@ -22,6 +22,14 @@ struct Probe<'a> {
     samples: Vec<(Sample, Value)>,
 }
 
+/// Returns `None` if the copy has crashed or flooded us. The exams show which messages make it do that.
+fn unless_ended<T>(result: Result<T, Problem>) -> Result<Option<T>, Problem> {
+    match result {
+        Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(None),
+        other => other.map(Some),
+    }
+}
+
 /// Returns whether a fresh node already has entries, because it has read the files of another run.
 pub(crate) fn begins_with_a_log(launch: &dyn Launch, spelling: &Spelling) -> Result<bool, Problem> {
     let mut wire = Wire::new(launch.nodes(), &spelling.reader, 3);
@@ -43,11 +51,8 @@ pub(crate) fn begins_with_a_log(launch: &dyn Launch, spelling: &Spelling) -> Res
             .find_map(Event::request)
             .map(|request| request.index))
     };
-    match first_request() {
-        Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(false),
-        // A no-op may be there from the start.
-        other => other.map(|index| index > Some(1)),
-    }
+    // A no-op may be there from the start.
+    Ok(unless_ended(first_request())?.flatten() > Some(1))
 }
 
 /// A calm cluster may refuse no vote. If a refusal is not just another flag, it cannot be made from a grant.
@@ -91,10 +96,8 @@ pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -
         }
         Ok(())
     };
-    match ask_twice() {
-        Ok(()) | Err(Problem::Exit(_) | Problem::Flood(_)) => drop(wire),
-        Err(problem) => return Err(problem),
-    }
+    unless_ended(ask_twice())?;
+    drop(wire);
     if let Some((sample, body)) = found {
         spelling.writer.add_reply(&spelling.reader, &sample, body);
     }
@@ -178,10 +181,7 @@ pub(crate) fn ask_copy(
             expected,
         )
     };
-    match ask() {
-        Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(Reaction::Unusable),
-        other => other,
-    }
+    Ok(unless_ended(ask())?.unwrap_or(Reaction::Unusable))
 }
 
 /// Sends a request whose reply must have this term and outcome. It is sent twice, because the first may only raise the term.
@@ -248,11 +248,7 @@ pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling)
                 commit: 0,
                 samples: Vec::new(),
             };
-            match probe.run() {
-                // The exams show which messages make it end.
-                Ok(()) | Err(Problem::Exit(_) | Problem::Flood(_)) => {}
-                Err(problem) => return Err(problem),
-            }
+            unless_ended(probe.run())?;
             let is_disturbed = (probe.wire.transcript.events.iter())
                 .filter(|event| event.from == Party::Node(node))
                 .any(|event| {

@@ -1,6 +1,6 @@
 //! Finds the meaning of a message between two nodes.
 
-use crate::json::{Part, name, number, parts, printable};
+use crate::json::{Part, is_within, name, number, parts, printable};
 use crate::message::{Kind, Reply, Request};
 use crate::spelling::entries;
 use crate::spelling::names::{Field, Mapping, is_negative};
@@ -111,7 +111,7 @@ impl Pointers {
 
     /// Returns whether a part is one of these fields, or inside one.
     pub(super) fn covers(&self, pointer: &str) -> bool {
-        (self.all().iter()).any(|known| format!("{pointer}/").starts_with(&format!("{known}/")))
+        self.all().iter().any(|known| is_within(pointer, known))
     }
 }
 

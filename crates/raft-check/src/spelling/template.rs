@@ -3,7 +3,7 @@
 //! A field is explained if one rule gives its value in all samples: a constant, a node's id, a field of the request,
 //! or a fact plus a small number.
 
-use crate::json::{self, name, number, parts};
+use crate::json::{self, is_within, name, number, parts};
 use crate::spelling::reader::Dialect;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -93,7 +93,7 @@ impl Template {
         };
         let is_known = |pointer: &str| {
             ["/msg_id", "/in_reply_to", "/type"].contains(&pointer)
-                || (known.iter()).any(|known| format!("{pointer}/").starts_with(&format!("{known}/")))
+                || known.iter().any(|known| is_within(pointer, known))
         };
         // Go may leave out a field that is 0, so each field is explained from the first sample that has it.
         let mut fields = BTreeMap::new();
