@@ -197,10 +197,9 @@ fn needs_mapping(spelling: &Spelling) -> bool {
 }
 
 fn applies(job: &Job, spelling: &Spelling) -> bool {
-    let supports = |feature: &str| spelling.supports.iter().any(|known| known == feature);
     job.needs().into_iter().all(|ability| match ability {
-        Ability::Persists => supports("restart"),
-        Ability::Snapshots => supports("snapshot"),
+        Ability::Persists => spelling.supports("restart"),
+        Ability::Snapshots => spelling.supports("snapshot"),
         _ => ability.missing().is_some() || spelling.has(ability),
     }) && (job.rule().topic != Topic::Reads || spelling.has(Ability::OwnClients))
 }

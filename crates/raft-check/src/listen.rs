@@ -512,10 +512,8 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
             answers(&|asked, answer| *asked == Meaning::Read && matches!(answer, Answer::Read(_))),
         ),
         (Ability::Snapshots, writer.has_request(Kind::Snapshot, true)),
-        (
-            Ability::ReportsApplied,
-            spelling.supports.iter().any(|feature| feature == "applied"),
-        ),
+        (Ability::ReportsApplied, spelling.supports("applied")),
+        (Ability::ReportsState, spelling.supports("state")),
         (
             Ability::ShortAppends,
             sends(&|request| is_short(request) && !request.entries.is_empty()),

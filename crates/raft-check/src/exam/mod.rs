@@ -127,9 +127,13 @@ impl Exam {
                 // The checker may have caused that with a reply that the program would never send.
                 _ if attempt.has_inferred_hints => {}
                 Stop::Disturbed(text) => {
+                    let advice = if self.follows_restart(attempt.line) {
+                        "After a restart, wait for a whole election timeout before you campaign."
+                    } else {
+                        "See what resets your election timer, and what ends your leadership."
+                    };
                     doubt = format!(
-                        "{text}. No attempt of {ATTEMPTS_MAX} got further. See what resets your election timer, and what \
-                         ends your leadership. If the machine is busy, use `--jobs 1`."
+                        "{text}. No attempt of {ATTEMPTS_MAX} got further. {advice} If the machine is busy, use `--jobs 1`."
                     );
                 }
                 Stop::Overdue(text) if was_slow => {
@@ -174,14 +178,20 @@ impl Exam {
         Ok(Finding::new(&self.rule, Verdict::CannotTell, doubt).into())
     }
 
+    /// Returns whether the node has restarted right before a line.
+    fn follows_restart(&self, line: usize) -> bool {
+        let mut steps = self.script[..line].iter().map(|line| &line.step);
+        steps.rfind(|step| !matches!(step, Step::Is { .. })) == Some(&Step::Restart)
+    }
+
     /// A step before the point of the exam has failed.
     fn blocked(&self, attempt: &Attempt<'_>, what: &str) -> Outcome {
         let is_lead = |line: &Line| matches!(line.step, Step::Lead(_));
         let (before, line) = (&self.script[..attempt.line], &self.script[attempt.line]);
-        let simpler = if is_lead(line) && before.iter().any(is_lead) {
-            Some("second-win")
-        } else {
-            line.step.basic_exam()
+        let simpler = match before.last().map(|line| &line.step) {
+            _ if is_lead(line) && before.iter().any(is_lead) => Some("second-win"),
+            Some(Step::Send(_, send)) if send.kind == Kind::Snapshot && send.is_late => Some("late-snapshot"),
+            _ => line.step.basic_exam(),
         };
         let mut finding = self.with_evidence(attempt, Finding::new(&self.rule, Verdict::CannotTell, what));
         finding.trace = None;

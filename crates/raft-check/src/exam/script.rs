@@ -142,7 +142,7 @@ impl Step {
     pub(super) fn needs(&self) -> Vec<Ability> {
         use Ability::{
             Adapter, Answers, Campaigns, Follows, Leads, NamesLastEntry, OwnClients, Persists, Replicates,
-            Snapshots, Votes,
+            ReportsState, Snapshots, Votes,
         };
         match self {
             Self::Is { log: Some(log), .. } if !log.is_empty() => {
@@ -154,7 +154,8 @@ impl Step {
             Self::Lead(_) | Self::NotLead(_) => vec![Campaigns, Votes, Leads],
             Self::Campaign { last: None, .. } => vec![Campaigns],
             Self::Campaign { .. } | Self::KeepWrite => vec![Campaigns, NamesLastEntry],
-            Self::GetState(_) | Self::Start(_) => vec![Adapter],
+            Self::GetState(_) => vec![Adapter, ReportsState],
+            Self::Start(_) => vec![Adapter],
             Self::SnapshotEvery(_) => vec![Adapter, Snapshots],
             Self::Write | Self::WriteUnseen => vec![Replicates],
             Self::Apply(_)

@@ -118,7 +118,7 @@ func start(init Message) *Service {
 		supports = append(supports, "state")
 	}
 	if hasSnapshots() {
-		supports = append(supports, "snapshot", "snapshot_every")
+		supports = append(supports, "snapshot")
 	}
 	reply(init, Body{"type": "init_ok", "supports": supports})
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)

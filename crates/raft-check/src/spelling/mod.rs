@@ -37,8 +37,10 @@ pub(crate) enum Ability {
     OwnClients,
     /// It reports what it applies.
     ReportsApplied,
-    /// It is a lab: our adapter reports what `GetState` and `Start` return, and takes snapshots while it applies.
+    /// It is a lab: our adapter reports what `Start` returns, and takes snapshots while it applies.
     Adapter,
+    /// It is a lab with `GetState`.
+    ReportsState,
     /// Its leader was seen to send a commit index beyond the entries of an append, or beyond an empty append.
     ShortAppends,
     ShortHeartbeats,
@@ -74,6 +76,7 @@ impl Ability {
             Self::OwnClients
             | Self::ReportsApplied
             | Self::Adapter
+            | Self::ReportsState
             | Self::ShortAppends
             | Self::ShortHeartbeats => {
                 return None;
@@ -106,6 +109,10 @@ pub(crate) struct Spelling {
 impl Spelling {
     pub(crate) fn has(&self, ability: Ability) -> bool {
         self.abilities.contains(&ability)
+    }
+
+    pub(crate) fn supports(&self, feature: &str) -> bool {
+        self.supports.iter().any(|known| known == feature)
     }
 
     pub(crate) fn may_skip_reply(&self, request: &Request) -> bool {

@@ -9,12 +9,12 @@ mod raft;
 mod spelling;
 mod style;
 
-use bug::BUGS;
+use bug::{BUGS, Bug};
 use program::Program;
 use raft_check::{Mapping, Problem, Report, Settings, Verdict, check, exams};
 use std::collections::BTreeMap;
 use std::ops::Range;
-use style::{Entries, HeartbeatReply, Hint, Outcome, Style};
+use style::{AfterRestart, Entries, HeartbeatReply, Hint, Outcome, Style};
 
 /// The worst verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -221,4 +221,42 @@ fn each_bug_breaks_its_exam_in_the_plain_style() {
         }
     }
     assert!(missed.is_empty(), "{missed:?}");
+}
+
+#[test]
+fn node_that_does_not_restart_as_a_follower_is_not_accused() {
+    for after_restart in [AfterRestart::Campaigns, AfterRestart::Resumes] {
+        let style = Style {
+            after_restart,
+            ..Style::default()
+        };
+        let result = run(style, 0, &["restarts".to_owned(), "snapshots".to_owned()]);
+        print("restarts", style, &result);
+        assert_eq!(grade(&result), Grade::CannotTell);
+        let has_advice =
+            (result.unwrap().exams.iter()).any(|exam| exam.reason.contains("After a restart, wait"));
+        assert_eq!(has_advice, after_restart == AfterRestart::Campaigns);
+    }
+}
+
+#[test]
+fn forgotten_term_is_found_although_heartbeats_get_no_reply() {
+    let style = Style {
+        heartbeat_reply: HeartbeatReply::None,
+        ..Style::default().with(Bug::HeartbeatTermNotPersisted)
+    };
+    let result = run(style, 0, &["heartbeat-term-survives".to_owned()]);
+    assert_eq!(grade(&result), Grade::Broken);
+}
+
+#[test]
+fn cluster_runs_find_bugs_in_restarts_and_snapshots() {
+    for (bug, name) in [
+        (Bug::LogNotPersisted, "cluster-restarts"),
+        (Bug::RestoresOldSnapshot, "cluster-snapshots"),
+    ] {
+        let grade_of = |seed| grade(&run(Style::default().with(bug), seed, &[name.to_owned()]));
+        let grades: Vec<_> = (0..10).map(grade_of).collect();
+        assert!(grades.contains(&Grade::Broken), "{name}: {grades:?}");
+    }
 }

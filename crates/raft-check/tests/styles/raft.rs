@@ -2,7 +2,7 @@
 
 use crate::bug::Bug;
 use crate::message::{Append, AppendReply, Entry, Message, Snapshot, VoteRequest};
-use crate::style::{HeartbeatReply, Hint, InSnapshot, Style};
+use crate::style::{AfterRestart, HeartbeatReply, Hint, InSnapshot, Style};
 use fastrand::Rng;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -15,6 +15,8 @@ const TICK: Duration = Duration::from_millis(10);
 pub(crate) struct Persistent {
     term: i64,
     voted_for: Option<usize>,
+    /// The latest term that this node has led.
+    led: Option<i64>,
     snapshot: Snapshot,
     /// The entries after the snapshot.
     log: Vec<Entry>,
@@ -82,6 +84,7 @@ impl Raft {
         now: Duration,
         seed: u64,
     ) -> Self {
+        let has_restarted = disk.is_some();
         let disk = disk.unwrap_or_else(|| Persistent {
             term: style.initial_term,
             ..Persistent::default()
@@ -99,6 +102,11 @@ impl Raft {
         };
         raft.reset_timer();
         raft.restore();
+        match style.after_restart {
+            AfterRestart::Campaigns if has_restarted => raft.campaign(Role::Candidate),
+            AfterRestart::Resumes if raft.state.led == Some(raft.state.term) => raft.lead(),
+            _ => {}
+        }
         raft
     }
 
@@ -306,6 +314,7 @@ impl Raft {
         (self.role, self.wins) = (Role::Leader, self.wins + 1);
         (self.next, self.matched) = (vec![self.last() + 1; self.size], vec![0; self.size]);
         self.sent.clear();
+        self.state.led = Some(self.state.term);
         if self.has(Bug::WinningClearsVote) {
             self.state.voted_for = None;
         }

@@ -69,6 +69,16 @@ pub(crate) enum HeartbeatReply {
     None,
 }
 
+/// What a node does right after a restart. All are safe, but only the first lets every exam get to its point.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum AfterRestart {
+    #[default]
+    Follows,
+    Campaigns,
+    /// A leader carries on in its term.
+    Resumes,
+}
+
 /// The default is the Raft of Figure 2, as our guide spells it.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Style {
@@ -101,6 +111,7 @@ pub(crate) struct Style {
     /// The shortest election timeout and the heartbeat interval, if not those of our guide.
     pub(crate) timers_ms: Option<(u64, u64)>,
     pub(crate) forwards: bool,
+    pub(crate) after_restart: AfterRestart,
 
     /// The number in the first node's name, if the program relies on it.
     pub(crate) first_node: Option<usize>,
@@ -196,7 +207,7 @@ impl Style {
             lacks_snapshots: one_in(rng, 3),
             lacks_applied: one_in(rng, 3),
             data_as_object: one_in(rng, 2),
-            bug: None,
+            ..Self::default()
         };
         style.made_correct()
     }

@@ -17,6 +17,10 @@ var NewEncoder, NewDecoder = gob.NewEncoder, gob.NewDecoder
 ";
 const PERSISTER: &str = "type Persister struct{}
 func (*Persister) ReadRaftState() []byte { return nil }
+func (*Persister) ReadSnapshot() []byte { return nil }
+func (*Persister) Save(_, snapshot []byte) {
+	if snapshot != nil && len(snapshot) == 0 { panic(\"the tester leaves a missing snapshot nil\") }
+}
 ";
 
 pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
@@ -66,7 +70,8 @@ pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
 fn lab_with_elections_passes_those_and_stays_unchanged() {
     let directory = lab("lab-2024", false, ELECTIONS);
     let before = files(&directory);
-    let only = "--only one-vote --only majority-wins --only candidate-yields --only append";
+    // It has no `GetState`, so that exam is left out.
+    let only = "--only one-vote --only majority-wins --only candidate-yields --only get-state --only append";
     let ran = check_in(&directory, &format!("--json {only} --lab ."));
     let expected = [
         ("one-vote", "passed"),
@@ -92,6 +97,20 @@ fn bugs_are_named_in_the_layout_of_2025() {
         "--json --only one-vote --only deposed-by-candidate --lab src",
     );
     let expected = [("one-vote", "broken"), ("deposed-by-candidate", "broken")];
+    assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn lab_that_persists_but_elects_nobody_is_broken() {
+    let directory = lab("lab-no-leader", false, &ELECTIONS.replace("r.votes++", ""));
+    let persister = format!("package raft\n{}", PERSISTER.replace("nil }", "[]byte{1} }"));
+    std::fs::write(directory.join("src/raft/persister.go"), persister).unwrap();
+    let ran = check_in(
+        &directory,
+        "--json --only majority-wins --only second-win --lab src",
+    );
+    let expected = [("majority-wins", "broken"), ("second-win", "cannot_tell")];
     assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
 }
 
@@ -193,7 +212,7 @@ fn init(nodes: &mut dyn Nodes) -> Value {
     nodes.start(0).unwrap();
     ask(
         nodes,
-        &json!({ "type": "init", "node_id": "n1", "node_ids": ["n1"] }),
+        &json!({ "type": "init", "node_id": "n1", "node_ids": ["n1"], "state": ["AQ==", ""] }),
         "init_ok",
     )
 }
@@ -203,14 +222,7 @@ fn init(nodes: &mut dyn Nodes) -> Value {
 fn adapter_calls_the_lab_as_its_tester_does() {
     let lab = build(&lab("lab-service", false, include_str!("single.go")));
     let nodes = &mut *lab.nodes();
-    let supports = json!([
-        "restart",
-        "applied",
-        "lost",
-        "state",
-        "snapshot",
-        "snapshot_every"
-    ]);
+    let supports = json!(["restart", "applied", "lost", "state", "snapshot"]);
     assert_eq!(init(nodes)["supports"], supports);
     let state = ask(nodes, &json!({ "type": "get_state" }), "get_state_ok");
     assert_eq!((&state["term"], &state["is_leader"]), (&json!(7), &json!(true)));

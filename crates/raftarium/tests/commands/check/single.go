@@ -32,7 +32,9 @@ type Raft struct {
 
 func (r *Raft) GetState() (int, bool) { return 7, true }
 
-func (r *Raft) Start(command interface{}) (int, int, bool) {
+type Command interface{}
+
+func (r *Raft) Start(command Command) (int, int, bool) {
 	r.Lock()
 	defer r.Unlock()
 	r.index, r.last = r.index+1, command.(int)
