@@ -242,6 +242,8 @@ impl Style {
             Bug::ConfirmsOwnTail => {
                 (self.match_index, self.no_op, self.heartbeat_reply) = (true, false, HeartbeatReply::Normal);
             }
+            // A no-op makes the leader's log newer than that of any candidate of its term.
+            Bug::WinningClearsVote => self.no_op = false,
             Bug::RefusedVoteResetsTimer => self.pre_vote = false,
             Bug::VoteNotPersisted | Bug::LogNotPersisted | Bug::HeartbeatTermNotPersisted => {
                 self.lacks_restarts = false;
