@@ -51,6 +51,7 @@ impl Doubts {
         let mut appends = of_kind(Kind::Append);
         appends.retain(|seen| seen.request.entries.iter().any(|entry| entry.value.is_some()));
         if appends.is_empty() {
+            doubts.check_unread_entries(&seen);
             return doubts;
         }
         doubts.check_entry_terms(&appends, transcript, reader);
@@ -91,6 +92,23 @@ impl Doubts {
         let key = pointer.and_then(|pointer| pointer.rsplit('/').next());
         self.fields.insert(field, key.map(|key| printable(key, 40)));
         self.messages.extend(samples.last().map(|seen| seen.body.clone()));
+    }
+
+    /// No entry was understood. A leader's list with a client's write shows that there are some all the same.
+    fn check_unread_entries(&mut self, seen: &[Seen<'_>]) {
+        let found = seen
+            .iter()
+            .filter(|seen| seen.request.kind.is_from_leader())
+            .find_map(|seen| {
+                let mut lists = parts(&seen.body)
+                    .into_iter()
+                    .filter(|(_, value)| value.is_array());
+                let (pointer, _) = lists.find(|(_, list)| entries::has_write(list))?;
+                Some((seen, pointer))
+            });
+        if let Some((sample, pointer)) = found.filter(|(seen, pointer)| !seen.pointers.covers(pointer)) {
+            self.add(Field::Entries, Some(&pointer), &[sample]);
+        }
     }
 
     /// A new entry has the term of its leader.

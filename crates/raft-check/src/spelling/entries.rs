@@ -81,6 +81,12 @@ pub(super) fn read(entry: &Value, reader: &Reader) -> Option<Entry> {
     })
 }
 
+pub(super) fn has_write(value: &Value) -> bool {
+    let mut values = BTreeSet::new();
+    collect_values(value, &mut values);
+    !values.is_empty()
+}
+
 /// Looks for the values of clients: as numbers, in strings, and in arrays of bytes.
 fn collect_values(value: &Value, found: &mut BTreeSet<i64>) {
     let mut in_text = |text: &str| {

@@ -141,6 +141,12 @@ fn no_correct_style_is_broken_and_nine_of_ten_pass() {
     assert!(10 * totals.count(Grade::Passed) >= 9 * seeds.count());
 }
 
+#[test]
+fn entries_under_an_unknown_name_accuse_nobody() {
+    // Its entries are lists in a field `batch`, so its appends look like heartbeats.
+    assert!(asks_for_mapping(Style::draw(329), 329));
+}
+
 /// A small sample of seeds would miss these. Each is from a public program.
 #[test]
 fn rare_choices_pass_the_exams_that_they_affect() {
