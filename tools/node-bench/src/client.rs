@@ -19,6 +19,10 @@ const VALUE: &str = match str::from_utf8(&[b'v'; VALUE_BYTES]) {
     Ok(text) => text,
     Err(_) => unreachable!(),
 };
+/// Counts the requests of a minute, and its SHA-1.
+const SCRIPT: &str =
+    "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], 60) end return n";
+const SCRIPT_SHA: &str = "a8f0924ce08e3fe56440ef4d1a154707d5969816";
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);
 
 pub(crate) enum Client {
@@ -58,6 +62,28 @@ impl Client {
                 for key in keys {
                     client.put(key_text(*key), [b'v'; VALUE_BYTES], None).await?;
                 }
+            }
+        }
+        Ok(())
+    }
+
+    /// Runs the script for each key, in the way in which `put` writes. The server must have loaded it.
+    pub(crate) async fn count(&mut self, keys: &[u64]) -> Result<(), Error> {
+        let Self::Redis(stream, Buffers { request, answer }) = self else {
+            return Err("etcd has no scripts".into());
+        };
+        request.clear();
+        for key in keys {
+            write!(
+                request,
+                "*4\r\n$7\r\nEVALSHA\r\n$40\r\n{SCRIPT_SHA}\r\n$1\r\n1\r\n$12\r\nhits:{key:07}\r\n"
+            )?;
+        }
+        stream.write_all(request.as_bytes()).await?;
+        answer.clear();
+        while answer.split(|byte| *byte == b'\n').count() <= keys.len() {
+            if timeout(ANSWER_LIMIT, stream.read_buf(answer)).await?? == 0 || answer.contains(&b'-') {
+                return Err(String::from_utf8_lossy(answer).into());
             }
         }
         Ok(())
@@ -119,10 +145,14 @@ pub(crate) fn request_bytes() -> usize {
     request.len()
 }
 
-/// Sends a command without arguments to a Redis server, and returns the start of its answer.
+pub(crate) async fn load_script(address: SocketAddr) -> Result<(), Error> {
+    ask(address, &format!("SCRIPT LOAD \"{SCRIPT}\"")).await.map(drop)
+}
+
+/// Sends an inline command to a Redis server, and returns the start of its answer.
 pub(crate) async fn ask(address: SocketAddr, command: &str) -> Result<String, Error> {
     let mut stream = TcpStream::connect(address).await?;
-    let request = format!("*1\r\n${}\r\n{command}\r\n", command.len());
+    let request = format!("{command}\r\n");
     stream.write_all(request.as_bytes()).await?;
     let mut answer = vec![0; 4_096];
     let length = stream.read(&mut answer).await?;

@@ -4,7 +4,7 @@ use crate::Error;
 use crate::child::Running;
 use crate::client::VALUE_BYTES;
 use crate::system::{Kind, System};
-use crate::workload::{KEYS, Measured, Workload};
+use crate::workload::{Action, KEYS, Measured, Workload};
 use std::path::Path;
 use std::time::Duration;
 
@@ -13,8 +13,6 @@ const WARM_UP: Duration = Duration::from_millis(500);
 /// The time for which a system is measured without interruption.
 const SLICE: Duration = Duration::from_millis(400);
 const WRITES_MAX: u64 = 100_000;
-const PIPELINE_CLIENTS: usize = 4;
-const PIPELINE_DEPTH: u64 = 64;
 /// Reads need keys that exist, and etcd would take long to write more.
 const READ_KEYS: u64 = 10_240;
 const SYSTEMS: [Kind; 5] = [
@@ -23,6 +21,55 @@ const SYSTEMS: [Kind; 5] = [
     Kind::Redis,
     Kind::Raftarium,
     Kind::Etcd,
+];
+
+/// A row in the table of further rates.
+struct Load {
+    name: &'static str,
+    action: Action,
+    keys: u64,
+    clients: usize,
+    together: u64,
+    is_at_follower: bool,
+}
+
+const PIPELINED: Load = Load {
+    name: "pipelined writes",
+    action: Action::Write,
+    keys: KEYS,
+    clients: 4,
+    together: 64,
+    is_at_follower: false,
+};
+const LOADS: [Load; 5] = [
+    Load {
+        name: "reads of 256 clients",
+        action: Action::Read,
+        keys: READ_KEYS,
+        clients: CLIENTS,
+        together: 1,
+        ..PIPELINED
+    },
+    Load {
+        name: "pipelined reads",
+        action: Action::Read,
+        keys: READ_KEYS,
+        ..PIPELINED
+    },
+    PIPELINED,
+    Load {
+        name: "scripts on one key, 30 clients at a follower",
+        action: Action::Script,
+        keys: 1,
+        clients: 30,
+        together: 1,
+        is_at_follower: true,
+    },
+    Load {
+        name: "pipelined scripts on different keys",
+        action: Action::Script,
+        ..PIPELINED
+    },
 ];
 
 /// The results of a system in one round.
@@ -37,11 +84,8 @@ struct Result {
     processor: f64,
     /// Number of times that the servers' threads waited per write, with one client.
     waits: f64,
-    /// Reads per second with many clients.
-    read_rate: f64,
-    /// Writes and reads per second in pipelines, which etcd does not have.
-    pipelined_rate: f64,
-    pipelined_read_rate: f64,
+    /// Requests per second for each of [`LOADS`]. etcd has only the first.
+    rates: [f64; LOADS.len()],
 }
 
 pub(crate) fn run(raftarium: &Path, directory: &Path, rounds: usize) -> std::result::Result<(), Error> {
@@ -50,26 +94,40 @@ pub(crate) fn run(raftarium: &Path, directory: &Path, rounds: usize) -> std::res
     Ok(())
 }
 
-/// Compares several builds of our nodes.
+/// Compares several builds of our nodes with each other, and with Redis.
 pub(crate) fn builds(directory: &Path, rounds: usize, programs: &[&str]) -> std::result::Result<(), Error> {
-    let nodes: Vec<_> = programs
+    let nodes = programs
         .iter()
-        .map(|program| (Kind::Raftarium, Path::new(*program)))
-        .collect();
-    let results = measure(&nodes, directory, rounds)?;
+        .map(|program| (Kind::Raftarium, Path::new(*program)));
+    let systems: Vec<_> = nodes.chain([(Kind::Redis, directory)]).collect();
+    let results = measure(&systems, directory, rounds)?;
+    println!("Median, range of the middle half of the rounds, and median ratio to Redis:\n");
     println!(
-        "| build | 1 client, median | waits for a write | {CLIENTS} clients | processor time for a write |"
+        "| | {} | Redis |\n|---|{}",
+        programs.join(" | "),
+        "---:|".repeat(systems.len())
     );
-    println!("|---|---:|---:|---:|---:|");
-    for (place, program) in programs.iter().enumerate() {
-        let median = |value: fn(&Result) -> f64| median(results.iter().map(|round| value(&round[place])));
-        println!(
-            "| {program} | {:.2} ms | {:.1} | {:.0}/s | {:.0} µs |",
-            median(|result| result.latency),
-            median(|result| result.waits),
-            median(|result| result.rate),
-            median(|result| result.processor)
-        );
+    let row = |name: &str, value: &dyn Fn(&Result) -> f64| {
+        print!("| {name} |");
+        for place in 0..systems.len() {
+            let mut values: Vec<_> = results.iter().map(|round| value(&round[place])).collect();
+            values.sort_by(f64::total_cmp);
+            let [low, middle, high] = [1, 2, 3].map(|quarter| values[values.len() * quarter / 4]);
+            let ratio = median(
+                results
+                    .iter()
+                    .map(|round| value(&round[place]) / value(&round[programs.len()])),
+            );
+            print!(" {middle:.0} ({low:.0} to {high:.0}), {ratio:.2} |");
+        }
+        println!();
+    };
+    row("1 client: µs for a write", &|result| result.latency * 1_000.0);
+    row("1 client: waits for a write", &|result| result.waits);
+    row("writes of 256 clients", &|result| result.rate);
+    row("µs of processor time for a write", &|result| result.processor);
+    for (place, load) in LOADS.iter().enumerate() {
+        row(load.name, &|result| result.rates[place]);
     }
     Ok(())
 }
@@ -90,7 +148,7 @@ fn measure(
             load(&system, 1, WARM_UP).await?;
             if !is_floor(*kind) {
                 let every_key = Workload {
-                    reads: false,
+                    action: Action::Write,
                     keys: READ_KEYS,
                     limit: Duration::MAX,
                     requests: READ_KEYS,
@@ -113,7 +171,7 @@ fn measure(
                         measure_latency(system, result).await?;
                     } else if !is_floor(system.kind) {
                         measure_rate(system, result).await?;
-                        measure_reads_and_pipelines(system, result).await?;
+                        measure_loads(system, result).await?;
                     }
                 }
             }
@@ -131,7 +189,7 @@ const fn is_floor(kind: Kind) -> bool {
 async fn load(system: &System, clients: usize, limit: Duration) -> std::result::Result<Measured, Error> {
     let workload = Workload {
         limit,
-        reads: false,
+        action: Action::Write,
         keys: KEYS,
         requests: WRITES_MAX,
         together: 1,
@@ -157,22 +215,25 @@ async fn measure_rate(system: &System, result: &mut Result) -> std::result::Resu
     Ok(())
 }
 
-async fn measure_reads_and_pipelines(system: &System, result: &mut Result) -> std::result::Result<(), Error> {
-    let rate = async |reads, clients, together| {
-        let keys = if reads { READ_KEYS } else { KEYS };
+async fn measure_loads(system: &System, result: &mut Result) -> std::result::Result<(), Error> {
+    let count = if system.kind == Kind::Etcd { 1 } else { LOADS.len() };
+    for (load, rate) in LOADS.iter().zip(&mut result.rates).take(count) {
+        if load.action == Action::Script {
+            system.load_script().await?;
+        }
+        let clients = if load.is_at_follower {
+            system.follower_clients(load.clients).await?
+        } else {
+            system.clients(load.clients).await?
+        };
         let workload = Workload {
-            reads,
-            keys,
+            action: load.action,
+            keys: load.keys,
             limit: SLICE,
             requests: u64::from(u32::MAX),
-            together,
+            together: load.together,
         };
-        Ok::<_, Error>(workload.run(system.clients(clients).await?).await?.per_second())
-    };
-    result.read_rate = rate(true, CLIENTS, 1).await?;
-    if system.kind != Kind::Etcd {
-        result.pipelined_read_rate = rate(true, PIPELINE_CLIENTS, PIPELINE_DEPTH).await?;
-        result.pipelined_rate = rate(false, PIPELINE_CLIENTS, PIPELINE_DEPTH).await?;
+        *rate = workload.run(clients).await?.per_second();
     }
     Ok(())
 }
@@ -228,13 +289,8 @@ fn print(rounds: &[Vec<Result>]) {
     let to_floor = median(&|round| round[ours].latency / round[replicated].latency);
     println!("\nOne write takes {to_floor:.2} times as long as on three bare servers.\n");
     println!("| per second | Raftarium | Redis | etcd | ratio to Redis |\n|---|---:|---:|---:|---:|");
-    let rates: [fn(&Result) -> f64; 3] = [
-        |result| result.read_rate,
-        |result| result.pipelined_read_rate,
-        |result| result.pipelined_rate,
-    ];
-    let names = ["reads of 256 clients", "pipelined reads", "pipelined writes"];
-    for (name, rate) in names.into_iter().zip(rates) {
+    for (place, Load { name, .. }) in LOADS.iter().enumerate() {
+        let rate = |result: &Result| result.rates[place];
         let ratio = median(&|round| rate(&round[ours]) / rate(&round[redis]));
         let [ours, redis, etcd] = [ours, redis, etcd].map(|system| median(&|round| rate(&round[system])));
         let etcd = if etcd > 0.0 {

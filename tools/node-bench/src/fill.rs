@@ -3,7 +3,7 @@
 
 use crate::Error;
 use crate::system::{Kind, System};
-use crate::workload::{KEYS, Workload};
+use crate::workload::{Action, KEYS, Workload};
 use std::fs;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -24,7 +24,7 @@ pub(crate) fn run(raftarium: &Path, directory: &Path, writes: u64) -> Result<(),
         println!("| writes | per second | memory of the largest node | disk of the largest node |\n|---:|---:|---:|---:|");
         let mut done = 0;
         for _ in 0..PARTS {
-            let part = Workload { reads: false, keys: KEYS, limit: LIMIT, requests: writes.div_ceil(PARTS), together: TOGETHER };
+            let part = Workload { action: Action::Write, keys: KEYS, limit: LIMIT, requests: writes.div_ceil(PARTS), together: TOGETHER };
             let measured = part.run(system.clients(CLIENTS).await?).await?;
             done += measured.requests;
             let (memory, disk) = (memory(&system), disk(&system)?);

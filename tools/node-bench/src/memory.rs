@@ -3,7 +3,7 @@
 use crate::Error;
 use crate::child::Running;
 use crate::system::{Kind, System};
-use crate::workload::Workload;
+use crate::workload::{Action, Workload};
 use std::path::Path;
 use std::time::Duration;
 use tokio::time::sleep;
@@ -29,7 +29,7 @@ pub(crate) fn run(raftarium: &Path, directory: &Path) -> Result<(), Error> {
         for (name, kind) in systems {
             let mut system = System::start(kind, raftarium, directory).await?;
             let every_key = Workload {
-                reads: false,
+                action: Action::Write,
                 keys: KEYS,
                 limit: Duration::MAX,
                 requests: KEYS,

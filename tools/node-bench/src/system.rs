@@ -1,7 +1,7 @@
 //! Starts the measured systems with an empty directory each, and connects clients to them.
 
 use crate::child::Running;
-use crate::client::{Client, ask};
+use crate::client::{Client, ask, load_script};
 use crate::{Error, floor};
 use std::fmt::Write;
 use std::fs;
@@ -190,6 +190,26 @@ impl System {
             }
         }
         Ok(clients)
+    }
+
+    /// Connects clients to a follower, or to the only server of the system. etcd is not supported.
+    pub(crate) async fn follower_clients(&self, count: usize) -> Result<Vec<Client>, Error> {
+        let mut address = self.addresses[0];
+        if self.addresses.len() == NODES && self.leader().await? == address {
+            address = self.addresses[1];
+        }
+        let mut clients = Vec::with_capacity(count);
+        for _ in 0..count {
+            clients.push(Client::redis(address).await?);
+        }
+        Ok(clients)
+    }
+
+    pub(crate) async fn load_script(&self) -> Result<(), Error> {
+        for address in &self.addresses {
+            load_script(*address).await?;
+        }
+        Ok(())
     }
 
     async fn leader(&self) -> Result<SocketAddr, Error> {

@@ -1,4 +1,4 @@
-//! Clients that write or read in a loop, and their latencies.
+//! Clients that send requests in a loop, and their latencies.
 
 use crate::Error;
 use crate::client::Client;
@@ -8,10 +8,18 @@ use tokio::task::LocalSet;
 /// The number of different keys that the clients write.
 pub(crate) const KEYS: u64 = 100_000;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Action {
+    Write,
+    Read,
+    /// The script of a rate limiter.
+    Script,
+}
+
 /// A benchmark, limited by time and by the number of requests.
 #[derive(Clone, Copy)]
 pub(crate) struct Workload {
-    pub(crate) reads: bool,
+    pub(crate) action: Action,
     /// The number of different keys.
     pub(crate) keys: u64,
     pub(crate) limit: Duration,
@@ -50,7 +58,7 @@ impl Workload {
             let Self {
                 limit,
                 together,
-                reads,
+                action,
                 keys,
                 ..
             } = *self;
@@ -64,10 +72,10 @@ impl Workload {
                         .map(|write| write * 7_919 % keys)
                         .collect();
                     let sent = Instant::now();
-                    let done = if reads {
-                        client.get(&keys).await
-                    } else {
-                        client.put(&keys).await
+                    let done = match action {
+                        Action::Write => client.put(&keys).await,
+                        Action::Read => client.get(&keys).await,
+                        Action::Script => client.count(&keys).await,
                     };
                     done.map_err(|error| error.to_string())?;
                     latencies.push(sent.elapsed());
