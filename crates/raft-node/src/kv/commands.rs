@@ -4,7 +4,7 @@
 mod strings;
 
 use crate::kv::limits::{REPLY_BYTES_MAX, SCAN_COUNT, VALUE_BYTES_MAX, is_one_of};
-use crate::kv::pattern::matches;
+use crate::kv::pattern::matches_until;
 use crate::kv::reply::Reply;
 use crate::kv::store::{Bytes, Value};
 use crate::kv::{KeyValue, Now};
@@ -136,7 +136,7 @@ commands! {
     3 "INCRBYFLOAT" 3 "key increment" Write strings::add_float;
     1 "KEYS" 2 "pattern" Read |store, args, _| {
         let all = store.data.keys_from(&[]);
-        keys(store, all.filter(|key| matches(args[0], key)))
+        keys(store, all.filter(|key| matches_until(args[0], key, &store.is_late)))
     };
     1 "MGET" -2 "key [key ...]" Read |store, args, _| args.iter().map(|key| store.value(key)).collect::<Result<_, _>>().map(Reply::List);
     1 "MSET" -3 "key value [key value ...]" Write |store, args, now| set_all(store, args, now, "MSET").map(|()| Reply::OK);
@@ -462,7 +462,9 @@ fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, Wrong> {
         }
     }
     let (found, next) = store.data.scan(cursor, most);
-    let found = found.iter().filter(|key| shows && matches(pattern, key));
+    let found = found
+        .iter()
+        .filter(|key| shows && matches_until(pattern, key, &store.is_late));
     Ok(Reply::List(vec![
         Reply::Bytes(next.to_string().into_bytes()),
         keys(store, found)?,

@@ -67,8 +67,9 @@ use crate::kv::removals::Removals;
 use crate::kv::store::{Store, Value};
 use crate::{Command, Frozen, StateMachine};
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The command version that this store understands, for [`Options::version`](crate::Options::version). Raise
@@ -118,8 +119,23 @@ pub struct KeyValue {
     /// The changes of the current entry so far.
     changes: Vec<Change>,
     usage: Usage,
-    /// In a view for scripts, the keys that commands have looked up or changed.
-    touched: Option<RefCell<BTreeSet<Bytes>>>,
+    /// Sees each applied request with its reply.
+    observer: RefCell<Option<Observer>>,
+    /// Only a view for scripts has it.
+    touched: Option<RefCell<Touched>>,
+    /// In a view, it is set when a search has to stop.
+    is_late: Arc<AtomicBool>,
+}
+
+type Observer = Box<dyn Fn(&Request<'_>, &Reply) + Send>;
+
+/// What commands have done in a view.
+#[derive(Default)]
+struct Touched {
+    /// The keys that they have looked up or changed.
+    keys: BTreeSet<Bytes>,
+    /// The values from before their changes.
+    before: BTreeMap<Bytes, Option<Value>>,
 }
 
 /// What the current entry or read has used so far.
@@ -373,9 +389,25 @@ impl KeyValue {
     }
 
     fn touch(&self, key: &[u8]) {
-        if let Some(touched) = &self.touched {
-            touched.borrow_mut().insert(key.into());
+        if let Some(touched) = &self.touched
+            && !touched.borrow().keys.contains(key)
+        {
+            touched.borrow_mut().keys.insert(key.into());
         }
+    }
+
+    /// In a view, keeps the value of a key that is about to change.
+    fn keep_old_value(&self, key: &[u8], is_removal: bool) {
+        let Some(touched) = &self.touched else { return };
+        let (Touched { keys, before }, value) = (&mut *touched.borrow_mut(), self.data.get(key));
+        if let Some(key) = keys.get(key).filter(|_| value.is_some() || !is_removal) {
+            before.entry(key.clone()).or_insert_with(|| value.cloned());
+        }
+    }
+
+    #[cfg(feature = "server")]
+    pub(crate) fn set_observer(&self, observer: Observer) {
+        self.observer.replace(Some(observer));
     }
 
     fn value(&self, key: &[u8]) -> Result<Reply, Wrong> {
@@ -401,6 +433,7 @@ impl KeyValue {
             self.remove(key, now);
             return;
         }
+        self.keep_old_value(key, false);
         let bytes = Bytes::from(bytes);
         self.record_change(key, Some(&bytes), now);
         let value = Value {
@@ -414,6 +447,7 @@ impl KeyValue {
     /// Deletes a key. Returns whether it existed and had not expired.
     fn remove(&mut self, key: &[u8], now: Now) -> bool {
         self.touch(key);
+        self.keep_old_value(key, true);
         let Some(value) = self.data.remove(key) else {
             return false;
         };
@@ -474,7 +508,13 @@ impl StateMachine for KeyValue {
     fn apply(&mut self, command: Command<'_>) -> Vec<u8> {
         let now = self.begin(command.index.0, command.time_ms, command.version);
         let reply = match Request::decode(command.bytes) {
-            Some(request) => self.apply_request(&request, now),
+            Some(request) => {
+                let reply = self.apply_request(&request, now);
+                if let Some(observer) = self.observer.get_mut() {
+                    observer(&request, &reply);
+                }
+                reply
+            }
             None => Reply::Error("ERR this version does not know the request: update all nodes".to_owned()),
         };
         self.report();
@@ -491,6 +531,7 @@ impl StateMachine for KeyValue {
             gauges: self.gauges.clone(),
             differs_from: self.differs_from,
             votes: self.votes.clone(),
+            observer: std::mem::take(&mut self.observer),
             ..Self::default()
         };
         let read = snapshot::read(self, data);

@@ -1,14 +1,22 @@
 //! The patterns of `KEYS` and `SCAN`.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 /// Returns whether a key matches a pattern with `*`, `?`, `[abc]`, `[^a]`, `[a-z]`, and `\` to escape a
 /// character.
-pub(crate) fn matches(mut pattern: &[u8], mut text: &[u8]) -> bool {
+#[cfg(any(test, feature = "server"))]
+pub(crate) fn matches(pattern: &[u8], text: &[u8]) -> bool {
+    matches_until(pattern, text, &AtomicBool::new(false))
+}
+
+/// Like `matches`, but returns false as soon as `is_late` is set.
+pub(super) fn matches_until(mut pattern: &[u8], mut text: &[u8], is_late: &AtomicBool) -> bool {
     // The pattern after the last `*`, and the text that this part of the pattern has to match. After a
     // mismatch, the `*` matches one more character, and the comparison starts again after that character. An
     // earlier `*` needs no retry, so the time is at most proportional to the length of the pattern times the
     // length of the text.
     let mut again: Option<(&[u8], &[u8])> = None;
-    loop {
+    while !is_late.load(Ordering::Relaxed) {
         if let [b'*', rest @ ..] = pattern {
             pattern = rest;
             again = Some((rest, text));
@@ -27,6 +35,7 @@ pub(crate) fn matches(mut pattern: &[u8], mut text: &[u8]) -> bool {
         (pattern, text) = (after, &from[1..]);
         again = Some((after, text));
     }
+    false
 }
 
 /// Matches one character against the first part of the pattern, such as `?` or `[a-z]`. Returns the rest of

@@ -10,7 +10,7 @@ use std::sync::Arc;
 /// A key or a value. Its copies share the same memory.
 pub type Bytes = Arc<[u8]>;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Value {
     pub(super) bytes: Bytes,
     /// The index of the log entry that last changed this key.

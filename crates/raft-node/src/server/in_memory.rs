@@ -24,8 +24,8 @@ impl InMemory {
         let mut tasks = JoinSet::new();
         tasks.spawn(requests.clone().maintain(settings.clone()));
         Self {
+            shared: Shared::new(&settings, &requests, true),
             requests,
-            shared: Shared::new(&settings),
             settings,
             tasks,
         }

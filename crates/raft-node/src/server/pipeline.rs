@@ -3,12 +3,12 @@
 //! Commands run in order. If each one could wait for a leader for five seconds, a pipeline of 1,000 commands
 //! would get its errors after 83 minutes. So once a command has timed out, the commands behind it are rejected.
 
+use crate::RequestError;
 use crate::server::requests::Requests;
-use crate::{AnswerFuture, RequestError};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 
 pub(super) struct Pipeline {
     limit: Duration,
@@ -46,18 +46,6 @@ impl Pipeline {
             self.rejection = Some(safe.unwrap_or(RequestError::NoLeader));
         }
         answer
-    }
-
-    /// Waits for the answer to a write that is already submitted. After a timeout, only checks whether it has
-    /// arrived.
-    pub(super) async fn wait<T>(&mut self, answer: AnswerFuture<T>) -> Result<T, RequestError> {
-        if self.has_timed_out() {
-            return now_or_never(answer).unwrap_or(Err(RequestError::Unknown));
-        }
-        timeout(self.limit, answer).await.unwrap_or_else(|_| {
-            self.rejection = Some(RequestError::NoLeader);
-            Err(RequestError::Unknown)
-        })
     }
 
     /// Ends the rejections, unless the client has sent further commands and there is still no leader. Call it

@@ -14,10 +14,12 @@ mod socket;
 #[cfg(test)]
 mod tests;
 mod transaction;
+mod writes;
 
 pub(super) use buffer::Buffer;
 
-use crate::kv::{Reply, ReplySize, Request, Spec, find, is_one_of};
+use crate::RequestError;
+use crate::kv::{Reply, Spec, find, is_one_of};
 use crate::server::Settings;
 use crate::server::clients::{Clients, FOR_HTTP};
 use crate::server::pipeline::{Pipeline, now_or_never};
@@ -27,9 +29,9 @@ use crate::server::redis::scripts::{Done, Job, Scripts};
 use crate::server::redis::sentinel::Subscriptions;
 use crate::server::redis::socket::Socket;
 use crate::server::redis::transaction::Transaction;
+use crate::server::redis::writes::Writes;
 use crate::server::requests::Requests;
 use crate::server::resp::{Command, Parser, write_reply};
-use crate::{AnswerFuture, RequestError};
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -66,7 +68,7 @@ pub(super) async fn serve(
     requests: Requests,
     settings: Arc<Settings>,
 ) {
-    let shared = Shared::new(&settings);
+    let shared = Shared::new(&settings, &requests, false);
     loop {
         match listener.accept().await {
             Ok((stream, from)) => {
@@ -117,11 +119,11 @@ pub(super) struct Shared {
 }
 
 impl Shared {
-    pub(super) fn new(settings: &Settings) -> Arc<Self> {
+    pub(super) fn new(settings: &Settings, requests: &Requests, is_simulated: bool) -> Arc<Self> {
         Arc::new(Self {
             memory: Memory::new(settings.redis_memory_bytes),
             large_replies: LargeReplies::new(settings.limit),
-            scripts: Scripts::new(settings.limit),
+            scripts: Scripts::start(requests, is_simulated),
             connections: AtomicU64::new(0),
             connected: AtomicU64::new(0),
             commands: AtomicU64::new(0),
@@ -145,16 +147,14 @@ pub(super) struct Connection {
     unauthenticated_since: Option<Instant>,
     parser: Parser,
     transaction: Transaction,
-    /// Submitted writes that are not answered yet, each with its encoded request. A client may send many
-    /// before it reads the first answer.
-    open: Vec<(Vec<u8>, AnswerFuture<Vec<u8>>)>,
-    /// The size of their requests, and an upper bound for that of their replies.
-    open_bytes: usize,
-    open_reply_bytes: usize,
-    /// The reads behind these writes.
+    /// The writes that have arrived, and the reads behind them.
+    writes: Writes,
     reads: Vec<Command>,
-    /// The command behind the reads, while they wait for the client to take earlier replies.
-    held: Option<Command>,
+    /// Or the scripts that have arrived, and their size.
+    scripts: Vec<Arc<Job>>,
+    script_bytes: usize,
+    /// The command or the protocol error behind all these, if it has to wait for their replies.
+    held: Option<Result<Command, &'static str>>,
     subscriptions: Subscriptions,
     pipeline: Pipeline,
     ends: bool,
@@ -182,10 +182,10 @@ impl Connection {
             version: 2,
             parser: Parser::default(),
             transaction: Transaction::default(),
-            open: Vec::new(),
-            open_bytes: 0,
-            open_reply_bytes: 0,
+            writes: Writes::default(),
             reads: Vec::new(),
+            scripts: Vec::new(),
+            script_bytes: 0,
             held: None,
             subscriptions: Subscriptions::default(),
             ends: false,
@@ -260,7 +260,7 @@ impl Connection {
     }
 
     const fn has_commands<S>(&self, socket: &Socket<S>) -> bool {
-        !socket.input.is_empty() || !self.reads.is_empty() || self.held.is_some()
+        !socket.input.is_empty() || !self.reads.is_empty() || !self.scripts.is_empty() || self.held.is_some()
     }
 
     /// Returns the limits for unsent replies and for waiting commands.
@@ -273,7 +273,14 @@ impl Connection {
 
     fn count_memory<S>(&mut self, socket: &Socket<S>, running_bytes: usize) {
         let buffered = socket.input.len() + socket.out.len() + self.parser.memory_bytes();
-        let buffered = buffered + self.held.as_ref().map_or(0, Command::memory_bytes);
+        let buffered = buffered
+            + self.script_bytes
+            + self
+                .held
+                .iter()
+                .flatten()
+                .map(Command::memory_bytes)
+                .sum::<usize>();
         // A running command is copied on its way to the log.
         self.share
             .set(buffered + self.transaction.memory_bytes() + 2 * running_bytes);
@@ -288,35 +295,37 @@ impl Connection {
         let (mut count, mut bytes) = (0, 0);
         self.answer_reads(&mut socket.out).await;
         while !self.ends
-            && (count > 0 || self.reads.is_empty())
+            && (count > 0 || self.reads.is_empty() && self.scripts.is_empty())
             && count < BATCH_COMMANDS_MAX
             && bytes < BATCH_BYTES_MAX
-            && socket.out.len() + self.open_reply_bytes < self.buffer_limits().0
+            && socket.out.len() + self.writes.reply_bytes < self.buffer_limits().0
         {
             match self.next_command(&mut socket.input) {
                 Ok(Some(command)) => {
                     (count, bytes) = (count + 1, bytes + command.memory_bytes());
                     self.count_memory(socket, bytes);
-                    self.handle(command, socket.input.is_empty(), &mut socket.out)
-                        .await;
+                    self.handle(command, count == 1, &mut socket.out).await;
                     if self.held.is_some() {
+                        count -= 1;
                         break;
                     }
                 }
                 // Each batch waits for the disk, so take in what has arrived.
-                Ok(None) if !self.open.is_empty() && socket.has_input() => {}
+                Ok(None) if (!self.writes.is_empty() || self.scripts.len() > 1) && socket.has_input() => {}
                 Ok(None) => break,
-                Err(error) => {
+                Err(error) if self.scripts.is_empty() => {
                     self.answer_reads(&mut socket.out).await;
                     self.end_with(error, &mut socket.out);
+                }
+                Err(error) => {
+                    self.held = Some(Err(error));
+                    break;
                 }
             }
         }
         self.answer_reads(&mut socket.out).await;
-        self.shared.commands.fetch_add(
-            count as u64 - u64::from(count > 0 && self.held.is_some()),
-            Ordering::Relaxed,
-        );
+        self.answer_scripts(&mut socket.out).await;
+        self.shared.commands.fetch_add(count as u64, Ordering::Relaxed);
         self.count_memory(socket, self.reads.iter().map(Command::memory_bytes).sum());
         let has_unread = self.pipeline.has_timed_out() && socket.has_input();
         self.pipeline.resume(has_unread, &self.requests).await;
@@ -328,15 +337,29 @@ impl Connection {
 
     fn next_command(&mut self, input: &mut Buffer) -> Result<Option<Command>, &'static str> {
         if let Some(command) = self.held.take() {
-            return Ok(Some(command));
+            return command.map(Some);
         }
         let command = self.parser.next(input, self.unauthenticated_since.is_none())?;
         let log_ahead = || self.requests.node().clock().log_ahead();
         Ok(command.map(|command| absolute_time::to_log_time(command, log_ahead)))
     }
 
-    async fn handle(&mut self, command: Command, is_last: bool, out: &mut Buffer) {
+    async fn handle(&mut self, command: Command, is_first: bool, out: &mut Buffer) {
         let runs_now = self.unauthenticated_since.is_none() && !self.transaction.is_open();
+        let is_script = runs_now && is_one_of(&[command.name()], &["EVAL", "EVALSHA"]);
+        // Scripts are a batch of their own, so that the replies before and after them are sent when they are ready.
+        if !is_first && is_script == self.scripts.is_empty() {
+            self.held = Some(Ok(command));
+            return;
+        }
+        if is_script {
+            self.script_bytes += command.memory_bytes();
+            return self.scripts.push(Arc::new(Job {
+                steps: vec![self.shared.scripts.step(command)],
+                watched: Vec::new(),
+                protocol: self.version,
+            }));
+        }
         let spec = find(command.name()).filter(|_| runs_now);
         match spec.map(Spec::writes) {
             Some(false) => return self.reads.push(command),
@@ -347,11 +370,11 @@ impl Connection {
             self.answer_reads(out).await;
         }
         if !self.reads.is_empty() {
-            self.held = Some(command);
+            self.held = Some(Ok(command));
             return;
         }
         if let Some(spec) = spec {
-            return self.write(spec, command.words(), is_last, out).await;
+            return self.write(spec, command.words(), out).await;
         }
         // Errors repeat the name, so limit it.
         let name = String::from_utf8_lossy(&command.name()[..command.name().len().min(128)]).to_uppercase();
@@ -364,108 +387,43 @@ impl Connection {
         {
             self.transaction
                 .queue(&name, command, || true_time(&self.requests))
-        } else if is_one_of(&["EVAL", "EVALSHA"]) {
-            let job = Job {
-                steps: vec![self.shared.scripts.step(command)],
-                watched: Vec::new(),
-                protocol: self.version,
-            };
-            match self.run_job(job).await {
-                Done::Ran(reply) => return out.append(reply),
-                Done::Refused(error) => error,
-            }
         } else {
             return self.handle_own(&name, &command.words(), out).await;
         };
         write_reply(&reply, self.version, out);
     }
 
-    async fn run_job(&mut self, job: Job) -> Done {
-        let done = self
-            .pipeline
-            .run(self.shared.scripts.run(job, &self.requests))
-            .await;
-        done.unwrap_or_else(|error| match error {
-            RequestError::Busy { .. } => Done::Refused(Reply::Error(
-                "TRYAGAIN the script did not get its turn in time, and had no effect".into(),
-            )),
-            error => Done::Refused(answer(Err(error))),
+    /// Answers the first of the waiting scripts.
+    async fn answer_scripts(&mut self, out: &mut Buffer) {
+        if self.scripts.is_empty() {
+            return;
+        }
+        let mut jobs = std::mem::take(&mut self.scripts);
+        let done = self.run_jobs(&jobs).await;
+        self.scripts = jobs.split_off(done.len());
+        if self.scripts.is_empty() {
+            self.script_bytes = 0;
+        }
+        for done in done {
+            match done {
+                Done::Ran(reply) => out.append(reply),
+                Done::Refused(error) => write_reply(&error, self.version, out),
+            }
+        }
+    }
+
+    /// Returns the results of the first jobs: of one at least.
+    async fn run_jobs(&mut self, jobs: &[Arc<Job>]) -> Vec<Done> {
+        let done = self.pipeline.run(self.shared.scripts.run(jobs)).await;
+        done.unwrap_or_else(|error| {
+            let reply = match error {
+                RequestError::Busy { .. } => {
+                    Reply::Error("TRYAGAIN the script did not get its turn in time, and had no effect".into())
+                }
+                error => answer(Err(error)),
+            };
+            jobs.iter().map(|_| Done::Refused(reply.clone())).collect()
         })
-    }
-
-    async fn write(&mut self, spec: &Spec, words: Vec<&[u8]>, is_last: bool, out: &mut Buffer) {
-        let checked = spec.check(words.len() - 1);
-        let request = Request::Run(words);
-        let reply_bytes = ReplySize::of(&request).map_or(Some(0), |size| {
-            self.shared.large_replies.small_bound(&size, self.open_bytes)
-        });
-        let is_alone = is_last && self.open.is_empty();
-        if checked.is_ok()
-            && let Some(reply_bytes) = reply_bytes
-            && !is_alone
-            && self.may_submit()
-            && (spec.since == 1 || spec.since <= self.requests.node().cluster_version())
-        {
-            return self.submit_open(request.encode(), reply_bytes);
-        }
-        self.answer_writes(out).await;
-        let reply = match checked {
-            Ok(()) => self.submit(&request).await,
-            Err(wrong) => wrong.into(),
-        };
-        write_reply(&reply, self.version, out);
-    }
-
-    fn may_submit(&self) -> bool {
-        !self.pipeline.has_timed_out() && self.requests.check_writable().is_ok()
-    }
-
-    /// `answer_writes` adds the answers later, in order.
-    fn submit_open(&mut self, request: Vec<u8>, reply_bytes: usize) {
-        let answer = self.requests.node().submit(&request).into_future();
-        self.open_bytes += request.len();
-        self.open_reply_bytes += reply_bytes;
-        self.open.push((request, answer));
-    }
-
-    async fn submit(&mut self, request: &Request<'_>) -> Reply {
-        let submit = async {
-            let _turn = self
-                .shared
-                .large_replies
-                .turn_for(request, &self.requests)
-                .await?;
-            self.requests.submit(request).await
-        };
-        answer(self.pipeline.run(submit).await)
-    }
-
-    /// Waits for the answers to the open writes, and adds them to `out`.
-    async fn answer_writes(&mut self, out: &mut Buffer) {
-        (self.open_bytes, self.open_reply_bytes) = (0, 0);
-        let mut answers = Vec::with_capacity(self.open.len());
-        for (bytes, coming) in std::mem::take(&mut self.open) {
-            answers.push((bytes, self.pipeline.wait(coming).await));
-        }
-        // Writes must keep their order. So a write is retried only if no later write was applied or may have
-        // been applied.
-        let failed = |(_, answer): &(_, Result<_, RequestError>)| {
-            answer.as_ref().is_err_and(RequestError::is_safe_to_repeat)
-        };
-        let first = answers
-            .iter()
-            .rposition(|answer| !failed(answer))
-            .map_or(0, |place| place + 1);
-        for (bytes, answer) in &mut answers[first..] {
-            *answer = self.pipeline.run(self.requests.submit_bytes(bytes)).await;
-        }
-        for (_, done) in answers {
-            write_reply(
-                &answer(done.map(|bytes| Reply::decode(&bytes))),
-                self.version,
-                out,
-            );
-        }
     }
 }
 

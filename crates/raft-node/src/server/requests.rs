@@ -2,10 +2,11 @@
 
 use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
 use crate::server::Settings;
+use crate::server::turns::Turns;
 use crate::{Node, RequestError};
 use raft::Status;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -32,12 +33,20 @@ fn without_effect(error: RequestError) -> RequestError {
     }
 }
 
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 #[derive(Clone)]
 pub(super) struct Requests {
     node: Node<KeyValue>,
     limit: Duration,
     data_differs: Arc<AtomicBool>,
+    turns: Arc<Turns>,
 }
+
+/// The replies to the first of some writes, or their errors.
+pub(super) type Answers = Mutex<Vec<Result<Reply, RequestError>>>;
 
 impl Requests {
     pub(super) fn new(node: Node<KeyValue>, limit: Duration) -> Self {
@@ -45,6 +54,7 @@ impl Requests {
             node,
             limit,
             data_differs: Arc::default(),
+            turns: Arc::default(),
         }
     }
 
@@ -52,15 +62,77 @@ impl Requests {
         &self.node
     }
 
-    /// Submits a request, and retries it after an error if that is safe: if the request certainly had no
-    /// effect, for example during an election, or if it has an id, which prevents it from running twice.
+    pub(super) const fn limit(&self) -> Duration {
+        self.limit
+    }
+
+    pub(super) fn turns(&self) -> &Turns {
+        &self.turns
+    }
+
+    /// Submits one write: see [`Requests::submit_all`].
     pub(super) async fn submit(&self, request: &Request<'_>) -> Result<Reply, RequestError> {
-        let (bytes, has_id) = (request.encode(), matches!(request, Request::Once { .. }));
+        let (answers, has_id) = (Answers::default(), matches!(request, Request::Once { .. }));
+        self.submit_all(&[request.encode()], has_id, &answers).await?;
+        lock(&answers).pop().unwrap_or(Err(RequestError::Unknown))
+    }
+
+    /// Submits encoded writes together, and adds their answers to `answers`. An error is for the writes without one.
+    ///
+    /// A write is retried if it certainly had no effect, for example during an election, and no later one may have run.
+    /// A single write that `has_id` is also retried if its outcome is unknown, because it cannot run twice.
+    pub(super) async fn submit_all(
+        &self,
+        writes: &[Vec<u8>],
+        has_id: bool,
+        answers: &Answers,
+    ) -> Result<(), RequestError> {
         self.check_writable()?;
         let started = Instant::now();
         self.wait_for_version(started).await;
-        let answer = self.repeat(started, has_id, || self.node.submit(&bytes).into_future());
-        Ok(Reply::decode(&answer.await?))
+        self.turns.give_way(writes).await;
+        let is_retry = AtomicBool::new(false);
+        let attempt = || async {
+            // A retry begins with one write. Otherwise a later one could succeed where the first still fails.
+            if is_retry.swap(true, Ordering::Relaxed) {
+                self.submit_next(writes, 1, has_id, answers).await?;
+            }
+            self.submit_next(writes, usize::MAX, has_id, answers).await
+        };
+        self.repeat(started, has_id, attempt).await
+    }
+
+    /// Submits up to `count` writes that have no answer yet. Fails if the last of them can be retried.
+    async fn submit_next(
+        &self,
+        writes: &[Vec<u8>],
+        count: usize,
+        has_id: bool,
+        answers: &Answers,
+    ) -> Result<(), RequestError> {
+        let next = writes.iter().skip(lock(answers).len()).take(count);
+        let open: Vec<_> = next.map(|bytes| self.node.submit(bytes).into_future()).collect();
+        let mut failed = Vec::new();
+        for answer in open {
+            match answer.await {
+                Err(error) if error.is_safe_to_repeat() || has_id && error == RequestError::Unknown => {
+                    failed.push(error);
+                }
+                answer => {
+                    let answer = answer.map(|bytes| Reply::decode(&bytes));
+                    lock(answers).extend(failed.drain(..).map(Err).chain([answer]));
+                }
+            }
+        }
+        failed.into_iter().next().map_or(Ok(()), Err)
+    }
+
+    /// Submits the transaction of some scripts. They run again instead of a retry.
+    pub(super) async fn submit_without_retry(&self, transaction: &[u8]) -> Result<Reply, RequestError> {
+        self.check_writable()?;
+        self.wait_for_version(Instant::now()).await;
+        let answer = timeout(self.limit, self.node.submit(transaction).into_future()).await;
+        Ok(Reply::decode(&answer.unwrap_or(Err(RequestError::Unknown))?))
     }
 
     /// When the last member has been updated, waits for the new command version, so that the request does not get
@@ -73,13 +145,6 @@ impl Requests {
         {
             sleep(PAUSE).await;
         }
-    }
-
-    /// Submits an encoded request without an id.
-    pub(super) async fn submit_bytes(&self, bytes: &[u8]) -> Result<Vec<u8>, RequestError> {
-        self.check_writable()?;
-        self.repeat(Instant::now(), false, || self.node.submit(bytes).into_future())
-            .await
     }
 
     /// Reads the store. If the read meets a key that has expired by this node's clock, moves the time of the
@@ -105,8 +170,12 @@ impl Requests {
 
     /// Moves the time of the log forward, for a request that has begun at `started`.
     pub(super) async fn tick(&self, started: Instant) -> Result<(), RequestError> {
-        let tick = || self.node.submit(&Request::Tick.encode()).into_future();
-        self.repeat(started, true, tick)
+        self.submit_harmless(&Request::Tick.encode(), started).await
+    }
+
+    /// Submits an encoded request that changes no data, and so can be repeated.
+    pub(super) async fn submit_harmless(&self, request: &[u8], started: Instant) -> Result<(), RequestError> {
+        self.repeat(started, true, || self.node.submit(request).into_future())
             .await
             .map(drop)
             .map_err(without_effect)
@@ -213,7 +282,7 @@ impl Requests {
     async fn vote(&self, votes: &Mutex<Votes>, status: &Status) {
         let (had_stopped, voters) = (self.check_data().is_err(), status.configuration.voters());
         let (report, is_outvoted) = {
-            let votes = votes.lock().unwrap_or_else(PoisonError::into_inner);
+            let votes = lock(votes);
             (
                 votes.report(status.id, had_stopped),
                 votes.is_outvoted(status.id, voters),
@@ -247,12 +316,23 @@ impl Requests {
         }
     }
 
+    /// Lets the turns follow the log. Returns whether that has worked.
+    async fn observe_turns(&self) -> bool {
+        let turns = self.turns.clone();
+        let observer = Box::new(move |request: &Request<'_>, reply: &Reply| turns.observe(request, reply));
+        self.node
+            .read_local(|store| store.set_observer(observer))
+            .await
+            .is_ok()
+    }
+
     /// Runs periodic tasks. Every node votes on the data. The leader also deletes expired keys and ids, writes
     /// its quota to the log, and starts the comparisons.
     pub(super) async fn maintain(self, settings: Arc<Settings>) {
         let mut compared = Instant::now();
-        let (mut pause, mut votes) = (EXPIRE, None);
+        let (mut pause, mut votes, mut is_observing) = (EXPIRE, None, false);
         loop {
+            is_observing = is_observing || self.observe_turns().await;
             sleep(std::mem::replace(&mut pause, EXPIRE)).await;
             let status = match self.node.status().await {
                 Ok(status) => status,

@@ -56,6 +56,39 @@ fn values_are_converted_as_in_redis() {
         ("x = 1", "-ERR user_script:1: Attempt to modify a readonly table"),
         ("string.upper = nil; return 1", ":1"),
         ("return ('a'):upper()", "A"),
+        (
+            "return pcall(function() rawset(_G, 'x', 1) redis.x = 1 end)",
+            ":1",
+        ),
+        ("return {rawget(_G, 'x') or redis.x or 'none'}", "none"),
+        ("return redis.error_reply('Failure')", "-ERR Failure"),
+        ("return redis.error_reply('-LIMIT reached')", "-LIMIT reached"),
+        (
+            "return redis.error_reply(429)",
+            "-ERR wrong number or type of arguments",
+        ),
+        (
+            "return redis.status_reply()",
+            "-ERR wrong number or type of arguments",
+        ),
+        (
+            "return {0 / 0, 2 ^ 63, type, 1}",
+            ":-9223372036854775808|:-9223372036854775808|$-1|:1",
+        ),
+        ("return redis.sha1hex(false) == redis.sha1hex('')", ":1"),
+        (
+            "return {_VERSION, redis.REDIS_VERSION_NUM, collectgarbage()}",
+            "Lua 5.1|:459264|:0",
+        ),
+        ("local t = {3, 1, 2} table.sort(t) return t", ":1|:2|:3"),
+        (
+            "\nstring.match(false, 'a')",
+            "-ERR user_script:2: invalid argument #1 to 'match' (string expected, got boolean)",
+        ),
+        (
+            "local s = ('ab'):rep(2e4) .. 'c' return {{s:find('bc')}, {s:find('ab', -4, true)}, {s:find('ca')}, #s:split(('ba'):rep(5000))}",
+            ":40000|:40001|:39999|:40000||:4",
+        ),
     ] {
         assert_eq!(eval(&mut client, script, "1 k v"), reply, "{script}");
     }
@@ -109,9 +142,8 @@ fn bad_script_gets_an_error_and_changes_nothing() {
             "-ERR",
         ),
         ("local t = {} t[1] = t return t", "contains itself"),
-        ("return function() end", "returned a function"),
         ("return {map = {a = 1}}", "`map` of RESP3"),
-        ("return 0 / 0", "returned NaN"),
+        ("return {big_number = '1'}", "`big_number` of RESP3"),
         ("redis.call('HSET', 'h', 'a', 1)", "unknown command 'HSET'"),
         ("redis.call('FLUSHDB')", "not allowed from script"),
         (&nested, "compiling"),
@@ -156,6 +188,156 @@ fn endless_scripts_hold_up_no_other_client() {
     for count in 1..=20 {
         assert_eq!(other.ask("INCR x"), format!(":{count}"));
     }
+}
+
+#[test]
+fn work_of_a_library_function_stops_with_its_script() {
+    let cluster = Servers::start(|_| {});
+    let mut client = cluster.redis(0);
+    let long_key = "redis.call('SET', ('a'):rep(1e6), 1)";
+    let search = "redis.call('KEYS', '*' .. ('a'):rep(5e5) .. 'b')";
+    assert_eq!(eval(&mut client, long_key, "0"), "$-1");
+    let scripts = [
+        "return (('a'):rep(6e6)):find(('a'):rep(3e6) .. 'b', 1, true)",
+        "return #(('a'):rep(6e6)):split(('a'):rep(3e6) .. 'b')",
+        "return (('a'):rep(6e6)):gsub('[' .. ('b'):rep(2e6) .. 'a]*c', '')",
+        "local s = ('a'):rep(1e7) local t = {} for i = 1, 1e5 do t[i] = i % 2 == 0 and s or ARGV[1] end \
+         t[1] = s .. 'b' for i = 3, 1e5, 2 do t[i] = t[1] end table.sort(t)",
+        search,
+        // Only the transaction's own search meets the key.
+        &format!("redis.call('DEL', ('a'):rep(1e6)) {search}"),
+    ];
+    // Each would run for minutes. If a kind did not stop, it would use up all threads.
+    for script in scripts {
+        for _ in 0..9 {
+            let reply = client.eval(script, "0 a");
+            assert!(!reply.starts_with("-TRYAGAIN"), "{script}");
+        }
+    }
+    assert_eq!(client.eval("return #redis.call('KEYS', '*')", "0"), ":1");
+}
+
+#[test]
+fn slow_pattern_holds_up_no_other_script() {
+    let cluster = Servers::start(|_| {});
+    let slow = "return string.find(string.rep('a', 6e4), '[' .. string.rep('b', 4e3) .. 'a]*c')";
+    let mut clients: Vec<_> = (0..8).map(|_| cluster.redis(0)).collect();
+    for client in &mut clients {
+        client.send_words(vec![vec!["EVAL", slow, "0"]; 100]);
+    }
+    let mut other = cluster.redis(0);
+    for count in 1..=20 {
+        let reply = other.eval("return select(2, pcall(redis.call, 'INCR', 'x'))", "0");
+        assert_eq!(reply, format!(":{count}"));
+    }
+}
+
+#[test]
+fn script_unpacks_any_number_of_keys() {
+    let cluster = Servers::start(|_| {});
+    let mut client = cluster.redis(0);
+    // Somewhere in this range, the memory of a short script runs out.
+    for count in (900..8_000).step_by(53) {
+        let keys: Vec<_> = (0..count).map(|key| format!("{key:080}")).collect();
+        let rest = format!("{count} {}", keys.join(" "));
+        let reply = eval(&mut client, "return #redis.call('MGET', unpack(KEYS))", &rest);
+        assert_eq!(reply, format!(":{count}"));
+    }
+}
+
+#[test]
+fn pipelined_scripts_share_commits_and_one_that_fails_changes_nothing() {
+    let cluster = Servers::start(|_| {});
+    let mut client = cluster.redis(0);
+    let script = "local n = redis.call('INCR', 'n') redis.call('SET', KEYS[1], n) redis.call('INCRBY', 'n', ARGV[1]) return n";
+    let keys: Vec<_> = (0..600).map(|key| key.to_string()).collect();
+    let fails = |position: usize| position % 3 == 1;
+    let call = |(position, key)| {
+        vec![
+            "EVAL",
+            script,
+            "1",
+            key,
+            if fails(position) { "no number" } else { "0" },
+        ]
+    };
+    client.send_words(keys.iter().map(String::as_str).enumerate().map(call));
+    let replies: Vec<_> = keys.iter().map(|_| client.answer()).collect();
+    let (mut count, mut versions) = (0, std::collections::BTreeSet::new());
+    for (position, (key, reply)) in keys.iter().zip(replies).enumerate() {
+        let value = client.ask(&format!("GET {key}"));
+        if fails(position) {
+            assert_eq!(
+                (&*reply, &*value),
+                ("-ERR value is not an integer or out of range", "$-1")
+            );
+        } else {
+            count += 1;
+            assert_eq!((reply, value), (format!(":{count}"), count.to_string()));
+            versions.insert(client.ask(&format!("VERSION {key}")));
+        }
+    }
+    assert!(versions.len() < 400, "each script had a commit of its own");
+}
+
+#[test]
+fn reply_is_sent_before_a_later_script_has_run() {
+    let cluster = Servers::start(|_| {});
+    let (mut client, mut other) = (cluster.redis(0), cluster.redis(0));
+    // The last script runs until the test has seen the earlier replies.
+    let waits = "while not redis.call('GET', 'seen') do end return 3";
+    let mut commands = vec![
+        vec!["INCR", "a"],
+        vec!["EVAL", "return redis.call('INCR', 'a')", "0"],
+    ];
+    commands.extend(vec![vec!["EVAL", waits, "0"]; 20]);
+    client.send_words(commands);
+    assert_eq!([client.answer(), client.answer()], [":1", ":2"]);
+    other.ask("SET seen 1");
+    assert_eq!((0..20).map(|_| client.answer()).last().unwrap(), ":3");
+}
+
+#[test]
+fn script_that_creates_and_deletes_a_key_triggers_its_watch() {
+    let cluster = Servers::start(|_| {});
+    let mut client = cluster.redis(0);
+    for (script, reply) in [
+        ("redis.call('DEL', 'w')", ":0"),
+        (
+            "redis.call('SET', 'w', 1) redis.call('DEL', 'w') error('no')",
+            ":0",
+        ),
+        ("redis.call('SET', 'w', 1) redis.call('DEL', 'w')", "*-1"),
+    ] {
+        client.ask("WATCH w");
+        eval(&mut cluster.redis(1), script, "0");
+        client.send_all(&["MULTI", "EXISTS w", "EXEC"]);
+        assert_eq!((0..3).map(|_| client.answer()).last().unwrap(), reply, "{script}");
+    }
+}
+
+#[test]
+fn transaction_can_load_a_script_and_flush_between_scripts() {
+    let cluster = Servers::start(|_| {});
+    let mut client = cluster.redis(0);
+    client.ask("MSET old 1 x 5");
+    let sha = client.ask("SCRIPT LOAD return(redis.call('INCR','x'))");
+    let call = format!("EVALSHA {sha} 0");
+    client.ask("SCRIPT FLUSH");
+    client.send_all(&[
+        "MULTI",
+        "SCRIPT LOAD return(redis.call('INCR','x'))",
+        &call,
+        "SET y 1",
+        "FLUSHDB",
+        &call,
+        "EXEC",
+    ]);
+    assert_eq!(
+        (0..7).map(|_| client.answer()).last().unwrap(),
+        format!("{sha}|:6|+OK|+OK|:1")
+    );
+    assert_eq!([client.ask("KEYS *"), client.ask("GET x")], ["x", "1"]);
 }
 
 #[test]

@@ -228,7 +228,7 @@ impl Connection {
             Ok(_) if transaction.has_script() => {
                 let job = transaction.into_job(&self.shared.scripts, self.version);
                 let count = job.steps.len().to_string();
-                match self.run_job(job).await {
+                match self.run_jobs(&[Arc::new(job)]).await.remove(0) {
                     Done::Ran(replies) => {
                         write_line(b'*', &count, out);
                         return out.append(replies);

@@ -78,9 +78,10 @@ impl Connection {
         self.pipeline.run(read).await
     }
 
-    /// Submits a few waiting `GET`s behind the open writes, if their replies are certainly small.
+    /// Adds a few waiting `GET`s to the waiting writes, if their replies are certainly small.
     pub(super) fn log_reads(&mut self) {
-        if self.open.is_empty() || self.reads.len() > LOGGED_MAX || !self.may_submit() {
+        if self.writes.is_empty() || self.reads.len() > LOGGED_MAX || self.requests.check_writable().is_err()
+        {
             return;
         }
         while let Some(command) = self.reads.first() {
@@ -88,11 +89,11 @@ impl Connection {
             let (is_get, request) = (is_one_of(&words, &["GET"]), Request::Run(words));
             let size = ReplySize::of(&request).filter(|_| is_get);
             let Some(bytes) =
-                size.and_then(|size| self.shared.large_replies.small_bound(&size, self.open_bytes))
+                size.and_then(|size| self.shared.large_replies.small_bound(&size, self.writes.bytes))
             else {
                 return;
             };
-            self.submit_open(request.encode(), bytes);
+            self.writes.push(&request, bytes);
             self.reads.remove(0);
         }
     }

@@ -166,7 +166,7 @@ fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Resul
         return Ok(Queued::Answered(reply));
     }
     match (name, words.len()) {
-        ("EVAL" | "EVALSHA", 3..) => check_built_in().map(|()| Queued::Script(command)),
+        ("EVAL" | "EVALSHA", 3..) | ("SCRIPT", 2..) => check_built_in().map(|()| Queued::Script(command)),
         ("UNWATCH", 1) => Ok(Queued::Answered(Reply::OK)),
         _ if is_for_connections(name) => Err(Reply::Error(format!(
             "ERR {name} cannot be part of a transaction"

@@ -55,3 +55,17 @@ fn new_command_version_is_used_as_soon_as_the_last_member_is_updated() {
     };
     assert_eq!(run_script(&plan, Store::new(), false, script).finding, None);
 }
+
+#[cfg(feature = "scripts")]
+#[test]
+fn no_client_of_a_contended_key_starves() {
+    for seed in 0..6 {
+        let script = async |cluster: Rc<Cluster>| {
+            operator::heal(&cluster);
+            tokio::time::sleep(Duration::from_secs(10)).await;
+            checks::nobody_starves(&cluster).await
+        };
+        let report = run_script(&Plan::new(seed), Store::new(), false, script);
+        assert_eq!(report.finding, None, "seed {seed}");
+    }
+}

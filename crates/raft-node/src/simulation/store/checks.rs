@@ -8,8 +8,11 @@ use crate::simulation::plan::YEAR_MS;
 use crate::simulation::store::history::KEYS;
 use crate::simulation::store::redis::Connection;
 use crate::simulation::store::{Cluster, compare};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
+use tokio::task::spawn_local;
 use tokio::time::sleep;
 
 /// Compares the whole stores of all nodes that are at the same index.
@@ -72,6 +75,49 @@ pub(super) async fn handover(cluster: &Cluster) -> Option<()> {
         if let Err(failure) = connection.ask("SET probe 3").await {
             finding("write fails in a handover", format!("{failure:?}"));
         }
+    }
+    Some(())
+}
+
+/// Scripts and plain writes count one key up at every node. The load lasts until each client has had some turns.
+pub(super) async fn nobody_starves(cluster: &Cluster) -> Option<()> {
+    const TURNS: u32 = 3;
+    const SCRIPT: &str = "EVAL return(redis.call('INCR',KEYS[1])) 1 hot";
+    const LONG_SCRIPT: &str = "EVAL xpcall(type,type,1)return(redis.call('INCR','hot')) 0";
+    let mut clients = Vec::new();
+    for node in cluster.ids() {
+        for command in [SCRIPT, SCRIPT, LONG_SCRIPT, "INCR hot", "INCR hot"] {
+            clients.push((cluster.connect(node)?, command));
+        }
+    }
+    cluster.network.state().extra_delay_ms = cluster.random.below(6);
+    let (waiting, counts) = (
+        Rc::new(Cell::new(clients.len())),
+        Rc::new(RefCell::new(Vec::new())),
+    );
+    let start = |(mut connection, command): (Connection, &'static str)| {
+        let (waiting, counts) = (waiting.clone(), counts.clone());
+        spawn_local(async move {
+            for turn in (1..).take_while(|_| waiting.get() > 0) {
+                match connection.ask(command).await {
+                    Ok(Reply::Number(count)) => counts.borrow_mut().push(count),
+                    other => finding("client starves", format!("{command} got {other:?}")),
+                }
+                waiting.set(waiting.get() - usize::from(turn == TURNS));
+            }
+        })
+    };
+    for client in clients.into_iter().map(start).collect::<Vec<_>>() {
+        client.await.ok()?;
+    }
+    cluster.network.heal();
+    let mut counts = counts.take();
+    counts.sort_unstable();
+    if !counts.iter().copied().eq((1..).take(counts.len())) {
+        finding(
+            "not linearizable",
+            "a count of a contended key was skipped or given twice",
+        );
     }
     Some(())
 }

@@ -77,7 +77,11 @@ impl Client<'_> {
             6 => self.append(&mut connection, &[token(), token(), token()]).await,
             7 => self.compare_and_append(&mut connection, &token()).await?,
             8 => self.append_once(&token()).await?,
-            9 | 10 if cfg!(feature = "scripts") => self.append_by_script(&mut connection, &token()).await,
+            9 if cfg!(feature = "scripts") => self.append_by_script(&mut connection, &[token()]).await,
+            10 if cfg!(feature = "scripts") => {
+                self.append_by_script(&mut connection, &[token(), token(), token()])
+                    .await;
+            }
             _ => self.append_in_session(&token()).await?,
         }
         Some(())
@@ -138,9 +142,12 @@ impl Client<'_> {
         }
     }
 
-    async fn append_by_script(&self, connection: &mut Connection, token: &str) {
-        let command = format!("EVAL {APPEND} 1 list-{} {token}", self.call.key);
-        self.record(token, connection.ask(&command).await);
+    async fn append_by_script(&self, connection: &mut Connection, tokens: &[String]) {
+        let command = |token| format!("EVAL {APPEND} 1 list-{} {token}", self.call.key);
+        let commands: Vec<_> = tokens.iter().map(command).collect();
+        for (token, reply) in tokens.iter().zip(connection.pipeline(&commands).await) {
+            self.record(token, reply);
+        }
     }
 
     async fn compare_and_append(&self, connection: &mut Connection, token: &str) -> Option<()> {

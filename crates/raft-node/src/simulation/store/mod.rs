@@ -95,6 +95,9 @@ impl Workload for Store {
 
     async fn finish(cluster: &Cluster) {
         checks::healthy_cluster(cluster).await;
+        if cfg!(feature = "scripts") && cluster.random.percent(10) {
+            checks::nobody_starves(cluster).await;
+        }
         checks::handover(cluster).await;
         if cluster.random.percent(10) {
             report(|report| _ = report.faults.insert("all clocks wrong", 1));

@@ -1,77 +1,105 @@
 //! The limits of a script. `docs/limits.md` lists them.
 //!
-//! A script first gets a short budget on its connection's thread, which is enough for a lock or a counter. If it needs
-//! more, it starts again on a thread of its own, so that other clients do not wait for it.
+//! A script first gets a short budget, which is enough for a lock or a counter, and runs together with others. If it
+//! needs more, it starts again alone with the long budget, so that they do not wait for it.
 
 use crate::server::redis::large_replies::SMALL_REPLY_BYTES;
-use crate::server::redis::scripts::job::Failure;
 use std::cell::Cell;
-use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
-const SHORT_TIME: Duration = Duration::from_millis(5);
-/// A script's time on a thread is counted in ticks. A frozen process, as in a paused virtual machine, loses only one.
-const TICK: Duration = Duration::from_millis(50);
-const THREAD_TICKS: u32 = 10;
-/// Lua's memory. The arguments of a script's commands, and what they add to the store, each have the same limit.
-const MEMORY_BYTES: usize = 64 << 20;
-const REPLY_BYTES: usize = 32 << 20;
+pub(super) const SHORT_TIME: Duration = Duration::from_millis(5);
 /// Each iteration of a loop and each call is a step. The simulation's clock stands still while a script runs.
 const SHORT_STEPS: u32 = 10_000;
+/// If this many steps take longer than `SHORT_TIME`, the likely cause is a busy machine.
+const UNTIMED_STEPS: u32 = 32;
+/// A long script's time is counted in ticks. A frozen process, as in a paused virtual machine, loses only one.
+const TICK: Duration = Duration::from_millis(50);
+const LONG_TICKS: u32 = 10;
 
-#[derive(Clone)]
-pub(super) struct Budget {
+#[derive(Clone, Copy)]
+pub(super) struct Limits {
     pub(super) is_short: bool,
+    /// Lua's memory. The arguments of a script's commands, and what they add to the store, each have the same limit.
     pub(super) memory_bytes: usize,
     pub(super) reply_bytes: usize,
-    started: Instant,
-    /// Set by the [`Timer`] of a script on a thread.
-    is_late: Arc<AtomicBool>,
-    steps: Rc<Cell<u32>>,
-    /// Once a limit is exceeded, every further step fails, so `pcall` cannot hide it.
-    exceeded: Rc<Cell<Option<Limit>>>,
+    /// The comparisons that one step of a pattern may need. Such a step cannot be interrupted.
+    pub(super) comparisons: usize,
+    /// Code without loops and calls cannot be interrupted either.
+    pub(super) code_bytes: usize,
 }
+
+pub(super) const SHORT: Limits = Limits {
+    is_short: true,
+    memory_bytes: 1 << 20,
+    reply_bytes: SMALL_REPLY_BYTES,
+    comparisons: 1 << 20,
+    code_bytes: 8 << 10,
+};
+
+pub(super) const LONG: Limits = Limits {
+    is_short: false,
+    memory_bytes: 64 << 20,
+    reply_bytes: 32 << 20,
+    comparisons: 1 << 28,
+    code_bytes: usize::MAX,
+};
 
 #[derive(Clone, Copy)]
 pub(super) enum Limit {
     Time,
+    Pattern,
     Memory,
     Reply,
 }
 
-impl Budget {
-    pub(super) fn short() -> Self {
-        Self {
-            is_short: true,
-            memory_bytes: 128 << 10,
-            reply_bytes: SMALL_REPLY_BYTES,
-            ..Self::long(Arc::default())
-        }
-    }
+pub(super) enum Failure {
+    /// The short budget is not enough.
+    NeedsLong,
+    /// The long budget is not enough. This ends the whole job.
+    Exceeded(String),
+    /// The script has raised an error. This undoes only its own changes.
+    Error(String),
+}
 
-    pub(super) fn long(is_late: Arc<AtomicBool>) -> Self {
+/// What one job has used.
+pub(super) struct Budget {
+    pub(super) limits: Limits,
+    started: Instant,
+    /// Set by the [`Timer`] of a long script.
+    is_late: Arc<AtomicBool>,
+    steps: Cell<u32>,
+    /// Once a limit is exceeded, every further step fails, so `pcall` cannot hide it.
+    exceeded: Cell<Option<Limit>>,
+}
+
+impl Budget {
+    pub(super) fn new(limits: Limits, is_late: Arc<AtomicBool>) -> Self {
         Self {
-            is_short: false,
-            memory_bytes: MEMORY_BYTES,
-            reply_bytes: REPLY_BYTES,
+            limits,
             started: Instant::now(),
             is_late,
-            steps: Rc::default(),
-            exceeded: Rc::default(),
+            steps: Cell::default(),
+            exceeded: Cell::default(),
         }
     }
 
     pub(super) fn step(&self) -> Result<(), Failure> {
-        self.steps.set(self.steps.get().saturating_add(1));
-        let is_late = if self.is_short {
-            self.steps.get() > SHORT_STEPS || self.started.elapsed() > SHORT_TIME
+        let steps = self.steps.get().saturating_add(1);
+        self.steps.set(steps);
+        let is_late = if self.limits.is_short {
+            steps > SHORT_STEPS || steps > UNTIMED_STEPS && self.started.elapsed() > SHORT_TIME
         } else {
             self.is_late.load(Ordering::Relaxed)
         };
         self.check(!is_late, Limit::Time)
+    }
+
+    /// Fails if this is the short budget.
+    pub(super) fn need_long(&self) -> Result<(), Failure> {
+        self.check(!self.limits.is_short, Limit::Time)
     }
 
     /// Fails if `holds` is false, or if a limit was exceeded earlier.
@@ -81,27 +109,33 @@ impl Budget {
         }
         let text = match self.exceeded.get() {
             None => return Ok(()),
-            Some(_) if self.is_short => return Err(Failure::NeedsThread),
+            Some(_) if self.limits.is_short => return Err(Failure::NeedsLong),
             Some(Limit::Time) => too_slow(),
-            Some(Limit::Memory) => format!("ERR the script needs more than {} MiB", MEMORY_BYTES >> 20),
-            Some(Limit::Reply) => format!("ERR the script's reply would exceed {} MiB", REPLY_BYTES >> 20),
+            Some(Limit::Pattern) => {
+                "ERR the script's pattern has a character class that is too long for a text of this size"
+                    .to_owned()
+            }
+            Some(Limit::Memory) => format!("ERR the script needs more than {} MiB", LONG.memory_bytes >> 20),
+            Some(Limit::Reply) => format!(
+                "ERR the script's reply would exceed {} MiB",
+                LONG.reply_bytes >> 20
+            ),
         };
         Err(Failure::Exceeded(text))
     }
 }
 
-/// Ends a script on a thread when its time is over, or when the timer is dropped because its client is gone.
+/// Ends a long script when its time is over, or when the timer is dropped because its client is gone.
 #[derive(Default)]
 pub(super) struct Timer {
     pub(super) is_late: Arc<AtomicBool>,
 }
 
 impl Timer {
-    /// Waits for the script. One call of a library function, such as a sort, cannot be interrupted: then this returns
-    /// `None`, because the client need not wait for it.
+    /// Waits for the script. Returns `None` if it does not end soon after its time, because its client need not wait.
     pub(super) async fn wait<T>(self, mut script: impl Future<Output = T> + Unpin) -> Option<T> {
-        for ticks in 0..THREAD_TICKS * 3 / 2 {
-            self.is_late.store(ticks >= THREAD_TICKS, Ordering::Relaxed);
+        for ticks in 0..LONG_TICKS * 3 / 2 {
+            self.is_late.store(ticks >= LONG_TICKS, Ordering::Relaxed);
             if let Ok(outcome) = timeout(TICK, &mut script).await {
                 return Some(outcome);
             }
@@ -119,6 +153,6 @@ impl Drop for Timer {
 pub(super) fn too_slow() -> String {
     format!(
         "ERR the script ran for more than {} ms",
-        (TICK * THREAD_TICKS).as_millis()
+        (TICK * LONG_TICKS).as_millis()
     )
 }

@@ -1,15 +1,14 @@
-//! One attempt at a script, or at a transaction that contains scripts.
+//! Runs a job on a view: a script, or a transaction that contains scripts.
 
 use crate::kv::{Reply, View};
-use crate::server::redis::scripts::budget::{Budget, Limit};
+use crate::server::redis::scripts::budget::{Budget, Failure, Limit};
 use crate::server::redis::scripts::lua;
 use crate::server::redis::{Buffer, absolute_time, reply_without_store};
 use crate::server::resp::{Command, write_reply};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// The size of a log entry, less room for its header.
-const TRANSACTION_BYTES_MAX: usize = (16 << 20) - 1_024;
 
 pub(in crate::server::redis) struct Job {
     pub(in crate::server::redis) steps: Vec<Step>,
@@ -32,132 +31,110 @@ pub(in crate::server::redis) struct Call {
     pub(super) command: Command,
 }
 
-pub(super) enum Failure {
-    /// The short budget is not enough.
-    NeedsThread,
-    /// The long budget is not enough. This ends the whole job.
-    Exceeded(String),
-    /// The script has raised an error. This undoes only its own changes.
-    Error(String),
-}
-
-pub(super) enum Outcome {
-    NeedsThread,
-    /// The job has seen a key that has expired by this node's clock, but not yet by the log's.
-    KeyIsOverdue,
+/// The result of a job.
+pub(in crate::server::redis) enum Done {
+    /// The replies of its steps.
+    Ran(Buffer),
+    /// It has had no effect. [`Reply::Nothing`] means that a watched key has changed.
     Refused(Reply),
-    /// The replies count once the transaction has run, if there is one.
-    Ran(Buffer, Option<Transaction>),
 }
 
-pub(super) struct Transaction {
-    pub(super) bytes: Vec<u8>,
-    pub(super) has_searched: bool,
-}
-
-/// What a script's commands run on.
-pub(super) struct Store {
-    view: View,
+/// What a job's commands run on.
+pub(super) struct Context {
+    view: Rc<RefCell<View>>,
+    pub(super) budget: Budget,
     /// How far the log's time is ahead of the clocks.
     ahead: Duration,
-    argument_bytes: usize,
+    /// The size of the store before the job.
+    store_bytes: u64,
+    argument_bytes: Cell<usize>,
 }
 
 impl Call {
     /// Returns the keys and the other arguments.
-    pub(super) fn arguments(&self) -> (Vec<&[u8]>, Vec<&[u8]>) {
-        let mut keys = self.command.words().split_off(3);
-        let others = keys.split_off(self.keys);
-        (keys, others)
+    pub(super) fn arguments(&self) -> (impl Iterator<Item = &[u8]>, impl Iterator<Item = &[u8]>) {
+        let words = || self.command.iter().skip(3);
+        (words().take(self.keys), words().skip(self.keys))
     }
 }
 
-impl Store {
-    /// Runs a command of a script.
-    pub(super) fn call(&mut self, words: &[&[u8]], budget: &Budget) -> Result<Reply, Failure> {
-        self.argument_bytes += words.iter().map(|word| word.len()).sum::<usize>();
-        budget.check(self.argument_bytes <= budget.memory_bytes, Limit::Memory)?;
-        if let Some(reply) = reply_without_store(words, || self.view.time().saturating_sub(self.ahead)) {
-            return Ok(reply);
-        }
-        let command = absolute_time::to_log_time(Command::of(words), || self.ahead);
-        self.run(&command.words(), budget)
+impl Context {
+    pub(super) fn new(view: &Rc<RefCell<View>>, budget: Budget, ahead: Duration) -> Rc<Self> {
+        Rc::new(Self {
+            view: view.clone(),
+            budget,
+            ahead,
+            store_bytes: view.borrow().store_bytes(),
+            argument_bytes: Cell::default(),
+        })
     }
 
-    fn run(&mut self, words: &[&[u8]], budget: &Budget) -> Result<Reply, Failure> {
-        budget.check(!(budget.is_short && View::is_search(words)), Limit::Time)?;
-        let reply = self.view.run(words);
-        budget.check(
-            self.view.growth_bytes() <= budget.memory_bytes as u64,
-            Limit::Memory,
-        )?;
-        budget.step().map(|()| reply)
+    /// Runs a command of a script.
+    pub(super) fn call(&self, words: &[&[u8]]) -> Result<Reply, Failure> {
+        let bytes = self.argument_bytes.get() + words.iter().map(|word| word.len()).sum::<usize>();
+        self.argument_bytes.set(bytes);
+        (self.budget).check(bytes <= self.budget.limits.memory_bytes, Limit::Memory)?;
+        let time = || Duration::from_millis(self.view.borrow().time_ms()).saturating_sub(self.ahead);
+        if let Some(reply) = reply_without_store(words, time) {
+            return Ok(reply);
+        }
+        if View::is_flush(words) {
+            return Ok(Reply::Error(
+                "ERR This Redis command is not allowed from script".to_owned(),
+            ));
+        }
+        if self.ahead.as_secs() == 0 {
+            return self.run(words);
+        }
+        self.run(&absolute_time::to_log_time(Command::of(words), || self.ahead).words())
+    }
+
+    fn run(&self, words: &[&[u8]]) -> Result<Reply, Failure> {
+        if View::needs_own(words) {
+            self.budget.need_long()?;
+        }
+        let mut view = self.view.borrow_mut();
+        let reply = view.run(words);
+        let growth = view.store_bytes().saturating_sub(self.store_bytes);
+        (self.budget).check(growth <= self.budget.limits.memory_bytes as u64, Limit::Memory)?;
+        self.budget.step().map(|()| reply)
     }
 }
 
 impl Job {
     /// Returns the keys that its scripts have declared.
-    pub(super) fn keys(&self) -> Vec<&[u8]> {
-        let keys = self.steps.iter().flat_map(|step| match step {
-            Step::Script(call) => call.arguments().0,
-            Step::Run(_) | Step::Answered(_) => Vec::new(),
+    pub(super) fn keys(&self) -> impl Iterator<Item = &[u8]> {
+        let calls = self.steps.iter().filter_map(|step| match step {
+            Step::Script(call) => Some(call),
+            Step::Run(_) | Step::Answered(_) => None,
         });
-        keys.collect()
+        calls.flat_map(|call| call.arguments().0)
     }
 
-    pub(super) fn run(&self, mut view: View, ahead: Duration, budget: &Budget) -> Outcome {
-        if !self
-            .watched
-            .iter()
-            .all(|(key, version)| view.watch(key, *version))
-        {
-            return Outcome::Refused(Reply::Nothing);
+    /// The caller then keeps or drops the job in the view.
+    pub(super) fn run(&self, context: &Rc<Context>) -> Result<Done, Failure> {
+        let is_unchanged = |(key, version): &(Vec<u8>, u64)| context.view.borrow().watch(key, *version);
+        if !self.watched.iter().all(is_unchanged) {
+            return Ok(Done::Refused(Reply::Nothing));
         }
-        let mut store = Store {
-            view,
-            ahead,
-            argument_bytes: 0,
-        };
-        let mut replies = Buffer::default();
-        let ran =
-            (self.steps.iter()).try_for_each(|step| self.run_step(step, &mut store, budget, &mut replies));
-        match ran {
-            Err(Failure::NeedsThread) => return Outcome::NeedsThread,
-            Err(Failure::Exceeded(text) | Failure::Error(text)) => {
-                return Outcome::Refused(Reply::Error(text));
-            }
-            Ok(()) if store.view.has_seen_overdue_key() => return Outcome::KeyIsOverdue,
-            Ok(()) => {}
-        }
-        let has_searched = store.view.has_searched();
-        match store.view.transaction(TRANSACTION_BYTES_MAX) {
-            Ok(bytes) => Outcome::Ran(replies, bytes.map(|bytes| Transaction { bytes, has_searched })),
-            Err(_) => Outcome::Refused(Reply::Error("ERR the script's changes exceed 16 MiB".to_owned())),
-        }
-    }
-
-    fn run_step(
-        &self,
-        step: &Step,
-        store: &mut Store,
-        budget: &Budget,
-        out: &mut Buffer,
-    ) -> Result<(), Failure> {
-        match step {
-            Step::Answered(reply) => write_reply(reply, self.protocol, out),
-            Step::Run(command) => write_reply(&store.run(&command.words(), budget)?, self.protocol, out),
-            Step::Script(call) => {
-                let savepoint = store.view.save();
-                match lua::run(call, store, budget, self.protocol) {
+        let mut out = Buffer::default();
+        for step in &self.steps {
+            match step {
+                Step::Answered(reply) => write_reply(reply, self.protocol, &mut out),
+                Step::Run(command) => write_reply(&context.run(&command.words())?, self.protocol, &mut out),
+                Step::Script(call) => match lua::run(call, context, self.protocol) {
                     Ok(reply) => out.append(reply),
                     Err(Failure::Error(text)) => {
-                        store.view.roll_back(savepoint);
-                        write_reply(&Reply::Error(text), self.protocol, out);
+                        context.view.borrow_mut().undo_step();
+                        write_reply(&Reply::Error(text), self.protocol, &mut out);
                     }
                     Err(other) => return Err(other),
-                }
+                },
             }
+            context.view.borrow_mut().keep_step();
+            let budget = &context.budget;
+            budget.check(out.len() <= budget.limits.reply_bytes, Limit::Reply)?;
         }
-        budget.check(out.len() <= budget.reply_bytes, Limit::Reply)
+        Ok(Done::Ran(out))
     }
 }

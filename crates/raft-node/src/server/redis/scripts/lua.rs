@@ -1,22 +1,32 @@
-//! Runs a script in a fresh interpreter, and converts between its values and replies as Redis does.
+//! Runs a script in an interpreter.
 
 use crate::kv::Reply;
-use crate::server::redis::Buffer;
-use crate::server::redis::scripts::budget::{Budget, Limit};
+use crate::server::redis::scripts::budget::{Failure, Limit};
 use crate::server::redis::scripts::cache::sha1;
-use crate::server::redis::scripts::job::{Call, Failure, Store};
-use crate::server::resp::{write_line, write_reply};
+use crate::server::redis::scripts::job::{Call, Context};
+use crate::server::redis::scripts::values::{argument, error_text, failure, to_lua, to_reply};
+use crate::server::redis::{Buffer, REDIS_VERSION};
 use mlua::chunk::{ChunkMode, Compiler};
-use mlua::{BString, Lua, LuaOptions, StdLib, Table, Value, Variadic, VmState};
-use std::sync::LazyLock;
+use mlua::{Function, Lua, LuaOptions, LuaString, StdLib, Table, Value, Variadic, VmState};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::{Arc, LazyLock};
 
-const DEPTH_MAX: usize = 64;
-const ERROR_BYTES_MAX: usize = 1_024;
 /// The error that a script gets when an allocation fails.
 const NO_MEMORY: &str = "not enough memory";
+/// Above this number of loaded scripts, a shared interpreter drops them all.
+const LOADED_MAX: usize = 256;
+/// Above this size, a shared interpreter is replaced.
+const SHARED_BYTES_MAX: usize = 16 << 20;
 
 static PRELUDE: LazyLock<Vec<u8>> =
     LazyLock::new(|| compile(include_bytes!("prelude.lua")).expect("the prelude is valid"));
+
+thread_local! {
+    /// The interpreter of short scripts. Making one takes much longer than such a script.
+    static SHARED: RefCell<Option<Interpreter>> = const { RefCell::new(None) };
+}
 
 /// Clients send only source code, so the interpreter never gets bytecode that it has not made.
 pub(super) fn compile(source: &[u8]) -> Result<Vec<u8>, String> {
@@ -27,188 +37,197 @@ pub(super) fn compile(source: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 /// Returns the encoded reply.
-pub(super) fn run(call: &Call, store: &mut Store, budget: &Budget, protocol: u8) -> Result<Buffer, Failure> {
-    let libraries = StdLib::MATH | StdLib::STRING | StdLib::TABLE;
-    let lua = Lua::new_with(libraries, LuaOptions::new()).map_err(|error| failure(&error.to_string()))?;
-    let result = evaluate(&lua, call, store, budget).and_then(|(is_ok, value)| match value {
-        value if is_ok => Ok(Ok(value)),
-        Value::Table(table) => Ok(Err(
-            field(&table, "err").unwrap_or_else(|| "the script raised a table".to_owned())
-        )),
-        Value::String(text) => Ok(Err(shortened(&text.as_bytes()))),
-        Value::Error(error) => Err(*error),
-        other => other.to_string().map(Err),
-    });
-    let result = result.unwrap_or_else(|error| Err(first_line(&error)));
-    budget.check(
-        !result.as_ref().is_err_and(|text| text.ends_with(NO_MEMORY)),
-        Limit::Memory,
-    )?;
-    let value = result.map_err(|text| failure(&text))?;
-    // Reading the result needs a little memory, too.
-    let _ = lua.set_memory_limit(0);
-    let mut reply = Reader {
-        budget,
-        protocol,
-        out: Buffer::default(),
-    };
-    reply.add(&value, 0).map(|()| reply.out)
-}
-
-fn evaluate(lua: &Lua, call: &Call, store: &mut Store, budget: &Budget) -> mlua::Result<(bool, Value)> {
-    // The budget keeps the reason.
-    let stop = |_| mlua::Error::runtime("a limit is exceeded");
-    let load = |code: &[u8]| {
-        lua.load(code)
-            .set_name("=user_script")
-            .set_mode(ChunkMode::Binary)
-            .into_function()
-    };
-    let (prelude, script) = (load(&PRELUDE)?, load(&call.code)?);
-    lua.set_memory_limit(lua.used_memory() + budget.memory_bytes)?;
-    let steps = budget.clone();
-    lua.set_interrupt(move |_| steps.step().map(|()| VmState::Continue).map_err(stop));
-    let list = |words: Vec<&[u8]>| {
-        let table = lua.create_table()?;
-        words
-            .iter()
-            .try_for_each(|word| table.raw_push(lua.create_string(word)?))?;
-        mlua::Result::Ok(table)
-    };
-    let (keys, others) = call.arguments();
-    lua.scope(|scope| {
-        let send = scope.create_function_mut(|lua, values: Variadic<Value>| {
-            let texts: Option<Vec<_>> = values
-                .iter()
-                .map(|value| argument(lua, value))
-                .collect::<Result<_, _>>()?;
-            let reply = match texts {
-                None => {
-                    Reply::Error("ERR Lua redis lib command arguments must be strings or integers".into())
-                }
-                Some(texts) if texts.is_empty() => {
-                    Reply::Error("ERR Please specify at least one argument for this redis lib call".into())
-                }
-                Some(texts) => {
-                    let bytes: Vec<_> = texts.iter().map(mlua::LuaString::as_bytes).collect();
-                    let words: Vec<&[u8]> = bytes.iter().map(|bytes| &**bytes).collect();
-                    store.call(&words, budget).map_err(stop)?
-                }
-            };
-            to_lua(lua, reply)
-        })?;
-        let sha1hex = scope.create_function(|_, text: BString| Ok(sha1(&text)))?;
-        // With the short budget, a script could catch the lack of memory that the long one would not have.
-        let before_pcall =
-            scope.create_function(|_, ()| budget.check(!budget.is_short, Limit::Memory).map_err(stop))?;
-        prelude.call((script, list(keys)?, list(others)?, send, sha1hex, before_pcall))
-    })
-}
-
-fn argument(lua: &Lua, value: &Value) -> mlua::Result<Option<mlua::LuaString>> {
-    match value {
-        Value::String(text) => Ok(Some(text.clone())),
-        Value::Integer(number) => lua.create_string(number.to_string()).map(Some),
-        Value::Number(number) => lua.create_string(number.to_string()).map(Some),
-        _ => Ok(None),
+pub(super) fn run(call: &Call, context: &Rc<Context>, protocol: u8) -> Result<Buffer, Failure> {
+    let limits = context.budget.limits;
+    (context.budget).check(call.code.len() <= limits.code_bytes, Limit::Time)?;
+    let new = || Interpreter::new(limits.is_short).map_err(|error| failure(&error.to_string()));
+    if !limits.is_short {
+        return new()?.run(call, context, protocol);
     }
-}
-
-fn to_lua(lua: &Lua, reply: Reply) -> mlua::Result<Value> {
-    let table = |name, text: &str| lua.create_table_from([(name, text)]).map(Value::Table);
-    match reply {
-        Reply::Word(word) => table("ok", word),
-        Reply::Error(text) => table("err", &text),
-        Reply::Number(number) => lua.pack(number),
-        Reply::Bytes(bytes) => lua.create_string(bytes).map(Value::String),
-        Reply::Nothing => Ok(Value::Boolean(false)),
-        Reply::List(replies) => {
-            let list = lua.create_table()?;
-            replies
-                .into_iter()
-                .try_for_each(|reply| list.raw_push(to_lua(lua, reply)?))?;
-            Ok(Value::Table(list))
-        }
-    }
-}
-
-fn field(table: &Table, name: &str) -> Option<String> {
-    let value = table.raw_get::<Value>(name).ok()?;
-    Some(shortened(&value.as_string()?.as_bytes()))
-}
-
-fn shortened(text: &[u8]) -> String {
-    String::from_utf8_lossy(&text[..text.len().min(ERROR_BYTES_MAX)]).into_owned()
-}
-
-/// Leaves out the stack trace.
-fn first_line(error: &mlua::Error) -> String {
-    error.to_string().lines().next().unwrap_or_default().to_owned()
-}
-
-/// Clients take the first word of an error as its code.
-fn failure(text: &str) -> Failure {
-    let code = text.split_once(' ').map(|(code, _)| code);
-    let has_code =
-        code.is_some_and(|code| code.len() > 1 && code.bytes().all(|byte| byte.is_ascii_uppercase()));
-    Failure::Error(if has_code {
-        text.to_owned()
-    } else {
-        format!("ERR {text}")
-    })
-}
-
-/// Turns a script's result into a reply.
-struct Reader<'a> {
-    budget: &'a Budget,
-    protocol: u8,
-    out: Buffer,
-}
-
-impl Reader<'_> {
-    fn add(&mut self, value: &Value, depth: usize) -> Result<(), Failure> {
-        let reply = match value {
-            Value::Nil | Value::Boolean(false) => Reply::Nothing,
-            Value::Boolean(true) => Reply::Number(1),
-            #[allow(clippy::useless_conversion, reason = "it has 32 bits on some targets")]
-            Value::Integer(number) => Reply::Number(i64::from(*number)),
-            #[allow(clippy::cast_possible_truncation, reason = "Redis drops the fraction, too")]
-            Value::Number(number) if number.is_finite() => Reply::Number(*number as i64),
-            Value::Number(number) => return Err(failure(&format!("the script returned {number}"))),
-            Value::String(text) => Reply::Bytes(text.as_bytes().to_vec()),
-            Value::Table(table) => return self.add_table(table, depth),
-            other => return Err(failure(&format!("the script returned a {}", other.type_name()))),
+    SHARED.with_borrow_mut(|shared| {
+        shared.take_if(|shared| shared.lua.used_memory() > SHARED_BYTES_MAX);
+        let shared = match shared {
+            Some(shared) => shared,
+            None => shared.insert(new()?),
         };
-        write_reply(&reply, self.protocol, &mut self.out);
-        self.budget
-            .check(self.out.len() <= self.budget.reply_bytes, Limit::Reply)?;
-        self.budget.step()
+        shared.run(call, context, protocol)
+    })
+}
+
+struct Interpreter {
+    lua: Lua,
+    globals: Table,
+    pcall: Function,
+    /// By the address of their code, which is kept so that no other code gets that address.
+    loaded: BTreeMap<usize, (Arc<[u8]>, Function)>,
+}
+
+impl Interpreter {
+    fn new(is_shared: bool) -> mlua::Result<Self> {
+        let lua = Lua::new_with(StdLib::MATH | StdLib::STRING | StdLib::TABLE, LuaOptions::new())?;
+        let (globals, pcall) = load(&lua, &PRELUDE, "=redis")?.call((native(&lua)?, is_shared))?;
+        lua.set_interrupt(|lua| in_context(lua, |context| context.budget.step()).map(|()| VmState::Continue));
+        Ok(Self {
+            lua,
+            globals,
+            pcall,
+            loaded: BTreeMap::new(),
+        })
     }
 
-    fn add_table(&mut self, table: &Table, depth: usize) -> Result<(), Failure> {
-        self.budget
-            .check(self.out.len() <= self.budget.reply_bytes, Limit::Reply)?;
-        self.budget.step()?;
-        for (name, kind) in [("err", b'-'), ("ok", b'+')] {
-            if let Some(text) = field(table, name) {
-                write_line(kind, &text, &mut self.out);
-                return Ok(());
+    fn run(&mut self, call: &Call, context: &Rc<Context>, protocol: u8) -> Result<Buffer, Failure> {
+        let budget = &context.budget;
+        self.lua.set_app_data(context.clone());
+        let result = self.evaluate(call, context);
+        self.lua.remove_app_data::<Rc<Context>>();
+        // Reading the result needs a little memory, too.
+        let _ = self.lua.set_memory_limit(0);
+        let error = match result {
+            Ok((true, value)) => return budget.step().and_then(|()| to_reply(&value, budget, protocol)),
+            Ok((false, error)) => error_text(error),
+            Err(error) => {
+                budget.need_long()?;
+                error_text(Value::Error(Box::new(error)))
             }
+        };
+        budget.check(!error.ends_with(NO_MEMORY), Limit::Memory)?;
+        Err(failure(&error))
+    }
+
+    fn evaluate(&mut self, call: &Call, context: &Context) -> mlua::Result<(bool, Value)> {
+        let (lua, limits) = (&self.lua, context.budget.limits);
+        let address = call.code.as_ptr().addr();
+        if !self.loaded.contains_key(&address) {
+            if self.loaded.len() >= LOADED_MAX {
+                self.loaded.clear();
+            }
+            let script = load(lua, &call.code, "=user_script")?;
+            script.set_environment(self.globals.clone())?;
+            self.loaded.insert(address, (call.code.clone(), script));
         }
-        let has = |name: &&str| table.raw_get::<Value>(*name).is_ok_and(|value| !value.is_nil());
-        if let Some(name) = ["double", "map", "set"].into_iter().find(has) {
-            return Err(failure(&format!(
-                "the script returned a `{name}` of RESP3: return a list or a string"
-            )));
+        lua.set_memory_limit(lua.used_memory() + limits.memory_bytes)?;
+        let (keys, others) = call.arguments();
+        self.globals.set_readonly(false);
+        self.globals.raw_set("KEYS", list(lua, keys)?)?;
+        self.globals.raw_set("ARGV", list(lua, others)?)?;
+        self.globals.set_readonly(limits.is_short);
+        self.pcall.call(&self.loaded[&address].1)
+    }
+}
+
+fn load(lua: &Lua, code: &[u8], name: &str) -> mlua::Result<Function> {
+    lua.load(code)
+        .set_name(name)
+        .set_mode(ChunkMode::Binary)
+        .into_function()
+}
+
+fn list<'a>(lua: &Lua, mut words: impl Iterator<Item = &'a [u8]>) -> mlua::Result<Table> {
+    let table = lua.create_table()?;
+    words.try_for_each(|word| table.raw_push(lua.create_string(word)?))?;
+    Ok(table)
+}
+
+/// Calls `act` with the context of the running script. If it fails, the budget keeps the reason.
+fn in_context<T>(lua: &Lua, act: impl FnOnce(&Context) -> Result<T, Failure>) -> mlua::Result<T> {
+    let context = lua.app_data_ref::<Rc<Context>>();
+    let result = context.and_then(|context| act(&context).ok());
+    result.ok_or_else(|| mlua::Error::runtime("a limit is exceeded"))
+}
+
+/// Returns what the prelude needs from Rust.
+fn native(lua: &Lua) -> mlua::Result<Table> {
+    let need_long = |lua: &Lua, ()| in_context(lua, |context| context.budget.need_long());
+    let sha1hex = |lua: &Lua, value: Value| {
+        let text = lua.coerce_string(value)?;
+        Ok(text.map_or_else(|| sha1(&[]), |text| sha1(&text.as_bytes())))
+    };
+    let check_pattern = |lua: &Lua, (text, pattern): (LuaString, LuaString)| {
+        let comparisons = (text.as_bytes().len()).saturating_mul(longest_class(&pattern.as_bytes()));
+        in_context(lua, |Context { budget, .. }| {
+            budget.check(comparisons <= budget.limits.comparisons, Limit::Pattern)
+        })
+    };
+    // It takes linear time. Lua counts from 1.
+    let find_plain = |_: &Lua, (text, part, start): (LuaString, LuaString, usize)| {
+        let text = text.as_bytes();
+        let rest = text.get(start.saturating_sub(1)..).unwrap_or_default();
+        Ok(memchr::memmem::find(rest, &part.as_bytes()).map(|position| start + position))
+    };
+    let native = lua.create_table_from([
+        ("send", lua.create_function(send)?),
+        ("need_long", lua.create_function(need_long)?),
+        ("sha1hex", lua.create_function(sha1hex)?),
+        ("check_pattern", lua.create_function(check_pattern)?),
+        ("find_plain", lua.create_function(find_plain)?),
+    ])?;
+    let parts = REDIS_VERSION
+        .split('.')
+        .filter_map(|part| part.parse::<u32>().ok());
+    native.raw_set("version_number", parts.fold(0, |number, part| number << 8 | part))?;
+    native.raw_set("version", REDIS_VERSION)?;
+    Ok(native)
+}
+
+/// Runs a command, and returns its reply or its error as a value.
+#[allow(
+    clippy::needless_pass_by_value,
+    reason = "the interpreter passes arguments so"
+)]
+fn send(lua: &Lua, values: Variadic<Value>) -> mlua::Result<Value> {
+    let texts: Option<Vec<_>> =
+        (values.iter().map(|value| argument(lua, value))).collect::<Result<_, _>>()?;
+    let reply = match texts {
+        None => Reply::Error("ERR Lua redis lib command arguments must be strings or integers".into()),
+        Some(texts) if texts.is_empty() => {
+            Reply::Error("ERR Please specify at least one argument for this redis lib call".into())
         }
-        if depth == DEPTH_MAX {
-            return Err(failure(
-                "the script returned a table that contains itself, or is nested too deeply",
-            ));
+        Some(texts) => {
+            let bytes: Vec<_> = texts.iter().map(LuaString::as_bytes).collect();
+            let words: Vec<&[u8]> = bytes.iter().map(|bytes| &**bytes).collect();
+            in_context(lua, |context| context.call(&words))?
         }
-        // A list ends at its first nil.
-        let items = || table.sequence_values::<Value>().map_while(Result::ok);
-        write_line(b'*', &items().count().to_string(), &mut self.out);
-        items().try_for_each(|item| self.add(&item, depth + 1))
+    };
+    to_lua(lua, reply)
+}
+
+/// Returns the length of the longest class, such as `[a-z]`, that a pattern repeats with `*` or `+`. Luau compares it
+/// with a whole run of the text in one step.
+fn longest_class(mut pattern: &[u8]) -> usize {
+    let mut longest = 0;
+    loop {
+        pattern = match pattern {
+            [] => return longest,
+            [b'[', rest @ ..] => {
+                // The first character belongs to the class, even if it is a `]`.
+                let mut end = usize::from(rest.first() == Some(&b'^'));
+                loop {
+                    end += if rest.get(end) == Some(&b'%') { 2 } else { 1 };
+                    if rest.get(end).is_none_or(|byte| *byte == b']') {
+                        break;
+                    }
+                }
+                if let Some(b'*' | b'+') = rest.get(end + 1) {
+                    longest = longest.max(end);
+                }
+                rest.get(end + 1..).unwrap_or_default()
+            }
+            [b'%', b'b', _, _, rest @ ..] | [b'%', _, rest @ ..] | [_, rest @ ..] => rest,
+        };
+    }
+}
+
+#[test]
+fn only_repeated_classes_count() {
+    for (pattern, length) in [
+        ("a*%d+[abc]", 0),
+        ("[abc]+[ab]*", 3),
+        ("[]%]a]*", 4),
+        ("[^]a]+", 3),
+        ("%[abc]+", 0),
+        ("%b[][ab]+", 2),
+        ("[ab", 0),
+    ] {
+        assert_eq!(longest_class(pattern.as_bytes()), length, "{pattern}");
     }
 }

@@ -1,65 +1,61 @@
 //! Lua scripts: `EVAL`, `EVALSHA` and `SCRIPT`.
 //!
-//! A script runs only at the node that has received it, on a [`View`] of the store. Its changes are submitted as a
-//! transaction, and it runs again if another client has changed what it has read.
+//! A script runs only at the node that has received it, on a [`View`](crate::kv::View) of the store. Its changes are
+//! submitted as a transaction, and it runs again if another client has changed what it has read.
+//!
+//! [`queue`] leads the waiting jobs from attempt to attempt. In an attempt, [`batch`] runs each [`job`] within its
+//! [`budget`], on one of the [`threads`].
 
 #![cfg_attr(not(feature = "scripts"), allow(dead_code, reason = "no script compiles"))]
 
+mod batch;
 mod budget;
 mod cache;
 mod job;
 #[cfg(feature = "scripts")]
 mod lua;
-mod queues;
+mod queue;
+mod threads;
+#[cfg(feature = "scripts")]
+mod values;
 
 #[cfg(not(feature = "scripts"))]
 mod lua {
-    use super::{Buffer, budget::Budget, job::Call, job::Failure, job::Store};
+    use super::{budget::Failure, job::Call, job::Context};
+    use crate::server::redis::Buffer;
 
     pub(super) fn compile(_: &[u8]) -> Result<Vec<u8>, String> {
         Err(String::new())
     }
 
-    pub(super) const fn run(_: &Call, _: &mut Store, _: &Budget, _: u8) -> Result<Buffer, Failure> {
+    pub(super) const fn run(_: &Call, _: &std::rc::Rc<Context>, _: u8) -> Result<Buffer, Failure> {
         Err(Failure::Error(String::new()))
     }
 }
 
-pub(super) use job::{Job, Step};
+pub(super) use job::{Done, Job, Step};
 
 use crate::RequestError;
-use crate::kv::{Reply, Request, View, is_one_of};
-use crate::server::redis::scripts::budget::{Budget, Timer};
+use crate::kv::{Reply, is_one_of};
 use crate::server::redis::scripts::cache::Cache;
-use crate::server::redis::scripts::job::{Call, Outcome};
-use crate::server::redis::scripts::queues::Queues;
-use crate::server::redis::{Buffer, wrong_arity};
+use crate::server::redis::scripts::job::Call;
+use crate::server::redis::scripts::queue::{Answer, Client, Kind, Queue};
+use crate::server::redis::scripts::threads::Threads;
+use crate::server::redis::wrong_arity;
 use crate::server::requests::Requests;
 use crate::server::resp::Command;
 use std::sync::Arc;
-use std::time::Duration;
-use tokio::sync::Semaphore;
-use tokio::task::spawn_blocking;
-use tokio::time::{Instant, sleep, timeout};
-
-/// The number of long scripts that run at the same time.
-const THREADS: usize = 2;
-/// The longest pause after a conflict with another node's client.
-const PAUSE_MAX_US: u64 = 8_000;
+use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
+use tokio::task::JoinSet;
 
 pub(super) struct Scripts {
     cache: Cache,
-    queues: Queues,
-    threads: Arc<Semaphore>,
-    limit: Duration,
-}
-
-/// The result of a job.
-pub(super) enum Done {
-    /// The replies of its steps.
-    Ran(Buffer),
-    /// It has had no effect. [`Reply::Nothing`] means that a watched key has changed.
-    Refused(Reply),
+    requests: Requests,
+    threads: Arc<Threads>,
+    /// Each connection has at most one client in it.
+    short: UnboundedSender<Client>,
+    /// Dropping them ends the queues.
+    _queues: JoinSet<()>,
 }
 
 /// Returns the error for every command of scripts, if they are not built in.
@@ -73,12 +69,20 @@ pub(super) fn check_built_in() -> Result<(), Reply> {
 }
 
 impl Scripts {
-    pub(super) fn new(limit: Duration) -> Self {
+    pub(super) fn start(requests: &Requests, is_simulated: bool) -> Self {
+        let (threads, mut queues) = (Arc::new(Threads::new(is_simulated)), JoinSet::new());
+        let mut start = |kind| {
+            let (sender, receiver) = unbounded_channel();
+            queues.spawn(Queue::new(kind, requests.clone(), threads.clone()).serve(receiver));
+            sender
+        };
+        let contended = start(Kind::Contended);
         Self {
             cache: Cache::default(),
-            queues: Queues::default(),
-            threads: Arc::new(Semaphore::new(THREADS)),
-            limit,
+            requests: requests.clone(),
+            short: start(Kind::Short(contended)),
+            threads,
+            _queues: queues,
         }
     }
 
@@ -106,8 +110,11 @@ impl Scripts {
         }
     }
 
-    /// Returns the step for `EVAL` or `EVALSHA`.
+    /// Returns the step for `EVAL`, `EVALSHA` or `SCRIPT`.
     pub(super) fn step(&self, command: Command) -> Step {
+        if command.name().eq_ignore_ascii_case(b"SCRIPT") {
+            return Step::Answered(self.manage(&command.words()[1..]));
+        }
         self.call(command).map_or_else(Step::Answered, Step::Script)
     }
 
@@ -135,71 +142,18 @@ impl Scripts {
         Ok(Call { code, keys, command })
     }
 
-    /// Runs a job atomically, and again after each conflict.
-    pub(super) async fn run(&self, job: Job, requests: &Requests) -> Result<Done, RequestError> {
-        let (job, started) = (Arc::new(job), Instant::now());
-        let turn = timeout(self.limit, self.queues.wait(job.keys())).await;
-        let _turn = turn.map_err(|_| RequestError::Busy { waiting: 1 })?;
-        let (mut pause_us, mut needs_thread) = (500, false);
-        while started.elapsed() < self.limit {
-            let clock = requests.node().clock().clone();
-            let view = requests.read(move |store| store.view(clock.now_ms())).await?;
-            if started.elapsed() >= self.limit {
-                break;
-            }
-            let ahead = requests.node().clock().log_ahead();
-            let outcome = if needs_thread {
-                self.run_on_thread(job.clone(), view, ahead).await?
-            } else {
-                job.run(view, ahead, &Budget::short())
-            };
-            let (replies, transaction) = match outcome {
-                Outcome::NeedsThread => {
-                    needs_thread = true;
-                    continue;
-                }
-                Outcome::KeyIsOverdue => {
-                    requests.tick(started).await?;
-                    continue;
-                }
-                Outcome::Refused(reply) => return Ok(Done::Refused(reply)),
-                Outcome::Ran(replies, None) => return Ok(Done::Ran(replies)),
-                Outcome::Ran(replies, Some(transaction)) => (replies, transaction),
-            };
-            if transaction.has_searched && requests.node().cluster_version() < 3 {
-                let text =
-                    "ERR a script can write after KEYS, SCAN or DBSIZE only when all nodes are updated";
-                return Ok(Done::Refused(Reply::Error(text.to_owned())));
-            }
-            let request = Request::decode(&transaction.bytes).expect("the view has encoded it");
-            match requests.submit(&request).await? {
-                Reply::Nothing => {}
-                Reply::List(_) => return Ok(Done::Ran(replies)),
-                error => return Ok(Done::Refused(error)),
-            }
-            // Nodes must not repeat their conflict in step.
-            let seed = u64::from(requests.node().id().0) << 32 | u64::from(started.elapsed().subsec_nanos());
-            sleep(Duration::from_micros(raft::draw::mix(seed, 0) % pause_us)).await;
-            pause_us = PAUSE_MAX_US.min(2 * pause_us);
+    /// Runs some of the first jobs, at least one, in order and each atomically. An error is for all jobs.
+    pub(super) async fn run(&self, jobs: &[Arc<Job>]) -> Answer {
+        let (client, answer) = Client::new(jobs.into());
+        let _ = self.short.send(client);
+        let done = answer.await.map_err(|_| RequestError::Stopped)??;
+        if !done.is_empty() {
+            return Ok(done);
         }
-        Err(RequestError::Busy { waiting: 1 })
-    }
-
-    async fn run_on_thread(
-        &self,
-        job: Arc<Job>,
-        view: View,
-        ahead: Duration,
-    ) -> Result<Outcome, RequestError> {
-        let thread = timeout(self.limit / 2, self.threads.clone().acquire_owned()).await;
-        let thread = thread.ok().and_then(Result::ok);
-        let thread = thread.ok_or(RequestError::Busy { waiting: THREADS })?;
-        let timer = Timer::default();
-        let is_late = timer.is_late.clone();
-        let running = spawn_blocking(move || (job.run(view, ahead, &Budget::long(is_late)), drop(thread)).0);
-        match timer.wait(running).await {
-            Some(outcome) => outcome.map_err(|_| RequestError::Stopped),
-            None => Ok(Outcome::Refused(Reply::Error(budget::too_slow()))),
-        }
+        let (client, answer) = Client::new(jobs[..1].into());
+        let kind = Kind::Long { needs_turn: false };
+        let mut queue = Queue::new(kind, self.requests.clone(), self.threads.clone());
+        Box::pin(queue.serve_from(client)).await;
+        answer.await.map_err(|_| RequestError::Stopped)?
     }
 }

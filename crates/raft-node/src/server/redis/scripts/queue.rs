@@ -1,0 +1,379 @@
+//! Brings waiting jobs to their commit: a turn if they need one, a view, an attempt, and again after a conflict.
+//!
+//! A node has one queue for short jobs, and one for those of them that need a turn, so that the others do not wait for
+//! it. Each long job has a queue of its own.
+
+use crate::RequestError;
+use crate::kv::{KeyValue, Reply, Request, View};
+use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Obstacle, Outcome};
+use crate::server::redis::scripts::budget::{LONG, SHORT, Timer};
+use crate::server::redis::scripts::job::Done;
+use crate::server::redis::scripts::threads::{NO_TURN, Threads};
+use crate::server::requests::Requests;
+use crate::server::turns::{Keys, TurnId};
+use std::collections::VecDeque;
+use std::mem::take;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
+use tokio::time::{Instant, sleep, timeout};
+
+/// So soon after a commit, the node's own store is most likely current. A transaction checks that anyway.
+const RECENT: Duration = Duration::from_millis(50);
+/// A job that runs for longer lets the writes that are under way go first when its turn begins.
+const COSTLY: Duration = Duration::from_millis(20);
+const PAUSE: Duration = Duration::from_millis(5);
+const KEYS_MAX: usize = 4_096;
+
+/// The results of a client's first jobs. None at all if the first needs the long budget. An error is for all its jobs.
+pub(super) type Answer = Result<Vec<Done>, RequestError>;
+
+/// A connection that waits for its jobs.
+pub(super) struct Client {
+    jobs: Jobs,
+    arrived: Instant,
+    /// The keys for its turn.
+    keys: Keys,
+    answer: oneshot::Sender<Answer>,
+}
+
+impl Client {
+    pub(super) fn new(jobs: Jobs) -> (Self, oneshot::Receiver<Answer>) {
+        let (answer, receiver) = oneshot::channel();
+        let client = Self {
+            jobs,
+            arrived: Instant::now(),
+            keys: Keys::default(),
+            answer,
+        };
+        (client, receiver)
+    }
+
+    fn answer(self, answer: Answer) {
+        let _ = self.answer.send(answer);
+    }
+
+    fn add_keys(&mut self, outcome: &Outcome) {
+        let declared = self.jobs.iter().flat_map(|job| job.keys());
+        (outcome.keys.iter().map(|key| &**key).chain(declared)).for_each(|key| self.keys.add(key));
+    }
+}
+
+/// A turn that was asked for. Dropping it ends it, unless a transaction has.
+struct Turn {
+    id: TurnId,
+    keys: Keys,
+    requests: Requests,
+    has_ended: bool,
+    _permit: Option<OwnedSemaphorePermit>,
+}
+
+impl Drop for Turn {
+    fn drop(&mut self) {
+        if !self.has_ended {
+            let end = self.id.end();
+            let request = Request::Run(end.iter().map(Vec::as_slice).collect());
+            drop(self.requests.node().submit(&request.encode()));
+        }
+    }
+}
+
+pub(super) enum Kind {
+    /// Passes the clients that need a turn to this queue.
+    Short(UnboundedSender<Client>),
+    Contended,
+    Long {
+        needs_turn: bool,
+    },
+}
+
+/// What the next attempt is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Next {
+    /// Clients that have arrived meanwhile join the attempt.
+    FirstAttempt,
+    /// The attempt is repeated without them, so that they cannot make it fail again and again.
+    Retry,
+    /// The jobs have seen a key that the log has yet to expire.
+    AfterTick,
+}
+
+pub(super) struct Queue {
+    kind: Kind,
+    requests: Requests,
+    threads: Arc<Threads>,
+    arriving: Option<UnboundedReceiver<Client>>,
+    clients: VecDeque<Client>,
+    next: Next,
+    turn: Option<Turn>,
+    committed: Option<Instant>,
+    is_costly: bool,
+    /// The more keys a transaction has, the likelier one of them expires before its commit.
+    keys_max: usize,
+}
+
+impl Queue {
+    pub(super) const fn new(kind: Kind, requests: Requests, threads: Arc<Threads>) -> Self {
+        Self {
+            kind,
+            requests,
+            threads,
+            arriving: None,
+            clients: VecDeque::new(),
+            next: Next::FirstAttempt,
+            turn: None,
+            committed: None,
+            is_costly: false,
+            keys_max: KEYS_MAX,
+        }
+    }
+
+    /// Serves clients until no more can arrive.
+    pub(super) async fn serve(mut self, arriving: UnboundedReceiver<Client>) {
+        self.arriving = Some(arriving);
+        while let Some(arriving) = &mut self.arriving
+            && let Some(client) = arriving.recv().await
+        {
+            self.serve_from(client).await;
+        }
+    }
+
+    /// Serves a client, and those that arrive meanwhile.
+    pub(super) async fn serve_from(&mut self, client: Client) {
+        self.clients.push_back(client);
+        while let Some(first) = self.clients.iter().map(|client| client.arrived).min() {
+            let error = self.attempt(first).await.err();
+            for client in take(&mut self.clients) {
+                match &error {
+                    Some(Stop::Failed(error)) => client.answer(Err(error.clone())),
+                    _ if client.arrived.elapsed() < self.requests.limit() => self.clients.push_back(client),
+                    Some(Stop::NoLeader) => client.answer(Err(RequestError::NoLeader)),
+                    None => client.answer(Err(NO_TURN)),
+                }
+            }
+        }
+        (self.next, self.turn) = (Next::FirstAttempt, None);
+    }
+
+    fn admit(&mut self) {
+        if let (Some(arriving), Next::FirstAttempt) = (&mut self.arriving, self.next) {
+            self.clients
+                .extend(std::iter::from_fn(|| arriving.try_recv().ok()));
+        }
+    }
+
+    const fn is_long(&self) -> bool {
+        matches!(self.kind, Kind::Long { .. })
+    }
+
+    /// Answers some of the clients, or prepares the next attempt. The first has been waiting since `started`.
+    async fn attempt(&mut self, started: Instant) -> Result<(), Stop> {
+        // Under overload some client's time is always nearly over. That must not cut every attempt short.
+        let limit = self.requests.limit();
+        let time_left = || limit.saturating_sub(started.elapsed()).max(limit / 8);
+        self.admit();
+        if let Kind::Contended | Kind::Long { needs_turn: true } = self.kind {
+            let Ok(turn) = timeout(time_left(), self.wait_for_turn()).await else {
+                return self
+                    .requests
+                    .knows_leader()
+                    .await
+                    .then_some(())
+                    .ok_or(Stop::NoLeader);
+            };
+            turn?;
+            self.admit();
+        }
+        let thread = self.threads.reserve(self.is_long(), limit / 2).await?;
+        let timer = Timer::default();
+        let is_local = self.next != Next::AfterTick && self.committed.is_some_and(|at| at.elapsed() < RECENT);
+        let view = timeout(time_left(), self.view(is_local, &timer)).await;
+        let view = view.map_err(|_| Stop::NoLeader)??;
+        let batch = Batch {
+            clients: self.clients.iter().map(|client| client.jobs.clone()).collect(),
+            limits: if self.is_long() { LONG } else { SHORT },
+            is_late: timer.is_late.clone(),
+            ahead: self.requests.node().clock().log_ahead(),
+            turn: self.turn.as_ref().map(|turn| turn.id),
+            reserved: (self.requests.turns()).reserved(self.turn.as_ref().map(|turn| &turn.keys)),
+            keys_max: self.keys_max,
+        };
+        let started = Instant::now();
+        let attempt = thread.run(batch, view, timer).await?;
+        self.is_costly = self.is_long() && started.elapsed() > COSTLY;
+        self.finish(attempt, is_local).await;
+        Ok(())
+    }
+
+    async fn wait_for_turn(&mut self) -> Result<(), RequestError> {
+        let (requests, started) = (&self.requests, Instant::now());
+        if let Some(turn) = self.turn.as_ref().filter(|turn| requests.turns().has(turn.id)) {
+            requests.turns().wait_for_begin(turn.id).await;
+            return Ok(());
+        }
+        self.turn = None;
+        let mut keys = Keys::default();
+        self.clients.iter().for_each(|client| keys.add_all(&client.keys));
+        let id = requests.turns().new_id(requests.node().id().0);
+        let request = id.request(&keys);
+        self.turn = Some(Turn {
+            id,
+            keys,
+            _permit: self.threads.permit_turn(self.is_long()).await,
+            requests: requests.clone(),
+            has_ended: false,
+        });
+        requests.submit_harmless(&request, started).await?;
+        requests.turns().wait_for_begin(id).await;
+        if self.is_costly {
+            requests.tick(Instant::now()).await?;
+        }
+        Ok(())
+    }
+
+    async fn view(&self, is_local: bool, timer: &Timer) -> Result<View, RequestError> {
+        let (clock, is_late) = (self.requests.node().clock().clone(), timer.is_late.clone());
+        let uses_clock = self.next != Next::AfterTick;
+        if !uses_clock {
+            self.requests.tick(Instant::now()).await?;
+        }
+        // After a tick the jobs see its time. By the clock, further keys could be overdue each time.
+        let view = move |store: &KeyValue| store.view(if uses_clock { clock.now_ms() } else { 0 }, &is_late);
+        if is_local {
+            self.requests.check_data()?;
+            if let Ok(local) = self.requests.node().read_local(view.clone()).await {
+                return Ok(local.value);
+            }
+        }
+        self.requests.read(view).await
+    }
+
+    async fn finish(&mut self, mut attempt: Attempt, is_local: bool) {
+        let ran = self.take_clients(take(&mut attempt.outcomes));
+        (self.next, self.committed) = (Next::FirstAttempt, self.committed.filter(|_| ran.is_empty()));
+        let reply = match take(&mut attempt.changes) {
+            _ if ran.is_empty() => {
+                self.turn = None;
+                return;
+            }
+            _ if attempt.is_overdue => return self.retry(ran, Next::AfterTick),
+            // No transaction checks that the view was current.
+            Changes::None if is_local => return self.retry(ran, Next::Retry),
+            Changes::None => Ok(Reply::List(Vec::new())),
+            Changes::Refused(reply) => Ok(reply),
+            Changes::Transaction {
+                bytes,
+                needs_version_3,
+            } => self.commit(&bytes, needs_version_3).await,
+        };
+        match reply {
+            Ok(Reply::Nothing) => return self.resolve_conflict(ran, &attempt),
+            Ok(Reply::List(_)) => {
+                self.keys_max = KEYS_MAX.min(self.keys_max + self.keys_max / 4 + 1);
+                (ran.into_iter()).for_each(|(client, outcome)| client.answer(Ok(outcome.done)));
+            }
+            // The error may be the fault of only one job, so each runs again alone.
+            Ok(error) => ran.into_iter().for_each(|(client, _)| {
+                client.answer(Ok(Vec::from_iter(
+                    self.is_long().then(|| Done::Refused(error.clone())),
+                )));
+            }),
+            Err(error) => {
+                let is_passing = error.is_safe_to_repeat() && self.requests.check_writable().is_ok();
+                let (again, failed): (Vec<_>, Vec<_>) =
+                    (ran.into_iter()).partition(|(_, outcome)| is_passing || !outcome.has_changes);
+                failed
+                    .into_iter()
+                    .for_each(|(client, _)| client.answer(Err(error.clone())));
+                self.retry(again, Next::FirstAttempt);
+                sleep(PAUSE).await;
+            }
+        }
+        self.turn = None;
+    }
+
+    /// Removes the clients whose jobs have run, and those that go elsewhere. Returns the former.
+    fn take_clients(&mut self, outcomes: Vec<Outcome>) -> Vec<(Client, Outcome)> {
+        let (mut ran, mut clients) = (Vec::new(), take(&mut self.clients).into_iter());
+        for (outcome, mut client) in outcomes.into_iter().zip(&mut clients) {
+            match outcome.obstacle {
+                _ if !outcome.done.is_empty() => ran.push((client, outcome)),
+                Some(Obstacle::NeedsLong) => client.answer(Ok(Vec::new())),
+                Some(Obstacle::NeedsTurn) => {
+                    client.add_keys(&outcome);
+                    let kept = self.send_for_turn(client);
+                    self.clients.extend(kept);
+                }
+                Some(Obstacle::BatchIsFull) | None => self.clients.push_back(client),
+            }
+        }
+        self.clients.extend(clients);
+        ran
+    }
+
+    /// Returns the client if it stays in this queue.
+    fn send_for_turn(&mut self, client: Client) -> Option<Client> {
+        match &mut self.kind {
+            Kind::Short(contended) => {
+                let _ = contended.send(client);
+                return None;
+            }
+            Kind::Contended => {}
+            Kind::Long { needs_turn } => *needs_turn = true,
+        }
+        Some(client)
+    }
+
+    async fn commit(&mut self, transaction: &[u8], needs_version_3: bool) -> Result<Reply, RequestError> {
+        if needs_version_3 && self.requests.node().cluster_version() < 3 {
+            let text =
+                "ERR a script can write after KEYS, SCAN, DBSIZE or FLUSHDB only when all nodes are updated";
+            return Ok(Reply::Error(text.to_owned()));
+        }
+        let reply = self.requests.submit_without_retry(transaction).await?;
+        self.committed = Some(Instant::now());
+        if let (Some(turn), Reply::List(_)) = (&mut self.turn, &reply) {
+            turn.has_ended = true;
+        }
+        Ok(reply)
+    }
+
+    fn resolve_conflict(&mut self, mut ran: Vec<(Client, Outcome)>, attempt: &Attempt) {
+        let now_ms = self.requests.node().clock().now_ms();
+        let has_expired = attempt.first_expiry_ms.is_some_and(|first_ms| first_ms <= now_ms);
+        // Against expiry, a smaller transaction helps and a turn does not.
+        if has_expired && (1..self.keys_max).contains(&(attempt.key_count / 2)) {
+            self.keys_max = attempt.key_count / 2;
+            return self.retry(ran, Next::Retry);
+        }
+        ran.iter_mut()
+            .for_each(|(client, outcome)| client.add_keys(outcome));
+        self.turn
+            .take_if(|turn| !ran.iter().all(|(client, _)| turn.keys.includes(&client.keys)));
+        let kept: Vec<_> = (ran.into_iter())
+            .filter_map(|(client, outcome)| Some((self.send_for_turn(client)?, outcome)))
+            .collect();
+        if !kept.is_empty() {
+            self.retry(kept, Next::Retry);
+        }
+    }
+
+    fn retry(&mut self, ran: Vec<(Client, Outcome)>, next: Next) {
+        self.next = next;
+        (ran.into_iter().rev()).for_each(|(client, _)| self.clients.push_front(client));
+    }
+}
+
+/// Why an attempt has not taken place.
+enum Stop {
+    /// Clients with time left go on waiting.
+    NoLeader,
+    Failed(RequestError),
+}
+
+impl From<RequestError> for Stop {
+    fn from(error: RequestError) -> Self {
+        Self::Failed(error)
+    }
+}

@@ -1,0 +1,79 @@
+//! The writes of a pipeline. Those that follow each other are submitted together.
+
+use crate::kv::{Reply, ReplySize, Request, Spec};
+use crate::server::redis::{Buffer, Connection, answer};
+use crate::server::requests::Answers;
+use crate::server::resp::write_reply;
+use std::sync::PoisonError;
+
+/// Encoded writes whose replies are certainly small.
+#[derive(Default)]
+pub(super) struct Writes {
+    requests: Vec<Vec<u8>>,
+    /// Their size, and an upper bound for that of their replies.
+    pub(super) bytes: usize,
+    pub(super) reply_bytes: usize,
+}
+
+impl Writes {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.requests.is_empty()
+    }
+
+    pub(super) fn push(&mut self, request: &Request<'_>, reply_bytes: usize) {
+        let request = request.encode();
+        self.bytes += request.len();
+        self.reply_bytes += reply_bytes;
+        self.requests.push(request);
+    }
+}
+
+impl Connection {
+    /// Adds a write to the waiting ones, or answers it after them.
+    pub(super) async fn write(&mut self, spec: &Spec, words: Vec<&[u8]>, out: &mut Buffer) {
+        let checked = spec.check(words.len() - 1);
+        let request = Request::Run(words);
+        let reply_bytes = ReplySize::of(&request).map_or(Some(0), |size| {
+            self.shared.large_replies.small_bound(&size, self.writes.bytes)
+        });
+        if let (Ok(()), Some(reply_bytes)) = (checked, reply_bytes) {
+            return self.writes.push(&request, reply_bytes);
+        }
+        self.answer_writes(out).await;
+        let reply = match checked {
+            Ok(()) => self.submit(&request).await,
+            Err(wrong) => wrong.into(),
+        };
+        write_reply(&reply, self.version, out);
+    }
+
+    /// Submits a write alone, because it has an id or its reply may be large.
+    pub(super) async fn submit(&mut self, request: &Request<'_>) -> Reply {
+        let submit = async {
+            let _turn = (self.shared.large_replies)
+                .turn_for(request, &self.requests)
+                .await?;
+            self.requests.submit(request).await
+        };
+        answer(self.pipeline.run(submit).await)
+    }
+
+    /// Submits the waiting writes, and adds their replies to `out`.
+    pub(super) async fn answer_writes(&mut self, out: &mut Buffer) {
+        if self.writes.is_empty() {
+            return;
+        }
+        let (writes, answers) = (std::mem::take(&mut self.writes).requests, Answers::default());
+        let ended = self
+            .pipeline
+            .run(self.requests.submit_all(&writes, false, &answers))
+            .await;
+        let mut answers = answers.into_inner().unwrap_or_else(PoisonError::into_inner);
+        if let Err(error) = ended {
+            answers.resize(writes.len(), Err(error));
+        }
+        for done in answers {
+            write_reply(&answer(done), self.version, out);
+        }
+    }
+}
