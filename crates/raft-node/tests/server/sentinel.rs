@@ -48,7 +48,7 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
     let cluster = cluster();
     let [_, other, _] = cluster.leader_and_others();
     let (mut by_name, mut by_pattern) = (cluster.redis(other), cluster.redis(other));
-    wait_until(|| by_name.ask(MASTER) != "$-1");
+    wait_until(|| by_name.ask(MASTER) != "*-1");
     assert_eq!(
         by_name.ask("SUBSCRIBE +switch-master"),
         "subscribe|+switch-master|:1"
@@ -60,7 +60,7 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
     // On a busy machine, another node may lead by now.
     let old = cluster.leader_and_others()[0];
     cluster.cut_off(old);
-    wait_until(|| cluster.redis(old).ask(MASTER) == "$-1");
+    wait_until(|| cluster.redis(old).ask(MASTER) == "*-1");
     assert!(
         cluster
             .redis(old)
@@ -79,4 +79,14 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
             .answer()
             .starts_with("pmessage|[-+]sl*|+slave|slave ::")
     );
+}
+
+/// Redis's "Sentinel client spec", step 2.
+#[test]
+fn unknown_master_has_a_null_address() {
+    let cluster = cluster();
+    let (mut client, question) = (cluster.redis(0), "SENTINEL get-master-addr-by-name mymaster");
+    assert_eq!(client.ask(question), "*-1");
+    client.ask("HELLO 3");
+    assert_eq!(client.ask(question), "_");
 }

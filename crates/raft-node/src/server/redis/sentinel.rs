@@ -53,6 +53,15 @@ async fn status_with_leader(requests: &Requests) -> Option<Status> {
     }
 }
 
+/// Writes the reply to `GET-MASTER-ADDR-BY-NAME`.
+fn write_address(address: Option<Address<'_>>, protocol: u8, out: &mut Buffer) {
+    match address {
+        Some((host, port)) => write_reply(&Reply::List(vec![text(host), text(port)]), protocol, out),
+        None if protocol < 3 => write_line(b'*', "-1", out),
+        None => write_reply(&Reply::Nothing, protocol, out),
+    }
+}
+
 pub(super) async fn answer(
     arguments: &[&[u8]],
     requests: &Requests,
@@ -63,6 +72,9 @@ pub(super) async fn answer(
     let is = |names: &[&str]| is_one_of(arguments, names);
     let error = match arguments {
         [_] if is(&["MASTERS"]) => None,
+        [_, name] if is(&["GET-MASTER-ADDR-BY-NAME"]) && *name != NAME.as_bytes() => {
+            return write_address(None, protocol, out);
+        }
         [_, name]
             if is(&[
                 "MASTER",
@@ -107,10 +119,7 @@ pub(super) async fn answer(
     }
     let master = master(settings, own, status.as_ref().and_then(|status| status.leader));
     if is(&["GET-MASTER-ADDR-BY-NAME"]) {
-        let reply = master.map_or(Reply::Nothing, |(host, port)| {
-            Reply::List(vec![text(host), text(port)])
-        });
-        return write_reply(&reply, protocol, out);
+        return write_address(master, protocol, out);
     }
     if is(&["MASTERS"]) {
         write_line(b'*', "1", out);
