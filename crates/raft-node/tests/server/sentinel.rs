@@ -2,6 +2,7 @@
 
 use crate::support::{Servers, wait_until};
 use raft_node::NodeId;
+use std::time::{Duration, Instant};
 
 const MASTER: &str = "SENTINEL get-master-addr-by-name raftarium";
 
@@ -11,6 +12,14 @@ fn cluster() -> Servers {
             .map(|node| (NodeId(node), format!("[::{node}]:7000")))
             .collect();
     })
+}
+
+/// Cuts off the leader, waits until it has stepped down, and returns its position.
+fn cut_off_leader(cluster: &Servers) -> usize {
+    let old = cluster.leader_and_others()[0];
+    cluster.cut_off(old);
+    wait_until(|| cluster.redis(old).ask("SENTINEL MASTERS").contains("s_down"));
+    old
 }
 
 #[test]
@@ -89,4 +98,20 @@ fn unknown_master_has_a_null_address() {
     assert_eq!(client.ask(question), "*-1");
     client.ask("HELLO 3");
     assert_eq!(client.ask(question), "_");
+}
+
+/// node-redis holds back all commands while it asks these questions.
+#[test]
+fn node_without_a_leader_does_not_delay_a_scan() {
+    let cluster = cluster();
+    let old = cut_off_leader(&cluster);
+    let mut client = cluster.redis(old);
+    // One quick scan suffices, because the machine may be busy.
+    wait_until(|| {
+        let started = Instant::now();
+        for question in ["SENTINELS", "MASTER", "REPLICAS"] {
+            client.ask(&format!("SENTINEL {question} raftarium"));
+        }
+        started.elapsed() < Duration::from_secs(1)
+    });
 }

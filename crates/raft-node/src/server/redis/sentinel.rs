@@ -37,7 +37,8 @@ fn master(settings: &Settings, own: NodeId, leader: Option<NodeId>) -> Option<Ad
     address(settings, leader?).or_else(|| address(settings, own))
 }
 
-async fn status_with_leader(requests: &Requests) -> Option<Status> {
+/// Returns the node's status once it knows a leader, or else after `limit`. A paused node has none.
+async fn status_with_leader(requests: &Requests, limit: Duration) -> Option<Status> {
     let started = Instant::now();
     loop {
         let status = requests
@@ -46,7 +47,7 @@ async fn status_with_leader(requests: &Requests) -> Option<Status> {
             .await
             .ok()
             .filter(|status| !status.paused)?;
-        if status.leader.is_some() || started.elapsed() >= ELECTION_TIME {
+        if status.leader.is_some() || started.elapsed() >= limit {
             return Some(status);
         }
         sleep(POLL).await;
@@ -98,7 +99,13 @@ pub(super) async fn answer(
     if is(&["REPLICAS", "SLAVES"]) {
         return write_line(b'*', "0", out);
     }
-    let (own, status) = (requests.node().id(), status_with_leader(requests).await);
+    // node-redis holds back all commands while it asks these two questions, even if its master works.
+    let limit = if is(&["MASTER", "SENTINELS"]) {
+        Duration::ZERO
+    } else {
+        ELECTION_TIME
+    };
+    let (own, status) = (requests.node().id(), status_with_leader(requests, limit).await);
     let members = status.iter().flat_map(|status| status.configuration.members());
     let others: Vec<_> = members
         .filter(|node| *node != own)
