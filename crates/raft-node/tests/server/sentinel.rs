@@ -100,6 +100,15 @@ fn unknown_master_has_a_null_address() {
     assert_eq!(client.ask(question), "_");
 }
 
+/// node-redis asks the next sentinel only after an error.
+#[test]
+fn node_without_a_leader_describes_the_master_with_an_error() {
+    let cluster = cluster();
+    let old = cut_off_leader(&cluster);
+    let answer = cluster.redis(old).ask("SENTINEL MASTER raftarium");
+    assert!(answer.starts_with("-MASTERDOWN "), "{answer}");
+}
+
 /// node-redis holds back all commands while it asks these questions.
 #[test]
 fn node_without_a_leader_does_not_delay_a_scan() {

@@ -130,6 +130,10 @@ pub(super) async fn answer(
     }
     if is(&["MASTERS"]) {
         write_line(b'*', "1", out);
+    } else if master.is_none() {
+        // Redis would set the flag `s_down`, but node-redis asks the next sentinel only after an error.
+        let error = "MASTERDOWN this node knows no leader: ask another node";
+        return write_reply(&Reply::Error(error.to_owned()), protocol, out);
     }
     let (host, port) = master.or_else(|| address(settings, own)).unwrap_or(("", "0"));
     let fields = [
