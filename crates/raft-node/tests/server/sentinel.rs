@@ -124,3 +124,18 @@ fn node_without_a_leader_does_not_delay_a_scan() {
         started.elapsed() < Duration::from_secs(1)
     });
 }
+
+/// Jedis asks for the master once, and then relies on this message.
+#[test]
+fn client_that_subscribes_without_a_leader_is_told_of_the_next_one() {
+    let cluster = cluster();
+    let old = cut_off_leader(&cluster);
+    let mut client = cluster.redis(old);
+    client.ask("SUBSCRIBE +switch-master");
+    cluster.reconnect(old);
+    let message = client.answer();
+    assert!(
+        message.starts_with("message|+switch-master|raftarium ::"),
+        "{message}"
+    );
+}

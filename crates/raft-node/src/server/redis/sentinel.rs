@@ -165,6 +165,8 @@ pub(super) struct Subscriptions {
     channels: BTreeSet<(bool, Vec<u8>)>,
     /// The leader that the client knows of.
     leader: Option<NodeId>,
+    /// Since when this node has known no leader.
+    leaderless_since: Option<Instant>,
 }
 
 fn push(words: &[Reply], protocol: u8, out: &mut Buffer) {
@@ -174,6 +176,22 @@ fn push(words: &[Reply], protocol: u8, out: &mut Buffer) {
         out,
     );
     words.iter().for_each(|word| write_reply(word, protocol, out));
+}
+
+/// Sends an event once for each of the `channels` that matches its name.
+fn publish(channels: &BTreeSet<(bool, Vec<u8>)>, name: &str, message: &str, protocol: u8, out: &mut Buffer) {
+    for (is_pattern, channel) in channels {
+        if *is_pattern && matches(channel, name.as_bytes()) {
+            let pattern = Reply::Bytes(channel.clone());
+            push(
+                &[text("pmessage"), pattern, text(name), text(message)],
+                protocol,
+                out,
+            );
+        } else if channel == name.as_bytes() {
+            push(&[text("message"), text(name), text(message)], protocol, out);
+        }
+    }
 }
 
 impl Subscriptions {
@@ -221,7 +239,7 @@ impl Subscriptions {
         }
     }
 
-    /// Announces the master if it has changed since the last call.
+    /// Announces what has happened to the master since the last call.
     pub(super) fn announce(
         &mut self,
         requests: &Requests,
@@ -230,35 +248,26 @@ impl Subscriptions {
         out: &mut Buffer,
     ) {
         let (own, leader) = (requests.node().id(), requests.node().members().leader());
-        let (old, new) = (master(settings, own, self.leader), master(settings, own, leader));
+        let (known, new) = (master(settings, own, self.leader), master(settings, own, leader));
         self.leader = leader.or(self.leader);
-        let Some(((old_host, old_port), (host, port))) = old.zip(new).filter(|(old, new)| old != new) else {
+        // A client that subscribed during an election may use any node, so this one stands in for its master.
+        let Some((old_host, old_port)) = known.or_else(|| address(settings, own)) else {
             return;
         };
-        // node-redis listens only for the second.
-        let events = [
-            (
+        let mut publish = |name, message: &str| publish(&self.channels, name, message, protocol, out);
+        let Some((host, port)) = new else {
+            self.leaderless_since.get_or_insert_with(Instant::now);
+            return;
+        };
+        let was_leaderless = self.leaderless_since.take().is_some();
+        if known.map_or(was_leaderless, |known| known != (host, port)) {
+            publish(
                 "+switch-master",
-                format!("{NAME} {old_host} {old_port} {host} {port}"),
-            ),
-            (
-                "+slave",
-                format!("slave {old_host}:{old_port} {old_host} {old_port} @ {NAME} {host} {port}"),
-            ),
-        ];
-        for (name, message) in events {
-            for (is_pattern, channel) in &self.channels {
-                if *is_pattern && matches(channel, name.as_bytes()) {
-                    let pattern = Reply::Bytes(channel.clone());
-                    push(
-                        &[text("pmessage"), pattern, text(name), text(&message)],
-                        protocol,
-                        out,
-                    );
-                } else if channel == name.as_bytes() {
-                    push(&[text("message"), text(name), text(&message)], protocol, out);
-                }
-            }
+                &format!("{NAME} {old_host} {old_port} {host} {port}"),
+            );
+            // node-redis does not listen for `+switch-master`.
+            let replica = format!("slave {old_host}:{old_port} {old_host} {old_port} @ {NAME} {host} {port}");
+            publish("+slave", &replica);
         }
     }
 }
