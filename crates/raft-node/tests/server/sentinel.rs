@@ -125,6 +125,20 @@ fn node_without_a_leader_does_not_delay_a_scan() {
     });
 }
 
+/// node-redis listens to only one sentinel, which cannot learn of a new leader while it is cut off.
+#[test]
+fn node_that_stays_without_a_leader_announces_when_the_master_is_down_and_back() {
+    let cluster = cluster();
+    let old = cluster.leader_and_others()[0];
+    let mut client = cluster.redis(old);
+    client.ask("PSUBSCRIBE [-+]sdown");
+    cluster.cut_off(old);
+    let down = client.answer();
+    assert!(down.contains("|+sdown|master raftarium ::"), "{down}");
+    cluster.reconnect(old);
+    assert_eq!(client.answer(), down.replace("|+sdown|", "|-sdown|"));
+}
+
 /// Jedis asks for the master once, and then relies on this message.
 #[test]
 fn client_that_subscribes_without_a_leader_is_told_of_the_next_one() {

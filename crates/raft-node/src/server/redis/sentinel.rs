@@ -8,12 +8,13 @@ use crate::server::requests::Requests;
 use crate::server::resp::{write_line, write_map, write_reply};
 use raft::{NodeId, Status};
 use std::collections::BTreeSet;
+use std::mem::{replace, take};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 /// The name of the master, which clients ask for.
 const NAME: &str = "raftarium";
-/// How long a question waits for an election. After that, the client should ask another node.
+/// How long an election may take. After that, the client should ask another node.
 const ELECTION_TIME: Duration = Duration::from_secs(1);
 pub(super) const POLL: Duration = Duration::from_millis(50);
 const SUBSCRIPTIONS_MAX: usize = 32;
@@ -167,6 +168,8 @@ pub(super) struct Subscriptions {
     leader: Option<NodeId>,
     /// Since when this node has known no leader.
     leaderless_since: Option<Instant>,
+    /// Whether the client was told that the master is down.
+    is_down: bool,
 }
 
 fn push(words: &[Reply], protocol: u8, out: &mut Buffer) {
@@ -256,9 +259,16 @@ impl Subscriptions {
         };
         let mut publish = |name, message: &str| publish(&self.channels, name, message, protocol, out);
         let Some((host, port)) = new else {
-            self.leaderless_since.get_or_insert_with(Instant::now);
+            // This node may be cut off and never learn of the next leader, so the client should ask another.
+            let since = self.leaderless_since.get_or_insert_with(Instant::now);
+            if since.elapsed() >= ELECTION_TIME && !replace(&mut self.is_down, true) {
+                publish("+sdown", &format!("master {NAME} {old_host} {old_port}"));
+            }
             return;
         };
+        if take(&mut self.is_down) {
+            publish("-sdown", &format!("master {NAME} {old_host} {old_port}"));
+        }
         let was_leaderless = self.leaderless_since.take().is_some();
         if known.map_or(was_leaderless, |known| known != (host, port)) {
             publish(
