@@ -55,7 +55,8 @@ pub(crate) fn target(target: &str) -> Result<()> {
     added.with_context(|| format!("rustc needs the standard library for {target}"))
 }
 
-/// Installs Playwright, TypeScript and wasm-opt. Debian's wasm-opt is too old for the output of rustc.
+/// Installs Playwright, TypeScript, two Redis clients and wasm-opt. Debian's wasm-opt is too old for the output of
+/// rustc.
 pub(crate) fn npm_packages() -> Result<()> {
     let modified = |file: &str| root().join(Path::new(file)).metadata().ok()?.modified().ok();
     ensure!(

@@ -23,6 +23,8 @@ mod operators;
 mod outage;
 #[cfg(unix)]
 mod page;
+#[cfg(all(unix, feature = "scripts"))]
+mod recipes;
 mod recovery;
 mod released;
 mod shell;
@@ -132,8 +134,12 @@ impl Cluster {
 
     /// Starts a node with another config file in the cluster's folder.
     fn start_node_with(&mut self, node: usize, file: &str) {
+        self.start_node_with_options(node, file, "");
+    }
+
+    fn start_node_with_options(&mut self, node: usize, file: &str, options: &str) {
         let report = File::create(self.folder.join(format!("{node}.txt"))).unwrap();
-        let mut command = self.command_with(file, &format!("node --with-parent -n {node}"));
+        let mut command = self.command_with(file, &format!("node --with-parent -n {node} {options}"));
         self.running[node - 1] = Some(command.stderr(report).spawn().unwrap());
     }
 

@@ -5,7 +5,7 @@ use xshell::Cmd;
 
 use super::check_that;
 use crate::shell::{cmd, root, sh};
-use crate::tools::{pinned, system};
+use crate::tools::{self, pinned, system};
 
 /// The first tier runs all tests of these crates ...
 const FIRST_CRATES: [&str; 6] = [
@@ -93,6 +93,7 @@ pub(super) fn clients() -> Result<()> {
         ("redis-cli", "redis-tools"),
     ])?;
     pinned::install(&[&pinned::GRPCURL])?;
+    tools::npm_packages()?;
     let tests = workspace("package(raftarium) - test(/^tapes::/)")?.args(["--run-ignored", "only"]);
     check_that(tests.env("RAFTARIUM_PYTHON", system::python_with_clients()?))
 }

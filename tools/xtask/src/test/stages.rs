@@ -39,7 +39,7 @@ const SECOND: &[Stage] = &[
     ("types", || check_that(package::type_check()?), "the TypeScript checker accepts the element"),
     ("core", core, "the core alone: with no feature, with each, and for bare metal"),
     ("nodes", native::second, "nodes with all transports and scripts, the commands, the page's logic, and the tools"),
-    ("clients", native::clients, "Go, Python, Redis's clients, curl and grpcurl work with `raftarium`"),
+    ("clients", native::clients, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
     ("docs", docs, "the documentation builds, and its examples run"),
     ("dist", || dist::build(None), "the published page builds and is small enough"),
     ("benches", benches, "clippy finds nothing in the benchmarks and fuzz targets"),
