@@ -3,8 +3,6 @@
 package labrpc
 
 import (
-	"fmt"
-	"os"
 	"reflect"
 	"strings"
 )
@@ -13,12 +11,9 @@ import (
 const needed = " term candidateid lastlogindex lastlogterm votegranted prevlogindex prevlogterm entries leadercommit " +
 	"success command lastincludedindex lastincludedterm "
 
-// rejectLowerCase ends the check. The checker shows the rest of this line to the user.
 func rejectLowerCase(owner reflect.Type, field string) {
-	mutex.Lock()
-	fmt.Fprintf(stdout, "cannot check: the field `%s` of %s begins with a lower-case letter, so Go does not send it "+
-		"in an RPC. Begin its name with a capital letter\n", field, owner.Name())
-	os.Exit(1)
+	endCheck("the field `%s` of %s begins with a lower-case letter, so Go does not send it "+
+		"in an RPC. Begin its name with a capital letter", field, owner.Name())
 }
 
 func hasExported(owner reflect.Type, matches func(reflect.StructField) bool) bool {
@@ -32,7 +27,7 @@ func hasExported(owner reflect.Type, matches func(reflect.StructField) bool) boo
 
 // checkType explains why gob has rejected a type, if the reason is a struct without exported fields.
 func checkType(kind reflect.Type, seen map[reflect.Type]bool) {
-	if seen[kind] || reflect.PtrTo(kind).Implements(reflect.TypeOf((*ownEncoding)(nil)).Elem()) {
+	if seen[kind] || hasOwnEncoding(kind) {
 		return
 	}
 	seen[kind] = true
@@ -51,18 +46,16 @@ func checkType(kind reflect.Type, seen map[reflect.Type]bool) {
 	}
 }
 
-type ownEncoding interface {
-	GobEncode() ([]byte, error)
-}
-
 // checkValue rejects a message that would lose a value which its receiver needs.
 func checkValue(value reflect.Value) {
-	switch value = reflect.Indirect(value); {
-	case value.Kind() == reflect.Slice && !isBytes(value):
+	switch {
+	case value.Kind() == reflect.Ptr:
+		checkValue(value.Elem())
+	case hasItems(value):
 		for i := 0; i < value.Len(); i++ {
 			checkValue(value.Index(i))
 		}
-	case value.Kind() == reflect.Struct:
+	case hasFields(value):
 		for i := 0; i < value.NumField(); i++ {
 			if field := value.Type().Field(i); field.IsExported() {
 				checkValue(value.Field(i))

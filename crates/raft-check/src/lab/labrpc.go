@@ -4,7 +4,6 @@ package labrpc
 
 import (
 	"bytes"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -42,9 +41,16 @@ func Send(dest string, body Body, answers chan Body) {
 	if answers != nil {
 		waiting[fmt.Sprint(lastID)] = answers
 	}
-	if output.Encode(Body{"src": ID, "dest": dest, "body": body}) != nil {
-		os.Exit(0)
+	if err := output.Encode(Body{"src": ID, "dest": dest, "body": body}); err != nil {
+		panic(fmt.Sprint("the checker's adapter cannot write a message: ", err))
 	}
+}
+
+// endCheck has the checker show a reason to the user, and stop.
+func endCheck(format string, arguments ...interface{}) {
+	mutex.Lock()
+	fmt.Fprintf(stdout, "cannot check: "+format+"\n", arguments...)
+	os.Exit(1)
 }
 
 // Deliver passes a reply to the call that waits for it.
@@ -89,111 +95,44 @@ func copyByGob(from interface{}, to interface{}) {
 	}
 }
 
-// Encode returns the exported fields of a struct as the body of a message.
+// blank returns a pointer to a new value of the type behind any number of pointers.
+func blank(value interface{}) reflect.Value {
+	kind := reflect.TypeOf(value)
+	for kind.Kind() == reflect.Ptr {
+		kind = kind.Elem()
+	}
+	return reflect.New(kind)
+}
+
+// Encode returns a value as the body of a message. It ends the check if the receiver would not get what gob carries.
 func Encode(kind string, value interface{}) Body {
-	copied := reflect.New(reflect.Indirect(reflect.ValueOf(value)).Type())
-	body := Body{}
-	// gob rejects a struct without fields, which a lab in its first stage may have.
-	if copied.Elem().Kind() == reflect.Struct && copied.Elem().NumField() > 0 {
-		copyByGob(value, copied.Interface())
-		checkValue(reflect.ValueOf(value))
-		body = toJSON(copied).(Body)
+	sent, received := blank(value), blank(value)
+	copyByGob(value, sent.Interface())
+	checkValue(reflect.ValueOf(value))
+	written := toJSON(sent.Elem())
+	if !hasFields(sent.Elem()) {
+		written = Body{"Value": written}
+	}
+	var body Body
+	text, _ := json.Marshal(written)
+	input := json.NewDecoder(bytes.NewReader(text))
+	input.UseNumber()
+	if input.Decode(&body) == nil {
+		Decode(body, received.Interface())
+	}
+	if body == nil || !reflect.DeepEqual(sent.Interface(), received.Interface()) {
+		cannotCarry(sent.Elem().Type())
 	}
 	body["type"] = kind
 	return body
 }
 
 func Decode(body Body, pointer interface{}) {
-	value := reflect.New(reflect.TypeOf(pointer).Elem())
-	if value.Elem().Kind() == reflect.Struct && value.Elem().NumField() > 0 {
+	value := blank(pointer)
+	if hasFields(value.Elem()) {
 		fromJSON(body, value.Elem())
-		copyByGob(value.Interface(), pointer)
+	} else {
+		fromJSON(body["Value"], value.Elem())
 	}
-}
-
-// boxed lets gob keep the type of a value in an interface, which JSON would lose.
-type boxed struct {
-	Value interface{}
-}
-
-func isBytes(value reflect.Value) bool {
-	return value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8
-}
-
-func toJSON(value reflect.Value) interface{} {
-	switch value.Kind() {
-	case reflect.Ptr:
-		if value.IsNil() {
-			return nil
-		}
-		return toJSON(value.Elem())
-	case reflect.Interface:
-		switch value.Interface().(type) {
-		case nil, int, string:
-			return value.Interface()
-		}
-		var buffer bytes.Buffer
-		if err := labgob.NewEncoder(&buffer).Encode(boxed{value.Interface()}); err != nil {
-			panic(err)
-		}
-		return []interface{}{fmt.Sprintf("%T", value.Interface()), buffer.Bytes()}
-	case reflect.Struct:
-		if _, isTime := value.Interface().(time.Time); isTime {
-			return value.Interface()
-		}
-		body := Body{}
-		for i := 0; i < value.NumField(); i++ {
-			if field := value.Type().Field(i); field.PkgPath == "" {
-				body[field.Name] = toJSON(value.Field(i))
-			}
-		}
-		return body
-	case reflect.Slice:
-		if isBytes(value) {
-			return base64.StdEncoding.EncodeToString(value.Bytes())
-		}
-		items := []interface{}{}
-		for i := 0; i < value.Len(); i++ {
-			items = append(items, toJSON(value.Index(i)))
-		}
-		return items
-	}
-	return value.Interface()
-}
-
-func fromJSON(source interface{}, value reflect.Value) {
-	items, isList := source.([]interface{})
-	body, isBody := source.(Body)
-	number, isNumber := source.(json.Number)
-	switch {
-	case source == nil:
-	case value.Kind() == reflect.Ptr:
-		value.Set(reflect.New(value.Type().Elem()))
-		fromJSON(source, value.Elem())
-	case value.Kind() == reflect.Interface && isNumber:
-		command, _ := number.Int64()
-		value.Set(reflect.ValueOf(int(command)))
-	case value.Kind() == reflect.Interface && isList:
-		var box boxed
-		data, _ := base64.StdEncoding.DecodeString(items[1].(string))
-		if err := labgob.NewDecoder(bytes.NewReader(data)).Decode(&box); err != nil {
-			panic(err)
-		}
-		value.Set(reflect.ValueOf(box.Value))
-	case value.Kind() == reflect.Struct && isBody:
-		for i := 0; i < value.NumField(); i++ {
-			if field := value.Type().Field(i); field.PkgPath == "" {
-				fromJSON(body[field.Name], value.Field(i))
-			}
-		}
-	case value.Kind() == reflect.Slice && isList:
-		value.Set(reflect.MakeSlice(value.Type(), len(items), len(items)))
-		for i, item := range items {
-			fromJSON(item, value.Index(i))
-		}
-	default:
-		// A number that does not fit, such as -1 for an unsigned field, stays 0.
-		text, _ := json.Marshal(source)
-		_ = json.Unmarshal(text, value.Addr().Interface())
-	}
+	copyByGob(value.Interface(), pointer)
 }

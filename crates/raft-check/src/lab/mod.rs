@@ -15,9 +15,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// Our files, by their places in the lab.
-const ADAPTER: [(&str, &str); 4] = [
+const ADAPTER: [(&str, &str); 5] = [
     ("labrpc/raftarium.go", include_str!("labrpc.go")),
     ("labrpc/raftarium_fields.go", include_str!("fields.go")),
+    ("labrpc/raftarium_values.go", include_str!("values.go")),
     ("raftarium_check/main.go", include_str!("main.go")),
     ("raftarium_check/snapshot.go", include_str!("snapshot.go")),
 ];

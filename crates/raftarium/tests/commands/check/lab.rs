@@ -100,12 +100,18 @@ fn bugs_are_named_in_the_layout_of_2025() {
     assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
 }
 
+/// A lab that persists counts as finished.
+fn persisting_lab(name: &str, raft: &str) -> PathBuf {
+    let directory = lab(name, false, raft);
+    let persister = format!("package raft\n{}", PERSISTER.replace("nil }", "[]byte{1} }"));
+    std::fs::write(directory.join("src/raft/persister.go"), persister).unwrap();
+    directory
+}
+
 #[test]
 #[ignore = "needs Go"]
 fn lab_that_persists_but_elects_nobody_is_broken() {
-    let directory = lab("lab-no-leader", false, &ELECTIONS.replace("r.votes++", ""));
-    let persister = format!("package raft\n{}", PERSISTER.replace("nil }", "[]byte{1} }"));
-    std::fs::write(directory.join("src/raft/persister.go"), persister).unwrap();
+    let directory = persisting_lab("lab-no-leader", &ELECTIONS.replace("r.votes++", ""));
     let ran = check_in(
         &directory,
         "--json --only majority-wins --only second-win --lab src",
@@ -187,6 +193,34 @@ fn lower_case_field_is_named_unless_it_is_harmless() {
         "--only one-vote --lab src",
     );
     assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
+}
+
+/// Checks a Raft whose vote requests have one more field, with a type from `cargo.go`.
+fn check_with_cargo(name: &str, raft: &str, kind: &str, value: &str) -> Ran {
+    let raft = raft
+        .replace("LastLogTerm int }", &format!("LastLogTerm int; Cargo {kind} }}"))
+        .replace("r.me, 0, 0}", &format!("r.me, 0, 0, {value}}}"));
+    let directory = lab(name, false, &raft);
+    std::fs::write(directory.join("src/raft/cargo.go"), include_str!("cargo.go")).unwrap();
+    check_in(&directory, "--only one-vote --only majority-wins --lab src")
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn whatever_gob_carries_arrives_unchanged() {
+    let raft = ELECTIONS
+        .replace("r.see(ballot.Term)", "r.see(ballot.Term); ballot.Cargo.verify()")
+        .replace("var vote Vote", "vote := &Vote{}");
+    let ran = check_with_cargo("lab-cargo", &raft, "Cargo", "pack()");
+    assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn value_that_the_adapter_would_change_is_blamed_on_the_checker() {
+    let ran = check_with_cargo("lab-limit", ELECTIONS, "Listed", "7");
+    assert_eq!((ran.status, ran.err.lines().count()), (Some(2), 1), "{}", ran.err);
+    assert!(ran.err.contains("a limit of the checker"), "{}", ran.err);
 }
 
 fn build(directory: &Path) -> Lab {
