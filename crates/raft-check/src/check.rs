@@ -193,7 +193,20 @@ fn compare(Outcome { mut finding, simpler }: Outcome, verdicts: &BTreeMap<String
 }
 
 fn needs_mapping(spelling: &Spelling) -> bool {
-    !spelling.doubts.messages.is_empty() && !spelling.has(Ability::Replicates)
+    let is_understood = spelling.has(Ability::Votes) && spelling.has(Ability::Replicates);
+    !spelling.doubts.messages.is_empty() && !is_understood
+}
+
+/// Says what the calm run has shown that a correct Raft cannot do without this ability.
+fn effect(ability: Ability, spelling: &Spelling) -> Option<&'static str> {
+    let appliers: BTreeSet<_> = (spelling.calm.events.iter())
+        .filter(|event| matches!(event.meaning, Meaning::Applied(_, Some(_))))
+        .map(|event| event.from)
+        .collect();
+    if ability < Ability::Leads && spelling.has(Ability::Leads) {
+        return Some("a node became the leader");
+    }
+    (ability <= Ability::Replicates && appliers.len() > 1).then_some("a follower applied a write")
 }
 
 fn applies(job: &Job, spelling: &Spelling) -> bool {
@@ -212,6 +225,13 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
     if needs_mapping(spelling) {
         let reason =
             format!("In a calm cluster, {missing} in a way that was understood. A mapping would settle it.");
+        return Finding::new(rule, Verdict::CannotTell, reason);
+    }
+    if let Some(effect) = effect(ability, spelling).filter(|_| spelling.has(Ability::Adapter)) {
+        let reason = format!(
+            "In a calm cluster, {effect}, but as far as the checker can see, {missing}. Giving your messages the \
+             fields of Figure 2, with their meaning there, would settle it."
+        );
         return Finding::new(rule, Verdict::CannotTell, reason);
     }
     let hang = spelling.hang.as_deref().unwrap_or_default();

@@ -108,6 +108,38 @@ fn persisting_lab(name: &str, raft: &str) -> PathBuf {
     directory
 }
 
+/// Returns a Raft whose voters name their choice in the first of these fields. They leave the others empty.
+fn naming_its_choice(field: &str, others: &str) -> String {
+    ELECTIONS
+        .replace("VoteGranted bool", &format!("{field} int\n{others}"))
+        .replace("*vote = Vote{r.term, isFree", "isGranted := bool(isFree")
+        .replace("ballot.Term == r.term}", "ballot.Term == r.term)")
+        .replace(
+            "if vote.VoteGranted {",
+            &format!("defer func() {{ vote.Term, vote.{field} = r.term, r.vote }}()\nif isGranted {{"),
+        )
+        .replace(
+            "vote.VoteGranted",
+            &format!("vote.Term == term && vote.{field} == r.me"),
+        )
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn vote_that_is_not_understood_is_not_called_missing() {
+    for (unused, has_draft) in [("", true), ("Success bool", false)] {
+        let directory = persisting_lab("lab-odd-vote", &naming_its_choice("Choice", unused));
+        let ran = check_in(&directory, "--json --only first-vote --lab src");
+        assert_eq!(
+            verdicts(&ran.json()),
+            [("first-vote", "cannot_tell")],
+            "{}",
+            ran.out
+        );
+        assert_eq!(ran.json()["draft_mapping"].is_string(), has_draft);
+    }
+}
+
 #[test]
 #[ignore = "needs Go"]
 fn lab_that_persists_but_elects_nobody_is_broken() {
