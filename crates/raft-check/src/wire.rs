@@ -152,7 +152,7 @@ impl Transcript {
             return Meaning::Other;
         };
         self.events[request].request().map_or(Meaning::Other, |asked| {
-            Meaning::Reply(reader.reply(body, asked, request, named.is_some()))
+            Meaning::Reply(reader.reply(body, event.to, asked, request, named.is_some()))
         })
     }
 

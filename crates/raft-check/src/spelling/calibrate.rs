@@ -1,9 +1,10 @@
 //! Learns from a calm run how a program counts, and how its replies say yes.
 
-use crate::json::number;
+use crate::json::{name, number, parts};
 use crate::message::{Kind, Meaning, Request};
 use crate::spelling::entries;
 use crate::spelling::reader::Reader;
+use crate::spelling::template::Id;
 use crate::wire::{Event, Transcript};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -107,6 +108,20 @@ fn learn_origins(reader: &mut Reader, events: &[Event]) {
     }
 }
 
+/// Returns the field in which the voters of the first two leaders have named them. One leader may fit by chance.
+fn find_voted_for(reader: &Reader, grants: &[&Event]) -> Option<(String, Id)> {
+    let grants = &grants[..=grants.iter().position(|grant| grant.to != grants[0].to)?];
+    let bodies: Vec<_> = grants.iter().map(|grant| grant.body()).collect();
+    let all: Vec<_> = bodies.iter().flat_map(parts).collect();
+    let is_choice = |(pointer, _): &&(String, &Value)| {
+        name(pointer, 1).contains("for") && name(pointer, 1).contains("vote")
+    };
+    let (pointer, _) = (reader.mapping.outcome(&all, true)).or_else(|| all.iter().find(is_choice))?;
+    (Id::ALL.map(|id| (pointer.clone(), id)).into_iter()).find(|choice| {
+        (grants.iter().zip(&bodies)).all(|(grant, body)| reader.names_node(body, choice, grant.to))
+    })
+}
+
 fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
     let transcript = Transcript::reread(events, reader);
     let requests = || {
@@ -123,7 +138,7 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
         .collect();
     // For each kind, the outcomes by how surely they mean yes.
     let mut outcomes = BTreeMap::<Kind, BTreeMap<u8, Vec<&Value>>>::new();
-    let mut answered = BTreeSet::new();
+    let (mut answered, mut grants) = (BTreeSet::new(), Vec::new());
     for event in &transcript.events {
         if let Some(reply) = event.reply()
             && let Some((asked, request)) = transcript.asked(reply).filter(|_| reply.error.is_none())
@@ -140,6 +155,7 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
                 Kind::Append => 1 + u8::from(request.index == 0 && knew_term),
                 Kind::Heartbeat | Kind::Snapshot => 0,
             };
+            grants.extend((request.kind == Kind::Vote && sureness > 0).then_some(event));
             answered.insert((event.from, request.term));
             outcomes
                 .entry(request.kind)
@@ -156,6 +172,7 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
         let most = all.iter().rev().max_by_key(count);
         reader.yes.extend(most.map(|value| (kind, (*value).clone())));
     }
+    reader.voted_for = find_voted_for(reader, &grants);
 
     let transcript = Transcript::reread(events, reader);
     let idle = transcript.events.iter().filter_map(Event::reply).filter(|reply| {

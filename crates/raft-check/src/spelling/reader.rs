@@ -1,9 +1,10 @@
 //! Finds the meaning of a message between two nodes.
 
 use crate::json::{Part, is_within, name, number, parts, printable};
-use crate::message::{Kind, Reply, Request};
+use crate::message::{Kind, Party, Reply, Request};
 use crate::spelling::entries;
 use crate::spelling::names::{Field, Mapping, is_negative};
+use crate::spelling::template::Id;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -83,6 +84,8 @@ pub(crate) struct Reader {
     pub(crate) empty_is_heartbeat: bool,
     /// The outcome of a successful reply to each kind. Null if it has none.
     pub(crate) yes: BTreeMap<Kind, Value>,
+    /// The field in which a voter names its choice, if replies have that instead of a flag.
+    pub(crate) voted_for: Option<(String, Id)>,
 }
 
 /// The parts of a request that hold the fields of [`Request`].
@@ -233,15 +236,32 @@ impl Reader {
         Some(request)
     }
 
-    pub(crate) fn reply(&self, body: &Value, asked: &Request, request: usize, is_paired: bool) -> Reply {
+    pub(super) fn names_node(&self, body: &Value, (pointer, id): &(String, Id), node: Party) -> bool {
+        // Go may leave out a field that is 0.
+        let named = body.pointer(pointer).cloned().unwrap_or_else(|| 0.into());
+        matches!(node, Party::Node(node) if named == id.of(node, self.dialect))
+    }
+
+    pub(crate) fn reply(
+        &self,
+        body: &Value,
+        to: Party,
+        asked: &Request,
+        request: usize,
+        is_paired: bool,
+    ) -> Reply {
         let (parts, kind) = (parts(body), asked.kind);
         let error =
             (body["type"] == "error").then(|| printable(body["text"].as_str().unwrap_or("no text"), 200));
         let outcome = self.mapping.outcome(&parts, !kind.is_from_leader());
         let outcome = outcome.filter(|_| error.is_none());
         let yes = self.yes.get(&kind).filter(|yes| !yes.is_null());
+        let term = (self.mapping.find(&parts, Field::Term)).and_then(|(_, term)| number(term));
         let is_yes = match outcome {
             _ if error.is_some() || asked.is_idle() && self.idle_replies_have_no_outcome => None,
+            _ if kind == Kind::Vote && self.voted_for.is_some() => (self.voted_for.as_ref()).map(|choice| {
+                term.is_none_or(|term| term == asked.term) && self.names_node(body, choice, to)
+            }),
             Some((pointer, Value::Bool(flag))) => Some(*flag != is_negative(pointer)),
             Some((_, value)) => self.yes.get(&kind).map(|yes| yes == *value),
             // Go leaves out a field that is false or 0 if it has the tag `omitempty`.
@@ -250,10 +270,7 @@ impl Reader {
         Reply {
             request,
             is_paired,
-            term: self
-                .mapping
-                .find(&parts, Field::Term)
-                .and_then(|(_, term)| number(term)),
+            term,
             outcome: outcome.map(|(_, value)| (*value).clone()),
             is_yes,
             error,

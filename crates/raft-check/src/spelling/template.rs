@@ -43,10 +43,22 @@ pub(super) struct Facts {
 
 /// How a field names a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Id {
+pub(crate) enum Id {
     Position,
     Number,
     Name,
+}
+
+impl Id {
+    pub(super) const ALL: [Self; 3] = [Self::Position, Self::Number, Self::Name];
+
+    pub(super) fn of(self, node: usize, dialect: Dialect) -> Value {
+        match self {
+            Self::Position => node.into(),
+            Self::Number => dialect.number(node).into(),
+            Self::Name => dialect.name(node).into(),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,14 +71,9 @@ enum Source {
 
 impl Source {
     fn value(&self, facts: &Facts) -> Value {
-        let id = |node: usize, id| match id {
-            Id::Position => node.into(),
-            Id::Number => facts.dialect.number(node).into(),
-            Id::Name => facts.dialect.name(node).into(),
-        };
         match self {
-            Self::Sender(form) => id(facts.from, *form),
-            Self::Receiver(form) => id(facts.to, *form),
+            Self::Sender(form) => form.of(facts.from, facts.dialect),
+            Self::Receiver(form) => form.of(facts.to, facts.dialect),
             Self::Fact { which, offset } => facts.numbers.get(*which).map(|fact| fact + offset).into(),
             Self::Echo(pointer) => facts.request.pointer(pointer).cloned().unwrap_or_default(),
         }
@@ -176,9 +183,7 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
         || ID_WORDS
             .iter()
             .any(|known| word.ends_with(known) && word != "time");
-    let ids = ids
-        .map(|id| [Id::Position, Id::Number, Id::Name].map(id))
-        .concat();
+    let ids = ids.map(|id| Id::ALL.map(id)).concat();
     let mut sources = if is_id { ids.clone() } else { Vec::new() };
 
     let is_large = number(value).is_some_and(|value| value >= LARGE);

@@ -363,10 +363,12 @@ impl Writer {
         };
         let term = samples.iter().find_map(find_term);
         let term = term.as_ref();
-        let outcome = reader.mapping.outcome(&parts, is_vote);
+        let voted_for = reader.voted_for.as_ref().filter(|_| kind == Kind::Vote);
+        let outcome = (reader.mapping.outcome(&parts, is_vote)).filter(|_| voted_for.is_none());
         let known: Vec<_> = term
             .into_iter()
             .chain(outcome.map(|(pointer, _)| pointer))
+            .chain(voted_for.map(|(pointer, _)| pointer))
             .collect();
         let template = Template::fit(samples, &known, reader.previous.offset)?;
         let facts = sample.facts(reader.dialect);
@@ -380,6 +382,14 @@ impl Writer {
                 sample.term
             };
             json::set(&mut body, pointer, term.into());
+        }
+        if let Some((pointer, id)) = voted_for {
+            let choice = if case == Case::Accepted {
+                sample.to
+            } else {
+                sample.from
+            };
+            json::set(&mut body, pointer, id.of(choice, reader.dialect));
         }
         // Some followers accept every empty append. Their leaders must cope with that.
         let keeps_outcome = key.1 == case && (is_empty && !is_vote || case == Case::Accepted);

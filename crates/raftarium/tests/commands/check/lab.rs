@@ -142,6 +142,25 @@ fn vote_that_is_not_understood_is_not_called_missing() {
 
 #[test]
 #[ignore = "needs Go"]
+fn vote_that_names_the_candidate_is_understood() {
+    let check = "--json --only one-vote --only majority-wins --only deposed-by-candidate --lab src";
+    let raft = naming_its_choice("VotedFor", "");
+    let ran = check_in(&persisting_lab("lab-voted-for", &raft), check);
+    assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
+
+    let votes_twice = naming_its_choice("Choice", "").replace("r.vote == -1", "true");
+    let directory = persisting_lab("lab-voted-for", &votes_twice);
+    std::fs::write(directory.join("map.toml"), "fields.vote_granted = 'Choice'").unwrap();
+    let ran = check_in(
+        &directory,
+        "--json --map map.toml --only first-vote --only one-vote --lab src",
+    );
+    let expected = [("first-vote", "passed"), ("one-vote", "broken")];
+    assert_eq!(verdicts(&ran.json()), expected, "{}", ran.out);
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn lab_that_persists_but_elects_nobody_is_broken() {
     let directory = persisting_lab("lab-no-leader", &ELECTIONS.replace("r.votes++", ""));
     let ran = check_in(
