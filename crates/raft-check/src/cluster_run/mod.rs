@@ -156,7 +156,7 @@ fn run_once(
     let mut run = Run {
         wire: Wire::new(launch.nodes(), &spelling.reader, NODES),
         spelling,
-        rules: Rules::default(),
+        rules: Rules::new(spelling.begins_with_no_op()),
         random: Rng::with_seed(seed),
         fault: Fault::None,
         delayed: BTreeSet::new(),

@@ -32,6 +32,7 @@ pub(super) struct Rules {
     has_restarted: [bool; NODES],
     /// The index of the snapshot that each node has restored last.
     restored: [i64; NODES],
+    may_skip_first: bool,
     /// Some replies do not name their requests.
     has_unpaired_replies: bool,
     /// The appends that were delivered, but are not counted as confirmed.
@@ -62,6 +63,13 @@ impl Violation {
 }
 
 impl Rules {
+    pub(super) fn new(may_skip_first: bool) -> Self {
+        Self {
+            may_skip_first,
+            ..Self::default()
+        }
+    }
+
     pub(super) fn deliver(&mut self, transcript: &Transcript, number: usize) {
         let event = &transcript.events[number];
         let Party::Node(to) = event.to else { return };
@@ -307,7 +315,8 @@ impl Rules {
         let (previous, event) = self.last_applied[node]
             .replace((index, number))
             .unwrap_or((0, number));
-        if index != previous + 1 && !may_jump {
+        let skips_first = self.may_skip_first && (previous, index) == (0, 2);
+        if index != previous + 1 && !may_jump && !skips_first {
             let reason = format!("{} applied index {index} after {previous}.", letter(node));
             return violation(
                 "A node applies each entry once, in log order",

@@ -84,7 +84,7 @@ impl<'a> Attempt<'a> {
             wire: Wire::new(launch.nodes(), &spelling.reader, nodes),
             spelling,
             peers: (0..nodes).map(|_| Peer::default()).collect(),
-            commits: Commits::default(),
+            commits: Commits::new(spelling.begins_with_no_op()),
             terms: BTreeMap::from([(0, 0)]),
             own_term: 0,
             sent_term: 0,

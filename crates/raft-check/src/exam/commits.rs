@@ -15,7 +15,8 @@ pub(super) struct Commits {
     confirmed: BTreeMap<i64, BTreeMap<usize, i64>>,
     /// The indexes after which the node may apply its next command. After a restart, there are two.
     applied: Vec<i64>,
-    pub(super) last_applied: i64,
+    last_applied: i64,
+    may_skip_first: bool,
     snapshot: i64,
     /// The first event that goes too far, and a sentence about it.
     pub(super) violation: Option<(usize, String)>,
@@ -24,6 +25,18 @@ pub(super) struct Commits {
 }
 
 impl Commits {
+    pub(super) fn new(may_skip_first: bool) -> Self {
+        Self {
+            may_skip_first,
+            ..Self::default()
+        }
+    }
+
+    /// A node that has skipped entry 1 may not count it either.
+    pub(super) fn has_applied(&self, index: i64) -> bool {
+        self.last_applied >= index || self.may_skip_first && self.position >= Some(index)
+    }
+
     pub(super) fn commit(&mut self, log: &[Entry]) {
         self.index = self.index.max(length(log));
         self.values.extend(
@@ -91,6 +104,7 @@ impl Commits {
                     after.last().map_or(0, |after| *after),
                     after.contains(&(index - 1)),
                 );
+                let skips_first = self.may_skip_first && index == 2 && (previous == 0 || after.contains(&0));
                 self.last_applied = index;
                 let due =
                     (self.position.take()).and_then(|position| self.values.range(position + 1..).next());
@@ -100,7 +114,7 @@ impl Commits {
                     Some(value) if self.position.is_none() => Some(format!(
                         "You applied x={value} at index {index}, and that entry is not committed."
                     )),
-                    _ if !is_next && index != previous + 1 => {
+                    _ if !is_next && !skips_first && index != previous + 1 => {
                         Some(format!("You applied index {index} after {previous}."))
                     }
                     Some(value) => (due.filter(|due| *due != value)).map(|due| {

@@ -402,7 +402,7 @@ impl Attempt<'_> {
     fn apply(&mut self, index: i64) -> Done {
         let limit = self.spelling.overdue();
         let is_done =
-            |attempt: &Self| attempt.commits.last_applied >= index || attempt.commits.violation.is_some();
+            |attempt: &Self| attempt.commits.has_applied(index) || attempt.commits.violation.is_some();
         let until = self.wire.now() + limit;
         // A node may apply only when it next hears from its leader, and must not campaign in the meantime.
         let pause = self.spelling.heartbeat.min(self.spelling.timeout / 3);

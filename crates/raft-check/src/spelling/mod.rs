@@ -15,7 +15,7 @@ pub(crate) use reader::{Dialect, Read, Reader};
 pub(crate) use writer::{Case, Sample, Writer, Written};
 
 use crate::message::{Kind, Request};
-use crate::wire::Transcript;
+use crate::wire::{Event, Transcript};
 use std::time::Duration;
 
 /// Something that a program was seen to do, and that an exam can need.
@@ -117,6 +117,19 @@ impl Spelling {
 
     pub(crate) fn may_skip_reply(&self, request: &Request) -> bool {
         request.is_idle() && self.unanswered.contains(&request.kind)
+    }
+
+    /// A program whose entry 1 was a no-op in the calm run need not apply that entry, whatever an exam puts there.
+    pub(crate) fn begins_with_no_op(&self) -> bool {
+        let mut entries = self
+            .calm
+            .events
+            .iter()
+            .filter_map(Event::request)
+            .flat_map(Request::numbered);
+        entries
+            .find(|(index, _)| *index == 1)
+            .is_some_and(|(_, entry)| entry.value.is_none())
     }
 
     /// The time after which something that must happen is overdue, even on a busy machine.

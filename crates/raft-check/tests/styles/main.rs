@@ -180,6 +180,27 @@ fn rare_choices_pass_the_exams_that_they_affect() {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
+fn assert_passes(style: Style) {
+    let result = run(style, 0, &[]);
+    print("style", style, &result);
+    assert_eq!(grade(&result), Grade::Passed);
+}
+
+#[test]
+fn program_may_rely_on_a_no_op_as_its_first_entry() {
+    let mut style = Style {
+        no_op: true,
+        skips_first_entry: true,
+        ..Style::default()
+    };
+    assert_passes(style);
+    style.no_op = false;
+    assert_eq!(
+        grade(&run(style, 0, &["follower-applies".to_owned()])),
+        Grade::Broken
+    );
+}
+
 #[test]
 fn unknown_name_for_the_previous_index_asks_for_a_mapping() {
     let odd_name = Some(("prev_log_index", "prevLog"));

@@ -551,6 +551,9 @@ impl Raft {
             .cloned()
         {
             self.applied = entry.index;
+            if self.style.skips_first_entry && entry.index == 1 {
+                continue;
+            }
             let key = entry.key.to_string();
             let body = match self.store.get(&key) {
                 _ if entry.op == "write" => {

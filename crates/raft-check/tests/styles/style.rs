@@ -103,6 +103,8 @@ pub(crate) struct Style {
     pub(crate) batch_max: Option<usize>,
     pub(crate) sends_with_heartbeat: bool,
     pub(crate) no_op: bool,
+    /// It never applies entry 1, which is a no-op in any of its logs.
+    pub(crate) skips_first_entry: bool,
     pub(crate) applies_at_tick: bool,
     /// The service gets a snapshot only with the next append or timeout.
     pub(crate) restores_late: bool,
