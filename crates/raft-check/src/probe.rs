@@ -197,6 +197,7 @@ fn call(
         let sent = wire.record(Party::Node(from), Party::Node(to), body, Meaning::Other);
         wire.deliver(sent);
         let is_idle = wire.event(sent).request().is_some_and(Request::is_idle);
+        let is_current = (wire.event(sent).request()).is_some_and(|request| request.term == term);
         let may_skip = wire
             .event(sent)
             .request()
@@ -216,6 +217,10 @@ fn call(
             if is_idle {
                 reaction = Reaction::Reply(event.body());
             }
+        }
+        // Some followers mark a mismatch with a term such as -1. Their leaders may rely on that.
+        if is_current && !is_yes && reply.is_yes == Some(false) && reply.term.is_some_and(|own| own <= 0) {
+            reaction = Reaction::Reply(event.body());
         }
     }
     Ok(reaction)

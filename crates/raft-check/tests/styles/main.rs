@@ -202,6 +202,15 @@ fn program_may_rely_on_a_no_op_as_its_first_entry() {
 }
 
 #[test]
+fn leader_gets_the_refusal_of_its_own_followers_whatever_its_term() {
+    assert_passes(Style {
+        hint: Hint::Conflict,
+        marks_short_log: true,
+        ..Style::default()
+    });
+}
+
+#[test]
 fn unknown_name_for_the_previous_index_asks_for_a_mapping() {
     let odd_name = Some(("prev_log_index", "prevLog"));
     assert!(asks_for_mapping(

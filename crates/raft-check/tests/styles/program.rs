@@ -1,5 +1,6 @@
 //! Runs a Raft of some style as a Maelstrom program, in virtual time.
 
+use crate::message::Message;
 use crate::raft::{Effect, Raft};
 use crate::spelling::Spelling;
 use crate::style::Style;
@@ -166,6 +167,12 @@ impl Node {
             _ => {
                 let from = self.spelling.node_ids.iter().position(|id| message["src"] == *id);
                 let (from, plain) = from.zip(self.spelling.read(body)).ok_or("cannot parse")?;
+                if let Message::AppendEntriesReply(reply) = plain
+                    && style.marks_short_log
+                    && (reply.term > 0 && reply.conflict_index > 0 && reply.conflict_term == 0)
+                {
+                    return Err("no entry has the conflicting term");
+                }
                 match self.raft.receive(from, body["in_reply_to"].as_u64(), plain) {
                     Some(reply) => self.spelling.write(&reply),
                     None => return Ok(()),

@@ -361,6 +361,12 @@ impl Raft {
         let (previous, base) = (append.prev_log_index, self.base());
         let end = append.entries.last().map_or(previous, |entry| entry.index);
         match self.term_at(previous) {
+            None if previous > base && self.style.marks_short_log => {
+                return AppendReply {
+                    term: -1,
+                    ..retry(self.last() + 1, 0)
+                };
+            }
             None if previous > base => return retry(self.last() + 1, 0),
             None if self.has(Bug::DropsAppendAcrossSnapshot) => return success(end),
             None if self.has(Bug::MisplacesAppendFromStart) && previous == 0 => {
@@ -471,7 +477,7 @@ impl Raft {
 
     /// Updates a follower's progress from its reply.
     fn track(&mut self, peer: usize, sent: Option<(i64, i64)>, reply: AppendReply) {
-        if self.role != Role::Leader || reply.term != self.state.term {
+        if self.role != Role::Leader || ![self.state.term, -1].contains(&reply.term) {
             return;
         }
         let (previous, end) = match sent {

@@ -97,6 +97,8 @@ pub(crate) struct Style {
     pub(crate) omits_in_reply_to: bool,
 
     pub(crate) hint: Hint,
+    /// A follower whose log is too short says so with term -1. Its leader crashes on other refusals without a conflict.
+    pub(crate) marks_short_log: bool,
     pub(crate) match_index: bool,
     pub(crate) in_snapshot: InSnapshot,
     pub(crate) heartbeat_reply: HeartbeatReply,
