@@ -265,8 +265,9 @@ impl Exam {
                  it under `ignore` in a mapping."
             ),
             (_, others) if !others.is_empty() => format!(
-                "But the checker had to guess {others}, because your nodes showed none that follows Figure 2. Fix the \
-                 exams on followers first: `--only replication`."
+                "But the checker had to guess {others}, because your nodes showed none that follows Figure 2. If an \
+                 exam on followers is broken (`--only replication`), fix that first. Otherwise, let followers answer \
+                 every append, even a heartbeat, as Figure 2 says."
             ),
             _ => return self.with_evidence(attempt, finding),
         };

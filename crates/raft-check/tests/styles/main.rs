@@ -211,6 +211,13 @@ fn leader_gets_the_refusal_of_its_own_followers_whatever_its_term() {
 }
 
 #[test]
+fn follower_that_ignores_heartbeats_is_told_to_answer_them() {
+    let report = run(Style::draw(422), 422, &["deposed-by-reply".to_owned()]).unwrap();
+    let reason = &report.exams[0].reason;
+    assert!(reason.contains("even a heartbeat"), "{reason}");
+}
+
+#[test]
 fn unknown_name_for_the_previous_index_asks_for_a_mapping() {
     let odd_name = Some(("prev_log_index", "prevLog"));
     assert!(asks_for_mapping(
