@@ -12,7 +12,7 @@ mod redis;
 mod requests;
 mod resp;
 mod tls;
-mod turns;
+pub(crate) mod turns;
 
 pub use connection_commands::{CONNECTION_COMMANDS, ConnectionCommand};
 pub use feed::Feed;

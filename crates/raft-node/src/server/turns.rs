@@ -20,15 +20,15 @@ const NAME: &[u8] = b"SCRIPT-TURN";
 /// How long a turn lasts if its node does not end it. That is enough for a long script and its commit.
 const TURN_TIMEOUT: Duration = Duration::from_secs(1);
 const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
-const TURNS_MAX: usize = 64;
+const TURNS_MAX: usize = 128;
 const KEYS_MAX: usize = 16_384;
 
 /// The hashes of some keys. A collision only lets a write wait in vain.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Keys(BTreeSet<u32>);
+pub(crate) struct Keys(BTreeSet<u32>);
 
 impl Keys {
-    pub(super) fn add(&mut self, key: &[u8]) {
+    pub(crate) fn add(&mut self, key: &[u8]) {
         if self.0.len() < KEYS_MAX {
             self.0.insert(crc32c::crc32c(key));
         }
@@ -46,7 +46,7 @@ impl Keys {
         self.0.is_superset(&other.0)
     }
 
-    fn overlaps(&self, other: &Self) -> bool {
+    pub(super) fn overlaps(&self, other: &Self) -> bool {
         !self.0.is_disjoint(&other.0)
     }
 
@@ -78,11 +78,11 @@ fn written<'a>(words: &[&'a [u8]]) -> impl Iterator<Item = &'a [u8]> {
 
 /// The number of a node, and one that this node has not used since its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct TurnId([u8; 8]);
+pub(crate) struct TurnId([u8; 8]);
 
 impl TurnId {
     /// Returns the encoded request for this turn. A repetition goes to the end of the queue.
-    pub(super) fn request(self, keys: &Keys) -> Vec<u8> {
+    pub(crate) fn request(self, keys: &Keys) -> Vec<u8> {
         let hashes: Vec<_> = keys.0.iter().flat_map(|hash| hash.to_le_bytes()).collect();
         Request::Run(vec![NAME, &self.0, &hashes]).encode()
     }
@@ -115,14 +115,14 @@ impl Queued {
 
 /// The turns that have not ended, in the order of the log.
 #[derive(Default)]
-pub(super) struct Turns {
+pub(crate) struct Turns {
     queue: Mutex<Vec<Queued>>,
     changed: Notify,
     ids: AtomicU32,
 }
 
 impl Turns {
-    pub(super) fn new_id(&self, node: u32) -> TurnId {
+    pub(crate) fn new_id(&self, node: u32) -> TurnId {
         let number = self.ids.fetch_add(1, Ordering::Relaxed);
         TurnId((u64::from(node) << 32 | u64::from(number)).to_le_bytes())
     }

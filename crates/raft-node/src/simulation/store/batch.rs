@@ -69,3 +69,37 @@ fn no_client_of_a_contended_key_starves() {
         assert_eq!(report.finding, None, "seed {seed}");
     }
 }
+
+#[cfg(feature = "scripts")]
+#[test]
+fn script_does_not_wait_for_the_turn_of_another_key() {
+    use crate::server::turns::{Keys, Turns};
+    let script = async |cluster: Rc<Cluster>| {
+        operator::heal(&cluster);
+        tokio::time::sleep(Duration::from_secs(10)).await;
+        // A node asks for turns and never ends them: three for `slow`, and one for `other`.
+        let (turns, node) = (Turns::default(), cluster.node(NodeId(1))?);
+        for key in ["slow", "slow", "slow", "other"] {
+            let mut keys = Keys::default();
+            keys.add(key.as_bytes());
+            node.submit(&turns.new_id(99).request(&keys)).await.unwrap();
+        }
+        let count = async |key: &str| {
+            let (mut connection, started) =
+                (cluster.connect(NodeId(1)).unwrap(), tokio::time::Instant::now());
+            let reply = connection
+                .ask(&format!("EVAL return(redis.call('INCR','{key}')) 0"))
+                .await;
+            (reply.is_ok(), started.elapsed().as_secs_f64().round())
+        };
+        assert_eq!(
+            tokio::join!(count("slow"), count("other")),
+            ((true, 3.0), (true, 1.0))
+        );
+        Some(())
+    };
+    assert_eq!(
+        run_script(&Plan::new(0), Store::new(), false, script).finding,
+        None
+    );
+}

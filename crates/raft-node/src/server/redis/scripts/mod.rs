@@ -11,6 +11,7 @@
 mod batch;
 mod budget;
 mod cache;
+mod contended;
 mod job;
 #[cfg(feature = "scripts")]
 mod lua;
@@ -38,6 +39,7 @@ pub(super) use job::{Done, Job, Step};
 use crate::RequestError;
 use crate::kv::{Reply, is_one_of};
 use crate::server::redis::scripts::cache::Cache;
+use crate::server::redis::scripts::contended::{Contended, QUEUES};
 use crate::server::redis::scripts::job::Call;
 use crate::server::redis::scripts::queue::{Answer, Client, Kind, Queue};
 use crate::server::redis::scripts::threads::Threads;
@@ -76,7 +78,7 @@ impl Scripts {
             queues.spawn(Queue::new(kind, requests.clone(), threads.clone()).serve(receiver));
             sender
         };
-        let contended = start(Kind::Contended);
+        let contended = Contended::new((0..QUEUES).map(|_| start(Kind::Contended)));
         Self {
             cache: Cache::default(),
             requests: requests.clone(),

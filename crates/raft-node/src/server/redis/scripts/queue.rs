@@ -1,12 +1,13 @@
 //! Brings waiting jobs to their commit: a turn if they need one, a view, an attempt, and again after a conflict.
 //!
-//! A node has one queue for short jobs, and one for those of them that need a turn, so that the others do not wait for
+//! A node has one queue for short jobs, and some for those of them that need a turn, so that the others do not wait for
 //! it. Each long job has a queue of its own.
 
 use crate::RequestError;
 use crate::kv::{KeyValue, Reply, Request, View};
 use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Obstacle, Outcome};
 use crate::server::redis::scripts::budget::{LONG, SHORT, Timer};
+use crate::server::redis::scripts::contended::Contended;
 use crate::server::redis::scripts::job::Done;
 use crate::server::redis::scripts::threads::{NO_TURN, Threads};
 use crate::server::requests::Requests;
@@ -15,7 +16,7 @@ use std::collections::VecDeque;
 use std::mem::take;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
+use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
@@ -35,6 +36,8 @@ pub(super) struct Client {
     arrived: Instant,
     /// The keys for its turn.
     keys: Keys,
+    /// A copy, by which [`Contended`] knows that the client is still there.
+    shared_keys: Option<Arc<Keys>>,
     answer: oneshot::Sender<Answer>,
 }
 
@@ -45,9 +48,14 @@ impl Client {
             jobs,
             arrived: Instant::now(),
             keys: Keys::default(),
+            shared_keys: None,
             answer,
         };
         (client, receiver)
+    }
+
+    pub(super) fn share_keys(&mut self) -> Arc<Keys> {
+        self.shared_keys.insert(Arc::new(self.keys.clone())).clone()
     }
 
     fn answer(self, answer: Answer) {
@@ -80,8 +88,8 @@ impl Drop for Turn {
 }
 
 pub(super) enum Kind {
-    /// Passes the clients that need a turn to this queue.
-    Short(UnboundedSender<Client>),
+    /// Passes the clients that need a turn to these queues.
+    Short(Contended),
     Contended,
     Long {
         needs_turn: bool,
@@ -316,7 +324,7 @@ impl Queue {
     fn send_for_turn(&mut self, client: Client) -> Option<Client> {
         match &mut self.kind {
             Kind::Short(contended) => {
-                let _ = contended.send(client);
+                contended.send(client);
                 return None;
             }
             Kind::Contended => {}
