@@ -105,7 +105,7 @@ impl KeyValue {
     pub(super) fn is_unchanged(&self, watched: &Watched<'_>) -> bool {
         let removed = match self.data.get(watched.key) {
             Some(value) if value.has_expired(self.time_ms) => value.expiry_index(),
-            Some(value) => return value.version == watched.version,
+            Some(value) => return value.version() == watched.version,
             None => self.removals.latest(watched.key),
         };
         watched.version == 0 || removed <= watched.version

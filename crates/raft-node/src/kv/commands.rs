@@ -6,7 +6,7 @@ mod strings;
 use crate::kv::limits::{REPLY_BYTES_MAX, SCAN_COUNT, VALUE_BYTES_MAX, is_one_of};
 use crate::kv::pattern::matches_until;
 use crate::kv::reply::Reply;
-use crate::kv::store::{Bytes, Value};
+use crate::kv::store::{Key, Value};
 use crate::kv::{KeyValue, Now};
 
 /// A command of the key-value store.
@@ -147,8 +147,8 @@ commands! {
         set_all(store, args, now, "MSETNX").map(|()| Reply::Number(1))
     };
     1 "PERSIST" 2 "key" Write |store, args, now| {
-        let known = store.get(args[0]).filter(|value| value.expires_ms > 0).map(|value| value.bytes.clone());
-        Ok(changed(known.map(|bytes| store.set(args[0], &bytes, 0, now)).is_some()))
+        let known = store.get(args[0]).filter(|value| value.expires_ms() > 0).cloned();
+        Ok(changed(known.map(|value| store.set(args[0], value.bytes(), 0, now)).is_some()))
     };
     1 "PEXPIRE" -3 "key milliseconds [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("pexpire", 1, now.time_ms), now);
     3 "PEXPIREAT" -3 "key time [NX | XX | GT | LT]" Write |store, args, now| expire(store, args, ("pexpireat", 1, 0), now);
@@ -168,7 +168,7 @@ commands! {
         Ok(changed(is_new))
     };
     3 "SETRANGE" 4 "key offset value" Write strings::set_range;
-    1 "STRLEN" 2 "key" Read |store, args, _| Ok(count(store.get(args[0]).map_or(0, |value| value.bytes.len())));
+    1 "STRLEN" 2 "key" Read |store, args, _| Ok(count(store.get(args[0]).map_or(0, |value| value.bytes().len())));
     3 "SUBSTR" 4 "key start end" Read strings::get_range;
     3 "TOUCH" -2 "key [key ...]" Read exists;
     1 "TTL" 2 "key" Read |store, args, time_ms| Ok(seconds(time_left(store, args[0], time_ms)));
@@ -177,7 +177,7 @@ commands! {
     1 "VERSION" 2 "key" Read |store, args, _| {
         // This command does not exist in Redis. Its reply is the index of the entry that last changed the
         // key, or 0 if there is no such key.
-        Ok(Reply::Number(store.get(args[0]).map_or(0, |value| i64::try_from(value.version).unwrap_or(i64::MAX))))
+        Ok(Reply::Number(store.get(args[0]).map_or(0, |value| i64::try_from(value.version()).unwrap_or(i64::MAX))))
     };
 }
 
@@ -227,7 +227,7 @@ fn changed(changed: bool) -> Reply {
     Reply::Number(changed.into())
 }
 
-fn keys<'a>(store: &KeyValue, keys: impl Iterator<Item = &'a Bytes>) -> Answered {
+fn keys<'a>(store: &KeyValue, keys: impl Iterator<Item = &'a Key>) -> Answered {
     let live = keys.filter(|key| store.get(key).is_some());
     live.map(|key| store.reply_with(key))
         .collect::<Result<_, _>>()
@@ -235,21 +235,21 @@ fn keys<'a>(store: &KeyValue, keys: impl Iterator<Item = &'a Bytes>) -> Answered
 }
 
 fn append(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
-    let known = store.get(args[0]).cloned();
-    let (before, expires_ms) =
-        known.map_or((Bytes::from(&[][..]), 0), |value| (value.bytes, value.expires_ms));
+    let known = store.get(args[0]);
+    let (before, expires_ms) = known.map_or((&[][..], 0), |value| (value.bytes(), value.expires_ms()));
     if now.version >= 2 && before.len() + args[1].len() > VALUE_BYTES_MAX {
         return Err(Wrong::ValueTooLong);
     }
-    let bytes = [&before[..], args[1]].concat();
+    let bytes = [before, args[1]].concat();
     store.set(args[0], &bytes, expires_ms, now);
     Ok(count(bytes.len()))
 }
 
 fn add(store: &mut KeyValue, key: &[u8], by: i64, now: Now) -> Result<Reply, Wrong> {
     let known = store.get(key);
-    let (before, expires_ms) =
-        known.map_or(Ok((0, 0)), |value| Ok((integer(&value.bytes)?, value.expires_ms)))?;
+    let (before, expires_ms) = known.map_or(Ok((0, 0)), |value| {
+        Ok((integer(value.bytes())?, value.expires_ms()))
+    })?;
     let sum = before.checked_add(by).ok_or(Wrong::Overflow)?;
     store.set(key, sum.to_string().as_bytes(), expires_ms, now);
     Ok(Reply::Number(sum))
@@ -273,7 +273,7 @@ fn rename(store: &mut KeyValue, args: &[&[u8]], replaces: bool, now: Now) -> Res
     let is_free = replaces || store.get(args[1]).is_none();
     if is_free && args[0] != args[1] {
         store.remove(args[0], now);
-        store.set(args[1], &value.bytes, value.expires_ms, now);
+        store.set(args[1], value.bytes(), value.expires_ms(), now);
     }
     Ok(is_free)
 }
@@ -355,14 +355,11 @@ fn set(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
     let known = (args.len() > 2).then(|| store.get(args[0]).cloned()).flatten();
     let sets = must_exist.is_none_or(|must| must == known.is_some());
     if sets {
-        let kept = known
-            .as_ref()
-            .filter(|_| keeps)
-            .map_or(0, |value| value.expires_ms);
+        let kept = known.as_ref().filter(|_| keeps).map_or(0, Value::expires_ms);
         store.set(args[0], args[1], expires_ms.unwrap_or(kept), now);
     }
     Ok(match (gets, sets) {
-        (true, _) => known.map_or(Ok(Reply::Nothing), |value| store.reply_with(&value.bytes))?,
+        (true, _) => known.map_or(Ok(Reply::Nothing), |value| store.reply_with(value.bytes()))?,
         (false, true) => Reply::OK,
         (false, false) => Reply::Nothing,
     })
@@ -375,13 +372,13 @@ fn getex(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong>
         [_, option, value] => Some(moment(option, Some(value), "getex", now)?.ok_or(Wrong::Syntax)?),
         _ => return Err(Wrong::Syntax),
     };
-    let Some(bytes) = store.get(args[0]).map(|value| value.bytes.clone()) else {
+    let Some(value) = store.get(args[0]).cloned() else {
         return Ok(Reply::Nothing);
     };
     if let Some(expires_ms) = expires_ms {
-        store.set(args[0], &bytes, expires_ms, now);
+        store.set(args[0], value.bytes(), expires_ms, now);
     }
-    store.reply_with(&bytes)
+    store.reply_with(value.bytes())
 }
 
 /// `command` is the name for errors, the unit in milliseconds, and the time from which the argument counts.
@@ -411,21 +408,17 @@ fn expire(store: &mut KeyValue, args: &[&[u8]], command: (&'static str, i64, u64
     let expires_ms = span.checked_mul(unit).and_then(|span| span.checked_add(time_ms));
     let expires_ms = expires_ms.ok_or(Wrong::Expiry(name))?;
     let expires_ms = u64::try_from(expires_ms).unwrap_or(0).max(1);
-    let Some(Value {
-        bytes,
-        expires_ms: known,
-        ..
-    }) = store.get(args[0]).cloned()
-    else {
+    let Some(value) = store.get(args[0]).cloned() else {
         return Ok(Reply::Number(0));
     };
+    let known = value.expires_ms();
     // A key that never expires counts as expiring later than any other.
     let fits = (!is_new || known == 0)
         && (!exists || known != 0)
         && (!later || known != 0 && expires_ms > known)
         && (!earlier || known == 0 || expires_ms < known);
     if fits {
-        store.set(args[0], &bytes, expires_ms, now);
+        store.set(args[0], value.bytes(), expires_ms, now);
     }
     Ok(changed(fits))
 }
@@ -434,8 +427,8 @@ fn expire(store: &mut KeyValue, args: &[&[u8]], command: (&'static str, i64, u64
 fn time_left(store: &KeyValue, key: &[u8], time_ms: u64) -> i64 {
     match store.get(key) {
         None => -2,
-        Some(Value { expires_ms: 0, .. }) => -1,
-        Some(value) => i64::try_from(value.expires_ms.saturating_sub(time_ms)).unwrap_or(i64::MAX),
+        Some(value) if value.expires_ms() == 0 => -1,
+        Some(value) => i64::try_from(value.expires_ms().saturating_sub(time_ms)).unwrap_or(i64::MAX),
     }
 }
 

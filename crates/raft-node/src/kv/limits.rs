@@ -110,7 +110,7 @@ pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
         Request::Once { request, .. } => return work(request, store),
         _ => return 0,
     };
-    let stored = |key: &[u8]| store.get(key).map_or(0, |value| value.bytes.len());
+    let stored = |key: &[u8]| store.get(key).map_or(0, |value| value.bytes().len());
     // The greatest length that each written key can have reached.
     let mut lengths = BTreeMap::new();
     let mut work = 0;

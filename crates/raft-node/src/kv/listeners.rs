@@ -46,14 +46,14 @@ impl KeyValue {
         self.listeners.push(listener);
     }
 
-    pub(super) fn record_change(&mut self, key: &[u8], value: Option<&Bytes>, now: Now) {
+    pub(super) fn record_change(&mut self, key: &[u8], value: Option<&[u8]>, now: Now) {
         if self.listeners.is_empty() {
             return;
         }
         self.changes.push(Change {
             index: now.index,
             key: key.into(),
-            value: value.cloned(),
+            value: value.map(Bytes::from),
         });
     }
 

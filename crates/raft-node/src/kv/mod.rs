@@ -56,6 +56,7 @@ pub(crate) use reply_size::ReplySize;
 pub use request::{Checkpoint, Request, Watched};
 pub use restore::restore;
 pub use store::Bytes;
+pub(crate) use store::Value;
 #[cfg(feature = "server")]
 pub(crate) use view::View;
 pub(crate) use votes::Votes;
@@ -64,7 +65,7 @@ use crate::kv::commands::{Run, Wrong};
 use crate::kv::limits::{EXPIRED_PER_ENTRY, REPLY_BYTES_MAX};
 use crate::kv::once::Replies;
 use crate::kv::removals::Removals;
-use crate::kv::store::{Store, Value};
+use crate::kv::store::{Key, Store};
 use crate::{Command, Frozen, StateMachine};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -245,7 +246,8 @@ impl KeyValue {
     /// Returns the value of a key, and the index of the entry that changed it last.
     #[must_use]
     pub fn value_and_version(&self, key: &[u8]) -> Option<(Vec<u8>, u64)> {
-        self.get(key).map(|value| (value.bytes.to_vec(), value.version))
+        self.get(key)
+            .map(|value| (value.bytes().to_vec(), value.version()))
     }
 
     /// Returns the version of a key for [`Watched`]. A missing key also has a version, so that a transaction
@@ -254,7 +256,7 @@ impl KeyValue {
     pub fn version(&self, key: &[u8]) -> u64 {
         // The version of a missing key is at least 1, because version 0 has another meaning in [`Watched`].
         // No existing key has version 1, because the first entry of a log is never a command.
-        self.get(key).map_or(self.index.max(1), |value| value.version)
+        self.get(key).map_or(self.index.max(1), Value::version)
     }
 
     /// Returns at most `count` keys that begin with `prefix`, in order. Starts after the key `after`, or with
@@ -270,7 +272,7 @@ impl KeyValue {
         &'a self,
         prefix: &'a [u8],
         after: &'a [u8],
-    ) -> impl Iterator<Item = &'a Bytes> {
+    ) -> impl Iterator<Item = &'a Key> {
         let all = self.data.keys_from(prefix.max(after));
         all.skip_while(move |key| ***key == *after && !after.is_empty())
             .take_while(move |key| key.starts_with(prefix))
@@ -279,8 +281,8 @@ impl KeyValue {
 
     /// Like [`KeyValue::value_and_version`], but copies nothing.
     #[cfg(feature = "server")]
-    pub(crate) fn shared_value(&self, key: &[u8]) -> Option<(Bytes, u64)> {
-        self.get(key).map(|value| (value.bytes.clone(), value.version))
+    pub(crate) fn shared_value(&self, key: &[u8]) -> Option<(Value, u64)> {
+        self.get(key).map(|value| (value.clone(), value.version()))
     }
 
     /// Returns the time at which the next key expires, in milliseconds since 1970. The leader submits a
@@ -384,7 +386,7 @@ impl KeyValue {
             .data
             .get(key)
             .filter(|value| !value.has_expired(self.time_ms))?;
-        self.note_expiry((value.expires_ms > 0).then_some(value.expires_ms));
+        self.note_expiry((value.expires_ms() > 0).then_some(value.expires_ms()));
         Some(value)
     }
 
@@ -412,7 +414,7 @@ impl KeyValue {
 
     fn value(&self, key: &[u8]) -> Result<Reply, Wrong> {
         self.get(key)
-            .map_or(Ok(Reply::Nothing), |value| self.reply_with(&value.bytes))
+            .map_or(Ok(Reply::Nothing), |value| self.reply_with(value.bytes()))
     }
 
     /// Copies a key or a value into a reply, if there is room. This limit does not affect the data, so it also
@@ -434,14 +436,8 @@ impl KeyValue {
             return;
         }
         self.keep_old_value(key, false);
-        let bytes = Bytes::from(bytes);
-        self.record_change(key, Some(&bytes), now);
-        let value = Value {
-            bytes,
-            version: now.index,
-            expires_ms,
-        };
-        self.data.set(key, value);
+        self.record_change(key, Some(bytes), now);
+        self.data.set(key, Value::new(bytes, now.index, expires_ms));
     }
 
     /// Deletes a key. Returns whether it existed and had not expired.

@@ -65,7 +65,7 @@ impl ReplySize {
 
     /// Returns a closer upper bound, which holds until the store changes.
     pub(crate) fn in_store(&self, store: &KeyValue) -> u64 {
-        let length = |key: &Vec<u8>| store.data.get(key).map_or(0, |value| value.bytes.len());
+        let length = |key: &Vec<u8>| store.data.get(key).map_or(0, |value| value.bytes().len());
         let values = self
             .keys
             .iter()

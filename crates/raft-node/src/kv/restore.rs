@@ -28,13 +28,9 @@ pub fn restore(options: &Options, storage: &impl Storage, mut store: KeyValue) -
         .saturating_mul(INDEX_STEP)
         .saturating_add(raft::draw::mix(hash, options.config.cluster.0.into()) % OFFSETS * OFFSET_STEP);
     for (key, value) in store.data.clone().iter() {
-        store.data.set(
-            key,
-            Value {
-                version,
-                ..value.clone()
-            },
-        );
+        store
+            .data
+            .set(key, Value::new(value.bytes(), version, value.expires_ms()));
     }
     store.index = version;
     // The keys expire by the old log's time, which may have been ahead of the clocks.

@@ -12,7 +12,7 @@
 use crate::Frozen;
 use crate::entry::{read_number, write_number};
 use crate::kv::once::Answered;
-use crate::kv::store::{Bytes, Value};
+use crate::kv::store::{Key, Value};
 use crate::kv::{KeyValue, VERSION};
 use std::io::{self, BufRead, BufReader, Read};
 
@@ -33,7 +33,7 @@ pub(super) fn freeze(store: &KeyValue) -> Frozen {
         numbers.iter().for_each(|number| write_number(*number, &mut head));
         file.write_all(&head)?;
         for (key, value) in data.iter() {
-            write_record(file, [value.version, value.expires_ms], [key, &value.bytes])?;
+            write_record(file, [value.version(), value.expires_ms()], [key, value.bytes()])?;
         }
         for (id, answered) in replies.iter() {
             write_record(
@@ -100,35 +100,31 @@ impl Reader<'_> {
             let answered = Answered {
                 time_ms,
                 fingerprint,
-                reply,
+                reply: reply.into(),
             };
-            store.replies.insert(&id, answered);
+            store.replies.insert(id, answered);
         }
         Ok(())
     }
 
-    fn key_with_value(&mut self) -> io::Result<(Bytes, Value)> {
+    fn key_with_value(&mut self) -> io::Result<(Key, Value)> {
         let ([version, expires_ms], [key, bytes]) = self.record()?;
-        let value = Value {
-            bytes,
-            version,
-            expires_ms,
-        };
-        Ok((key, value))
+        Ok((key.into(), Value::new(bytes, version, expires_ms)))
     }
 
-    fn record(&mut self) -> io::Result<([u64; 2], [Bytes; 2])> {
+    fn record(&mut self) -> io::Result<([u64; 2], [&[u8]; 2])> {
         let numbers = [self.number()?, self.number()?];
         let lengths = [self.number()?, self.number()?];
-        Ok((numbers, [self.bytes(lengths[0])?, self.bytes(lengths[1])?]))
+        self.buffer.clear();
+        let middle = self.append_to_buffer(lengths[0])?;
+        self.append_to_buffer(lengths[1])?;
+        Ok((numbers, self.buffer.split_at(middle).into()))
     }
 
     /// A damaged length reserves no memory: the buffer grows only with the bytes that arrive.
-    fn bytes(&mut self, length: u64) -> io::Result<Bytes> {
-        self.buffer.clear();
+    fn append_to_buffer(&mut self, length: u64) -> io::Result<usize> {
         let found = (&mut self.data).take(length).read_to_end(&mut self.buffer)?;
-        let is_whole = found as u64 == length;
-        is_whole.then(|| self.buffer[..].into()).ok_or_else(unreadable)
+        (found as u64 == length).then_some(found).ok_or_else(unreadable)
     }
 
     fn number(&mut self) -> io::Result<u64> {

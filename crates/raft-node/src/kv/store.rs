@@ -1,45 +1,30 @@
 //! The data: keys with values, versions and expiry times. Cloning is cheap at any size.
 
+mod key;
+mod tree;
+mod value;
+
+pub(crate) use key::Key;
+pub(crate) use value::Value;
+
 use crate::kv::lengths::Lengths;
 use crate::kv::limits::size;
 use equivalent::{Comparable, Equivalent};
-use imbl::{OrdMap, OrdSet};
 use std::cmp::Ordering;
 use std::sync::Arc;
+use tree::Tree;
 
 /// A key or a value. Its copies share the same memory.
 pub type Bytes = Arc<[u8]>;
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Value {
-    pub(super) bytes: Bytes,
-    /// The index of the log entry that last changed this key.
-    pub(super) version: u64,
-    /// When the key expires, in milliseconds since 1970. It is compared with the times in the log. 0 if the
-    /// key never expires.
-    pub(super) expires_ms: u64,
-}
-
-impl Value {
-    pub(super) const fn has_expired(&self, time_ms: u64) -> bool {
-        self.expires_ms > 0 && self.expires_ms <= time_ms
-    }
-
-    /// Returns the index that counts as the removal of this value when it expires. The entry that deletes it
-    /// would be wrong, because clients may have seen the key as missing before that entry.
-    pub(super) const fn expiry_index(&self) -> u64 {
-        self.version.saturating_add(1)
-    }
-}
 
 /// All keys, with indexes for scans and expiry.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Store {
     /// Sorted by [`position`]. A scan returns them in this order, so that it can continue from its cursor alone,
     /// and a lookup compares numbers instead of keys.
-    values: OrdMap<(u64, Bytes), Value>,
-    by_name: OrdSet<Bytes>,
-    expiring: OrdSet<(u64, Bytes)>,
+    values: Tree<(u64, Key), Value>,
+    by_name: Tree<Key, ()>,
+    expiring: Tree<(u64, Key), ()>,
     /// The sum of the hashes of all keys with their values.
     hash: u64,
     bytes: u64,
@@ -55,23 +40,24 @@ impl<'a> Lookup<'a> {
     }
 }
 
-impl Equivalent<(u64, Bytes)> for Lookup<'_> {
-    fn equivalent(&self, other: &(u64, Bytes)) -> bool {
+impl Equivalent<(u64, Key)> for Lookup<'_> {
+    fn equivalent(&self, other: &(u64, Key)) -> bool {
         self.compare(other).is_eq()
     }
 }
 
-impl Comparable<(u64, Bytes)> for Lookup<'_> {
-    fn compare(&self, other: &(u64, Bytes)) -> Ordering {
+impl Comparable<(u64, Key)> for Lookup<'_> {
+    #[inline]
+    fn compare(&self, other: &(u64, Key)) -> Ordering {
         self.0.cmp(&other.0).then_with(|| self.1.cmp(&other.1))
     }
 }
 
 /// Returns a hash of a key with its value, version and expiry time.
 fn hash(key: &[u8], value: &Value) -> u64 {
-    let bytes = u64::from(crc32c::crc32c(key)) << 32 | u64::from(crc32c::crc32c(&value.bytes));
-    let known = raft::draw::mix(bytes, value.version);
-    raft::draw::mix(known, value.expires_ms)
+    let bytes = u64::from(crc32c::crc32c(key)) << 32 | u64::from(crc32c::crc32c(value.bytes()));
+    let known = raft::draw::mix(bytes, value.version());
+    raft::draw::mix(known, value.expires_ms())
 }
 
 /// Returns the position of a key in a scan, which is the same on every node and in every version of this
@@ -90,92 +76,87 @@ pub(super) fn stable_hash(bytes: &[u8]) -> u64 {
     raft::draw::mix(hash, 0)
 }
 
-/// Passes the items at even places to `insert`, then the others. A B-tree that gets sorted items one after the
-/// other leaves its nodes half empty. This way, the second pass fills them.
-fn insert_in_two_passes<T>(items: impl Iterator<Item = T>, mut insert: impl FnMut(T)) {
-    let mut items = items.fuse().peekable();
-    let mut skipped = Vec::new();
-    while items.peek().is_some() {
-        // Few enough that the second pass finds the nodes in the CPU's cache.
-        for _ in 0..1_024 {
-            items.next().into_iter().for_each(&mut insert);
-            skipped.extend(items.next());
+/// Fastest if the keys come in the order of [`Store::iter`].
+impl FromIterator<(Key, Value)> for Store {
+    fn from_iter<I: IntoIterator<Item = (Key, Value)>>(items: I) -> Self {
+        let items = items
+            .into_iter()
+            .map(|(key, value)| ((position(&key), key), value));
+        let values: Tree<_, _> = items.collect();
+        let mut store = Self::default();
+        let (mut names, mut expiring) = (Vec::with_capacity(values.len()), Vec::new());
+        for ((_, key), value) in values.iter() {
+            store.count(key, value);
+            names.push(key.clone());
+            if value.expires_ms() > 0 {
+                expiring.push((value.expires_ms(), key.clone()));
+            }
         }
-        skipped.drain(..).for_each(&mut insert);
+        Self {
+            values,
+            by_name: into_set(names),
+            expiring: into_set(expiring),
+            ..store
+        }
     }
 }
 
-/// Fastest if the keys come in the order of [`Store::iter`].
-impl FromIterator<(Bytes, Value)> for Store {
-    fn from_iter<I: IntoIterator<Item = (Bytes, Value)>>(items: I) -> Self {
-        let (mut store, mut names) = (Self::default(), Vec::new());
-        insert_in_two_passes(items.into_iter(), |(key, value)| {
-            store.count(&key, &value);
-            let expires_ms = value.expires_ms;
-            if let Some(replaced) = store.values.insert((position(&key), key.clone()), value) {
-                store.discount(&key, &replaced);
-                store.expiring.remove(&Lookup(replaced.expires_ms, &key));
-            }
-            if expires_ms > 0 {
-                store.expiring.insert((expires_ms, key.clone()));
-            }
-            names.push(key);
-        });
-        names.sort_unstable();
-        insert_in_two_passes(names.into_iter(), |key| _ = store.by_name.insert(key));
-        store
-    }
+fn into_set<T: Ord + Clone>(mut items: Vec<T>) -> Tree<T, ()> {
+    items.sort_unstable();
+    items.into_iter().map(|item| (item, ())).collect()
 }
 
 impl Store {
     pub(super) fn get(&self, key: &[u8]) -> Option<&Value> {
-        self.values.get(&Lookup::of(key))
+        self.values.get(&Lookup::of(key)).map(|(_, value)| value)
     }
 
     pub(super) fn set(&mut self, key: &[u8], value: Value) {
-        let (lookup, expires_ms) = (Lookup::of(key), value.expires_ms);
+        let (lookup, expires_ms) = (Lookup::of(key), value.expires_ms());
         self.count(key, &value);
-        let Some(known) = self.values.get_mut(&lookup) else {
-            return self.insert(&lookup, value);
+        let name = Key::from(key);
+        let previous_ms = if let Some(replaced) = self.values.insert((lookup.0, name.clone()), value) {
+            self.discount(key, &replaced);
+            replaced.expires_ms()
+        } else {
+            self.by_name.insert(name, ());
+            0
         };
-        let replaced = std::mem::replace(known, value);
-        self.discount(key, &replaced);
-        if replaced.expires_ms != expires_ms {
-            let shared = self.expiring.remove(&Lookup(replaced.expires_ms, key));
-            if expires_ms > 0 {
-                let key = shared.map_or_else(|| key.into(), |(_, key)| key);
-                self.expiring.insert((expires_ms, key));
+        if expires_ms != previous_ms {
+            self.forget_expiry(key, previous_ms);
+            // The stored key, so that all trees share a long one.
+            if expires_ms > 0
+                && let Some(((_, name), _)) = self.values.get(&lookup)
+            {
+                self.expiring.insert((expires_ms, name.clone()), ());
             }
         }
     }
 
-    fn insert(&mut self, &Lookup(position, key): &Lookup<'_>, value: Value) {
-        let key = Bytes::from(key);
-        self.by_name.insert(key.clone());
-        if value.expires_ms > 0 {
-            self.expiring.insert((value.expires_ms, key.clone()));
-        }
-        self.values.insert((position, key), value);
+    pub(super) fn remove(&mut self, key: &[u8]) -> Option<Value> {
+        let ((_, name), value) = self.values.remove(&Lookup::of(key))?;
+        self.discount(key, &value);
+        self.by_name.remove(&name);
+        self.forget_expiry(key, value.expires_ms());
+        Some(value)
     }
 
-    pub(super) fn remove(&mut self, key: &[u8]) -> Option<Value> {
-        let value = self.values.remove(&Lookup::of(key))?;
-        self.discount(key, &value);
-        self.by_name.remove(key);
-        self.expiring.remove(&Lookup(value.expires_ms, key));
-        Some(value)
+    fn forget_expiry(&mut self, key: &[u8], expires_ms: u64) {
+        if expires_ms > 0 {
+            self.expiring.remove(&Lookup(expires_ms, key));
+        }
     }
 
     fn count(&mut self, key: &[u8], value: &Value) {
         self.hash = self.hash.wrapping_add(hash(key, value));
-        self.bytes += size(key, &value.bytes);
-        self.lengths.add(&value.bytes);
+        self.bytes += size(key, value.bytes());
+        self.lengths.add(value.bytes());
     }
 
     fn discount(&mut self, key: &[u8], value: &Value) {
         self.hash = self.hash.wrapping_sub(hash(key, value));
-        self.bytes -= size(key, &value.bytes);
-        self.lengths.remove(&value.bytes);
+        self.bytes -= size(key, value.bytes());
+        self.lengths.remove(value.bytes());
     }
 
     /// Returns a hash of all data. It is the same on every node that has applied the same entries.
@@ -197,38 +178,38 @@ impl Store {
     }
 
     /// Returns the keys that have expired by `time_ms`, oldest first.
-    pub(super) fn expired(&self, time_ms: u64) -> impl Iterator<Item = &Bytes> {
-        let due = self.expiring.iter();
+    pub(super) fn expired(&self, time_ms: u64) -> impl Iterator<Item = &Key> {
+        let due = self.expiring.iter().map(|(item, ())| item);
         due.take_while(move |(expires, _)| *expires <= time_ms)
             .map(|(_, key)| key)
     }
 
     /// Returns the first expiry time after `time_ms`.
     pub(super) fn expiry_after(&self, time_ms: u64) -> Option<u64> {
-        let first = (time_ms.checked_add(1)?, Bytes::from(&[][..]));
-        self.expiring.range(first..).next().map(|(expires, _)| *expires)
+        let mut later = self.expiring.iter_from(&Lookup(time_ms.checked_add(1)?, &[]));
+        later.next().map(|((expires, _), ())| *expires)
     }
 
     pub(super) fn next_expiry(&self) -> Option<u64> {
-        self.expiring.get_min().map(|(expires, _)| *expires)
+        self.expiry_after(0)
     }
 
     /// Returns all keys from `first` onwards, sorted.
-    pub(super) fn keys_from(&self, first: &[u8]) -> impl Iterator<Item = &Bytes> {
-        self.by_name.range(Bytes::from(first)..)
+    pub(super) fn keys_from(&self, first: &[u8]) -> impl Iterator<Item = &Key> {
+        self.by_name.iter_from(&Key::from(first)).map(|(key, ())| key)
     }
 
     /// Returns all keys with their values, in the order of a scan.
-    pub(super) fn iter(&self) -> impl Iterator<Item = (&Bytes, &Value)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&Key, &Value)> {
         self.values.iter().map(|((_, key), value)| (key, value))
     }
 
     /// Returns the next keys of a scan from `cursor`, and the next cursor. There are at least `count` keys,
     /// unless the scan ends.
-    pub(super) fn scan(&self, cursor: u64, count: usize) -> (Vec<Bytes>, u64) {
+    pub(super) fn scan(&self, cursor: u64, count: usize) -> (Vec<Key>, u64) {
         let mut keys = Vec::new();
         let mut last = 0;
-        for ((position, key), _) in self.values.range(Lookup(cursor, &[])..) {
+        for ((position, key), _) in self.values.iter_from(&Lookup(cursor, &[])) {
             // Keys with the same position must be returned together, or the scan would skip some.
             if keys.len() >= count && *position != last {
                 return (keys, *position);
@@ -240,19 +221,71 @@ impl Store {
     }
 }
 
-#[test]
-fn collected_store_equals_one_whose_keys_were_set_in_turn() {
-    // More than one round of two passes, with an odd rest.
-    let items = (0..5_001_u64).map(|number| {
-        let value = Value {
-            bytes: number.to_string().as_bytes().into(),
-            version: number,
-            expires_ms: number % 3,
-        };
-        (Bytes::from(format!("key {number}").as_bytes()), value)
-    });
-    let collected: Store = items.clone().collect();
-    let mut expected = Store::default();
-    items.for_each(|(key, value)| expected.set(&key, value));
-    assert_eq!(format!("{collected:?}"), format!("{expected:?}"));
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raft::draw::mix;
+    use std::collections::BTreeMap;
+
+    /// Returns a key that may be inline or not, and its value.
+    fn item(step: u64) -> (Vec<u8>, Value) {
+        let number = mix(1, step) % 3_000;
+        let width = usize::try_from(number % 30).unwrap();
+        let value = Value::new(step.to_string().as_bytes(), step, mix(2, step) % 4);
+        (format!("{number:0width$}").into_bytes(), value)
+    }
+
+    #[test]
+    fn collected_store_equals_one_whose_keys_were_set_in_turn() {
+        let items = (0..5_000).map(item);
+        let mut expected = Store::default();
+        items.clone().for_each(|(key, value)| expected.set(&key, value));
+        let unsorted: Store = items.map(|(key, value)| (key[..].into(), value)).collect();
+        let sorted: Store = expected
+            .iter()
+            .map(|(key, value)| (key.clone(), value.clone()))
+            .collect();
+        assert_eq!(format!("{unsorted:?}"), format!("{expected:?}"));
+        assert_eq!(format!("{sorted:?}"), format!("{expected:?}"));
+    }
+
+    #[test]
+    fn indexes_match_a_model_after_sets_and_removals() {
+        let (mut store, mut model) = (Store::default(), BTreeMap::new());
+        for step in 0..20_000 {
+            let (key, value) = item(step);
+            if mix(3, step).is_multiple_of(3) {
+                let removed = store
+                    .remove(&key)
+                    .map(|value| (value.expires_ms(), value.version()));
+                assert_eq!(removed, model.remove(&key));
+            } else {
+                model.insert(key.clone(), (value.expires_ms(), step));
+                store.set(&key, value);
+            }
+        }
+        let names = store.keys_from(b"01").map(|key| key.to_vec());
+        assert!(names.eq(model.range(b"01".to_vec()..).map(|(key, _)| key.clone())));
+
+        let mut expected: Vec<_> = model.keys().map(Vec::as_slice).collect();
+        expected.sort_by_key(|key| position(key));
+        assert!(store.scan(0, usize::MAX).0.iter().map(|key| &**key).eq(expected));
+
+        let mut expected: Vec<_> = model
+            .iter()
+            .map(|(key, (expires_ms, _))| (*expires_ms, &key[..]))
+            .collect();
+        expected.retain(|(expires_ms, _)| (1..=2).contains(expires_ms));
+        expected.sort_unstable();
+        assert!(
+            store
+                .expired(2)
+                .map(|key| &**key)
+                .eq(expected.iter().map(|(_, key)| *key))
+        );
+        assert_eq!(
+            [0, 2, 3].map(|time_ms| store.expiry_after(time_ms)),
+            [Some(1), Some(3), None]
+        );
+    }
 }

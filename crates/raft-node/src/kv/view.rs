@@ -164,9 +164,9 @@ impl View {
             let value = self.own.data.get(&key).cloned();
             if value.is_none() && before.is_none() {
                 // The key was created and deleted, which a `WATCH` must notice.
-                self.writes.push((key.clone(), Some(Value::default())));
+                self.writes.push((key.clone(), Some(Value::new(&[], 0, 0))));
             }
-            self.written_bytes += key.len() + value.as_ref().map_or(0, |value| value.bytes.len());
+            self.written_bytes += key.len() + value.as_ref().map_or(0, |value| value.bytes().len());
             self.keys.insert(key.clone(), true);
             self.writes.push((key, value));
         }
@@ -218,15 +218,15 @@ impl View {
         };
         let searches: Vec<_> = self.searches.iter().map(expect).collect();
         // An expiry time is absolute, so that the key ends exactly when the script was told.
-        let expiry = |value: &Value| (value.expires_ms > 0).then(|| value.expires_ms.to_string());
+        let expiry = |value: &Value| (value.expires_ms() > 0).then(|| value.expires_ms().to_string());
         let expiries: Vec<_> = (self.writes.iter())
             .map(|(_, value)| value.as_ref().and_then(expiry))
             .collect();
         let writes = self.writes.iter().zip(&expiries).map(|write| match write {
             ((key, None), _) => vec![&b"DEL"[..], key],
-            ((key, Some(value)), None) => vec![&b"SET"[..], key, &value.bytes],
+            ((key, Some(value)), None) => vec![&b"SET"[..], key, value.bytes()],
             ((key, Some(value)), Some(time)) => {
-                vec![&b"SET"[..], key, &value.bytes, b"PXAT", time.as_bytes()]
+                vec![&b"SET"[..], key, value.bytes(), b"PXAT", time.as_bytes()]
             }
         });
         let flush = self.has_flushed.then(|| vec![&b"FLUSHDB"[..]]);

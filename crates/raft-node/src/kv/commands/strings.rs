@@ -2,6 +2,7 @@
 
 use crate::kv::commands::{Answered, Wrong, count, integer};
 use crate::kv::limits::VALUE_BYTES_MAX;
+use crate::kv::store::Value;
 use crate::kv::{KeyValue, Now, Reply};
 
 /// Redis has the same limits.
@@ -10,7 +11,7 @@ const DECIMALS_MAX: usize = 17;
 
 pub(super) fn get_range(store: &KeyValue, args: &[&[u8]], _: u64) -> Answered {
     let (start, end) = (integer(args[1])?, integer(args[2])?);
-    let value = store.get(args[0]).map_or(&[][..], |value| &value.bytes);
+    let value = store.get(args[0]).map_or(&[][..], Value::bytes);
     let position = |index: i64| {
         let distance = usize::try_from(index.unsigned_abs()).unwrap_or(usize::MAX);
         if index < 0 {
@@ -28,13 +29,14 @@ pub(super) fn set_range(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Answe
     let offset = usize::try_from(integer(args[1])?).map_err(|_| Wrong::Offset)?;
     let (known, end) = (store.get(args[0]), offset.saturating_add(args[2].len()));
     if args[2].is_empty() {
-        return Ok(count(known.map_or(0, |value| value.bytes.len())));
+        return Ok(count(known.map_or(0, |value| value.bytes().len())));
     }
     if end > VALUE_BYTES_MAX {
         return Err(Wrong::ValueTooLong);
     }
-    let (mut bytes, expires_ms) =
-        known.map_or((Vec::new(), 0), |value| (value.bytes.to_vec(), value.expires_ms));
+    let (mut bytes, expires_ms) = known.map_or((Vec::new(), 0), |value| {
+        (value.bytes().to_vec(), value.expires_ms())
+    });
     bytes.resize(bytes.len().max(end), 0);
     bytes[offset..end].copy_from_slice(args[2]);
     store.set(args[0], &bytes, expires_ms, now);
@@ -45,8 +47,9 @@ pub(super) fn set_range(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Answe
 /// decimals as its parts have, so that 0.1 and 0.2 give 0.3 on every node.
 pub(super) fn add_float(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Answered {
     let known = store.get(args[0]);
-    let (before, expires_ms) =
-        known.map_or(Ok((0.0, 0)), |value| Ok((float(&value.bytes)?, value.expires_ms)))?;
+    let (before, expires_ms) = known.map_or(Ok((0.0, 0)), |value| {
+        Ok((float(value.bytes())?, value.expires_ms()))
+    })?;
     let step = float(args[1])?;
     let decimals = |number: f64| {
         number

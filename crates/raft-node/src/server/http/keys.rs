@@ -39,13 +39,13 @@ pub(super) async fn get_key(
     if !conditions.passes_if_none_match(Some(version)) {
         return Ok((StatusCode::NOT_MODIFIED, [tag(version)]).into_response());
     }
-    let value = served.downloads.reserve(value.len()).await?.attach(value);
+    let value = served.downloads.reserve(value.bytes().len()).await?.attach(value);
     let kind = HeaderValue::from_static("application/octet-stream");
     Ok(([tag(version), (CONTENT_TYPE, kind)], value).into_response())
 }
 
 /// Returns the value of a key and its version.
-async fn read(served: &Served, key: &str) -> Result<Option<(crate::kv::Bytes, u64)>, Failure> {
+async fn read(served: &Served, key: &str) -> Result<Option<(crate::kv::Value, u64)>, Failure> {
     let key = key.to_owned();
     let read = move |store: &KeyValue| store.shared_value(key.as_bytes());
     Ok(served.requests.read(read).await?)

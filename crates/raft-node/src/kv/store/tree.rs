@@ -1,0 +1,405 @@
+//! A sorted map that needs little more memory than its items. Cloning takes constant time.
+//!
+//! It is a B+ tree in which a change copies the nodes on its path that a clone shares. The nodes of
+//! [`imbl::OrdMap`] have room for 16 items, and are about two thirds full. These are wider, and are vectors that
+//! grow slot by slot, which saves about 45 bytes for each key of the store.
+
+use equivalent::Comparable;
+use std::cmp::Ordering;
+use std::{fmt, iter, mem, slice};
+use triomphe::Arc;
+
+/// A node with more items or children is split.
+const WIDTH_MAX: usize = 64;
+/// A node with fewer is merged with a neighbour.
+const WIDTH_MIN: usize = WIDTH_MAX / 4;
+/// A node with more unused slots gives them back.
+const SPARE_MAX: usize = 8;
+/// A search skips this number of slots at a time.
+const STRIDE: usize = 8;
+
+#[derive(Clone)]
+pub(super) struct Tree<K, V> {
+    root: Arc<Node<K, V>>,
+    len: usize,
+}
+
+/// Only the root can be empty. All leaves have the same depth.
+#[derive(Clone)]
+enum Node<K, V> {
+    Leaf(Vec<(K, V)>),
+    Branch(Vec<Child<K, V>>),
+}
+
+/// A node with a lower bound of its keys. The bounds along the left edge of the tree are never used.
+type Child<K, V> = (K, Arc<Node<K, V>>);
+
+impl<K, V> Default for Tree<K, V> {
+    fn default() -> Self {
+        Self {
+            root: Arc::new(Node::Leaf(Vec::new())),
+            len: 0,
+        }
+    }
+}
+
+/// Takes linear time as long as the keys ascend. The remaining items are inserted one by one.
+impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for Tree<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(items: I) -> Self {
+        let mut items = items.into_iter().peekable();
+        let mut next = items.next();
+        let ascending = iter::from_fn(|| {
+            let item = next.take()?;
+            next = items.next_if(|(key, _)| *key > item.0);
+            Some(item)
+        });
+        let mut level = into_nodes(ascending, Node::Leaf);
+        let len = level.iter().map(Node::width).sum();
+        while level.len() > 1 {
+            level = into_nodes(level.into_iter().map(Node::into_child), Node::Branch);
+        }
+        let root = Arc::new(level.remove(0));
+        let mut tree = Self { root, len };
+        items.for_each(|(key, value)| _ = tree.insert(key, value));
+        tree
+    }
+}
+
+/// Distributes `items` over at least one node, leaving room for inserts.
+fn into_nodes<T, N>(items: impl Iterator<Item = T>, node: impl Fn(Vec<T>) -> N) -> Vec<N> {
+    let (mut nodes, mut rest) = (Vec::new(), Vec::new());
+    for item in items {
+        if rest.len() == WIDTH_MAX {
+            // Enough remain for the last node.
+            nodes.push(node(rest.drain(..WIDTH_MAX - WIDTH_MIN).collect()));
+        }
+        rest.push(item);
+    }
+    shrink(&mut rest);
+    nodes.push(node(rest));
+    nodes
+}
+
+impl<K: Ord + Clone, V: Clone> Tree<K, V> {
+    pub(super) const fn len(&self) -> usize {
+        self.len
+    }
+
+    pub(super) fn get(&self, key: &impl Comparable<K>) -> Option<&(K, V)> {
+        let mut node = &*self.root;
+        loop {
+            match node {
+                Node::Branch(children) => node = &children[child_for(children, key)].1,
+                Node::Leaf(items) => return items.get(search(items, key).ok()?),
+            }
+        }
+    }
+
+    /// Returns the previous value. An equal key in the tree is kept.
+    pub(super) fn insert(&mut self, key: K, value: V) -> Option<V> {
+        let root = Arc::make_mut(&mut self.root);
+        let previous = root.insert(key, value);
+        if let Some(upper) = root.split_if_too_wide() {
+            let lower = mem::replace(root, Node::Leaf(Vec::new()));
+            *root = Node::Branch(vec![lower.into_child(), upper]);
+        }
+        self.len += usize::from(previous.is_none());
+        previous
+    }
+
+    pub(super) fn remove(&mut self, key: &impl Comparable<K>) -> Option<(K, V)> {
+        let removed = Arc::make_mut(&mut self.root).remove(key)?;
+        if let Node::Branch(children) = &*self.root
+            && let [(_, only)] = &children[..]
+        {
+            self.root = only.clone();
+        }
+        self.len -= 1;
+        Some(removed)
+    }
+
+    pub(super) fn iter(&self) -> Iter<'_, K, V> {
+        let mut iter = Iter::default();
+        iter.enter(&self.root);
+        iter
+    }
+
+    /// Returns the items from `first` onwards.
+    pub(super) fn iter_from(&self, first: &impl Comparable<K>) -> Iter<'_, K, V> {
+        let (mut iter, mut node) = (Iter::default(), &*self.root);
+        loop {
+            match node {
+                Node::Branch(children) => {
+                    let place = child_for(children, first);
+                    iter.branches.push(children[place + 1..].iter());
+                    node = &children[place].1;
+                }
+                Node::Leaf(items) => {
+                    let (Ok(place) | Err(place)) = search(items, first);
+                    iter.leaf = items[place..].iter();
+                    return iter;
+                }
+            }
+        }
+    }
+}
+
+impl<K: Ord + Clone, V: Clone> Node<K, V> {
+    fn width(&self) -> usize {
+        match self {
+            Self::Leaf(items) => items.len(),
+            Self::Branch(children) => children.len(),
+        }
+    }
+
+    fn into_child(self) -> Child<K, V> {
+        let bound = match &self {
+            Self::Leaf(items) => &items[0].0,
+            Self::Branch(children) => &children[0].0,
+        };
+        (bound.clone(), Arc::new(self))
+    }
+
+    /// May leave this node too wide.
+    fn insert(&mut self, key: K, value: V) -> Option<V> {
+        match self {
+            Self::Leaf(items) => match search(items, &key) {
+                Ok(place) => Some(mem::replace(&mut items[place].1, value)),
+                Err(place) => {
+                    insert_at(items, place, (key, value));
+                    None
+                }
+            },
+            Self::Branch(children) => {
+                let place = child_for(children, &key);
+                let child = Arc::make_mut(&mut children[place].1);
+                let previous = child.insert(key, value);
+                if let Some(upper) = child.split_if_too_wide() {
+                    insert_at(children, place + 1, upper);
+                }
+                previous
+            }
+        }
+    }
+
+    /// May leave this node too narrow.
+    fn remove(&mut self, key: &impl Comparable<K>) -> Option<(K, V)> {
+        match self {
+            Self::Leaf(items) => search(items, key).ok().map(|place| remove_at(items, place)),
+            Self::Branch(children) => {
+                let place = child_for(children, key);
+                let child = Arc::make_mut(&mut children[place].1);
+                let removed = child.remove(key)?;
+                if child.width() < WIDTH_MIN {
+                    let left = place.saturating_sub(1);
+                    let (_, right) = remove_at(children, left + 1);
+                    let merged = Arc::make_mut(&mut children[left].1);
+                    merged.append(Arc::unwrap_or_clone(right));
+                    if let Some(upper) = merged.split_if_too_wide() {
+                        insert_at(children, left + 1, upper);
+                    }
+                }
+                Some(removed)
+            }
+        }
+    }
+
+    fn append(&mut self, right: Self) {
+        match (self, right) {
+            (Self::Leaf(items), Self::Leaf(more)) => append(items, more),
+            (Self::Branch(children), Self::Branch(more)) => append(children, more),
+            _ => unreachable!("all leaves have the same depth"),
+        }
+    }
+
+    /// Returns the upper half.
+    fn split_if_too_wide(&mut self) -> Option<Child<K, V>> {
+        (self.width() > WIDTH_MAX).then(|| match self {
+            Self::Leaf(items) => Self::Leaf(split(items)).into_child(),
+            Self::Branch(children) => Self::Branch(split(children)).into_child(),
+        })
+    }
+}
+
+/// Returns the place of the child to which `key` belongs.
+fn child_for<K, V>(children: &[Child<K, V>], key: &impl Comparable<K>) -> usize {
+    search(&children[1..], key).map_or_else(|place| place, |place| place + 1)
+}
+
+/// Returns the place of `key`, or the place at which it belongs. A binary search is up to twice as slow in a large
+/// tree, because it waits for one cache miss after the other. Here the CPU can load the next slots early.
+fn search<K, V>(items: &[(K, V)], key: &impl Comparable<K>) -> Result<usize, usize> {
+    let is_before = |(other, _): &(K, V)| key.compare(other).is_gt();
+    let mut place = 0;
+    while items.get(place + STRIDE - 1).is_some_and(is_before) {
+        place += STRIDE;
+    }
+    for (other, _) in &items[place..] {
+        match key.compare(other) {
+            Ordering::Greater => place += 1,
+            Ordering::Equal => return Ok(place),
+            Ordering::Less => break,
+        }
+    }
+    Err(place)
+}
+
+fn insert_at<T>(items: &mut Vec<T>, place: usize, item: T) {
+    // Allocators round sizes up, so most calls move nothing.
+    items.reserve_exact(1);
+    items.insert(place, item);
+}
+
+fn remove_at<T>(items: &mut Vec<T>, place: usize) -> T {
+    let item = items.remove(place);
+    if items.capacity() - items.len() > SPARE_MAX {
+        shrink(items);
+    }
+    item
+}
+
+fn append<T>(items: &mut Vec<T>, more: Vec<T>) {
+    items.reserve_exact(more.len());
+    items.extend(more);
+}
+
+fn split<T>(items: &mut Vec<T>) -> Vec<T> {
+    let upper = items.split_off(items.len() / 2);
+    shrink(items);
+    upper
+}
+
+/// `shrink_to_fit` is not enough: an allocator may keep a block that is half used.
+fn shrink<T>(items: &mut Vec<T>) {
+    let mut exact = Vec::with_capacity(items.len());
+    exact.append(items);
+    *items = exact;
+}
+
+/// The items of a [`Tree`], in order.
+pub(super) struct Iter<'a, K, V> {
+    /// The children that remain on each level, from the root downwards.
+    branches: Vec<slice::Iter<'a, Child<K, V>>>,
+    leaf: slice::Iter<'a, (K, V)>,
+}
+
+impl<K, V> Default for Iter<'_, K, V> {
+    fn default() -> Self {
+        Self {
+            branches: Vec::new(),
+            leaf: [].iter(),
+        }
+    }
+}
+
+impl<'a, K, V> Iter<'a, K, V> {
+    fn enter(&mut self, node: &'a Node<K, V>) {
+        match node {
+            Node::Leaf(items) => self.leaf = items.iter(),
+            Node::Branch(children) => self.branches.push(children.iter()),
+        }
+    }
+}
+
+impl<'a, K, V> Iterator for Iter<'a, K, V> {
+    type Item = &'a (K, V);
+
+    fn next(&mut self) -> Option<Self::Item> {
+        loop {
+            if let Some(item) = self.leaf.next() {
+                return Some(item);
+            }
+            match self.branches.last_mut()?.next() {
+                Some((_, node)) => self.enter(node),
+                None => _ = self.branches.pop(),
+            }
+        }
+    }
+}
+
+impl<K: Ord + Clone + fmt::Debug, V: Clone + fmt::Debug> fmt::Debug for Tree<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_list().entries(self.iter()).finish()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raft::draw::mix;
+    use std::collections::BTreeMap;
+
+    type Model = BTreeMap<u64, u64>;
+
+    /// Checks the widths and spare slots of all nodes, and returns the depth.
+    fn depth(node: &Node<u64, u64>, width_min: usize) -> usize {
+        assert!((width_min..=WIDTH_MAX).contains(&node.width()));
+        let (capacity, below) = match node {
+            Node::Leaf(items) => (items.capacity(), 0),
+            Node::Branch(children) => {
+                let depths: Vec<_> = children
+                    .iter()
+                    .map(|(_, child)| depth(child, WIDTH_MIN))
+                    .collect();
+                assert!(depths.len() > 1 && depths.iter().all(|depth| *depth == depths[0]));
+                (children.capacity(), depths[0])
+            }
+        };
+        assert!(capacity - node.width() <= SPARE_MAX);
+        below + 1
+    }
+
+    /// Returns the depth.
+    fn assert_same(tree: &Tree<u64, u64>, model: &Model) -> usize {
+        assert_eq!(tree.len(), model.len());
+        assert!(tree.iter().copied().eq(model.clone()));
+        depth(&tree.root, 0)
+    }
+
+    #[test]
+    fn tree_and_its_clones_match_a_model_while_it_grows_and_empties() {
+        const KEYS: u64 = 20_000;
+        // Random keys, then ascending ones, then descending ones.
+        let orders: [fn(u64) -> u64; 3] = [|step| mix(1, step), |step| step, |step| u64::MAX - step];
+        for (seed, order) in (0..).zip(orders) {
+            let (mut tree, mut model, mut clones) = (Tree::default(), Model::new(), Vec::new());
+            for step in 0..4 * KEYS {
+                let (key, other) = (order(step) % KEYS, mix(seed + 10, step) % KEYS);
+                let insert_percent = [90, 50, 10, 0][usize::try_from(step / KEYS).unwrap()];
+                if mix(seed + 20, step) % 100 < insert_percent {
+                    assert_eq!(tree.insert(key, step), model.insert(key, step));
+                } else {
+                    assert_eq!(tree.remove(&key), model.remove_entry(&key));
+                }
+                assert_eq!(tree.get(&other).map(|(_, value)| value), model.get(&other));
+                let found = tree.iter_from(&other).map(|(key, value)| (key, value));
+                assert!(found.take(3).eq(model.range(other..).take(3)));
+                if step % 2_500 == 0 {
+                    clones.push((tree.clone(), model.clone()));
+                }
+            }
+            for item in model {
+                assert_eq!(tree.remove(&item.0), Some(item));
+            }
+            assert_eq!(assert_same(&tree, &Model::new()), 1);
+            let depths = clones.iter().map(|(tree, model)| assert_same(tree, model));
+            assert_eq!(depths.max(), Some(3));
+        }
+    }
+
+    #[test]
+    fn collected_tree_matches_a_model_at_any_size_and_in_any_order() {
+        for count in (0..200).chain([3_072, 3_088, 3_089, 5_000]) {
+            let sorted = (0..count).map(|key| (key, 0));
+            let repeated = (count / 2..count).rev().map(|key| (key, 1));
+            let random = (0..count).map(|step| (mix(count, step) % (2 * count), step));
+            let mixed = sorted.clone().chain(repeated).chain(random);
+            for items in [Vec::from_iter(sorted), Vec::from_iter(mixed)] {
+                let (tree, mut model) = (Tree::from_iter(items.clone()), Model::new());
+                model.extend(items);
+                assert_same(&tree, &model);
+                assert!(model.into_iter().all(|item| tree.get(&item.0) == Some(&item)));
+            }
+        }
+    }
+}
