@@ -76,34 +76,36 @@ pub(super) fn stable_hash(bytes: &[u8]) -> u64 {
     raft::draw::mix(hash, 0)
 }
 
-/// Fastest if the keys come in the order of [`Store::iter`].
+/// Takes keys in the order of [`Store::iter`] all at once, and sets the remaining ones in turn.
 impl FromIterator<(Key, Value)> for Store {
     fn from_iter<I: IntoIterator<Item = (Key, Value)>>(items: I) -> Self {
         let items = items
             .into_iter()
             .map(|(key, value)| ((position(&key), key), value));
-        let values: Tree<_, _> = items.collect();
-        let mut store = Self::default();
-        let (mut names, mut expiring) = (Vec::with_capacity(values.len()), Vec::new());
-        for ((_, key), value) in values.iter() {
-            store.count(key, value);
+        let mut items = items.peekable();
+        let (mut store, mut names, mut expiring) = (Self::default(), Vec::new(), Vec::new());
+        let mut next = items.next();
+        let sorted = std::iter::from_fn(|| {
+            let (place, value) = next.take()?;
+            next = items.next_if(|(later, _)| *later > place);
+            let key = &place.1;
+            store.count(key, &value);
             names.push(key.clone());
             if value.expires_ms() > 0 {
                 expiring.push((value.expires_ms(), key.clone()));
             }
-        }
-        Self {
-            values,
-            by_name: into_set(names),
-            expiring: into_set(expiring),
-            ..store
-        }
+            Some((place, value))
+        });
+        store.values = Tree::from_sorted(sorted);
+        (store.by_name, store.expiring) = (into_set(names), into_set(expiring));
+        items.for_each(|((_, key), value)| store.set(&key, value));
+        store
     }
 }
 
 fn into_set<T: Ord + Clone>(mut items: Vec<T>) -> Tree<T, ()> {
     items.sort_unstable();
-    items.into_iter().map(|item| (item, ())).collect()
+    Tree::from_sorted(items.into_iter().map(|item| (item, ())))
 }
 
 impl Store {

@@ -6,7 +6,7 @@
 
 use equivalent::Comparable;
 use std::cmp::Ordering;
-use std::{fmt, iter, mem, slice};
+use std::{fmt, mem, slice};
 use triomphe::Arc;
 
 /// A node with more items or children is split.
@@ -43,28 +43,6 @@ impl<K, V> Default for Tree<K, V> {
     }
 }
 
-/// Takes linear time as long as the keys ascend. The remaining items are inserted one by one.
-impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for Tree<K, V> {
-    fn from_iter<I: IntoIterator<Item = (K, V)>>(items: I) -> Self {
-        let mut items = items.into_iter().peekable();
-        let mut next = items.next();
-        let ascending = iter::from_fn(|| {
-            let item = next.take()?;
-            next = items.next_if(|(key, _)| *key > item.0);
-            Some(item)
-        });
-        let mut level = into_nodes(ascending, Node::Leaf);
-        let len = level.iter().map(Node::width).sum();
-        while level.len() > 1 {
-            level = into_nodes(level.into_iter().map(Node::into_child), Node::Branch);
-        }
-        let root = Arc::new(level.remove(0));
-        let mut tree = Self { root, len };
-        items.for_each(|(key, value)| _ = tree.insert(key, value));
-        tree
-    }
-}
-
 /// Distributes `items` over at least one node, leaving room for inserts.
 fn into_nodes<T, N>(items: impl Iterator<Item = T>, node: impl Fn(Vec<T>) -> N) -> Vec<N> {
     let (mut nodes, mut rest) = (Vec::new(), Vec::new());
@@ -81,6 +59,19 @@ fn into_nodes<T, N>(items: impl Iterator<Item = T>, node: impl Fn(Vec<T>) -> N) 
 }
 
 impl<K: Ord + Clone, V: Clone> Tree<K, V> {
+    /// Takes linear time. The keys must be strictly ascending.
+    pub(super) fn from_sorted(items: impl Iterator<Item = (K, V)>) -> Self {
+        let mut level = into_nodes(items, Node::Leaf);
+        let len = level.iter().map(Node::width).sum();
+        while level.len() > 1 {
+            level = into_nodes(level.into_iter().map(Node::into_child), Node::Branch);
+        }
+        let root = Arc::new(level.remove(0));
+        let tree = Self { root, len };
+        debug_assert!(tree.iter().is_sorted_by(|a, b| a.0 < b.0));
+        tree
+    }
+
     pub(super) const fn len(&self) -> usize {
         self.len
     }
@@ -388,18 +379,12 @@ mod tests {
     }
 
     #[test]
-    fn collected_tree_matches_a_model_at_any_size_and_in_any_order() {
+    fn tree_from_sorted_items_matches_a_model_at_any_size() {
         for count in (0..200).chain([3_072, 3_088, 3_089, 5_000]) {
-            let sorted = (0..count).map(|key| (key, 0));
-            let repeated = (count / 2..count).rev().map(|key| (key, 1));
-            let random = (0..count).map(|step| (mix(count, step) % (2 * count), step));
-            let mixed = sorted.clone().chain(repeated).chain(random);
-            for items in [Vec::from_iter(sorted), Vec::from_iter(mixed)] {
-                let (tree, mut model) = (Tree::from_iter(items.clone()), Model::new());
-                model.extend(items);
-                assert_same(&tree, &model);
-                assert!(model.into_iter().all(|item| tree.get(&item.0) == Some(&item)));
-            }
+            let model: Model = (0..count).map(|key| (key, mix(0, key))).collect();
+            let tree = Tree::from_sorted(model.clone().into_iter());
+            assert_same(&tree, &model);
+            assert!(model.into_iter().all(|item| tree.get(&item.0) == Some(&item)));
         }
     }
 }
