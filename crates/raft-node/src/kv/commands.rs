@@ -228,7 +228,7 @@ fn changed(changed: bool) -> Reply {
 }
 
 fn keys<'a>(store: &KeyValue, keys: impl Iterator<Item = &'a Key>) -> Answered {
-    let live = keys.filter(|key| store.get(key).is_some());
+    let live = keys.filter(|key| store.is_live(key));
     live.map(|key| store.reply_with(key))
         .collect::<Result<_, _>>()
         .map(Reply::List)

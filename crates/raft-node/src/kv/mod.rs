@@ -276,7 +276,7 @@ impl KeyValue {
         let all = self.data.keys_from(prefix.max(after));
         all.skip_while(move |key| ***key == *after && !after.is_empty())
             .take_while(move |key| key.starts_with(prefix))
-            .filter(|key| self.get(key).is_some())
+            .filter(|key| self.is_live(key))
     }
 
     /// Like [`KeyValue::value_and_version`], but copies nothing.
@@ -388,6 +388,15 @@ impl KeyValue {
             .filter(|value| !value.has_expired(self.time_ms))?;
         self.note_expiry((value.expires_ms() > 0).then_some(value.expires_ms()));
         Some(value)
+    }
+
+    /// Returns whether a stored key has not expired. Needs no lookup if no key has an expiry time.
+    fn is_live(&self, stored: &Key) -> bool {
+        if self.data.expiring_len() > 0 {
+            return self.get(stored).is_some();
+        }
+        self.touch(stored);
+        true
     }
 
     fn touch(&self, key: &[u8]) {

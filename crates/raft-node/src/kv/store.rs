@@ -170,7 +170,6 @@ impl Store {
         self.values.len()
     }
 
-    #[cfg(feature = "server")]
     pub(super) fn expiring_len(&self) -> usize {
         self.expiring.len()
     }
