@@ -86,8 +86,8 @@ fn values_are_converted_as_in_redis() {
             "-ERR user_script:2: invalid argument #1 to 'match' (string expected, got boolean)",
         ),
         (
-            "local s = ('ab'):rep(2e4) .. 'c' return {{s:find('bc')}, {s:find('ab', -4, true)}, {s:find('ca')}, #s:split(('ba'):rep(5000))}",
-            ":40000|:40001|:39999|:40000||:4",
+            "local s = ('ab'):rep(2e4) .. 'c' return {{s:find('bc')}, {s:find('ab', -4, true)}, {s:find('ca')}, #s:split(('ab'):rep(5000))}",
+            ":40000|:40001|:39999|:40000||:5",
         ),
     ] {
         assert_eq!(eval(&mut client, script, "1 k v"), reply, "{script}");
