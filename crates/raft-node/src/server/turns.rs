@@ -141,7 +141,13 @@ impl Turns {
             return;
         };
         let mut queue = self.queue();
-        queue.retain(|turn| turn.id != id);
+        if let Some(position) = queue.iter().position(|turn| turn.id == id) {
+            let ended = queue.remove(position);
+            if let Request::Transaction { .. } = request {
+                // Its node has seen the earlier turns of its keys expire. One that replays the log would wait for each.
+                (queue.extract_if(..position, |turn| turn.keys.overlaps(&ended.keys))).for_each(drop);
+            }
+        }
         if let ([hashes], true) = (rest, queue.len() < TURNS_MAX) {
             let hashes = hashes.as_chunks().0.iter().take(KEYS_MAX);
             queue.push(Queued {
@@ -262,6 +268,19 @@ mod tests {
         let started = Instant::now();
         turns.wait_for_begin(ids[2]).await;
         assert_eq!(started.elapsed(), TURN_TIMEOUT);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn replay_of_a_log_does_not_bring_back_turns_that_have_expired() {
+        let turns = Turns::default();
+        let other_key = ask(&turns, &["b"]);
+        for _ in 0..3 {
+            // A node has crashed in its turn, and another has gone on.
+            ask(&turns, &["a"]);
+            commit(&turns, ask(&turns, &["a"]), &Reply::List(Vec::new()));
+        }
+        assert!(now_or_never(turns.wait_for_begin(ask(&turns, &["a"]))).is_some());
+        assert!(turns.has(other_key));
     }
 
     #[tokio::test(start_paused = true)]
