@@ -77,9 +77,9 @@ impl<T> AppendList<T> {
         if number < first {
             return self.groups.front()?.get(number);
         }
-        let place = number - first;
-        match self.groups.get(1 + place / GROUP) {
-            Some(group) => group.get(place % GROUP),
+        let offset = number - first;
+        match self.groups.get(1 + offset / GROUP) {
+            Some(group) => group.get(offset % GROUP),
             None => self.chunks.get(number - self.grouped()),
         }
     }

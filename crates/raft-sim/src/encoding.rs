@@ -51,10 +51,10 @@ impl Packer {
         let differing = || {
             (0..)
                 .zip(slots)
-                .map(|(place, slot)| (place, slot.get()))
-                .filter(|(place, value)| *value != usual_at(usual, *place))
+                .map(|(position, slot)| (position, slot.get()))
+                .filter(|(position, value)| *value != usual_at(usual, *position))
         };
-        self.number(differing().fold(0, |bits, (place, _)| bits | 1 << place));
+        self.number(differing().fold(0, |bits, (position, _)| bits | 1 << position));
         for (_, value) in differing() {
             self.number(value);
         }
@@ -125,11 +125,11 @@ impl<'a> Unpacker<'a> {
         usual: &[u64],
     ) -> Result<(), PackError> {
         let mut bits = self.number()?;
-        for (place, slot) in (0..).zip(slots) {
+        for (position, slot) in (0..).zip(slots) {
             let value = if bits & 1 == 1 {
                 self.number()?
             } else {
-                usual_at(usual, place)
+                usual_at(usual, position)
             };
             slot.set(value).ok_or(PackError::Value(of))?;
             bits >>= 1;
@@ -155,8 +155,8 @@ impl<'a> Unpacker<'a> {
 }
 
 /// Returns the usual value of a slot, or 0 if `usual` is too short.
-fn usual_at(usual: &[u64], place: u32) -> u64 {
-    usual.get(place as usize).copied().unwrap_or(0)
+fn usual_at(usual: &[u64], position: u32) -> u64 {
+    usual.get(position as usize).copied().unwrap_or(0)
 }
 
 /// One number of a row ([`Packer::row`]), of any supported type. A row has at most 64 slots, and new slots

@@ -162,8 +162,8 @@ mod tests {
             of(0, 1, Payload::Configuration(b"a")),
             of(0, 1, Payload::Configuration(b"b")),
         ];
-        for (place, one) in all.iter().enumerate() {
-            assert!(all[place + 1..].iter().all(|other| other != one), "{place}");
+        for (position, one) in all.iter().enumerate() {
+            assert!(all[position + 1..].iter().all(|other| other != one), "{position}");
         }
     }
 

@@ -125,9 +125,9 @@ impl fmt::Display for Letter {
             .node
             .0
             .checked_sub(1)
-            .and_then(|place| u8::try_from(place).ok())
+            .and_then(|offset| u8::try_from(offset).ok())
         {
-            Some(place @ 0..26) => write!(f, "{}", char::from(b'A' + place)),
+            Some(offset @ 0..26) => write!(f, "{}", char::from(b'A' + offset)),
             _ => write!(f, "node {}", self.node),
         }
     }

@@ -69,24 +69,24 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let place = self.find(key).ok()?;
-        self.0.get(place).map(|(_, value)| value)
+        let index = self.find(key).ok()?;
+        self.0.get(index).map(|(_, value)| value)
     }
 
     pub(crate) fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
     {
-        let place = self.find(key).ok()?;
-        self.0.get_mut(place).map(|(_, value)| value)
+        let index = self.find(key).ok()?;
+        self.0.get_mut(index).map(|(_, value)| value)
     }
 
     /// Sets the value of a key. Returns its previous value, or `None` if the key is new.
     pub(crate) fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.find(&key) {
-            Ok(place) => Some(std::mem::replace(&mut self.0[place].1, value)),
-            Err(place) => {
-                self.0.insert(place, (key, value));
+            Ok(index) => Some(std::mem::replace(&mut self.0[index].1, value)),
+            Err(index) => {
+                self.0.insert(index, (key, value));
                 None
             }
         }
@@ -96,32 +96,32 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let place = self.find(key).ok()?;
-        Some(self.0.remove(place).1)
+        let index = self.find(key).ok()?;
+        Some(self.0.remove(index).1)
     }
 
     /// Returns the value of a key. If the map does not have the key, inserts it with the result of `value`.
     pub(crate) fn get_or_insert_with(&mut self, key: K, value: impl FnOnce() -> V) -> &mut V {
-        let place = match self.find(&key) {
-            Ok(place) => place,
-            Err(place) => {
-                self.0.insert(place, (key, value()));
-                place
+        let index = match self.find(&key) {
+            Ok(index) => index,
+            Err(index) => {
+                self.0.insert(index, (key, value()));
+                index
             }
         };
-        &mut self.0[place].1
+        &mut self.0[index].1
     }
 
     /// Positions of the entries whose keys are in this range.
-    fn places(&self, keys: &impl RangeBounds<K>) -> Range<usize> {
+    fn index_range(&self, keys: &impl RangeBounds<K>) -> Range<usize> {
         let start = match keys.start_bound() {
-            Bound::Included(first) => self.find(first).unwrap_or_else(|place| place),
-            Bound::Excluded(before) => self.find(before).map_or_else(|place| place, |place| place + 1),
+            Bound::Included(first) => self.find(first).unwrap_or_else(|index| index),
+            Bound::Excluded(before) => self.find(before).map_or_else(|index| index, |index| index + 1),
             Bound::Unbounded => 0,
         };
         let end = match keys.end_bound() {
-            Bound::Included(last) => self.find(last).map_or_else(|place| place, |place| place + 1),
-            Bound::Excluded(end) => self.find(end).unwrap_or_else(|place| place),
+            Bound::Included(last) => self.find(last).map_or_else(|index| index, |index| index + 1),
+            Bound::Excluded(end) => self.find(end).unwrap_or_else(|index| index),
             Bound::Unbounded => self.0.len(),
         };
         start..end.max(start)
@@ -129,12 +129,14 @@ impl<K: Ord, V> SortedMap<K, V> {
 
     /// Entries whose keys are in this range.
     pub(crate) fn range(&self, keys: impl RangeBounds<K>) -> impl DoubleEndedIterator<Item = (&K, &V)> {
-        self.0[self.places(&keys)].iter().map(|(key, value)| (key, value))
+        self.0[self.index_range(&keys)]
+            .iter()
+            .map(|(key, value)| (key, value))
     }
 
     /// Removes all entries whose keys are in this range.
     pub(crate) fn remove_range(&mut self, keys: impl RangeBounds<K>) {
-        self.0.drain(self.places(&keys));
+        self.0.drain(self.index_range(&keys));
     }
 }
 

@@ -103,7 +103,7 @@ fn not_utf8(bytes: &[u8], valid: usize) -> NotText {
 
 /// Converts all line ends to `\n` if the text has lone `\r` line ends, as old Macs wrote them.
 fn line_ends(text: &str) -> Cow<'_, str> {
-    let alone = |(place, _): (usize, &str)| text.as_bytes().get(place + 1) != Some(&b'\n');
+    let alone = |(offset, _): (usize, &str)| text.as_bytes().get(offset + 1) != Some(&b'\n');
     if !text.match_indices('\r').any(alone) {
         return Cow::Borrowed(text);
     }

@@ -106,7 +106,7 @@ impl Action {
         packer.number(
             (0..)
                 .zip(parts)
-                .fold(0, |bits, (place, has)| bits | u64::from(has) << place),
+                .fold(0, |bits, (bit, has)| bits | u64::from(has) << bit),
         );
         for node in [node, from, to].into_iter().flatten() {
             packer.node(node);
@@ -157,13 +157,13 @@ impl Action {
     pub(crate) fn unpack(from: &mut Unpacker<'_>) -> Result<Self, PackError> {
         let deed = usize::try_from(from.number()?)
             .ok()
-            .and_then(|place| ActionKind::ALL.get(place))
+            .and_then(|position| ActionKind::ALL.get(position))
             .ok_or(PackError::Unknown("an action"))?;
         let parts = from.number()?;
         if parts >> PARTS != 0 {
             return Err(PackError::Unknown("a part of an action"));
         }
-        let has = |place: u32| parts >> place & 1 == 1;
+        let has = |bit: u32| parts >> bit & 1 == 1;
         // The fields must be read in the order in which `pack` writes them.
         let written = SerializedAction {
             deed: *deed,
@@ -212,8 +212,8 @@ fn unpack_message(from: &mut Unpacker<'_>) -> Result<MessageId, PackError> {
 }
 
 fn unpack_setting(from: &mut Unpacker<'_>) -> Result<NodeSetting, PackError> {
-    let place = usize::try_from(from.number()?).ok();
-    let setting = place.and_then(|place| NodeSetting::ALL.get(place));
+    let position = usize::try_from(from.number()?).ok();
+    let setting = position.and_then(|position| NodeSetting::ALL.get(position));
     setting.copied().ok_or(PackError::Unknown("a setting of a node"))
 }
 

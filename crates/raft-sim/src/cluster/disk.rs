@@ -250,12 +250,12 @@ impl Disk {
             // the log are added.
             entries = entries.starting_at(self.last().index.next());
         } else if let Some(first) = write.truncate_from {
-            let place = self.piece_of(first);
+            let position = self.piece_of(first);
             let cut = self
                 .chunks
-                .get(place)
+                .get(position)
                 .map(|chunk| chunk.ending_at(first.previous()));
-            self.chunks.truncate(place);
+            self.chunks.truncate(position);
             cut.into_iter()
                 .filter(|chunk| !chunk.is_empty())
                 .for_each(|chunk| self.chunks.push(chunk));
@@ -308,8 +308,8 @@ impl Disk {
         let Some(hash) = self.hash_at(upto) else { return };
         let Some(entry) = self.get(upto) else { return };
         (self.base, self.base_hash) = (entry.id, hash);
-        let place = self.piece_of(upto.next());
-        self.chunks.forget_before(place, 0);
+        let position = self.piece_of(upto.next());
+        self.chunks.forget_before(position, 0);
         self.hashes
             .drop_oldest(self.hashes.end().saturating_sub(self.base.index.0));
     }
@@ -372,9 +372,12 @@ impl Disk {
         if !dropped && write.snapshot.is_none() {
             let half = write.entries.len().div_ceil(2);
             let mut builder = EntriesBuilder::starting_at(self.last_before(&write).next());
-            for (place, entry) in (1..).zip(write.entries.iter().take(usize::try_from(half).unwrap_or(0))) {
+            for (position, entry) in (1..).zip(write.entries.iter().take(usize::try_from(half).unwrap_or(0)))
+            {
                 let payload = match entry.payload {
-                    Payload::Command(bytes) if place == half => Payload::Command(&bytes[..bytes.len() / 2]),
+                    Payload::Command(bytes) if position == half => {
+                        Payload::Command(&bytes[..bytes.len() / 2])
+                    }
                     whole => whole,
                 };
                 builder.push(entry.id.term, payload);

@@ -362,8 +362,8 @@ impl Causes {
             Kept::One([first]) => Kept::Two([first.min(event), first.max(event)]),
             more @ (Kept::Two(_) | Kept::Many(_)) => {
                 let mut events = Self(more).as_slice().to_vec();
-                let place = events.partition_point(|other| *other < event);
-                events.insert(place, event);
+                let position = events.partition_point(|other| *other < event);
+                events.insert(position, event);
                 Kept::Many(events.into_boxed_slice())
             }
         };

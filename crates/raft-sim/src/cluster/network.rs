@@ -14,7 +14,7 @@ use super::view::MessageView;
 use crate::id::{Endpoint, EventId, MessageId, SubmissionId};
 use crate::kv::{Answer, ApplyOutcome};
 use crate::settings::LinkSettings;
-use in_flight::{InFlightMessages, PLACES, place};
+use in_flight::{InFlightMessages, LINK_COUNT, link_index};
 use raft::random::{mix, within};
 use raft::{Envelope, Index, Instant, LogId, Micros, NodeId, Term};
 use snapshot_transfer::Chunk;
@@ -129,8 +129,8 @@ impl Network {
         Self {
             seed: mix(seed, NETWORK),
             client_latency,
-            links: vec![Link { cut: None, dials }; PLACES],
-            counts: vec![0; PLACES],
+            links: vec![Link { cut: None, dials }; LINK_COUNT],
+            counts: vec![0; LINK_COUNT],
             injected: 0,
             flights: InFlightMessages::default(),
             lost: VecDeque::new(),
@@ -138,7 +138,7 @@ impl Network {
     }
 
     fn link(&self, from: NodeId, to: NodeId) -> &Link {
-        &self.links[place(from.into(), to.into())]
+        &self.links[link_index(from.into(), to.into())]
     }
 
     pub(crate) fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
@@ -150,7 +150,7 @@ impl Network {
     }
 
     pub(crate) fn set_link_settings(&mut self, from: NodeId, to: NodeId, dials: LinkSettings) {
-        let way = place(from.into(), to.into());
+        let way = link_index(from.into(), to.into());
         self.links[way].dials = dials;
     }
 
@@ -160,13 +160,13 @@ impl Network {
     }
 
     pub(crate) fn set_cut(&mut self, from: NodeId, to: NodeId, cut: Option<EventId>) {
-        let way = place(from.into(), to.into());
+        let way = link_index(from.into(), to.into());
         self.links[way].cut = cut;
     }
 
     /// Creates the name of the next message on a link.
     pub(crate) fn name(&mut self, from: Endpoint, to: Endpoint) -> MessageId {
-        let way = place(from, to);
+        let way = link_index(from, to);
         self.counts[way] += 1;
         MessageId {
             from,

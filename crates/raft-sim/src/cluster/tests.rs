@@ -100,7 +100,7 @@ fn node_that_cannot_start_stays_stopped_and_reports_why() {
 
 /// Events that the queue should contain, with the keys that nodes, messages and requests store for them. An
 /// event that waits for a paused node is not in the queue.
-fn places_held(cluster: &Cluster) -> Vec<(super::QueueKey, ScheduledEvent)> {
+fn expected_queue(cluster: &Cluster) -> Vec<(super::QueueKey, ScheduledEvent)> {
     let mut held = Vec::new();
     for server in &cluster.servers {
         let waiting = |item| server.waiting.iter().filter(|waiting| **waiting == item).count();
@@ -139,7 +139,7 @@ fn places_held(cluster: &Cluster) -> Vec<(super::QueueKey, ScheduledEvent)> {
     for (id, one) in cluster.client.all() {
         held.extend(one.timer.map(|key| (key, ScheduledEvent::ClientTimer(*id))));
     }
-    held.sort_unstable_by_key(|(place, _)| *place);
+    held.sort_unstable_by_key(|(key, _)| *key);
     held
 }
 
@@ -153,7 +153,7 @@ proptest! {
         loop {
             let cluster = run.cluster();
             let queued: Vec<_> = cluster.queue.iter().copied().collect();
-            prop_assert_eq!(queued, places_held(cluster), "{} at {:?}", number, run.position());
+            prop_assert_eq!(queued, expected_queue(cluster), "{} at {:?}", number, run.position());
             if run.position().at >= run.end() || !run.step_event() {
                 break;
             }

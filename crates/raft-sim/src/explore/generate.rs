@@ -106,8 +106,8 @@ impl Draws {
             }
             15 | 16 => {
                 let messages = run.cluster().messages().count() as u64;
-                let place = usize::try_from(self.up_to(messages)).ok();
-                match place.and_then(|place| run.cluster().messages().nth(place)) {
+                let position = usize::try_from(self.up_to(messages)).ok();
+                match position.and_then(|position| run.cluster().messages().nth(position)) {
                     Some(message) => match self.up_to(2) {
                         0 => Action::DropMessage { name: message.name },
                         1 => Action::DeliverMessage { name: message.name },

@@ -67,11 +67,11 @@ const MUTANTS: [Mutant; COUNT] = {
         laws,
         equivalent,
     }; COUNT];
-    let mut place = 0;
-    while place < COUNT {
-        let Rule { section, says, .. } = rule(place);
-        let (name, part, german, laws, equivalent) = table::ROWS[place];
-        mutants[place] = Mutant {
+    let mut index = 0;
+    while index < COUNT {
+        let Rule { section, says, .. } = rule(index);
+        let (name, part, german, laws, equivalent) = table::ROWS[index];
+        mutants[index] = Mutant {
             name,
             part,
             section,
@@ -80,18 +80,18 @@ const MUTANTS: [Mutant; COUNT] = {
             laws,
             equivalent,
         };
-        place += 1;
+        index += 1;
     }
     mutants
 };
 
 /// Returns the rule at this position in the list of all rules: first those of `Rules`, then those of
 /// `HostRules`.
-const fn rule(place: usize) -> Rule {
-    if place < CORE {
-        Rules::RULES[place]
+const fn rule(index: usize) -> Rule {
+    if index < CORE {
+        Rules::RULES[index]
     } else {
-        HostRules::RULES[place - CORE]
+        HostRules::RULES[index - CORE]
     }
 }
 
@@ -162,8 +162,8 @@ mod tests {
         let rules: Vec<_> = names(Rules::RULES).chain(names(HostRules::RULES)).collect();
         let rows: Vec<_> = Mutant::ALL.iter().map(|mutant| mutant.name).collect();
         assert_eq!(rows, rules);
-        for (place, mutant) in Mutant::ALL.iter().enumerate() {
-            assert_eq!(mutant.part == RuleOwner::Core, place < CORE, "{}", mutant.name);
+        for (index, mutant) in Mutant::ALL.iter().enumerate() {
+            assert_eq!(mutant.part == RuleOwner::Core, index < CORE, "{}", mutant.name);
             assert_eq!(Mutant::named(mutant.name), Some(mutant));
         }
     }
@@ -171,12 +171,12 @@ mod tests {
     #[test]
     fn every_mutant_has_its_own_german_text() {
         let german = |mutant: &Mutant| mutant.says_in(Language::German);
-        for (place, mutant) in Mutant::ALL.iter().enumerate() {
+        for (index, mutant) in Mutant::ALL.iter().enumerate() {
             let says = german(mutant);
             assert!(!says.is_empty() && !says.ends_with('.'), "{}", mutant.name);
             assert_ne!(says, mutant.says_in(Language::English));
             // A text that appears twice was probably copied to the wrong row.
-            let again = Mutant::ALL[..place].iter().find(|other| german(other) == says);
+            let again = Mutant::ALL[..index].iter().find(|other| german(other) == says);
             assert_eq!(again.map(|other| other.says), None, "{}", mutant.name);
         }
     }

@@ -63,7 +63,7 @@ pub(crate) struct Best {
     /// Unrepaired faults at each time when the cluster was expected to recover.
     mended: Mended,
     /// Checkpoints of the run, each with the number of actions before it.
-    places: Vec<(usize, Cluster)>,
+    checkpoints: Vec<(usize, Cluster)>,
 }
 
 /// Smaller run that is being tried.
@@ -72,7 +72,7 @@ struct Trial {
     replay: Replay,
     events_max: u64,
     /// Checkpoints of this run: those copied from the best run, which has the same beginning, and new ones.
-    places: Vec<(usize, Cluster)>,
+    checkpoints: Vec<(usize, Cluster)>,
     spacing: u64,
     /// Unrepaired faults at each time when the cluster was expected to recover.
     mended: Mended,
@@ -128,7 +128,7 @@ impl Shrink {
             trial: Some(Trial {
                 replay,
                 events_max: Recording::EVENTS_MAX,
-                places: Vec::new(),
+                checkpoints: Vec::new(),
                 spacing: SPACING_MIN,
                 mended: Vec::new(),
                 met: None,
@@ -248,7 +248,7 @@ impl Shrink {
             if self.events >= until {
                 return None;
             }
-            trial.keep_place(self.goal.is_invariant());
+            trial.take_checkpoint(self.goal.is_invariant());
             let (before, since) = (
                 trial.replay.cluster().events(),
                 trial.replay.cluster().journal().end(),
@@ -353,26 +353,26 @@ impl Shrink {
 /// Minimum number of events between two checkpoints. Replaying fewer events is cheaper than a checkpoint.
 const SPACING_MIN: u64 = 100;
 /// Approximate number of checkpoints per run.
-const PLACES: u64 = 40;
+const CHECKPOINTS: u64 = 40;
 /// Number of journal records in a checkpoint if the goal is not a violated invariant but a situation, which
 /// is recognized from the latest records.
 const RECORDS: u64 = 8_000;
 
 impl Trial {
     fn of(candidate: Candidate, best: &Best, events_max: u64) -> Option<Self> {
-        let spacing = (best.events / PLACES).max(SPACING_MIN);
+        let spacing = (best.events / CHECKPOINTS).max(SPACING_MIN);
         let until = Stamp {
             at: Instant(u64::MAX),
             after: 0,
         };
-        let shared = |place: &&(usize, Cluster)| {
-            let (done, cluster) = place;
+        let shared = |checkpoint: &&(usize, Cluster)| {
+            let (done, cluster) = checkpoint;
             let next = candidate.actions.get(*done);
             candidate.shared.is_some_and(|shared| *done <= shared)
                 && next.is_none_or(|next| next.stamp >= cluster.stamp())
         };
-        if let Some((done, cluster)) = best.places.iter().rev().find(shared) {
-            let places = best.places.iter().filter(shared).cloned().collect();
+        if let Some((done, cluster)) = best.checkpoints.iter().rev().find(shared) {
+            let checkpoints = best.checkpoints.iter().filter(shared).cloned().collect();
             let done = best.actions.get(..*done)?.to_vec();
             let before = best.mended.iter().filter(|(at, _)| *at <= cluster.stamp().at);
             let mended = before.cloned().collect();
@@ -380,7 +380,7 @@ impl Trial {
             return Some(Self {
                 replay,
                 events_max,
-                places,
+                checkpoints,
                 spacing,
                 mended,
                 met: None,
@@ -389,7 +389,7 @@ impl Trial {
         Some(Self {
             replay: Replay::new(candidate.settings, candidate.seed, candidate.actions, until).ok()?,
             events_max,
-            places: Vec::new(),
+            checkpoints: Vec::new(),
             spacing,
             mended: Vec::new(),
             met: None,
@@ -398,15 +398,15 @@ impl Trial {
 
     /// Stores a checkpoint before the next action if there were enough events since the last checkpoint.
     /// Later trials can start from it.
-    fn keep_place(&mut self, invariant: bool) {
+    fn take_checkpoint(&mut self, invariant: bool) {
         if self.met.is_some() || !self.replay.acts_next() {
             return;
         }
         let (events, done) = (self.replay.cluster().events(), self.replay.done().len());
-        let last = self.places.last().map_or(0, |(_, cluster)| cluster.events());
+        let last = self.checkpoints.last().map_or(0, |(_, cluster)| cluster.events());
         if events >= last + self.spacing {
             let records = if invariant { 1 } else { RECORDS };
-            self.places
+            self.checkpoints
                 .push((done, self.replay.cluster().checkpoint(records)));
         }
     }
@@ -433,7 +433,7 @@ impl Trial {
             event,
             events: self.replay.cluster().events(),
             violation,
-            places: std::mem::take(&mut self.places),
+            checkpoints: std::mem::take(&mut self.checkpoints),
             recording,
         }
     }

@@ -164,9 +164,9 @@ mod tests {
             None => None,
             Some(Violation::Misled {
                 submission: ONE,
-                index: place,
+                index: reported,
                 why,
-            }) if place.0 == index => Some(why),
+            }) if reported.0 == index => Some(why),
             other => panic!("{other:?}"),
         }
     }

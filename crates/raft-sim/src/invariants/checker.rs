@@ -137,8 +137,8 @@ impl InvariantChecker {
                 broken.extend(self.leaders.check(id, node.term()));
             }
         }
-        if let Some(place) = self.nodes.get_mut(id.0 as usize - 1) {
-            *place = seen;
+        if let Some(slot) = self.nodes.get_mut(id.0 as usize - 1) {
+            *slot = seen;
         }
         anchor
     }
@@ -341,8 +341,8 @@ impl InvariantChecker {
             ..
         } = self;
         let (id, log) = (node.id(), node.log());
-        let place = id.0 as usize - 1;
-        let (Some(seen), Some(kept)) = (nodes.get_mut(place), kept.get_mut(place)) else {
+        let slot = id.0 as usize - 1;
+        let (Some(seen), Some(kept)) = (nodes.get_mut(slot), kept.get_mut(slot)) else {
             return;
         };
         let stand = NodeProgress {

@@ -149,10 +149,10 @@ pub fn check(history: &History, mut budget: u64) -> LinearizabilityOutcome {
         let (ids, timed): (Vec<_>, Vec<_>) = requests.iter().copied().unzip();
         match search::search(&timed, &mut budget) {
             Found::Order => {}
-            Found::Stuck(place) => {
+            Found::Stuck(position) => {
                 return LinearizabilityOutcome::Broken {
                     key: (*key).to_owned(),
-                    request: ids[place],
+                    request: ids[position],
                 };
             }
             Found::Nothing => verdict = LinearizabilityOutcome::Unknown,

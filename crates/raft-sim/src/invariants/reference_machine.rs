@@ -392,8 +392,8 @@ mod tests {
             asked_hash(name(1, 0), b"a"),
             asked_hash(name(0, 1), b"a"),
         ];
-        for (place, one) in all.iter().enumerate() {
-            assert!(all[place + 1..].iter().all(|other| other != one), "{place}");
+        for (position, one) in all.iter().enumerate() {
+            assert!(all[position + 1..].iter().all(|other| other != one), "{position}");
         }
     }
 }

@@ -29,10 +29,10 @@ impl Applied {
 
     /// Checks an applied entry. `hash` covers all entries that the node has applied up to it.
     pub(crate) fn check(&mut self, node: NodeId, index: Index, hash: u64) -> Option<Violation> {
-        let place = index.0.checked_sub(1);
-        match place.and_then(|place| self.0.get(place)) {
+        let position = index.0.checked_sub(1);
+        match position.and_then(|position| self.0.get(position)) {
             Some(first) if *first == hash => None,
-            None if place == Some(self.0.end()) => {
+            None if position == Some(self.0.end()) => {
                 self.0.push(hash);
                 None
             }

@@ -111,11 +111,13 @@ fn state_machine_hash_depends_only_on_keys_and_values() {
         &["set 5", "set z 7"],
         &["set 5", "set y 7", "set z 0"],
     ];
-    for (place, one) in others.iter().enumerate() {
+    for (position, one) in others.iter().enumerate() {
         assert_ne!(after(one), same);
         assert!(
-            others[place + 1..].iter().all(|other| after(other) != after(one)),
-            "{place}"
+            others[position + 1..]
+                .iter()
+                .all(|other| after(other) != after(one)),
+            "{position}"
         );
     }
 }
@@ -144,10 +146,10 @@ fn different_answers_have_different_hashes() {
         },
         Answer::Ignored,
     ];
-    for (place, one) in all.iter().enumerate() {
+    for (position, one) in all.iter().enumerate() {
         assert_eq!(one.hash(), one.clone().hash());
         assert!(
-            all[place + 1..].iter().all(|other| other.hash() != one.hash()),
+            all[position + 1..].iter().all(|other| other.hash() != one.hash()),
             "{one}"
         );
     }

@@ -44,7 +44,7 @@ pub struct Run {
     /// Number of actions performed so far, which is also the index of the next one.
     next: usize,
     /// Number of events handled before each performed action.
-    placed: Vec<u64>,
+    events_before_action: Vec<u64>,
     /// End of the run: the latest place that was played, or the end of the opened recording if that is later.
     end: Stamp,
     /// Checkpoints, from the oldest to the latest. The first is the start of the run.
@@ -92,7 +92,7 @@ impl Run {
             present,
             timeline: Arc::default(),
             next: 0,
-            placed: Vec::new(),
+            events_before_action: Vec::new(),
             end: Stamp::default(),
             seen: Place::default(),
             expected: None,
@@ -146,7 +146,7 @@ impl Run {
         self.end = stamp;
         self.expected = None;
         let place = self.place();
-        self.placed.truncate(place.actions);
+        self.events_before_action.truncate(place.actions);
         self.checkpoints
             .retain(|checkpoint| checkpoint.events() < place.events || checkpoint.events() == 0);
         self.weigh();
@@ -260,10 +260,17 @@ impl Run {
         let here = self.place();
         let last = here.actions.checked_sub(1);
         let before = match last {
-            Some(last) if self.placed.get(last).is_none_or(|events| *events == here.events) => Place {
-                actions: last,
-                ..here
-            },
+            Some(last)
+                if self
+                    .events_before_action
+                    .get(last)
+                    .is_none_or(|events| *events == here.events) =>
+            {
+                Place {
+                    actions: last,
+                    ..here
+                }
+            }
             _ if here.events == 0 => return false,
             _ => Place {
                 events: here.events - 1,
@@ -275,8 +282,8 @@ impl Run {
 
     /// Index of the latest checkpoint for which `fits` returns `true`, or of the first one if there is none.
     fn latest(&self, fits: impl Fn(&Cluster) -> bool) -> usize {
-        let place = self.checkpoints.iter().rposition(|checkpoint| fits(checkpoint));
-        place.unwrap_or(0)
+        let index = self.checkpoints.iter().rposition(|checkpoint| fits(checkpoint));
+        index.unwrap_or(0)
     }
 
     /// Place of a checkpoint. An action with the same stamp comes after the checkpoint.
@@ -294,8 +301,8 @@ impl Run {
         self.take_up_at(self.latest(fits));
     }
 
-    fn take_up_at(&mut self, place: usize) {
-        if let Some(checkpoint) = self.checkpoints.get(place) {
+    fn take_up_at(&mut self, index: usize) {
+        if let Some(checkpoint) = self.checkpoints.get(index) {
             let mut cluster = Cluster::clone(checkpoint);
             cluster.recall(self.present.journal());
             self.present = cluster;
@@ -315,12 +322,13 @@ impl Run {
         self.seen = place;
         let since = std::mem::replace(&mut self.told, self.present.journal().end());
         Arc::make_mut(&mut self.timeline).look(&self.present, place, since);
-        self.placed.resize(self.placed.len().max(self.next), place.events);
+        self.events_before_action
+            .resize(self.events_before_action.len().max(self.next), place.events);
         let last = self.checkpoints.last().map_or(0, |last| last.events());
         let elsewhere = |stamped: &Stamped| stamped.stamp != stamp;
         let actions = &self.timeline.actions;
         let undone = actions.get(self.next).is_none_or(elsewhere);
-        let done = self.next.checked_sub(1).and_then(|place| actions.get(place));
+        let done = self.next.checked_sub(1).and_then(|index| actions.get(index));
         if place.events >= last + SPACING && undone && done.is_none_or(elsewhere) {
             let checkpoint = self.present.checkpoint(CHECKPOINT_RECORDS);
             self.weight += checkpoint.weight(CHECKPOINT_RECORDS);
@@ -345,10 +353,10 @@ impl Run {
             (u128::from(after - before) << 64) / u128::from(end - around[1].events() + NEAR)
         };
         let least = self.checkpoints.windows(3).enumerate();
-        let Some((place, _)) = least.min_by_key(|(_, around)| missed(around)) else {
+        let Some((index, _)) = least.min_by_key(|(_, around)| missed(around)) else {
             return false;
         };
-        let dropped = self.checkpoints.remove(place + 1);
+        let dropped = self.checkpoints.remove(index + 1);
         self.weight -= dropped.weight(CHECKPOINT_RECORDS).min(self.weight);
         true
     }

@@ -59,11 +59,11 @@ fn ends_link(letter: char) -> bool {
 
 /// Position in a text where the part after the first link's `#` begins.
 fn begin(text: &str) -> Option<usize> {
-    text.match_indices("run=").find_map(|(place, _)| {
-        let word = text.get(..place)?.rsplit(ends_link).next()?;
+    text.match_indices("run=").find_map(|(offset, _)| {
+        let word = text.get(..offset)?.rsplit(ends_link).next()?;
         let before = word.split_once('#').map_or(word, |(_, fragment)| fragment);
         let is_part = before.len() < word.len() && before.ends_with('&');
-        (before.is_empty() || is_part).then_some(place - before.len())
+        (before.is_empty() || is_part).then_some(offset - before.len())
     })
 }
 

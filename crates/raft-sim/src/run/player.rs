@@ -1,7 +1,7 @@
 //! Player for recordings: plays from start to end, one step at a time. [`crate::Run`] can also go back.
 //!
-//! A recording may have been edited, or made by another version of the core. It may then refer to places that
-//! the run does not have, or contain impossible actions. The player continues anyway, and
+//! A recording may have been edited, or made by another version of the core. It may then refer to positions
+//! that the run does not have, or contain impossible actions. The player continues anyway, and
 //! [`Player::difference`] reports the difference.
 
 use super::recording::{Difference, DifferenceCause, Recording, ReplayError};
@@ -146,7 +146,7 @@ mod tests {
     fn edited_recording_gets_a_new_fingerprint_when_it_is_played() {
         let mut stamp = generate::recording(3);
         stamp.actions.remove(0);
-        // The run does not have this place, because it has fewer events at that instant.
+        // The run does not have this position, because it has fewer events at that instant.
         stamp.actions.last_mut().unwrap().stamp.after += 1_000;
         let mut settings = generate::recording(3);
         settings.settings.link.latency.0 /= 2;

@@ -21,7 +21,7 @@ pub use crate::id::Stamp;
 use crate::settings::{Settings, SettingsError};
 use serde::{Deserialize, Serialize};
 
-/// An action, and the place at which it was performed.
+/// An action, and the position at which it was performed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stamped {
@@ -121,7 +121,8 @@ pub enum ReplayError {
     /// The settings are invalid.
     #[error("the recording has invalid settings: {0}")]
     Settings(#[from] SettingsError),
-    /// The place of an action is before that of the previous action in the list, or after the end of the run.
+    /// The position of an action is before that of the previous action in the list, or after the end of the
+    /// run.
     #[error("action {number} is out of order: list actions in the order in which they happened")]
     OutOfOrder {
         /// The number of the action, counted from 1.
@@ -141,11 +142,11 @@ pub enum ReplayError {
         /// The reason why the cluster refused the action.
         error: ActError,
     },
-    /// An action or the end was recorded at a place that the replay does not have, because the replay has
+    /// An action or the end was recorded at a position that the replay does not have, because the replay has
     /// fewer events at that instant.
     #[error("the run has no moment after {} events at {}", .stamp.after, .stamp.at)]
     NoSuchPlace {
-        /// The place that the run does not have.
+        /// The position that the run does not have.
         stamp: Stamp,
     },
     /// The run has too many events to replay.
@@ -181,7 +182,8 @@ impl Recording {
     /// The maximum number of events in a replay. A recording with more events is refused.
     pub const EVENTS_MAX: u64 = 50_000_000;
 
-    /// Creates a recording that ends at the current place of `cluster`. `actions` are all actions of the run.
+    /// Creates a recording that ends at the current position of `cluster`. `actions` are all actions of the
+    /// run.
     pub(crate) fn of(cluster: &Cluster, actions: Vec<Stamped>) -> Self {
         Self {
             format: Self::FORMAT,

@@ -9,12 +9,12 @@ use crate::cluster::Cluster;
 use crate::settings::{Settings, SettingsError};
 use raft::Instant;
 
-/// What [`step`] does if the run does not have the place of the next action.
+/// What [`step`] does if the run does not have the position of the next action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Missing {
     /// Stop with [`ReplayStep::NoSuchPlace`].
     Stop,
-    /// Perform the action at the next place.
+    /// Perform the action at the next position.
     UseNext,
 }
 
@@ -23,15 +23,15 @@ pub(super) enum Missing {
 pub(super) enum ReplayStep {
     /// The cluster handled an event.
     Event,
-    /// The next action was performed at this place, or refused by the cluster.
+    /// The next action was performed at this position, or refused by the cluster.
     Action(Stamp, Result<(), ActError>),
-    /// The run does not have this place, at which the next action or the end was recorded.
+    /// The run does not have this position, at which the next action or the end was recorded.
     NoSuchPlace(Stamp),
     /// The run is at its end.
     End,
 }
 
-/// Performs the next step of a run: the next action if its place is reached, otherwise one event.
+/// Performs the next step of a run: the next action if its position is reached, otherwise one event.
 ///
 /// After the last action, further steps handle the events up to `end`. If `end` is `None`, they handle events
 /// until there are no more.
@@ -41,20 +41,20 @@ pub(super) fn step(
     end: Option<Stamp>,
     missing: Missing,
 ) -> ReplayStep {
-    let Some(place) = next.map(|stamped| stamped.stamp).or(end) else {
+    let Some(target) = next.map(|stamped| stamped.stamp).or(end) else {
         return if cluster.step() {
             ReplayStep::Event
         } else {
             ReplayStep::End
         };
     };
-    if event_comes_before(cluster, place) {
+    if event_comes_before(cluster, target) {
         cluster.step();
         return ReplayStep::Event;
     }
-    cluster.pass_to(place.at);
-    if missing == Missing::Stop && cluster.stamp() != place {
-        return ReplayStep::NoSuchPlace(place);
+    cluster.pass_to(target.at);
+    if missing == Missing::Stop && cluster.stamp() != target {
+        return ReplayStep::NoSuchPlace(target);
     }
     let Some(Stamped { action, .. }) = next else {
         return ReplayStep::End;
@@ -63,27 +63,27 @@ pub(super) fn step(
     ReplayStep::Action(here, cluster.act(action.clone()).map(drop))
 }
 
-/// Returns `true` if the cluster handles another event before it reaches a place. A place can be after
+/// Returns `true` if the cluster handles another event before it reaches a position. A position can be after
 /// several events of the same instant, so comparing the times is not enough.
-pub(super) fn event_comes_before(cluster: &Cluster, place: Stamp) -> bool {
+pub(super) fn event_comes_before(cluster: &Cluster, target: Stamp) -> bool {
     let here = cluster.stamp();
-    let handled = if here.at == place.at { here.after } else { 0 };
+    let handled = if here.at == target.at { here.after } else { 0 };
     let next = cluster.next_event_at();
-    next.is_some_and(|at| at < place.at || at == place.at && handled < place.after)
+    next.is_some_and(|at| at < target.at || at == target.at && handled < target.after)
 }
 
 /// Replay of recorded actions in a run that may differ from the recorded one: with a rule switched on again,
 /// without some of the actions, or with other settings.
 ///
-/// If the run does not have the place at which an action was recorded, the action is performed at the next
-/// place that the run has. An action that the cluster refuses is skipped. [`Replay::recording`] returns an
+/// If the run does not have the position at which an action was recorded, the action is performed at the next
+/// position that the run has. An action that the cluster refuses is skipped. [`Replay::recording`] returns an
 /// exact recording of the resulting run.
 #[derive(Clone, Debug)]
 pub struct Replay {
     cluster: Cluster,
     actions: Vec<Stamped>,
     next: usize,
-    /// Actions that were possible, with the places at which they were performed.
+    /// Actions that were possible, with the positions at which they were performed.
     done: Vec<Stamped>,
     /// First action that was refused: its number, counted from 1, and the reason.
     refused: Option<(usize, ActError)>,
@@ -91,7 +91,7 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Creates a replay at the start of a run. It ends at the place `until`.
+    /// Creates a replay at the start of a run. It ends at the position `until`.
     ///
     /// # Errors
     /// Returns an error for the first setting that is out of range.
@@ -138,7 +138,7 @@ impl Replay {
         self.cluster
     }
 
-    /// Actions performed so far, with their places.
+    /// Actions performed so far, with their positions.
     pub(crate) fn done(&self) -> &[Stamped] {
         &self.done
     }
@@ -156,9 +156,9 @@ impl Replay {
 
     /// Time of the next step: the next event, the next action or the end, whichever comes first.
     pub(super) fn next_at(&self) -> Instant {
-        let place = self.actions.get(self.next).map_or(self.end, |next| next.stamp);
+        let target = self.actions.get(self.next).map_or(self.end, |next| next.stamp);
         let event = self.cluster.next_event_at();
-        event.map_or(place.at, |event| event.min(place.at))
+        event.map_or(target.at, |event| event.min(target.at))
     }
 
     /// Returns `true` if every action was performed or refused.

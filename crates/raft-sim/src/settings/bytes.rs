@@ -116,14 +116,14 @@ const CORE_RULES: usize = Rules::RULES.len();
 
 const ALL_RULES: [Rule; CORE_RULES + HostRules::RULES.len()] = {
     let mut rules = [Rules::RULES[0]; CORE_RULES + HostRules::RULES.len()];
-    let mut place = 0;
-    while place < rules.len() {
-        rules[place] = if place < CORE_RULES {
-            Rules::RULES[place]
+    let mut index = 0;
+    while index < rules.len() {
+        rules[index] = if index < CORE_RULES {
+            Rules::RULES[index]
         } else {
-            HostRules::RULES[place - CORE_RULES]
+            HostRules::RULES[index - CORE_RULES]
         };
-        place += 1;
+        index += 1;
     }
     rules
 };
@@ -132,16 +132,16 @@ impl RuleSet for AllRules {
     const KEPT: Self = Self(Rules::ALL, HostRules::ALL);
     const RULES: &'static [Rule] = &ALL_RULES;
 
-    fn is_kept(&self, place: usize) -> bool {
-        place
+    fn is_kept(&self, index: usize) -> bool {
+        index
             .checked_sub(CORE_RULES)
-            .map_or_else(|| self.0.is_kept(place), |place| self.1.is_kept(place))
+            .map_or_else(|| self.0.is_kept(index), |index| self.1.is_kept(index))
     }
 
-    fn switch(&mut self, place: usize, kept: bool) {
-        match place.checked_sub(CORE_RULES) {
-            Some(place) => self.1.switch(place, kept),
-            None => self.0.switch(place, kept),
+    fn switch(&mut self, index: usize, kept: bool) {
+        match index.checked_sub(CORE_RULES) {
+            Some(index) => self.1.switch(index, kept),
+            None => self.0.switch(index, kept),
         }
     }
 }

@@ -30,26 +30,26 @@ proptest! {
 
     /// The checksum detects any change, so damaged data never yields another run.
     #[test]
-    fn damaged_recording_is_rejected(number in 1_000..u64::MAX, place in any::<prop::sample::Index>(), to in any::<u8>(), cut in any::<bool>()) {
+    fn damaged_recording_is_rejected(number in 1_000..u64::MAX, position in any::<prop::sample::Index>(), to in any::<u8>(), cut in any::<bool>()) {
         let mut bytes = raft_sim::generate::recording(number).to_bytes();
-        let place = place.index(bytes.len());
+        let position = position.index(bytes.len());
         if cut {
-            bytes.truncate(place);
+            bytes.truncate(position);
         } else {
-            prop_assume!(bytes[place] != to);
-            bytes[place] = to;
+            prop_assume!(bytes[position] != to);
+            bytes[position] = to;
         }
         prop_assert!(Recording::from_bytes(&bytes).is_err());
     }
 
     /// A link also fails to load if it contains an invalid character.
     #[test]
-    fn damaged_link_to_a_run_is_rejected(number in 1_000..u64::MAX, place in any::<prop::sample::Index>(), to in any::<char>()) {
+    fn damaged_link_to_a_run_is_rejected(number in 1_000..u64::MAX, position in any::<prop::sample::Index>(), to in any::<char>()) {
         let link = Link { recording: raft_sim::generate::recording(number), event: None };
         let mut letters: Vec<char> = link.to_fragment().unwrap().chars().collect();
-        let place = place.index(letters.len());
-        prop_assume!(letters[place] != to);
-        letters[place] = to;
+        let position = position.index(letters.len());
+        prop_assume!(letters[position] != to);
+        letters[position] = to;
         let read = Link::from_fragment(&letters.into_iter().collect::<String>());
         prop_assert!(read.is_err());
     }

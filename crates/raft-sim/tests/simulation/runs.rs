@@ -14,12 +14,12 @@ proptest! {
     }
 
     #[test]
-    fn seeking_in_any_order_leads_to_the_same_state(number in 1_000..u64::MAX, places in prop::collection::vec(0..100_u64, 1..5)) {
+    fn seeking_in_any_order_leads_to_the_same_state(number in 1_000..u64::MAX, percents in prop::collection::vec(0..100_u64, 1..5)) {
         let mut run = raft_sim::generate::run(number);
         let (end, fingerprint) = (run.position(), run.cluster().fingerprint());
         let recording = run.recording();
-        for place in places {
-            let at = Instant(end.at.0 / 100 * place);
+        for percent in percents {
+            let at = Instant(end.at.0 / 100 * percent);
             run.seek(at);
             let back = run.cluster().fingerprint();
             let mut straight = raft_sim::Run::open(&recording).unwrap();
@@ -32,25 +32,25 @@ proptest! {
 
     /// Steps forward and back lead through the same states, regardless of the starting point.
     #[test]
-    fn step_back_undoes_the_last_step_of_a_run(number in 1_000..u64::MAX, place in 0..100_u64, steps in 1..20_usize) {
+    fn step_back_undoes_the_last_step_of_a_run(number in 1_000..u64::MAX, percent in 0..100_u64, steps in 1..20_usize) {
         let mut run = raft_sim::generate::run(number);
-        run.seek(Instant(run.end().0 / 100 * place));
+        run.seek(Instant(run.end().0 / 100 * percent));
         let look = |run: &raft_sim::Run| (run.place(), run.cluster().fingerprint(), run.position());
         // `seek` can end between two events, but steps end at events. So begin with one step.
         run.step_event();
-        let mut places = vec![look(&run)];
-        while places.len() < steps && run.step_event() {
-            places.push(look(&run));
+        let mut states = vec![look(&run)];
+        while states.len() < steps && run.step_event() {
+            states.push(look(&run));
         }
-        let forth = places.clone();
-        places.pop();
-        while let Some(place) = places.pop() {
+        let forth = states.clone();
+        states.pop();
+        while let Some(state) = states.pop() {
             prop_assert!(run.step_back());
-            prop_assert_eq!(look(&run), place);
+            prop_assert_eq!(look(&run), state);
         }
-        for place in &forth[1..] {
+        for state in &forth[1..] {
             prop_assert!(run.step_event());
-            prop_assert_eq!(&look(&run), place);
+            prop_assert_eq!(&look(&run), state);
         }
         let end = run.end();
         let recording = run.recording();
@@ -66,11 +66,11 @@ proptest! {
     }
 
     #[test]
-    fn run_with_fewer_checkpoints_has_the_same_recording_and_states(number in 1_000..u64::MAX, place in 1..99_u64) {
+    fn run_with_fewer_checkpoints_has_the_same_recording_and_states(number in 1_000..u64::MAX, percent in 1..99_u64) {
         let mut run = raft_sim::generate::run(number);
         let old = run.recording();
         prop_assert_eq!(old.replay().map(|cluster| cluster.fingerprint()).ok(), Some(old.fingerprint));
-        run.seek(Instant(run.end().0 / 100 * place));
+        run.seek(Instant(run.end().0 / 100 * percent));
         prop_assert!(!run.is_at_end());
         let mut thin = run.thinned(3);
         run.act(Action::MendAll).unwrap();

@@ -196,11 +196,11 @@ impl Cluster {
         server.disk.stalled = false;
         let waiting = server.disk.queue.len();
         let done = server.disk.begin_again(now);
-        for place in 0..waiting {
+        for position in 0..waiting {
             let key = self.schedule(done, ScheduledEvent::Flush(node));
             if let Some(flushing) = self
                 .server_mut(node)
-                .and_then(|server| server.disk.queue.get_mut(place))
+                .and_then(|server| server.disk.queue.get_mut(position))
             {
                 flushing.key = key;
                 flushing.done = done;

@@ -20,7 +20,7 @@ impl Cluster {
             nodes
                 .iter()
                 .position(|other| *other == node)
-                .map_or(0, |place| 1_u32 << place)
+                .map_or(0, |position| 1_u32 << position)
         };
         let connects = |a: NodeId, b: NodeId| a == b || self.is_open(a, b) && self.is_open(b, a);
         let reach: Vec<u32> = nodes
@@ -39,11 +39,13 @@ impl Cluster {
                 })
         };
         let suffices = |group: u32| {
-            let mut members = (0..nodes.len()).filter(|place| group >> place & 1 == 1);
+            let mut members = (0..nodes.len()).filter(|position| group >> position & 1 == 1);
             decides(committed, group)
-                && members.all(|place| {
-                    let core = nodes.get(place).and_then(|node| self.core(*node));
-                    reach.get(place).is_some_and(|reached| reached & group == group)
+                && members.all(|position| {
+                    let core = nodes.get(position).and_then(|node| self.core(*node));
+                    reach
+                        .get(position)
+                        .is_some_and(|reached| reached & group == group)
                         && core.is_some_and(|core| decides(core.configuration(), group))
                 })
         };

@@ -46,7 +46,7 @@ fn violations(cluster: &Cluster) -> Vec<Violation> {
     cluster.violations().map(|(_, violation)| *violation).collect()
 }
 
-fn place(node: NodeId) -> usize {
+fn slot(node: NodeId) -> usize {
     node.0 as usize - 1
 }
 
@@ -74,10 +74,10 @@ fn restart_in_an_earlier_term_is_detected() {
     let node = follower(&cluster);
     cluster.act(Action::Stop { node }).unwrap();
     let term = cluster.core(cluster.leader().unwrap()).unwrap().term();
-    cluster.servers[place(node)].disk.hard_state.vote = None;
-    cluster.servers[place(node)].disk.hard_state.term = Term(term.0 - 1);
+    cluster.servers[slot(node)].disk.hard_state.vote = None;
+    cluster.servers[slot(node)].disk.hard_state.term = Term(term.0 - 1);
     // Clear the log too: a node refuses to start if an entry in its log has a later term than the saved term.
-    cluster.servers[place(node)].disk =
+    cluster.servers[slot(node)].disk =
         crate::cluster::disk::Disk::new(1, node, crate::DiskSettings::default());
     cluster.act(Action::Restart { node }).unwrap();
     assert!(
@@ -99,7 +99,7 @@ fn entry_lost_by_a_majority_is_detected_at_the_next_crash() {
     let leader = cluster.leader().unwrap();
     let others: Vec<_> = cluster.ids().filter(|node| *node != leader).collect();
     let wiped = |cluster: &mut Cluster, node: NodeId| {
-        cluster.servers[place(node)].disk =
+        cluster.servers[slot(node)].disk =
             crate::cluster::disk::Disk::new(1, node, crate::DiskSettings::default());
         cluster.act(Action::Stop { node }).unwrap();
     };
@@ -170,7 +170,7 @@ fn wrong_state_machine_is_detected_when_it_applies_an_entry() {
     let other = Command::parse("set y 1").unwrap().encode();
     let mut machine = crate::kv::Replica::new(None);
     machine.apply(Index(1), &other);
-    cluster.servers[place(node)].machine = machine;
+    cluster.servers[slot(node)].machine = machine;
     ask(&mut cluster, "add 1");
     on(&mut cluster, 500);
     let laws: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
@@ -185,7 +185,7 @@ fn wrong_snapshot_is_detected_when_a_node_starts_from_it() {
         let node = follower(&cluster);
         cluster.act(Action::TakeSnapshot { node }).unwrap();
         on(&mut cluster, 100);
-        let server = &mut cluster.servers[place(node)];
+        let server = &mut cluster.servers[slot(node)];
         let empty = crate::kv::Replica::new(Settings::default().sessions(NodeId(1)));
         let saved = server.disk.snapshot.as_mut().unwrap();
         let upto = saved.snapshot.last.index;
@@ -210,14 +210,14 @@ fn wrong_snapshot_is_detected_when_it_is_taken() {
     for node in cluster.ids().collect::<Vec<_>>() {
         if node == follower(&cluster) {
             // The values are equal, but the sessions are missing.
-            let machine = cluster.servers[place(node)].machine.machine().to_bytes();
-            let replica = &cluster.servers[place(node)].machine;
+            let machine = cluster.servers[slot(node)].machine.machine().to_bytes();
+            let replica = &cluster.servers[slot(node)].machine;
             let empty = crate::kv::Replica::new(Settings::default().sessions(NodeId(1)));
             let mut bytes = empty.to_bytes();
             bytes.truncate(bytes.len() - empty.machine().to_bytes().len());
             bytes.extend(machine);
             let forgetful = replica.from_bytes(&bytes).unwrap();
-            cluster.servers[place(node)].machine = forgetful;
+            cluster.servers[slot(node)].machine = forgetful;
         }
         let index = cluster.applied(node).unwrap();
         cluster.act(Action::TakeSnapshot { node }).unwrap();
@@ -239,7 +239,7 @@ fn snapshot_beyond_the_applied_index_is_detected() {
     let node = follower(&cluster);
     cluster.act(Action::TakeSnapshot { node }).unwrap();
     on(&mut cluster, 100);
-    let saved = cluster.servers[place(node)].disk.snapshot.as_mut().unwrap();
+    let saved = cluster.servers[slot(node)].disk.snapshot.as_mut().unwrap();
     saved.snapshot.last.index = Index(99);
     on(&mut cluster, 100);
     let first = violations(&cluster)[0];
@@ -413,10 +413,10 @@ fn command_that_takes_effect_twice_is_detected() {
         panic!("the entry before it has opened the session");
     };
     let register = register.to_vec();
-    for place in 0..3 {
+    for slot in 0..3 {
         let mut machine = crate::kv::Replica::new(Settings::default().sessions(NodeId(1)));
         machine.apply(last.previous(), &register);
-        cluster.servers[place].machine = machine;
+        cluster.servers[slot].machine = machine;
     }
     let kind = RequestKind::Entry(entry);
     let event = cluster.journal().end();
@@ -487,7 +487,7 @@ fn request_forgotten_by_its_node_is_detected() {
         key: "x".into(),
         committed: Index(1),
     };
-    cluster.servers[place(node)].tickets.insert(Ticket(99), pending);
+    cluster.servers[slot(node)].tickets.insert(Ticket(99), pending);
     on(&mut cluster, 500);
     let unanswered = Violation::Unanswered {
         node,
@@ -503,7 +503,7 @@ fn request_left_unanswered_by_a_halted_node_is_detected() {
     let mut cluster = cluster(&["set 1"]);
     let node = follower(&cluster);
     cluster.act(Action::FailDisk { node }).unwrap();
-    cluster.servers[place(node)]
+    cluster.servers[slot(node)]
         .tickets
         .insert(Ticket(99), PendingRequest::Change);
     cluster.act(Action::Stop { node }).unwrap();

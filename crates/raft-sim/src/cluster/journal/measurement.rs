@@ -162,17 +162,20 @@ impl Measurement {
         // With five nodes, the result is the third latest time, because the leader and two followers are a
         // majority.
         let needed = raft::quorum::majority(heard.len());
-        heard.len().checked_sub(needed).map_or(now, |place| heard[place])
+        heard
+            .len()
+            .checked_sub(needed)
+            .map_or(now, |position| heard[position])
     }
 
     fn lost(&mut self, node: NodeId, at: Instant) {
         let open: Vec<_> = self
             .appended
             .range((node, Index(0))..=(node, Index(u64::MAX)))
-            .map(|(place, _)| *place)
+            .map(|(key, _)| *key)
             .collect();
-        for place in open {
-            self.appended.remove(&place);
+        for key in open {
+            self.appended.remove(&key);
         }
         if self.leader.is_some_and(|(leader, _)| leader == node) {
             self.leader = None;

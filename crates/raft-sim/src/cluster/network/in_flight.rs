@@ -10,17 +10,17 @@ const ENDS: usize = Settings::NODES_MAX as usize + 1;
 
 /// Index of a link: first the links from the client, then those from node 1, and so on. The last index is for
 /// all links of nodes with higher numbers. A real node can send messages to such a node.
-pub(crate) fn place(from: Endpoint, to: Endpoint) -> usize {
+pub(crate) fn link_index(from: Endpoint, to: Endpoint) -> usize {
     let (from, to) = (from.number(), to.number());
     let is_known = from.max(to) < ENDS as u64;
-    let place = is_known.then_some(from * ENDS as u64 + to);
-    place
-        .and_then(|place| usize::try_from(place).ok())
-        .unwrap_or(PLACES - 1)
+    let index = is_known.then_some(from * ENDS as u64 + to);
+    index
+        .and_then(|index| usize::try_from(index).ok())
+        .unwrap_or(LINK_COUNT - 1)
 }
 
-/// Number of links, which is the length of a list indexed by [`place`].
-pub(crate) const PLACES: usize = ENDS * ENDS + 1;
+/// Number of links, which is the length of a list indexed by [`link_index`].
+pub(crate) const LINK_COUNT: usize = ENDS * ENDS + 1;
 
 /// Messages in flight, in one queue for each link. A link carries few messages at a time and mostly in order,
 /// so this is faster than one map for all of them.
@@ -29,7 +29,7 @@ pub(crate) struct InFlightMessages(Vec<VecDeque<InFlightMessage>>);
 
 impl Default for InFlightMessages {
     fn default() -> Self {
-        Self(vec![VecDeque::new(); PLACES])
+        Self(vec![VecDeque::new(); LINK_COUNT])
     }
 }
 
@@ -42,25 +42,25 @@ impl InFlightMessages {
 
     pub(crate) fn insert(&mut self, flight: InFlightMessage) {
         let name = flight.packet.name;
-        let Some(way) = self.0.get_mut(place(name.from, name.to)) else {
+        let Some(way) = self.0.get_mut(link_index(name.from, name.to)) else {
             return;
         };
         match Self::find(way, name) {
-            Ok(place) => way[place] = flight,
-            Err(place) => way.insert(place, flight),
+            Ok(position) => way[position] = flight,
+            Err(position) => way.insert(position, flight),
         }
     }
 
     /// Returns the message with this name. Links of nodes whose numbers are out of range share a queue, so
     /// the whole name is compared.
     pub(crate) fn get(&self, name: MessageId) -> Option<&InFlightMessage> {
-        let way = self.0.get(place(name.from, name.to))?;
+        let way = self.0.get(link_index(name.from, name.to))?;
         let flight = way.get(Self::find(way, name).ok()?);
         flight.filter(|flight| flight.packet.name == name)
     }
 
     pub(crate) fn remove(&mut self, name: MessageId) -> Option<InFlightMessage> {
-        let way = self.0.get_mut(place(name.from, name.to))?;
+        let way = self.0.get_mut(link_index(name.from, name.to))?;
         let position = Self::find(way, name).ok()?;
         if way.get(position)?.packet.name != name {
             return None;
@@ -70,7 +70,7 @@ impl InFlightMessages {
 
     /// Messages on one link, in the order in which they were sent.
     pub(crate) fn on_way(&self, from: Endpoint, to: Endpoint) -> impl Iterator<Item = &InFlightMessage> {
-        let way = self.0[place(from, to)].iter();
+        let way = self.0[link_index(from, to)].iter();
         way.filter(move |flight| flight.packet.name.from == from && flight.packet.name.to == to)
     }
 

@@ -30,7 +30,7 @@ impl Cluster {
                 RequestOutcome::Unknown => MessageContent::Unknown,
             },
             Content::Chunk(chunk) => {
-                let (upto, from) = chunk.place();
+                let (upto, from) = chunk.last_and_offset();
                 MessageContent::Chunk {
                     upto: upto.unwrap_or(LogId::ZERO),
                     from,

@@ -69,7 +69,7 @@ impl Chunk {
     }
 
     /// Last entry that the snapshot covers, and the offset of this chunk in the snapshot.
-    pub(crate) const fn place(&self) -> (Option<LogId>, u64) {
+    pub(crate) const fn last_and_offset(&self) -> (Option<LogId>, u64) {
         match &self.envelope.message {
             raft::Message::InstallSnapshot(snapshot) => (Some(snapshot.last), self.from),
             _ => (None, self.from),
@@ -126,13 +126,13 @@ impl Cluster {
         let data = &sending.saved.data;
         let from = sending.confirmed.min(data.len() as u64);
         let upto = (from + size).min(data.len() as u64);
-        let place = |at| usize::try_from(at).unwrap_or(usize::MAX);
+        let offset = |at| usize::try_from(at).unwrap_or(usize::MAX);
         let chunk = Chunk {
             transfer: sending.transfer,
             envelope: sending.envelope.clone(),
             saved: sending.saved.clone(),
             from,
-            bytes: data.get(place(from)..place(upto)).unwrap_or_default().into(),
+            bytes: data.get(offset(from)..offset(upto)).unwrap_or_default().into(),
         };
         let causes = sending.causes.clone();
         let before = sending.key;

@@ -37,7 +37,7 @@ pub(in crate::cluster) fn command(entry: &[u8]) -> Option<Command> {
         .collect::<Option<_>>()?;
     let (name, rest) = words.split_first()?;
     let key = (*rest.first()?).to_owned();
-    let number = |place: usize| rest.get(place)?.parse::<i64>().ok();
+    let number = |position: usize| rest.get(position)?.parse::<i64>().ok();
     Some(match (name.to_ascii_uppercase().as_str(), rest.len()) {
         ("SET", 2) => Command::Set {
             key,

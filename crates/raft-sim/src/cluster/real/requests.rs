@@ -46,10 +46,10 @@ impl Cluster {
     /// known to be applied.
     pub(super) fn submitted_before(&mut self, request: &Request) -> Option<EventId> {
         let requests = &mut self.real.as_mut()?.requests;
-        let place = requests.iter().position(|earlier| {
+        let position = requests.iter().position(|earlier| {
             earlier.failed && earlier.node == request.node && earlier.content == request.content
         })?;
-        requests.remove(place).map(|earlier| earlier.event)
+        requests.remove(position).map(|earlier| earlier.event)
     }
 
     /// Remembers a command until it is applied. `event` records the arrival of the command at the node.
@@ -72,14 +72,14 @@ impl Cluster {
     ) {
         let Some(real) = &mut self.real else { return };
         let is_same = |request: &Request| !request.failed && (request.node, request.ticket) == (node, ticket);
-        let Some(place) = real.requests.iter().rposition(is_same) else {
+        let Some(position) = real.requests.iter().rposition(is_same) else {
             return;
         };
-        let request = &mut real.requests[place];
+        let request = &mut real.requests[position];
         causes.add(request.event);
         request.failed = true;
         if matches!(outcome, Outcome::Applied(_)) {
-            real.requests.remove(place);
+            real.requests.remove(position);
         }
         self.record(Some(node), EventKind::CommandDecided { outcome }, causes);
     }

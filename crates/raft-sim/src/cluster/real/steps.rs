@@ -159,10 +159,10 @@ impl Cluster {
 
     fn take_late(&mut self, envelope: &Envelope) -> Option<(Packet, EventId)> {
         let late = &mut self.real.as_mut()?.late;
-        let place = late
+        let position = late
             .iter()
             .position(|(sent, ..)| tapes::is_same(envelope, sent))?;
-        late.remove(place).map(|(_, packet, event)| (packet, event))
+        late.remove(position).map(|(_, packet, event)| (packet, event))
     }
 
     /// Finds out from the tapes whether and when a message of a real node arrived. `None` in a simulation.

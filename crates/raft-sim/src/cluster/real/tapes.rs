@@ -340,7 +340,7 @@ impl Merged {
 
     /// Moves the end of a process to a time after the arrival of its last message at another node. The last
     /// steps before a crash are not on the tape, so the process ended later than its last known step.
-    fn place_ends(&mut self) {
+    fn adjust_end_times(&mut self) {
         let arrivals = self.sources.values().flat_map(|source| &source.waiting);
         let arrivals = arrivals.filter_map(|event| match &event.what {
             Happening::Step(Step::Message(envelope)) => Some((envelope.from, event.at)),
@@ -373,9 +373,9 @@ impl Merged {
                 *end = at.plus(Micros(1)).max(*end).min(*next);
             }
         }
-        for (node, (place, at, _)) in ends {
+        for (node, (slot, at, _)) in ends {
             if let Some(source) = self.sources.get_mut(&node) {
-                let end = &mut source.waiting[place];
+                let end = &mut source.waiting[slot];
                 (end.at, end.happened) = (at, at);
             }
         }
@@ -383,7 +383,7 @@ impl Merged {
 
     /// Moves the waiting events before `until` to `events`, sorted by time.
     fn release(&mut self, until: Instant) {
-        self.place_ends();
+        self.adjust_end_times();
         let mut ready = Vec::new();
         let waiting = self.sources.values_mut().map(|source| &mut source.waiting);
         for waiting in waiting.chain([&mut self.absent]) {
@@ -496,8 +496,8 @@ impl Reel {
                 Happening::Step(_) | Happening::Begins { .. } | Happening::Ended | Happening::Gap => false,
             };
             if is_same && !expected.contains(position) && !self.played.contains(position) {
-                let place = expected.partition_point(|other| other < position);
-                expected.insert(place, *position);
+                let slot = expected.partition_point(|other| other < position);
+                expected.insert(slot, *position);
                 return Some(event.at);
             }
         }

@@ -204,10 +204,10 @@ impl Cluster {
     /// have been scheduled for the same time, and would then complete too early. So these later writes are
     /// also scheduled again.
     fn keep_writes_in_order(&mut self, node: NodeId, first: usize) {
-        let mut place = first;
+        let mut position = first;
         while let Some((key, done)) = self
             .server(node)
-            .and_then(|server| server.disk.queue.get(place))
+            .and_then(|server| server.disk.queue.get(position))
             .map(|flushing| (flushing.key, flushing.done))
             .filter(|(_, done)| *done <= self.now)
         {
@@ -215,11 +215,11 @@ impl Cluster {
             let key = self.schedule(done, ScheduledEvent::Flush(node));
             if let Some(flushing) = self
                 .server_mut(node)
-                .and_then(|server| server.disk.queue.get_mut(place))
+                .and_then(|server| server.disk.queue.get_mut(position))
             {
                 flushing.key = key;
             }
-            place += 1;
+            position += 1;
         }
     }
 }

@@ -26,7 +26,7 @@ pub struct Explorer {
     pub(super) locals: Transitions,
     histories: Vec<Facts>,
     history_sums: Vec<Sums>,
-    history_places: Table<u128, u32>,
+    fact_set_ids: Table<u128, u32>,
     /// Cached results of `judge`: the new facts, and the violation, if any. The key combines the earlier
     /// facts with the observation.
     judged: Table<u64, (u32, Option<Broken>)>,
@@ -54,8 +54,8 @@ impl Explorer {
     pub fn new(scope: Scope, rules: Rules) -> Self {
         let mut locals = Transitions::new(scope, rules);
         let mut machines = [u32::MAX; 3];
-        for (place, machine) in machines.iter_mut().zip(scope.first(rules)) {
-            *place = locals.place(machine);
+        for (slot, machine) in machines.iter_mut().zip(scope.first(rules)) {
+            *slot = locals.intern_machine(machine);
         }
         let first = State {
             machines,
@@ -74,7 +74,7 @@ impl Explorer {
             locals,
             histories: vec![Facts::default()],
             history_sums: vec![Sums::default()],
-            history_places: Table::default(),
+            fact_set_ids: Table::default(),
             judged: Table::default(),
             reached: Reached::default(),
             rows: vec![Row { from: 0, step: 0 }],
@@ -89,7 +89,7 @@ impl Explorer {
             called: Set::default(),
             forgets: rules == Rules::ALL,
         };
-        explorer.history_places.insert(Sums::default().as_named(), 0);
+        explorer.fact_set_ids.insert(Sums::default().as_named(), 0);
         let (rest, _) = explorer.sums(machines, Used::default(), 0).smallest();
         explorer.reached.add(rest, &Set::default(), 0);
         explorer
@@ -133,29 +133,29 @@ impl Explorer {
     fn list_steps(&self, state: &State, steps: &mut Vec<PackedMove>) {
         let (scope, used) = (&self.scope, state.used);
         // Skip messages that do not change their receiver: `close` has already added the answers to them.
-        let idle = |place| self.any_machine(state, |machine| self.locals.arrivals(machine).idle.word(place));
+        let idle = |index| self.any_machine(state, |machine| self.locals.arrivals(machine).idle.word(index));
         steps.extend(state.sent.iter_without(idle).map(PackedMove::Hear));
-        for (place, machine) in (0..).zip(self.machines(state.machines)) {
+        for (slot, machine) in (0..).zip(self.machines(state.machines)) {
             let stand = self.locals.stand(machine);
             if stand.writes > 0 {
-                steps.push(PackedMove::Flush(place));
+                steps.push(PackedMove::Flush(slot));
             }
             if used.crashes < scope.crashes {
-                steps.extend((0..=stand.writes).map(|kept| PackedMove::Crash { place, kept }));
+                steps.extend((0..=stand.writes).map(|kept| PackedMove::Crash { slot, kept }));
             }
             if !stand.leads && stand.term < scope.terms {
-                steps.push(PackedMove::Campaign(place));
+                steps.push(PackedMove::Campaign(slot));
             }
             if stand.leads && used.commands < scope.commands {
                 let number = used.commands + 1;
-                steps.push(PackedMove::Propose { place, number });
+                steps.push(PackedMove::Propose { slot, number });
             }
             if stand.leads && used.heartbeats < scope.heartbeats {
-                steps.push(PackedMove::Beat(place));
+                steps.push(PackedMove::Beat(slot));
             }
             if stand.leads && used.reads < scope.reads {
                 let number = used.reads + 1;
-                steps.push(PackedMove::Read { place, number });
+                steps.push(PackedMove::Read { slot, number });
             }
         }
     }
@@ -165,17 +165,17 @@ impl Explorer {
     }
 
     /// Returns which machine a move affects, as an index into `State::machines`.
-    fn place_of(&self, step: PackedMove) -> usize {
-        let place = match step {
+    fn slot_of(&self, step: PackedMove) -> usize {
+        let slot = match step {
             PackedMove::Hear(message) => self.locals.message(message).to.0.saturating_sub(1),
-            PackedMove::Flush(place)
-            | PackedMove::Crash { place, .. }
-            | PackedMove::Campaign(place)
-            | PackedMove::Propose { place, .. }
-            | PackedMove::Beat(place)
-            | PackedMove::Read { place, .. } => place,
+            PackedMove::Flush(slot)
+            | PackedMove::Crash { slot, .. }
+            | PackedMove::Campaign(slot)
+            | PackedMove::Propose { slot, .. }
+            | PackedMove::Beat(slot)
+            | PackedMove::Read { slot, .. } => slot,
         };
-        place as usize
+        slot as usize
     }
 
     /// Performs a move. Skips the resulting state if an otherwise equal state with at least the same messages
@@ -213,8 +213,8 @@ impl Explorer {
     /// Returns the state after a move, and the violation, if any. `None` if the move is impossible or changes
     /// nothing.
     fn after(&mut self, state: &State, step: PackedMove) -> Option<(State, Option<Broken>)> {
-        let place = self.place_of(step);
-        let machine = state.machines[place];
+        let slot = self.slot_of(step);
+        let machine = state.machines[slot];
         let effect = self.locals.work_out(machine, step)?;
         let effect = self.locals.effect(effect);
         let is_there = |sent: &u32| state.sent.has(*sent) || self.is_useless(state, *sent);
@@ -223,7 +223,7 @@ impl Explorer {
         }
         let mut next = state.clone();
         next.depth += 1;
-        next.machines[place] = effect.to;
+        next.machines[slot] = effect.to;
         effect.sends.iter().for_each(|sent| next.sent.add(*sent));
         match step {
             PackedMove::Crash { .. } => next.used.crashes += 1,
@@ -270,8 +270,8 @@ impl Explorer {
     /// Returns the messages whose answers may be missing in a state.
     fn with_missing_answers(&self, state: &State) -> impl Iterator<Item = u32> {
         let arrivals = |machine| self.locals.arrivals(machine);
-        let useless = |place| self.any_machine(state, |machine| arrivals(machine).useless.word(place));
-        let useless = |place| if self.forgets { useless(place) } else { 0 };
+        let useless = |index| self.any_machine(state, |machine| arrivals(machine).useless.word(index));
+        let useless = |index| if self.forgets { useless(index) } else { 0 };
         let has_all = self.machines(state.machines).map(|machine| {
             let answers = &arrivals(machine).answers;
             (machine, state.sent.contains_all(answers, useless))
@@ -279,12 +279,12 @@ impl Explorer {
         let mut done = [None; 3];
         done.iter_mut()
             .zip(has_all)
-            .for_each(|(place, one)| *place = Some(one));
-        state.sent.iter_without(move |place| {
+            .for_each(|(slot, one)| *slot = Some(one));
+        state.sent.iter_without(move |index| {
             done.iter().flatten().fold(0, |words, (machine, has_all)| {
                 let arrivals = self.locals.arrivals(*machine);
-                let answered = if *has_all { arrivals.idle.word(place) } else { 0 };
-                words | arrivals.unanswered.word(place) | answered
+                let answered = if *has_all { arrivals.idle.word(index) } else { 0 };
+                words | arrivals.unanswered.word(index) | answered
             })
         })
     }
@@ -321,7 +321,7 @@ impl Explorer {
     /// Returns the number of a move's effect if the move sends messages but does not change the machine.
     /// Otherwise returns `None`.
     fn sent_for_nothing(&mut self, state: &State, step: PackedMove) -> Option<u32> {
-        let machine = state.machines[self.place_of(step)];
+        let machine = state.machines[self.slot_of(step)];
         let number = self.locals.work_out(machine, step)?;
         let effect = self.locals.effect(number);
         (effect.to == machine && effect.sight.is_none() && !effect.sends.is_empty()).then_some(number)
@@ -347,13 +347,13 @@ impl Explorer {
         let broken = known.see(self.locals.sight(sight), &self.members);
         let sums = known.sums();
         let next = number(self.histories.len());
-        let place = *self.history_places.entry(sums.as_named()).or_insert(next);
-        if place == next {
+        let id = *self.fact_set_ids.entry(sums.as_named()).or_insert(next);
+        if id == next {
             self.histories.push(known);
             self.history_sums.push(sums);
         }
-        self.judged.insert(key, (place, broken.clone()));
-        (place, broken)
+        self.judged.insert(key, (id, broken.clone()));
+        (id, broken)
     }
 
     /// Progress of the search so far.
@@ -386,9 +386,9 @@ impl Explorer {
         let mut before = usize::MAX;
         while steps.len() < before {
             before = steps.len();
-            for place in (0..before).rev() {
+            for index in (0..before).rev() {
                 let mut fewer = steps.clone();
-                fewer.remove(place);
+                fewer.remove(index);
                 if self.breaks(&fewer).is_some_and(|other| other.is_like(broken)) {
                     steps = fewer;
                 }
@@ -426,7 +426,7 @@ impl Explorer {
     /// violation, if an earlier move causes one, or if a message arrives that was not sent.
     fn breaks(&mut self, steps: &[PackedMove]) -> Option<Broken> {
         let mut state = self.first.clone();
-        for (place, step) in (1..).zip(steps) {
+        for (count, step) in (1..).zip(steps) {
             if let PackedMove::Hear(message) = step
                 && !state.sent.has(*message)
             {
@@ -437,7 +437,7 @@ impl Explorer {
                 continue;
             };
             if broken.is_some() {
-                return broken.filter(|_| place == steps.len());
+                return broken.filter(|_| count == steps.len());
             }
             state = next;
         }
@@ -448,12 +448,12 @@ impl Explorer {
         let mut machines = self.first.machines;
         let mut moves = Vec::new();
         for step in steps {
-            let place = self.place_of(*step);
-            let before = machines[place];
+            let slot = self.slot_of(*step);
+            let before = machines[slot];
             let Some(effect) = self.locals.look_up(before, *step) else {
                 break;
             };
-            machines[place] = effect.to;
+            machines[slot] = effect.to;
             let after = &self.locals.machine(effect.to).node;
             let sends = effect.sends.iter().map(|sent| self.locals.message(*sent).clone());
             moves.push(Moved {

@@ -22,11 +22,11 @@ impl Set {
     }
 
     pub(super) fn add(&mut self, number: u32) {
-        let place = number as usize / 64;
-        if self.0.len() <= place {
-            self.0.resize(place + 1, 0);
+        let index = number as usize / 64;
+        if self.0.len() <= index {
+            self.0.resize(index + 1, 0);
         }
-        if let Some(word) = self.0.get_mut(place) {
+        if let Some(word) = self.0.get_mut(index) {
             *word |= 1 << (number % 64);
         }
     }
@@ -38,9 +38,9 @@ impl Set {
         }
     }
 
-    /// Returns 64 bits of the set. Bit `i` is 1 if the set contains the number `64 * place + i`.
-    pub(super) fn word(&self, place: usize) -> u64 {
-        self.0.get(place).copied().unwrap_or(0)
+    /// Returns 64 bits of the set. Bit `i` is 1 if the set contains the number `64 * index + i`.
+    pub(super) fn word(&self, index: usize) -> u64 {
+        self.0.get(index).copied().unwrap_or(0)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = u32> {
@@ -53,7 +53,7 @@ impl Set {
         let words = self.0.iter().enumerate();
         let words = (0_u32..)
             .step_by(64)
-            .zip(words.map(move |(place, word)| word & !without(place)));
+            .zip(words.map(move |(index, word)| word & !without(index)));
         words.flat_map(|(first, mut word)| {
             std::iter::from_fn(move || {
                 let bit = (word != 0).then(|| word.trailing_zeros())?;
@@ -67,7 +67,7 @@ impl Set {
     /// second set, like [`Set::word`].
     pub(super) fn contains_all(&self, numbers: &Self, also: impl Fn(usize) -> u64) -> bool {
         let mut words = numbers.0.iter().enumerate();
-        words.all(|(place, word)| word & !(self.word(place) | also(place)) == 0)
+        words.all(|(index, word)| word & !(self.word(index) | also(index)) == 0)
     }
 
     pub(super) fn len(&self) -> usize {
@@ -112,13 +112,13 @@ impl LargestSets {
             self.words = sets.flat_map(|set| set.iter().chain(&padding)).copied().collect();
         }
         let mut kept = 0;
-        for place in 0..self.rows.len() {
-            let words = place * width..(place + 1) * width;
+        for index in 0..self.rows.len() {
+            let words = index * width..(index + 1) * width;
             if is_within(&self.words[words.clone()], &sent.0) {
-                covered(self.rows[place]);
+                covered(self.rows[index]);
             } else {
                 self.words.copy_within(words, kept * width);
-                self.rows[kept] = self.rows[place];
+                self.rows[kept] = self.rows[index];
                 kept += 1;
             }
         }
@@ -219,15 +219,15 @@ impl Frontier {
     }
 
     pub(super) fn push(&mut self, state: State) {
-        let place = if self.shortest_first {
+        let index = if self.shortest_first {
             state.depth as usize
         } else {
             state.sent.len()
         };
-        if self.buckets.len() <= place {
-            self.buckets.resize_with(place + 1, Vec::new);
+        if self.buckets.len() <= index {
+            self.buckets.resize_with(index + 1, Vec::new);
         }
-        if let Some(bucket) = self.buckets.get_mut(place) {
+        if let Some(bucket) = self.buckets.get_mut(index) {
             bucket.push(state);
             self.length += 1;
         }

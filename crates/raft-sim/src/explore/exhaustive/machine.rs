@@ -99,8 +99,8 @@ fn hashes<'a>(entries: impl Iterator<Item = raft::Entry<'a>>) -> Vec<u64> {
 }
 
 pub(super) fn at(hashes: &[u64], index: Index) -> Option<u64> {
-    let place = usize::try_from(index.0.checked_sub(1)?).ok()?;
-    hashes.get(place).copied()
+    let position = usize::try_from(index.0.checked_sub(1)?).ok()?;
+    hashes.get(position).copied()
 }
 
 impl Machine {

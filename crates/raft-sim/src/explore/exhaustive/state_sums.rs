@@ -33,8 +33,8 @@ impl Sums {
     pub(super) fn of(kind: u64, feed: impl Fn(&dyn Fn(NodeId) -> NodeId, &mut Words)) -> Self {
         Self(NAMES.map(|naming| {
             let named = |node: NodeId| {
-                let place = node.0.checked_sub(1).and_then(|place| naming.get(place as usize));
-                place.map_or(node, |name| NodeId(*name))
+                let renamed = node.0.checked_sub(1).and_then(|index| naming.get(index as usize));
+                renamed.map_or(node, |name| NodeId(*name))
             };
             let mut words = Words::of(kind);
             feed(&named, &mut words);

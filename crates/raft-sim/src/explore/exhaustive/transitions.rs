@@ -22,11 +22,11 @@ const SIGHT: u64 = 4;
 pub(super) enum PackedMove {
     Hear(u32),
     Flush(u32),
-    Crash { place: u32, kept: u32 },
+    Crash { slot: u32, kept: u32 },
     Campaign(u32),
-    Propose { place: u32, number: u8 },
+    Propose { slot: u32, number: u8 },
     Beat(u32),
-    Read { place: u32, number: u8 },
+    Read { slot: u32, number: u8 },
 }
 
 impl PackedMove {
@@ -37,29 +37,29 @@ impl PackedMove {
     pub(super) const fn pack(self) -> u32 {
         let (kind, rest) = match self {
             Self::Hear(message) => (0, message),
-            Self::Flush(place) => (1, place),
-            Self::Crash { place, kept } => (2, place | kept << Self::DETAIL),
-            Self::Campaign(place) => (3, place),
-            Self::Propose { place, number } => (4, place | (number as u32) << Self::DETAIL),
-            Self::Beat(place) => (5, place),
-            Self::Read { place, number } => (6, place | (number as u32) << Self::DETAIL),
+            Self::Flush(slot) => (1, slot),
+            Self::Crash { slot, kept } => (2, slot | kept << Self::DETAIL),
+            Self::Campaign(slot) => (3, slot),
+            Self::Propose { slot, number } => (4, slot | (number as u32) << Self::DETAIL),
+            Self::Beat(slot) => (5, slot),
+            Self::Read { slot, number } => (6, slot | (number as u32) << Self::DETAIL),
         };
         kind << Self::KIND | rest
     }
 
     pub(super) const fn unpack(bits: u32) -> Self {
         let rest = bits & ((1 << Self::KIND) - 1);
-        let (place, detail) = (rest & ((1 << Self::DETAIL) - 1), rest >> Self::DETAIL);
+        let (slot, detail) = (rest & ((1 << Self::DETAIL) - 1), rest >> Self::DETAIL);
         #[allow(clippy::cast_possible_truncation, reason = "it was a byte when it was packed")]
         let number = detail as u8;
         match bits >> Self::KIND {
             0 => Self::Hear(rest),
-            1 => Self::Flush(place),
-            2 => Self::Crash { place, kept: detail },
-            3 => Self::Campaign(place),
-            4 => Self::Propose { place, number },
-            5 => Self::Beat(place),
-            _ => Self::Read { place, number },
+            1 => Self::Flush(slot),
+            2 => Self::Crash { slot, kept: detail },
+            3 => Self::Campaign(slot),
+            4 => Self::Propose { slot, number },
+            5 => Self::Beat(slot),
+            _ => Self::Read { slot, number },
         }
     }
 }
@@ -128,15 +128,15 @@ pub(super) struct Transitions {
     stands: Vec<MachineSummary>,
     machine_sums: Vec<Sums>,
     arrivals: Vec<Arrivals>,
-    machine_places: Table<u128, u32>,
+    machine_ids: Table<u128, u32>,
     messages: Vec<Envelope>,
     /// For each message and each renaming of the nodes, the id of the renamed message. These ids are not
     /// indices into `messages`, because a renamed message may never have been sent.
     called: Vec<[u32; NAMINGS]>,
-    called_places: Table<u128, u32>,
-    message_places: Table<u128, u32>,
+    permuted_id_by_hash: Table<u128, u32>,
+    message_ids: Table<u128, u32>,
     sights: Vec<Observation>,
-    sight_places: Table<u128, u32>,
+    observation_ids: Table<u128, u32>,
     effects: Vec<Effect>,
     /// Index of the effect for each machine and move; `None` if the node refuses the move.
     known: Table<u64, Option<u32>>,
@@ -154,13 +154,13 @@ impl Transitions {
             stands: Vec::new(),
             machine_sums: Vec::new(),
             arrivals: Vec::new(),
-            machine_places: Table::default(),
+            machine_ids: Table::default(),
             messages: Vec::new(),
             called: Vec::new(),
-            called_places: Table::default(),
-            message_places: Table::default(),
+            permuted_id_by_hash: Table::default(),
+            message_ids: Table::default(),
             sights: Vec::new(),
-            sight_places: Table::default(),
+            observation_ids: Table::default(),
             effects: Vec::new(),
             known: Table::default(),
             #[cfg(test)]
@@ -246,14 +246,14 @@ impl Transitions {
     }
 
     /// Returns the index of a machine, and adds the machine to the table if it is new.
-    pub(super) fn place(&mut self, machine: Machine) -> u32 {
+    pub(super) fn intern_machine(&mut self, machine: Machine) -> u32 {
         let sums = machine.sums();
         let next = number(self.machines.len());
-        let place = *self.machine_places.entry(sums.as_named()).or_insert(next);
-        if place != next {
+        let id = *self.machine_ids.entry(sums.as_named()).or_insert(next);
+        if id != next {
             #[cfg(test)]
-            self.twins.push((place, machine));
-            return place;
+            self.twins.push((id, machine));
+            return id;
         }
         self.stands.push(MachineSummary {
             writes: number(machine.writes()),
@@ -265,25 +265,25 @@ impl Transitions {
         self.machines.push(machine);
         self.machine_sums.push(sums);
         self.arrivals.push(Arrivals::default());
-        place
+        id
     }
 
-    fn message_place(&mut self, envelope: Envelope) -> u32 {
+    fn intern_message(&mut self, envelope: Envelope) -> u32 {
         let sums = Sums::of(MESSAGE, |named, words| envelope.digest(named, words));
         let next = number(self.messages.len());
-        let place = *self.message_places.entry(sums.as_named()).or_insert(next);
-        if place == next {
+        let id = *self.message_ids.entry(sums.as_named()).or_insert(next);
+        if id == next {
             self.messages.push(envelope);
             let called = std::array::from_fn(|naming| {
-                let next = number(self.called_places.len());
-                *self.called_places.entry(sums.under(naming)).or_insert(next)
+                let next = number(self.permuted_id_by_hash.len());
+                *self.permuted_id_by_hash.entry(sums.under(naming)).or_insert(next)
             });
             self.called.push(called);
         }
-        place
+        id
     }
 
-    fn sight_place(&mut self, sight: Observation) -> Option<u32> {
+    fn intern_observation(&mut self, sight: Observation) -> Option<u32> {
         if sight.is_nothing() {
             return None;
         }
@@ -291,11 +291,11 @@ impl Transitions {
             words.write(format!("{sight:?}").as_bytes());
         });
         let next = number(self.sights.len());
-        let place = *self.sight_places.entry(sums.as_named()).or_insert(next);
-        if place == next {
+        let id = *self.observation_ids.entry(sums.as_named()).or_insert(next);
+        if id == next {
             self.sights.push(sight);
         }
-        Some(place)
+        Some(id)
     }
 
     fn input_of(&self, step: PackedMove) -> MachineInput<'_> {
@@ -319,15 +319,15 @@ impl Transitions {
         let deed = self.input_of(step);
         let after = self.machines[machine as usize].after(&self.scope, self.rules, &deed);
         let effect = after.map(|after| {
-            let to = self.place(after.machine);
+            let to = self.intern_machine(after.machine);
             let mut sends: Vec<u32> = after
                 .sends
                 .into_iter()
-                .map(|sent| self.message_place(sent))
+                .map(|sent| self.intern_message(sent))
                 .collect();
             sends.sort_unstable();
             sends.dedup();
-            let sight = self.sight_place(after.sight);
+            let sight = self.intern_observation(after.sight);
             let sends = sends.into_boxed_slice();
             self.effects.push(Effect { to, sends, sight });
             number(self.effects.len() - 1)
@@ -384,19 +384,19 @@ mod tests {
     /// refuse some of them.
     fn steps(locals: &Transitions, machine: &Machine) -> Vec<PackedMove> {
         let node = machine.node.id();
-        let place = node.0 - 1;
+        let slot = node.0 - 1;
         let mut steps: Vec<PackedMove> = (0..number(locals.messages.len()))
             .filter(|message| locals.message(*message).to == node)
             .map(PackedMove::Hear)
             .collect();
         steps.extend([
-            PackedMove::Flush(place),
-            PackedMove::Campaign(place),
-            PackedMove::Beat(place),
+            PackedMove::Flush(slot),
+            PackedMove::Campaign(slot),
+            PackedMove::Beat(slot),
         ]);
-        steps.extend((0..=number(machine.writes())).map(|kept| PackedMove::Crash { place, kept }));
-        steps.push(PackedMove::Propose { place, number: 1 });
-        steps.push(PackedMove::Read { place, number: 1 });
+        steps.extend((0..=number(machine.writes())).map(|kept| PackedMove::Crash { slot, kept }));
+        steps.push(PackedMove::Propose { slot, number: 1 });
+        steps.push(PackedMove::Read { slot, number: 1 });
         steps
     }
 
@@ -407,11 +407,11 @@ mod tests {
         while explorer.report().looked_at < 20_000 && !explorer.advance(1_000) {}
         let locals = &explorer.locals;
         let mut compared = 0;
-        for (place, twin) in locals.twins.iter().step_by(every) {
-            let known = locals.machine(*place);
+        for (id, twin) in locals.twins.iter().step_by(every) {
+            let known = locals.machine(*id);
             assert_eq!(twin.writes(), known.writes());
             for step in steps(locals, known) {
-                let told = locals.unpack(*place, step);
+                let told = locals.unpack(*id, step);
                 assert_eq!(doing(locals, twin, step), doing(locals, known, step), "{told:?}");
                 compared += 1;
             }
@@ -449,14 +449,11 @@ mod tests {
         for step in [
             PackedMove::Hear(123_456_789),
             PackedMove::Flush(2),
-            PackedMove::Crash { place: 1, kept: 7 },
+            PackedMove::Crash { slot: 1, kept: 7 },
             PackedMove::Campaign(0),
-            PackedMove::Propose {
-                place: 2,
-                number: 255,
-            },
+            PackedMove::Propose { slot: 2, number: 255 },
             PackedMove::Beat(1),
-            PackedMove::Read { place: 2, number: 3 },
+            PackedMove::Read { slot: 2, number: 3 },
         ] {
             assert_eq!(PackedMove::unpack(step.pack()), step);
         }

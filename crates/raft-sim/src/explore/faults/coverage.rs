@@ -214,10 +214,10 @@ impl<'de> Deserialize<'de> for CoverageMarks {
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<CoverageMarks, A::Error> {
                 let mut marks = CoverageMarks::default();
                 while let Some((name, times)) = map.next_entry::<String, u64>()? {
-                    let place = CoverageMark::ALL.iter().position(|mark| mark.name() == name);
-                    let place =
-                        place.ok_or_else(|| A::Error::custom(format!("there is no mark {name:?}")))?;
-                    marks.0[place] = times;
+                    let index = CoverageMark::ALL.iter().position(|mark| mark.name() == name);
+                    let index =
+                        index.ok_or_else(|| A::Error::custom(format!("there is no mark {name:?}")))?;
+                    marks.0[index] = times;
                 }
                 Ok(marks)
             }

@@ -89,10 +89,10 @@ impl CoverageObserver {
         if self.arrived.is_empty() {
             self.arrived = vec![0; ENDS * ENDS];
         }
-        let place = packet.name.from.number() * ENDS as u64 + packet.name.to.number();
-        let last = usize::try_from(place)
+        let link_index = packet.name.from.number() * ENDS as u64 + packet.name.to.number();
+        let last = usize::try_from(link_index)
             .ok()
-            .and_then(|place| self.arrived.get_mut(place));
+            .and_then(|link_index| self.arrived.get_mut(link_index));
         last.is_some_and(|last| {
             let overtaken = packet.name.count < *last;
             *last = packet.name.count.max(*last);

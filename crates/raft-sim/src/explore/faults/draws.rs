@@ -36,10 +36,10 @@ impl FaultRun {
 
     /// Returns one of these nodes at random, or `None` if the list is empty.
     pub(super) fn pick(&mut self, nodes: &[NodeId]) -> Option<NodeId> {
-        let place = self.draws.up_to((nodes.len() as u64).checked_sub(1)?);
-        usize::try_from(place)
+        let index = self.draws.up_to((nodes.len() as u64).checked_sub(1)?);
+        usize::try_from(index)
             .ok()
-            .and_then(|place| nodes.get(place))
+            .and_then(|index| nodes.get(index))
             .copied()
     }
 
@@ -47,8 +47,8 @@ impl FaultRun {
     pub(super) fn shuffled(&mut self) -> Vec<NodeId> {
         let mut nodes: Vec<_> = self.cluster.ids().collect();
         for last in (1..nodes.len()).rev() {
-            let place = usize::try_from(self.draws.up_to(last as u64)).unwrap_or(0);
-            nodes.swap(place, last);
+            let index = usize::try_from(self.draws.up_to(last as u64)).unwrap_or(0);
+            nodes.swap(index, last);
         }
         nodes
     }

@@ -26,8 +26,8 @@ impl FaultProfile {
 
     /// Sets the extreme parameters of the run with this number.
     pub(super) fn set_extremes(&mut self, number: u64) {
-        let place = number - Self::FIRST_EXTREME_RUN;
-        let corner = place / Self::CORNERS_LAST * Self::CORNERS + place % Self::CORNERS;
+        let offset = number - Self::FIRST_EXTREME_RUN;
+        let corner = offset / Self::CORNERS_LAST * Self::CORNERS + offset % Self::CORNERS;
         let mut draws = Draws::new(mix(corner, CORNER));
         // Leases are on in most of these runs, because many of the parameters below are for faults that test
         // leases.
@@ -52,9 +52,9 @@ impl FaultProfile {
         self.last_request = 500;
         let mut names: Vec<_> = Self::NAMES.iter().filter(|name| **name != "nodes").collect();
         for _ in 0..EXTREMES {
-            let place = usize::try_from(draws.up_to(names.len() as u64 - 1)).unwrap_or(0);
+            let index = usize::try_from(draws.up_to(names.len() as u64 - 1)).unwrap_or(0);
             let extreme = if draws.one_in(2) { Self::MAX } else { Self::MAX / 2 };
-            let _ = self.set(names.swap_remove(place), extreme);
+            let _ = self.set(names.swap_remove(index), extreme);
         }
     }
 

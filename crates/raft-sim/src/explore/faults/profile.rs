@@ -232,8 +232,8 @@ impl FaultProfile {
     /// Sets the parameter with this name. Returns `false` if there is no such parameter.
     #[must_use]
     pub fn set(&mut self, name: &str, value: u16) -> bool {
-        let place = Self::NAMES.iter().position(|known| *known == name);
-        let dial = place.and_then(|place| self.all_mut().into_iter().nth(place));
+        let index = Self::NAMES.iter().position(|known| *known == name);
+        let dial = index.and_then(|index| self.all_mut().into_iter().nth(index));
         let known = dial.is_some();
         if let Some(dial) = dial {
             *dial = value;

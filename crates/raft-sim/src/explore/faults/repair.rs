@@ -84,12 +84,12 @@ impl FaultRun {
         // In half of the cases, choose the leader last. It is then usually not needed for a majority, and
         // stays broken.
         if self.draws.one_in(2)
-            && let Some(place) = self
+            && let Some(position) = self
                 .cluster
                 .leader()
                 .and_then(|leader| order.iter().position(|node| *node == leader))
         {
-            order.swap(0, place);
+            order.swap(0, position);
         }
         let suffices = |nodes: &SortedSet<NodeId>| {
             configurations.iter().all(|configuration| {

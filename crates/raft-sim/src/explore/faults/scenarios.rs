@@ -90,17 +90,17 @@ impl FaultRun {
             return;
         }
         for last in (1..all.len()).rev() {
-            let place = usize::try_from(self.draws.up_to(last as u64)).unwrap_or(0);
-            all.swap(place, last);
+            let position = usize::try_from(self.draws.up_to(last as u64)).unwrap_or(0);
+            all.swap(position, last);
         }
         // The leader comes first: many scenarios begin with an election that the first node must win, and it
         // could not win if it lacked entries.
-        if let Some(place) = self
+        if let Some(position) = self
             .cluster
             .leader()
             .and_then(|leader| all.iter().position(|node| *node == leader))
         {
-            all.swap(0, place);
+            all.swap(0, position);
         }
         let majority = all.len() / 2 + 1;
         let cast = Cast { all, majority };
@@ -120,8 +120,8 @@ impl FaultRun {
             reads::lease_after_restart,
             reads::old_round,
         ];
-        let place = usize::try_from(self.draws.up_to(PIECES.len() as u64 - 1)).unwrap_or(0);
-        let Some(piece) = PIECES.get(place) else { return };
+        let position = usize::try_from(self.draws.up_to(PIECES.len() as u64 - 1)).unwrap_or(0);
+        let Some(piece) = PIECES.get(position) else { return };
         let steps = piece(self, &cast);
         if steps.is_empty() {
             return;

@@ -147,8 +147,8 @@ impl Draws {
 
     fn about_a_message(&mut self, run: &Run) -> Option<Action> {
         let messages = run.cluster().messages().count() as u64;
-        let place = usize::try_from(self.up_to(messages.max(1) - 1)).ok()?;
-        let name = run.cluster().messages().nth(place)?.name;
+        let position = usize::try_from(self.up_to(messages.max(1) - 1)).ok()?;
+        let name = run.cluster().messages().nth(position)?.name;
         Some(match self.up_to(3) {
             0 => Action::DropMessage { name },
             1 => Action::DeliverMessage { name },

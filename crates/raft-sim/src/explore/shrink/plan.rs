@@ -311,7 +311,7 @@ fn without(actions: &[Stamped], leave_out: impl Fn(usize) -> bool) -> Vec<Stampe
 /// time. Returns `None` if the gap is too short for that.
 fn sooner(actions: &[Stamped], from: usize, part: u64) -> Option<Vec<Stamped>> {
     let at = actions.get(from)?.stamp.at;
-    let previous = from.checked_sub(1).and_then(|place| actions.get(place));
+    let previous = from.checked_sub(1).and_then(|index| actions.get(index));
     let gap = at
         .since(previous.map_or(Instant::ZERO, |previous| previous.stamp.at))
         .0;

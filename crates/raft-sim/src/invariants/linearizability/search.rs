@@ -51,7 +51,7 @@ struct Moments {
     next: Vec<usize>,
     before: Vec<usize>,
     /// Positions of each request's call and return in `moments`.
-    places: Vec<(usize, Option<usize>)>,
+    positions: Vec<(usize, Option<usize>)>,
 }
 
 impl Moments {
@@ -62,54 +62,56 @@ impl Moments {
         let calls = requests
             .iter()
             .enumerate()
-            .map(|(place, one)| (one.called, (place, false)));
+            .map(|(request, one)| (one.called, (request, false)));
         let returns = requests
             .iter()
             .enumerate()
-            .filter_map(|(place, one)| Some((one.returned?.0, (place, true))));
+            .filter_map(|(request, one)| Some((one.returned?.0, (request, true))));
         let mut timed: Vec<(u64, Moment)> = calls.chain(returns).collect();
         timed.sort_unstable();
         let mut moments = vec![(usize::MAX, false)];
         moments.extend(timed.into_iter().map(|(_, moment)| moment));
-        let mut places = vec![(0, None); requests.len()];
-        for (place, (request, is_return)) in moments.iter().enumerate().skip(1) {
+        let mut positions = vec![(0, None); requests.len()];
+        for (position, (request, is_return)) in moments.iter().enumerate().skip(1) {
             if *is_return {
-                places[*request].1 = Some(place);
+                positions[*request].1 = Some(position);
             } else {
-                places[*request].0 = place;
+                positions[*request].0 = position;
             }
         }
         let count = moments.len();
         Self {
             moments,
-            next: (0..count).map(|place| (place + 1) % count).collect(),
-            before: (0..count).map(|place| (place + count - 1) % count).collect(),
-            places,
+            next: (0..count).map(|position| (position + 1) % count).collect(),
+            before: (0..count)
+                .map(|position| (position + count - 1) % count)
+                .collect(),
+            positions,
         }
     }
 
-    fn take_out(&mut self, place: usize) {
-        let (before, next) = (self.before[place], self.next[place]);
+    fn take_out(&mut self, position: usize) {
+        let (before, next) = (self.before[position], self.next[position]);
         self.next[before] = next;
         self.before[next] = before;
     }
 
-    fn put_in(&mut self, place: usize) {
-        let (before, next) = (self.before[place], self.next[place]);
-        self.next[before] = place;
-        self.before[next] = place;
+    fn put_in(&mut self, position: usize) {
+        let (before, next) = (self.before[position], self.next[position]);
+        self.next[before] = position;
+        self.before[next] = position;
     }
 
     /// Removes the call and return of a request from the list, because the request has a place in the order.
     fn lift(&mut self, request: usize) {
-        let (call, back) = self.places[request];
+        let (call, back) = self.positions[request];
         self.take_out(call);
         back.into_iter().for_each(|back| self.take_out(back));
     }
 
     /// Reverts the latest `lift`.
     fn unlift(&mut self, request: usize) {
-        let (call, back) = self.places[request];
+        let (call, back) = self.positions[request];
         back.into_iter().for_each(|back| self.put_in(back));
         self.put_in(call);
     }
@@ -129,10 +131,10 @@ pub(super) fn search(requests: &[Timed], budget: &mut u64) -> Found {
     let mut tried = BTreeSet::new();
     let mut taken: Vec<(usize, Option<i64>)> = Vec::new();
     let mut furthest = None;
-    let mut place = moments.next[Moments::START];
+    let mut position = moments.next[Moments::START];
     // Unanswered requests need not take effect, so the search ends when every answered one is placed.
     while missing > 0 {
-        let (request, is_return) = moments.moments[place];
+        let (request, is_return) = moments.moments[position];
         let hash = part(request);
         if is_return {
             // None of the requests sent before this answer can be the next one, so the search goes back a
@@ -147,7 +149,7 @@ pub(super) fn search(requests: &[Timed], budget: &mut u64) -> Found {
             (value, set) = (before, (set.0 ^ hash.0, set.1 ^ hash.1));
             moments.unlift(last);
             missing += usize::from(requests[last].returned.is_some());
-            place = moments.next[moments.places[last].0];
+            position = moments.next[moments.positions[last].0];
             continue;
         }
         let Some(left) = budget.checked_sub(1) else {
@@ -161,9 +163,9 @@ pub(super) fn search(requests: &[Timed], budget: &mut u64) -> Found {
                 (value, set) = (after, with);
                 moments.lift(request);
                 missing -= usize::from(requests[request].returned.is_some());
-                place = moments.next[Moments::START];
+                position = moments.next[Moments::START];
             }
-            _ => place = moments.next[place],
+            _ => position = moments.next[position],
         }
     }
     Found::Order

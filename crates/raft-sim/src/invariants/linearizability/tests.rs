@@ -426,13 +426,13 @@ fn linearizability_model_behaves_like_the_state_machine() {
 /// Brute-force search: tries every order that the times allow, and returns `true` if one of them leads to the
 /// recorded answers.
 fn naive(requests: &[Timed], taken: &mut Vec<usize>, value: Option<i64>) -> bool {
-    let missing = |place: &usize| !taken.contains(place);
+    let missing = |position: &usize| !taken.contains(position);
     let left: Vec<_> = (0..requests.len()).filter(missing).collect();
-    if left.iter().all(|place| requests[*place].returned.is_none()) {
+    if left.iter().all(|position| requests[*position].returned.is_none()) {
         return true;
     }
-    left.iter().any(|place| {
-        let one = requests[*place];
+    left.iter().any(|position| {
+        let one = requests[*position];
         let overdue = left.iter().any(|other| {
             requests[*other]
                 .returned
@@ -443,7 +443,7 @@ fn naive(requests: &[Timed], taken: &mut Vec<usize>, value: Option<i64>) -> bool
         if overdue || !fits {
             return false;
         }
-        taken.push(*place);
+        taken.push(*position);
         let found = naive(requests, taken, after);
         taken.pop();
         found
@@ -480,8 +480,8 @@ fn small() -> impl Strategy<Value = Vec<Timed>> {
         let count = requests.len() as u64;
         let mut timed: Vec<(u64, Timed)> = (0..)
             .zip(requests)
-            .map(|(place, (op, called, until, on, answered))| {
-                let stretch = |moment: u64| (moment * count + place) * 2;
+            .map(|(position, (op, called, until, on, answered))| {
+                let stretch = |moment: u64| (moment * count + position) * 2;
                 let (happens, returns) = (stretch(called + until), stretch(called + until + on) + 1);
                 let returned = answered.then_some((returns, Said::Nonsense));
                 (
@@ -506,8 +506,8 @@ fn small() -> impl Strategy<Value = Vec<Timed>> {
             }
         }
         let mut timed: Vec<_> = timed.into_iter().map(|(_, one)| one).collect();
-        if let Some((place, said)) = wrong
-            && let Some((_, answer)) = timed.get_mut(place).and_then(|one| one.returned.as_mut())
+        if let Some((position, said)) = wrong
+            && let Some((_, answer)) = timed.get_mut(position).and_then(|one| one.returned.as_mut())
         {
             *answer = said;
         }
@@ -525,8 +525,8 @@ proptest! {
         let found = search(&requests, &mut budget);
         prop_assert_ne!(found, Found::Nothing);
         prop_assert_eq!(found == Found::Order, expected, "{:?} {:?}", found, requests);
-        if let Found::Stuck(place) = found {
-            prop_assert!(requests[place].returned.is_some());
+        if let Found::Stuck(position) = found {
+            prop_assert!(requests[position].returned.is_some());
         }
     }
 }

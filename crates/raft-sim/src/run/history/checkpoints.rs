@@ -71,7 +71,7 @@ impl Run {
                 .map(|checkpoint| checkpoint.weight(CHECKPOINT_RECORDS))
                 .sum(),
             checkpoints,
-            placed: self.placed.clone(),
+            events_before_action: self.events_before_action.clone(),
             seen: self.seen,
             told: self.told,
             expected: self.expected,
@@ -79,14 +79,14 @@ impl Run {
         }
     }
 
-    /// Returns a copy at the latest checkpoint that is not after `place`. Playing the copy takes no
+    /// Returns a copy at the latest checkpoint that is not after `target`. Playing the copy takes no
     /// checkpoints and does not change its timeline.
     #[must_use]
-    pub fn course_before(&self, place: Stamp) -> Self {
+    pub fn course_before(&self, target: Stamp) -> Self {
         let before = self
             .checkpoints
             .iter()
-            .rfind(|checkpoint| checkpoint.stamp() <= place);
+            .rfind(|checkpoint| checkpoint.stamp() <= target);
         let first = before.or(self.checkpoints.first());
         let first = first.map_or_else(|| self.present.clone(), |checkpoint| Cluster::clone(checkpoint));
         let mut course = self.course(first);
@@ -103,7 +103,7 @@ impl Run {
             present,
             timeline: Arc::clone(&self.timeline),
             next: self.next,
-            placed: Vec::new(),
+            events_before_action: Vec::new(),
             end: self.end,
             checkpoints: Vec::new(),
             weight: 0,

@@ -86,7 +86,7 @@ impl Run {
     /// Goes to just after the action with this index, counted from 0. Returns `false` if the run has not
     /// performed it yet.
     pub fn go_to_action(&mut self, number: usize) -> bool {
-        match self.placed.get(number) {
+        match self.events_before_action.get(number) {
             Some(events) => self.go_to(Place {
                 events: *events,
                 actions: number + 1,
@@ -98,7 +98,7 @@ impl Run {
     fn next_one(&mut self, to: JumpTo, here: Place) -> Option<Place> {
         if to == JumpTo::Action {
             let next = here.actions;
-            if let Some(events) = self.placed.get(next) {
+            if let Some(events) = self.events_before_action.get(next) {
                 return Some(Place {
                     events: *events,
                     actions: next + 1,
@@ -139,7 +139,7 @@ impl Run {
         if to == JumpTo::Action {
             let place_of = |last: usize| {
                 Some(Place {
-                    events: *self.placed.get(last)?,
+                    events: *self.events_before_action.get(last)?,
                     actions: last + 1,
                 })
             };

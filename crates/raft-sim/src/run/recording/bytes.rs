@@ -9,9 +9,9 @@
 //! | the rest | deflated data, in postcard's encoding |
 //!
 //! The inflated data contains the core's version, the settings, the seed, the fingerprint (8 bytes,
-//! little-endian), the number of actions, the place and content of each action, and the place of the end. A
-//! place is encoded as the time since the previous place, followed by the number of events handled at that
-//! instant. If the time is the same, only the additional events are counted.
+//! little-endian), the number of actions, the position and content of each action, and the position of the
+//! end. A position is encoded as the time since the previous position, followed by the number of events
+//! handled at that instant. If the time is the same, only the additional events are counted.
 
 use super::{Recording, ReplayError, Saved, Stamp, Stamped, malformed};
 use crate::action::Action;

@@ -95,7 +95,7 @@ fn schema_lists_each_setting() {
     assert_same_names("settings", &written, &schema()["$defs"]["settings"], &schema());
 }
 
-fn assert_same_names(place: &str, written: &Value, described: &Value, schema: &Value) {
+fn assert_same_names(path: &str, written: &Value, described: &Value, schema: &Value) {
     let described = match described.get("$ref").and_then(Value::as_str) {
         Some(name) => schema
             .pointer(name.trim_start_matches('#'))
@@ -111,8 +111,8 @@ fn assert_same_names(place: &str, written: &Value, described: &Value, schema: &V
     let (mut found, mut listed): (Vec<_>, Vec<_>) = (fields.keys().collect(), names.keys().collect());
     found.sort();
     listed.sort();
-    assert_eq!(listed, found, "{place}");
+    assert_eq!(listed, found, "{path}");
     for (name, value) in fields {
-        assert_same_names(&format!("{place}.{name}"), value, &names[name], schema);
+        assert_same_names(&format!("{path}.{name}"), value, &names[name], schema);
     }
 }

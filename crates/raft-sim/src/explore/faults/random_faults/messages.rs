@@ -9,8 +9,8 @@ use raft::Micros;
 impl FaultRun {
     fn any_message(&mut self) -> Option<MessageId> {
         let count = self.cluster.messages().count() as u64;
-        let place = self.draws.up_to(count.saturating_sub(1));
-        let message = self.cluster.messages().nth(usize::try_from(place).unwrap_or(0));
+        let index = self.draws.up_to(count.saturating_sub(1));
+        let message = self.cluster.messages().nth(usize::try_from(index).unwrap_or(0));
         message.map(|message| message.name)
     }
 

@@ -41,36 +41,36 @@ impl<'a> Said<'a> {
         rest.is_empty().then_some(Self(said))
     }
 
-    fn text(&self, place: usize) -> &'a str {
-        self.0[place]
+    fn text(&self, position: usize) -> &'a str {
+        self.0[position]
     }
 
-    fn node(&self, place: usize) -> Option<NodeId> {
+    fn node(&self, position: usize) -> Option<NodeId> {
         (1..=26)
             .map(NodeId)
-            .find(|node| letter(*node).to_string() == self.text(place))
+            .find(|node| letter(*node).to_string() == self.text(position))
     }
 
-    fn number(&self, place: usize) -> Option<u64> {
-        self.text(place).parse().ok()
+    fn number(&self, position: usize) -> Option<u64> {
+        self.text(position).parse().ok()
     }
 
-    fn index(&self, place: usize) -> Option<Index> {
-        self.number(place).map(Index)
+    fn index(&self, position: usize) -> Option<Index> {
+        self.number(position).map(Index)
     }
 
-    fn term(&self, place: usize) -> Option<Term> {
-        self.number(place).map(Term)
+    fn term(&self, position: usize) -> Option<Term> {
+        self.number(position).map(Term)
     }
 
     /// Reads an entry: an index followed by a term.
-    fn entry(&self, place: usize) -> Option<LogId> {
-        Some(LogId::new(self.term(place + 1)?, self.index(place)?))
+    fn entry(&self, position: usize) -> Option<LogId> {
+        Some(LogId::new(self.term(position + 1)?, self.index(position)?))
     }
 
     /// Returns `true` if this value is the rounded `span`.
-    fn is_time(&self, place: usize, span: Micros) -> bool {
-        self.text(place) == Language::English.rounded(span)
+    fn is_time(&self, position: usize, span: Micros) -> bool {
+        self.text(position) == Language::English.rounded(span)
     }
 }
 
