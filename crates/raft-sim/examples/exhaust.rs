@@ -37,10 +37,10 @@ fn main() {
     if table {
         return print_table(states, directory.as_deref(), only.as_deref());
     }
-    let mut told = 1;
+    let mut last_printed = 1;
     let report = explore(&scope, rules, states, |report| {
-        if report.looked_at > told * 2 {
-            told = report.looked_at;
+        if report.looked_at > last_printed * 2 {
+            last_printed = report.looked_at;
             print(report);
         }
     });

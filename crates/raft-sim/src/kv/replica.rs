@@ -81,11 +81,11 @@ impl Replica {
 
     /// Applies an entry. Call it once for each entry, in log order.
     pub fn apply(&mut self, index: Index, entry: &[u8]) -> ApplyOutcome {
-        self.apply_and_tell(index, entry).0
+        self.apply_and_report(index, entry).0
     }
 
     /// Like `apply`, but also returns `true` if the state machine ran the command.
-    pub(crate) fn apply_and_tell(&mut self, index: Index, entry: &[u8]) -> (ApplyOutcome, bool) {
+    pub(crate) fn apply_and_report(&mut self, index: Index, entry: &[u8]) -> (ApplyOutcome, bool) {
         let mut ran = false;
         let said = self.apply_with(index, entry, |machine, command| {
             ran = true;

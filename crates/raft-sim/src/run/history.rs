@@ -51,10 +51,10 @@ pub struct Run {
     checkpoints: Vec<Arc<Cluster>>,
     /// Approximate size of all checkpoints except the first, in bytes.
     weight: u64,
-    /// `seen` is the latest place that the timeline covers, and `told` is the first event that it does not
-    /// cover.
+    /// `seen` is the latest place that the timeline covers, and `first_unseen_event` is the first event that
+    /// it does not cover.
     seen: Place,
-    told: EventId,
+    first_unseen_event: EventId,
     /// End and fingerprint of the recording that was opened, and the cause to report if the run differs from
     /// it. `None` if no recording was opened, or if the run was changed afterwards.
     expected: Option<(Stamp, Fingerprint, DifferenceCause)>,
@@ -88,7 +88,7 @@ impl Run {
         Self {
             checkpoints: vec![Arc::new(present.clone())],
             weight: 0,
-            told: present.journal().end(),
+            first_unseen_event: present.journal().end(),
             present,
             timeline: Arc::default(),
             next: 0,
@@ -128,10 +128,10 @@ impl Run {
     /// Returns the reason if the action is refused. The run is then unchanged.
     pub fn act(&mut self, action: Action) -> Result<EventId, ActError> {
         let stamp = self.present.stamp();
-        let told = self.present.journal().end();
+        let first_unseen_event = self.present.journal().end();
         let event = self.present.act(action.clone())?;
         self.drop_future(stamp, event);
-        self.told = told;
+        self.first_unseen_event = first_unseen_event;
         Arc::make_mut(&mut self.timeline)
             .actions
             .push(Stamped { stamp, action });
@@ -320,7 +320,7 @@ impl Run {
             return;
         }
         self.seen = place;
-        let since = std::mem::replace(&mut self.told, self.present.journal().end());
+        let since = std::mem::replace(&mut self.first_unseen_event, self.present.journal().end());
         Arc::make_mut(&mut self.timeline).look(&self.present, place, since);
         self.events_before_action
             .resize(self.events_before_action.len().max(self.next), place.events);

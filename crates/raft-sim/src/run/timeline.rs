@@ -168,14 +168,14 @@ impl Timeline {
             self.broken.push((at, event, *violation));
             self.breaches.push(mark);
         }
-        let told = |what: JumpTo| {
+        let happened = |what: JumpTo| {
             let mut records = cluster.journal().since(since);
             records.any(|record| what.matches(record))
         };
-        if told(JumpTo::Election) {
+        if happened(JumpTo::Election) {
             self.elections.push(mark);
         }
-        if told(JumpTo::Commit) {
+        if happened(JumpTo::Commit) {
             self.commit(mark);
         }
     }

@@ -352,7 +352,7 @@ fn changes(language: Language, change: &Change) -> String {
             )
             .into();
     };
-    let told = steps.iter().map(|step| match step {
+    let phrases = steps.iter().map(|step| match step {
         Step::AddVoter(node) => tr!(
             language,
             "make {} a voter",
@@ -367,7 +367,7 @@ fn changes(language: Language, change: &Change) -> String {
         ),
         Step::Remove(node) => tr!(language, "remove {}", "{} entfernen", node_name(*node)),
     });
-    and(language, &told.collect::<Vec<_>>())
+    and(language, &phrases.collect::<Vec<_>>())
 }
 
 #[cfg(test)]
@@ -378,7 +378,7 @@ mod tests {
     /// A running timer keeps its old timeout, so the text must say "will use", not "uses".
     #[test]
     fn new_timeouts_are_described_with_their_values() {
-        let told = |min, max, language| {
+        let text_of = |min, max, language| {
             let timing = Timing {
                 election_timeout_min: Micros(min),
                 election_timeout_max: Micros(max),
@@ -394,14 +394,14 @@ mod tests {
             .title()
         };
         assert_eq!(
-            told(1_000_000, 2_000_000, Language::English),
+            text_of(1_000_000, 2_000_000, Language::English),
             "A will use election timeouts from 1000 ms to 2000 ms and heartbeats every 250 ms"
         );
         assert_eq!(
-            told(1_000_000, 2_000_000, Language::German),
+            text_of(1_000_000, 2_000_000, Language::German),
             "A nutzt künftig Wahl-Timeouts von 1.000 ms bis 2.000 ms und Heartbeats alle 250 ms"
         );
-        let same = told(1_000_000, 1_000_001, Language::English);
+        let same = text_of(1_000_000, 1_000_001, Language::English);
         assert!(
             same.starts_with("A will use an election timeout of 1000 ms "),
             "{same}"
@@ -410,7 +410,7 @@ mod tests {
 
     #[test]
     fn changed_links_are_described_with_their_new_values() {
-        let told = |loss_per_million, duplicate_per_million, language| {
+        let text_of = |loss_per_million, duplicate_per_million, language| {
             let dials = LinkSettings {
                 latency: Micros(40_000),
                 jitter: Micros(1_500),
@@ -420,11 +420,11 @@ mod tests {
             acted(&Action::SetAllLinks { dials }, language).title()
         };
         assert_eq!(
-            told(0, 0, Language::English),
+            text_of(0, 0, Language::English),
             "all links are set to 40 ms ± 1.5 ms latency, no loss"
         );
         assert_eq!(
-            told(125_000, 10_000, Language::German),
+            text_of(125_000, 10_000, Language::German),
             "alle Verbindungen bekommen 40 ms ± 1,5 ms Latenz, 12,5 % Verlust, 1 % Duplikate"
         );
     }

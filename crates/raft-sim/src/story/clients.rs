@@ -316,7 +316,7 @@ fn hears(language: Language, what: &EventKind) -> Description {
             ))
         }
         EventKind::Registered { client: session } => {
-            let mut told = client("gets a session", "bekommt eine Sitzung")
+            let mut description = client("gets a session", "bekommt eine Sitzung")
                 .because(tr!(
                     language,
                     "entry {} created it",
@@ -324,8 +324,8 @@ fn hears(language: Language, what: &EventKind) -> Description {
                     session.0
                 ))
                 .by("dissertation §6.3");
-            told.importance = Importance::Detail;
-            told
+            description.importance = Importance::Detail;
+            description
         }
         EventKind::SessionExpired { .. } => client(
             "learns that its session has expired",

@@ -88,17 +88,17 @@ pub fn story(recording: &Recording) -> Vec<String> {
 }
 
 fn story_of(cluster: &Cluster) -> Vec<String> {
-    let told: Vec<_> = cluster.journal().iter().filter_map(told).collect();
-    let skipped = told.len().saturating_sub(STORY_LINES);
+    let story: Vec<_> = cluster.journal().iter().filter_map(story_line).collect();
+    let skipped = story.len().saturating_sub(STORY_LINES);
     let mut lines = Vec::new();
     if skipped > 0 || cluster.journal().start() > EventId(0) {
         lines.push("          ...".to_owned());
     }
-    lines.extend(told.into_iter().skip(skipped));
+    lines.extend(story.into_iter().skip(skipped));
     lines
 }
 
-fn told(record: &Record) -> Option<String> {
+fn story_line(record: &Record) -> Option<String> {
     let description = describe(record);
     if description.importance != Importance::Main
         && !matches!(record.what, EventKind::Acted(_) | EventKind::Broken(_))

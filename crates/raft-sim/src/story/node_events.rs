@@ -114,7 +114,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Description {
         | Event::Compacted { .. }
         | Event::SnapshotSent { .. }
         | Event::SnapshotReceived { .. } => snapshot(language, who, event),
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }
 
@@ -179,7 +179,7 @@ fn conflict(language: Language, who: &str, event: &Event) -> Description {
             )
             .because(why)
         }
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }
 
@@ -216,13 +216,13 @@ fn ignored(language: Language, who: &str, event: &Event) -> Description {
             )
             .because(dropped(language, *kind, *from, *why))
         }
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }
 
 /// Describes leadership transfers, halts and suspensions, and events that this version does not know.
 #[inline(never)]
-fn told_to(language: Language, who: &str, event: &Event) -> Description {
+fn describe_other(language: Language, who: &str, event: &Event) -> Description {
     let say = |says: String, importance| description(who, says, importance);
     let word = |english, german| language.choose(english, german);
     match event {
@@ -364,7 +364,7 @@ fn vote(language: Language, who: &str, event: &Event) -> Description {
                 "bisher {yes} Ja und {no} Nein; nötig sind mindestens {needed} Ja"
             ))
         }
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }
 
@@ -483,7 +483,7 @@ fn peer(language: Language, who: &str, event: &Event) -> Description {
             "according to the follower's reply, both logs match up to there",
             "laut Antwort des Followers stimmen beide Logs bis dahin überein",
         )),
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }
 
@@ -528,7 +528,7 @@ fn membership(language: Language, who: &str, event: &Event) -> Description {
                 "Eintrag {from}, der die Mitglieder geändert hat, wurde aus seinem Log entfernt"
             ))
         }
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }
 
@@ -583,6 +583,6 @@ fn snapshot(language: Language, who: &str, event: &Event) -> Description {
                 "{name} hat den Snapshot statt der Einträge gesendet"
             ))
         }
-        other => told_to(language, who, other),
+        other => describe_other(language, who, other),
     }
 }

@@ -468,7 +468,7 @@ mod tests {
 
     #[test]
     fn member_list_separates_voters_old_voters_and_learners() {
-        let told = |voters: &[u32], outgoing: &[u32], learners: &[u32]| {
+        let text_of = |voters: &[u32], outgoing: &[u32], learners: &[u32]| {
             let nodes = |ids: &[u32]| ids.iter().copied().map(NodeId).collect();
             let parts = ConfigurationParts {
                 voters: nodes(voters),
@@ -478,14 +478,14 @@ mod tests {
             };
             members(Language::English, &Configuration::from_parts(parts).unwrap())
         };
-        assert_eq!(told(&[1, 2], &[], &[]), "the members A and B");
-        assert_eq!(told(&[1, 2], &[], &[3]), "the voters A and B, plus learner C");
+        assert_eq!(text_of(&[1, 2], &[], &[]), "the members A and B");
+        assert_eq!(text_of(&[1, 2], &[], &[3]), "the voters A and B, plus learner C");
         assert_eq!(
-            told(&[1, 2], &[1, 2, 3], &[]),
+            text_of(&[1, 2], &[1, 2, 3], &[]),
             "the new voters A and B and the old voters A, B and C"
         );
         assert_eq!(
-            told(&[1, 2], &[1], &[3]),
+            text_of(&[1, 2], &[1], &[3]),
             "the new voters A and B, the old voter A, plus learner C"
         );
     }

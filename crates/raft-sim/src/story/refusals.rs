@@ -254,21 +254,21 @@ mod tests {
 
     #[test]
     fn refusals_are_described_in_english_and_german() {
-        let told = |error: Refusal, language| {
+        let text_of = |error: Refusal, language| {
             let node = NodeId(4);
             ActError::Refused { node, error }.told(language)
         };
         let not_a_voter = InputError::NotAVoter { node: NodeId(4) };
         assert_eq!(
-            told(not_a_voter.into(), Language::English),
+            text_of(not_a_voter.into(), Language::English),
             "D refuses: it is not a voter, so it cannot start an election"
         );
         assert_eq!(
-            told(not_a_voter.into(), DE),
+            text_of(not_a_voter.into(), DE),
             "D lehnt ab: Er ist nicht stimmberechtigt und kann deshalb keine Wahl starten"
         );
         assert_eq!(
-            told(InputError::Paused.into(), Language::English),
+            text_of(InputError::Paused.into(), Language::English),
             "D refuses: the node is suspended: let it take part again first"
         );
         let behind = ChangeError::NotCaughtUp {
@@ -277,7 +277,7 @@ mod tests {
             wanted: Index(7),
         };
         assert_eq!(
-            told(behind.into(), Language::English),
+            text_of(behind.into(), Language::English),
             "D refuses: E has the log only up to entry 3: it can vote once it has entry 7"
         );
     }

@@ -60,12 +60,12 @@ fn record(what: EventKind) -> Record {
     }
 }
 
-fn told(what: EventKind) -> Description {
+fn describe_kind(what: EventKind) -> Description {
     describe(&record(what))
 }
 
 fn description_of(event: Event) -> Description {
-    told(EventKind::Node(event))
+    describe_kind(EventKind::Node(event))
 }
 
 /// At least one example of every event.
@@ -276,7 +276,7 @@ fn event_titles_are_correct_sentences() {
         }),
         "B stores entry 4: the members A, B and C"
     );
-    let acted = |action| told(EventKind::Acted(action)).title();
+    let acted = |action| describe_kind(EventKind::Acted(action)).title();
     assert_eq!(
         acted(Action::Partition {
             groups: vec![vec![A, B]]
@@ -443,14 +443,17 @@ fn reason_for_vote_refusal_by_leader_mentions_majority() {
 /// §5.2: in the paper, a candidate gives up only when it hears from a leader or times out.
 #[test]
 fn description_of_a_lost_election_cites_no_section_of_the_paper() {
-    let told = description_of(Event::RoleChanged {
+    let description = description_of(Event::RoleChanged {
         from: Role::Candidate,
         to: Role::Follower,
         term: Term(2),
         why: RoleReason::LostElection { no: 3, needed: 3 },
     });
-    assert_eq!(told.section, None);
-    assert_eq!(told.why.unwrap(), "it counted 3 refusals and can no longer win");
+    assert_eq!(description.section, None);
+    assert_eq!(
+        description.why.unwrap(),
+        "it counted 3 refusals and can no longer win"
+    );
 }
 
 /// The record alone contains neither the command nor the fact that a message is a duplicate.
@@ -507,9 +510,9 @@ fn action_descriptions_do_not_mention_the_user() {
     for seed in 0..200 {
         for done in generate::recording(seed).actions {
             for language in [Language::English, Language::German] {
-                let told = said(&done.action, language);
+                let text = said(&done.action, language);
                 let word = |word: &str| personal.contains(&word.to_lowercase().as_str());
-                assert!(!told.split_whitespace().any(word), "{told}");
+                assert!(!text.split_whitespace().any(word), "{text}");
             }
         }
     }

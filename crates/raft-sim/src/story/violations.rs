@@ -361,24 +361,27 @@ mod tests {
 
     #[test]
     fn description_of_a_changed_vote_names_both_candidates() {
-        let told = |to| {
+        let text_of = |to| {
             let (node, what, from) = (NodeId(1), MonotonicValue::Vote, 2);
             broken(&Violation::WentBack { node, what, from, to })
         };
-        assert_eq!(told(3), "A voted for B and then for C in the same term");
-        assert_eq!(told(0), "A forgot its vote for B, although the term is not over");
+        assert_eq!(text_of(3), "A voted for B and then for C in the same term");
+        assert_eq!(
+            text_of(0),
+            "A forgot its vote for B, although the term is not over"
+        );
     }
 
     #[test]
     fn description_of_a_violation_contains_its_numbers() {
-        let told = broken(&Violation::LeaderLacks {
+        let text = broken(&Violation::LeaderLacks {
             leader: NodeId(5),
             term: Term(2),
             index: Index(1),
             committed_in: Term(1),
         });
         assert_eq!(
-            told,
+            text,
             "E is leader of term 2, but lacks entry 1, which was committed in term 1"
         );
         let back = Violation::WentBack {

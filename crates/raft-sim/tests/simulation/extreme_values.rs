@@ -11,7 +11,7 @@ fn submit(cluster: &mut Cluster, command: &str) {
     cluster.act(Action::Submit { node: A, command }).unwrap();
 }
 
-fn tell_everything(cluster: &Cluster) {
+fn describe_everything(cluster: &Cluster) {
     for record in cluster.journal().since(cluster.journal().start()) {
         assert!(!story::describe(record).title().is_empty());
     }
@@ -50,7 +50,7 @@ fn cluster_with_the_largest_limits_commits() {
     cluster.run_until(Instant(5_000_000));
     assert!(cluster.submissions().all(|view| view.state.is_settled()));
     assert_eq!(cluster.violations().count(), 0);
-    tell_everything(&cluster);
+    describe_everything(&cluster);
 }
 
 /// A recording may have an action at any time.
@@ -74,7 +74,7 @@ fn cluster_runs_into_the_end_of_time() {
     cluster.act(Action::JumpClock { node: A, by }).unwrap();
     cluster.act(Action::AwaitLife { within }).unwrap();
     cluster.run_until_within(Instant(u64::MAX), 2_000);
-    tell_everything(&cluster);
+    describe_everything(&cluster);
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn append(to: NodeId, command: &str) -> Envelope {
 
 /// Sends the command `a` to node A, and `b` to node B. Both appends come from node C, which is not the
 /// leader, and mark their entry as committed.
-fn told(a: &str, b: &str) -> Cluster {
+fn cluster_with_forged_commits(a: &str, b: &str) -> Cluster {
     let settings = Settings {
         nodes: 3,
         ..Settings::plain()
@@ -58,7 +58,7 @@ fn broken(cluster: &Cluster) -> Vec<Invariant> {
 
 #[test]
 fn different_commands_at_the_same_index_and_term_are_detected() {
-    let invariants = broken(&told("set 1", "set 2"));
+    let invariants = broken(&cluster_with_forged_commits("set 1", "set 2"));
     assert!(invariants.contains(&Invariant::LogMatching), "{invariants:?}");
     assert!(
         invariants.contains(&Invariant::StateMachineSafety),
@@ -73,7 +73,10 @@ fn different_commands_at_the_same_index_and_term_are_detected() {
 /// The false leader marked the entry as committed before a majority had it on disk.
 #[test]
 fn entry_committed_before_majority_stores_it_violates_only_durability() {
-    assert_eq!(broken(&told("set 1", "set 1")), [Invariant::CommittedIsDurable]);
+    assert_eq!(
+        broken(&cluster_with_forged_commits("set 1", "set 1")),
+        [Invariant::CommittedIsDurable]
+    );
 }
 
 #[test]

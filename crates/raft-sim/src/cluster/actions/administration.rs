@@ -251,8 +251,8 @@ impl Cluster {
     /// Timeouts of a node.
     #[must_use]
     pub fn timing_of(&self, node: NodeId) -> Timing {
-        let told = self.server(node).and_then(|server| server.timing);
-        told.unwrap_or(self.settings.timing())
+        let custom = self.server(node).and_then(|server| server.timing);
+        custom.unwrap_or(self.settings.timing())
     }
 
     pub(crate) fn is_suspended(&self, node: NodeId) -> bool {

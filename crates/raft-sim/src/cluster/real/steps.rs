@@ -61,7 +61,7 @@ impl Cluster {
             Step::Read(_) => self.record(Some(node), EventKind::Requested { read: true }, Causes::NONE),
             Step::Unreachable(peer) => self.unreachable(node, *peer),
             Step::Propose(..) => return self.propose(node, step),
-            told => match action(node, told) {
+            other => match action(node, other) {
                 Some(action) => self.record(None, EventKind::Acted(action), Causes::NONE),
                 // The journal has no event for the other steps, such as `Step::Compact`. So the latest event
                 // is recorded as the cause of their effects.

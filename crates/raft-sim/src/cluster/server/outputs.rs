@@ -189,7 +189,7 @@ impl Cluster {
             let mut ran = false;
             if let Payload::Command(bytes) = entry.payload {
                 let said;
-                (said, ran) = server.machine.apply_and_tell(entry.id.index, bytes);
+                (said, ran) = server.machine.apply_and_report(entry.id.index, bytes);
                 if !server.tickets.is_empty() {
                     server.answers.push((entry.id.index, said));
                 }

@@ -17,8 +17,8 @@ impl Cluster {
 
     /// Returns `true` if a node's timeouts differ from those in the settings of the run.
     pub(crate) fn has_other_timeouts(&self, node: NodeId) -> bool {
-        let told = self.server(node).and_then(|server| server.timing);
-        told.is_some_and(|told| told != self.settings.timing())
+        let custom = self.server(node).and_then(|server| server.timing);
+        custom.is_some_and(|custom| custom != self.settings.timing())
     }
 }
 

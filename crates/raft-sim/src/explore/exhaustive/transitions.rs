@@ -411,8 +411,12 @@ mod tests {
             let known = locals.machine(*id);
             assert_eq!(twin.writes(), known.writes());
             for step in steps(locals, known) {
-                let told = locals.unpack(*id, step);
-                assert_eq!(doing(locals, twin, step), doing(locals, known, step), "{told:?}");
+                let unpacked = locals.unpack(*id, step);
+                assert_eq!(
+                    doing(locals, twin, step),
+                    doing(locals, known, step),
+                    "{unpacked:?}"
+                );
                 compared += 1;
             }
         }

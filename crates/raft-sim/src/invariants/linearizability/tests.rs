@@ -294,7 +294,7 @@ fn request_history_is_read_from_the_journal() {
         key: "x".into(),
         value,
     };
-    let told = |records: &[EventKind]| {
+    let history_of = |records: &[EventKind]| {
         let mut history = History::default();
         for (id, what) in (0..).zip(records) {
             history.look(&record(id, what.clone()));
@@ -314,7 +314,7 @@ fn request_history_is_read_from_the_journal() {
         asked(3, 1, "get"),
     ];
     let with = |last: EventKind| {
-        let history = told(&[&set[..], &[last]].concat());
+        let history = history_of(&[&set[..], &[last]].concat());
         assert_eq!(history.len(), 2);
         assert!(!history.is_empty());
         check(&history, BUDGET)
@@ -356,7 +356,7 @@ fn request_history_is_read_from_the_journal() {
         entry,
         by: Term(2),
     };
-    let never = told(&[
+    let never = history_of(&[
         asked(1, 1, "set 5"),
         superseded,
         asked(2, 1, "get"),

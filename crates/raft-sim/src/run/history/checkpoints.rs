@@ -26,7 +26,7 @@ impl Run {
     pub fn forget_ahead(&mut self) {
         let event = self.present.journal().end();
         self.drop_future(self.present.stamp(), event);
-        self.told = event;
+        self.first_unseen_event = event;
         self.reach();
     }
 
@@ -73,7 +73,7 @@ impl Run {
             checkpoints,
             events_before_action: self.events_before_action.clone(),
             seen: self.seen,
-            told: self.told,
+            first_unseen_event: self.first_unseen_event,
             expected: self.expected,
             ..self.course(self.present.clone())
         }
@@ -111,7 +111,7 @@ impl Run {
                 events: u64::MAX,
                 actions: usize::MAX,
             },
-            told: EventId(u64::MAX),
+            first_unseen_event: EventId(u64::MAX),
             expected: None,
             last: self.last,
         }

@@ -128,7 +128,7 @@ impl Run {
             if !self.step_event() {
                 break;
             }
-            if self.tells(to, since) {
+            if self.has_event_since(to, since) {
                 return Some(self.place());
             }
         }
@@ -180,7 +180,7 @@ impl Run {
                 if !self.step_event() {
                     break;
                 }
-                if self.place() < here && self.tells(to, since) {
+                if self.place() < here && self.has_event_since(to, since) {
                     found = Some(self.place());
                 }
             }
@@ -195,7 +195,7 @@ impl Run {
     }
 
     /// Returns `true` if the journal has an event of this kind at or after `since`.
-    fn tells(&self, of: JumpTo, since: EventId) -> bool {
+    fn has_event_since(&self, of: JumpTo, since: EventId) -> bool {
         let mut records = self.present.journal().since(since);
         records.any(|record| of.matches(record))
     }

@@ -79,12 +79,12 @@ fn scan(run: &Run) -> Vec<(JumpTo, Vec<Place>)> {
             break;
         }
         for (kind, places) in &mut found {
-            let told = run
+            let happened = run
                 .present
                 .journal()
                 .since(since)
                 .any(|record| kind.matches(record));
-            if told {
+            if happened {
                 places.push(run.place());
             }
         }
@@ -225,6 +225,6 @@ fn dropped_journal_records_are_restored_by_replaying_the_run() {
     assert_eq!(kept.present.fingerprint(), fingerprint);
     assert_eq!(kept.place(), run.place());
     assert_eq!(kept.present.stamp(), run.present.stamp());
-    let told = |run: &Run| run.present.journal().iter().cloned().collect::<Vec<_>>();
-    assert_eq!(told(&kept), told(&run));
+    let records = |run: &Run| run.present.journal().iter().cloned().collect::<Vec<_>>();
+    assert_eq!(records(&kept), records(&run));
 }

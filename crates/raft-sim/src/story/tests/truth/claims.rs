@@ -122,7 +122,7 @@ fn heard_as_leader(scene: &Scene<'_>, leader: NodeId) -> Option<bool> {
 }
 
 /// Returns `true` if an action that `is_it` accepts was performed shortly before the event.
-fn told_to(scene: &Scene<'_>, is_it: fn(&Action) -> bool) -> bool {
+fn follows_action(scene: &Scene<'_>, is_it: fn(&Action) -> bool) -> bool {
     let records = scene
         .cluster
         .journal()

@@ -6,7 +6,9 @@ use super::*;
 pub(super) const CLAIMS: &[(&str, Check)] = &[
     // Clients.
     ("the command was meant for this node", |scene, _| {
-        Some(told_to(scene, |action| matches!(action, Action::Submit { .. })))
+        Some(follows_action(scene, |action| {
+            matches!(action, Action::Submit { .. })
+        }))
     }),
     ("the previous node named this one as leader", |scene, _| {
         let EventKind::Asked { submission, node, .. } = &scene.record.what else {

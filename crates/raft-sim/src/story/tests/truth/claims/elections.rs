@@ -44,7 +44,9 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         Some(ran_out && said.is_time(0, *timeout))
     }),
     ("it was asked to start one", |scene, _| {
-        Some(told_to(scene, |action| matches!(action, Action::TimeOut { .. })))
+        Some(follows_action(scene, |action| {
+            matches!(action, Action::TimeOut { .. })
+        }))
     }),
     (
         "it counted {} yes in its pre-vote, but needs at least {}: correct Raft would wait",

@@ -259,7 +259,9 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("no reply confirms that the snapshot arrived", so),
     // Requests to a node.
     ("it was asked to", |scene, _| {
-        Some(told_to(scene, |action| matches!(action, Action::Transfer { .. })))
+        Some(follows_action(scene, |action| {
+            matches!(action, Action::Transfer { .. })
+        }))
     }),
     ("it did not hear from a new leader in time", |scene, _| {
         Some(scene.after()?.role() == Role::Leader)
@@ -267,7 +269,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     (
         "it was asked to, so that it can vote for another node",
         |scene, _| {
-            Some(told_to(scene, |action| {
+            Some(follows_action(scene, |action| {
                 matches!(action, Action::ForgetLeader { .. })
             }))
         },
