@@ -124,7 +124,7 @@ fn shortened(text: &str) -> String {
 /// and a digit.
 fn is_number(text: &str) -> bool {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
-    digits.starts_with(|letter: char| letter.is_ascii_digit())
+    digits.starts_with(|c: char| c.is_ascii_digit())
 }
 
 fn parse_number(text: &str) -> Result<i64, CommandError> {

@@ -17,12 +17,12 @@ fn peak<T>(work: impl FnOnce() -> T) -> (usize, T) {
 }
 
 /// A recording with many identical long commands, which compresses to a small size.
-fn repetitive(actions: usize, letters: usize) -> Recording {
+fn repetitive(actions: usize, command_len: usize) -> Recording {
     let mut recording = raft_sim::generate::recording(5);
     let mut stamped = recording.actions[0].clone();
     stamped.action = Action::Submit {
         node: NodeId(1),
-        command: "x".repeat(letters),
+        command: "x".repeat(command_len),
     };
     recording.actions = vec![stamped; actions];
     recording
@@ -35,7 +35,7 @@ fn reading_a_recording_stays_within_its_memory_limit() {
         assert!(taken <= 4 * input + most, "{what}: {taken} bytes for {input}");
     };
     let (mut read, mut refused) = (0, 0);
-    for (actions, letters) in [
+    for (actions, command_len) in [
         (1, 1),
         (500, 900),
         (700, 700),
@@ -44,7 +44,7 @@ fn reading_a_recording_stays_within_its_memory_limit() {
         (10_000, 700),
         (10_000, 1_024),
     ] {
-        let recording = repetitive(actions, letters);
+        let recording = repetitive(actions, command_len);
         let bytes = recording.to_bytes();
         let (taken, result) = peak(|| Recording::from_bytes(&bytes));
         within(taken, bytes.len(), Recording::UNPACKED_MAX, "bytes");

@@ -53,8 +53,8 @@ pub enum LinkError {
 }
 
 /// Returns `true` if a link ends before this character. Links are often surrounded by brackets or quotes.
-fn ends_link(letter: char) -> bool {
-    letter.is_whitespace() || "<>()[]\"'".contains(letter)
+fn ends_link(c: char) -> bool {
+    c.is_whitespace() || "<>()[]\"'".contains(c)
 }
 
 /// Position in a text where the part after the first link's `#` begins.
@@ -138,10 +138,10 @@ impl Link {
     /// the run and the event.
     #[must_use]
     pub fn note_in(fragment: &str) -> Option<String> {
-        let letters = fragment
+        let encoded = fragment
             .split(['#', '&'])
             .find_map(|part| part.strip_prefix("note="))?;
-        let bytes = Base64UrlUnpadded::decode_vec(letters).ok()?;
+        let bytes = Base64UrlUnpadded::decode_vec(encoded).ok()?;
         let note = one_line(&String::from_utf8(bytes).ok()?);
         (!note.is_empty()).then_some(note)
     }
@@ -218,8 +218,8 @@ impl Recording {
     ///
     /// # Errors
     /// Returns an error if the text or the recording in it is invalid.
-    pub fn from_letters(letters: &str) -> Result<Self, LinkError> {
-        let bytes = Base64UrlUnpadded::decode_vec(letters).map_err(|_| LinkError::Letters)?;
+    pub fn from_letters(encoded: &str) -> Result<Self, LinkError> {
+        let bytes = Base64UrlUnpadded::decode_vec(encoded).map_err(|_| LinkError::Letters)?;
         Ok(Self::from_bytes(&bytes)?)
     }
 }
@@ -227,7 +227,7 @@ impl Recording {
 /// Puts a note on one line and cuts it after [`Link::NOTE_MAX`] characters.
 fn one_line(text: &str) -> String {
     let words: Vec<&str> = text
-        .split(|letter: char| letter.is_whitespace() || letter.is_control())
+        .split(|c: char| c.is_whitespace() || c.is_control())
         .collect();
     let words: Vec<&str> = words.into_iter().filter(|word| !word.is_empty()).collect();
     words.join(" ").chars().take(Link::NOTE_MAX).collect()

@@ -108,7 +108,7 @@ const AVOIDED: [&[&str]; 2] = [
 
 /// Number of words in a text, without names of nodes, numbers and symbols.
 fn words(text: &str) -> usize {
-    let is_word = |word: &&str| word.chars().filter(|letter| letter.is_lowercase()).count() > 1;
+    let is_word = |word: &&str| word.chars().filter(|c| c.is_lowercase()).count() > 1;
     text.split_whitespace().filter(is_word).count()
 }
 

@@ -46,11 +46,11 @@ proptest! {
     #[test]
     fn damaged_link_to_a_run_is_rejected(number in 1_000..u64::MAX, position in any::<prop::sample::Index>(), to in any::<char>()) {
         let link = Link { recording: raft_sim::generate::recording(number), event: None };
-        let mut letters: Vec<char> = link.to_fragment().unwrap().chars().collect();
-        let position = position.index(letters.len());
-        prop_assume!(letters[position] != to);
-        letters[position] = to;
-        let read = Link::from_fragment(&letters.into_iter().collect::<String>());
+        let mut chars: Vec<char> = link.to_fragment().unwrap().chars().collect();
+        let position = position.index(chars.len());
+        prop_assume!(chars[position] != to);
+        chars[position] = to;
+        let read = Link::from_fragment(&chars.into_iter().collect::<String>());
         prop_assert!(read.is_err());
     }
 }

@@ -93,7 +93,7 @@ fn plain_text(entry: &[u8]) -> Option<&str> {
         _ => return None,
     };
     let text = std::str::from_utf8(command.split(|byte| *byte == 0).next()?).ok()?;
-    let is_readable = |letter: char| !letter.is_control() || letter.is_ascii_whitespace();
+    let is_readable = |c: char| !c.is_control() || c.is_ascii_whitespace();
     // Many binary numbers begin with one readable byte and a zero.
     let is_long_enough = text.len() == command.len() || text.len() > 2;
     (is_long_enough && !text.trim().is_empty() && text.chars().all(is_readable)).then_some(text)
