@@ -52,7 +52,7 @@ impl Cluster {
             }
             Action::SetDisk { node, dials } => {
                 if let Some(server) = self.server_mut(node) {
-                    server.disk.dials = dials;
+                    server.disk.settings = dials;
                 }
             }
             Action::Submit { node, command } => {

@@ -60,7 +60,7 @@ pub(crate) struct Loading {
 pub(crate) struct Disk {
     seed: u64,
     flushes: u64,
-    pub(crate) dials: DiskSettings,
+    pub(crate) settings: DiskSettings,
     /// `true` while the replay of a real cluster cannot know what is on the node's disk. The invariant checks
     /// then treat the disk as correct.
     pub(crate) is_unknown: bool,
@@ -88,12 +88,12 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    pub(crate) fn new(seed: u64, node: NodeId, dials: DiskSettings) -> Self {
+    pub(crate) fn new(seed: u64, node: NodeId, settings: DiskSettings) -> Self {
         let seed = mix(mix(seed, FLUSH), u64::from(node.0));
         Self {
             seed,
             flushes: 0,
-            dials,
+            settings,
             is_unknown: false,
             stalled: false,
             hard_state: HardState::default(),
@@ -159,7 +159,10 @@ impl Disk {
 
     fn takes(&mut self) -> Micros {
         self.flushes += 1;
-        let (flush, jitter) = (self.dials.flush.0, self.dials.jitter.0.min(self.dials.flush.0));
+        let (flush, jitter) = (
+            self.settings.flush.0,
+            self.settings.jitter.0.min(self.settings.flush.0),
+        );
         Micros(within(
             mix(self.seed, self.flushes),
             flush - jitter,

@@ -97,7 +97,7 @@ pub(crate) struct InFlightMessage {
 struct Link {
     /// Event that cut the link, if it is cut.
     cut: Option<EventId>,
-    dials: LinkSettings,
+    settings: LinkSettings,
 }
 
 /// Outcome of sending a message, decided when it is sent.
@@ -125,11 +125,11 @@ pub(crate) struct Network {
 }
 
 impl Network {
-    pub(crate) fn new(seed: u64, dials: LinkSettings, client_latency: Micros) -> Self {
+    pub(crate) fn new(seed: u64, settings: LinkSettings, client_latency: Micros) -> Self {
         Self {
             seed: mix(seed, NETWORK),
             client_latency,
-            links: vec![Link { cut: None, dials }; LINK_COUNT],
+            links: vec![Link { cut: None, settings }; LINK_COUNT],
             counts: vec![0; LINK_COUNT],
             injected: 0,
             flights: InFlightMessages::default(),
@@ -146,12 +146,12 @@ impl Network {
     }
 
     pub(crate) fn link_settings(&self, from: NodeId, to: NodeId) -> LinkSettings {
-        self.link(from, to).dials
+        self.link(from, to).settings
     }
 
-    pub(crate) fn set_link_settings(&mut self, from: NodeId, to: NodeId, dials: LinkSettings) {
+    pub(crate) fn set_link_settings(&mut self, from: NodeId, to: NodeId, settings: LinkSettings) {
         let way = link_index(from.into(), to.into());
-        self.links[way].dials = dials;
+        self.links[way].settings = settings;
     }
 
     /// Event that cut the link on which a message travels; `None` if the link is open or connects the client.
@@ -190,8 +190,8 @@ impl Network {
         mix(way, name.count)
     }
 
-    fn latency(&self, name: MessageId, dials: LinkSettings) -> Micros {
-        let (latency, jitter) = (dials.latency.0, dials.jitter.0.min(dials.latency.0));
+    fn latency(&self, name: MessageId, settings: LinkSettings) -> Micros {
+        let (latency, jitter) = (settings.latency.0, settings.jitter.0.min(settings.latency.0));
         Micros(within(
             self.draw(name, LATENCY),
             latency - jitter,
@@ -207,8 +207,8 @@ impl Network {
                 twice: false,
             };
         };
-        let Link { cut, dials } = *self.link(from, to);
-        let latency = self.latency(name, dials);
+        let Link { cut, settings } = *self.link(from, to);
+        let latency = self.latency(name, settings);
         let arrives = now.plus(latency);
         if cut.is_some() {
             return Fate::Lost {
@@ -219,7 +219,7 @@ impl Network {
         }
         let chance =
             |about, per_million: u32| within(self.draw(name, about), 0, 999_999) < u64::from(per_million);
-        if chance(LOSS, dials.loss_per_million) {
+        if chance(LOSS, settings.loss_per_million) {
             let percent = within(self.draw(name, LOST_WHERE), 25, 75);
             let at = now.plus(Micros(latency.0 / 100 * percent));
             return Fate::Lost {
@@ -230,7 +230,7 @@ impl Network {
         }
         Fate::Arrives {
             at: arrives,
-            twice: chance(DUPLICATE, dials.duplicate_per_million),
+            twice: chance(DUPLICATE, settings.duplicate_per_million),
         }
     }
 

@@ -181,10 +181,10 @@ fn percent(language: Language, per_million: u32) -> String {
 }
 
 /// Describes the settings of a link: latency, loss and duplicates.
-fn link_settings(language: Language, dials: &LinkSettings) -> String {
-    let [latency, jitter] = [dials.latency, dials.jitter].map(|time| language.number(&time));
+fn link_settings(language: Language, settings: &LinkSettings) -> String {
+    let [latency, jitter] = [settings.latency, settings.jitter].map(|time| language.number(&time));
     let share = |per_million: u32| percent(language, per_million);
-    let mut says = match dials.jitter.0 {
+    let mut says = match settings.jitter.0 {
         0 => tr!(language, "{latency} latency", "{latency} Latenz"),
         _ => tr!(
             language,
@@ -192,16 +192,16 @@ fn link_settings(language: Language, dials: &LinkSettings) -> String {
             "{latency} ± {jitter} Latenz"
         ),
     };
-    says += &match dials.loss_per_million {
+    says += &match settings.loss_per_million {
         0 => language.choose(", no loss", ", ohne Verlust").to_owned(),
         loss => tr!(language, ", {}% loss", ", {} % Verlust", share(loss)),
     };
-    if dials.duplicate_per_million > 0 {
+    if settings.duplicate_per_million > 0 {
         says += &tr!(
             language,
             ", {}% duplicated",
             ", {} % Duplikate",
-            share(dials.duplicate_per_million)
+            share(settings.duplicate_per_million)
         );
     }
     says

@@ -10,8 +10,8 @@ use raft_sim::faults::{Failure, FaultProfile, FaultRun};
 #[test]
 fn safety_holds_if_any_node_may_start_an_election() {
     for number in (0..60).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 20) {
-        let dials = FaultProfile::swarm(number);
-        let mut storm = FaultRun::begin(number, FaultRun::LENGTH, dials, |settings| {
+        let profile = FaultProfile::swarm(number);
+        let mut storm = FaultRun::begin(number, FaultRun::LENGTH, profile, |settings| {
             settings.rules.only_voters_campaign = false;
         })
         .unwrap();

@@ -75,11 +75,11 @@ fn fault_run_with_too_little_activity_is_void() {
 
 #[test]
 fn fault_rate_out_of_range_is_rejected() {
-    let dials = FaultProfile {
+    let profile = FaultProfile {
         crash: 1_001,
         ..FaultProfile::default()
     };
-    let error = FaultRun::begin(1, MINUTE, dials, |_| {}).unwrap_err();
+    let error = FaultRun::begin(1, MINUTE, profile, |_| {}).unwrap_err();
     assert_eq!(error.to_string(), "crash must be between 0 and 1000, but is 1001");
 }
 

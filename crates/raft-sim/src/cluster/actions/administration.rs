@@ -238,7 +238,7 @@ impl Cluster {
     /// Settings for the write duration of a node's disk, or `None` if there is no such node.
     #[must_use]
     pub fn disk_settings(&self, node: NodeId) -> Option<DiskSettings> {
-        self.server(node).map(|server| server.disk.dials)
+        self.server(node).map(|server| server.disk.settings)
     }
 
     /// Former name of `disk_settings`.

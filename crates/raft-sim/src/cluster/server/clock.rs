@@ -72,11 +72,11 @@ impl NodeClock {
     }
 
     /// Changes the rate from `now` on, without a jump in local time.
-    pub(crate) fn set(self, now: Instant, dial: ClockSettings) -> Self {
+    pub(crate) fn set(self, now: Instant, settings: ClockSettings) -> Self {
         Self {
             since: now.0,
             shown: self.local(now).0,
-            rate: u64::from(dial.per_million),
+            rate: u64::from(settings.per_million),
         }
     }
 
@@ -90,7 +90,7 @@ impl NodeClock {
     }
 
     /// Current rate.
-    pub(crate) fn dial(self) -> ClockSettings {
+    pub(crate) fn settings(self) -> ClockSettings {
         ClockSettings {
             per_million: u32::try_from(self.rate).unwrap_or(u32::MAX),
         }
@@ -117,10 +117,10 @@ mod tests {
 
         #[test]
         fn clock_stays_monotonic_when_its_rate_changes(
-            dials in prop::collection::vec((0..100_000_u64, 500_000..2_000_000_u32), 1..10)
+            rates in prop::collection::vec((0..100_000_u64, 500_000..2_000_000_u32), 1..10)
         ) {
             let (mut clock, mut now) = (NodeClock::TRUE, Instant(0));
-            for (wait, per_million) in dials {
+            for (wait, per_million) in rates {
                 let before = clock.local(now);
                 clock = clock.set(now, ClockSettings { per_million });
                 prop_assert_eq!(clock.local(now), before);

@@ -12,7 +12,7 @@ impl Cluster {
     /// Average time of a write to a node's disk.
     pub(crate) fn flush_time(&self, node: NodeId) -> Micros {
         self.server(node)
-            .map_or(Micros::ZERO, |server| server.disk.dials.flush)
+            .map_or(Micros::ZERO, |server| server.disk.settings.flush)
     }
 
     /// Returns `true` if a node's timeouts differ from those in the settings of the run.
@@ -64,7 +64,7 @@ impl Observed for Cluster {
                 .latest()
                 .map(|(key, value)| (key.to_owned(), value)),
             waiting: server.waiting.len() as u64,
-            clock: server.clock.dial(),
+            clock: server.clock.settings(),
             disk_stalled: server.disk.stalled,
             sessions: server.machine.sessions(),
         })

@@ -15,7 +15,7 @@ pub(super) fn fair_links() -> LinkSettings {
 }
 
 pub(super) fn draw(profile: &FaultProfile, draws: &mut Draws) -> Settings {
-    let mut chance = |dial: u16| draws.up_to(999) < u64::from(dial);
+    let mut chance = |per_mille: u16| draws.up_to(999) < u64::from(per_mille);
     let lease = chance(profile.lease);
     // Leases need check quorum, because only then do followers refuse to vote while they hear from the
     // leader.

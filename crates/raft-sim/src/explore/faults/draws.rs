@@ -5,8 +5,8 @@ use raft::NodeId;
 
 impl FaultRun {
     /// Returns `true` with this probability, in thousandths.
-    pub(super) fn chance(&mut self, dial: u16) -> bool {
-        dial > 0 && self.draws.up_to(999) < u64::from(dial)
+    pub(super) fn chance(&mut self, per_mille: u16) -> bool {
+        per_mille > 0 && self.draws.up_to(999) < u64::from(per_mille)
     }
 
     /// Returns a random index, chosen by these weights. `None` if all weights are 0.

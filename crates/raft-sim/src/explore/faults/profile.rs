@@ -9,7 +9,7 @@ use serde::de::{Error, MapAccess, Visitor};
 use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-macro_rules! dials {
+macro_rules! fault_profile {
     ($($(#[$doc:meta])* $name:ident = $value:literal),+ $(,)?) => {
         /// Parameters of a fault run. Each is a number from 0 to 1000, except `nodes`.
         ///
@@ -41,7 +41,7 @@ macro_rules! dials {
     };
 }
 
-dials! {
+fault_profile! {
     // Faults: number of steps per 1000 in which each one occurs. If the sum exceeds 1000, the values are
     // relative weights.
     /// A node crashes and loses some of its pending writes.
@@ -233,10 +233,10 @@ impl FaultProfile {
     #[must_use]
     pub fn set(&mut self, name: &str, value: u16) -> bool {
         let index = Self::NAMES.iter().position(|known| *known == name);
-        let dial = index.and_then(|index| self.all_mut().into_iter().nth(index));
-        let known = dial.is_some();
-        if let Some(dial) = dial {
-            *dial = value;
+        let parameter = index.and_then(|index| self.all_mut().into_iter().nth(index));
+        let known = parameter.is_some();
+        if let Some(parameter) = parameter {
+            *parameter = value;
         }
         known
     }
@@ -266,9 +266,9 @@ impl FaultProfile {
     /// start from it.
     #[must_use]
     pub fn calm() -> Self {
-        let mut dials = Self::default();
-        dials.all_mut().into_iter().for_each(|dial| *dial = 0);
-        dials
+        let mut profile = Self::default();
+        profile.all_mut().into_iter().for_each(|parameter| *parameter = 0);
+        profile
     }
 }
 
@@ -299,16 +299,16 @@ impl<'de> Deserialize<'de> for FaultProfile {
             }
 
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<FaultProfile, A::Error> {
-                let mut dials = FaultProfile::default();
+                let mut profile = FaultProfile::default();
                 while let Some((name, value)) = map.next_entry::<String, u16>()? {
-                    if !dials.set(&name, value) {
+                    if !profile.set(&name, value) {
                         return Err(A::Error::custom(format!(
                             "a fault profile has no parameter {name:?}"
                         )));
                     }
                 }
-                dials.validate().map_err(A::Error::custom)?;
-                Ok(dials)
+                profile.validate().map_err(A::Error::custom)?;
+                Ok(profile)
             }
         }
         deserializer.deserialize_map(Read)
@@ -330,10 +330,10 @@ mod tests {
     fn fault_profile_json_omits_default_values_and_can_be_read_back() {
         assert_eq!(serde_json::to_string(&FaultProfile::default()).unwrap(), "{}");
         for number in 0..100 {
-            let dials = FaultProfile::swarm(number);
-            assert_eq!(dials.validate(), Ok(()));
-            let text = serde_json::to_string(&dials).unwrap();
-            assert_eq!(serde_json::from_str::<FaultProfile>(&text).unwrap(), dials);
+            let profile = FaultProfile::swarm(number);
+            assert_eq!(profile.validate(), Ok(()));
+            let text = serde_json::to_string(&profile).unwrap();
+            assert_eq!(serde_json::from_str::<FaultProfile>(&text).unwrap(), profile);
         }
     }
 

@@ -19,8 +19,8 @@ impl FaultProfile {
         let mut draws = Draws::new(mix(number, SWARM));
         let mut profile = Self::default();
         let names = Self::NAMES;
-        for (name, dial) in names.iter().zip(profile.all_mut()) {
-            let usual = u64::from(*dial);
+        for (name, parameter) in names.iter().zip(profile.all_mut()) {
+            let usual = u64::from(*parameter);
             let drawn = match *name {
                 "nodes" => {
                     [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5][usize::try_from(draws.up_to(11)).unwrap_or(2)]
@@ -39,7 +39,7 @@ impl FaultProfile {
                     _ => usual * (2 + draws.up_to(4)),
                 },
             };
-            *dial = u16::try_from(drawn.min(Self::MAX.into())).unwrap_or(Self::MAX);
+            *parameter = u16::try_from(drawn.min(Self::MAX.into())).unwrap_or(Self::MAX);
         }
         if number >= Self::FIRST_EXTREME_RUN {
             profile.set_extremes(number);

@@ -73,8 +73,8 @@ impl FaultRun {
     }
 
     fn request(&mut self) -> String {
-        let dials = &self.profile;
-        let weights = [dials.get, dials.set, dials.cas, dials.delete, dials.add];
+        let profile = &self.profile;
+        let weights = [profile.get, profile.set, profile.cas, profile.delete, profile.add];
         match self.weighted(&weights) {
             Some(0) => self.read(),
             Some(1) => format!("set {} {}", self.key(), self.draws.up_to(9)),

@@ -217,21 +217,21 @@ fn fewer_cuts(groups: &[Vec<NodeId>], nodes: u32) -> Vec<Action> {
 
 /// Simpler links: the default link, or a link without loss, without duplicates, with constant latency, or
 /// with its latency rounded down to a multiple of 10 ms.
-fn links(dials: &LinkSettings) -> impl Iterator<Item = LinkSettings> {
+fn links(settings: &LinkSettings) -> impl Iterator<Item = LinkSettings> {
     let plain = LinkSettings::default();
-    let mut ways = [*dials; 5];
+    let mut ways = [*settings; 5];
     let [whole, lossless, single, steady, round] = &mut ways;
     // The default link has jitter, so it is simpler only than another link with jitter.
-    if dials.jitter > Micros::ZERO {
+    if settings.jitter > Micros::ZERO {
         *whole = plain;
     }
     lossless.loss_per_million = 0;
     single.duplicate_per_million = 0;
     steady.jitter = Micros::ZERO;
-    round.latency = Micros(dials.latency.0 / 10_000 * 10_000);
-    round.jitter = dials.jitter.min(round.latency);
-    let dials = *dials;
-    ways.into_iter().filter(move |way| *way != dials)
+    round.latency = Micros(settings.latency.0 / 10_000 * 10_000);
+    round.jitter = settings.jitter.min(round.latency);
+    let settings = *settings;
+    ways.into_iter().filter(move |way| *way != settings)
 }
 
 fn plainer_changes(change: &Change) -> Vec<Change> {
