@@ -270,8 +270,8 @@ mod tests {
                     list.truncate(usize::try_from(tape.end()).unwrap());
                 }
                 prop_assert_eq!(tape.end(), list.len() as u64);
-                let kept = &list[usize::try_from(tape.start()).unwrap()..];
-                prop_assert_eq!(tape.last(), kept.last());
+                let retained = &list[usize::try_from(tape.start()).unwrap()..];
+                prop_assert_eq!(tape.last(), retained.last());
                 let common = copy.end().min(tape.end());
                 prop_assert!((copy.start()..common).step_by(97).all(|at| copy.get(at) == list.get(usize::try_from(at).unwrap())));
             }

@@ -20,11 +20,11 @@ fn generated_runs_have_the_stored_fingerprints() {
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(FILE, &found).unwrap();
     }
-    let kept = std::fs::read_to_string(FILE).unwrap();
-    for (stored, found) in kept.lines().zip(found.lines()) {
+    let saved = std::fs::read_to_string(FILE).unwrap();
+    for (stored, found) in saved.lines().zip(found.lines()) {
         assert_eq!(stored, found, "a run has changed its course");
     }
-    assert_eq!(kept.lines().count() as u64, KEPT);
+    assert_eq!(saved.lines().count() as u64, KEPT);
 }
 
 #[test]

@@ -272,8 +272,8 @@ impl Disk {
     }
 
     fn append(&mut self, entries: Entries) {
-        let kept = self.base.index.next()..=self.last().index;
-        self.configurations.retain(|index| kept.contains(index));
+        let stored = self.base.index.next()..=self.last().index;
+        self.configurations.retain(|index| stored.contains(index));
         let changes = entries
             .iter()
             .filter(|entry| matches!(entry.payload, Payload::Configuration(_)));
@@ -338,18 +338,18 @@ impl Disk {
     /// random. Returns the number of lost writes.
     pub(crate) fn crash(&mut self, incarnation: u64) -> u64 {
         let waiting = self.queue.len() as u64;
-        let kept = within(mix(mix(self.seed, CRASH), incarnation), 0, waiting);
+        let completed = within(mix(mix(self.seed, CRASH), incarnation), 0, waiting);
         let tears = std::mem::take(&mut self.tears);
         // At least one write must be lost: the torn one.
-        let kept = if tears {
-            kept.min(waiting.saturating_sub(1))
+        let completed = if tears {
+            completed.min(waiting.saturating_sub(1))
         } else {
-            kept
+            completed
         };
         if !self.rules.writes_in_order {
             self.queue.pop_front();
         }
-        for _ in 0..kept {
+        for _ in 0..completed {
             if !self.rules.writes_in_order && self.leaves_gap() {
                 break;
             }
@@ -359,7 +359,7 @@ impl Disk {
             self.torn = self.queue.pop_front().map(|flushing| flushing.write);
         }
         self.lose_all();
-        waiting - kept
+        waiting - completed
     }
 
     /// Recovers the disk when a node starts. Returns `true` if it finds a torn write.

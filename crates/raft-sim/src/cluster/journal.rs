@@ -320,10 +320,10 @@ pub enum AskReason {
 /// Events that caused another event, in ascending order. One or two causes, the usual case, need no
 /// allocation.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct Causes(Kept);
+pub struct Causes(CauseList);
 
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-enum Kept {
+enum CauseList {
     #[default]
     None,
     One([EventId; 1]),
@@ -333,22 +333,22 @@ enum Kept {
 
 impl Causes {
     /// No causes, as for user actions and the start of a run.
-    pub const NONE: Self = Self(Kept::None);
+    pub const NONE: Self = Self(CauseList::None);
 
     /// Creates a list with only this cause.
     #[must_use]
     pub const fn one(event: EventId) -> Self {
-        Self(Kept::One([event]))
+        Self(CauseList::One([event]))
     }
 
     /// The causes in ascending order.
     #[must_use]
     pub fn as_slice(&self) -> &[EventId] {
         match &self.0 {
-            Kept::None => &[],
-            Kept::One(event) => event,
-            Kept::Two(events) => events,
-            Kept::Many(events) => events,
+            CauseList::None => &[],
+            CauseList::One(event) => event,
+            CauseList::Two(events) => events,
+            CauseList::Many(events) => events,
         }
     }
 
@@ -358,13 +358,13 @@ impl Causes {
             return;
         }
         self.0 = match std::mem::take(&mut self.0) {
-            Kept::None => Kept::One([event]),
-            Kept::One([first]) => Kept::Two([first.min(event), first.max(event)]),
-            more @ (Kept::Two(_) | Kept::Many(_)) => {
+            CauseList::None => CauseList::One([event]),
+            CauseList::One([first]) => CauseList::Two([first.min(event), first.max(event)]),
+            more @ (CauseList::Two(_) | CauseList::Many(_)) => {
                 let mut events = Self(more).as_slice().to_vec();
                 let position = events.partition_point(|other| *other < event);
                 events.insert(position, event);
-                Kept::Many(events.into_boxed_slice())
+                CauseList::Many(events.into_boxed_slice())
             }
         };
     }
@@ -389,7 +389,7 @@ impl Serialize for Causes {
 pub struct Journal {
     records: AppendList<Record>,
     next: u64,
-    kept_max: u64,
+    records_max: u64,
     /// Measurements, if they are collected.
     samples: Option<Box<Samples>>,
 }
@@ -399,11 +399,11 @@ impl Journal {
     /// groups of 128.
     pub const KEPT_MAX: u64 = 20_000;
 
-    pub(crate) fn new(kept_max: u64) -> Self {
+    pub(crate) fn new(records_max: u64) -> Self {
         Self {
             records: AppendList::default(),
             next: 0,
-            kept_max,
+            records_max,
             samples: None,
         }
     }
@@ -429,7 +429,7 @@ impl Journal {
             samples.take(&record);
         }
         self.records.push(record);
-        self.records.drop_oldest(self.kept_max);
+        self.records.drop_oldest(self.records_max);
     }
 
     /// Drops old records, but keeps at least the latest `keep` of them.
@@ -451,13 +451,13 @@ impl Journal {
         self.records.chunks()
     }
 
-    /// Record of an event, if it is still kept.
+    /// Record of an event, if it is still stored.
     #[must_use]
     pub fn get(&self, event: EventId) -> Option<&Record> {
         self.records.get(event.0)
     }
 
-    /// Kept records, oldest first.
+    /// Stored records, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Record> {
         self.records.iter()
     }

@@ -169,7 +169,7 @@ impl Server {
         }
     }
 
-    /// Answer of the state machine to an entry, if it is still kept.
+    /// Answer of the state machine to an entry, if it is still stored.
     pub(crate) fn answer(&self, index: Index) -> Option<ApplyOutcome> {
         let latest = self.answers.end().saturating_sub(ANSWERS_MAX);
         let said = self.answers.iter_from(latest).find(|(entry, _)| *entry == index);

@@ -121,17 +121,17 @@ impl Mutant {
         self.switch(settings, true);
     }
 
-    fn switch(&self, settings: &mut Settings, kept: bool) {
+    fn switch(&self, settings: &mut Settings, enabled: bool) {
         // Only one of the two sets has a rule with this name. The other set stays unchanged.
-        let _ = settings.rules.set(self.name, kept);
-        let _ = settings.host_rules.set(self.name, kept);
+        let _ = settings.rules.set(self.name, enabled);
+        let _ = settings.host_rules.set(self.name, enabled);
     }
 
     /// Returns `true` if the rule is off in these settings.
     #[must_use]
     pub fn is_off_in(&self, settings: &Settings) -> bool {
-        let kept = settings.rules.get(self.name);
-        kept.or_else(|| settings.host_rules.get(self.name)) == Some(false)
+        let enabled = settings.rules.get(self.name);
+        enabled.or_else(|| settings.host_rules.get(self.name)) == Some(false)
     }
 }
 

@@ -28,13 +28,13 @@ use raft::{ClientId, Configuration, Entry, Envelope, HardState, Index, LogId, No
 
 /// Number of recent entries that are remembered after all nodes have compacted them, because in-flight
 /// messages, snapshots and answers may still refer to them.
-const ENTRIES_KEPT: u64 = 10_000;
+const ENTRIES_RETAINED: u64 = 10_000;
 const SNAPSHOTS_MAX: usize = 1_024;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InvariantChecker {
     nodes: Vec<ObservedNode>,
-    kept: Vec<PromisedState>,
+    promised: Vec<PromisedState>,
     chains: LogHashes,
     leaders: election_safety::Leaders,
     completed: leader_completeness::Committed,
@@ -76,7 +76,7 @@ impl InvariantChecker {
     pub(crate) fn new(nodes: u32, sessions: bool) -> Self {
         Self {
             nodes: vec![ObservedNode::new(); nodes as usize],
-            kept: vec![PromisedState::default(); nodes as usize],
+            promised: vec![PromisedState::default(); nodes as usize],
             reference: Reference::new(sessions),
             ..Self::default()
         }
@@ -84,11 +84,11 @@ impl InvariantChecker {
 
     pub(crate) fn add_node(&mut self) {
         self.nodes.push(ObservedNode::new());
-        self.kept.push(PromisedState::default());
+        self.promised.push(PromisedState::default());
     }
 
-    fn kept(&mut self, node: NodeId) -> Option<&mut PromisedState> {
-        self.kept.get_mut(node.0 as usize - 1)
+    fn promised(&mut self, node: NodeId) -> Option<&mut PromisedState> {
+        self.promised.get_mut(node.0 as usize - 1)
     }
 
     /// Discards the log that was observed before a restart, because a crash may lose entries. The next
@@ -154,8 +154,8 @@ impl InvariantChecker {
     /// Checks an entry that a node of a real cluster has applied. The values in its state machine are
     /// unknown.
     pub(crate) fn applied_real(&mut self, node: NodeId, index: Index, hash: u64) -> Option<Violation> {
-        if let Some(kept) = self.kept(node) {
-            kept.applied = kept.applied.max(index);
+        if let Some(promised) = self.promised(node) {
+            promised.applied = promised.applied.max(index);
         }
         self.applied.check(node, index, hash)
     }
@@ -169,8 +169,8 @@ impl InvariantChecker {
     /// Checks an entry that a node's state machine has applied.
     pub(crate) fn applied(&mut self, node: NodeId, entry: Entry<'_>, effect: Effect) -> Option<Violation> {
         let index = entry.id.index;
-        if let Some(kept) = self.kept(node) {
-            kept.applied = kept.applied.max(index);
+        if let Some(promised) = self.promised(node) {
+            promised.applied = promised.applied.max(index);
         }
         if let Some(violation) = self.applied.check(node, index, effect.hash) {
             return Some(violation);
@@ -208,8 +208,8 @@ impl InvariantChecker {
         hash: u64,
         holds: u64,
     ) -> Option<Violation> {
-        if let Some(kept) = self.kept(node) {
-            kept.applied = kept.applied.max(index);
+        if let Some(promised) = self.promised(node) {
+            promised.applied = promised.applied.max(index);
         }
         let differs = self.applied.check(node, index, hash);
         differs.or_else(|| self.reference.check(node, index, holds))
@@ -227,7 +227,7 @@ impl InvariantChecker {
 
     /// Checks that the sender's disk contains the term and vote that a message reveals.
     pub(crate) fn speaks(&mut self, envelope: &Envelope, disk: HardState) -> Option<Violation> {
-        self.kept(envelope.from)?.speaks(envelope, disk)
+        self.promised(envelope.from)?.speaks(envelope, disk)
     }
 
     /// Checks that a majority still stores the committed entries after a disk has lost data.
@@ -300,12 +300,12 @@ impl InvariantChecker {
     }
 
     /// Drops the data about entries up to `index`, which all nodes have compacted. Keeps the data about the
-    /// latest [`ENTRIES_KEPT`] entries.
+    /// latest [`ENTRIES_RETAINED`] entries.
     pub(crate) fn forget_upto(&mut self, index: Index) {
-        self.chains.forget_upto(index, ENTRIES_KEPT);
-        self.committed.forget_upto(index, ENTRIES_KEPT);
-        self.applied.forget_upto(index, ENTRIES_KEPT);
-        self.reference.forget_upto(index, ENTRIES_KEPT);
+        self.chains.forget_upto(index, ENTRIES_RETAINED);
+        self.committed.forget_upto(index, ENTRIES_RETAINED);
+        self.applied.forget_upto(index, ENTRIES_RETAINED);
+        self.reference.forget_upto(index, ENTRIES_RETAINED);
     }
 
     #[cfg(test)]
@@ -331,7 +331,7 @@ impl InvariantChecker {
         let leader_is_known = !self.is_real || self.nodes.iter().any(is_leader);
         let Self {
             nodes,
-            kept,
+            promised,
             chains,
             leaders,
             completed,
@@ -342,7 +342,7 @@ impl InvariantChecker {
         } = self;
         let (id, log) = (node.id(), node.log());
         let slot = id.0 as usize - 1;
-        let (Some(seen), Some(kept)) = (nodes.get_mut(slot), kept.get_mut(slot)) else {
+        let (Some(seen), Some(promised)) = (nodes.get_mut(slot), promised.get_mut(slot)) else {
             return;
         };
         let stand = NodeProgress {
@@ -357,12 +357,12 @@ impl InvariantChecker {
         let led = seen.role == Some(Role::Leader) && seen.stand.term == term;
         if seen.is_new {
             let last = log.last().index;
-            broken.extend(kept.check(id, (term, stand.vote), last, disk.snapshot));
+            broken.extend(promised.check(id, (term, stand.vote), last, disk.snapshot));
             seen.is_new = false;
         } else {
             broken.extend(nothing_goes_back::check(id, &seen.stand, &stand));
         }
-        kept.snapshot = kept.snapshot.max(disk.snapshot);
+        promised.snapshot = promised.snapshot.max(disk.snapshot);
         // A halted node stops updating its state machine, so its positions may be out of order.
         if node.halted().is_none() {
             let snapshot = node

@@ -281,27 +281,28 @@ mod tests {
             Message::ReadIndex { name: 1 },
         ] {
             assert!(!unsaved(9, message.clone(), disk(2, None)));
-            let mut kept = PromisedState::default();
-            kept.speaks(&envelope(9, message), disk(2, None));
-            assert_eq!(kept, PromisedState::default());
+            let mut promised = PromisedState::default();
+            promised.speaks(&envelope(9, message), disk(2, None));
+            assert_eq!(promised, PromisedState::default());
         }
     }
 
     /// State of a node that has voted in term 3, sent a message in term 4, applied 5 entries and saved a
     /// snapshot of the first 2.
-    fn kept() -> PromisedState {
-        let mut kept = PromisedState::default();
-        assert_eq!(kept.speaks(&envelope(3, GRANTED), disk(3, Some(B))), None);
-        assert_eq!(kept.speaks(&envelope(4, REFUSED), disk(4, None)), None);
-        kept.speaks(&envelope(1, ASKED), disk(4, None));
-        (kept.applied, kept.snapshot) = (Index(5), Index(2));
-        kept
+    fn promised() -> PromisedState {
+        let mut promised = PromisedState::default();
+        assert_eq!(promised.speaks(&envelope(3, GRANTED), disk(3, Some(B))), None);
+        assert_eq!(promised.speaks(&envelope(4, REFUSED), disk(4, None)), None);
+        promised.speaks(&envelope(1, ASKED), disk(4, None));
+        (promised.applied, promised.snapshot) = (Index(5), Index(2));
+        promised
     }
 
     #[test]
     fn restart_that_loses_a_term_an_applied_entry_or_a_snapshot_is_reported() {
-        let check =
-            |term, vote, last, snapshot| kept().check(A, (Term(term), vote), Index(last), Index(snapshot));
+        let check = |term, vote, last, snapshot| {
+            promised().check(A, (Term(term), vote), Index(last), Index(snapshot))
+        };
         assert_eq!(check(4, None, 5, 2), None);
         assert_eq!(check(5, Some(C), 6, 3), None);
         assert_eq!(check(3, Some(B), 5, 2), back(MonotonicValue::Term, 4, 3));
@@ -311,15 +312,15 @@ mod tests {
 
     #[test]
     fn vote_must_be_the_same_after_a_restart_in_the_same_term() {
-        let mut kept = PromisedState::default();
-        kept.speaks(&envelope(3, GRANTED), disk(3, Some(B)));
-        let check = |vote| kept.check(A, (Term(3), vote), Index(0), Index(0));
+        let mut promised = PromisedState::default();
+        promised.speaks(&envelope(3, GRANTED), disk(3, Some(B)));
+        let check = |vote| promised.check(A, (Term(3), vote), Index(0), Index(0));
         assert_eq!(check(Some(B)), None);
         assert_eq!(check(None), back(MonotonicValue::Vote, 2, 0));
         assert_eq!(check(Some(C)), back(MonotonicValue::Vote, 2, 3));
-        assert_eq!(kept.check(A, (Term(4), Some(C)), Index(0), Index(0)), None);
+        assert_eq!(promised.check(A, (Term(4), Some(C)), Index(0), Index(0)), None);
         // After a second vote in the same term, the first one is still remembered.
-        kept.speaks(&envelope(3, ASKED), disk(3, Some(A)));
-        assert_eq!(kept.vote, Some((Term(3), B)));
+        promised.speaks(&envelope(3, ASKED), disk(3, Some(A)));
+        assert_eq!(promised.vote, Some((Term(3), B)));
     }
 }

@@ -18,7 +18,7 @@ use raft::{ClientId, Entry, Index, NodeId, Payload, Serial, Term};
 /// At least this many recent value changes are remembered. Reads are rarely based on an older state.
 const CHANGES_MAX: u64 = 4_096;
 /// Maximum number of answers to remember for clients that repeat a command.
-const KEPT_MAX: usize = 65_536;
+const SAVED_ANSWERS_MAX: usize = 65_536;
 
 /// A committed entry and its effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +68,7 @@ pub(crate) struct Reference {
     /// Last entry whose value change was dropped.
     forgotten: Index,
     /// Hashes of answers that may be sent again when a session repeats a command.
-    kept: SortedMap<(ClientId, Serial), u64>,
+    saved_answers: SortedMap<(ClientId, Serial), u64>,
     pub(crate) done: Done,
 }
 
@@ -123,7 +123,7 @@ impl Reference {
                     let answer = self.run(index, command);
                     self.keep(client, serial, answer);
                 }
-                said = self.kept.get(&(client, serial)).copied();
+                said = self.saved_answers.get(&(client, serial)).copied();
             }
         }
         self.rows.push(Row {
@@ -136,13 +136,14 @@ impl Reference {
     }
 
     fn acknowledge(&mut self, client: ClientId, upto: Serial) {
-        self.kept.remove_range((client, Serial::ZERO)..(client, upto));
+        self.saved_answers
+            .remove_range((client, Serial::ZERO)..(client, upto));
     }
 
     fn keep(&mut self, client: ClientId, serial: Serial, answer: u64) {
-        self.kept.insert((client, serial), answer);
-        if self.kept.len() > KEPT_MAX {
-            self.kept.pop_first();
+        self.saved_answers.insert((client, serial), answer);
+        if self.saved_answers.len() > SAVED_ANSWERS_MAX {
+            self.saved_answers.pop_first();
         }
     }
 
@@ -374,12 +375,12 @@ mod tests {
     #[test]
     fn reference_machine_discards_oldest_unacknowledged_answers() {
         let mut reference = Reference::new(true);
-        for serial in 0..=KEPT_MAX as u64 {
+        for serial in 0..=SAVED_ANSWERS_MAX as u64 {
             let index = serial + 1;
             reference.take(entry(index, &numbered(serial, 0, "delete")), true);
         }
-        assert_eq!(reference.kept.len(), KEPT_MAX);
-        assert_eq!(reference.kept.get(&(ClientId(1), Serial(0))), None);
+        assert_eq!(reference.saved_answers.len(), SAVED_ANSWERS_MAX);
+        assert_eq!(reference.saved_answers.get(&(ClientId(1), Serial(0))), None);
     }
 
     #[test]

@@ -138,10 +138,10 @@ impl RuleSet for AllRules {
             .map_or_else(|| self.0.is_kept(index), |index| self.1.is_kept(index))
     }
 
-    fn switch(&mut self, index: usize, kept: bool) {
+    fn switch(&mut self, index: usize, enabled: bool) {
         match index.checked_sub(CORE_RULES) {
-            Some(index) => self.1.switch(index, kept),
-            None => self.0.switch(index, kept),
+            Some(index) => self.1.switch(index, enabled),
+            None => self.0.switch(index, enabled),
         }
     }
 }

@@ -213,7 +213,7 @@ pub fn rules_off(settings: &Settings) -> Vec<String> {
         .filter_map(|set| all.get(set)?.as_object());
     let off = sets
         .flatten()
-        .filter(|(_, kept)| **kept == serde_json::Value::Bool(false));
+        .filter(|(_, enabled)| **enabled == serde_json::Value::Bool(false));
     off.map(|(rule, _)| rule.clone()).collect()
 }
 

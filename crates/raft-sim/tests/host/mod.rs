@@ -59,10 +59,10 @@ impl Host {
         for write in disk {
             recovered.hard_state = write.hard_state.unwrap_or(recovered.hard_state);
             let mut entries = EntriesBuilder::starting_at(Index(1));
-            let kept = write.truncate_from.map_or(Index(u64::MAX), Index::previous);
+            let last_retained = write.truncate_from.map_or(Index(u64::MAX), Index::previous);
             for entry in recovered
                 .entries
-                .ending_at(kept)
+                .ending_at(last_retained)
                 .iter()
                 .chain(write.entries.iter())
             {

@@ -10,7 +10,7 @@ use crate::id::EventId;
 use raft::Instant;
 
 /// Maximum number of samples to keep. If there are more, the oldest ones are dropped.
-const KEPT_MAX: u64 = 20_000;
+const SAMPLES_MAX: u64 = 20_000;
 
 /// Quantity that a sample measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,44 +50,44 @@ pub struct Sample {
 #[derive(Clone, Debug)]
 pub struct Samples {
     open: Measurement,
-    kept: AppendList<Sample>,
+    stored: AppendList<Sample>,
 }
 
 impl Samples {
     pub(crate) fn new() -> Self {
         Self {
             open: Measurement::new(),
-            kept: AppendList::default(),
+            stored: AppendList::default(),
         }
     }
 
     pub(crate) fn take(&mut self, record: &Record) {
-        let kept = &mut self.kept;
-        self.open.take(record, &mut |sample| kept.push(sample));
-        self.kept.drop_oldest(KEPT_MAX);
+        let stored = &mut self.stored;
+        self.open.take(record, &mut |sample| stored.push(sample));
+        self.stored.drop_oldest(SAMPLES_MAX);
     }
 
-    /// Kept samples, oldest first.
+    /// Stored samples, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Sample> {
-        self.kept.iter()
+        self.stored.iter()
     }
 
     /// Latest sample, or `None` before the first one.
     #[must_use]
     pub fn last(&self) -> Option<&Sample> {
-        self.kept.last()
+        self.stored.last()
     }
 
     /// Number of samples taken, including dropped ones.
     #[must_use]
     pub fn count(&self) -> u64 {
-        self.kept.end()
+        self.stored.end()
     }
 
     /// Number of old samples that were dropped, because only a limited number is kept.
     #[must_use]
     pub const fn dropped(&self) -> u64 {
-        self.kept.start()
+        self.stored.start()
     }
 }
 

@@ -141,7 +141,7 @@ impl Explorer {
                 steps.push(PackedMove::Flush(slot));
             }
             if used.crashes < scope.crashes {
-                steps.extend((0..=stand.writes).map(|kept| PackedMove::Crash { slot, kept }));
+                steps.extend((0..=stand.writes).map(|completed| PackedMove::Crash { slot, completed }));
             }
             if !stand.leads && stand.term < scope.terms {
                 steps.push(PackedMove::Campaign(slot));

@@ -111,22 +111,22 @@ impl LargestSets {
             let padding = vec![0; width - before];
             self.words = sets.flat_map(|set| set.iter().chain(&padding)).copied().collect();
         }
-        let mut kept = 0;
+        let mut retained = 0;
         for index in 0..self.rows.len() {
             let words = index * width..(index + 1) * width;
             if is_within(&self.words[words.clone()], &sent.0) {
                 covered(self.rows[index]);
             } else {
-                self.words.copy_within(words, kept * width);
-                self.rows[kept] = self.rows[index];
-                kept += 1;
+                self.words.copy_within(words, retained * width);
+                self.rows[retained] = self.rows[index];
+                retained += 1;
             }
         }
-        self.rows.truncate(kept);
+        self.rows.truncate(retained);
         self.rows.push(row);
-        self.words.truncate(kept * width);
+        self.words.truncate(retained * width);
         self.words.extend_from_slice(&sent.0);
-        self.words.resize((kept + 1) * width, 0);
+        self.words.resize((retained + 1) * width, 0);
     }
 }
 

@@ -171,9 +171,9 @@ impl Machine {
     pub(super) fn after(&self, scope: &Scope, rules: Rules, deed: &MachineInput<'_>) -> Option<After> {
         let mut sight = Observation::default();
         let mut sends = Vec::new();
-        let mut machine = if let MachineInput::Crash(kept) = deed {
+        let mut machine = if let MachineInput::Crash(completed) = deed {
             let mut disk = self.disk.clone();
-            for write in self.writes.iter().take(*kept) {
+            for write in self.writes.iter().take(*completed) {
                 disk.store(write);
             }
             Self::started(scope, rules, self.node.id(), disk).unwrap_or_else(|error| {

@@ -75,10 +75,10 @@ impl Observation {
         (self.node, self.term) = (node.id(), node.term());
         let last = |hashes: &[u64]| Index(hashes.len() as u64);
         if crashed {
-            let mut kept = PromisedState::default();
-            kept.applied = before.node.applied_index();
+            let mut promised = PromisedState::default();
+            promised.applied = before.node.applied_index();
             let now = (node.term(), node.vote());
-            self.note(kept.check(node.id(), now, last(&log), Index::ZERO));
+            self.note(promised.check(node.id(), now, last(&log), Index::ZERO));
         } else {
             self.note(nothing_goes_back::check(
                 node.id(),

@@ -22,7 +22,7 @@ const SIGHT: u64 = 4;
 pub(super) enum PackedMove {
     Hear(u32),
     Flush(u32),
-    Crash { slot: u32, kept: u32 },
+    Crash { slot: u32, completed: u32 },
     Campaign(u32),
     Propose { slot: u32, number: u8 },
     Beat(u32),
@@ -38,7 +38,7 @@ impl PackedMove {
         let (kind, rest) = match self {
             Self::Hear(message) => (0, message),
             Self::Flush(slot) => (1, slot),
-            Self::Crash { slot, kept } => (2, slot | kept << Self::DETAIL),
+            Self::Crash { slot, completed } => (2, slot | completed << Self::DETAIL),
             Self::Campaign(slot) => (3, slot),
             Self::Propose { slot, number } => (4, slot | (number as u32) << Self::DETAIL),
             Self::Beat(slot) => (5, slot),
@@ -55,7 +55,10 @@ impl PackedMove {
         match bits >> Self::KIND {
             0 => Self::Hear(rest),
             1 => Self::Flush(slot),
-            2 => Self::Crash { slot, kept: detail },
+            2 => Self::Crash {
+                slot,
+                completed: detail,
+            },
             3 => Self::Campaign(slot),
             4 => Self::Propose { slot, number },
             5 => Self::Beat(slot),
@@ -229,8 +232,8 @@ impl Transitions {
         match step {
             PackedMove::Hear(message) => Move::Hear(self.message(message).clone()),
             PackedMove::Flush(_) => Move::Flush,
-            PackedMove::Crash { kept, .. } => Move::Crash {
-                kept,
+            PackedMove::Crash { completed, .. } => Move::Crash {
+                kept: completed,
                 of: self.stand(machine).writes,
             },
             PackedMove::Campaign(_) => Move::Campaign,
@@ -302,7 +305,7 @@ impl Transitions {
         match step {
             PackedMove::Hear(message) => MachineInput::Hear(&self.messages[message as usize]),
             PackedMove::Flush(_) => MachineInput::Flush,
-            PackedMove::Crash { kept, .. } => MachineInput::Crash(kept as usize),
+            PackedMove::Crash { completed, .. } => MachineInput::Crash(completed as usize),
             PackedMove::Campaign(_) => MachineInput::Campaign,
             PackedMove::Propose { number, .. } => MachineInput::Propose(number),
             PackedMove::Beat(_) => MachineInput::Beat,
@@ -394,7 +397,7 @@ mod tests {
             PackedMove::Campaign(slot),
             PackedMove::Beat(slot),
         ]);
-        steps.extend((0..=number(machine.writes())).map(|kept| PackedMove::Crash { slot, kept }));
+        steps.extend((0..=number(machine.writes())).map(|completed| PackedMove::Crash { slot, completed }));
         steps.push(PackedMove::Propose { slot, number: 1 });
         steps.push(PackedMove::Read { slot, number: 1 });
         steps
@@ -453,7 +456,10 @@ mod tests {
         for step in [
             PackedMove::Hear(123_456_789),
             PackedMove::Flush(2),
-            PackedMove::Crash { slot: 1, kept: 7 },
+            PackedMove::Crash {
+                slot: 1,
+                completed: 7,
+            },
             PackedMove::Campaign(0),
             PackedMove::Propose { slot: 2, number: 255 },
             PackedMove::Beat(1),

@@ -183,8 +183,8 @@ impl Pass {
                     (*size, *at) = ((*size / 2).min(length).max(*least), 0);
                 }
                 let end = (*at + *size).min(length);
-                let kept = without(&best.actions, |number| (*at..end).contains(&number));
-                Some(Candidate::of(best, kept, *at))
+                let remaining = without(&best.actions, |number| (*at..end).contains(&number));
+                Some(Candidate::of(best, remaining, *at))
             }
             Self::Pairs { first, second } => {
                 if length > PAIRED_MAX {
@@ -197,8 +197,8 @@ impl Pass {
                 if *second >= length {
                     return None;
                 }
-                let kept = without(&best.actions, |number| number == *first || number == *second);
-                Some(Candidate::of(best, kept, *first))
+                let remaining = without(&best.actions, |number| number == *first || number == *second);
+                Some(Candidate::of(best, remaining, *first))
             }
             Self::Gaps { at, part } => {
                 while *at < length {
@@ -303,8 +303,8 @@ impl Pass {
 
 fn without(actions: &[Stamped], leave_out: impl Fn(usize) -> bool) -> Vec<Stamped> {
     let numbered = (0..).zip(actions);
-    let kept = numbered.filter(|(number, _)| !leave_out(*number));
-    kept.map(|(_, stamped)| stamped.clone()).collect()
+    let remaining = numbered.filter(|(number, _)| !leave_out(*number));
+    remaining.map(|(_, stamped)| stamped.clone()).collect()
 }
 
 /// Shortens the gap before the action at index `from` to `part` quarters. All later actions move by the same

@@ -411,7 +411,7 @@ fn log_is_not_compared_after_its_hashes_were_discarded() {
     // The checker still records the node's commit index and snapshot, and checks the order of its log
     // positions.
     assert_eq!(ledger.nodes[1].stand.committed, Index(500));
-    assert_eq!(ledger.kept[1].snapshot, Index(500));
+    assert_eq!(ledger.promised[1].snapshot, Index(500));
     assert!(
         shown(&mut ledger, &old, 501)
             .iter()

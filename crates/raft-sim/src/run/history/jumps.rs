@@ -151,19 +151,19 @@ impl Run {
             };
         }
         let timeline = &self.timeline;
-        let kept = if to == JumpTo::Commit {
+        let stored = if to == JumpTo::Commit {
             Some(timeline.commits.as_slice())
         } else {
             timeline.marks(to)
         };
-        let kept = kept.and_then(|marks| {
+        let stored = stored.and_then(|marks| {
             let after = marks.partition_point(|mark| mark.place < here);
             marks.get(after.checked_sub(1)?).map(|mark| mark.place)
         });
         if timeline.marks(to).is_some() {
-            return kept;
+            return stored;
         }
-        self.latest_between(to, kept, here)
+        self.latest_between(to, stored, here)
     }
 
     /// Latest matching place before `here`, searched backwards from checkpoint to checkpoint. `floor` is a

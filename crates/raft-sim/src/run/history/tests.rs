@@ -164,10 +164,10 @@ proptest! {
         let at = Instant(run.end().0 / 100 * part);
         run.seek(at);
         let fingerprint = run.present.fingerprint();
-        let kept = run.checkpoints.len();
+        let count_before = run.checkpoints.len();
         run.thin();
         run.thin();
-        prop_assert!(run.checkpoints.len() < kept || kept < 3);
+        prop_assert!(run.checkpoints.len() < count_before || count_before < 3);
         run.seek(run.end());
         run.seek(at);
         prop_assert_eq!(run.present.fingerprint(), fingerprint);
@@ -219,12 +219,15 @@ fn dropped_journal_records_are_restored_by_replaying_the_run() {
     let mut run = Run::new(Settings::default(), 7).unwrap();
     run.advance_to(Instant(3_000_000));
     let fingerprint = run.present.fingerprint();
-    let mut kept = run.thinned(4);
-    assert!(kept.present.journal().start().0 > 0, "much of it is left behind");
-    kept.recollect();
-    assert_eq!(kept.present.fingerprint(), fingerprint);
-    assert_eq!(kept.place(), run.place());
-    assert_eq!(kept.present.stamp(), run.present.stamp());
+    let mut thinned = run.thinned(4);
+    assert!(
+        thinned.present.journal().start().0 > 0,
+        "much of it is left behind"
+    );
+    thinned.recollect();
+    assert_eq!(thinned.present.fingerprint(), fingerprint);
+    assert_eq!(thinned.place(), run.place());
+    assert_eq!(thinned.present.stamp(), run.present.stamp());
     let records = |run: &Run| run.present.journal().iter().cloned().collect::<Vec<_>>();
-    assert_eq!(records(&kept), records(&run));
+    assert_eq!(records(&thinned), records(&run));
 }

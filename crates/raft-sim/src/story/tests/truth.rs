@@ -247,7 +247,7 @@ impl Past {
 }
 
 /// Reads all recordings in a directory.
-fn kept(directory: &str) -> Vec<(String, Recording)> {
+fn saved_recordings(directory: &str) -> Vec<(String, Recording)> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
     let mut runs = Vec::new();
     for file in fs::read_dir(&directory).unwrap() {
@@ -274,7 +274,11 @@ fn play(report: &mut Report, name: &str, recording: &Recording) {
 #[test]
 fn event_reasons_are_true_in_stored_runs_with_disabled_rules() {
     let mut report = Report::default();
-    let runs = [kept("../../tests/counterexamples"), kept("tests/runs")].concat();
+    let runs = [
+        saved_recordings("../../tests/counterexamples"),
+        saved_recordings("tests/runs"),
+    ]
+    .concat();
     assert!(runs.len() > 90, "{}", runs.len());
     for (name, recording) in &runs {
         play(&mut report, name, recording);
