@@ -11,17 +11,17 @@ use raft_sim::faults::{Failure, FaultProfile, FaultRun};
 fn safety_holds_if_any_node_may_start_an_election() {
     for number in (0..60).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 20) {
         let profile = FaultProfile::swarm(number);
-        let mut storm = FaultRun::begin(number, FaultRun::LENGTH, profile, |settings| {
+        let mut run = FaultRun::begin(number, FaultRun::LENGTH, profile, |settings| {
             settings.rules.only_voters_campaign = false;
         })
         .unwrap();
-        while !storm.advance(u64::MAX) {}
+        while !run.advance(u64::MAX) {}
         let is_harmless = |lapse: &&Failure| match lapse {
             Failure::Law { violation, .. } => violation.invariant() == Invariant::Liveness,
             Failure::Dead { .. } => true,
             _ => false,
         };
-        let unsafe_lapses: Vec<_> = storm
+        let unsafe_lapses: Vec<_> = run
             .failures()
             .iter()
             .filter(|lapse| !is_harmless(lapse))

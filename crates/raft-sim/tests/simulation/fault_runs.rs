@@ -9,18 +9,18 @@ use raft_sim::{Invariant, Micros, Rules, Settings};
 const MINUTE: Micros = Micros::from_millis(60_000);
 
 fn swarm(number: u64, change: impl FnOnce(&mut Settings)) -> FaultRun {
-    let mut storm = FaultRun::begin(number, FaultRun::LENGTH, FaultProfile::swarm(number), change).unwrap();
-    while !storm.advance(u64::MAX) {}
-    storm
+    let mut run = FaultRun::begin(number, FaultRun::LENGTH, FaultProfile::swarm(number), change).unwrap();
+    while !run.advance(u64::MAX) {}
+    run
 }
 
 #[test]
 fn cluster_keeps_all_invariants_and_recovers_from_faults() {
     for number in 0..20 {
-        let storm = FaultRun::run(number, MINUTE);
-        assert_eq!(storm.failures(), [], "storm {number}");
-        assert_eq!(storm.outcome(), FaultRunOutcome::Held, "storm {number}");
-        assert!(!storm.recoveries().is_empty());
+        let run = FaultRun::run(number, MINUTE);
+        assert_eq!(run.failures(), [], "storm {number}");
+        assert_eq!(run.outcome(), FaultRunOutcome::Held, "storm {number}");
+        assert!(!run.recoveries().is_empty());
     }
 }
 
@@ -29,9 +29,9 @@ fn cluster_keeps_all_invariants_and_recovers_from_faults() {
 fn varied_fault_runs_keep_all_invariants_and_cover_every_situation() {
     let mut tally = FaultRunSummary::default();
     for number in (0..200).chain(FaultProfile::FIRST_EXTREME_RUN..FaultProfile::FIRST_EXTREME_RUN + 100) {
-        let storm = swarm(number, |_| {});
-        assert_eq!(storm.failures(), [], "storm {number}");
-        tally.count(&storm);
+        let run = swarm(number, |_| {});
+        assert_eq!(run.failures(), [], "storm {number}");
+        tally.count(&run);
     }
     let missed: Vec<_> = tally.missed().map(CoverageMark::name).collect();
     assert_eq!(missed, [""; 0]);
@@ -41,10 +41,10 @@ fn varied_fault_runs_keep_all_invariants_and_cover_every_situation() {
 #[test]
 fn fault_run_is_deterministic_and_its_replay_has_same_fingerprint() {
     for number in 0..8 {
-        let storm = swarm(number, |_| {});
-        let fingerprint = storm.cluster().fingerprint();
+        let run = swarm(number, |_| {});
+        let fingerprint = run.cluster().fingerprint();
         assert_eq!(swarm(number, |_| {}).cluster().fingerprint(), fingerprint);
-        let replayed = storm.recording().replay().unwrap();
+        let replayed = run.recording().replay().unwrap();
         assert_eq!(replayed.fingerprint(), fingerprint);
     }
 }
@@ -52,25 +52,22 @@ fn fault_run_is_deterministic_and_its_replay_has_same_fingerprint() {
 #[test]
 fn result_of_a_fault_run_does_not_depend_on_step_size() {
     for slice in [1, 7, 1_000] {
-        let mut storm = FaultRun::begin(3, FaultRun::LENGTH, FaultProfile::swarm(3), |_| {}).unwrap();
-        while !storm.advance(slice) {}
-        assert_eq!(storm.recording(), swarm(3, |_| {}).recording());
-        assert_eq!(storm.marks(), swarm(3, |_| {}).marks());
+        let mut run = FaultRun::begin(3, FaultRun::LENGTH, FaultProfile::swarm(3), |_| {}).unwrap();
+        while !run.advance(slice) {}
+        assert_eq!(run.recording(), swarm(3, |_| {}).recording());
+        assert_eq!(run.marks(), swarm(3, |_| {}).marks());
     }
 }
 
 /// If almost nothing happens in a run, it proves nothing, even if it violates no invariant.
 #[test]
 fn fault_run_with_too_little_activity_is_void() {
-    let mut storm = FaultRun::begin(1, Micros::from_millis(100), FaultProfile::calm(), |settings| {
+    let mut run = FaultRun::begin(1, Micros::from_millis(100), FaultProfile::calm(), |settings| {
         settings.nodes = 1;
     })
     .unwrap();
-    while !storm.advance(u64::MAX) {}
-    assert_eq!(
-        (storm.failures(), storm.outcome()),
-        (&[][..], FaultRunOutcome::Void)
-    );
+    while !run.advance(u64::MAX) {}
+    assert_eq!((run.failures(), run.outcome()), (&[][..], FaultRunOutcome::Void));
 }
 
 #[test]
@@ -85,8 +82,8 @@ fn fault_rate_out_of_range_is_rejected() {
 
 /// Performs 40 fault runs with a rule switched off, and returns the invariants that they violated.
 fn broken(off: fn(&mut Rules)) -> Vec<Invariant> {
-    let storms = (0..40).map(|number| swarm(number, |settings| off(&mut settings.rules)));
-    let lapses: Vec<_> = storms.flat_map(|storm| storm.failures().to_vec()).collect();
+    let runs = (0..40).map(|number| swarm(number, |settings| off(&mut settings.rules)));
+    let lapses: Vec<_> = runs.flat_map(|run| run.failures().to_vec()).collect();
     let invariants = lapses.iter().filter_map(|lapse| match lapse {
         Failure::Law { violation, .. } => Some(violation.invariant()),
         _ => None,
@@ -116,11 +113,11 @@ fn read_answered_too_early_by_a_new_leader_is_detected() {
 #[test]
 fn retried_command_can_be_applied_twice_without_sessions() {
     let doubled = (0..12).any(|number| {
-        let storm = FaultRun::run_with(number, MINUTE, |settings| settings.client.sessions = false);
-        let nodes: Vec<_> = storm.cluster().settings().node_ids().collect();
+        let run = FaultRun::run_with(number, MINUTE, |settings| settings.client.sessions = false);
+        let nodes: Vec<_> = run.cluster().settings().node_ids().collect();
         nodes
             .into_iter()
-            .filter_map(|node| storm.cluster().machine(node))
+            .filter_map(|node| run.cluster().machine(node))
             .any(|machine| {
                 machine
                     .iter()

@@ -8,12 +8,12 @@ use raft_sim::{Settings, generate};
 /// The requests and answers of a fault run. They are collected during the run, because the journal drops old
 /// records.
 fn seen(number: u64, change: impl FnOnce(&mut Settings)) -> History {
-    let mut storm = FaultRun::begin(number, FaultRun::LENGTH, FaultProfile::swarm(number), change).unwrap();
+    let mut run = FaultRun::begin(number, FaultRun::LENGTH, FaultProfile::swarm(number), change).unwrap();
     let mut history = History::default();
-    let mut next = storm.cluster().journal().start();
+    let mut next = run.cluster().journal().start();
     loop {
-        let over = storm.advance(200);
-        let journal = storm.cluster().journal();
+        let over = run.advance(200);
+        let journal = run.cluster().journal();
         journal.since(next).for_each(|record| history.look(record));
         next = journal.end();
         if over {

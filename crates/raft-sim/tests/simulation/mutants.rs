@@ -24,9 +24,9 @@ fn fault_run_fingerprints_detect_all_mutants_except_three() {
                 mutant.switch_off(settings);
             }
         });
-        let mut storm = begun.expect("drawn settings are within their ranges");
-        while !storm.advance(100_000) {}
-        storm.cluster().fingerprint()
+        let mut run = begun.expect("drawn settings are within their ranges");
+        while !run.advance(100_000) {}
+        run.cluster().fingerprint()
     };
     // In corner run 41, a new leader is asked to remove a node while another one is down.
     let corners = || {

@@ -97,13 +97,13 @@ impl FaultRunSummary {
 mod tests {
     use super::*;
 
-    fn reaching(mark: CoverageMark, storms_with: u64) -> FaultRunSummary {
+    fn reaching(mark: CoverageMark, runs_with: u64) -> FaultRunSummary {
         let mut tally = FaultRunSummary {
             storms: 100,
             ..FaultRunSummary::default()
         };
         for other in CoverageMark::ALL {
-            for _ in 0..if other == mark { storms_with } else { 100 } {
+            for _ in 0..if other == mark { runs_with } else { 100 } {
                 tally.storms_with.mark(other);
             }
         }

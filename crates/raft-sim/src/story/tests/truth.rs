@@ -292,9 +292,9 @@ fn event_reasons_are_true_in_runs_with_random_faults() {
     for number in 0..8 {
         let length = Micros::from_millis(4_000);
         let begun = FaultRun::begin(number, length, FaultProfile::swarm(number), |_| {});
-        let mut storm = begun.unwrap();
-        while !storm.advance(1_000) {}
-        play(&mut report, &format!("storm {number}"), &storm.recording());
+        let mut run = begun.unwrap();
+        while !run.advance(1_000) {}
+        play(&mut report, &format!("storm {number}"), &run.recording());
     }
     report.assert_true();
 }
