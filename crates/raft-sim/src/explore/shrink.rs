@@ -61,7 +61,7 @@ pub(crate) struct Best {
     /// Violation at `event`, if there is one, and `true` if it is the first violation of the run.
     violation: Option<(Violation, bool)>,
     /// Unrepaired faults at each time when the cluster was expected to recover.
-    mended: Mended,
+    recoveries: Recoveries,
     /// Checkpoints of the run, each with the number of actions before it.
     checkpoints: Vec<(usize, Cluster)>,
 }
@@ -75,13 +75,13 @@ struct Trial {
     checkpoints: Vec<(usize, Cluster)>,
     spacing: u64,
     /// Unrepaired faults at each time when the cluster was expected to recover.
-    mended: Mended,
+    recoveries: Recoveries,
     /// The run, once it has met the goal. It is kept here while `replay` repeats it with all rules on.
     met: Option<Box<Best>>,
 }
 
 /// Times at which the cluster was expected to recover, each with the unrepaired faults.
-type Mended = Vec<(Instant, SortedSet<Fault>)>;
+type Recoveries = Vec<(Instant, SortedSet<Fault>)>;
 
 /// Size of a run, to compare the given run with the smallest one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, serde::Serialize)]
@@ -130,7 +130,7 @@ impl Shrink {
                 events_max: Recording::EVENTS_MAX,
                 checkpoints: Vec::new(),
                 spacing: SPACING_MIN,
-                mended: Vec::new(),
+                recoveries: Vec::new(),
                 met: None,
             }),
             events: 0,
@@ -374,15 +374,15 @@ impl Trial {
         if let Some((done, cluster)) = best.checkpoints.iter().rev().find(shared) {
             let checkpoints = best.checkpoints.iter().filter(shared).cloned().collect();
             let done = best.actions.get(..*done)?.to_vec();
-            let before = best.mended.iter().filter(|(at, _)| *at <= cluster.stamp().at);
-            let mended = before.cloned().collect();
+            let before = best.recoveries.iter().filter(|(at, _)| *at <= cluster.stamp().at);
+            let recoveries = before.cloned().collect();
             let replay = Replay::from(cluster.clone(), done, candidate.actions, until);
             return Some(Self {
                 replay,
                 events_max,
                 checkpoints,
                 spacing,
-                mended,
+                recoveries,
                 met: None,
             });
         }
@@ -391,7 +391,7 @@ impl Trial {
             events_max,
             checkpoints: Vec::new(),
             spacing,
-            mended: Vec::new(),
+            recoveries: Vec::new(),
             met: None,
         })
     }
@@ -418,7 +418,8 @@ impl Trial {
             && let Some(last) = self.replay.done().last()
             && let Action::AwaitLife { .. } = last.action
         {
-            self.mended.push((last.stamp.at, faults(self.replay.cluster())));
+            self.recoveries
+                .push((last.stamp.at, faults(self.replay.cluster())));
         }
     }
 
@@ -426,7 +427,7 @@ impl Trial {
         let recording = self.replay.recording();
         let violation = violation_at(self.replay.cluster(), event);
         Best {
-            mended: std::mem::take(&mut self.mended),
+            recoveries: std::mem::take(&mut self.recoveries),
             settings: recording.settings.clone(),
             seed: recording.seed,
             actions: recording.actions.clone(),
@@ -446,7 +447,7 @@ impl Best {
         let Some((Violation::NotAlive { since, .. }, _)) = self.violation else {
             return None;
         };
-        let said = self.mended.iter().find(|(at, _)| *at == since);
+        let said = self.recoveries.iter().find(|(at, _)| *at == since);
         said.map(|(_, faults)| faults)
     }
 
