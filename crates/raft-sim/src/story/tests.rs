@@ -177,14 +177,14 @@ fn fault(language: Language, description: &Description) -> Option<String> {
 
 /// Texts of invariants, goals and rules.
 fn principles(language: Language) -> Vec<&'static str> {
-    let laws = Invariant::ALL.map(|invariant| invariant_says(invariant, language));
+    let invariants = Invariant::ALL.map(|invariant| invariant_says(invariant, language));
     let goals = Goal::SITUATIONS.map(|goal| goal_says(goal, language));
     // The English texts of the core's rules are in the crate `raft`, so they are not checked here.
     let rules = Mutant::ALL
         .iter()
         .filter(|rule| language == Language::German || rule.part != RuleOwner::Core);
     let rules = rules.map(|rule| rule.says_in(language));
-    [laws.to_vec(), goals.to_vec(), rules.collect()].concat()
+    [invariants.to_vec(), goals.to_vec(), rules.collect()].concat()
 }
 
 #[test]

@@ -173,8 +173,11 @@ fn wrong_state_machine_is_detected_when_it_applies_an_entry() {
     cluster.servers[slot(node)].machine = machine;
     ask(&mut cluster, "add 1");
     on(&mut cluster, 500);
-    let laws: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
-    assert!(laws.contains(&Invariant::StateMachineSafety), "{laws:?}");
+    let invariants: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
+    assert!(
+        invariants.contains(&Invariant::StateMachineSafety),
+        "{invariants:?}"
+    );
 }
 
 /// Tries two wrong snapshots: an empty one, and one that has the values but not the client sessions.
@@ -423,9 +426,9 @@ fn command_that_takes_effect_twice_is_detected() {
     ask(&mut cluster, "get");
     cluster.request(leader, SubmissionId(99), 1, kind, event);
     on(&mut cluster, 500);
-    let laws: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
+    let invariants: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
     assert!(
-        laws.contains(&Invariant::ExactlyOnce),
+        invariants.contains(&Invariant::ExactlyOnce),
         "{:?}",
         violations(&cluster)
     );

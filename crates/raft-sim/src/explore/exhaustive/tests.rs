@@ -129,11 +129,11 @@ fn plays(rule: &str, scope: Scope, invariant: Invariant) {
     assert_eq!(trace.broken.invariant(), Some(invariant), "{trace}");
     let recording = trace.play().unwrap_or_else(|| panic!("not played: {trace}"));
     let cluster = recording.replay().unwrap();
-    let laws: Vec<Invariant> = cluster
+    let invariants: Vec<Invariant> = cluster
         .violations()
         .map(|(_, violation)| violation.invariant())
         .collect();
-    assert!(laws.contains(&invariant), "{laws:?}, not by {trace}");
+    assert!(invariants.contains(&invariant), "{invariants:?}, not by {trace}");
 }
 
 /// §5.1: a leader ignores replies to appends from an old term. Random runs rarely find this violation,

@@ -245,11 +245,11 @@ fn halted_node_is_not_checked_for_index_order() {
 fn different_entry_at_committed_index_is_reported() {
     let mut ledger = InvariantChecker::new(3, false);
     assert_eq!(shown(&mut ledger, &node(1, &[b"a"], true), 0), []);
-    let laws: Vec<_> = shown(&mut ledger, &node(2, &[b"b"], true), 0)
+    let invariants: Vec<_> = shown(&mut ledger, &node(2, &[b"b"], true), 0)
         .iter()
         .map(Violation::invariant)
         .collect();
-    assert!(laws.contains(&Invariant::CommittedStays), "{laws:?}");
+    assert!(invariants.contains(&Invariant::CommittedStays), "{invariants:?}");
     // A longer log is compared only up to the last entry that is already committed.
     let mut longer = InvariantChecker::new(3, false);
     shown(&mut longer, &node(1, &[b"a"], true), 0);
@@ -259,11 +259,11 @@ fn different_entry_at_committed_index_is_reported() {
     };
     assert!(shown(&mut longer, &node(2, &[b"b", b"c"], true), 0).contains(&again));
     // A leader that commits the same entries violates nothing.
-    let laws: Vec<_> = shown(&mut ledger, &node(3, &[b"a"], true), 0)
+    let invariants: Vec<_> = shown(&mut ledger, &node(3, &[b"a"], true), 0)
         .iter()
         .map(Violation::invariant)
         .collect();
-    assert!(!laws.contains(&Invariant::CommittedStays), "{laws:?}");
+    assert!(!invariants.contains(&Invariant::CommittedStays), "{invariants:?}");
 }
 
 #[test]

@@ -93,7 +93,7 @@ fn scan(run: &Run) -> Vec<(JumpTo, Vec<Place>)> {
 }
 
 /// A run that may have violations, because a rule is switched off.
-fn lawless(number: u64) -> Run {
+fn run_with_rule_off(number: u64) -> Run {
     // Without the rule, the run differs from its recording, and actions that have become impossible are
     // skipped.
     let off = |settings: &mut Settings| settings.rules.set("vote_checks_log", false).unwrap();
@@ -109,8 +109,8 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 12, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn jumps_in_time_find_the_same_events_as_a_full_scan(number in 1_000..u64::MAX, parts in prop::collection::vec(0..1_000_u64, 3), lawful in any::<bool>()) {
-        let mut run = if lawful { generate::run(number) } else { lawless(number) };
+    fn jumps_in_time_find_the_same_events_as_a_full_scan(number in 1_000..u64::MAX, parts in prop::collection::vec(0..1_000_u64, 3), all_rules in any::<bool>()) {
+        let mut run = if all_rules { generate::run(number) } else { run_with_rule_off(number) };
         let all = scan(&run);
         // In half of the cases, keep only every fourth commit in the timeline, as in a long run.
         if number % 2 == 0 {
@@ -139,8 +139,8 @@ proptest! {
     }
 
     #[test]
-    fn jump_to_any_of_several_event_kinds_finds_the_nearest_event(number in 1_000..u64::MAX, parts in prop::collection::vec(0..1_000_u64, 3), lawful in any::<bool>()) {
-        let mut run = if lawful { generate::run(number) } else { lawless(number) };
+    fn jump_to_any_of_several_event_kinds_finds_the_nearest_event(number in 1_000..u64::MAX, parts in prop::collection::vec(0..1_000_u64, 3), all_rules in any::<bool>()) {
+        let mut run = if all_rules { generate::run(number) } else { run_with_rule_off(number) };
         let kinds = [JumpTo::Election, JumpTo::Commit, JumpTo::Action, JumpTo::Broken];
         let mut places: Vec<Place> = scan(&run).into_iter().filter(|(kind, _)| kinds.contains(kind)).flat_map(|(_, places)| places).collect();
         places.sort();
