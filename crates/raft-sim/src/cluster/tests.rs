@@ -177,18 +177,22 @@ fn committed_entry_is_shown_as_committed_after_all_nodes_crashed() {
         .unwrap();
     cluster.run_until(ms(1_500));
     let last = cluster.core(leader).unwrap().log().last().index;
-    let stands = |cluster: &Cluster, node, index| {
+    let commit_status = |cluster: &Cluster, node, index| {
         let entry = cluster.entry(node, index).unwrap();
         (entry.committed, entry.committed_by_leader)
     };
-    assert_eq!(stands(&cluster, leader, last), (true, true));
+    assert_eq!(commit_status(&cluster, leader, last), (true, true));
     for node in cluster.settings().node_ids() {
         cluster.act(Action::Stop { node }).unwrap();
-        assert_eq!(stands(&cluster, node, last), (false, true), "its disk holds it");
+        assert_eq!(
+            commit_status(&cluster, node, last),
+            (false, true),
+            "its disk holds it"
+        );
     }
     cluster.act(Action::Restart { node: leader }).unwrap();
     cluster.run_until(ms(1_510));
-    assert_eq!(stands(&cluster, leader, last), (false, true));
+    assert_eq!(commit_status(&cluster, leader, last), (false, true));
     // Restart the other nodes, then isolate the leader: an entry that only the leader has is not committed.
     for node in cluster.settings().node_ids().filter(|node| *node != leader) {
         cluster.act(Action::Restart { node }).unwrap();
@@ -200,7 +204,7 @@ fn committed_entry_is_shown_as_committed_after_all_nodes_crashed() {
     cluster.act(Action::Submit { node, command }).unwrap();
     cluster.run_until(ms(3_050));
     let alone = cluster.core(node).unwrap().log().last().index;
-    assert_eq!(stands(&cluster, node, alone), (false, false));
+    assert_eq!(commit_status(&cluster, node, alone), (false, false));
 }
 
 /// Figure 8 without the rule of §5.4.2: a committed entry is overwritten. It still counts as committed, but
@@ -213,13 +217,25 @@ fn overwritten_committed_entry_still_counts_as_committed() {
     let (at, ..) = run.timeline().broken[0];
     run.seek(at);
     let cluster = run.cluster();
-    let stand = |node: u32, index| {
+    let term_and_commit = |node: u32, index| {
         let entry = cluster.entry(NodeId(node), raft::Index(index))?;
         Some((entry.id.term.0, entry.committed_by_leader))
     };
-    assert_eq!(stand(1, 3), Some((1, true)), "A keeps what was committed");
-    assert_eq!(stand(3, 3), Some((1, true)), "and so does C, who committed it");
-    assert_eq!(stand(2, 3), Some((2, false)), "B has another entry there");
+    assert_eq!(
+        term_and_commit(1, 3),
+        Some((1, true)),
+        "A keeps what was committed"
+    );
+    assert_eq!(
+        term_and_commit(3, 3),
+        Some((1, true)),
+        "and so does C, who committed it"
+    );
+    assert_eq!(
+        term_and_commit(2, 3),
+        Some((2, false)),
+        "B has another entry there"
+    );
 }
 
 #[test]

@@ -127,7 +127,7 @@ impl InvariantChecker {
         if runs {
             seen.is_new = false;
             seen.role = Some(node.role());
-            seen.stand = NodeProgress {
+            seen.progress = NodeProgress {
                 term: node.term(),
                 vote: node.vote(),
                 committed: node.commit_index(),
@@ -326,7 +326,7 @@ impl InvariantChecker {
         // In a real cluster, the tape of a leader may be missing or late. Then only its followers show what
         // it has committed.
         let is_leader = |seen: &ObservedNode| {
-            seen.role == Some(Role::Leader) && seen.stand.term == node.term() && !seen.is_behind
+            seen.role == Some(Role::Leader) && seen.progress.term == node.term() && !seen.is_behind
         };
         let leader_is_known = !self.is_real || self.nodes.iter().any(is_leader);
         let Self {
@@ -345,22 +345,22 @@ impl InvariantChecker {
         let (Some(seen), Some(promised)) = (nodes.get_mut(slot), promised.get_mut(slot)) else {
             return;
         };
-        let stand = NodeProgress {
+        let progress = NodeProgress {
             term: node.term(),
             vote: node.vote(),
             committed: node.commit_index(),
             applied: node.applied_index(),
         };
-        members.note(log, stand.committed);
-        let term = stand.term;
+        members.note(log, progress.committed);
+        let term = progress.term;
         let leads = node.role() == Role::Leader;
-        let led = seen.role == Some(Role::Leader) && seen.stand.term == term;
+        let led = seen.role == Some(Role::Leader) && seen.progress.term == term;
         if seen.is_new {
             let last = log.last().index;
-            broken.extend(promised.check(id, (term, stand.vote), last, disk.snapshot));
+            broken.extend(promised.check(id, (term, progress.vote), last, disk.snapshot));
             seen.is_new = false;
         } else {
-            broken.extend(nothing_goes_back::check(id, &seen.stand, &stand));
+            broken.extend(nothing_goes_back::check(id, &seen.progress, &progress));
         }
         promised.snapshot = promised.snapshot.max(disk.snapshot);
         // A halted node stops updating its state machine, so its positions may be out of order.
@@ -372,8 +372,8 @@ impl InvariantChecker {
                 compacted: log.base().index,
                 snapshot,
                 saved: disk.snapshot,
-                applied: stand.applied,
-                committed: stand.committed,
+                applied: progress.applied,
+                committed: progress.committed,
                 last: log.last().index,
             };
             broken.extend(index_order::check(id, &marks));
@@ -385,7 +385,7 @@ impl InvariantChecker {
             seen.rebase(log, chains);
         }
         if seen.is_blind {
-            (seen.role, seen.stand) = (Some(node.role()), stand);
+            (seen.role, seen.progress) = (Some(node.role()), progress);
             return;
         }
         if seen.revision != log.revision() || seen.last != log.last() {
@@ -408,8 +408,8 @@ impl InvariantChecker {
             };
             broken.extend(completed.check(id, term, held));
         }
-        let commit = stand.committed;
-        if commit > seen.stand.committed
+        let commit = progress.committed;
+        if commit > seen.progress.committed
             && let Some(hash) = seen.hash_at(commit)
         {
             let known = commit.min(committed.last());
@@ -432,6 +432,6 @@ impl InvariantChecker {
                 }
             }
         }
-        (seen.role, seen.stand) = (Some(node.role()), stand);
+        (seen.role, seen.progress) = (Some(node.role()), progress);
     }
 }

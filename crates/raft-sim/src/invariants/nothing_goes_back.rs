@@ -34,7 +34,7 @@ pub(crate) struct NodeProgress {
 
 /// Compares two observations of a node that did not crash in between.
 pub(crate) fn check(node: NodeId, before: &NodeProgress, now: &NodeProgress) -> Option<Violation> {
-    let vote = |stand: &NodeProgress| stand.vote.map_or(0, |vote| u64::from(vote.0));
+    let vote = |progress: &NodeProgress| progress.vote.map_or(0, |vote| u64::from(vote.0));
     let revoted = before.term == now.term && before.vote.is_some() && before.vote != now.vote;
     let pairs = [
         (
@@ -149,7 +149,7 @@ mod tests {
     const B: NodeId = NodeId(2);
     const C: NodeId = NodeId(3);
 
-    const STAND: NodeProgress = NodeProgress {
+    const PROGRESS: NodeProgress = NodeProgress {
         term: Term(3),
         vote: Some(B),
         committed: Index(7),
@@ -167,14 +167,14 @@ mod tests {
 
     #[test]
     fn unchanged_or_increased_terms_and_indexes_are_accepted() {
-        assert_eq!(check(A, &STAND, &STAND), None);
+        assert_eq!(check(A, &PROGRESS, &PROGRESS), None);
         let grown = NodeProgress {
             term: Term(4),
             vote: None,
             committed: Index(8),
             applied: Index(8),
         };
-        assert_eq!(check(A, &STAND, &grown), None);
+        assert_eq!(check(A, &PROGRESS, &grown), None);
         let voted = NodeProgress {
             vote: Some(C),
             ..grown
@@ -185,9 +185,9 @@ mod tests {
     #[test]
     fn decreased_term_or_index_and_changed_vote_are_reported() {
         let now = |change: fn(&mut NodeProgress)| {
-            let mut now = STAND;
+            let mut now = PROGRESS;
             change(&mut now);
-            check(A, &STAND, &now)
+            check(A, &PROGRESS, &now)
         };
         assert_eq!(now(|now| now.term = Term(2)), back(MonotonicValue::Term, 3, 2));
         assert_eq!(now(|now| now.vote = Some(C)), back(MonotonicValue::Vote, 2, 3));

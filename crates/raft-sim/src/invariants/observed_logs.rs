@@ -16,7 +16,7 @@ const ANCHOR: u64 = 0x616e_6368_6f72_0000;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ObservedNode {
     pub(super) role: Option<Role>,
-    pub(super) stand: NodeProgress,
+    pub(super) progress: NodeProgress,
     pub(super) last: LogId,
     pub(super) revision: u64,
     /// The entry just before the first one in `hashes`. `base_hash` covers everything up to and including it.
@@ -131,7 +131,7 @@ impl ObservedNode {
         // Entries that the log has dropped from memory are applied and cannot change, so they are not
         // compared.
         let floor = self.base.index.max(log.dropped()).min(end);
-        let mut index = self.stand.committed.min(end).max(floor);
+        let mut index = self.progress.committed.min(end).max(floor);
         while index > floor && !self.still_has(log, index) {
             index = index.previous();
         }

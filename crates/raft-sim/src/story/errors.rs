@@ -140,8 +140,8 @@ impl Localized for ActError {
             Self::Dials(error) => error.german(),
             Self::Refused { node, error } => format!("{} lehnt ab: {}", node_name(*node), error.german()),
             Self::Disk { node, stalled } => {
-                let stands = if *stalled { "hängt schon" } else { "hängt nicht" };
-                format!("die Platte von {} {stands}", node_name(*node))
+                let state = if *stalled { "hängt schon" } else { "hängt nicht" };
+                format!("die Platte von {} {state}", node_name(*node))
             }
             Self::NothingNew { node, lacks } => {
                 let lacks = match lacks {

@@ -136,24 +136,24 @@ impl Explorer {
         let idle = |index| self.any_machine(state, |machine| self.locals.arrivals(machine).idle.word(index));
         steps.extend(state.sent.iter_without(idle).map(PackedMove::Hear));
         for (slot, machine) in (0..).zip(self.machines(state.machines)) {
-            let stand = self.locals.stand(machine);
-            if stand.writes > 0 {
+            let summary = self.locals.summary(machine);
+            if summary.writes > 0 {
                 steps.push(PackedMove::Flush(slot));
             }
             if used.crashes < scope.crashes {
-                steps.extend((0..=stand.writes).map(|completed| PackedMove::Crash { slot, completed }));
+                steps.extend((0..=summary.writes).map(|completed| PackedMove::Crash { slot, completed }));
             }
-            if !stand.leads && stand.term < scope.terms {
+            if !summary.leads && summary.term < scope.terms {
                 steps.push(PackedMove::Campaign(slot));
             }
-            if stand.leads && used.commands < scope.commands {
+            if summary.leads && used.commands < scope.commands {
                 let number = used.commands + 1;
                 steps.push(PackedMove::Propose { slot, number });
             }
-            if stand.leads && used.heartbeats < scope.heartbeats {
+            if summary.leads && used.heartbeats < scope.heartbeats {
                 steps.push(PackedMove::Beat(slot));
             }
-            if stand.leads && used.reads < scope.reads {
+            if summary.leads && used.reads < scope.reads {
                 let number = used.reads + 1;
                 steps.push(PackedMove::Read { slot, number });
             }
@@ -218,7 +218,7 @@ impl Explorer {
         let effect = self.locals.work_out(machine, step)?;
         let effect = self.locals.effect(effect);
         let is_there = |sent: &u32| state.sent.has(*sent) || self.is_useless(state, *sent);
-        if effect.to == machine && effect.sight.is_none() && effect.sends.iter().all(is_there) {
+        if effect.to == machine && effect.observation.is_none() && effect.sends.iter().all(is_there) {
             return None;
         }
         let mut next = state.clone();
@@ -232,18 +232,21 @@ impl Explorer {
             PackedMove::Read { .. } => next.used.reads += 1,
             PackedMove::Hear(_) | PackedMove::Flush(_) | PackedMove::Campaign(_) => {}
         }
-        let Some(sight) = effect.sight else {
+        let Some(observation) = effect.observation else {
             return Some((next, None));
         };
-        let (facts, broken) = self.judge(state.facts, sight);
+        let (facts, broken) = self.judge(state.facts, observation);
         next.facts = facts;
         let holds = |voter: NodeId, index, hash| {
             let machine = next.machines.get(voter.0.saturating_sub(1) as usize);
             machine.is_some_and(|machine| self.locals.machine(*machine).disk().holds(index, hash))
         };
-        let (known, sight) = (&self.histories[facts as usize], self.locals.sight(sight));
-        let broken = broken.or_else(|| known.lost(sight, holds));
-        let broken = broken.or_else(|| durable(sight, &self.members, holds));
+        let (known, observation) = (
+            &self.histories[facts as usize],
+            self.locals.observation(observation),
+        );
+        let broken = broken.or_else(|| known.lost(observation, holds));
+        let broken = broken.or_else(|| durable(observation, &self.members, holds));
         Some((next, broken))
     }
 
@@ -307,7 +310,7 @@ impl Explorer {
     fn is_useless(&self, state: &State, message: u32) -> bool {
         let envelope = self.locals.message(message);
         let machine = state.machines[envelope.to.0.saturating_sub(1) as usize];
-        self.forgets && self.locals.stand(machine).has_no_use_for(envelope)
+        self.forgets && self.locals.summary(machine).has_no_use_for(envelope)
     }
 
     /// Renames the nodes in these messages, and stores the ids of the renamed messages in `called`.
@@ -324,7 +327,7 @@ impl Explorer {
         let machine = state.machines[self.slot_of(step)];
         let number = self.locals.work_out(machine, step)?;
         let effect = self.locals.effect(number);
-        (effect.to == machine && effect.sight.is_none() && !effect.sends.is_empty()).then_some(number)
+        (effect.to == machine && effect.observation.is_none() && !effect.sends.is_empty()).then_some(number)
     }
 
     /// Returns the hash of a state without its messages.
@@ -338,13 +341,13 @@ impl Explorer {
         sums
     }
 
-    fn judge(&mut self, facts: u32, sight: u32) -> (u32, Option<Broken>) {
-        let key = u64::from(facts) << 32 | u64::from(sight);
+    fn judge(&mut self, facts: u32, observation: u32) -> (u32, Option<Broken>) {
+        let key = u64::from(facts) << 32 | u64::from(observation);
         if let Some(judged) = self.judged.get(&key) {
             return judged.clone();
         }
         let mut known = self.histories[facts as usize].clone();
-        let broken = known.see(self.locals.sight(sight), &self.members);
+        let broken = known.see(self.locals.observation(observation), &self.members);
         let sums = known.sums();
         let next = number(self.histories.len());
         let id = *self.fact_set_ids.entry(sums.as_named()).or_insert(next);

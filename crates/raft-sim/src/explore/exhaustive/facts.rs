@@ -65,23 +65,23 @@ impl Facts {
     }
 
     /// Adds an observation. Returns the violation, if any.
-    pub(super) fn see(&mut self, sight: &Observation, members: &Configuration) -> Option<Broken> {
-        let (node, term) = (sight.node, sight.term);
+    pub(super) fn see(&mut self, observation: &Observation, members: &Configuration) -> Option<Broken> {
+        let (node, term) = (observation.node, observation.term);
         let mut broken = None;
         let mut note = |violation: Option<crate::Violation>| broken = broken.or(violation);
-        if sight.elected {
+        if observation.elected {
             self.known.insert(Fact::Led(term, node));
             note(self.leaders.check(node, term));
         }
-        for (index, term, hash) in &sight.entries {
+        for (index, term, hash) in &observation.entries {
             self.known.insert(Fact::Entry(*index, *term, *hash));
             note(log_matching::check(node, *index, *term, *hash, &mut self.chains));
         }
-        let held = |index| at(&sight.log, index);
-        if sight.elected {
+        let held = |index| at(&observation.log, index);
+        if observation.elected {
             note(self.completed.check(node, term, held));
         }
-        if let Some(commit) = sight.commit {
+        if let Some(commit) = observation.commit {
             let known = commit.index.min(self.committed.last());
             if let (Some(hash), Some(before)) = (held(known), self.committed.hash_at(known)) {
                 note(committed_stays::check(node, known, hash, before));
@@ -96,21 +96,21 @@ impl Facts {
                     self.committed
                         .by_leader(node, commit.index, held, members, |_| true),
                 );
-                for (index, hash) in (1..=commit.index.0).map(Index).zip(&sight.log) {
+                for (index, hash) in (1..=commit.index.0).map(Index).zip(&observation.log) {
                     self.known.insert(Fact::Committed(index, *hash));
                 }
             } else {
                 note(self.committed.by_follower(node, commit.index, commit.hash));
             }
         }
-        for (index, hash) in &sight.applied {
+        for (index, hash) in &observation.applied {
             self.known.insert(Fact::Applied(*index, *hash));
             note(self.applied.check(node, *index, *hash));
         }
-        if let Some(number) = sight.asked {
+        if let Some(number) = observation.asked {
             self.known.insert(Fact::Asked(number, self.committed.last()));
         }
-        for (number, applied) in &sight.read {
+        for (number, applied) in &observation.read {
             let asked = self.known.iter().find_map(|fact| match fact {
                 Fact::Asked(asked, committed) if asked == number => Some(*committed),
                 Fact::Led(..)
@@ -122,7 +122,7 @@ impl Facts {
             });
             note(read_is_current::check(node, *applied, asked.unwrap_or_default()));
         }
-        sight.broken.clone().or(broken.map(Broken::Law))
+        observation.broken.clone().or(broken.map(Broken::Law))
     }
 }
 
@@ -131,12 +131,12 @@ impl Facts {
     /// returns `true` if a node's disk stores the log up to this index with this hash.
     pub(super) fn lost(
         &self,
-        sight: &Observation,
+        observation: &Observation,
         holds: impl Fn(NodeId, Index, u64) -> bool,
     ) -> Option<Broken> {
-        let violation = sight
+        let violation = observation
             .lost
-            .then(|| self.holders.check(sight.node, holds))
+            .then(|| self.holders.check(observation.node, holds))
             .flatten();
         violation.map(Broken::Law)
     }
@@ -144,14 +144,14 @@ impl Facts {
 
 /// Checks that the entries that a leader has just committed are on the disks of a majority.
 pub(super) fn durable(
-    sight: &Observation,
+    observation: &Observation,
     members: &Configuration,
     holds: impl Fn(NodeId, Index, u64) -> bool,
 ) -> Option<Broken> {
-    let commit = sight.commit.filter(|commit| commit.by_leader)?;
+    let commit = observation.commit.filter(|commit| commit.by_leader)?;
     let mut memory = committed_is_durable::Committed::default();
     let holds = |voter| holds(voter, commit.index, commit.hash);
     memory
-        .by_leader(sight.node, commit.index, |_| None, members, holds)
+        .by_leader(observation.node, commit.index, |_| None, members, holds)
         .map(Broken::Law)
 }

@@ -55,7 +55,7 @@ pub(super) struct Machine {
 pub(super) struct After {
     pub(super) machine: Machine,
     pub(super) sends: Vec<Envelope>,
-    pub(super) sight: Observation,
+    pub(super) observation: Observation,
 }
 
 impl Disk {
@@ -169,7 +169,7 @@ impl Machine {
 
     /// Returns the result of an input. `None` if the input is impossible.
     pub(super) fn after(&self, scope: &Scope, rules: Rules, deed: &MachineInput<'_>) -> Option<After> {
-        let mut sight = Observation::default();
+        let mut observation = Observation::default();
         let mut sends = Vec::new();
         let mut machine = if let MachineInput::Crash(completed) = deed {
             let mut disk = self.disk.clone();
@@ -177,28 +177,28 @@ impl Machine {
                 disk.store(write);
             }
             Self::started(scope, rules, self.node.id(), disk).unwrap_or_else(|error| {
-                sight.unrecoverable(error);
+                observation.unrecoverable(error);
                 self.clone()
             })
         } else {
             let mut machine = self.clone();
-            machine.take(deed, &mut sight)?;
+            machine.take(deed, &mut observation)?;
             machine
         };
-        machine.drain(scope.writes_wait, &mut sends, &mut sight);
-        sight.compare(self, &machine, matches!(deed, MachineInput::Crash(_)));
+        machine.drain(scope.writes_wait, &mut sends, &mut observation);
+        observation.compare(self, &machine, matches!(deed, MachineInput::Crash(_)));
         if rules == Rules::ALL {
-            sight.look_inside(&machine.node);
+            observation.look_inside(&machine.node);
         }
         Some(After {
             machine,
             sends,
-            sight,
+            observation,
         })
     }
 
     /// Passes an input to the node. Returns `None` if the node refuses it.
-    fn take(&mut self, deed: &MachineInput<'_>, sight: &mut Observation) -> Option<()> {
+    fn take(&mut self, deed: &MachineInput<'_>, observation: &mut Observation) -> Option<()> {
         let now = Instant::ZERO;
         match deed {
             MachineInput::Hear(envelope) => self.node.handle(now, Input::Message((*envelope).clone())).ok(),
@@ -224,7 +224,7 @@ impl Machine {
             }
             MachineInput::Read(number) => {
                 self.node.read(now, Self::reading(*number)).ok()?;
-                sight.asked = Some(*number);
+                observation.asked = Some(*number);
                 Some(())
             }
             MachineInput::Crash(_) => None,
@@ -238,7 +238,7 @@ impl Machine {
 
     /// Executes the outputs of the node.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn drain(&mut self, writes_wait: bool, sends: &mut Vec<Envelope>, sight: &mut Observation) {
+    fn drain(&mut self, writes_wait: bool, sends: &mut Vec<Envelope>, observation: &mut Observation) {
         while let Some((output, _)) = self.node.poll_output() {
             match output {
                 Output::Persist(write) if writes_wait => self.writes.push_back(write),
@@ -249,20 +249,20 @@ impl Machine {
                         .handle(Instant::ZERO, Input::Persisted { upto: write.id });
                 }
                 Output::Send(envelope) => {
-                    sight.speaks(&envelope, self.disk.hard_state);
+                    observation.speaks(&envelope, self.disk.hard_state);
                     sends.push(envelope);
                 }
                 Output::Apply(entries) => {
                     for entry in entries.iter() {
                         self.applied = chain(self.applied, entry.id.term, entry.payload);
-                        sight.applied.push((entry.id.index, self.applied));
+                        observation.applied.push((entry.id.index, self.applied));
                         let upto = entry.id.index;
                         let _ = self.node.handle(Instant::ZERO, Input::Applied { upto });
                     }
                 }
                 Output::Reply(Ticket(ticket), Outcome::Readable(_)) => {
                     if let Ok(number) = u8::try_from(ticket.saturating_sub(1_000)) {
-                        sight.read.push((number, self.node.applied_index()));
+                        observation.read.push((number, self.node.applied_index()));
                     }
                 }
                 Output::Reply(..) | Output::Event(_) => {}

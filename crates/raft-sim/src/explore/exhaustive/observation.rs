@@ -82,8 +82,8 @@ impl Observation {
         } else {
             self.note(nothing_goes_back::check(
                 node.id(),
-                &stand(&before.node),
-                &stand(node),
+                &progress(&before.node),
+                &progress(node),
             ));
             self.compare_logs(before, after, &log);
         }
@@ -130,7 +130,7 @@ impl Observation {
     }
 }
 
-fn stand(node: &Node) -> NodeProgress {
+fn progress(node: &Node) -> NodeProgress {
     NodeProgress {
         term: node.term(),
         vote: node.vote(),

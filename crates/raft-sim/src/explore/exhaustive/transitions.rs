@@ -14,7 +14,7 @@ use std::hash::Hasher;
 /// The values of `kind` that `Sums::of` gets for messages and for observations. Values of different kinds
 /// have different hashes.
 const MESSAGE: u64 = 3;
-const SIGHT: u64 = 4;
+const OBSERVATION: u64 = 4;
 
 /// Move in compact form. The first number is the index of the machine in the cluster or, for `Hear`, the
 /// index of the message.
@@ -75,7 +75,7 @@ pub(super) struct Effect {
     /// Indices of the messages that the machine sends, sorted and without duplicates.
     pub(super) sends: Box<[u32]>,
     /// Index of the observation for the invariant checks, if there is one.
-    pub(super) sight: Option<u32>,
+    pub(super) observation: Option<u32>,
 }
 
 /// Properties of a machine that the search reads often.
@@ -128,7 +128,7 @@ pub(super) struct Transitions {
     scope: Scope,
     rules: Rules,
     machines: Vec<Machine>,
-    stands: Vec<MachineSummary>,
+    summaries: Vec<MachineSummary>,
     machine_sums: Vec<Sums>,
     arrivals: Vec<Arrivals>,
     machine_ids: Table<u128, u32>,
@@ -138,7 +138,7 @@ pub(super) struct Transitions {
     called: Vec<[u32; NAMINGS]>,
     permuted_id_by_hash: Table<u128, u32>,
     message_ids: Table<u128, u32>,
-    sights: Vec<Observation>,
+    observations: Vec<Observation>,
     observation_ids: Table<u128, u32>,
     effects: Vec<Effect>,
     /// Index of the effect for each machine and move; `None` if the node refuses the move.
@@ -154,7 +154,7 @@ impl Transitions {
             scope,
             rules,
             machines: Vec::new(),
-            stands: Vec::new(),
+            summaries: Vec::new(),
             machine_sums: Vec::new(),
             arrivals: Vec::new(),
             machine_ids: Table::default(),
@@ -162,7 +162,7 @@ impl Transitions {
             called: Vec::new(),
             permuted_id_by_hash: Table::default(),
             message_ids: Table::default(),
-            sights: Vec::new(),
+            observations: Vec::new(),
             observation_ids: Table::default(),
             effects: Vec::new(),
             known: Table::default(),
@@ -175,8 +175,8 @@ impl Transitions {
         &self.machines[machine as usize]
     }
 
-    pub(super) fn stand(&self, machine: u32) -> MachineSummary {
-        self.stands[machine as usize]
+    pub(super) fn summary(&self, machine: u32) -> MachineSummary {
+        self.summaries[machine as usize]
     }
 
     pub(super) fn machine_sums(&self, machine: u32) -> &Sums {
@@ -189,10 +189,10 @@ impl Transitions {
 
     /// Returns the messages to this machine that it ignores from now on.
     pub(super) fn useless(&mut self, machine: u32) -> &Set {
-        let (node, stand) = (self.machine(machine).node.id(), self.stand(machine));
+        let (node, summary) = (self.machine(machine).node.id(), self.summary(machine));
         let arrivals = &mut self.arrivals[machine as usize];
         for envelope in &self.messages[arrivals.checked as usize..] {
-            if envelope.to == node && stand.has_no_use_for(envelope) {
+            if envelope.to == node && summary.has_no_use_for(envelope) {
                 arrivals.useless.add(arrivals.checked);
             }
             arrivals.checked += 1;
@@ -209,8 +209,8 @@ impl Transitions {
         self.called[message as usize][naming]
     }
 
-    pub(super) fn sight(&self, sight: u32) -> &Observation {
-        &self.sights[sight as usize]
+    pub(super) fn observation(&self, observation: u32) -> &Observation {
+        &self.observations[observation as usize]
     }
 
     pub(super) fn effect(&self, effect: u32) -> &Effect {
@@ -234,7 +234,7 @@ impl Transitions {
             PackedMove::Flush(_) => Move::Flush,
             PackedMove::Crash { completed, .. } => Move::Crash {
                 kept: completed,
-                of: self.stand(machine).writes,
+                of: self.summary(machine).writes,
             },
             PackedMove::Campaign(_) => Move::Campaign,
             PackedMove::Propose { number, .. } => Move::Propose { number },
@@ -258,7 +258,7 @@ impl Transitions {
             self.twins.push((id, machine));
             return id;
         }
-        self.stands.push(MachineSummary {
+        self.summaries.push(MachineSummary {
             writes: number(machine.writes()),
             leads: machine.node.role() == Role::Leader,
             campaigns: machine.node.role() == Role::Candidate,
@@ -286,17 +286,17 @@ impl Transitions {
         id
     }
 
-    fn intern_observation(&mut self, sight: Observation) -> Option<u32> {
-        if sight.is_nothing() {
+    fn intern_observation(&mut self, observation: Observation) -> Option<u32> {
+        if observation.is_nothing() {
             return None;
         }
-        let sums = Sums::of(SIGHT, |_, words: &mut Words| {
-            words.write(format!("{sight:?}").as_bytes());
+        let sums = Sums::of(OBSERVATION, |_, words: &mut Words| {
+            words.write(format!("{observation:?}").as_bytes());
         });
-        let next = number(self.sights.len());
+        let next = number(self.observations.len());
         let id = *self.observation_ids.entry(sums.as_named()).or_insert(next);
         if id == next {
-            self.sights.push(sight);
+            self.observations.push(observation);
         }
         Some(id)
     }
@@ -330,15 +330,19 @@ impl Transitions {
                 .collect();
             sends.sort_unstable();
             sends.dedup();
-            let sight = self.intern_observation(after.sight);
+            let observation = self.intern_observation(after.observation);
             let sends = sends.into_boxed_slice();
-            self.effects.push(Effect { to, sends, sight });
+            self.effects.push(Effect {
+                to,
+                sends,
+                observation,
+            });
             number(self.effects.len() - 1)
         });
         self.known.insert(key, effect);
         if let PackedMove::Hear(message) = step {
             let known = effect.and_then(|effect| self.effects.get(effect as usize));
-            let is_idle = known.is_none_or(|effect| effect.to == machine && effect.sight.is_none());
+            let is_idle = known.is_none_or(|effect| effect.to == machine && effect.observation.is_none());
             let answers = known.filter(|_| is_idle).map_or(&[][..], |effect| &*effect.sends);
             let arrivals = &mut self.arrivals[machine as usize];
             if is_idle {
@@ -380,7 +384,11 @@ mod tests {
         let after = machine.after(&locals.scope, locals.rules, &locals.input_of(step))?;
         let sums = |envelope: &Envelope| Sums::of(MESSAGE, |named, words| envelope.digest(named, words));
         let sends = after.sends.iter().map(|sent| sums(sent).as_named());
-        Some((after.machine.sums().as_named(), sends.collect(), after.sight))
+        Some((
+            after.machine.sums().as_named(),
+            sends.collect(),
+            after.observation,
+        ))
     }
 
     /// Returns moves of every kind for this machine, and the arrival of every known message. The node may

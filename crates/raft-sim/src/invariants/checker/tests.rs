@@ -410,7 +410,7 @@ fn log_is_not_compared_after_its_hashes_were_discarded() {
     assert_eq!(ledger.chains.get(Index(1), Term(1)), None);
     // The checker still records the node's commit index and snapshot, and checks the order of its log
     // positions.
-    assert_eq!(ledger.nodes[1].stand.committed, Index(500));
+    assert_eq!(ledger.nodes[1].progress.committed, Index(500));
     assert_eq!(ledger.promised[1].snapshot, Index(500));
     assert!(
         shown(&mut ledger, &old, 501)
