@@ -395,10 +395,10 @@ impl Running {
 
 /// The serialized names of all kinds of action.
 #[cfg(test)]
-pub(crate) fn deeds() -> Vec<String> {
-    let word = |deed: &serialized::ActionKind| match serde_json::to_value(deed) {
+pub(crate) fn kind_names() -> Vec<String> {
+    let word = |kind: &serialized::ActionKind| match serde_json::to_value(kind) {
         Ok(serde_json::Value::String(word)) => word,
-        other => panic!("{deed:?} is written {other:?}"),
+        other => panic!("{kind:?} is written {other:?}"),
     };
     serialized::ActionKind::ALL.iter().map(word).collect()
 }
@@ -422,8 +422,8 @@ pub(crate) fn one_of_each() -> Vec<Action> {
         "within": 1_500_000, "by": 5_000,
         "setting": "lease_reads", "value": 1,
     });
-    let example = |deed: String| {
-        let mut written = serde_json::json!({ "do": deed });
+    let example = |kind: String| {
+        let mut written = serde_json::json!({ "do": kind });
         loop {
             match serde_json::from_value::<Action>(written.clone()) {
                 Ok(action) => return action,
@@ -439,7 +439,7 @@ pub(crate) fn one_of_each() -> Vec<Action> {
             }
         }
     };
-    deeds().into_iter().map(example).collect()
+    kind_names().into_iter().map(example).collect()
 }
 
 #[cfg(test)]

@@ -47,15 +47,15 @@ fn stored_recordings_cover_every_kind_of_action() {
     let mut mark = |what: String, times: u32| *seen.entry(what).or_default() += times;
     for number in 100..KEPT {
         let recording = reference_recording(number);
-        let mut deeds: Vec<_> = recording
+        let mut kinds: Vec<_> = recording
             .actions
             .iter()
-            .map(|stamped| deed(&stamped.action))
+            .map(|stamped| kind_name(&stamped.action))
             .collect();
-        deeds.sort();
-        deeds.dedup();
-        for deed in deeds {
-            mark(deed, 1);
+        kinds.sort();
+        kinds.dedup();
+        for kind in kinds {
+            mark(kind, 1);
         }
         let rules = serde_json::to_value(recording.settings.rules).unwrap();
         mark("a rule is off".into(), u32::from(rules != serde_json::json!({})));
@@ -84,7 +84,7 @@ fn stored_recordings_cover_every_kind_of_action() {
     assert!(seen.len() >= 36 + 5, "{}", seen.len());
 }
 
-fn deed(action: &Action) -> String {
+fn kind_name(action: &Action) -> String {
     let written = serde_json::to_value(action).unwrap();
     written["do"].as_str().unwrap_or_default().to_owned()
 }

@@ -68,7 +68,7 @@ impl Action {
 
     pub(crate) fn pack(&self, packer: &mut Packer) {
         let SerializedAction {
-            deed,
+            kind,
             node,
             from,
             to,
@@ -85,7 +85,7 @@ impl Action {
             setting,
             value,
         } = self.clone().into();
-        packer.number(deed as u64);
+        packer.number(kind as u64);
         let parts: [bool; PARTS as usize] = [
             node.is_some(),
             from.is_some(),
@@ -155,7 +155,7 @@ impl Action {
     }
 
     pub(crate) fn unpack(from: &mut Unpacker<'_>) -> Result<Self, PackError> {
-        let deed = usize::try_from(from.number()?)
+        let kind = usize::try_from(from.number()?)
             .ok()
             .and_then(|position| ActionKind::ALL.get(position))
             .ok_or(PackError::Unknown("an action"))?;
@@ -166,7 +166,7 @@ impl Action {
         let has = |bit: u32| parts >> bit & 1 == 1;
         // The fields must be read in the order in which `pack` writes them.
         let written = SerializedAction {
-            deed: *deed,
+            kind: *kind,
             node: has(0).then(|| from.node()).transpose()?,
             from: has(1).then(|| from.node()).transpose()?,
             to: has(2).then(|| from.node()).transpose()?,

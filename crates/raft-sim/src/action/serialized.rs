@@ -70,7 +70,7 @@ action_kinds! {
 #[serde(deny_unknown_fields)]
 pub(super) struct SerializedAction {
     #[serde(rename = "do")]
-    pub(super) deed: ActionKind,
+    pub(super) kind: ActionKind,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) node: Option<NodeId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -112,9 +112,9 @@ pub(super) enum SerializedActionError {
 }
 
 impl SerializedAction {
-    const fn of(deed: ActionKind) -> Self {
+    const fn of(kind: ActionKind) -> Self {
         Self {
-            deed,
+            kind,
             node: None,
             from: None,
             to: None,
@@ -133,25 +133,25 @@ impl SerializedAction {
         }
     }
 
-    fn at(deed: ActionKind, node: NodeId) -> Self {
+    fn at(kind: ActionKind, node: NodeId) -> Self {
         Self {
             node: Some(node),
-            ..Self::of(deed)
+            ..Self::of(kind)
         }
     }
 
-    fn between(deed: ActionKind, from: NodeId, to: NodeId) -> Self {
+    fn between(kind: ActionKind, from: NodeId, to: NodeId) -> Self {
         Self {
             from: Some(from),
             to: Some(to),
-            ..Self::of(deed)
+            ..Self::of(kind)
         }
     }
 
-    fn about(deed: ActionKind, message: MessageId) -> Self {
+    fn about(kind: ActionKind, message: MessageId) -> Self {
         Self {
             message: Some(message),
-            ..Self::of(deed)
+            ..Self::of(kind)
         }
     }
 }
@@ -288,10 +288,10 @@ impl TryFrom<SerializedAction> for Action {
     type Error = SerializedActionError;
 
     fn try_from(mut written: SerializedAction) -> Result<Self, SerializedActionError> {
-        let deed = written.deed;
+        let kind = written.kind;
         let action = read(&mut written)?;
         // `read` has removed all fields that belong to the action, so any remaining field is an error.
-        if written == SerializedAction::of(deed) {
+        if written == SerializedAction::of(kind) {
             Ok(action)
         } else {
             Err(SerializedActionError::TooMuch)
@@ -313,7 +313,7 @@ fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError>
     fn message(written: &mut SerializedAction) -> Result<MessageId, SerializedActionError> {
         need(&mut written.message, "message")
     }
-    Ok(match written.deed {
+    Ok(match written.kind {
         ActionKind::Stop => Action::Stop { node: node(written)? },
         ActionKind::Restart => Action::Restart { node: node(written)? },
         ActionKind::Pause => Action::Pause { node: node(written)? },

@@ -168,10 +168,10 @@ impl Machine {
     }
 
     /// Returns the result of an input. `None` if the input is impossible.
-    pub(super) fn after(&self, scope: &Scope, rules: Rules, deed: &MachineInput<'_>) -> Option<After> {
+    pub(super) fn after(&self, scope: &Scope, rules: Rules, input: &MachineInput<'_>) -> Option<After> {
         let mut observation = Observation::default();
         let mut sends = Vec::new();
-        let mut machine = if let MachineInput::Crash(completed) = deed {
+        let mut machine = if let MachineInput::Crash(completed) = input {
             let mut disk = self.disk.clone();
             for write in self.writes.iter().take(*completed) {
                 disk.store(write);
@@ -182,11 +182,11 @@ impl Machine {
             })
         } else {
             let mut machine = self.clone();
-            machine.take(deed, &mut observation)?;
+            machine.take(input, &mut observation)?;
             machine
         };
         machine.drain(scope.writes_wait, &mut sends, &mut observation);
-        observation.compare(self, &machine, matches!(deed, MachineInput::Crash(_)));
+        observation.compare(self, &machine, matches!(input, MachineInput::Crash(_)));
         if rules == Rules::ALL {
             observation.look_inside(&machine.node);
         }
@@ -198,9 +198,9 @@ impl Machine {
     }
 
     /// Passes an input to the node. Returns `None` if the node refuses it.
-    fn take(&mut self, deed: &MachineInput<'_>, observation: &mut Observation) -> Option<()> {
+    fn take(&mut self, input: &MachineInput<'_>, observation: &mut Observation) -> Option<()> {
         let now = Instant::ZERO;
-        match deed {
+        match input {
             MachineInput::Hear(envelope) => self.node.handle(now, Input::Message((*envelope).clone())).ok(),
             MachineInput::Flush => {
                 let write = self.writes.pop_front()?;

@@ -319,8 +319,8 @@ impl Transitions {
         if let Some(effect) = self.known.get(&key) {
             return *effect;
         }
-        let deed = self.input_of(step);
-        let after = self.machines[machine as usize].after(&self.scope, self.rules, &deed);
+        let input = self.input_of(step);
+        let after = self.machines[machine as usize].after(&self.scope, self.rules, &input);
         let effect = after.map(|after| {
             let to = self.intern_machine(after.machine);
             let mut sends: Vec<u32> = after

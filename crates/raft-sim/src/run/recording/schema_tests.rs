@@ -22,7 +22,7 @@ fn schema_lists_each_kind_of_action() {
     let schema = schema();
     assert_eq!(
         words(&schema["$defs"]["action"]["properties"]["do"]["enum"]),
-        action::deeds()
+        action::kind_names()
     );
     let shapes = schema["$defs"]["action"]["oneOf"]
         .as_array()
@@ -32,9 +32,9 @@ fn schema_lists_each_kind_of_action() {
         .flat_map(|shape| words(&shape["properties"]["do"]["enum"]))
         .collect();
     shaped.sort();
-    let mut deeds = action::deeds();
-    deeds.sort();
-    assert_eq!(shaped, deeds, "each has one shape");
+    let mut kinds = action::kind_names();
+    kinds.sort();
+    assert_eq!(shaped, kinds, "each has one shape");
 }
 
 #[test]
