@@ -13,6 +13,7 @@
 //! numbers. Second, equivalent states are merged: those that differ only in the names of nodes, and those
 //! that will always behave identically ([`raft::Node::digest`]).
 
+mod digests;
 mod explorer;
 mod facts;
 mod frontier;
@@ -20,7 +21,6 @@ mod machine;
 mod observation;
 mod scope;
 mod simulation;
-mod state_sums;
 #[cfg(test)]
 mod tests;
 mod trace;
@@ -58,7 +58,7 @@ impl Broken {
 
     /// Returns `true` if both violations are of the same kind. For cluster invariants, the violated invariant
     /// must also be the same.
-    fn is_like(&self, other: &Self) -> bool {
+    fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Law(this), Self::Law(that)) => this.invariant() == that.invariant(),
             (this, that) => std::mem::discriminant(this) == std::mem::discriminant(that),

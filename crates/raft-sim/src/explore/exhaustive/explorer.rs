@@ -1,11 +1,11 @@
 //! Search loop: expands reached states until none is left or a violation is found.
 
-use super::facts::{Facts, durable};
-use super::frontier::{Frontier, Reached, Set, State, Used};
+use super::digests::{Digests, Table};
+use super::facts::{Facts, check_durability};
+use super::frontier::{BitSet, Frontier, Reached, State, Used};
 use super::scope::Scope;
-use super::state_sums::{Sums, Table};
 use super::trace::{Moved, Trace};
-use super::transitions::{PackedMove, Transitions, number};
+use super::transitions::{PackedMove, TransitionTable, number};
 use super::{Broken, Report};
 use raft::random::mix;
 use raft::{Configuration, NodeId, Rules};
@@ -14,7 +14,7 @@ use std::mem;
 /// Entry in the list of reached states: the move that first led to the state, and the index of the state
 /// before that move.
 #[derive(Clone, Copy)]
-struct Row {
+struct Predecessor {
     from: u32,
     step: u32,
 }
@@ -23,75 +23,75 @@ struct Row {
 pub struct Explorer {
     scope: Scope,
     members: Configuration,
-    pub(super) locals: Transitions,
-    histories: Vec<Facts>,
-    history_sums: Vec<Sums>,
+    pub(super) table: TransitionTable,
+    fact_sets: Vec<Facts>,
+    fact_set_digests: Vec<Digests>,
     fact_set_ids: Table<u128, u32>,
-    /// Cached results of `judge`: the new facts, and the violation, if any. The key combines the earlier
-    /// facts with the observation.
-    judged: Table<u64, (u32, Option<Broken>)>,
+    /// Cached results of `check_observation`: the new facts, and the violation, if any. The key combines the
+    /// earlier facts with the observation.
+    check_cache: Table<u64, (u32, Option<Broken>)>,
     reached: Reached,
-    rows: Vec<Row>,
+    predecessors: Vec<Predecessor>,
     frontier: Frontier,
     depth: u32,
     looked_at: u64,
     transitions: u64,
-    first: State,
-    found: Option<Trace>,
+    initial: State,
+    violation: Option<Trace>,
     steps: Vec<PackedMove>,
-    /// Buffer for `close`. Kept to avoid an allocation per call.
-    answered: Vec<PackedMove>,
-    /// Messages of a state after its nodes were renamed. Set by `call`.
-    called: Set,
+    /// Buffer for `saturate`. Kept to avoid an allocation per call.
+    worklist: Vec<PackedMove>,
+    /// Messages of a state after its nodes were renamed. Set by `permute_messages`.
+    permuted_sent: BitSet,
     /// If set, the search drops messages that their receivers ignore from now on. Not set if a rule is off,
     /// because the nodes may then react to these messages.
-    pub(super) forgets: bool,
+    pub(super) prunes: bool,
 }
 
 impl Explorer {
     /// Prepares a search with nodes that follow these rules.
     #[must_use]
     pub fn new(scope: Scope, rules: Rules) -> Self {
-        let mut locals = Transitions::new(scope, rules);
+        let mut table = TransitionTable::new(scope, rules);
         let mut machines = [u32::MAX; 3];
-        for (slot, machine) in machines.iter_mut().zip(scope.first(rules)) {
-            *slot = locals.intern_machine(machine);
+        for (slot, machine) in machines.iter_mut().zip(scope.initial_machines(rules)) {
+            *slot = table.intern_machine(machine);
         }
-        let first = State {
+        let initial = State {
             machines,
-            sent: Set::default(),
+            sent: BitSet::default(),
             facts: 0,
             used: Used::default(),
             depth: 0,
-            row: 0,
+            state_id: 0,
         };
         let mut frontier = Frontier::new(scope.shortest_first);
-        frontier.push(first.clone());
+        frontier.push(initial.clone());
         let members = Configuration::of(scope.node_ids());
         let mut explorer = Self {
             scope,
             members: members.expect("a scope has a node at least"),
-            locals,
-            histories: vec![Facts::default()],
-            history_sums: vec![Sums::default()],
+            table,
+            fact_sets: vec![Facts::default()],
+            fact_set_digests: vec![Digests::default()],
             fact_set_ids: Table::default(),
-            judged: Table::default(),
+            check_cache: Table::default(),
             reached: Reached::default(),
-            rows: vec![Row { from: 0, step: 0 }],
+            predecessors: vec![Predecessor { from: 0, step: 0 }],
             frontier,
             depth: 0,
             looked_at: 0,
             transitions: 0,
-            first,
-            found: None,
+            initial,
+            violation: None,
             steps: Vec::new(),
-            answered: Vec::new(),
-            called: Set::default(),
-            forgets: rules == Rules::ALL,
+            worklist: Vec::new(),
+            permuted_sent: BitSet::default(),
+            prunes: rules == Rules::ALL,
         };
-        explorer.fact_set_ids.insert(Sums::default().as_named(), 0);
-        let (rest, _) = explorer.sums(machines, Used::default(), 0).smallest();
-        explorer.reached.add(rest, &Set::default(), 0);
+        explorer.fact_set_ids.insert(Digests::default().unpermuted(), 0);
+        let (key, _) = explorer.digests(machines, Used::default(), 0).canonical();
+        explorer.reached.add(key, &BitSet::default(), 0);
         explorer
     }
 
@@ -99,30 +99,31 @@ impl Explorer {
     /// violation was found.
     pub fn advance(&mut self, states: u64) -> bool {
         for _ in 0..states {
-            if self.found.is_some() {
+            if self.violation.is_some() {
                 return true;
             }
             let Some(state) = self.frontier.pop() else {
                 return true;
             };
-            if self.reached.is_covered(state.row) || self.scope.depth.is_some_and(|most| state.depth >= most)
+            if self.reached.is_covered(state.state_id)
+                || self.scope.depth.is_some_and(|most| state.depth >= most)
             {
                 continue;
             }
-            self.look_at(&state);
+            self.expand(&state);
         }
-        self.found.is_some()
+        self.violation.is_some()
     }
 
-    fn look_at(&mut self, state: &State) {
+    fn expand(&mut self, state: &State) {
         self.looked_at += 1;
         self.depth = self.depth.max(state.depth);
         let mut steps = mem::take(&mut self.steps);
         steps.clear();
-        self.list_steps(state, &mut steps);
+        self.list_moves(state, &mut steps);
         for step in &steps {
             self.step(state, *step);
-            if self.found.is_some() {
+            if self.violation.is_some() {
                 break;
             }
         }
@@ -130,13 +131,13 @@ impl Explorer {
     }
 
     /// Lists all moves that are possible in a state.
-    fn list_steps(&self, state: &State, steps: &mut Vec<PackedMove>) {
+    fn list_moves(&self, state: &State, steps: &mut Vec<PackedMove>) {
         let (scope, used) = (&self.scope, state.used);
-        // Skip messages that do not change their receiver: `close` has already added the answers to them.
-        let idle = |index| self.any_machine(state, |machine| self.locals.arrivals(machine).idle.word(index));
+        // Skip messages that do not change their receiver: `saturate` has already added the answers to them.
+        let idle = |index| self.union_word(state, |machine| self.table.arrivals(machine).idle.word(index));
         steps.extend(state.sent.iter_without(idle).map(PackedMove::Hear));
         for (slot, machine) in (0..).zip(self.machines(state.machines)) {
-            let summary = self.locals.summary(machine);
+            let summary = self.table.summary(machine);
             if summary.writes > 0 {
                 steps.push(PackedMove::Flush(slot));
             }
@@ -167,7 +168,7 @@ impl Explorer {
     /// Returns which machine a move affects, as an index into `State::machines`.
     fn slot_of(&self, step: PackedMove) -> usize {
         let slot = match step {
-            PackedMove::Hear(message) => self.locals.message(message).to.0.saturating_sub(1),
+            PackedMove::Hear(message) => self.table.message(message).to.0.saturating_sub(1),
             PackedMove::Flush(slot)
             | PackedMove::Crash { slot, .. }
             | PackedMove::Campaign(slot)
@@ -185,28 +186,28 @@ impl Explorer {
             return;
         };
         self.transitions += 1;
-        let (rest, naming) = self.sums(next.machines, next.used, next.facts).smallest();
+        let (key, permutation) = self.digests(next.machines, next.used, next.facts).canonical();
         if broken.is_none() {
-            self.forget(&mut next);
-            // Check this before `close` to save time. The result is the same, because reached states already
-            // contain the messages that `close` adds.
-            self.call(&next.sent, naming);
-            if self.reached.covers(rest, &self.called) {
+            self.prune(&mut next);
+            // Check this before `saturate` to save time. The result is the same, because reached states
+            // already contain the messages that `saturate` adds.
+            self.permute_messages(&next.sent, permutation);
+            if self.reached.covers(key, &self.permuted_sent) {
                 return;
             }
-            self.close(&mut next);
+            self.saturate(&mut next);
         }
-        next.row = number(self.rows.len());
-        self.rows.push(Row {
-            from: state.row,
+        next.state_id = number(self.predecessors.len());
+        self.predecessors.push(Predecessor {
+            from: state.state_id,
             step: step.pack(),
         });
         if let Some(broken) = broken {
-            self.found = Some(self.trace(next.row, &broken));
+            self.violation = Some(self.trace(next.state_id, &broken));
             return;
         }
-        self.call(&next.sent, naming);
-        self.reached.add(rest, &self.called, next.row);
+        self.permute_messages(&next.sent, permutation);
+        self.reached.add(key, &self.permuted_sent, next.state_id);
         self.frontier.push(next);
     }
 
@@ -215,9 +216,9 @@ impl Explorer {
     fn after(&mut self, state: &State, step: PackedMove) -> Option<(State, Option<Broken>)> {
         let slot = self.slot_of(step);
         let machine = state.machines[slot];
-        let effect = self.locals.work_out(machine, step)?;
-        let effect = self.locals.effect(effect);
-        let is_there = |sent: &u32| state.sent.has(*sent) || self.is_useless(state, *sent);
+        let effect = self.table.compute_effect(machine, step)?;
+        let effect = self.table.effect(effect);
+        let is_there = |sent: &u32| state.sent.contains(*sent) || self.is_useless(state, *sent);
         if effect.to == machine && effect.observation.is_none() && effect.sends.iter().all(is_there) {
             return None;
         }
@@ -235,46 +236,46 @@ impl Explorer {
         let Some(observation) = effect.observation else {
             return Some((next, None));
         };
-        let (facts, broken) = self.judge(state.facts, observation);
+        let (facts, broken) = self.check_observation(state.facts, observation);
         next.facts = facts;
         let holds = |voter: NodeId, index, hash| {
             let machine = next.machines.get(voter.0.saturating_sub(1) as usize);
-            machine.is_some_and(|machine| self.locals.machine(*machine).disk().holds(index, hash))
+            machine.is_some_and(|machine| self.table.machine(*machine).disk().holds(index, hash))
         };
         let (known, observation) = (
-            &self.histories[facts as usize],
-            self.locals.observation(observation),
+            &self.fact_sets[facts as usize],
+            self.table.observation(observation),
         );
-        let broken = broken.or_else(|| known.lost(observation, holds));
-        let broken = broken.or_else(|| durable(observation, &self.members, holds));
+        let broken = broken.or_else(|| known.check_lost_entries(observation, holds));
+        let broken = broken.or_else(|| check_durability(observation, &self.members, holds));
         Some((next, broken))
     }
 
     /// Adds all messages that the machines can send without changing their own state. All later moves stay
     /// possible, and the search has fewer states to expand.
-    fn close(&mut self, state: &mut State) {
-        let mut steps = mem::take(&mut self.answered);
+    fn saturate(&mut self, state: &mut State) {
+        let mut steps = mem::take(&mut self.worklist);
         steps.extend(self.with_missing_answers(state).map(PackedMove::Hear));
         while let Some(step) = steps.pop() {
-            let Some(effect) = self.sent_for_nothing(state, step) else {
+            let Some(effect) = self.send_only_effect(state, step) else {
                 continue;
             };
-            for sent in self.locals.effect(effect).sends.iter().copied() {
-                if !state.sent.has(sent) {
+            for sent in self.table.effect(effect).sends.iter().copied() {
+                if !state.sent.contains(sent) {
                     state.sent.add(sent);
                     steps.push(PackedMove::Hear(sent));
                 }
             }
         }
-        self.answered = steps;
-        self.forget(state);
+        self.worklist = steps;
+        self.prune(state);
     }
 
     /// Returns the messages whose answers may be missing in a state.
     fn with_missing_answers(&self, state: &State) -> impl Iterator<Item = u32> {
-        let arrivals = |machine| self.locals.arrivals(machine);
-        let useless = |index| self.any_machine(state, |machine| arrivals(machine).useless.word(index));
-        let useless = |index| if self.forgets { useless(index) } else { 0 };
+        let arrivals = |machine| self.table.arrivals(machine);
+        let useless = |index| self.union_word(state, |machine| arrivals(machine).useless.word(index));
+        let useless = |index| if self.prunes { useless(index) } else { 0 };
         let has_all = self.machines(state.machines).map(|machine| {
             let answers = &arrivals(machine).answers;
             (machine, state.sent.contains_all(answers, useless))
@@ -285,7 +286,7 @@ impl Explorer {
             .for_each(|(slot, one)| *slot = Some(one));
         state.sent.iter_without(move |index| {
             done.iter().flatten().fold(0, |words, (machine, has_all)| {
-                let arrivals = self.locals.arrivals(*machine);
+                let arrivals = self.table.arrivals(*machine);
                 let answered = if *has_all { arrivals.idle.word(index) } else { 0 };
                 words | arrivals.unanswered.word(index) | answered
             })
@@ -293,124 +294,128 @@ impl Explorer {
     }
 
     /// Calls `word` for each machine of a state, and returns the bitwise OR of the results.
-    fn any_machine(&self, state: &State, word: impl Fn(u32) -> u64) -> u64 {
+    fn union_word(&self, state: &State, word: impl Fn(u32) -> u64) -> u64 {
         self.machines(state.machines)
             .fold(0, |words, machine| words | word(machine))
     }
 
-    /// If `forgets` is set, drops the messages that their receivers ignore from now on.
-    fn forget(&mut self, state: &mut State) {
-        if self.forgets {
+    /// If `prunes` is set, drops the messages that their receivers ignore from now on.
+    fn prune(&mut self, state: &mut State) {
+        if self.prunes {
             for machine in self.machines(state.machines) {
-                state.sent.subtract(self.locals.useless(machine));
+                state.sent.subtract(self.table.useless(machine));
             }
         }
     }
 
     fn is_useless(&self, state: &State, message: u32) -> bool {
-        let envelope = self.locals.message(message);
+        let envelope = self.table.message(message);
         let machine = state.machines[envelope.to.0.saturating_sub(1) as usize];
-        self.forgets && self.locals.summary(machine).has_no_use_for(envelope)
+        self.prunes && self.table.summary(machine).ignores(envelope)
     }
 
-    /// Renames the nodes in these messages, and stores the ids of the renamed messages in `called`.
-    fn call(&mut self, sent: &Set, naming: usize) {
-        self.called.clear();
+    /// Renames the nodes in these messages, and stores the ids of the renamed messages in `permuted_sent`.
+    fn permute_messages(&mut self, sent: &BitSet, permutation: usize) {
+        self.permuted_sent.clear();
         for message in sent.iter() {
-            self.called.add(self.locals.called(message, naming));
+            self.permuted_sent
+                .add(self.table.permuted_id(message, permutation));
         }
     }
 
     /// Returns the number of a move's effect if the move sends messages but does not change the machine.
     /// Otherwise returns `None`.
-    fn sent_for_nothing(&mut self, state: &State, step: PackedMove) -> Option<u32> {
+    fn send_only_effect(&mut self, state: &State, step: PackedMove) -> Option<u32> {
         let machine = state.machines[self.slot_of(step)];
-        let number = self.locals.work_out(machine, step)?;
-        let effect = self.locals.effect(number);
+        let number = self.table.compute_effect(machine, step)?;
+        let effect = self.table.effect(number);
         (effect.to == machine && effect.observation.is_none() && !effect.sends.is_empty()).then_some(number)
     }
 
     /// Returns the hash of a state without its messages.
-    fn sums(&self, machines: [u32; 3], used: Used, facts: u32) -> Sums {
-        let mut sums = self.history_sums[facts as usize];
+    fn digests(&self, machines: [u32; 3], used: Used, facts: u32) -> Digests {
+        let mut digests = self.fact_set_digests[facts as usize];
         for machine in self.machines(machines) {
-            sums.add(self.locals.machine_sums(machine));
+            digests.add(self.table.machine_digests(machine));
         }
         let used = mix(0x7573_6564, u64::from(used.word()));
-        sums.add_to_all(u128::from(mix(used, 1)) << 64 | u128::from(mix(used, 2)));
-        sums
+        digests.add_to_all(u128::from(mix(used, 1)) << 64 | u128::from(mix(used, 2)));
+        digests
     }
 
-    fn judge(&mut self, facts: u32, observation: u32) -> (u32, Option<Broken>) {
+    fn check_observation(&mut self, facts: u32, observation: u32) -> (u32, Option<Broken>) {
         let key = u64::from(facts) << 32 | u64::from(observation);
-        if let Some(judged) = self.judged.get(&key) {
-            return judged.clone();
+        if let Some(cached) = self.check_cache.get(&key) {
+            return cached.clone();
         }
-        let mut known = self.histories[facts as usize].clone();
-        let broken = known.see(self.locals.observation(observation), &self.members);
-        let sums = known.sums();
-        let next = number(self.histories.len());
-        let id = *self.fact_set_ids.entry(sums.as_named()).or_insert(next);
+        let mut known = self.fact_sets[facts as usize].clone();
+        let broken = known.observe(self.table.observation(observation), &self.members);
+        let digests = known.digests();
+        let next = number(self.fact_sets.len());
+        let id = *self.fact_set_ids.entry(digests.unpermuted()).or_insert(next);
         if id == next {
-            self.histories.push(known);
-            self.history_sums.push(sums);
+            self.fact_sets.push(known);
+            self.fact_set_digests.push(digests);
         }
-        self.judged.insert(key, (id, broken.clone()));
+        self.check_cache.insert(key, (id, broken.clone()));
         (id, broken)
     }
 
     /// Progress of the search so far.
     #[must_use]
     pub fn report(&self) -> Report {
-        let (machines, messages) = self.locals.counts();
+        let (machines, messages) = self.table.counts();
         Report {
             states: self.reached.len(),
             looked_at: self.looked_at,
             transitions: self.transitions,
             depth: self.depth,
             frontier: self.frontier.len(),
-            complete: self.frontier.len() == 0 && self.found.is_none() && self.scope.depth.is_none(),
+            complete: self.frontier.len() == 0 && self.violation.is_none() && self.scope.depth.is_none(),
             machines,
             messages,
-            violation: self.found.clone(),
+            violation: self.violation.clone(),
         }
     }
 
     /// Returns the moves that lead to a violation. Leaves out moves that the violation does not need.
-    fn trace(&mut self, mut row: u32, broken: &Broken) -> Trace {
+    fn trace(&mut self, mut state_id: u32, broken: &Broken) -> Trace {
         let mut steps = Vec::new();
-        while row != 0 {
-            let Row { from, step } = self.rows[row as usize];
+        while state_id != 0 {
+            let Predecessor { from, step } = self.predecessors[state_id as usize];
             steps.push(PackedMove::unpack(step));
-            row = from;
+            state_id = from;
         }
         steps.reverse();
-        let mut steps = self.spelled_out(&steps);
+        let mut steps = self.with_implicit_moves(&steps);
         let mut before = usize::MAX;
         while steps.len() < before {
             before = steps.len();
             for index in (0..before).rev() {
                 let mut fewer = steps.clone();
                 fewer.remove(index);
-                if self.breaks(&fewer).is_some_and(|other| other.is_like(broken)) {
+                if self
+                    .replay(&fewer)
+                    .is_some_and(|other| other.is_same_kind(broken))
+                {
                     steps = fewer;
                 }
             }
         }
-        let broken = self.breaks(&steps).unwrap_or_else(|| broken.clone());
+        let broken = self.replay(&steps).unwrap_or_else(|| broken.clone());
         self.trace_of(&steps, broken)
     }
 
-    /// Returns all moves of a path, including those that `close` made implicitly.
-    fn spelled_out(&mut self, steps: &[PackedMove]) -> Vec<PackedMove> {
-        let (mut state, mut all) = (self.first.clone(), Vec::new());
+    /// Returns all moves of a path, including those that `saturate` made implicitly.
+    fn with_implicit_moves(&mut self, steps: &[PackedMove]) -> Vec<PackedMove> {
+        let (mut state, mut all) = (self.initial.clone(), Vec::new());
         for step in steps {
             let mut more: Vec<PackedMove> = state.sent.iter().map(PackedMove::Hear).collect();
             while let Some(step) = more.pop() {
-                if let Some(effect) = self.sent_for_nothing(&state, step) {
+                if let Some(effect) = self.send_only_effect(&state, step) {
                     all.push(step);
-                    for sent in self.locals.effect(effect).sends.iter().copied() {
-                        if !state.sent.has(sent) {
+                    for sent in self.table.effect(effect).sends.iter().copied() {
+                        if !state.sent.contains(sent) {
                             state.sent.add(sent);
                             more.push(PackedMove::Hear(sent));
                         }
@@ -427,11 +432,11 @@ impl Explorer {
 
     /// Returns the violation that the last of these moves causes. Returns `None` if the last move causes no
     /// violation, if an earlier move causes one, or if a message arrives that was not sent.
-    fn breaks(&mut self, steps: &[PackedMove]) -> Option<Broken> {
-        let mut state = self.first.clone();
+    fn replay(&mut self, steps: &[PackedMove]) -> Option<Broken> {
+        let mut state = self.initial.clone();
         for (count, step) in (1..).zip(steps) {
             if let PackedMove::Hear(message) = step
-                && !state.sent.has(*message)
+                && !state.sent.contains(*message)
             {
                 return None;
             }
@@ -448,20 +453,20 @@ impl Explorer {
     }
 
     fn trace_of(&self, steps: &[PackedMove], broken: Broken) -> Trace {
-        let mut machines = self.first.machines;
+        let mut machines = self.initial.machines;
         let mut moves = Vec::new();
         for step in steps {
             let slot = self.slot_of(*step);
             let before = machines[slot];
-            let Some(effect) = self.locals.look_up(before, *step) else {
+            let Some(effect) = self.table.cached_effect(before, *step) else {
                 break;
             };
             machines[slot] = effect.to;
-            let after = &self.locals.machine(effect.to).node;
-            let sends = effect.sends.iter().map(|sent| self.locals.message(*sent).clone());
+            let after = &self.table.machine(effect.to).node;
+            let sends = effect.sends.iter().map(|sent| self.table.message(*sent).clone());
             moves.push(Moved {
                 node: after.id(),
-                what: self.locals.unpack(before, *step),
+                what: self.table.unpack(before, *step),
                 role: after.role(),
                 term: after.term(),
                 last: after.log().last(),
@@ -471,7 +476,7 @@ impl Explorer {
         }
         Trace {
             scope: self.scope,
-            rules: self.locals.rules(),
+            rules: self.table.rules(),
             moves,
             broken,
         }

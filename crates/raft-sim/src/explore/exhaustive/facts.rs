@@ -2,9 +2,9 @@
 //! simulator.
 
 use super::Broken;
-use super::machine::at;
+use super::digests::{Digests, Hasher128};
+use super::machine::hash_at;
 use super::observation::Observation;
-use super::state_sums::{Sums, Words};
 use crate::invariants::observed_logs::LogHashes;
 use crate::invariants::{
     committed_is_durable, committed_stays, election_safety, leader_completeness, log_matching,
@@ -14,29 +14,29 @@ use crate::sorted::SortedSet;
 use raft::{Configuration, Index, NodeId, Term};
 use std::hash::Hash;
 
-/// The `kind` that `Sums::of` gets for a fact. Values of different kinds have different hashes.
+/// The `kind` that `Digests::of` gets for a fact. Values of different kinds have different hashes.
 const FACT: u64 = 2;
 
 /// A fact that was observed in an earlier move. It stays true after all later moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Fact {
-    Led(Term, NodeId),
+    Leader(Term, NodeId),
     Entry(Index, Term, u64),
     Completed(Term, Index, u64),
     Committed(Index, u64),
     Applied(Index, u64),
-    Asked(u8, Index),
+    ReadRequested(u8, Index),
 }
 
 impl Fact {
-    fn named(self, named: &dyn Fn(NodeId) -> NodeId) -> Self {
+    fn renamed(self, rename: &dyn Fn(NodeId) -> NodeId) -> Self {
         match self {
-            Self::Led(term, node) => Self::Led(term, named(node)),
+            Self::Leader(term, node) => Self::Leader(term, rename(node)),
             other @ (Self::Entry(..)
             | Self::Completed(..)
             | Self::Committed(..)
             | Self::Applied(..)
-            | Self::Asked(..)) => other,
+            | Self::ReadRequested(..)) => other,
         }
     }
 }
@@ -54,30 +54,30 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    pub(super) fn sums(&self) -> Sums {
-        let mut sums = Sums::default();
+    pub(super) fn digests(&self) -> Digests {
+        let mut digests = Digests::default();
         for fact in self.known.iter() {
-            sums.add(&Sums::of(FACT, |named, words: &mut Words| {
-                fact.named(named).hash(words);
+            digests.add(&Digests::of(FACT, |rename, hasher: &mut Hasher128| {
+                fact.renamed(rename).hash(hasher);
             }));
         }
-        sums
+        digests
     }
 
     /// Adds an observation. Returns the violation, if any.
-    pub(super) fn see(&mut self, observation: &Observation, members: &Configuration) -> Option<Broken> {
+    pub(super) fn observe(&mut self, observation: &Observation, members: &Configuration) -> Option<Broken> {
         let (node, term) = (observation.node, observation.term);
         let mut broken = None;
         let mut note = |violation: Option<crate::Violation>| broken = broken.or(violation);
         if observation.elected {
-            self.known.insert(Fact::Led(term, node));
+            self.known.insert(Fact::Leader(term, node));
             note(self.leaders.check(node, term));
         }
         for (index, term, hash) in &observation.entries {
             self.known.insert(Fact::Entry(*index, *term, *hash));
             note(log_matching::check(node, *index, *term, *hash, &mut self.chains));
         }
-        let held = |index| at(&observation.log, index);
+        let held = |index| hash_at(&observation.log, index);
         if observation.elected {
             note(self.completed.check(node, term, held));
         }
@@ -91,7 +91,7 @@ impl Facts {
                     .insert(Fact::Completed(term, commit.index, commit.hash));
                 self.completed.note(term, commit.index, commit.hash);
                 self.holders.note(commit.index, commit.hash, members);
-                // Assume that every disk stores the entries: `durable` checks this separately.
+                // Assume that every disk stores the entries: `check_durability` checks this separately.
                 note(
                     self.committed
                         .by_leader(node, commit.index, held, members, |_| true),
@@ -108,17 +108,18 @@ impl Facts {
             note(self.applied.check(node, *index, *hash));
         }
         if let Some(number) = observation.asked {
-            self.known.insert(Fact::Asked(number, self.committed.last()));
+            self.known
+                .insert(Fact::ReadRequested(number, self.committed.last()));
         }
         for (number, applied) in &observation.read {
             let asked = self.known.iter().find_map(|fact| match fact {
-                Fact::Asked(asked, committed) if asked == number => Some(*committed),
-                Fact::Led(..)
+                Fact::ReadRequested(asked, committed) if asked == number => Some(*committed),
+                Fact::Leader(..)
                 | Fact::Entry(..)
                 | Fact::Completed(..)
                 | Fact::Committed(..)
                 | Fact::Applied(..)
-                | Fact::Asked(..) => None,
+                | Fact::ReadRequested(..) => None,
             });
             note(read_is_current::check(node, *applied, asked.unwrap_or_default()));
         }
@@ -129,7 +130,7 @@ impl Facts {
 impl Facts {
     /// Checks that a majority still stores the committed entries after a disk has lost entries. `holds`
     /// returns `true` if a node's disk stores the log up to this index with this hash.
-    pub(super) fn lost(
+    pub(super) fn check_lost_entries(
         &self,
         observation: &Observation,
         holds: impl Fn(NodeId, Index, u64) -> bool,
@@ -143,7 +144,7 @@ impl Facts {
 }
 
 /// Checks that the entries that a leader has just committed are on the disks of a majority.
-pub(super) fn durable(
+pub(super) fn check_durability(
     observation: &Observation,
     members: &Configuration,
     holds: impl Fn(NodeId, Index, u64) -> bool,

@@ -5,14 +5,14 @@
 //! message that was sent may or may not arrive. So if state A has all messages of state B and is otherwise
 //! equal, every move that is possible from B is also possible from A. A covers B, and the search skips B.
 
-use super::state_sums::Table;
+use super::digests::Table;
 
 /// Set of numbers, stored as bits.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub(super) struct Set(Vec<u64>);
+pub(super) struct BitSet(Vec<u64>);
 
-impl Set {
-    pub(super) fn has(&self, number: u32) -> bool {
+impl BitSet {
+    pub(super) fn contains(&self, number: u32) -> bool {
         let word = self.0.get(number as usize / 64);
         word.is_some_and(|word| word >> (number % 64) & 1 == 1)
     }
@@ -48,7 +48,7 @@ impl Set {
     }
 
     /// Returns the numbers of this set that are not in a second set. `without` returns the words of the
-    /// second set, like [`Set::word`].
+    /// second set, like [`BitSet::word`].
     pub(super) fn iter_without(&self, without: impl Fn(usize) -> u64) -> impl Iterator<Item = u32> {
         let words = self.0.iter().enumerate();
         let words = (0_u32..)
@@ -64,7 +64,7 @@ impl Set {
     }
 
     /// Returns `true` if each of `numbers` is in this set or in a second set. `also` returns the words of the
-    /// second set, like [`Set::word`].
+    /// second set, like [`BitSet::word`].
     pub(super) fn contains_all(&self, numbers: &Self, also: impl Fn(usize) -> u64) -> bool {
         let mut words = numbers.0.iter().enumerate();
         words.all(|(index, word)| word & !(self.word(index) | also(index)) == 0)
@@ -75,36 +75,36 @@ impl Set {
     }
 }
 
-/// Returns `true` if `smaller` is a subset of `larger`. Both are the words of a [`Set`].
-fn is_within(smaller: &[u64], larger: &[u64]) -> bool {
+/// Returns `true` if `smaller` is a subset of `larger`. Both are the words of a [`BitSet`].
+fn is_subset(smaller: &[u64], larger: &[u64]) -> bool {
     let beyond = smaller.get(larger.len()..).unwrap_or_default();
     let both = smaller.iter().zip(larger);
     both.into_iter().all(|(small, large)| small & !large == 0) && beyond.iter().all(|word| *word == 0)
 }
 
-/// Sets that are not subsets of each other, each with the `row` of its state. All sets are stored in one
+/// Sets that are not subsets of each other, each with the `state_id` of its state. All sets are stored in one
 /// list, which is fast to read: the search reads all of them for most moves.
 #[derive(Default)]
-struct LargestSets {
-    rows: Vec<u32>,
+struct MaximalSets {
+    state_ids: Vec<u32>,
     /// The words of all sets. Each set has the same number of words.
     words: Vec<u64>,
 }
 
-impl LargestSets {
+impl MaximalSets {
     /// Number of words for each set.
     fn width(&self) -> usize {
-        self.words.len().checked_div(self.rows.len()).unwrap_or(1)
+        self.words.len().checked_div(self.state_ids.len()).unwrap_or(1)
     }
 
-    fn covers(&self, sent: &Set) -> bool {
+    fn covers(&self, sent: &BitSet) -> bool {
         let mut sets = self.words.chunks_exact(self.width());
-        sets.any(|larger| is_within(&sent.0, larger))
+        sets.any(|larger| is_subset(&sent.0, larger))
     }
 
     /// Adds a set, which must not be a subset of a stored one. Removes all stored subsets of the new set, and
-    /// passes their rows to `covered`.
-    fn add(&mut self, sent: &Set, row: u32, mut covered: impl FnMut(u32)) {
+    /// passes their state ids to `covered`.
+    fn add(&mut self, sent: &BitSet, state_id: u32, mut covered: impl FnMut(u32)) {
         let (before, width) = (self.width(), self.width().max(sent.0.len()));
         if width > before {
             let sets = self.words.chunks_exact(before);
@@ -112,18 +112,18 @@ impl LargestSets {
             self.words = sets.flat_map(|set| set.iter().chain(&padding)).copied().collect();
         }
         let mut retained = 0;
-        for index in 0..self.rows.len() {
+        for index in 0..self.state_ids.len() {
             let words = index * width..(index + 1) * width;
-            if is_within(&self.words[words.clone()], &sent.0) {
-                covered(self.rows[index]);
+            if is_subset(&self.words[words.clone()], &sent.0) {
+                covered(self.state_ids[index]);
             } else {
                 self.words.copy_within(words, retained * width);
-                self.rows[retained] = self.rows[index];
+                self.state_ids[retained] = self.state_ids[index];
                 retained += 1;
             }
         }
-        self.rows.truncate(retained);
-        self.rows.push(row);
+        self.state_ids.truncate(retained);
+        self.state_ids.push(state_id);
         self.words.truncate(retained * width);
         self.words.extend_from_slice(&sent.0);
         self.words.resize((retained + 1) * width, 0);
@@ -150,50 +150,53 @@ impl Used {
 pub(super) struct State {
     pub(super) machines: [u32; 3],
     /// All messages sent so far, except those that no node can use.
-    pub(super) sent: Set,
+    pub(super) sent: BitSet,
     pub(super) facts: u32,
     pub(super) used: Used,
     /// Number of moves from the initial state.
     pub(super) depth: u32,
     /// Index in the list of all states reached.
-    pub(super) row: u32,
+    pub(super) state_id: u32,
 }
 
 /// Reached states, keyed by the hash of a state without its messages. For each key, keeps only the sets of
 /// messages that are not part of another set.
 #[derive(Default)]
 pub(super) struct Reached {
-    by_rest: Table<u128, LargestSets>,
-    /// For each row, `true` if another state covers it.
+    by_key: Table<u128, MaximalSets>,
+    /// For each state id, `true` if another state covers it.
     covered: Vec<bool>,
 }
 
 impl Reached {
     /// Number of distinct states. States that differ only in their messages count as one.
     pub(super) fn len(&self) -> u64 {
-        self.by_rest.len() as u64
+        self.by_key.len() as u64
     }
 
-    /// Returns `true` if a reached state covers the given one. `rest` is the hash of a state without its
+    /// Returns `true` if a reached state covers the given one. `key` is the hash of a state without its
     /// messages.
-    pub(super) fn covers(&self, rest: u128, sent: &Set) -> bool {
-        self.by_rest.get(&rest).is_some_and(|known| known.covers(sent))
+    pub(super) fn covers(&self, key: u128, sent: &BitSet) -> bool {
+        self.by_key.get(&key).is_some_and(|known| known.covers(sent))
     }
 
     /// Adds a state, which must not be covered by a reached one. Marks all reached states that the new state
     /// covers.
-    pub(super) fn add(&mut self, rest: u128, sent: &Set, row: u32) {
+    pub(super) fn add(&mut self, key: u128, sent: &BitSet, state_id: u32) {
         let covered = &mut self.covered;
-        self.by_rest.entry(rest).or_default().add(sent, row, |smaller| {
-            if let Some(covered) = covered.get_mut(smaller as usize) {
-                *covered = true;
-            }
-        });
-        covered.resize(covered.len().max(row as usize + 1), false);
+        self.by_key
+            .entry(key)
+            .or_default()
+            .add(sent, state_id, |smaller| {
+                if let Some(covered) = covered.get_mut(smaller as usize) {
+                    *covered = true;
+                }
+            });
+        covered.resize(covered.len().max(state_id as usize + 1), false);
     }
 
-    pub(super) fn is_covered(&self, row: u32) -> bool {
-        self.covered.get(row as usize).copied().unwrap_or(false)
+    pub(super) fn is_covered(&self, state_id: u32) -> bool {
+        self.covered.get(state_id as usize).copied().unwrap_or(false)
     }
 }
 
@@ -249,8 +252,8 @@ impl Frontier {
 mod tests {
     use super::*;
 
-    fn set(numbers: &[u32]) -> Set {
-        let mut set = Set::default();
+    fn set(numbers: &[u32]) -> BitSet {
+        let mut set = BitSet::default();
         numbers.iter().for_each(|number| set.add(*number));
         set
     }
@@ -260,7 +263,7 @@ mod tests {
         let set = set(&[130, 3, 64, 3]);
         assert_eq!(set.iter().collect::<Vec<_>>(), [3, 64, 130]);
         assert_eq!(set.len(), 3);
-        assert!(set.has(64) && !set.has(65) && !set.has(1_000));
+        assert!(set.contains(64) && !set.contains(65) && !set.contains(1_000));
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! A simulated node in the exhaustive search: a Raft core with its disk, its pending writes and its state
 //! machine. Computes how the node reacts to each input.
 
+use super::digests::Digests;
 use super::observation::Observation;
 use super::scope::Scope;
-use super::state_sums::Sums;
 use crate::fingerprint::chain;
 use raft::{
     Configuration, ConfigurationError, Entries, EntriesBuilder, Envelope, HardState, Index, Input, Instant,
@@ -12,7 +12,7 @@ use raft::{
 use std::collections::VecDeque;
 use std::hash::Hasher;
 
-/// The `kind` that `Sums::of` gets for a machine. Values of different kinds have different hashes.
+/// The `kind` that `Digests::of` gets for a machine. Values of different kinds have different hashes.
 const MACHINE: u64 = 1;
 
 #[derive(Clone, Debug)]
@@ -52,7 +52,7 @@ pub(super) struct Machine {
 
 /// Result of an input: the new machine, the messages that it sends, and an observation for the invariant
 /// checks.
-pub(super) struct After {
+pub(super) struct Reaction {
     pub(super) machine: Machine,
     pub(super) sends: Vec<Envelope>,
     pub(super) observation: Observation,
@@ -85,7 +85,7 @@ impl Disk {
 
     /// Returns `true` if the disk stores the log up to this index with this hash.
     pub(super) fn holds(&self, index: Index, hash: u64) -> bool {
-        at(&self.hashes, index) == Some(hash)
+        hash_at(&self.hashes, index) == Some(hash)
     }
 }
 
@@ -98,7 +98,7 @@ fn hashes<'a>(entries: impl Iterator<Item = raft::Entry<'a>>) -> Vec<u64> {
     chained.collect()
 }
 
-pub(super) fn at(hashes: &[u64], index: Index) -> Option<u64> {
+pub(super) fn hash_at(hashes: &[u64], index: Index) -> Option<u64> {
     let position = usize::try_from(index.0.checked_sub(1)?).ok()?;
     hashes.get(position).copied()
 }
@@ -147,28 +147,28 @@ impl Machine {
     }
 
     /// Hash of all state that affects the machine's future behavior.
-    pub(super) fn sums(&self) -> Sums {
-        Sums::of(MACHINE, |named, words| {
+    pub(super) fn digests(&self) -> Digests {
+        Digests::of(MACHINE, |rename, hasher| {
             let Self {
                 node,
                 disk,
                 writes,
                 applied,
             } = self;
-            node.digest(named, words);
-            words.write_u64(disk.hard_state.term.0);
-            words.write_u64(disk.hard_state.vote.map_or(0, |vote| u64::from(named(vote).0)));
-            disk.entries.digest(named, words);
-            words.write_u64(writes.len() as u64);
+            node.digest(rename, hasher);
+            hasher.write_u64(disk.hard_state.term.0);
+            hasher.write_u64(disk.hard_state.vote.map_or(0, |vote| u64::from(rename(vote).0)));
+            disk.entries.digest(rename, hasher);
+            hasher.write_u64(writes.len() as u64);
             for write in writes {
-                write.digest(named, words);
+                write.digest(rename, hasher);
             }
-            words.write_u64(*applied);
+            hasher.write_u64(*applied);
         })
     }
 
     /// Returns the result of an input. `None` if the input is impossible.
-    pub(super) fn after(&self, scope: &Scope, rules: Rules, input: &MachineInput<'_>) -> Option<After> {
+    pub(super) fn after(&self, scope: &Scope, rules: Rules, input: &MachineInput<'_>) -> Option<Reaction> {
         let mut observation = Observation::default();
         let mut sends = Vec::new();
         let mut machine = if let MachineInput::Crash(completed) = input {
@@ -182,15 +182,15 @@ impl Machine {
             })
         } else {
             let mut machine = self.clone();
-            machine.take(input, &mut observation)?;
+            machine.handle_input(input, &mut observation)?;
             machine
         };
         machine.drain(scope.writes_wait, &mut sends, &mut observation);
         observation.compare(self, &machine, matches!(input, MachineInput::Crash(_)));
         if rules == Rules::ALL {
-            observation.look_inside(&machine.node);
+            observation.check_internal_invariants(&machine.node);
         }
-        Some(After {
+        Some(Reaction {
             machine,
             sends,
             observation,
@@ -198,7 +198,7 @@ impl Machine {
     }
 
     /// Passes an input to the node. Returns `None` if the node refuses it.
-    fn take(&mut self, input: &MachineInput<'_>, observation: &mut Observation) -> Option<()> {
+    fn handle_input(&mut self, input: &MachineInput<'_>, observation: &mut Observation) -> Option<()> {
         let now = Instant::ZERO;
         match input {
             MachineInput::Hear(envelope) => self.node.handle(now, Input::Message((*envelope).clone())).ok(),
@@ -223,7 +223,7 @@ impl Machine {
                 self.node.handle(due, Input::Timeout).ok()
             }
             MachineInput::Read(number) => {
-                self.node.read(now, Self::reading(*number)).ok()?;
+                self.node.read(now, Self::read_ticket(*number)).ok()?;
                 observation.asked = Some(*number);
                 Some(())
             }
@@ -232,7 +232,7 @@ impl Machine {
     }
 
     /// Ticket of a read. These tickets start at 1000, so that they differ from the tickets of commands.
-    fn reading(number: u8) -> Ticket {
+    fn read_ticket(number: u8) -> Ticket {
         Ticket(1_000 + u64::from(number))
     }
 
@@ -249,7 +249,7 @@ impl Machine {
                         .handle(Instant::ZERO, Input::Persisted { upto: write.id });
                 }
                 Output::Send(envelope) => {
-                    observation.speaks(&envelope, self.disk.hard_state);
+                    observation.check_sent(&envelope, self.disk.hard_state);
                     sends.push(envelope);
                 }
                 Output::Apply(entries) => {

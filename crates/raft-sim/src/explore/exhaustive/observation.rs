@@ -2,7 +2,7 @@
 //! need, except for the disks of other nodes.
 
 use super::Broken;
-use super::machine::{Machine, at};
+use super::machine::{Machine, hash_at};
 use crate::invariants::nothing_goes_back;
 use crate::invariants::nothing_goes_back::{NodeProgress, PromisedState};
 use crate::invariants::{Violation, leader_append_only};
@@ -44,7 +44,7 @@ pub(super) struct Observation {
 
 impl Observation {
     /// Returns `true` if the observation contains nothing to check.
-    pub(super) fn is_nothing(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         !self.elected
             && self.entries.is_empty()
             && self.commit.is_none()
@@ -64,7 +64,7 @@ impl Observation {
     }
 
     /// Checks a sent message against the term and the vote on the sender's disk.
-    pub(super) fn speaks(&mut self, envelope: &Envelope, disk: HardState) {
+    pub(super) fn check_sent(&mut self, envelope: &Envelope, disk: HardState) {
         self.note(PromisedState::default().speaks(envelope, disk));
     }
 
@@ -92,7 +92,7 @@ impl Observation {
 
     /// Checks the internal invariants of the core. Only for correct Raft: if a rule is off, the search looks
     /// for a violated invariant of the cluster instead.
-    pub(super) fn look_inside(&mut self, node: &Node) {
+    pub(super) fn check_internal_invariants(&mut self, node: &Node) {
         let invariant = node.check_invariants().err().map(Broken::Invariant);
         let halted = node.halted().map(Broken::Halted);
         self.broken = self.broken.take().or(invariant).or(halted);
@@ -116,7 +116,7 @@ impl Observation {
             .collect();
         let commit = node.commit_index();
         if commit > before.node.commit_index()
-            && let Some(hash) = at(log, commit)
+            && let Some(hash) = hash_at(log, commit)
         {
             self.commit = Some(Commit {
                 index: commit,

@@ -85,7 +85,7 @@ impl Scope {
     }
 
     /// Returns the machines in their initial state.
-    pub(super) fn first(&self, rules: Rules) -> Vec<Machine> {
+    pub(super) fn initial_machines(&self, rules: Rules) -> Vec<Machine> {
         self.node_ids()
             .filter_map(|node| Machine::fresh(self, rules, node).ok())
             .collect()

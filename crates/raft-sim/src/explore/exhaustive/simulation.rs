@@ -16,7 +16,7 @@ use crate::settings::{ClientSettings, DiskSettings, Limits, LinkSettings, Settin
 use raft::{Envelope, Micros, Node, NodeId, Rules};
 
 /// Time between moves, short enough that a trace ends long before the first heartbeat is due.
-const APART: Micros = Micros(100);
+const MOVE_INTERVAL: Micros = Micros(100);
 const HEARTBEAT: Micros = Micros::from_millis(500);
 
 impl Trace {
@@ -38,11 +38,11 @@ impl Trace {
         }
         let mut rest = self.moves.as_slice();
         while let Some((moved, later)) = rest.split_first() {
-            player.pass();
-            player.make(moved, later)?;
+            player.advance();
+            player.perform(moved, later)?;
             rest = later;
         }
-        player.pass();
+        player.advance();
         let cluster = player.cluster;
         cluster.violations().next()?;
         Some(Recording::of(&cluster, player.actions))
@@ -99,12 +99,12 @@ impl Simulation {
         Some(())
     }
 
-    /// Advances time by `APART`, and handles the events that are due by then.
-    fn pass(&mut self) {
-        self.cluster.run_until(self.cluster.now().plus(APART));
+    /// Advances time by `MOVE_INTERVAL`, and handles the events that are due by then.
+    fn advance(&mut self) {
+        self.cluster.run_until(self.cluster.now().plus(MOVE_INTERVAL));
     }
 
-    fn make(&mut self, moved: &Moved, later: &[Moved]) -> Option<()> {
+    fn perform(&mut self, moved: &Moved, later: &[Moved]) -> Option<()> {
         let node = moved.node;
         match &moved.what {
             Move::Hear(envelope) => self.handle(envelope, later),
@@ -120,8 +120,8 @@ impl Simulation {
                 self.act(Action::Restart { node })
             }
             Move::Campaign => self.act(Action::TimeOut { node }),
-            Move::Propose { number } => self.ask(node, format!("set {number}")),
-            Move::Read { .. } => self.ask(node, "get x".into()),
+            Move::Propose { number } => self.submit(node, format!("set {number}")),
+            Move::Read { .. } => self.submit(node, "get x".into()),
             Move::Beat => {
                 let due = self.cluster.core(node).and_then(Node::deadline)?;
                 self.cluster.run_until(due);
@@ -134,13 +134,13 @@ impl Simulation {
         let copies: Vec<MessageId> = self
             .cluster
             .envelopes()
-            .filter(|(_, sent)| says_the_same(sent, envelope))
+            .filter(|(_, sent)| is_same_message(sent, envelope))
             .map(|(name, _)| name)
             .collect();
         let name = *copies.first()?;
         let again = later
             .iter()
-            .any(|moved| matches!(&moved.what, Move::Hear(other) if says_the_same(other, envelope)));
+            .any(|moved| matches!(&moved.what, Move::Hear(other) if is_same_message(other, envelope)));
         if again && copies.len() == 1 {
             self.act(Action::DuplicateMessage { name })?;
         }
@@ -158,7 +158,7 @@ impl Simulation {
     }
 
     /// Sends a client request to a node and delivers it at once.
-    fn ask(&mut self, node: NodeId, command: String) -> Option<()> {
+    fn submit(&mut self, node: NodeId, command: String) -> Option<()> {
         self.act(Action::Submit { node, command })?;
         let to = Endpoint::Node(node);
         let is_it = |name: &MessageId| name.from == Endpoint::Client && name.to == to;
@@ -170,7 +170,7 @@ impl Simulation {
 
 /// Returns `true` if two messages are equal except for their commands, which the simulator encodes
 /// differently.
-fn says_the_same(one: &Envelope, other: &Envelope) -> bool {
+fn is_same_message(one: &Envelope, other: &Envelope) -> bool {
     let names = |envelope: &Envelope| (envelope.from, envelope.to, envelope.term);
-    names(one) == names(other) && super::trace::said(one) == super::trace::said(other)
+    names(one) == names(other) && super::trace::summarize(one) == super::trace::summarize(other)
 }

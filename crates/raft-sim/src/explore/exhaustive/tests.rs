@@ -13,7 +13,7 @@ const SMALL: Scope = Scope {
     ..Scope::USUAL
 };
 
-fn whole(scope: &Scope) -> Report {
+fn explore_fully(scope: &Scope) -> Report {
     let report = explore(scope, Rules::ALL, 1_000_000, |_| {});
     if let Some(trace) = &report.violation {
         panic!("{trace}");
@@ -24,7 +24,7 @@ fn whole(scope: &Scope) -> Report {
 
 #[test]
 fn correct_raft_violates_no_invariant_with_two_terms_and_a_crash() {
-    let report = whole(&Scope {
+    let report = explore_fully(&Scope {
         crashes: 1,
         commands: 0,
         ..SMALL
@@ -41,7 +41,7 @@ fn correct_raft_violates_no_invariant_when_a_crash_loses_writes() {
         writes_wait: true,
         ..SMALL
     };
-    let report = whole(&scope);
+    let report = explore_fully(&scope);
     assert!(report.states > 1_000, "{report:?}");
 }
 
@@ -54,14 +54,14 @@ fn correct_raft_violates_no_invariant_with_pre_vote_and_reads() {
         terms: 1,
         ..SMALL
     };
-    let report = whole(&scope);
+    let report = explore_fully(&scope);
     assert!(report.states > 100, "{report:?}");
 }
 
 #[test]
 fn search_order_does_not_change_the_number_of_states() {
-    let first = whole(&SMALL);
-    let shortest_first = whole(&Scope {
+    let first = explore_fully(&SMALL);
+    let shortest_first = explore_fully(&Scope {
         shortest_first: true,
         ..SMALL
     });
@@ -70,13 +70,13 @@ fn search_order_does_not_change_the_number_of_states() {
 
 #[test]
 fn search_that_drops_useless_messages_still_explores_every_state() {
-    let mut remembers = Explorer::new(SMALL, Rules::ALL);
-    remembers.forgets = false;
-    while !remembers.advance(10_000) {}
-    let (remembers, forgets) = (remembers.report(), whole(&SMALL));
-    assert!(remembers.complete);
-    assert_eq!(remembers.states, forgets.states);
-    assert!(remembers.looked_at > forgets.looked_at);
+    let mut unpruned = Explorer::new(SMALL, Rules::ALL);
+    unpruned.prunes = false;
+    while !unpruned.advance(10_000) {}
+    let (unpruned, pruned) = (unpruned.report(), explore_fully(&SMALL));
+    assert!(unpruned.complete);
+    assert_eq!(unpruned.states, pruned.states);
+    assert!(unpruned.looked_at > pruned.looked_at);
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn interrupted_search_is_not_reported_as_complete() {
 }
 
 /// Returns the trace that the search finds if this rule is off.
-fn found(rule: &str, scope: Scope) -> Trace {
+fn find_violation(rule: &str, scope: Scope) -> Trace {
     let mut rules = Rules::ALL;
     rules.set(rule, false).expect("there is such a rule");
     let scope = Scope {
@@ -109,11 +109,11 @@ fn found(rule: &str, scope: Scope) -> Trace {
     trace
 }
 
-/// §5.4.1: a node votes only for a candidate whose log is at least as up-to-date as its own. `found` tries
-/// short traces first, so the trace must be short.
+/// §5.4.1: a node votes only for a candidate whose log is at least as up-to-date as its own. `find_violation`
+/// tries short traces first, so the trace must be short.
 #[test]
 fn vote_without_log_check_violates_leader_completeness() {
-    let trace = found("vote_checks_log", SMALL);
+    let trace = find_violation("vote_checks_log", SMALL);
     assert_eq!(
         trace.broken.invariant(),
         Some(Invariant::LeaderCompleteness),
@@ -124,8 +124,8 @@ fn vote_without_log_check_violates_leader_completeness() {
 
 /// Checks that the search finds a violation of this invariant if the rule is off, and that the trace violates
 /// the same invariant in the simulator.
-fn plays(rule: &str, scope: Scope, invariant: Invariant) {
-    let trace = found(rule, scope);
+fn assert_reproduces_in_simulator(rule: &str, scope: Scope, invariant: Invariant) {
+    let trace = find_violation(rule, scope);
     assert_eq!(trace.broken.invariant(), Some(invariant), "{trace}");
     let recording = trace.play().unwrap_or_else(|| panic!("not played: {trace}"));
     let cluster = recording.replay().unwrap();
@@ -146,7 +146,7 @@ fn entry_commits_without_majority_if_stale_append_reply_is_accepted() {
         writes_wait: true,
         ..SMALL
     };
-    plays(
+    assert_reproduces_in_simulator(
         "stale_append_replies_ignored",
         scope,
         Invariant::CommittedIsDurable,
@@ -163,7 +163,7 @@ fn late_write_of_old_entry_wrongly_commits_new_entry() {
         writes_wait: true,
         ..SMALL
     };
-    plays(
+    assert_reproduces_in_simulator(
         "late_write_vouches_for_its_own",
         scope,
         Invariant::CommittedIsDurable,
@@ -178,5 +178,5 @@ fn leader_that_contacts_no_majority_returns_stale_read() {
         commands: 0,
         ..SMALL
     };
-    plays("reads_ask_a_majority", scope, Invariant::ReadIsCurrent);
+    assert_reproduces_in_simulator("reads_ask_a_majority", scope, Invariant::ReadIsCurrent);
 }

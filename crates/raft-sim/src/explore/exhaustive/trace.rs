@@ -82,7 +82,12 @@ impl fmt::Display for Moved {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let node = letter(self.node);
         match &self.what {
-            Move::Hear(envelope) => write!(f, "{node} hears {}: {}", letter(envelope.from), Said(envelope))?,
+            Move::Hear(envelope) => write!(
+                f,
+                "{node} hears {}: {}",
+                letter(envelope.from),
+                MessageSummary(envelope)
+            )?,
             Move::Flush => write!(f, "{node}'s disk finishes a write")?,
             Move::Crash { kept, of } => {
                 write!(f, "{node} crashes after {kept} of {of} writes, and restarts")?;
@@ -98,20 +103,20 @@ impl fmt::Display for Moved {
             " -> {role:?} of term {term}, log to {last:?}, committed {commit}"
         )?;
         for sent in &self.sends {
-            write!(f, "\n       to {}: {}", letter(sent.to), Said(sent))?;
+            write!(f, "\n       to {}: {}", letter(sent.to), MessageSummary(sent))?;
         }
         Ok(())
     }
 }
 
 /// One-line description of a message, without its commands.
-pub(super) fn said(envelope: &Envelope) -> String {
-    Said(envelope).to_string()
+pub(super) fn summarize(envelope: &Envelope) -> String {
+    MessageSummary(envelope).to_string()
 }
 
-struct Said<'a>(&'a Envelope);
+struct MessageSummary<'a>(&'a Envelope);
 
-impl fmt::Display for Said<'_> {
+impl fmt::Display for MessageSummary<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let term = self.0.term;
         match &self.0.message {

@@ -2,21 +2,21 @@
 //! core and then looked up. This works because a machine's reaction depends on no other machine, and there
 //! are far fewer machine states than cluster states.
 
-use super::frontier::Set;
+use super::digests::{Digests, Hasher128, PERMUTATION_COUNT, Table};
+use super::frontier::BitSet;
 use super::machine::{Machine, MachineInput};
 use super::observation::Observation;
 use super::scope::Scope;
-use super::state_sums::{NAMINGS, Sums, Table, Words};
 use super::trace::Move;
 use raft::{Envelope, MessageKind, Role, Rules};
 use std::hash::Hasher;
 
-/// The values of `kind` that `Sums::of` gets for messages and for observations. Values of different kinds
+/// The values of `kind` that `Digests::of` gets for messages and for observations. Values of different kinds
 /// have different hashes.
 const MESSAGE: u64 = 3;
 const OBSERVATION: u64 = 4;
 
-/// Move in compact form. The first number is the index of the machine in the cluster or, for `Hear`, the
+/// Move in compact form. The first number is the slot of the machine in the cluster or, for `Hear`, the
 /// index of the message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PackedMove {
@@ -95,7 +95,7 @@ impl MachineSummary {
     /// A reply from a term before the one on disk is always ignored. A reply from the term on disk matters
     /// only while the node is candidate or leader in this term. After that, it cannot become candidate or
     /// leader in this term again, because every election starts a new term (§5.2).
-    pub(super) fn has_no_use_for(&self, envelope: &Envelope) -> bool {
+    pub(super) fn ignores(&self, envelope: &Envelope) -> bool {
         let term = envelope.term.0;
         let asked_no_more = match envelope.message.kind() {
             MessageKind::RequestVoteReply => !self.campaigns,
@@ -111,63 +111,64 @@ impl MachineSummary {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Arrivals {
     /// Messages that change neither the machine nor the observed facts. The machine may still answer them.
-    pub(super) idle: Set,
+    pub(super) idle: BitSet,
     /// Messages for which `Explorer::close` has no answers to add: they are not idle, or the machine does not
     /// answer them.
-    pub(super) unanswered: Set,
+    pub(super) unanswered: BitSet,
     /// All answers to idle messages.
-    pub(super) answers: Set,
-    /// Messages that the machine ignores from now on: see [`MachineSummary::has_no_use_for`].
-    pub(super) useless: Set,
+    pub(super) answers: BitSet,
+    /// Messages that the machine ignores from now on: see [`MachineSummary::ignores`].
+    pub(super) useless: BitSet,
     /// Number of messages that were checked for `useless`.
     checked: u32,
 }
 
 /// All machines, messages and observations found so far. Each is identified by its index.
-pub(super) struct Transitions {
+pub(super) struct TransitionTable {
     scope: Scope,
     rules: Rules,
     machines: Vec<Machine>,
     summaries: Vec<MachineSummary>,
-    machine_sums: Vec<Sums>,
+    machine_digests: Vec<Digests>,
     arrivals: Vec<Arrivals>,
     machine_ids: Table<u128, u32>,
     messages: Vec<Envelope>,
     /// For each message and each renaming of the nodes, the id of the renamed message. These ids are not
     /// indices into `messages`, because a renamed message may never have been sent.
-    called: Vec<[u32; NAMINGS]>,
-    permuted_id_by_hash: Table<u128, u32>,
+    permuted_ids: Vec<[u32; PERMUTATION_COUNT]>,
+    /// The ids in `permuted_ids`, by the hash of the renamed message.
+    ids_by_digest: Table<u128, u32>,
     message_ids: Table<u128, u32>,
     observations: Vec<Observation>,
     observation_ids: Table<u128, u32>,
     effects: Vec<Effect>,
     /// Index of the effect for each machine and move; `None` if the node refuses the move.
-    known: Table<u64, Option<u32>>,
+    effect_cache: Table<u64, Option<u32>>,
     /// Machines that were merged with an equivalent earlier one, each with the index of that machine.
     #[cfg(test)]
-    twins: Vec<(u32, Machine)>,
+    merged: Vec<(u32, Machine)>,
 }
 
-impl Transitions {
+impl TransitionTable {
     pub(super) fn new(scope: Scope, rules: Rules) -> Self {
         Self {
             scope,
             rules,
             machines: Vec::new(),
             summaries: Vec::new(),
-            machine_sums: Vec::new(),
+            machine_digests: Vec::new(),
             arrivals: Vec::new(),
             machine_ids: Table::default(),
             messages: Vec::new(),
-            called: Vec::new(),
-            permuted_id_by_hash: Table::default(),
+            permuted_ids: Vec::new(),
+            ids_by_digest: Table::default(),
             message_ids: Table::default(),
             observations: Vec::new(),
             observation_ids: Table::default(),
             effects: Vec::new(),
-            known: Table::default(),
+            effect_cache: Table::default(),
             #[cfg(test)]
-            twins: Vec::new(),
+            merged: Vec::new(),
         }
     }
 
@@ -179,8 +180,8 @@ impl Transitions {
         self.summaries[machine as usize]
     }
 
-    pub(super) fn machine_sums(&self, machine: u32) -> &Sums {
-        &self.machine_sums[machine as usize]
+    pub(super) fn machine_digests(&self, machine: u32) -> &Digests {
+        &self.machine_digests[machine as usize]
     }
 
     pub(super) fn arrivals(&self, machine: u32) -> &Arrivals {
@@ -188,11 +189,11 @@ impl Transitions {
     }
 
     /// Returns the messages to this machine that it ignores from now on.
-    pub(super) fn useless(&mut self, machine: u32) -> &Set {
+    pub(super) fn useless(&mut self, machine: u32) -> &BitSet {
         let (node, summary) = (self.machine(machine).node.id(), self.summary(machine));
         let arrivals = &mut self.arrivals[machine as usize];
         for envelope in &self.messages[arrivals.checked as usize..] {
-            if envelope.to == node && summary.has_no_use_for(envelope) {
+            if envelope.to == node && summary.ignores(envelope) {
                 arrivals.useless.add(arrivals.checked);
             }
             arrivals.checked += 1;
@@ -205,8 +206,8 @@ impl Transitions {
     }
 
     /// Returns the id of a message after renaming the nodes.
-    pub(super) fn called(&self, message: u32, naming: usize) -> u32 {
-        self.called[message as usize][naming]
+    pub(super) fn permuted_id(&self, message: u32, permutation: usize) -> u32 {
+        self.permuted_ids[message as usize][permutation]
     }
 
     pub(super) fn observation(&self, observation: u32) -> &Observation {
@@ -222,8 +223,8 @@ impl Transitions {
     }
 
     /// Returns the effect of a move on a machine, if it was computed before.
-    pub(super) fn look_up(&self, machine: u32, step: PackedMove) -> Option<&Effect> {
-        let effect = self.known.get(&key(machine, step)).copied().flatten()?;
+    pub(super) fn cached_effect(&self, machine: u32, step: PackedMove) -> Option<&Effect> {
+        let effect = self.effect_cache.get(&key(machine, step)).copied().flatten()?;
         Some(self.effect(effect))
     }
 
@@ -250,12 +251,12 @@ impl Transitions {
 
     /// Returns the index of a machine, and adds the machine to the table if it is new.
     pub(super) fn intern_machine(&mut self, machine: Machine) -> u32 {
-        let sums = machine.sums();
+        let digests = machine.digests();
         let next = number(self.machines.len());
-        let id = *self.machine_ids.entry(sums.as_named()).or_insert(next);
+        let id = *self.machine_ids.entry(digests.unpermuted()).or_insert(next);
         if id != next {
             #[cfg(test)]
-            self.twins.push((id, machine));
+            self.merged.push((id, machine));
             return id;
         }
         self.summaries.push(MachineSummary {
@@ -266,35 +267,38 @@ impl Transitions {
             saved_term: machine.disk().term().0,
         });
         self.machines.push(machine);
-        self.machine_sums.push(sums);
+        self.machine_digests.push(digests);
         self.arrivals.push(Arrivals::default());
         id
     }
 
     fn intern_message(&mut self, envelope: Envelope) -> u32 {
-        let sums = Sums::of(MESSAGE, |named, words| envelope.digest(named, words));
+        let digests = Digests::of(MESSAGE, |rename, hasher| envelope.digest(rename, hasher));
         let next = number(self.messages.len());
-        let id = *self.message_ids.entry(sums.as_named()).or_insert(next);
+        let id = *self.message_ids.entry(digests.unpermuted()).or_insert(next);
         if id == next {
             self.messages.push(envelope);
-            let called = std::array::from_fn(|naming| {
-                let next = number(self.permuted_id_by_hash.len());
-                *self.permuted_id_by_hash.entry(sums.under(naming)).or_insert(next)
+            let permuted_ids = std::array::from_fn(|permutation| {
+                let next = number(self.ids_by_digest.len());
+                *self
+                    .ids_by_digest
+                    .entry(digests.permuted(permutation))
+                    .or_insert(next)
             });
-            self.called.push(called);
+            self.permuted_ids.push(permuted_ids);
         }
         id
     }
 
     fn intern_observation(&mut self, observation: Observation) -> Option<u32> {
-        if observation.is_nothing() {
+        if observation.is_empty() {
             return None;
         }
-        let sums = Sums::of(OBSERVATION, |_, words: &mut Words| {
-            words.write(format!("{observation:?}").as_bytes());
+        let digests = Digests::of(OBSERVATION, |_, hasher: &mut Hasher128| {
+            hasher.write(format!("{observation:?}").as_bytes());
         });
         let next = number(self.observations.len());
-        let id = *self.observation_ids.entry(sums.as_named()).or_insert(next);
+        let id = *self.observation_ids.entry(digests.unpermuted()).or_insert(next);
         if id == next {
             self.observations.push(observation);
         }
@@ -314,9 +318,9 @@ impl Transitions {
     }
 
     /// Looks up or computes the effect of a move on a machine. `None` if the node refuses the move.
-    pub(super) fn work_out(&mut self, machine: u32, step: PackedMove) -> Option<u32> {
+    pub(super) fn compute_effect(&mut self, machine: u32, step: PackedMove) -> Option<u32> {
         let key = key(machine, step);
-        if let Some(effect) = self.known.get(&key) {
+        if let Some(effect) = self.effect_cache.get(&key) {
             return *effect;
         }
         let input = self.input_of(step);
@@ -339,7 +343,7 @@ impl Transitions {
             });
             number(self.effects.len() - 1)
         });
-        self.known.insert(key, effect);
+        self.effect_cache.insert(key, effect);
         if let PackedMove::Hear(message) = step {
             let known = effect.and_then(|effect| self.effects.get(effect as usize));
             let is_idle = known.is_none_or(|effect| effect.to == machine && effect.observation.is_none());
@@ -376,16 +380,17 @@ mod tests {
 
     /// Returns the hash of the machine after a move, the hashes of the messages that it sends, and the
     /// observation for the invariant checks. `None` if the node refuses the move.
-    fn doing(
-        locals: &Transitions,
+    fn reaction(
+        table: &TransitionTable,
         machine: &Machine,
         step: PackedMove,
     ) -> Option<(u128, BTreeSet<u128>, Observation)> {
-        let after = machine.after(&locals.scope, locals.rules, &locals.input_of(step))?;
-        let sums = |envelope: &Envelope| Sums::of(MESSAGE, |named, words| envelope.digest(named, words));
-        let sends = after.sends.iter().map(|sent| sums(sent).as_named());
+        let after = machine.after(&table.scope, table.rules, &table.input_of(step))?;
+        let digests =
+            |envelope: &Envelope| Digests::of(MESSAGE, |rename, hasher| envelope.digest(rename, hasher));
+        let sends = after.sends.iter().map(|sent| digests(sent).unpermuted());
         Some((
-            after.machine.sums().as_named(),
+            after.machine.digests().unpermuted(),
             sends.collect(),
             after.observation,
         ))
@@ -393,11 +398,11 @@ mod tests {
 
     /// Returns moves of every kind for this machine, and the arrival of every known message. The node may
     /// refuse some of them.
-    fn steps(locals: &Transitions, machine: &Machine) -> Vec<PackedMove> {
+    fn steps(table: &TransitionTable, machine: &Machine) -> Vec<PackedMove> {
         let node = machine.node.id();
         let slot = node.0 - 1;
-        let mut steps: Vec<PackedMove> = (0..number(locals.messages.len()))
-            .filter(|message| locals.message(*message).to == node)
+        let mut steps: Vec<PackedMove> = (0..number(table.messages.len()))
+            .filter(|message| table.message(*message).to == node)
             .map(PackedMove::Hear)
             .collect();
         steps.extend([
@@ -413,19 +418,19 @@ mod tests {
 
     /// Searches a scope. For every nth merged machine, checks that it reacts to every move like the machine
     /// that it was merged with.
-    fn twins_do_the_same(scope: Scope, every: usize) {
+    fn assert_merged_machines_react_identically(scope: Scope, every: usize) {
         let mut explorer = Explorer::new(scope, Rules::ALL);
         while explorer.report().looked_at < 20_000 && !explorer.advance(1_000) {}
-        let locals = &explorer.locals;
+        let table = &explorer.table;
         let mut compared = 0;
-        for (id, twin) in locals.twins.iter().step_by(every) {
-            let known = locals.machine(*id);
-            assert_eq!(twin.writes(), known.writes());
-            for step in steps(locals, known) {
-                let unpacked = locals.unpack(*id, step);
+        for (id, duplicate) in table.merged.iter().step_by(every) {
+            let known = table.machine(*id);
+            assert_eq!(duplicate.writes(), known.writes());
+            for step in steps(table, known) {
+                let unpacked = table.unpack(*id, step);
                 assert_eq!(
-                    doing(locals, twin, step),
-                    doing(locals, known, step),
+                    reaction(table, duplicate, step),
+                    reaction(table, known, step),
                     "{unpacked:?}"
                 );
                 compared += 1;
@@ -443,14 +448,14 @@ mod tests {
             heartbeats: 1,
             ..Scope::USUAL
         };
-        twins_do_the_same(scope, 7);
+        assert_merged_machines_react_identically(scope, 7);
         let instant = Scope {
             writes_wait: false,
             reads: 1,
             ..scope
         };
-        twins_do_the_same(instant, 3);
-        twins_do_the_same(
+        assert_merged_machines_react_identically(instant, 3);
+        assert_merged_machines_react_identically(
             Scope {
                 pre_vote: true,
                 ..scope

@@ -16,47 +16,51 @@ use raft::random::mix;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 
-pub(super) type Table<K, V> = HashMap<K, V, BuildHasherDefault<Mixed>>;
+pub(super) type Table<K, V> = HashMap<K, V, BuildHasherDefault<KeyHasher>>;
 
 /// Number of permutations of three nodes.
-pub(super) const NAMINGS: usize = 6;
+pub(super) const PERMUTATION_COUNT: usize = 6;
 
-const NAMES: [[u32; 3]; NAMINGS] = [[1, 2, 3], [1, 3, 2], [2, 1, 3], [2, 3, 1], [3, 1, 2], [3, 2, 1]];
+const PERMUTATIONS: [[u32; 3]; PERMUTATION_COUNT] =
+    [[1, 2, 3], [1, 3, 2], [2, 1, 3], [2, 3, 1], [3, 1, 2], [3, 2, 1]];
 
 /// The hashes of one value: one hash for each permutation of the node ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-pub(super) struct Sums([u128; NAMINGS]);
+pub(super) struct Digests([u128; PERMUTATION_COUNT]);
 
-impl Sums {
+impl Digests {
     /// Hashes a value for each renaming of the nodes. `feed` writes the value to the hasher and renames
     /// each node in it. Equal values of different `kind` have different hashes.
-    pub(super) fn of(kind: u64, feed: impl Fn(&dyn Fn(NodeId) -> NodeId, &mut Words)) -> Self {
-        Self(NAMES.map(|naming| {
-            let named = |node: NodeId| {
-                let renamed = node.0.checked_sub(1).and_then(|index| naming.get(index as usize));
+    pub(super) fn of(kind: u64, feed: impl Fn(&dyn Fn(NodeId) -> NodeId, &mut Hasher128)) -> Self {
+        Self(PERMUTATIONS.map(|permutation| {
+            let rename = |node: NodeId| {
+                let renamed = node
+                    .0
+                    .checked_sub(1)
+                    .and_then(|index| permutation.get(index as usize));
                 renamed.map_or(node, |name| NodeId(*name))
             };
-            let mut words = Words::of(kind);
-            feed(&named, &mut words);
-            words.sum()
+            let mut hasher = Hasher128::of(kind);
+            feed(&rename, &mut hasher);
+            hasher.finish_128()
         }))
     }
 
     /// Returns the hash of the value with its original node names.
-    pub(super) const fn as_named(&self) -> u128 {
+    pub(super) const fn unpermuted(&self) -> u128 {
         self.0[0]
     }
 
     /// Returns the smallest hash and the index of its renaming. The smallest hash is the same for all values
     /// that differ only in the names of nodes.
-    pub(super) fn smallest(&self) -> (u128, usize) {
-        let sums = self.0.into_iter().zip(0..);
-        sums.min().unwrap_or_default()
+    pub(super) fn canonical(&self) -> (u128, usize) {
+        let digests = self.0.into_iter().zip(0..);
+        digests.min().unwrap_or_default()
     }
 
     /// Returns the hash for one renaming.
-    pub(super) fn under(&self, naming: usize) -> u128 {
-        self.0.get(naming).copied().unwrap_or_default()
+    pub(super) fn permuted(&self, permutation: usize) -> u128 {
+        self.0.get(permutation).copied().unwrap_or_default()
     }
 
     /// Adds the hash of a value that contains no node names, so its hash is the same for every renaming.
@@ -74,12 +78,12 @@ impl Sums {
 }
 
 /// Hasher with a 128-bit result.
-pub(super) struct Words {
+pub(super) struct Hasher128 {
     high: u64,
     low: u64,
 }
 
-impl Words {
+impl Hasher128 {
     const fn of(kind: u64) -> Self {
         Self {
             high: mix(0x6869_6768, kind),
@@ -87,12 +91,12 @@ impl Words {
         }
     }
 
-    fn sum(&self) -> u128 {
+    fn finish_128(&self) -> u128 {
         u128::from(mix(self.high, 0)) << 64 | u128::from(mix(self.low, 0))
     }
 }
 
-impl Hasher for Words {
+impl Hasher for Hasher128 {
     fn write(&mut self, bytes: &[u8]) {
         for chunk in bytes.chunks(8) {
             let word = chunk
@@ -116,9 +120,9 @@ impl Hasher for Words {
 /// Hasher of the tables. A 128-bit key is already a hash, so its lower half is used unchanged. Smaller keys
 /// are mixed.
 #[derive(Default)]
-pub(super) struct Mixed(u64);
+pub(super) struct KeyHasher(u64);
 
-impl Hasher for Mixed {
+impl Hasher for KeyHasher {
     fn write(&mut self, bytes: &[u8]) {
         for byte in bytes {
             self.write_u64(u64::from(*byte));
@@ -146,26 +150,26 @@ impl Hasher for Mixed {
 mod tests {
     use super::*;
 
-    fn pair(from: u32, to: u32) -> Sums {
-        Sums::of(1, |named, words| {
-            words.write_u64(u64::from(named(NodeId(from)).0));
-            words.write_u64(u64::from(named(NodeId(to)).0));
+    fn pair(from: u32, to: u32) -> Digests {
+        Digests::of(1, |rename, hasher| {
+            hasher.write_u64(u64::from(rename(NodeId(from)).0));
+            hasher.write_u64(u64::from(rename(NodeId(to)).0));
         })
     }
 
     #[test]
     fn smallest_hash_stays_the_same_if_nodes_are_renamed() {
-        assert_eq!(pair(1, 2).smallest().0, pair(3, 1).smallest().0);
-        assert_ne!(pair(1, 2).as_named(), pair(3, 1).as_named());
-        assert_ne!(pair(1, 2).smallest().0, pair(2, 2).smallest().0);
+        assert_eq!(pair(1, 2).canonical().0, pair(3, 1).canonical().0);
+        assert_ne!(pair(1, 2).unpermuted(), pair(3, 1).unpermuted());
+        assert_ne!(pair(1, 2).canonical().0, pair(2, 2).canonical().0);
     }
 
     /// No renaming of the nodes turns the pairs (A, B) and (B, C) into (A, B) and (A, C).
     #[test]
     fn smallest_hash_renames_nodes_consistently_in_the_whole_state() {
-        let both = |mut first: Sums, second: Sums| {
+        let both = |mut first: Digests, second: Digests| {
             first.add(&second);
-            first.smallest().0
+            first.canonical().0
         };
         assert_eq!(both(pair(1, 2), pair(2, 3)), both(pair(2, 1), pair(3, 2)));
         assert_ne!(both(pair(1, 2), pair(2, 3)), both(pair(1, 2), pair(1, 3)));
@@ -174,8 +178,8 @@ mod tests {
     #[test]
     fn values_of_different_kinds_have_different_hashes() {
         assert_ne!(
-            Sums::of(1, |_, _| {}).as_named(),
-            Sums::of(2, |_, _| {}).as_named()
+            Digests::of(1, |_, _| {}).unpermuted(),
+            Digests::of(2, |_, _| {}).unpermuted()
         );
     }
 }
