@@ -43,9 +43,9 @@ pub(crate) struct NodeRequests {
     pub(crate) now: Instant,
     /// The node's setting `election_timeout_max`.
     pub(crate) timeout: Micros,
-    /// Numbers of commands and reads for which the host expects an answer.
+    /// Pending (proposals, reads), as the host counts them.
     pub(crate) open: (u32, u32),
-    /// Numbers of commands and reads that the node works on.
+    /// Pending (proposals, reads), as the node counts them.
     pub(crate) known: (u32, u32),
     /// Oldest request for which the host expects an answer, with its submission if a client sent it.
     pub(crate) oldest: Option<(Ticket, Option<SubmissionId>)>,
