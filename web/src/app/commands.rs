@@ -26,7 +26,7 @@ impl App {
         self.controls.popovers.close_menu();
         let facts = self.lab.facts();
         if let Some(why) = command.refusal(&facts) {
-            self.lab.tell(why, None);
+            self.lab.notify(why, None);
             return Reply::RENDER;
         }
         if opening::needs_full_page(command) {

@@ -66,11 +66,11 @@ impl App {
             let loading = self.runs.is_loading();
             self.runs.opening.advance(&mut self.lab, loading, micros);
         }
-        let tells = millis - self.frames.last_clock >= CLOCK_MILLIS;
-        if tells {
+        let updates_clock = millis - self.frames.last_clock >= CLOCK_MILLIS;
+        if updates_clock {
             self.frames.last_clock = millis;
         }
-        self.paint(tells);
+        self.paint(updates_clock);
         self.sharing
             .export
             .film(millis, &self.lab, &self.stage, self.preferences.motion);
@@ -110,8 +110,8 @@ impl App {
         }
     }
 
-    /// Paints the stage and the timeline's cursor, and the displayed time if `tells` is set.
-    pub(super) fn paint(&mut self, tells: bool) {
+    /// Paints the stage and the timeline's cursor, and the displayed time if `updates_clock` is set.
+    pub(super) fn paint(&mut self, updates_clock: bool) {
         let scene = Scene::of(&self.lab, self.preferences.motion);
         self.stage.stand_still(self.preferences.motion == Motion::Stepped);
         self.stage.look(if self.layout.prints {
@@ -130,8 +130,8 @@ impl App {
         self.frames
             .head
             .place(self.lab.now(), self.lab.end(), self.shown.timeline.shown);
-        if tells {
-            self.frames.head.tell(self.lab.now());
+        if updates_clock {
+            self.frames.head.show_time(self.lab.now());
         }
     }
 }

@@ -167,7 +167,7 @@ impl App {
         let changed = shown != self.shown;
         self.shown = shown;
         if let Some(embedded) = &mut self.embed {
-            embedded.tell_host(&self.lab, self.runs.is_ready());
+            embedded.notify_host(&self.lab, self.runs.is_ready());
         }
         changed
     }

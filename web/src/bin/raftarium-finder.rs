@@ -21,7 +21,7 @@ fn main() {}
 
 thread_local! {
     /// Callback that receives the reports of the search.
-    static TELL: RefCell<Option<Function>> = const { RefCell::new(None) };
+    static ON_REPORT: RefCell<Option<Function>> = const { RefCell::new(None) };
     static WORK: RefCell<Option<Work>> = const { RefCell::new(None) };
 }
 
@@ -30,32 +30,36 @@ struct Work {
     /// Start time of the search, in milliseconds since 1970.
     began: f64,
     /// Time of the latest report, in milliseconds since 1970.
-    told: f64,
+    reported: f64,
 }
 
-fn tell(report: Report) {
-    TELL.with(|tell| {
-        if let Some(tell) = &*tell.borrow() {
+fn send_report(report: Report) {
+    ON_REPORT.with(|callback| {
+        if let Some(callback) = &*callback.borrow() {
             let texts: Array = report.into_texts().into_iter().map(JsValue::from).collect();
-            let _ = tell.call1(&JsValue::NULL, &texts);
+            let _ = callback.call1(&JsValue::NULL, &texts);
         }
     });
 }
 
-/// Starts a search from a serialized [`SearchRequest`]. Must be called before [`search_step`]. `tells` is
+/// Starts a search from a serialized [`SearchRequest`]. Must be called before [`search_step`]. `on_report` is
 /// called with every report.
 #[wasm_bindgen]
-pub fn search_begin(order: Vec<String>, tells: Function) {
-    TELL.with(|tell| *tell.borrow_mut() = Some(tells));
-    std::panic::set_hook(Box::new(|panic| tell(Report::failed(panic.to_string()))));
+pub fn search_begin(order: Vec<String>, on_report: Function) {
+    ON_REPORT.with(|callback| *callback.borrow_mut() = Some(on_report));
+    std::panic::set_hook(Box::new(|panic| send_report(Report::failed(panic.to_string()))));
     let order = SearchRequest::from_texts(order).ok_or_else(|| "not an order".to_owned());
     match order.and_then(|order| Finder::new(&order)) {
         Ok(finder) => {
-            let (began, told) = (Date::now(), Date::now());
-            let begun = Work { finder, began, told };
+            let (began, reported) = (Date::now(), Date::now());
+            let begun = Work {
+                finder,
+                began,
+                reported,
+            };
             WORK.with(|work| *work.borrow_mut() = Some(begun));
         }
-        Err(fault) => tell(Report::failed(fault)),
+        Err(fault) => send_report(Report::failed(fault)),
     }
 }
 
@@ -72,14 +76,14 @@ impl Work {
         loop {
             let more = self.finder.step(SLICE);
             let now = Date::now();
-            if !more || now - self.told >= REPORT_MILLIS {
-                self.told = now;
+            if !more || now - self.reported >= REPORT_MILLIS {
+                self.reported = now;
                 #[allow(
                     clippy::cast_possible_truncation,
                     clippy::cast_sign_loss,
                     reason = "a span of time"
                 )]
-                tell(self.finder.report((now - self.began) as u32));
+                send_report(self.finder.report((now - self.began) as u32));
             }
             if !more || now >= until {
                 return more;

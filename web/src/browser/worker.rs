@@ -28,13 +28,13 @@ impl Worker {
         heard: impl Fn(Report) + Clone + 'static,
     ) -> Result<Self, String> {
         let inner = ask_for_one().await.ok_or(i18n::NO_WORKER)?;
-        let tell = heard.clone();
+        let on_report = heard.clone();
         let report = Listener::new(&inner, "message", move |event: Event| {
             let data = event.unchecked_ref::<MessageEvent>().data();
             let texts = data.dyn_ref::<Array>().map(|texts| texts.iter());
             let texts = texts.into_iter().flatten().filter_map(|text| text.as_string());
             let report = Report::from_texts(texts.collect());
-            tell(report.unwrap_or_else(|| Report::failed(i18n::WORKER_STOPPED)));
+            on_report(report.unwrap_or_else(|| Report::failed(i18n::WORKER_STOPPED)));
         });
         let fault = Listener::new(&inner, "error", move |_: Event| {
             heard(Report::failed(i18n::WORKER_STOPPED));

@@ -7,7 +7,7 @@ use raft_sim::mutants::Mutant;
 use raft_sim::story::{self, Description, Localized};
 use raft_sim::{EntryText, EntryView, Invariant, Record, StoreEntry, Violation};
 
-pub fn told(record: &Record) -> Description {
+pub fn describe(record: &Record) -> Description {
     story::describe_in(record, language())
 }
 

@@ -162,7 +162,7 @@ impl Lab {
     pub fn seek_first_difference(&mut self) {
         let found = self.compare.as_ref().and_then(|compare| compare.first.found());
         let Some((side, record)) = found.and_then(Difference::first_side) else {
-            self.tell(texts::NO_DIFFERENCE, None);
+            self.notify(texts::NO_DIFFERENCE, None);
             return;
         };
         let (event, at) = (record.id, record.at);

@@ -102,7 +102,7 @@ impl Lab {
         if self.do_all(preset.actions(self.cluster())) {
             let after = self.timeouts();
             let changed = (before != after).then_some([before, after]);
-            self.tell_also(texts::preset_chosen(preset, changed), None);
+            self.notify_also(texts::preset_chosen(preset, changed), None);
         }
     }
 
@@ -147,14 +147,14 @@ impl Lab {
     /// the timing of the run's settings or of a preset, whichever has the heartbeat interval of node 1.
     fn patience(&self) -> Timing {
         let cluster = self.cluster();
-        let told = cluster.timing_of(NodeId(1));
+        let current = cluster.timing_of(NodeId(1));
         let presets = Preset::ALL
             .into_iter()
             .filter_map(|preset| preset.conditions().timing);
         let mut known = [cluster.settings().timing()].into_iter().chain(presets);
         let usual = cluster.settings().timing();
         known
-            .find(|timing| timing.heartbeat_interval == told.heartbeat_interval)
+            .find(|timing| timing.heartbeat_interval == current.heartbeat_interval)
             .unwrap_or(usual)
     }
 
@@ -164,12 +164,12 @@ impl Lab {
         let nodes: Vec<NodeId> = self.cluster().node_ids().collect();
         let (min, max) = (base.election_timeout_min.0, base.election_timeout_max.0);
         let steps = (nodes.len() as u64).saturating_sub(1).max(1);
-        let told = nodes.iter().zip(0..).map(|(node, place)| Action::SetTiming {
+        let actions = nodes.iter().zip(0..).map(|(node, place)| Action::SetTiming {
             node: *node,
             timing: only(base, Micros(min + (max - min) * place / steps)),
         });
-        if self.do_all(told.collect::<Vec<_>>()) {
-            self.tell_also(texts::timers_spread(), None);
+        if self.do_all(actions.collect::<Vec<_>>()) {
+            self.notify_also(texts::timers_spread(), None);
         }
     }
 
@@ -198,7 +198,7 @@ impl Lab {
             );
         }
         if self.do_all(actions) {
-            self.tell_also(texts::timers_aligned(leader), None);
+            self.notify_also(texts::timers_aligned(leader), None);
         }
     }
 
@@ -209,7 +209,7 @@ impl Lab {
         let odd = nodes.filter(|node| self.cluster().timing_of(*node) != timing);
         let actions: Vec<_> = odd.map(|node| Action::SetTiming { node, timing }).collect();
         if self.do_all(actions) {
-            self.tell_also(texts::timers_usual(), None);
+            self.notify_also(texts::timers_usual(), None);
         }
     }
 
@@ -217,7 +217,7 @@ impl Lab {
     /// reason.
     fn do_all(&mut self, actions: Vec<Action>) -> bool {
         if let Some(why) = actions.iter().find_map(|action| self.refusal(action)) {
-            self.tell(why, None);
+            self.notify(why, None);
             return false;
         }
         actions.into_iter().all(|action| self.act(action))
@@ -225,9 +225,9 @@ impl Lab {
 
     /// Shows a notice, unless another one is already shown. For example, the last action may have created a
     /// branch, and the notice about that is more important.
-    fn tell_also(&mut self, text: String, offers: Option<Command>) {
+    fn notify_also(&mut self, text: String, offers: Option<Command>) {
         if self.notice.is_none() {
-            self.tell(text, offers);
+            self.notify(text, offers);
         }
     }
 
@@ -346,7 +346,7 @@ impl Lab {
             .filter(|rule| rule.is_on(&before) != rule.is_on(&after))
             .map(|rule| (rule, rule.is_on(&after)))
             .collect();
-        let told = texts::played_again(&switched, left_out);
+        let summary = texts::played_again(&switched, left_out);
         let is_it = |run: &Run| {
             let cluster = (run.cluster().settings(), run.cluster().seed());
             cluster == (&played.settings, played.seed) && run.actions() == played.actions && run.end() >= here
@@ -369,7 +369,7 @@ impl Lab {
             }
         }
         self.playing = playing;
-        self.tell(told, Some(Command::PreviousBranch));
+        self.notify(summary, Some(Command::PreviousBranch));
         if let Some(notice) = &mut self.notice {
             notice.also = Some(Command::Compare);
         }

@@ -238,7 +238,7 @@ impl Lab {
         if !preparing.play(events_max) {
             if let Prepared::Incident(incident) = &preparing.of {
                 let percent = incident.percent(&preparing.run);
-                self.tell(crate::i18n::opening(percent), None);
+                self.notify(crate::i18n::opening(percent), None);
             }
             self.real.preparing = Some(preparing);
             return;
@@ -264,7 +264,7 @@ impl Lab {
         }
         self.follow_present();
         if had_branches {
-            self.tell(texts::BRANCHES_DROPPED, None);
+            self.notify(texts::BRANCHES_DROPPED, None);
         } else {
             self.notice = notice;
         }
@@ -466,7 +466,7 @@ impl Lab {
             true => (texts::WHAT_IF_BEGINS, Command::GoLive),
             false => (texts::INCIDENT_WHAT_IF, Command::PreviousBranch),
         };
-        self.tell(says, Some(back));
+        self.notify(says, Some(back));
         if let Some(notice) = &mut self.notice {
             notice.also = Some(Command::Compare);
         }
@@ -504,11 +504,11 @@ impl Lab {
     #[inline(never)]
     pub(in crate::lab) fn act_for_real(&mut self, action: &Action) -> bool {
         if !self.follows_present() {
-            self.tell(texts::ONLY_AT_PRESENT, Some(Command::GoLive));
+            self.notify(texts::ONLY_AT_PRESENT, Some(Command::GoLive));
             return false;
         }
         let Some(errand) = Errand::of(action, self.cluster()) else {
-            self.tell(texts::NOT_ON_REAL_NODES, None);
+            self.notify(texts::NOT_ON_REAL_NODES, None);
             return false;
         };
         self.notice = None;

@@ -106,7 +106,7 @@ pub fn change(from: &Configuration, wanted: &[(NodeId, Membership)], manner: Joi
         .collect();
     let transition = match manner {
         JointManner::WhereNeeded => Transition::Auto,
-        JointManner::UntilTold => Transition::Joint { auto_leave: false },
+        JointManner::Manual => Transition::Joint { auto_leave: false },
     };
     Change::Steps { steps, transition }
 }
@@ -118,7 +118,7 @@ pub enum JointManner {
     #[default]
     WhereNeeded,
     /// Always. The joint configuration lasts until the user ends it.
-    UntilTold,
+    Manual,
 }
 
 const fn step(node: NodeId, to: Membership) -> Step {

@@ -492,7 +492,7 @@ impl Lab {
     /// Shows all details in the feed, or only events that change the cluster.
     pub fn show_details(&mut self, details: bool) {
         self.feed_details = details;
-        self.feed.tell_every(details, self.run.cluster().journal());
+        self.feed.list_every_event(details, self.run.cluster().journal());
         if let Some(compare) = &mut self.compare {
             compare.feed = Feed::description(details);
         }

@@ -4,7 +4,7 @@ use crate::lab::command::Command;
 use crate::lab::{Lab, Notice, act};
 
 impl Lab {
-    pub fn tell(&mut self, text: impl Into<String>, offers: Option<Command>) {
+    pub fn notify(&mut self, text: impl Into<String>, offers: Option<Command>) {
         self.notice = Some(Notice {
             text: text.into(),
             offers,

@@ -129,7 +129,7 @@ mod tests {
         cluster.run_until(until);
     }
 
-    fn told(cluster: &Cluster) -> String {
+    fn status(cluster: &Cluster) -> String {
         submissions(cluster)[0].state.clone()
     }
 
@@ -139,14 +139,14 @@ mod tests {
         cluster.act(Action::Stop { node: leader }).unwrap();
         ask(&mut cluster, leader);
         let name = node_name(leader);
-        assert_eq!(told(&cluster), format!("sent to {name}"));
+        assert_eq!(status(&cluster), format!("sent to {name}"));
         pass(&mut cluster, 100);
         assert_eq!(
-            told(&cluster),
+            status(&cluster),
             format!("{name} is stopped; the client retries at 2.000 s")
         );
         pass(&mut cluster, 905);
-        assert!(told(&cluster).contains("attempt 2"), "{}", told(&cluster));
+        assert!(status(&cluster).contains("attempt 2"), "{}", status(&cluster));
     }
 
     #[test]
@@ -158,7 +158,7 @@ mod tests {
         cluster.act(Action::Stop { node: NodeId(2) }).unwrap();
         ask(&mut cluster, NodeId(2));
         pass(&mut cluster, 3_000);
-        assert_eq!(told(&cluster), "B is stopped; the client gets no answer");
+        assert_eq!(status(&cluster), "B is stopped; the client gets no answer");
     }
 
     #[test]
@@ -167,12 +167,12 @@ mod tests {
         ask(&mut cluster, leader);
         pass(&mut cluster, 30);
         assert!(
-            told(&cluster).contains("waiting for a majority"),
+            status(&cluster).contains("waiting for a majority"),
             "{}",
-            told(&cluster)
+            status(&cluster)
         );
         cluster.act(Action::Stop { node: leader }).unwrap();
-        assert!(told(&cluster).contains("is stopped"), "{}", told(&cluster));
+        assert!(status(&cluster).contains("is stopped"), "{}", status(&cluster));
     }
 
     #[test]
@@ -186,11 +186,19 @@ mod tests {
             .name;
         drop(messages);
         cluster.act(Action::DropMessage { name }).unwrap();
-        assert!(told(&cluster).starts_with("the request to"), "{}", told(&cluster));
+        assert!(
+            status(&cluster).starts_with("the request to"),
+            "{}",
+            status(&cluster)
+        );
         cluster.act(Action::Pause { node: NodeId(3) }).unwrap();
         ask(&mut cluster, NodeId(3));
         pass(&mut cluster, 100);
-        assert!(told(&cluster).starts_with("C is paused"), "{}", told(&cluster));
+        assert!(
+            status(&cluster).starts_with("C is paused"),
+            "{}",
+            status(&cluster)
+        );
     }
 
     /// A leader may commit an entry that only its followers have on disk (dissertation §10.2.1).
@@ -202,7 +210,7 @@ mod tests {
         pass(&mut cluster, 100);
         let name = node_name(leader);
         let waits = format!("committed; {name} waits for its own disk");
-        assert_eq!(told(&cluster), format!("entry 2 is {waits}"));
+        assert_eq!(status(&cluster), format!("entry 2 is {waits}"));
         assert_eq!(submissions(&cluster)[0].brief, waits);
         let why = Why::of(&cluster, Question::Answer(submissions(&cluster)[0].id));
         assert_eq!(why.numbers[0], format!("Entry 2 is {waits}"));
@@ -229,7 +237,7 @@ mod tests {
             pass(&mut cluster, 2_000);
             let name = node_name(leader);
             assert_eq!(
-                told(&cluster),
+                status(&cluster),
                 format!("entry 2 is {decided}; {name} does not know it yet")
             );
         }

@@ -82,7 +82,7 @@ impl Lab {
         if self.run.jump(to, direction) {
             self.feed.follow(self.run.cluster());
         } else {
-            self.tell(texts::none_there(to, direction), None);
+            self.notify(texts::none_there(to, direction), None);
         }
     }
 
@@ -94,7 +94,7 @@ impl Lab {
             self.feed.follow(self.run.cluster());
             self.keep_pace();
         } else {
-            self.tell(texts::no_stop(direction), None);
+            self.notify(texts::no_stop(direction), None);
         }
     }
 

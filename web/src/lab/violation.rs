@@ -94,7 +94,7 @@ impl Invariants {
             };
             let cause = record.causes.as_slice().last();
             let cause = cause.and_then(|cause| cluster.journal().get(*cause));
-            row.by = cause.map(|cause| i18n::told(cause).title());
+            row.by = cause.map(|cause| i18n::describe(cause).title());
         }
     }
 

@@ -254,7 +254,7 @@ fn matters(record: &Record, campaigns: impl Fn() -> bool) -> bool {
         // A lost message explains why a node has not heard from another one.
         EventKind::Lost(..) => true,
         EventKind::Node(Event::RoleChanged { from, to, .. }) => from != to,
-        _ => i18n::told(record).importance > Importance::Noise,
+        _ => i18n::describe(record).importance > Importance::Noise,
     }
 }
 

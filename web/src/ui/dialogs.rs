@@ -47,15 +47,15 @@ pub fn Dialog(props: &DialogProps) -> Html {
     let close = props.onclose.reform(|_: MouseEvent| ());
     // If the user presses Escape, the browser sends `cancel` and then `close`. The first event already closes
     // the dialog. The second must be ignored, or it would close a dialog that was opened in between.
-    let told = use_mut_ref(|| false);
+    let cancelled = use_mut_ref(|| false);
     let oncancel = {
-        let told = told.clone();
+        let cancelled = cancelled.clone();
         at_itself(&props.onclose, move || {
-            *told.borrow_mut() = true;
+            *cancelled.borrow_mut() = true;
             true
         })
     };
-    let onclose = at_itself(&props.onclose, move || !told.replace(false));
+    let onclose = at_itself(&props.onclose, move || !cancelled.replace(false));
     // The target of a click on the backdrop is the dialog element itself.
     let onclick = at_itself(&props.onclose, || true);
     let title = format!("{}-title", props.name);

@@ -129,7 +129,7 @@ impl Popovers {
             Msg::OpenMenu(node) => self.open_menu(node),
             Msg::Run(node, command) => {
                 if let Some(why) = command.refusal(&lab.facts()) {
-                    lab.tell(why, None);
+                    lab.notify(why, None);
                     return Reply::RENDER;
                 }
                 on_node(command, node, lab);

@@ -56,7 +56,7 @@ impl Autosave {
         let text = saved_runs::run();
         let last = text.as_deref().and_then(SavedRun::read);
         if crashed && text.is_some() {
-            lab.tell(branches_texts::KEPT_AFTER_CRASH, Some(Command::RecentRuns));
+            lab.notify(branches_texts::KEPT_AFTER_CRASH, Some(Command::RecentRuns));
         } else if text.is_some() && last.is_none() {
             saved_runs::save_run(None);
             lab.complain(branches_texts::KEPT_UNREADABLE);
@@ -140,11 +140,11 @@ impl Autosave {
     pub fn save(&mut self, lab: &mut Lab) -> bool {
         // Until the run from the last visit is restored, its saved copy must not be overwritten.
         let has_failed = self.last.is_none() && !self.write(lab);
-        let tells = has_failed && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
-        if tells {
-            lab.tell(branches_texts::NOT_KEPT, Some(Command::Save));
+        let warns = has_failed && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
+        if warns {
+            lab.notify(branches_texts::NOT_KEPT, Some(Command::Save));
         }
-        tells
+        warns
     }
 
     /// Returns `false` if the run is worth keeping and could not be stored.
@@ -185,7 +185,7 @@ impl Autosave {
         lab.restore(*last, run);
         match mistake {
             Some(notice) => lab.complain(notice.text),
-            None => lab.tell(branches_texts::RUN_IS_BACK, Some(Command::StartFresh)),
+            None => lab.notify(branches_texts::RUN_IS_BACK, Some(Command::StartFresh)),
         }
         crash::keep(lab.useful_recording());
         let send = self.send.clone();

@@ -243,10 +243,10 @@ pub fn difference_view(page: &Page) -> Html {
     let Some(compare) = page.lab.compared() else {
         return html! {};
     };
-    let told = |record: &Option<Record>| {
+    let label = |record: &Option<Record>| {
         record.as_ref().map_or_else(
             || texts::NOTHING_MORE.into(),
-            |record| format!("{}: {}", seconds(record.at), i18n::told(record).title()),
+            |record| format!("{}: {}", seconds(record.at), i18n::describe(record).title()),
         )
     };
     let names = [page.lab.branches().current(), compare.other].map(|id| page.lab.branches().name(id));
@@ -261,7 +261,7 @@ pub fn difference_view(page: &Page) -> Html {
                         <p>{ texts::alike_until(&seconds(difference.at())) }</p>
                         <dl>
                             { for names.iter().zip(&difference.sides).map(|(name, record)| html! {
-                                <div><dt>{ name }</dt><dd>{ told(record) }</dd></div>
+                                <div><dt>{ name }</dt><dd>{ label(record) }</dd></div>
                             }) }
                         </dl>
                         </div>

@@ -58,7 +58,7 @@ pub fn submissions(cluster: &Cluster) -> Vec<Submission> {
 }
 
 /// Like [`submissions`], but also explains why the node was allowed to answer each read.
-pub fn submissions_told(cluster: &Cluster) -> Vec<Submission> {
+pub fn describe_submissions(cluster: &Cluster) -> Vec<Submission> {
     let mut all = submissions(cluster);
     let read = |submission: &SubmissionView<'_>| matches!(submission.state, SubmissionState::Read { .. });
     let reads: Vec<SubmissionId> = cluster.submissions().filter(read).map(|read| read.id).collect();

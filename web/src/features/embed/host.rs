@@ -4,7 +4,7 @@
 
 use crate::browser::listen::Listener;
 use crate::browser::window;
-use crate::features::embed::talk::{Ask, Fault, Message, Tell};
+use crate::features::embed::talk::{Ask, Fault, Message, Outgoing};
 use serde::Serialize;
 use serde_wasm_bindgen::{Serializer, from_value};
 use wasm_bindgen::JsValue;
@@ -48,9 +48,9 @@ impl Host {
     }
 
     /// Sends a message. The browser delivers it only if the host page has the expected origin.
-    pub fn tell(&self, tell: &Tell) {
+    pub fn post(&self, outgoing: &Outgoing) {
         let fields = Serializer::new().serialize_missing_as_null(true);
-        if let Ok(message) = tell.serialize(&fields) {
+        if let Ok(message) = outgoing.serialize(&fields) {
             let _ = self.around.post_message(&message, &self.origin);
         }
     }

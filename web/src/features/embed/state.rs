@@ -5,7 +5,7 @@ use crate::browser::{address, later, now};
 use crate::features::command_button::CommandButton;
 use crate::features::embed::host::Host;
 use crate::features::embed::params::Embed;
-use crate::features::embed::talk::{Ask, Fault, Pace, State, Tell, Turn};
+use crate::features::embed::talk::{Ask, Fault, Outgoing, Pace, State, Turn};
 use crate::features::embed::texts;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
@@ -34,7 +34,7 @@ pub enum Msg {
     /// The host page sent a message, which may be invalid.
     Heard(Result<Ask, Fault>),
     /// The timer for sending the next state to the host page has ended.
-    Tell,
+    SendState,
 }
 
 pub struct Embedded {
@@ -48,7 +48,7 @@ pub struct Embedded {
     host: Option<Host>,
     pace: Pace,
     /// Last state sent to the host page; `None` if none was sent.
-    told: Option<State>,
+    last_sent: Option<State>,
     send: Callback<Msg>,
 }
 
@@ -67,7 +67,7 @@ impl Embedded {
             watch: None,
             host,
             pace: Pace::default(),
-            told: None,
+            last_sent: None,
             send,
         }
     }
@@ -78,15 +78,15 @@ impl Embedded {
         match msg {
             Msg::Seen(seen) => self.seen = seen,
             Msg::PointOut => self.point_out(lab),
-            Msg::Tell => {
+            Msg::SendState => {
                 self.pace.woken();
-                self.tell_host(lab, ready);
+                self.notify_host(lab, ready);
             }
-            Msg::Heard(Err(fault)) => self.post(&Tell::Error(fault)),
-            Msg::Heard(Ok(_)) if !ready => self.post(&Tell::Error(Fault::NotReady)),
+            Msg::Heard(Err(fault)) => self.post(&Outgoing::Error(fault)),
+            Msg::Heard(Ok(_)) if !ready => self.post(&Outgoing::Error(Fault::NotReady)),
             Msg::Heard(Ok(ask)) => match self.do_ask(ask, lab) {
                 Ok(render) => return Reply::render_if(render),
-                Err(fault) => self.post(&Tell::Error(fault)),
+                Err(fault) => self.post(&Outgoing::Error(fault)),
             },
         }
         Reply::NOTHING
@@ -104,41 +104,41 @@ impl Embedded {
             }
             Ask::Speed(speed) => lab.set_speed(speed),
             Ask::State => {
-                self.post(&Tell::State(state(lab)));
+                self.post(&Outgoing::State(state(lab)));
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    fn post(&self, tell: &Tell) {
+    fn post(&self, outgoing: &Outgoing) {
         if let Some(host) = &self.host {
-            host.tell(tell);
+            host.post(outgoing);
         }
     }
 
     /// Sends the state to the host page if it has changed, at most ten times a second.
-    pub fn tell_host(&mut self, lab: &Lab, ready: bool) {
+    pub fn notify_host(&mut self, lab: &Lab, ready: bool) {
         if !ready || self.host.is_none() {
             return;
         }
         let state = state(lab);
-        if self.told.as_ref() == Some(&state) {
+        if self.last_sent.as_ref() == Some(&state) {
             return;
         }
         match self.pace.turn(now()) {
             Turn::Now => {
-                let first = self.told.replace(state.clone()).is_none();
+                let first = self.last_sent.replace(state.clone()).is_none();
                 if first {
-                    self.post(&Tell::Ready);
+                    self.post(&Outgoing::Ready);
                 }
-                self.post(&Tell::State(state));
+                self.post(&Outgoing::State(state));
             }
             Turn::In(millis) => {
                 let send = self.send.clone();
                 #[allow(clippy::cast_possible_truncation, reason = "a tenth of a second at most")]
                 later(millis.ceil() as i32, move || {
-                    send.emit(Msg::Tell);
+                    send.emit(Msg::SendState);
                 });
             }
             Turn::Waits => {}
@@ -225,11 +225,11 @@ fn state(lab: &Lab) -> State {
 /// page.
 #[inline(never)]
 pub fn node_list(table: &[Row]) -> Html {
-    let told = table.iter().map(|row| {
+    let items = table.iter().map(|row| {
         let [role, term, .., state, _] = &row.cells;
         html! { <li>{ texts::node(&row.name, role, term, state) }</li> }
     });
-    html! { <ul class="unseen">{ for told }</ul> }
+    html! { <ul class="unseen">{ for items }</ul> }
 }
 
 /// The caption without its buttons.

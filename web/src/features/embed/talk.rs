@@ -145,7 +145,7 @@ fn micros(millis: f64) -> Option<u64> {
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "raftarium", rename_all = "lowercase")]
-pub enum Tell {
+pub enum Outgoing {
     /// The run is loaded, and the frame accepts messages.
     Ready,
     State(State),

@@ -12,7 +12,7 @@ pub use crate::features::inspector::content::message::{Cause, Consequence, Messa
 pub use crate::features::inspector::content::node::{Group, NodeCard, Peer, role};
 pub use crate::features::inspector::content::settings::NodeSettings;
 
-use crate::features::client::content::{Submission, submissions_told};
+use crate::features::client::content::{Submission, describe_submissions};
 use crate::i18n::Text;
 use crate::lab::Selection;
 use crate::lab::why::Question;
@@ -73,7 +73,7 @@ impl Inspector {
     #[inline(never)]
     fn of_selected(cluster: &Cluster, selection: Selection) -> Self {
         match selection {
-            Selection::Client => Self::Client(submissions_told(cluster)),
+            Selection::Client => Self::Client(describe_submissions(cluster)),
             Selection::Node(node) => match Observed::node(cluster, node) {
                 Some(view) => Self::Node(Box::new(node::node_card(cluster, &view))),
                 None => Self::Nothing,

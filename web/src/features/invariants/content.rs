@@ -97,8 +97,8 @@ mod tests {
         settings.rules.vote_checks_log = false;
         let cluster = Cluster::new(settings, 7).unwrap();
         let off = InvariantsView::of(&Invariants::default(), &cluster).off;
-        let told: Vec<_> = off.iter().map(|rule| rule.section).collect();
-        assert_eq!(told, ["§5.4.1"]);
+        let sections: Vec<_> = off.iter().map(|rule| rule.section).collect();
+        assert_eq!(sections, ["§5.4.1"]);
     }
 
     #[test]

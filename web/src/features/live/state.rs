@@ -255,7 +255,7 @@ impl Live {
         let Some(live) = &self.connection else { return };
         let token = live.token.clone();
         if errand.takes_long() {
-            lab.tell(texts::starting(&errand.says), None);
+            lab.notify(texts::starting(&errand.says), None);
         }
         let send = self.send.clone();
         yew::platform::spawn_local(async move {

@@ -50,7 +50,7 @@ pub fn Members(props: &MembersProps) -> Html {
         let manner = manner.clone();
         Callback::from(move |on| {
             manner.set(if on {
-                JointManner::UntilTold
+                JointManner::Manual
             } else {
                 JointManner::WhereNeeded
             });
@@ -82,7 +82,7 @@ pub fn Members(props: &MembersProps) -> Html {
                 }) }
             </div>
             <Switch name="stay-joint" label={texts::STAY_JOINT} help={texts::STAY_JOINT_HELP}
-                    on={*manner == JointManner::UntilTold} onchange={onmanner} />
+                    on={*manner == JointManner::Manual} onchange={onmanner} />
             <p class="quiet" role="status">{ if voters == 0 { texts::NO_VOTERS.into() } else { texts::members_chosen(voters, count(Membership::Learner)) } }</p>
             <button type="button" class="button strong" data-command="members-apply" disabled={voters == 0 || !changed}
                     onclick={onapply}>{ texts::MEMBERS_APPLY }</button>

@@ -25,7 +25,7 @@ pub struct Menu {
 impl Menu {
     pub fn update(&mut self, Msg::NewVersion: Msg, lab: &mut Lab) {
         self.new_version = true;
-        lab.tell(texts::NEW_VERSION, Some(Command::TakeVersion));
+        lab.notify(texts::NEW_VERSION, Some(Command::TakeVersion));
     }
 }
 

@@ -131,12 +131,12 @@ mod tests {
 
     #[test]
     fn histogram_has_a_description_for_screen_readers() {
-        let told = plotted(
+        let label = plotted(
             Kind::Commit,
             &[(MEDIAN, "21 ms".into()), (WORST, "3 s".into())],
             1_204,
         );
-        assert_eq!(told, "Commit latency: 1,204 measured, median 21 ms, worst 3 s");
+        assert_eq!(label, "Commit latency: 1,204 measured, median 21 ms, worst 3 s");
         assert_eq!(column(Kind::Commit, 20_000, Some(30_000), 7), "20 ms to 30 ms: 7");
         assert_eq!(column(Kind::Commit, 50_000, None, 2), "over 50 ms: 2");
     }

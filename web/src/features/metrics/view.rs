@@ -52,13 +52,13 @@ fn part(kind: Kind, metric: Option<&Metric>, onseek: &Callback<EventId>) -> Html
             <h3>{ texts::title(kind) }{ " " }<small>{ texts::meaning(kind) }</small></h3>
             { metric.map_or_else(
                 || html! { <p class="quiet">{ texts::empty(kind) }</p> },
-                |metric| told(kind, metric, onseek),
+                |metric| metric_view(kind, metric, onseek),
             ) }
         </section>
     }
 }
 
-fn told(kind: Kind, metric: &Metric, onseek: &Callback<EventId>) -> Html {
+fn metric_view(kind: Kind, metric: &Metric, onseek: &Callback<EventId>) -> Html {
     let numbers = [
         ("median", texts::MEDIAN, metric.median),
         ("ninety", texts::NINETY, metric.ninety),

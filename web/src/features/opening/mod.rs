@@ -26,7 +26,7 @@ pub struct Opening {
     intro: Option<Intro>,
     reading: Reading,
     /// The latest event when the caption was last looked at.
-    told: Option<EventId>,
+    last_seen: Option<EventId>,
 }
 
 impl Opening {
@@ -93,7 +93,7 @@ impl Opening {
     fn play(&mut self, lab: &mut Lab, wall_micros: u64) -> bool {
         // A visitor who chooses a speed sets the pace.
         if self.newcomer && lab.playing() && lab.speed() == Speed::default() {
-            if std::mem::replace(&mut self.told, lab.event()) != lab.event() {
+            if std::mem::replace(&mut self.last_seen, lab.event()) != lab.event() {
                 lab.follow();
                 self.reading
                     .show(&self.caption(lab).unwrap_or_else(|| lab.caption()));

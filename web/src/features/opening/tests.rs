@@ -221,7 +221,7 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
 }
 
 #[test]
-fn whatever_a_visitor_does_ends_cleanly_and_is_told_truly() {
+fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
     let mut findings = Findings::default();
     let mut seed: u64 = 41;
     for action in actions() {

@@ -49,13 +49,13 @@ mod tests {
         let mut settings = Settings::plain();
         settings.link.loss_per_million = 12_500;
         let run = Run::new(settings, 0x7f3a).unwrap();
-        let told = super::settings(run.cluster(), Some(EventId(12)));
-        let value = |name: Text| told.iter().find(|(other, _)| *other == name).unwrap().1.as_str();
+        let rows = super::settings(run.cluster(), Some(EventId(12)));
+        let value = |name: Text| rows.iter().find(|(other, _)| *other == name).unwrap().1.as_str();
         assert_eq!(value(i18n::SEED), "7f3a");
         assert_eq!(value(share::EVENT), "12");
         assert_eq!(value(i18n::NODES), "5");
         assert_eq!(value(i18n::LOSS), "1.25%");
-        for (name, value) in &told {
+        for (name, value) in &rows {
             assert!(!name.is_empty() && !value.is_empty());
         }
     }

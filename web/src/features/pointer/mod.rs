@@ -270,7 +270,7 @@ fn end_drag(Drag { from, to, right }: Drag, lab: &mut Lab, stage: &Stage) -> Rep
         return Request::Select(None).into();
     }
     if let Some(why) = refuses_walls(lab) {
-        lab.tell(why, None);
+        lab.notify(why, None);
     } else if !right.is_empty() && right.len() < stage.layout().nodes.len() {
         lab.partition(&right, Some(in_parts(stage, Line { a: from, b: to })));
         return Request::Acted.into();

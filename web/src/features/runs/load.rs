@@ -64,7 +64,7 @@ impl Runs {
         };
         match replay.step(SLICE) {
             Ok(Opened::NotYet(replay)) => {
-                lab.tell(i18n::opening(replay.percent()), None);
+                lab.notify(i18n::opening(replay.percent()), None);
                 self.loading = Some(replay);
                 let send = self.send.clone();
                 later(0, move || send.emit(Msg::LoadMore));
@@ -92,9 +92,9 @@ impl Runs {
         if let Some(difference) = difference.filter(|_| cause == Some(DifferenceCause::Edited)) {
             let offers = lab.notice().and_then(|notice| notice.offers);
             let text = with_capital(&i18n::complaint(&difference));
-            lab.tell(text + ".", offers);
+            lab.notify(text + ".", offers);
         }
-        tell_proof(&recording, lab);
+        notify_proof(&recording, lab);
         if let Some(autoplay) = self.autoplay {
             lab.play(autoplay);
         }
@@ -136,12 +136,12 @@ impl Runs {
 }
 
 /// Informs the user if an opened run solves a challenge.
-fn tell_proof(recording: &Recording, lab: &mut Lab) {
+fn notify_proof(recording: &Recording, lab: &mut Lab) {
     let Some((number, Verdict::Solved { moves, .. })) = Lab::judged(recording) else {
         return;
     };
     if let Some(challenge) = OpenLesson::challenge(number) {
         let title = challenge.title.plain(language());
-        lab.tell(tour_texts::proves(&title, moves, challenge.par), None);
+        lab.notify(tour_texts::proves(&title, moves, challenge.par), None);
     }
 }

@@ -66,7 +66,7 @@ impl Runs {
             autosave.forget_last();
             let opened = Recording::from_json(&text).and_then(|recording| lab.open(&recording));
             match opened {
-                Ok(()) => lab.tell(i18n::REOPENED, None),
+                Ok(()) => lab.notify(i18n::REOPENED, None),
                 Err(error) => lab.complain(i18n::complaint(&error)),
             }
         } else if !start.faults.is_empty() {

@@ -18,7 +18,7 @@ const LETTER: f64 = 0.56;
 const LEADING: f64 = 1.35;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tells {
+pub enum LineKind {
     What,
     Why,
     /// The run and its current time.
@@ -28,7 +28,7 @@ pub enum Tells {
 /// A centred line of text under the picture.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Line {
-    pub tells: Tells,
+    pub kind: LineKind,
     pub text: String,
     /// The vertical position of the baseline, in pixels of the stage.
     pub y: f64,
@@ -51,21 +51,21 @@ impl Caption {
         let narrow = stage.width < NARROW_BELOW;
         let (big, small, most) = if narrow { (16.0, 12.0, 2) } else { (19.0, 13.0, 1) };
         let parts = [
-            (Tells::What, what, big, most),
-            (Tells::Why, why, small, most),
-            (Tells::When, when, 12.0, 1),
+            (LineKind::What, what, big, most),
+            (LineKind::Why, why, small, most),
+            (LineKind::When, when, 12.0, 1),
         ];
         let top = (drawn.top - HEAD).max(0.0);
         let mut y = drawn.bottom.max(top) + MARGIN / 2.0;
         let mut lines = Vec::new();
-        for (tells, text, size, most) in parts {
+        for (kind, text, size, most) in parts {
             let broken = wrap(text, letters(stage.width - 2.0 * MARGIN, size), most);
             // Reserve space for missing lines, so that all pictures have the same size.
             for line in 0..most {
                 y += size * LEADING;
                 if let Some(text) = broken.get(line) {
                     lines.push(Line {
-                        tells,
+                        kind,
                         text: text.clone(),
                         y,
                         size,
@@ -143,17 +143,17 @@ mod tests {
     #[test]
     fn lines_of_text_below_an_exported_stage_do_not_overlap() {
         let caption = Caption::of(WIDE, DRAWN, ["B leads.", "It was first", "seed 2a"]);
-        let told: Vec<_> = caption
+        let lines: Vec<_> = caption
             .lines
             .iter()
-            .map(|line| (line.tells, line.text.as_str()))
+            .map(|line| (line.kind, line.text.as_str()))
             .collect();
         assert_eq!(
-            told,
+            lines,
             [
-                (Tells::What, "B leads."),
-                (Tells::Why, "It was first"),
-                (Tells::When, "seed 2a")
+                (LineKind::What, "B leads."),
+                (LineKind::Why, "It was first"),
+                (LineKind::When, "seed 2a")
             ]
         );
         let ordered = caption

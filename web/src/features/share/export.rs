@@ -220,7 +220,7 @@ impl Export {
 
     /// Shows a confirmation that disappears after a few seconds.
     pub fn confirm(&self, text: String, lab: &mut Lab) {
-        lab.tell(text.clone(), None);
+        lab.notify(text.clone(), None);
         let send = self.send.clone();
         later(INFORM_MILLIS, move || {
             send.emit(Msg::Informed(text));
@@ -250,7 +250,7 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
     let caption = lab.caption();
     let scene = Scene::of(lab, motion);
     let term = scene.nodes.iter().map(|node| node.term).max().unwrap_or(0);
-    let told = [
+    let sentences = [
         caption.says,
         caption.why.clone(),
         texts::moment(lab.cluster().seed(), &seconds(lab.now()), term),
@@ -259,7 +259,7 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
     let caption = Caption::of(
         layout.size,
         layout.areas.network.and(layout.areas.board),
-        told.each_ref().map(String::as_str),
+        sentences.each_ref().map(String::as_str),
     );
     Some((picture::svg(stage.element(), &caption)?, caption))
 }
@@ -280,7 +280,7 @@ fn fragment(lab: &mut Lab) -> Option<String> {
     match link.to_fragment_with(lab.note()) {
         Ok(fragment) => return Some(fragment),
         Err(LinkError::TooLong { most, .. }) => {
-            lab.tell(i18n::link_too_long(most >> 10), Some(Command::Save));
+            lab.notify(i18n::link_too_long(most >> 10), Some(Command::Save));
         }
         Err(error) => lab.complain(i18n::complaint(&error)),
     }

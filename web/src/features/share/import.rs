@@ -86,7 +86,7 @@ impl Import {
         )]
         let bytes = file.size() as u64;
         if watches {
-            lab.tell(lab_texts::NO_OTHER_RUNS, None);
+            lab.notify(lab_texts::NO_OTHER_RUNS, None);
             return;
         }
         if bytes > FILE_BYTES_MAX {

@@ -4,7 +4,7 @@
 //! `features/share/caption.rs` chooses the visible part and the text below it.
 
 use crate::browser::{files, window};
-use crate::features::share::caption::{Caption, Tells};
+use crate::features::share::caption::{Caption, LineKind};
 use crate::ui::geometry::push_decimal;
 use js_sys::{Function, Promise};
 use wasm_bindgen::prelude::Closure;
@@ -49,8 +49,8 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
     }
     set(&picture, "viewBox", frame.trim_end());
     set(&picture, "role", "img");
-    let told: Vec<&str> = caption.lines.iter().map(|line| line.text.as_str()).collect();
-    add(&document, &picture, "title")?.set_text_content(Some(&told.join(" ")));
+    let sentences: Vec<&str> = caption.lines.iter().map(|line| line.text.as_str()).collect();
+    add(&document, &picture, "title")?.set_text_content(Some(&sentences.join(" ")));
     let paper = add(&document, &picture, "rect")?;
     set_numbers(
         &paper,
@@ -65,10 +65,10 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
     copy_children(&document, stage, &picture, false);
     for line in &caption.lines {
         let text = add(&document, &picture, "text")?;
-        let (ink, letters) = match line.tells {
-            Tells::What => ("--ink", "--sans"),
-            Tells::Why => ("--muted", "--sans"),
-            Tells::When => ("--muted", "--mono"),
+        let (ink, letters) = match line.kind {
+            LineKind::What => ("--ink", "--sans"),
+            LineKind::Why => ("--muted", "--sans"),
+            LineKind::When => ("--muted", "--mono"),
         };
         set_numbers(
             &text,

@@ -197,7 +197,7 @@ impl DiagramPanel {
             Some(Rc::new(Line {
                 id: event,
                 at: record.at,
-                description: i18n::told(record),
+                description: i18n::describe(record),
             }))
         };
         let beside = self.view.dot_of(picked.event).map(|dot| dot.events.as_slice());

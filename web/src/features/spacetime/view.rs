@@ -80,7 +80,7 @@ fn said(props: &SpacetimeProps) -> Html {
     let (event, effects) = (picked.event, picked.effects);
     html! {
         <>
-            { for props.picked.lines.iter().map(|line| told(line, event)) }
+            { for props.picked.lines.iter().map(|line| line_view(line, event)) }
             <div class="st-acts-on">
                 <button type="button" class="button small" data-command="why-picked" onclick={props.onwhy.reform(move |_| event)}>
                     { why_texts::WHY_BUTTON }
@@ -95,7 +95,7 @@ fn said(props: &SpacetimeProps) -> Html {
     }
 }
 
-fn told(line: &Line, picked: EventId) -> Html {
+fn line_view(line: &Line, picked: EventId) -> Html {
     let description = &line.description;
     let why = crate::features::story::view::why(description.why.as_deref(), description.section);
     let main = line.id == picked;

@@ -91,7 +91,7 @@ impl Narrator {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::story::lines::Told;
+    use crate::lab::story::lines::LineContent;
     use raft_sim::Instant;
 
     fn line(id: u64) -> Rc<Line> {
@@ -101,10 +101,10 @@ mod tests {
             at: Instant(id),
             is_request: false,
             has_causes: true,
-            told: Told {
+            content: LineContent {
                 subject: "B".to_owned(),
                 says: format!("commits entry {id}"),
-                ..Told::default()
+                ..LineContent::default()
             },
         })
     }
@@ -167,7 +167,7 @@ mod tests {
     #[test]
     fn narrator_keeps_the_case_of_a_key() {
         let mut line = Line::clone(&line(1));
-        line.told.subject = "x=5".to_owned();
+        line.content.subject = "x=5".to_owned();
         let said = Narrator::default().hear(&[Rc::new(line)], &caption(1), 0.0);
         assert!(said.unwrap().starts_with("x=5 "));
     }

@@ -82,25 +82,25 @@ impl PartialEq for StoryLineProps {
 #[component]
 fn StoryLine(props: &StoryLineProps) -> Html {
     let line = &props.line;
-    let (event, told) = (line.event, &line.told);
+    let (event, content) = (line.event, &line.content);
     let onclick = props.onseek.reform(move |_| event);
-    let goes_on = told.state == State::GoesOn;
-    let state = match told.state {
+    let goes_on = content.state == State::GoesOn;
+    let state = match content.state {
         State::Still => "still",
         State::GoesOn => "goes-on",
         State::Stuck => "stuck",
         State::Bad => "bad",
     };
-    let hue = told.term.map(|term| hue(term.0).to_string());
+    let hue = content.term.map(|term| hue(term.0).to_string());
     html! {
         <li class="story-line" data-state={state} data-hue={hue} data-in-caption={props.is_in_caption.then_some("true")} data-event={event.0.to_string()}>
             <button type="button" class="story-go" {onclick} title={i18n::GO_THERE}>
                 <span class="story-time">
                     { if goes_on && props.newest { texts::NOW.to_owned() } else { seconds(line.at) } }
                 </span>
-                <span class="story-title"><b>{ &told.subject }</b>{ " " }{ &told.says }{ "." }</span>
-                { for told.disks.map(disks) }
-                if !told.why.is_empty() { <span class="story-why">{ &told.why }{ "." }</span> }
+                <span class="story-title"><b>{ &content.subject }</b>{ " " }{ &content.says }{ "." }</span>
+                { for content.disks.map(disks) }
+                if !content.why.is_empty() { <span class="story-why">{ &content.why }{ "." }</span> }
             </button>
             if line.has_causes {
                 <button type="button" class="why-link" data-command="why" data-why={event.0.to_string()}>{ why_texts::WHY_BUTTON }</button>

@@ -184,7 +184,7 @@ impl TimelineView {
                 title: i18n::reign(node_name(reign.leader), reign.term.0),
             }
         });
-        let told = |at: Instant, what: &str| format!("{}: {what}", seconds(at));
+        let timed = |at: Instant, what: &str| format!("{}: {what}", seconds(at));
         let ticks = drawn(shown, &timeline.actions, |done| done.stamp.at);
         let ticks = ticks.into_iter().map(|number| {
             let Stamped { stamp, action } = &timeline.actions[number];
@@ -193,7 +193,7 @@ impl TimelineView {
                 action: number,
                 text: texts::mark(action),
                 splits: matches!(action, Action::Partition { .. }),
-                title: told(stamp.at, &i18n::action(action)),
+                title: timed(stamp.at, &i18n::action(action)),
             }
         });
         let flags = flags(timeline)
@@ -202,7 +202,7 @@ impl TimelineView {
         let flags = flags.map(|(instant, event, invariant)| Flag {
             at: at(instant),
             event,
-            title: told(instant, &i18n::broken(i18n::invariant_name(invariant))),
+            title: timed(instant, &i18n::broken(i18n::invariant_name(invariant))),
         });
         let whole = Span::whole(end);
         Self {

@@ -77,7 +77,7 @@ impl Head {
     }
 
     /// Shows the time on the clock.
-    pub fn tell(&self, now: Instant) {
+    pub fn show_time(&self, now: Instant) {
         // Change the existing text node, because a new one would cause another layout.
         let letters = self.clock.cast::<Element>().and_then(|clock| clock.first_child());
         let text = seconds(now);
@@ -88,7 +88,7 @@ impl Head {
         }
     }
 
-    /// Updates the time for screen readers. Called less often than [`Self::tell`].
+    /// Updates the time for screen readers. Called less often than [`Self::show_time`].
     pub fn say(&self, now: Instant, end: Instant) {
         let Some(slider) = self.slider.cast::<Element>() else {
             return;

@@ -27,7 +27,7 @@ impl Lab {
     /// gives the reason.
     pub fn act(&mut self, action: Action) -> bool {
         if let Some(why) = self.refusal(&action) {
-            self.tell(why, None);
+            self.notify(why, None);
             return false;
         }
         if self.acts() {
@@ -72,12 +72,12 @@ impl Lab {
             if was_real {
                 self.begin_what_if();
             } else if self.lesson.is_none() {
-                self.tell(texts::branch_grown(&old, &new), Some(Command::PreviousBranch));
+                self.notify(texts::branch_grown(&old, &new), Some(Command::PreviousBranch));
                 if let Some(notice) = &mut self.notice {
                     notice.also = Some(Command::Compare);
                 }
             }
-            self.tell_forgotten(gone);
+            self.notify_forgotten(gone);
         }
         self.compare_anew();
     }
@@ -108,9 +108,9 @@ impl Lab {
                 if self.plant(run) {
                     let old = self.branches.previous().map(|id| self.branches.name(id));
                     let text = texts::run_begun(Some(&old.unwrap_or_default()), same_seed, kept);
-                    self.tell(text, Some(Command::PreviousBranch));
+                    self.notify(text, Some(Command::PreviousBranch));
                 } else if kept.is_some() {
-                    self.tell(texts::run_begun(None, same_seed, kept), None);
+                    self.notify(texts::run_begun(None, same_seed, kept), None);
                 }
             }
             Err(error) => self.complain(i18n::complaint(&error)),
@@ -133,9 +133,9 @@ impl Lab {
         self.playing = false;
         let offers = kept.then_some(Command::PreviousBranch);
         if of_another_core {
-            self.tell(i18n::OPENED_OF_ANOTHER_CORE, offers);
+            self.notify(i18n::OPENED_OF_ANOTHER_CORE, offers);
         } else if kept {
-            self.tell(i18n::OPENED, offers);
+            self.notify(i18n::OPENED, offers);
         }
     }
 
@@ -152,7 +152,7 @@ impl Lab {
         let before = self.replace(run);
         self.home = visited.or(Some(home));
         let gone = self.branches.plant((!idle).then_some(before), self.playing);
-        self.tell_forgotten(gone);
+        self.notify_forgotten(gone);
         !idle
     }
 
@@ -181,9 +181,9 @@ impl Lab {
         self.branches.set_aside(stays.then_some(before), name);
     }
 
-    fn tell_forgotten(&mut self, gone: Option<String>) {
+    fn notify_forgotten(&mut self, gone: Option<String>) {
         if let Some(name) = gone {
-            self.tell(texts::branch_forgotten(&name), Some(Command::UndoDelete));
+            self.notify(texts::branch_forgotten(&name), Some(Command::UndoDelete));
         }
     }
 
@@ -211,7 +211,7 @@ impl Lab {
         let follow = compared.map(|other| if other == to { from } else { other });
         match follow {
             Some(other) => self.compare_with(other),
-            None => self.tell(
+            None => self.notify(
                 texts::switched(&self.branches.name(to)),
                 Some(Command::PreviousBranch),
             ),
@@ -243,14 +243,14 @@ impl Lab {
             self.switch_back();
         }
         if let Some(name) = self.branches.delete(id) {
-            self.tell(texts::branch_deleted(&name), Some(Command::UndoDelete));
+            self.notify(texts::branch_deleted(&name), Some(Command::UndoDelete));
         }
     }
 
     pub fn undo_delete(&mut self) {
         if let Some(id) = self.branches.undo_delete() {
             let name = self.branches.name(id);
-            self.tell(texts::branch_restored(&name), None);
+            self.notify(texts::branch_restored(&name), None);
         }
     }
 

@@ -81,13 +81,13 @@ fn beside<'a>(journal: &'a Journal, record: &'a Record, node: NodeId) -> impl It
         .min();
     let records = first.into_iter().flat_map(|first| journal.since(*first));
     let before = records.take_while(|other| other.id < record.id);
-    let own = before.filter(move |other| other.node == Some(node) && tells(&other.what));
+    let own = before.filter(move |other| other.node == Some(node) && can_cause(&other.what));
     own.filter(|other| other.causes.as_slice().iter().any(|cause| causes.contains(cause)))
         .map(|other| other.id)
 }
 
 /// Returns `true` if an event can cause later ones on the same node.
-const fn tells(what: &EventKind) -> bool {
+const fn can_cause(what: &EventKind) -> bool {
     match what {
         EventKind::Node(event) => !matches!(
             event,

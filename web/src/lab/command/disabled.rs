@@ -115,8 +115,8 @@ mod tests {
                     assert_eq!(why, None, "{}", entry.name);
                 } else if matches!(entry.group, Group::Node) {
                     // `Unsuspend` needs no reason, because its button appears only for suspended nodes.
-                    let told = why.is_some() || entry.command == Command::Unsuspend;
-                    assert!(told, "{} while {:?}", entry.name, facts.node);
+                    let is_explained = why.is_some() || entry.command == Command::Unsuspend;
+                    assert!(is_explained, "{} while {:?}", entry.name, facts.node);
                 }
             }
         }

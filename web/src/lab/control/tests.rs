@@ -64,8 +64,8 @@ fn new_timeouts_are_announced_and_apply_at_once() {
     let follower = lab.cluster().node_ids().find(|node| *node != leader).unwrap();
     lab.choose_preset(Preset::Wan);
     let said = lab.notice().unwrap().text.clone();
-    let told = "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms";
-    assert!(said.contains(told), "{said}");
+    let expected = "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms";
+    assert!(said.contains(expected), "{said}");
     lab.choose_preset(Preset::Flaky);
     let said = lab.notice().unwrap().text.clone();
     assert!(

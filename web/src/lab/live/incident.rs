@@ -83,7 +83,7 @@ impl Lab {
         incident.branch = self.branches.current();
         self.branches.rename(incident.branch, &texts::INCIDENT);
         let says = texts::incident_opened(broken.is_some(), &incident.missing, incident.is_of_another_core);
-        self.tell(says, kept.then_some(Command::PreviousBranch));
+        self.notify(says, kept.then_some(Command::PreviousBranch));
         self.real.incidents.push(incident);
     }
 

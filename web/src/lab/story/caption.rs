@@ -30,11 +30,11 @@ impl Caption {
         let Some(line) = feed.latest() else {
             return Self::without_story(cluster);
         };
-        let told = &line.told;
-        let mut why = told.why.clone();
+        let content = &line.content;
+        let mut why = content.why.clone();
         // Mention a leader of an older term that is still running, unless the line already mentions it.
         if let Some((older, term)) = older_leader(cluster)
-            && !told.says.contains(&texts::still(older, term))
+            && !content.says.contains(&texts::still(older, term))
         {
             why = [why, texts::still_leads(older, term)]
                 .into_iter()

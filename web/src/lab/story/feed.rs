@@ -72,7 +72,7 @@ impl Feed {
     }
 
     /// Switches the list of all events on or off.
-    pub fn tell_every(&mut self, every: bool, journal: &Journal) {
+    pub fn list_every_event(&mut self, every: bool, journal: &Journal) {
         if std::mem::replace(&mut self.every, every) != every {
             self.lines.clear();
             self.next = EventId(0);
@@ -163,11 +163,11 @@ mod tests {
         let mut feed = Feed::default();
         feed.follow(&cluster);
         assert!(feed.lines.is_empty() && !feed.story().is_empty());
-        feed.tell_every(true, cluster.journal());
+        feed.list_every_event(true, cluster.journal());
         let mut fresh = every();
         fresh.follow(&cluster);
         assert_eq!(ids(&feed), ids(&fresh));
-        feed.tell_every(false, cluster.journal());
+        feed.list_every_event(false, cluster.journal());
         assert!(feed.lines.is_empty());
     }
 

@@ -43,7 +43,7 @@ pub struct Line {
     /// The event to show when the user clicks the line.
     pub event: EventId,
     pub at: Instant,
-    pub told: Told,
+    pub content: LineContent,
     /// True if the line is about a request of a client.
     pub is_request: bool,
     /// False if nothing in the run caused the event, as for an action. "Why?" then has nothing to show.
@@ -52,7 +52,7 @@ pub struct Line {
 
 /// The texts and the state of a line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Told {
+pub struct LineContent {
     /// The subject of the sentence, in bold: "x=5", "B", "You".
     pub subject: String,
     /// The rest of the sentence: "is committed".
@@ -90,16 +90,16 @@ pub enum State {
 impl Line {
     /// The whole sentence, without its full stop: "x=5 is committed".
     pub fn title(&self) -> String {
-        format!("{} {}", self.told.subject, self.told.says)
+        format!("{} {}", self.content.subject, self.content.says)
     }
 }
 
 /// The lines of the story, and the state needed to update them.
 #[derive(Debug, Default)]
 pub struct Lines {
-    teller: Teller,
+    story: Story,
     /// Saved states at earlier events, oldest first.
-    marks: Vec<Teller>,
+    marks: Vec<Story>,
     /// The lines to show, newest first.
     shown: Vec<Rc<Line>>,
 }
@@ -110,36 +110,36 @@ impl Lines {
         let (journal, settings) = (cluster.journal(), cluster.settings());
         let deduplicates = settings.client.sessions && settings.host_rules.commands_done_once;
         let end = journal.end();
-        if end == self.teller.next {
+        if end == self.story.next {
             return;
         }
-        if end < self.teller.next {
+        if end < self.story.next {
             while self.marks.last().is_some_and(|mark| mark.next > end) {
                 self.marks.pop();
             }
-            self.teller = self.marks.last().cloned().unwrap_or_default();
+            self.story = self.marks.last().cloned().unwrap_or_default();
         }
         // The journal has dropped events that were not processed yet. They may have finished open lines, so
         // start again.
-        if self.teller.next < journal.start() {
-            self.teller = Teller::default();
+        if self.story.next < journal.start() {
+            self.story = Story::default();
             self.marks.clear();
         }
-        self.teller.network.reads_skip_apply = !settings.rules.reads_wait_for_apply;
-        for record in journal.since(self.teller.next.max(journal.start())) {
+        self.story.network.reads_skip_apply = !settings.rules.reads_wait_for_apply;
+        for record in journal.since(self.story.next.max(journal.start())) {
             let marked = self.marks.last().map_or(0, |mark| mark.next.0);
             if record.id.0 >= marked + EVENTS_PER_MARK {
-                self.teller.next = record.id;
-                self.marks.push(self.teller.clone());
+                self.story.next = record.id;
+                self.marks.push(self.story.clone());
                 if self.marks.len() > MARKS_MAX {
                     self.marks.remove(0);
                 }
             }
-            self.teller.network.measure(record, journal);
+            self.story.network.measure(record, journal);
             let is_by_user = matches!(record.what, EventKind::Acted(_)) && by_user.contains(record);
-            self.teller.take(record, is_by_user, deduplicates);
+            self.story.take(record, is_by_user, deduplicates);
         }
-        self.teller.next = end;
+        self.story.next = end;
         self.show();
     }
 
@@ -149,12 +149,12 @@ impl Lines {
 
     /// Updates `shown`. Unchanged lines keep their `Rc`, so that they are not rendered again.
     fn show(&mut self) {
-        let open = self.teller.open.iter().map(|tale| {
-            let line = tale.line(&self.teller.network, self.teller.newest);
+        let open = self.story.open.iter().map(|tale| {
+            let line = tale.line(&self.story.network, self.story.newest);
             let old = self.shown.iter().find(|old| old.id == line.id && ***old == line);
             old.map_or_else(|| Rc::new(line), Rc::clone)
         });
-        let mut lines: Vec<_> = open.chain(self.teller.told.iter().cloned()).collect();
+        let mut lines: Vec<_> = open.chain(self.story.finished.iter().cloned()).collect();
         lines.sort_by_key(|line| std::cmp::Reverse((line.event, line.id)));
         self.shown = command::merge_losses(lines);
     }
@@ -162,7 +162,7 @@ impl Lines {
 
 /// The state of the story after processing the journal up to `next`.
 #[derive(Clone, Debug, Default)]
-struct Teller {
+struct Story {
     next: EventId,
     network: Network,
     retries: Retries,
@@ -173,7 +173,7 @@ struct Teller {
     /// The lines that may still change, oldest first.
     open: Vec<Tale>,
     /// Finished lines, oldest first.
-    told: Vec<Rc<Line>>,
+    finished: Vec<Rc<Line>>,
 }
 
 /// A line that may still change.
@@ -185,7 +185,7 @@ struct Tale {
     has_causes: bool,
     about: About,
     /// The text when the line was last at the top. Only for lines whose text depends on the present network.
-    written: Option<Told>,
+    written: Option<LineContent>,
 }
 
 #[derive(Clone, Debug)]
@@ -214,22 +214,22 @@ impl Tale {
             at: self.at,
             is_request: matches!(self.about, About::Command(_)),
             has_causes: self.has_causes,
-            told: written.unwrap_or_else(|| self.told(network)),
+            content: written.unwrap_or_else(|| self.content(network)),
         }
     }
 
-    fn told(&self, network: &Network) -> Told {
+    fn content(&self, network: &Network) -> LineContent {
         match &self.about {
-            About::Command(command) => command.told(network),
-            About::Election(election) => election.told(network),
-            About::Action(action) => action.told(),
-            About::Happening(happening) => happening.told(),
+            About::Command(command) => command.content(network),
+            About::Election(election) => election.content(network),
+            About::Action(action) => action.content(),
+            About::Happening(happening) => happening.content(),
         }
     }
 
     fn write(&mut self, network: &Network) {
         if matches!(self.about, About::Command(_) | About::Election(_)) {
-            self.written = Some(self.told(network));
+            self.written = Some(self.content(network));
         }
     }
 
@@ -243,7 +243,7 @@ impl Tale {
     }
 }
 
-impl Teller {
+impl Story {
     fn take(&mut self, record: &Record, is_by_user: bool, deduplicates: bool) {
         // This record may put another line on top. Messages and timers, which are most records, never do.
         if !matches!(
@@ -276,7 +276,7 @@ impl Teller {
         }
         for line in self.retries.take(record, &self.network, deduplicates) {
             self.newest = line.id;
-            self.told.push(Rc::new(line));
+            self.finished.push(Rc::new(line));
         }
     }
 
@@ -324,26 +324,26 @@ impl Teller {
             .or_else(|| Happening::begins(record, &self.network).map(About::Happening))
     }
 
-    /// Moves finished lines from `open` to `told`.
+    /// Moves finished lines from `open` to `finished`.
     fn close(&mut self) {
         if !self.open.iter().any(Tale::is_over) {
             return;
         }
-        let (network, newest, told) = (&self.network, self.newest, &mut self.told);
+        let (network, newest, finished) = (&self.network, self.newest, &mut self.finished);
         self.open.retain(|tale| {
             let over = tale.is_over();
             if over {
-                told.push(Rc::new(tale.line(network, newest)));
+                finished.push(Rc::new(tale.line(network, newest)));
             }
             !over
         });
         // A cluster under load commits hundreds of commands between two elections, so drop requests first.
-        let mut spare = told.len().saturating_sub(LINES_MAX);
-        told.retain(|line| {
+        let mut spare = finished.len().saturating_sub(LINES_MAX);
+        finished.retain(|line| {
             let is_dropped = spare > 0 && line.is_request;
             spare -= usize::from(is_dropped);
             !is_dropped
         });
-        told.drain(..spare);
+        finished.drain(..spare);
     }
 }

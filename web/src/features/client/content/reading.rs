@@ -22,7 +22,7 @@ pub(crate) fn rights(cluster: &Cluster, reads: &[SubmissionId]) -> Vec<(Submissi
     });
     let mut found: Vec<(SubmissionId, String)> = Vec::new();
     for (id, node, causes) in answers {
-        if found.iter().all(|(told, _)| *told != id) {
+        if found.iter().all(|(known, _)| *known != id) {
             found.push((id, right(cluster, node, causes)));
         }
         if found.len() == reads.len() {
@@ -82,7 +82,7 @@ mod tests {
     use raft_sim::{Action, Instant, Observed, Settings};
 
     /// Returns the explanations for a read at the leader and a read at a follower.
-    fn told(lease: bool) -> [String; 2] {
+    fn explanations(lease: bool) -> [String; 2] {
         let mut settings = Settings::plain();
         settings.reads.lease = lease;
         let mut cluster = Cluster::new(settings, 7).unwrap();
@@ -95,15 +95,15 @@ mod tests {
         }
         cluster.run_until(Instant(1_500_000));
         let reads: Vec<_> = cluster.submissions().map(|read| read.id).collect();
-        let mut told = rights(&cluster, &reads);
-        told.sort_by_key(|(id, _)| *id);
-        [told[0].1.clone(), told[1].1.clone()]
+        let mut found = rights(&cluster, &reads);
+        found.sort_by_key(|(id, _)| *id);
+        [found[0].1.clone(), found[1].1.clone()]
     }
 
     /// Read-only requests are described in §8 of the paper.
     #[test]
     fn read_explanation_mentions_majority_that_confirmed_leader() {
-        let [leader, follower] = told(false);
+        let [leader, follower] = explanations(false);
         assert!(leader.contains("a majority confirmed"), "{leader}");
         assert!(
             follower.contains("asked the leader") && !follower.contains("lease"),
@@ -114,7 +114,7 @@ mod tests {
     /// Leases are described in §6.4.1 of the dissertation.
     #[test]
     fn read_explanation_mentions_lease_if_lease_reads_are_enabled() {
-        let [leader, follower] = told(true);
+        let [leader, follower] = explanations(true);
         assert!(leader.contains("lease"), "{leader}");
         assert!(follower.contains("lease"), "{follower}");
     }

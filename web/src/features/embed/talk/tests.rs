@@ -29,9 +29,9 @@ fn seek_to(millis: Value, event: Value) -> Message {
     }
 }
 
-fn told(tell: &Tell) -> serde_json::Map<String, serde_json::Value> {
-    let told = serde_json::to_value(tell).unwrap();
-    told.as_object().unwrap().clone()
+fn serialized(outgoing: &Outgoing) -> serde_json::Map<String, serde_json::Value> {
+    let json = serde_json::to_value(outgoing).unwrap();
+    json.as_object().unwrap().clone()
 }
 
 fn state() -> State {
@@ -159,7 +159,7 @@ fn embedded_page_does_not_reply_to_error_messages() {
 
 #[test]
 fn state_message_of_an_embedded_page_contains_time_and_leader() {
-    let fields = told(&Tell::State(state()));
+    let fields = serialized(&Outgoing::State(state()));
     assert_eq!(fields["raftarium"], "state");
     assert_eq!(fields["playing"], true);
     assert_eq!(fields["millis"], 2_000.0);
@@ -185,8 +185,12 @@ fn embedding_guide_documents_every_message_field_and_error() {
         named(&format!("`{}`", fault.code()));
         assert!(fault.says().ends_with('.'), "{}", fault.says());
     }
-    for tell in [Tell::Ready, Tell::State(state()), Tell::Error(Fault::NotReady)] {
-        for (name, value) in told(&tell) {
+    for outgoing in [
+        Outgoing::Ready,
+        Outgoing::State(state()),
+        Outgoing::Error(Fault::NotReady),
+    ] {
+        for (name, value) in serialized(&outgoing) {
             match value.as_str() {
                 Some(kind) if name == "raftarium" => named(&format!("{name}: \"{kind}\"")),
                 _ => named(&format!("{name}: ")),

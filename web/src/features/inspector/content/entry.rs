@@ -88,7 +88,7 @@ fn copy(cluster: &Cluster, node: NodeId, index: Index, id: Option<LogId>) -> Cop
 
 /// The journal's events about one entry.
 #[derive(Default)]
-struct Told {
+struct EntryEvents {
     written: Option<(Instant, NodeId, EventId)>,
     committed: Option<(Instant, NodeId, EventId)>,
     applied: Option<(Instant, NodeId, EventId)>,
@@ -97,7 +97,7 @@ struct Told {
     session: Option<u64>,
 }
 
-impl Told {
+impl EntryEvents {
     fn hear(&mut self, record: &Record, id: LogId) {
         let index = id.index;
         let here = record.node.map(|node| (record.at, node, record.id));
@@ -125,30 +125,30 @@ impl Told {
 }
 
 fn rows(cluster: &Cluster, entry: &EntryView, text: String) -> Vec<Row> {
-    let mut told = Told::default();
+    let mut events = EntryEvents::default();
     for record in cluster.journal().iter() {
-        told.hear(record, entry.id);
+        events.hear(record, entry.id);
     }
     let mut rows = vec![
         Row::new(i18n::TERM, entry.id.term.to_string()),
         Row::new(texts::COMMAND_ROW, text),
     ];
     for (name, when) in [
-        (texts::WRITTEN_FIRST, told.written),
-        (texts::COMMITTED_FIRST, told.committed),
-        (texts::APPLIED_FIRST, told.applied),
+        (texts::WRITTEN_FIRST, events.written),
+        (texts::COMMITTED_FIRST, events.committed),
+        (texts::APPLIED_FIRST, events.applied),
     ] {
         if let Some((at, node, event)) = when {
             let row = Row::new(name, texts::at_node(&seconds(at), node_name(node)));
             rows.push(row.asked(Question::Event(event)));
         }
     }
-    if let Some(request) = told.asked {
+    if let Some(request) = events.asked {
         rows.push(Row::new(texts::ASKED_FOR, texts::request(request.0)));
-        if let Some(session) = told.session.filter(|_| cluster.settings().client.sessions) {
+        if let Some(session) = events.session.filter(|_| cluster.settings().client.sessions) {
             rows.push(Row::new(texts::IN_SESSION, session.to_string()));
         }
-        if let Some(at) = told.answered {
+        if let Some(at) = events.answered {
             rows.push(Row::new(texts::ANSWERED, seconds(at)).asked(Question::Answer(request)));
         }
     }

@@ -195,7 +195,7 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
             Row::new(texts::AS_ENTRY, place(entry)),
             Row::new(texts::ANSWER, texts::REPLACED.to_string()),
         ],
-        _ => vec![Row::new(texts::ANSWER, texts::CANNOT_TELL.to_string())],
+        _ => vec![Row::new(texts::ANSWER, texts::ANSWER_UNKNOWN.to_string())],
     }
 }
 
@@ -278,7 +278,7 @@ fn causes(cluster: &Cluster, carried: MessagePreview<'_>) -> Vec<Cause> {
         .map(|record| Cause {
             event: record.id,
             at: record.at,
-            description: all::told(record),
+            description: all::describe(record),
         })
         .collect()
 }
@@ -286,17 +286,21 @@ fn causes(cluster: &Cluster, carried: MessagePreview<'_>) -> Vec<Cause> {
 /// Selects the most important events of the preview: changes to the cluster if there are any, otherwise
 /// smaller steps, otherwise all events.
 fn consequences(records: &[Record], now: Instant) -> Vec<Consequence> {
-    let told: Vec<_> = records
+    let descriptions: Vec<_> = records
         .iter()
-        .map(|record| (record.at, all::told(record)))
+        .map(|record| (record.at, all::describe(record)))
         .collect();
     let weight = |description: &Description| description.importance;
-    let most = told.iter().map(|(_, description)| weight(description)).max();
+    let most = descriptions
+        .iter()
+        .map(|(_, description)| weight(description))
+        .max();
     // Include the steps at the time of arrival, because they explain the events that follow.
     let shown = |at: Instant, description: &Description| {
         Some(weight(description)) == most || (at == now && weight(description) > Importance::Noise)
     };
-    told.into_iter()
+    descriptions
+        .into_iter()
         .filter(|(at, description)| shown(*at, description))
         .take(FOLLOWS_SHOWN)
         .map(|(at, description)| Consequence {

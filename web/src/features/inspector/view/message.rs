@@ -21,7 +21,7 @@ pub const MESSAGE_COMMANDS: [Command; 5] = [
     Command::DuplicateMessage,
 ];
 
-fn told(description: &Description) -> Html {
+fn description_view(description: &Description) -> Html {
     html! {
         <>
             <span class="told">{ description.title() }</span>
@@ -61,7 +61,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
                     }
                     <ol class="chain">
                         { for card.follows.iter().map(|next| html! {
-                            <li><span class="chain-when">{ &next.when }</span><span>{ told(&next.description) }</span></li>
+                            <li><span class="chain-when">{ &next.when }</span><span>{ description_view(&next.description) }</span></li>
                         }) }
                     </ol>
                     <p class="quiet">{ texts::PREVIEW }</p>
@@ -78,7 +78,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
                                 <li>
                                     <button type="button" class="feed-time" data-event={event.0.to_string()}
                                             title={texts::GO_TO_CAUSE} {onclick}>{ seconds(cause.at) }</button>
-                                    <span>{ told(&cause.description) }</span>
+                                    <span>{ description_view(&cause.description) }</span>
                                 </li>
                             }
                         }) }

@@ -29,16 +29,16 @@ fn of_run(run: &Run) -> MetricsView {
 
 #[test]
 fn percentiles_are_measured_values_and_refer_to_their_events() {
-    let told = metric(&[50, 10, 40, 30, 20, 60, 90, 70, 80, 100]);
+    let summary = metric(&[50, 10, 40, 30, 20, 60, 90, 70, 80, 100]);
     let number = |value, event| Number {
         value,
         event: EventId(event),
     };
-    assert_eq!(told.count, 10);
-    assert_eq!(told.median, number(50, 1));
-    assert_eq!(told.ninety, number(90, 7));
-    assert_eq!(told.worst, number(100, 10));
-    assert_eq!(told.latest, number(100, 10));
+    assert_eq!(summary.count, 10);
+    assert_eq!(summary.median, number(50, 1));
+    assert_eq!(summary.ninety, number(90, 7));
+    assert_eq!(summary.worst, number(100, 10));
+    assert_eq!(summary.latest, number(100, 10));
     let one = metric(&[7]);
     assert!([one.median, one.ninety, one.worst, one.latest] == [number(7, 1); 4]);
 }
@@ -48,16 +48,16 @@ fn percentiles_equal_those_of_the_measure_command() {
     let values: Vec<u64> = (1..=37).map(|number| number * number % 1_009).collect();
     let mut distribution = raft_sim::metrics::Distribution::default();
     values.iter().for_each(|value| distribution.add(*value));
-    let told = metric(&values);
-    let of = [told.median, told.ninety, told.worst].map(|number| Some(number.value));
+    let summary = metric(&values);
+    let of = [summary.median, summary.ninety, summary.worst].map(|number| Some(number.value));
     assert_eq!(of, [500, 900, 1_000].map(|part| distribution.per_thousand(part)));
 }
 
 #[test]
 fn measured_value_appears_only_in_the_chart_of_its_metric() {
     for (place, kind) in SHOWN.into_iter().enumerate() {
-        let told = view(kind, &[5]).metrics;
-        for (at, metric) in told.iter().enumerate() {
+        let metrics = view(kind, &[5]).metrics;
+        for (at, metric) in metrics.iter().enumerate() {
             assert_eq!(metric.is_some(), at == place, "{kind:?} at {at}");
         }
     }
@@ -102,15 +102,15 @@ fn histogram_ends_at_a_round_number_for_any_values() {
     let ends = [0, 999, 1_001, 21_000, 600_000, 601_000, 9_000_000].map(|worst| metric(&[worst]).plot.end);
     assert_eq!(ends, [1_000, 1_000, 2_000, 30_000, 600_000, 800_000, 10_000_000]);
     for values in [&[0, 0, 0][..], &[u64::MAX], &[0, u64::MAX], &[u64::MAX; 3]] {
-        let told = metric(values);
-        let part = |number: Number| told.plot.x(number.value) / told.plot.width() as f64;
+        let summary = metric(values);
+        let part = |number: Number| summary.plot.x(number.value) / summary.plot.width() as f64;
         assert!(
-            [told.median, told.worst]
+            [summary.median, summary.worst]
                 .map(part)
                 .iter()
                 .all(|x| (0.0..=1.0).contains(x))
         );
-        assert!(told.plot.columns.iter().all(|column| column.place <= COLUMNS));
+        assert!(summary.plot.columns.iter().all(|column| column.place <= COLUMNS));
     }
 }
 

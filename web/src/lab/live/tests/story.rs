@@ -53,7 +53,7 @@ fn story_contains_commits_that_only_followers_have_recorded() {
     let line = story.iter().find(|line| line.title() == "x=7 is committed");
     let line = line.unwrap_or_else(|| panic!("{:?}", titles(&watched.lab)));
     let name = raft_sim::node_name(leader);
-    assert_eq!(line.told.why, format!("Leader {name} reported it"));
+    assert_eq!(line.content.why, format!("Leader {name} reported it"));
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn story_says_why_real_nodes_without_connections_keep_asking_for_votes() {
         .iter()
         .find(|line| line.title().contains("asking for votes"));
     let line = line.unwrap_or_else(|| panic!("{:?}", titles(&watched.lab)));
-    assert_eq!(line.told.why, "Too few nodes answer it");
+    assert_eq!(line.content.why, "Too few nodes answer it");
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn story_reports_the_crash_and_the_restart_of_a_real_leader() {
     let why = |says: &str| {
         let title = format!("{} {says}", raft_sim::node_name(ended));
         let line = story.iter().find(|line| line.title() == title);
-        line.map(|line| line.told.why.clone())
+        line.map(|line| line.content.why.clone())
     };
     assert!(why("stops").unwrap().starts_with("It was leader of term 1"));
     assert!(why("restarts").unwrap().starts_with("Its disk stores term 1"));

@@ -4,7 +4,7 @@
 mod texts;
 
 use super::network::Network;
-use super::{Effect, Told};
+use super::{Effect, LineContent};
 use crate::lab::story::texts::{TIMERS, YOU};
 use raft_sim::{Action, EventKind, Instant, Micros, NodeId, Record, Term};
 
@@ -136,7 +136,7 @@ impl UserAction {
     }
 
     #[inline(never)]
-    pub(super) fn told(&self) -> Told {
+    pub(super) fn content(&self) -> LineContent {
         let (says, mut why) = texts::action(&self.action, self.count, &self.sides, self.led);
         if self.explains_timers {
             why = format!("{why}. {TIMERS}");
@@ -149,11 +149,11 @@ impl UserAction {
         if why == format!("{subject} {says}") {
             why.clear();
         }
-        Told {
+        LineContent {
             subject,
             says,
             why,
-            ..Told::default()
+            ..LineContent::default()
         }
     }
 }

@@ -4,7 +4,7 @@
 mod texts;
 
 use super::network::Network;
-use super::{Effect, State, Told};
+use super::{Effect, LineContent, State};
 use crate::i18n;
 use crate::lab::story::texts::{leads, names, was_leader};
 use crate::ui::format::with_capital;
@@ -68,7 +68,7 @@ pub(super) enum Happening {
     /// An invariant is violated. Later violations of the same invariant belong to the same line.
     Broken { invariant: Invariant, first: Violation },
     /// Another important event, described as in the list of all events.
-    Other(Box<Told>),
+    Other(Box<LineContent>),
 }
 
 impl Happening {
@@ -84,11 +84,11 @@ impl Happening {
             EventKind::Node(event) => event,
             // Only a real node stops or restarts without an action of the user.
             EventKind::Stopped { .. } if record.causes.as_slice().is_empty() => {
-                let mut told = Self::describe(record);
+                let mut content = Self::describe(record);
                 if let Some(term) = network.led(node) {
-                    (told.why, told.term) = (was_leader(term), Some(term));
+                    (content.why, content.term) = (was_leader(term), Some(term));
                 }
-                return Some(Self::Other(Box::new(told)));
+                return Some(Self::Other(Box::new(content)));
             }
             EventKind::Started { restarts: 1.., .. } if record.causes.as_slice().is_empty() => {
                 return Some(Self::other(record));
@@ -165,13 +165,13 @@ impl Happening {
         Self::Other(Box::new(Self::describe(record)))
     }
 
-    fn describe(record: &Record) -> Told {
-        let description = i18n::told(record);
-        Told {
+    fn describe(record: &Record) -> LineContent {
+        let description = i18n::describe(record);
+        LineContent {
             subject: with_capital(&description.subject),
             says: description.says,
             why: description.why.map(|why| with_capital(&why)).unwrap_or_default(),
-            ..Told::default()
+            ..LineContent::default()
         }
     }
 
@@ -251,44 +251,44 @@ impl Happening {
     }
 
     #[inline(never)]
-    pub(super) fn told(&self) -> Told {
-        let told = Told::default();
+    pub(super) fn content(&self) -> LineContent {
+        let content = LineContent::default();
         match self {
-            Self::Leads { node, term } => Told {
+            Self::Leads { node, term } => LineContent {
                 subject: names(&[*node]),
                 says: leads(*term, None),
                 term: Some(*term),
-                ..told
+                ..content
             },
             Self::Repair {
                 leader,
                 follower,
                 agreed,
-            } => Told {
+            } => LineContent {
                 subject: names(&[*leader]),
                 says: texts::repairs(*follower),
                 why: texts::agree_up_to(*agreed, *follower),
-                ..told
+                ..content
             },
             Self::StepsDown {
                 node,
                 term,
                 why,
                 is_disrupted,
-            } => Told {
+            } => LineContent {
                 subject: names(&[*node]),
                 says: texts::STEPS_DOWN.into(),
                 why: texts::steps_down(*why, *is_disrupted),
                 term: Some(*term),
-                ..told
+                ..content
             },
-            Self::Snapshot { nodes, upto, .. } => Told {
+            Self::Snapshot { nodes, upto, .. } => LineContent {
                 subject: names(nodes),
                 says: texts::takes_snapshot(nodes.len()).into(),
                 why: texts::snapshot_of(*upto),
-                ..told
+                ..content
             },
-            Self::Sends { from, to, arrived } => Told {
+            Self::Sends { from, to, arrived } => LineContent {
                 subject: names(&[if *arrived == Some(true) { *to } else { *from }]),
                 says: match arrived {
                     None => texts::sends_snapshot(*to),
@@ -301,14 +301,14 @@ impl Happening {
                 } else {
                     State::GoesOn
                 },
-                ..told
+                ..content
             },
             Self::Members {
                 before,
                 after,
                 decided,
                 ..
-            } => Told {
+            } => LineContent {
                 subject: texts::MEMBERS.into(),
                 says: texts::members_change(*decided),
                 why: match decided {
@@ -320,31 +320,31 @@ impl Happening {
                 } else {
                     State::Still
                 },
-                ..told
+                ..content
             },
-            Self::HandsOver { from, to, over } => Told {
+            Self::HandsOver { from, to, over } => LineContent {
                 subject: names(&[*from]),
                 says: texts::hands_over(*to),
                 why: texts::HANDS_OVER_WHY.into(),
                 state: if *over { State::Still } else { State::GoesOn },
-                ..told
+                ..content
             },
             Self::AnswersLate {
                 node, entry, waited, ..
-            } => Told {
+            } => LineContent {
                 subject: names(&[*node]),
                 says: texts::ANSWERS_LATE.into(),
                 why: texts::committed_before(*entry, *waited),
-                ..told
+                ..content
             },
-            Self::Broken { invariant, first } => Told {
+            Self::Broken { invariant, first } => LineContent {
                 subject: i18n::invariant_name(*invariant).to_owned(),
                 says: texts::IS_BROKEN.into(),
                 why: with_capital(&i18n::describe_violation(first)),
                 state: State::Bad,
-                ..told
+                ..content
             },
-            Self::Other(told) => (**told).clone(),
+            Self::Other(content) => (**content).clone(),
         }
     }
 }
@@ -361,8 +361,8 @@ mod tests {
             after: Box::new(Configuration::of([1, 2, 3, 4].map(NodeId)).unwrap()),
             decided: Some(false),
         };
-        let told = reverted.told();
-        assert_eq!(told.says, "have not changed");
-        assert_eq!(told.why, "The entry that would have changed them was replaced");
+        let content = reverted.content();
+        assert_eq!(content.says, "have not changed");
+        assert_eq!(content.why, "The entry that would have changed them was replaced");
     }
 }

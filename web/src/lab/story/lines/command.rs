@@ -4,7 +4,7 @@
 pub(super) mod texts;
 
 use super::network::Network;
-use super::{Disks, Effect, Line, State, Told};
+use super::{Disks, Effect, Line, LineContent, State};
 use crate::lab::story::texts::{CLIENT, gets_no_answer, names};
 use raft_sim::kv::ClientRequest;
 use raft_sim::raft::{AppendSource, CommitReason, Outcome};
@@ -362,7 +362,7 @@ impl Command {
     }
 
     #[inline(never)]
-    pub(super) fn told(&self, network: &Network) -> Told {
+    pub(super) fn content(&self, network: &Network) -> LineContent {
         if let Some(end) = &self.end {
             return self.ended(end, network);
         }
@@ -370,7 +370,7 @@ impl Command {
             return self.ended(&End::Lost { term }, network);
         }
         if self.is_unsure {
-            return Told {
+            return LineContent {
                 why: texts::NO_OUTCOME.into(),
                 ..self.ended(&End::Unknown, network)
             };
@@ -381,10 +381,10 @@ impl Command {
         }
     }
 
-    fn ended(&self, end: &End, network: &Network) -> Told {
-        let told = Told {
+    fn ended(&self, end: &End, network: &Network) -> LineContent {
+        let content = LineContent {
             subject: self.name.clone(),
-            ..Told::default()
+            ..LineContent::default()
         };
         match end {
             End::Committed {
@@ -392,7 +392,7 @@ impl Command {
                 term,
                 with,
                 reported,
-            } => Told {
+            } => LineContent {
                 says: texts::COMMITTED.into(),
                 why: match (with, reported) {
                     (Some(with), _) => texts::committed_with(*with),
@@ -400,9 +400,9 @@ impl Command {
                     (None, None) => texts::stored_by(stored, network.needed()),
                 },
                 term: Some(*term),
-                ..told
+                ..content
             },
-            End::Lost { term } => Told {
+            End::Lost { term } => LineContent {
                 says: texts::LOST.into(),
                 why: if self.is_promised {
                     texts::LOST_DESPITE_ANSWER
@@ -412,14 +412,14 @@ impl Command {
                 .into(),
                 term: Some(*term),
                 state: State::Bad,
-                ..told
+                ..content
             },
-            End::Unknown => Told {
+            End::Unknown => LineContent {
                 says: texts::UNKNOWN.into(),
                 why: texts::UNKNOWN_WHY.into(),
-                ..told
+                ..content
             },
-            End::Read { from, value } => Told {
+            End::Read { from, value } => LineContent {
                 subject: CLIENT.into(),
                 says: texts::reads(value),
                 why: if self.asked_leader.contains(from) {
@@ -427,13 +427,13 @@ impl Command {
                 } else {
                     texts::read_from(*from)
                 },
-                ..told
+                ..content
             },
         }
     }
 
     /// Describes a request that has not reached a leader yet.
-    fn travels(&self, network: &Network) -> Told {
+    fn travels(&self, network: &Network) -> LineContent {
         let (node, runs) = (self.node, network.runs(self.node));
         let why = match (self.answer, self.again) {
             _ if !runs => texts::does_not_run(node),
@@ -451,7 +451,7 @@ impl Command {
                 None => texts::ONLY_LEADERS.into(),
             },
         };
-        Told {
+        LineContent {
             subject: CLIENT.into(),
             says: if self.reads {
                 texts::asks_for(&self.name, node)
@@ -460,44 +460,44 @@ impl Command {
             },
             why,
             state: State::GoesOn,
-            ..Told::default()
+            ..LineContent::default()
         }
     }
 
     /// Describes an entry that is in a leader's log but not committed.
-    fn spreads(&self, entry: &Entry, network: &Network) -> Told {
+    fn spreads(&self, entry: &Entry, network: &Network) -> LineContent {
         let needed = network.needed();
         let stored = u32::try_from(entry.stored.len()).unwrap_or(u32::MAX).min(needed);
-        let told = Told {
+        let content = LineContent {
             subject: self.name.clone(),
             term: Some(entry.id.term),
             disks: Some(Disks { stored, needed }),
-            ..Told::default()
+            ..LineContent::default()
         };
         if entry.replaced {
-            return Told {
+            return LineContent {
                 says: texts::WILL_BE_REPLACED.into(),
                 why: texts::REPLACED_ELSEWHERE.into(),
                 state: State::Stuck,
-                ..told
+                ..content
             };
         }
         if network.leads(entry.leader).is_none() || !network.runs(entry.leader) {
-            return Self::waits(entry, network, told);
+            return Self::waits(entry, network, content);
         }
         if !network.reaches_majority(entry.leader) {
-            return Told {
+            return LineContent {
                 says: texts::STUCK.into(),
                 why: match network.unheard(entry.leader) {
                     Some(others) => gets_no_answer(entry.leader, &others),
                     None => texts::only_these(&network.reach(entry.leader), needed),
                 },
                 state: State::Stuck,
-                ..told
+                ..content
             };
         }
         let older = network.leads(entry.leader).filter(|term| *term > entry.id.term);
-        Told {
+        LineContent {
             subject: names(&[entry.leader]),
             says: texts::copies(&self.name),
             why: match older {
@@ -505,12 +505,12 @@ impl Command {
                 _ => texts::committed_once(entry.leader, needed, network.voters().len()),
             },
             state: State::GoesOn,
-            ..told
+            ..content
         }
     }
 
     /// Describes an entry whose leader has stopped or stepped down.
-    fn waits(entry: &Entry, network: &Network, told: Told) -> Told {
+    fn waits(entry: &Entry, network: &Network, content: LineContent) -> LineContent {
         let running: Vec<_> = entry
             .holders
             .iter()
@@ -524,7 +524,7 @@ impl Command {
             Some(_) => texts::MAY_BE_LOST,
             None => texts::WAITS,
         };
-        Told {
+        LineContent {
             says: says.into(),
             why: match without {
                 Some((leader, _)) => texts::leads_without(leader),
@@ -533,14 +533,14 @@ impl Command {
             },
             disks: None,
             state: State::Stuck,
-            ..told
+            ..content
         }
     }
 }
 
 /// Joins the lines of commands that one event has lost: "y=1 and y=2 are lost". Newest line first.
 pub(super) fn merge_losses(lines: Vec<Rc<Line>>) -> Vec<Rc<Line>> {
-    let is_loss = |line: &Line| line.told.why == *texts::NEVER_COMMITTED;
+    let is_loss = |line: &Line| line.content.why == *texts::NEVER_COMMITTED;
     if !lines.iter().any(|line| is_loss(line)) {
         return lines;
     }
@@ -549,11 +549,15 @@ pub(super) fn merge_losses(lines: Vec<Rc<Line>>) -> Vec<Rc<Line>> {
         if let [line] = group {
             return Rc::clone(line);
         }
-        let commands: Vec<_> = group.iter().rev().map(|line| line.told.subject.clone()).collect();
+        let commands: Vec<_> = group
+            .iter()
+            .rev()
+            .map(|line| line.content.subject.clone())
+            .collect();
         let mut line = Line::clone(&group[0]);
-        line.told.subject = texts::commands(&commands);
-        line.told.says = texts::ARE_LOST.into();
-        line.told.why = texts::NEVER_COMMITTED_MORE.into();
+        line.content.subject = texts::commands(&commands);
+        line.content.says = texts::ARE_LOST.into();
+        line.content.why = texts::NEVER_COMMITTED_MORE.into();
         Rc::new(line)
     };
     groups.map(merge).collect()

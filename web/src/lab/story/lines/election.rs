@@ -3,7 +3,7 @@
 mod texts;
 
 use super::network::Network;
-use super::{Effect, State, Told};
+use super::{Effect, LineContent, State};
 use crate::lab::story::texts::{leads, names, too_slow};
 use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::{Event, EventKind, NodeId, Record, Role, Term};
@@ -247,18 +247,18 @@ impl Election {
         if self.again { Effect::Grows } else { Effect::News }
     }
 
-    pub(super) fn told(&self, network: &Network) -> Told {
-        let told = self.progress(network);
+    pub(super) fn content(&self, network: &Network) -> LineContent {
+        let content = self.progress(network);
         match network.too_slow() {
             Some((transit, timeout))
                 if !matches!(self.end, Some(End::Won { .. } | End::Overtaken { .. })) =>
             {
-                Told {
+                LineContent {
                     why: too_slow(transit, timeout),
-                    ..told
+                    ..content
                 }
             }
-            _ => told,
+            _ => content,
         }
     }
 
@@ -270,12 +270,12 @@ impl Election {
             .unwrap_or_else(|| network.needed())
     }
 
-    fn progress(&self, network: &Network) -> Told {
+    fn progress(&self, network: &Network) -> LineContent {
         let nodes: Vec<_> = self.candidates.iter().map(|one| one.node).collect();
-        let told = Told {
+        let content = LineContent {
             subject: names(&nodes),
             term: Some(self.term),
-            ..Told::default()
+            ..LineContent::default()
         };
         match &self.end {
             Some(End::Won { leader, beside }) => {
@@ -292,20 +292,20 @@ impl Election {
                     .filter(|one| one.asks && one.node != *leader);
                 let others: Vec<_> = others.map(|one| one.node).collect();
                 let voted = texts::voted(votes, if behind.is_some() { &[] } else { &others });
-                Told {
+                LineContent {
                     subject: names(&[*leader]),
                     says: leads(self.term, *beside),
                     why: match behind {
                         Some(behind) => self.with_refusals(voted, behind),
                         None => voted,
                     },
-                    ..told
+                    ..content
                 }
             }
-            Some(End::Overtaken { heard: Some(leader) }) => Told {
+            Some(End::Overtaken { heard: Some(leader) }) => LineContent {
                 says: texts::gives_up(nodes.len()).into(),
                 why: texts::hears_leader(*leader),
-                ..told
+                ..content
             },
             end if (self.repeated && end.is_none())
                 || (self.again && self.candidates.iter().all(|one| !one.asks)) =>
@@ -320,13 +320,13 @@ impl Election {
                 if why.is_empty() {
                     why = texts::TOO_FEW_ANSWERS.into();
                 }
-                Told {
+                LineContent {
                     says: texts::keeps_asking(nodes.len()).into(),
                     why,
-                    ..told
+                    ..content
                 }
             }
-            Some(End::Failed | End::Overtaken { .. }) => self.failed(told, network),
+            Some(End::Failed | End::Overtaken { .. }) => self.failed(content, network),
             None => {
                 let asks = self.candidates.iter().filter(|one| one.runs && one.needed > 0);
                 // If several candidates have the same number of votes, take the first.
@@ -337,11 +337,11 @@ impl Election {
                     None if !network.reaches_majority(first.node) => self.too_few(network),
                     None => texts::election_reason(&nodes, first.why),
                 };
-                Told {
+                LineContent {
                     says: texts::starts_election(nodes.len()).into(),
                     why: self.with_refusals(why, best.map_or(first.node, |best| best.node)),
                     state: State::GoesOn,
-                    ..told
+                    ..content
                 }
             }
         }
@@ -367,7 +367,7 @@ impl Election {
         }
     }
 
-    fn failed(&self, told: Told, network: &Network) -> Told {
+    fn failed(&self, content: LineContent, network: &Network) -> LineContent {
         let asked: Vec<_> = self.candidates.iter().filter(|one| one.asks).collect();
         let can_win = self
             .candidates
@@ -375,7 +375,7 @@ impl Election {
             .any(|one| network.reaches_majority(one.node));
         if asked.len() > 1 && can_win {
             let votes: Vec<_> = asked.iter().map(|one| (one.node, one.votes.len() + 1)).collect();
-            return Told {
+            return LineContent {
                 subject: texts::SPLIT_VOTE.into(),
                 says: texts::in_term(self.term),
                 why: format!(
@@ -383,11 +383,11 @@ impl Election {
                     texts::split_votes(&votes, self.needed(network)),
                     texts::TOO_CLOSE
                 ),
-                ..told
+                ..content
             };
         }
         let first = self.candidates[0].node;
-        Told {
+        LineContent {
             says: format!(
                 "{} {}",
                 texts::does_not_win(self.candidates.len()),
@@ -398,7 +398,7 @@ impl Election {
             } else {
                 self.too_few(network)
             },
-            ..told
+            ..content
         }
     }
 

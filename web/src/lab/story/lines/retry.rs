@@ -4,7 +4,7 @@ mod texts;
 
 use super::command::{Entry, texts::command};
 use super::network::Network;
-use super::{Line, OPEN_MAX, Told};
+use super::{Line, LineContent, OPEN_MAX};
 use raft_sim::kv::ClientRequest;
 use raft_sim::{AskReason, EventId, EventKind, Index, NodeId, PacketKind, Record, SubmissionId};
 use std::collections::BTreeMap;
@@ -40,13 +40,15 @@ impl Retries {
         let mut lines = Vec::new();
         self.begin(record);
         self.0.retain(|submission, attempts| {
-            let told = attempts.talk(*submission, record).map(|told| (record.id, told));
+            let content = attempts
+                .talk(*submission, record)
+                .map(|content| (record.id, content));
             let repeats = attempts.commit(record, network, deduplicates);
-            lines.extend(told.into_iter().chain(repeats).map(|(id, told)| Line {
+            lines.extend(content.into_iter().chain(repeats).map(|(id, content)| Line {
                 id,
                 event: record.id,
                 at: record.at,
-                told,
+                content,
                 is_request: true,
                 has_causes: true,
             }));
@@ -85,7 +87,7 @@ impl Retries {
 
 impl Attempts {
     /// Follows the requests and answers. Only the first retry gets a line, because the client never gives up.
-    fn talk(&mut self, mine: SubmissionId, record: &Record) -> Option<Told> {
+    fn talk(&mut self, mine: SubmissionId, record: &Record) -> Option<LineContent> {
         match &record.what {
             EventKind::Asked {
                 submission,
@@ -127,7 +129,12 @@ impl Attempts {
     }
 
     /// Follows the entries. Returns a line for each commit after the first, with the event that identifies it.
-    fn commit(&mut self, record: &Record, network: &Network, deduplicates: bool) -> Vec<(EventId, Told)> {
+    fn commit(
+        &mut self,
+        record: &Record,
+        network: &Network,
+        deduplicates: bool,
+    ) -> Vec<(EventId, LineContent)> {
         let mut lines = Vec::new();
         let Some(node) = record.node else { return lines };
         self.pending.retain_mut(|(appended, entry)| {

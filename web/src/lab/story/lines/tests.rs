@@ -4,13 +4,13 @@ use super::{Disks, Lines, State};
 use crate::i18n::{Language, language};
 use raft_sim::{Action, Instant, LinkSettings, Micros, NodeId, Observed, Record, Run, Settings};
 
-struct Told {
+struct Fixture {
     run: Run,
     lines: Lines,
     by_user: Vec<Record>,
 }
 
-impl Told {
+impl Fixture {
     fn new(settings: Settings, seed: u64) -> Self {
         assert_eq!(language(), Language::English);
         let run = Run::new(settings, seed).unwrap();
@@ -31,7 +31,7 @@ impl Told {
             self.play(1);
             if let Some(line) = self.lines.newest_first().first() {
                 if line.title() == title {
-                    return line.told.why.clone();
+                    return line.content.why.clone();
                 }
                 if seen.last() != Some(&line.title()) {
                     seen.push(line.title());
@@ -84,7 +84,7 @@ impl Told {
             .find(|line| line.title() == title);
         &line
             .unwrap_or_else(|| panic!("no \"{title}\" in {:#?}", self.titles()))
-            .told
+            .content
             .why
     }
 }
@@ -98,76 +98,76 @@ fn small(nodes: u32) -> Settings {
 
 #[test]
 fn story_has_one_line_per_command_from_client_to_commit() {
-    let mut told = Told::new(Settings::plain(), 0x2a);
-    let leader = told.leader();
-    told.set(leader, "set x 5");
-    assert_eq!(told.until("The client sends x=5 to A"), "A is leader of term 1");
-    let lines = told.titles().len();
-    told.until("A copies x=5 to the others");
-    while told.lines.newest_first()[0].told.disks != Some(Disks { stored: 1, needed: 3 }) {
-        told.play(1);
+    let mut story = Fixture::new(Settings::plain(), 0x2a);
+    let leader = story.leader();
+    story.set(leader, "set x 5");
+    assert_eq!(story.until("The client sends x=5 to A"), "A is leader of term 1");
+    let lines = story.titles().len();
+    story.until("A copies x=5 to the others");
+    while story.lines.newest_first()[0].content.disks != Some(Disks { stored: 1, needed: 3 }) {
+        story.play(1);
     }
     assert_eq!(
-        told.why("A copies x=5 to the others"),
+        story.why("A copies x=5 to the others"),
         "It is committed once A knows that three of the five store it"
     );
-    assert_eq!(told.lines.newest_first()[0].told.state, State::GoesOn);
-    assert_eq!(told.until("x=5 is committed"), "A, C and E store it: a majority");
-    assert_eq!(told.titles().len(), lines);
-    assert_eq!(told.lines.newest_first()[0].told.state, State::Still);
+    assert_eq!(story.lines.newest_first()[0].content.state, State::GoesOn);
+    assert_eq!(story.until("x=5 is committed"), "A, C and E store it: a majority");
+    assert_eq!(story.titles().len(), lines);
+    assert_eq!(story.lines.newest_first()[0].content.state, State::Still);
 }
 
 #[test]
 fn story_follows_forwarded_command_until_its_commit() {
     let mut settings = small(3);
     settings.forward_proposals = true;
-    let mut told = Told::new(settings, 7);
-    let leader = told.leader();
+    let mut story = Fixture::new(settings, 7);
+    let leader = story.leader();
     let follower = NodeId(leader.0 % 3 + 1);
     let names = [follower, leader].map(raft_sim::letter);
-    told.set(follower, "set x 5");
+    story.set(follower, "set x 5");
     let sends = format!("The client sends x=5 to {}", names[0]);
     let forwards = format!("{} forwards it to {}", names[0], names[1]);
-    while told.why(&sends) != forwards {
-        told.play(1);
+    while story.why(&sends) != forwards {
+        story.play(1);
     }
-    let lines = told.titles().len();
-    told.until("x=5 is committed");
-    assert_eq!(told.titles().len(), lines);
+    let lines = story.titles().len();
+    story.until("x=5 is committed");
+    assert_eq!(story.titles().len(), lines);
 }
 
 #[test]
 fn story_has_one_line_per_election_from_first_candidate_to_winner() {
-    let mut told = Told::new(Settings::plain(), 0x2a);
-    let why = told.until("A starts an election");
+    let mut story = Fixture::new(Settings::plain(), 0x2a);
+    let why = story.until("A starts an election");
     assert_eq!(
         why,
         "It did not hear from a leader before its election timer ran out"
     );
-    told.until("A and D start an election");
-    let why = told.until("A is leader of term 1");
+    story.until("A and D start an election");
+    let why = story.until("A is leader of term 1");
     assert_eq!(why, "B and C voted for it; D was also a candidate");
-    assert_eq!(told.titles().len(), 1);
+    assert_eq!(story.titles().len(), 1);
 }
 
 /// §5.4.1: a node with a committed entry grants neither a vote nor a pre-vote to a node without that entry.
 #[test]
 fn refused_pre_vote_is_reported_with_its_reason() {
-    let mut told = Told::new(small(3), 7);
-    let leader = told.leader();
+    let mut story = Fixture::new(small(3), 7);
+    let leader = story.leader();
     let away = NodeId(1);
     assert_ne!(leader, away);
-    told.act(Action::Stop { node: away });
-    told.set(leader, "add x 2");
-    told.until("x+2 is committed");
-    told.play(100);
-    told.act(Action::Stop { node: leader });
+    story.act(Action::Stop { node: away });
+    story.set(leader, "add x 2");
+    story.until("x+2 is committed");
+    story.play(100);
+    story.act(Action::Stop { node: leader });
     assert_eq!(
-        told.why("You stopped B"),
+        story.why("You stopped B"),
         "It was leader of term 1. The rings are timers: when one runs out, its node starts an election"
     );
-    told.act(Action::Restart { node: away });
-    let why = told.until("C is leader of term 2");
+    story.act(Action::Restart { node: away });
+    let why = story.until("C is leader of term 2");
     assert_eq!(why, "A voted for it; C refused A, whose log is behind");
 }
 
@@ -175,32 +175,32 @@ fn refused_pre_vote_is_reported_with_its_reason() {
 fn command_sent_to_a_minority_is_reported_as_stuck_and_then_lost() {
     let mut settings = Settings::plain();
     settings.check_quorum = false;
-    let mut told = Told::new(settings, 0x2a);
-    let leader = told.leader();
+    let mut story = Fixture::new(settings, 0x2a);
+    let leader = story.leader();
     let groups = vec![vec![leader, NodeId(2)]];
-    told.act(Action::Partition { groups });
+    story.act(Action::Partition { groups });
     assert_eq!(
-        told.why("You split the network"),
+        story.why("You split the network"),
         "A and B on one side; C, D and E on the other"
     );
-    told.set(leader, "set x 1");
-    let why = told.until("x=1 is stuck");
+    story.set(leader, "set x 1");
+    let why = story.until("x=1 is stuck");
     assert_eq!(why, "Only A and B can store it; three are needed");
     // The old leader does not know about the new one, so the line names both.
-    let why = told.until("E is leader of term 2, and A is still leader of term 1");
+    let why = story.until("E is leader of term 2, and A is still leader of term 1");
     assert_eq!(why, "C and D voted for it");
-    told.play(300);
+    story.play(300);
     assert_eq!(
-        told.why("x=1 will be replaced"),
+        story.why("x=1 will be replaced"),
         "Another leader has committed an entry in its place"
     );
-    told.act(Action::MendAll);
-    told.play(300);
+    story.act(Action::MendAll);
+    story.play(300);
     assert_eq!(
-        told.why("x=1 is lost"),
+        story.why("x=1 is lost"),
         "It was never committed, so the client was promised nothing"
     );
-    assert_eq!(told.why("A steps down"), "D is already in term 2");
+    assert_eq!(story.why("A steps down"), "D is already in term 2");
 }
 
 #[test]
@@ -208,8 +208,8 @@ fn equal_votes_are_reported_as_split_vote() {
     let mut settings = small(4);
     settings.pre_vote = false;
     settings.election_timeout_max = Micros(160_000);
-    let mut told = Told::new(settings, 0);
-    let why = told.until("Split vote in term 1");
+    let mut story = Fixture::new(settings, 0);
+    let why = story.until("Split vote in term 1");
     assert_eq!(
         why,
         "A, B, C and D got one vote each; three votes are needed. Their timers ran out too close together"
@@ -218,37 +218,37 @@ fn equal_votes_are_reported_as_split_vote() {
 
 #[test]
 fn isolated_candidate_has_one_story_line_until_it_hears_from_a_leader() {
-    let mut told = Told::new(Settings::plain(), 9);
-    let leader = told.leader();
+    let mut story = Fixture::new(Settings::plain(), 9);
+    let leader = story.leader();
     assert_ne!(leader, NodeId(1));
     let groups = vec![vec![NodeId(1)]];
-    told.act(Action::Partition { groups });
-    told.until("A keeps asking for votes");
-    let lines = told.titles().len();
-    told.play(1_000);
-    assert_eq!(told.titles().len(), lines);
+    story.act(Action::Partition { groups });
+    story.until("A keeps asking for votes");
+    let lines = story.titles().len();
+    story.play(1_000);
+    assert_eq!(story.titles().len(), lines);
     assert_eq!(
-        told.why("A keeps asking for votes"),
+        story.why("A keeps asking for votes"),
         "Only A can vote; three votes are needed"
     );
-    told.act(Action::MendAll);
+    story.act(Action::MendAll);
     assert_eq!(
-        told.until("A gives up its election"),
+        story.until("A gives up its election"),
         "E is the leader. A pre-vote raises no term, so nobody was disturbed"
     );
 }
 
 #[test]
 fn explanation_of_unanswered_read_mentions_unreachable_majority() {
-    let mut told = Told::new(Settings::plain(), 9);
-    let leader = told.leader();
+    let mut story = Fixture::new(Settings::plain(), 9);
+    let leader = story.leader();
     let groups = vec![vec![leader]];
-    told.act(Action::Partition { groups });
-    told.set(leader, "get x");
-    told.play(5);
+    story.act(Action::Partition { groups });
+    story.set(leader, "get x");
+    story.play(5);
     let name = raft_sim::node_name(leader);
     assert_eq!(
-        told.why(&format!("The client asks {name} for x")),
+        story.why(&format!("The client asks {name} for x")),
         format!("{name} cannot reach a majority, so it does not know whether it is still leader")
     );
 }
@@ -256,22 +256,22 @@ fn explanation_of_unanswered_read_mentions_unreachable_majority() {
 /// Dissertation §6.4.
 #[test]
 fn read_at_a_follower_says_that_it_asked_the_leader_for_the_commit_index() {
-    let mut told = Told::new(Settings::plain(), 9);
-    let leader = told.leader();
-    told.set(leader, "set x 5");
-    told.play(200);
-    told.set(NodeId(1), "get x");
-    told.play(30);
+    let mut story = Fixture::new(Settings::plain(), 9);
+    let leader = story.leader();
+    story.set(leader, "set x 5");
+    story.play(200);
+    story.set(NodeId(1), "get x");
+    story.play(30);
     assert_eq!(
-        told.why("The client asks A for x"),
+        story.why("The client asks A for x"),
         "A asks the leader for its commit index, and waits until it has applied that far"
     );
     assert_eq!(
-        told.until("The client reads: x = 5"),
+        story.until("The client reads: x = 5"),
         "A first asked the leader for its commit index, and waited until it had applied that far"
     );
-    told.set(leader, "get x");
-    assert_eq!(told.until("The client reads: x = 5"), "E answered");
+    story.set(leader, "get x");
+    assert_eq!(story.until("The client reads: x = 5"), "E answered");
 }
 
 #[test]
@@ -279,12 +279,12 @@ fn read_at_a_follower_claims_no_step_whose_rule_is_off() {
     let read = |switch_off: fn(&mut Settings)| {
         let mut settings = Settings::plain();
         switch_off(&mut settings);
-        let mut told = Told::new(settings, 9);
-        let leader = told.leader();
-        told.set(leader, "set x 5");
-        told.play(200);
-        told.set(NodeId(1), "get x");
-        told.until("The client reads: x = 5")
+        let mut story = Fixture::new(settings, 9);
+        let leader = story.leader();
+        story.set(leader, "set x 5");
+        story.play(200);
+        story.set(NodeId(1), "get x");
+        story.until("The client reads: x = 5")
     };
     assert_eq!(
         read(|settings| settings.rules.reads_wait_for_apply = false),
@@ -298,102 +298,108 @@ fn read_at_a_follower_claims_no_step_whose_rule_is_off() {
 
 #[test]
 fn node_that_can_only_send_is_said_to_get_no_answers() {
-    let deafen = |told: &mut Told, to| {
+    let deafen = |story: &mut Fixture, to| {
         for from in (1..=5).map(NodeId).filter(|from| *from != to) {
-            told.act(Action::Cut { from, to });
+            story.act(Action::Cut { from, to });
         }
     };
-    let mut told = Told::new(Settings::plain(), 9);
-    told.leader();
-    deafen(&mut told, NodeId(1));
-    let why = told.until("A keeps asking for votes");
+    let mut story = Fixture::new(Settings::plain(), 9);
+    story.leader();
+    deafen(&mut story, NodeId(1));
+    let why = story.until("A keeps asking for votes");
     assert!(
         why.starts_with("A gets no answer from B, C, D and E, so it cannot count a majority;"),
         "{why}"
     );
-    let mut told = Told::new(Settings::plain(), 9);
-    let leader = told.leader();
-    deafen(&mut told, leader);
-    told.set(leader, "set x 5");
+    let mut story = Fixture::new(Settings::plain(), 9);
+    let leader = story.leader();
+    deafen(&mut story, leader);
+    story.set(leader, "set x 5");
     assert_eq!(
-        told.until("x=5 is stuck"),
+        story.until("x=5 is stuck"),
         "E gets no answer from A, B, C and D, so it cannot count a majority"
     );
 }
 
 #[test]
 fn each_side_of_a_split_network_has_its_own_election() {
-    let mut told = Told::new(small(4), 9);
-    told.leader();
+    let mut story = Fixture::new(small(4), 9);
+    story.leader();
     let groups = vec![vec![NodeId(1), NodeId(4)], vec![NodeId(2), NodeId(3)]];
-    told.act(Action::Partition { groups });
-    told.play(5_000);
+    story.act(Action::Partition { groups });
+    story.play(5_000);
     assert_eq!(
-        ["A and D", "B and C"].map(|side| told.why(&format!("{side} keep asking for votes"))),
+        ["A and D", "B and C"].map(|side| story.why(&format!("{side} keep asking for votes"))),
         ["A and D", "B and C"].map(|side| format!("Only {side} can vote; three votes are needed"))
     );
 }
 
 #[test]
 fn story_at_a_given_time_is_the_same_after_seeking() {
-    let mut told = Told::new(Settings::plain(), 0x2a);
-    let leader = told.leader();
-    let early = (told.run.cluster().now(), told.titles());
-    told.play(1);
-    told.set(leader, "set x 5");
-    told.play(2_000);
-    told.act(Action::Stop { node: leader });
-    told.play(5_000);
-    let late = (told.run.cluster().now(), told.titles());
+    let mut story = Fixture::new(Settings::plain(), 0x2a);
+    let leader = story.leader();
+    let early = (story.run.cluster().now(), story.titles());
+    story.play(1);
+    story.set(leader, "set x 5");
+    story.play(2_000);
+    story.act(Action::Stop { node: leader });
+    story.play(5_000);
+    let late = (story.run.cluster().now(), story.titles());
     for (at, titles) in [&early, &late, &early] {
-        told.run.seek(*at);
-        told.lines.follow(told.run.cluster(), &told.by_user);
-        assert_eq!(told.titles(), *titles);
+        story.run.seek(*at);
+        story.lines.follow(story.run.cluster(), &story.by_user);
+        assert_eq!(story.titles(), *titles);
         let mut fresh = Lines::default();
-        fresh.follow(told.run.cluster(), &told.by_user);
-        assert_eq!(fresh.newest_first(), told.lines.newest_first());
+        fresh.follow(story.run.cluster(), &story.by_user);
+        assert_eq!(fresh.newest_first(), story.lines.newest_first());
     }
     // A new command at an earlier time replaces everything that happened later.
-    told.set(leader, "set x 9");
-    told.until("x=9 is committed");
-    assert!(!told.titles().iter().any(|title| title.contains("x=5")));
+    story.set(leader, "set x 9");
+    story.until("x=9 is committed");
+    assert!(!story.titles().iter().any(|title| title.contains("x=5")));
 }
 
 #[test]
 fn links_cut_one_by_one_share_one_line_of_the_story() {
-    let mut told = Told::new(small(3), 7);
-    told.play(100);
+    let mut story = Fixture::new(small(3), 7);
+    story.play(100);
     for (a, b) in [(1, 2), (1, 3)] {
         let (a, b) = (NodeId(a), NodeId(b));
-        told.act(Action::CutBoth { a, b });
-        told.play(1);
+        story.act(Action::CutBoth { a, b });
+        story.play(1);
     }
-    assert_eq!(told.titles().len(), 1);
-    assert_eq!(told.why("You cut 2 links"), "A on one side; B and C on the other");
+    assert_eq!(story.titles().len(), 1);
+    assert_eq!(
+        story.why("You cut 2 links"),
+        "A on one side; B and C on the other"
+    );
 }
 
 #[test]
 fn same_change_on_several_nodes_is_reported_with_node_count() {
-    let mut told = Told::new(small(3), 7);
-    told.play(100);
+    let mut story = Fixture::new(small(3), 7);
+    story.play(100);
     let nodes = [1, 2, 3].map(NodeId);
     for node in nodes {
-        told.act(Action::StallDisk { node });
+        story.act(Action::StallDisk { node });
     }
-    assert_eq!(told.titles().len(), 1);
-    assert_eq!(told.why("You changed the conditions"), "3 disks stall");
+    assert_eq!(story.titles().len(), 1);
+    assert_eq!(story.why("You changed the conditions"), "3 disks stall");
 
-    let timing = told.run.cluster().timing_of(NodeId(1));
+    let timing = story.run.cluster().timing_of(NodeId(1));
     for node in nodes {
-        told.act(Action::SetTiming { node, timing });
+        story.act(Action::SetTiming { node, timing });
     }
-    assert_eq!(told.why("You changed the conditions"), "3 nodes get new timeouts");
+    assert_eq!(
+        story.why("You changed the conditions"),
+        "3 nodes get new timeouts"
+    );
 }
 
 #[test]
 fn link_settings_changed_twice_are_reported_once_with_the_last_value() {
-    let mut told = Told::new(small(3), 7);
-    told.play(100);
+    let mut story = Fixture::new(small(3), 7);
+    story.play(100);
     let (from, to) = (NodeId(1), NodeId(2));
     for millis in [10, 20] {
         let dials = LinkSettings {
@@ -401,81 +407,82 @@ fn link_settings_changed_twice_are_reported_once_with_the_last_value() {
             jitter: Micros::ZERO,
             ..LinkSettings::default()
         };
-        told.act(Action::SetLink { from, to, dials });
+        story.act(Action::SetLink { from, to, dials });
     }
     assert_eq!(
-        told.why("You changed the conditions"),
+        story.why("You changed the conditions"),
         "The link from A to B is set to 20 ms latency, no loss"
     );
 }
 
 #[test]
 fn election_stays_in_the_story_after_hundreds_of_commands() {
-    let mut told = Told::new(small(3), 7);
-    let leader = told.leader();
+    let mut story = Fixture::new(small(3), 7);
+    let leader = story.leader();
     for number in 0..400 {
-        told.set(leader, &format!("set x {number}"));
-        told.play(20);
+        story.set(leader, &format!("set x {number}"));
+        story.play(20);
     }
-    told.play(100);
-    let titles = told.titles();
+    story.play(100);
+    let titles = story.titles();
     assert!(titles.len() < 320, "{}", titles.len());
     assert!(titles.iter().any(|title| title.contains("is leader of term 1")));
 }
 
 #[test]
 fn scripted_action_is_not_credited_to_the_user() {
-    let mut told = Told::new(small(3), 7);
-    told.run
+    let mut story = Fixture::new(small(3), 7);
+    story
+        .run
         .act(Action::Partition {
             groups: vec![vec![NodeId(1)]],
         })
         .unwrap();
-    told.play(1);
-    assert_eq!(told.titles(), ["The network is split"]);
-    assert!(!told.lines.newest_first()[0].has_causes);
+    story.play(1);
+    assert_eq!(story.titles(), ["The network is split"]);
+    assert!(!story.lines.newest_first()[0].has_causes);
 }
 
 #[test]
 fn timers_are_explained_only_for_the_first_stopped_leader() {
-    let mut told = Told::new(Settings::plain(), 7);
+    let mut story = Fixture::new(Settings::plain(), 7);
     for _ in 0..2 {
-        let node = told.leader();
-        told.act(Action::Stop { node });
+        let node = story.leader();
+        story.act(Action::Stop { node });
     }
-    let lines = told.lines.newest_first().iter();
-    assert_eq!(lines.filter(|line| line.told.why.contains("rings")).count(), 1);
+    let lines = story.lines.newest_first().iter();
+    assert_eq!(lines.filter(|line| line.content.why.contains("rings")).count(), 1);
 }
 
 /// Leader A and node B are cut off with y=1 and y=2, and the client does not retry.
-fn minority_with_two_commands() -> Told {
+fn minority_with_two_commands() -> Fixture {
     let mut settings = Settings::plain();
     settings.check_quorum = false;
     settings.client.retry_after = None;
-    let mut told = Told::new(settings, 0x2a);
-    let leader = told.leader();
-    told.act(Action::Partition {
+    let mut story = Fixture::new(settings, 0x2a);
+    let leader = story.leader();
+    story.act(Action::Partition {
         groups: vec![vec![leader, NodeId(2)]],
     });
-    told.set(leader, "set y 1");
-    told.set(leader, "set y 2");
-    told
+    story.set(leader, "set y 1");
+    story.set(leader, "set y 2");
+    story
 }
 
 #[test]
 fn line_keeps_its_text_while_a_newer_one_stands_above_it() {
-    let mut told = minority_with_two_commands();
-    told.act(Action::Stop { node: NodeId(2) });
-    told.play(30);
-    told.act(Action::Stop { node: NodeId(1) });
+    let mut story = minority_with_two_commands();
+    story.act(Action::Stop { node: NodeId(2) });
+    story.play(30);
+    story.act(Action::Stop { node: NodeId(1) });
     for _ in 0..1_000 {
-        let before = told.lines.newest_first()[1..].to_vec();
-        told.play(1);
+        let before = story.lines.newest_first()[1..].to_vec();
+        story.play(1);
         for old in before {
-            let mut lines = told.lines.newest_first().iter();
+            let mut lines = story.lines.newest_first().iter();
             let same = lines.find(|line| (line.id, line.event) == (old.id, old.event));
             assert!(
-                same.is_none_or(|line| line.told == old.told),
+                same.is_none_or(|line| line.content == old.content),
                 "{old:?} became {same:?}"
             );
         }
@@ -484,86 +491,91 @@ fn line_keeps_its_text_while_a_newer_one_stands_above_it() {
 
 #[test]
 fn repair_names_the_last_common_entry_and_the_lost_commands() {
-    let mut told = minority_with_two_commands();
-    told.play(1_000);
-    told.act(Action::MendAll);
-    told.play(300);
+    let mut story = minority_with_two_commands();
+    story.play(1_000);
+    story.act(Action::MendAll);
+    story.play(300);
     assert_eq!(
-        told.why("E repairs B's log"),
+        story.why("E repairs B's log"),
         "They agree up to entry 1, so B replaces the rest"
     );
     assert!(
-        told.why("y=1 and y=2 are lost")
+        story
+            .why("y=1 and y=2 are lost")
             .starts_with("They were never committed")
     );
 }
 
 #[test]
-fn command_that_a_retry_applies_twice_is_told() {
+fn command_that_a_retry_applies_twice_is_reported() {
     let link = "#run=AZrjzEk6AToAxf8CgIABAADvBKpXa-lmxwS8A9yTEAEOEQIHc2V0IHggNbC2BwAOEQIHYWRkIHggMf32AgAAAQLV308A&event=984";
     let link = raft_sim::link::Link::from_address(link).unwrap();
-    let mut told = Told::new(Settings::plain(), 0);
-    told.run = Run::open(&link.recording).unwrap();
-    assert!(told.run.seek_event(link.event.unwrap()));
-    told.play(0);
+    let mut story = Fixture::new(Settings::plain(), 0);
+    story.run = Run::open(&link.recording).unwrap();
+    assert!(story.run.seek_event(link.event.unwrap()));
+    story.play(0);
     assert!(
-        told.why("The client sends x+1 again")
+        story
+            .why("The client sends x+1 again")
             .starts_with("B did not answer in time")
     );
     assert!(
-        told.why("x+1 is applied twice")
+        story
+            .why("x+1 is applied twice")
             .contains("no session recognizes the retry")
     );
 }
 
 /// Stops the leader when it has had `add x 1` in its log for this long, and plays on.
-fn leader_stops_with_a_command(millis: u64, is_copied: bool) -> Told {
-    let mut told = Told::new(Settings::default(), 0x2a);
-    let node = told.leader();
-    told.set(node, "set x 5");
-    told.play(500);
+fn leader_stops_with_a_command(millis: u64, is_copied: bool) -> Fixture {
+    let mut story = Fixture::new(Settings::default(), 0x2a);
+    let node = story.leader();
+    story.set(node, "set x 5");
+    story.play(500);
     if !is_copied {
-        told.act(Action::Partition {
+        story.act(Action::Partition {
             groups: vec![vec![node]],
         });
     }
-    told.set(node, "add x 1");
-    told.until(if is_copied {
+    story.set(node, "add x 1");
+    story.until(if is_copied {
         "A copies x+1 to the others"
     } else {
         "x+1 is stuck"
     });
-    told.play(millis);
-    told.act(Action::Stop { node });
-    told.play(4_000);
-    told
+    story.play(millis);
+    story.act(Action::Stop { node });
+    story.play(4_000);
+    story
 }
 
 #[test]
-fn retry_that_a_session_recognizes_is_told_as_applied_once() {
-    let told = leader_stops_with_a_command(30, true);
+fn retry_that_a_session_recognizes_is_reported_as_applied_once() {
+    let story = leader_stops_with_a_command(30, true);
     assert!(
-        told.why("x+1 is applied only once")
+        story
+            .why("x+1 is applied only once")
             .contains("answers with the saved result")
     );
 }
 
 #[test]
 fn story_says_who_answers_the_client_after_a_leader_change() {
-    let told = leader_stops_with_a_command(1, false);
-    let leader = raft_sim::node_name(told.run.cluster().leader().unwrap());
+    let story = leader_stops_with_a_command(1, false);
+    let leader = raft_sim::node_name(story.run.cluster().leader().unwrap());
     assert!(
-        told.why(&format!("{leader} answers the client"))
+        story
+            .why(&format!("{leader} answers the client"))
             .starts_with("A had accepted x+1 first")
     );
 }
 
-fn assert_explains(told: &Told, words: &str) {
-    let whys: Vec<_> = told
+fn assert_explains(story: &Fixture, words: &str) {
+    let whys: Vec<_> = story
         .lines
         .newest_first()
         .iter()
-        .map(|line| &line.told.why)
+        .map(|line| &line.content.why)
         .collect();
     assert!(whys.iter().any(|why| why.contains(words)), "{whys:#?}");
 }
@@ -572,37 +584,37 @@ fn assert_explains(told: &Told, words: &str) {
 fn story_explains_the_high_term_of_a_node_that_was_isolated() {
     let mut settings = Settings::plain();
     settings.pre_vote = false;
-    let mut told = Told::new(settings, 9);
-    let away = NodeId(told.leader().0 % 5 + 1);
-    told.act(Action::Partition {
+    let mut story = Fixture::new(settings, 9);
+    let away = NodeId(story.leader().0 % 5 + 1);
+    story.act(Action::Partition {
         groups: vec![vec![away]],
     });
-    told.play(2_000);
-    told.act(Action::MendAll);
-    told.play(1_000);
-    assert_explains(&told, "only an up-to-date log can win");
+    story.play(2_000);
+    story.act(Action::MendAll);
+    story.play(1_000);
+    assert_explains(&story, "only an up-to-date log can win");
 }
 
 #[test]
 fn story_names_the_rule_that_protects_from_a_node_that_cannot_receive() {
-    let mut told = Told::new(Settings::plain(), 9);
-    let to = NodeId(told.leader().0 % 5 + 1);
+    let mut story = Fixture::new(Settings::plain(), 9);
+    let to = NodeId(story.leader().0 % 5 + 1);
     for from in (1..=5).map(NodeId).filter(|from| *from != to) {
-        told.act(Action::Cut { from, to });
+        story.act(Action::Cut { from, to });
     }
-    told.play(1_000);
-    assert_explains(&told, "leader stickiness");
+    story.play(1_000);
+    assert_explains(&story, "leader stickiness");
 }
 
 #[test]
 fn story_explains_why_no_leader_lasts_on_a_slow_network() {
-    let mut told = Told::new(Settings::plain(), 9);
-    told.leader();
+    let mut story = Fixture::new(Settings::plain(), 9);
+    story.leader();
     let dials = LinkSettings {
         latency: Micros::from_millis(300),
         ..LinkSettings::default()
     };
-    told.act(Action::SetAllLinks { dials });
-    told.play(3_000);
-    assert_explains(&told, "no leader can last");
+    story.act(Action::SetAllLinks { dials });
+    story.play(3_000);
+    assert_explains(&story, "no leader can last");
 }
