@@ -167,8 +167,8 @@ pub(crate) fn follow(link: &str, lab: &mut Lab) -> Option<Result<(), String>> {
     parts.next().filter(|first| *first == "tour")?;
     tour::keep_built_in();
     let name = parts.next();
-    let place = name.map_or(Some((0, 0)), |name| tour::find(name, parts.next()));
-    let found = place.and_then(|(number, stop)| Some((OpenLesson::chapter(number)?, number, stop)));
+    let position = name.map_or(Some((0, 0)), |name| tour::find(name, parts.next()));
+    let found = position.and_then(|(number, stop)| Some((OpenLesson::chapter(number)?, number, stop)));
     let begun = found.map(|(chapter, number, stop)| lab.begin_chapter(chapter, Some(number), stop));
     Some(begun.ok_or_else(|| format!("the tour has no chapter {:?}", name.unwrap_or_default())))
 }

@@ -43,7 +43,7 @@ use crate::features::spacetime::state::{self as spacetime, DiagramPanel};
 use crate::features::story::narration::Narrator;
 use crate::features::timeline::state as timeline;
 use crate::features::tour::state::{self as tour, Tour};
-use crate::features::tour::view::Place;
+use crate::features::tour::view::Section;
 use crate::features::why::state::{self as why, Why};
 use crate::lab::Lab;
 use crate::stage::Stage;
@@ -197,11 +197,11 @@ impl Component for App {
         if let Msg::Frame(millis) = msg {
             return self.frame(millis);
         }
-        let place = self.place();
+        let section = self.section();
         let reply = self.handle(msg);
         let render = self.apply(reply);
         // The settings were those of another run.
-        if self.place() != place && self.layout.shows(Panel::Settings) {
+        if self.section() != section && self.layout.shows(Panel::Settings) {
             self.layout.close_panel();
         }
         self.controls.comparison.seek_on(&self.lab);
@@ -253,7 +253,7 @@ impl Component for App {
         let has_notes = !self.shown.invariants.off.is_empty() || !self.lab.note().is_empty();
         let is_stale = has_notes || self.controls.comparison.is_open() || self.framing() != self.framing;
         if is_stale && self.measure() {
-            // The command form follows the client to its new place.
+            // The command form follows the client to its new position.
             ctx.link().send_message(Msg::Window(WindowEvent::Measured));
         }
         self.paint(true);
@@ -261,7 +261,7 @@ impl Component for App {
         if self.layout.shows(Panel::Spacetime) {
             self.panels.diagram.fit(&self.lab);
         }
-        browser::set_title(&header::title(self.place()));
+        browser::set_title(&header::title(self.section()));
         self.panels.why.highlight(&self.lab);
         self.panels.why.focus_answer();
         crate::ui::widgets::let_go_of_disabled();
@@ -269,8 +269,8 @@ impl Component for App {
 }
 
 impl App {
-    const fn place(&self) -> Place {
-        tour::place(&self.lab, self.layout.overlay.as_ref())
+    const fn section(&self) -> Section {
+        tour::section(&self.lab, self.layout.overlay.as_ref())
     }
 
     /// Returns `true` if the stage shows one cluster, and the user can act on it.
@@ -283,7 +283,7 @@ impl App {
 
     /// Returns `true` while the introduction hides most controls.
     fn is_newcomer(&self) -> bool {
-        self.runs.opening.is_newcomer() && self.is_interactive() && self.place() == Place::Lab
+        self.runs.opening.is_newcomer() && self.is_interactive() && self.section() == Section::Lab
     }
 
     const fn sight(&self) -> Sight {

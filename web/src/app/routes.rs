@@ -94,7 +94,7 @@ impl App {
             reply
         } else {
             address::set_fragment(None);
-            self.lab.complain(i18n::bad_place(&shown(fragment)));
+            self.lab.complain(i18n::unknown_page(&shown(fragment)));
             Reply::RENDER
         };
         self.apply(reply);
@@ -109,12 +109,12 @@ impl App {
                 if self.lab.card().is_some() {
                     self.go_home();
                 }
-                self.runs.name_place(&self.lab);
+                self.runs.update_fragment(&self.lab);
             }
             Some(Overlay::Gallery(_)) if named.starts_with("gallery") => {
                 address::set_fragment(self.lab.card_address().as_deref());
             }
-            Some(Overlay::Challenges) if named == "challenges" => self.runs.name_place(&self.lab),
+            Some(Overlay::Challenges) if named == "challenges" => self.runs.update_fragment(&self.lab),
             _ => {}
         }
     }

@@ -112,7 +112,7 @@ impl App {
             picked: kept(&old.picked, picked),
             lanes: kept(
                 &old.lanes,
-                lanes_of(&self.lab, |at| span.place(at).clamp(0.0, 1.0)),
+                lanes_of(&self.lab, |at| span.position(at).clamp(0.0, 1.0)),
             ),
             table: Rc::clone(&old.table),
             facts: Facts {

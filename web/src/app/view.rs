@@ -25,7 +25,7 @@ use crate::features::table::view::ClusterTable;
 use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::Transport;
 use crate::features::tour::state as tour;
-use crate::features::tour::view::Place;
+use crate::features::tour::view::Section;
 use crate::features::why::texts as why_texts;
 use crate::i18n::{self, language};
 use crate::lab::Selection;
@@ -75,7 +75,7 @@ impl App {
                 if !self.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE }</a>
                 <Header compact={self.layout.compact} menu={self.layout.overlay == Some(Overlay::Menu)} seed={self.shown.seed} facts={self.shown.facts}
-                        place={self.place()} onpress={self.lessons.tour.onpress()}
+                        section={self.section()} onpress={self.lessons.tour.onpress()}
                         oncommand={oncommand.clone()} />
                 if !page.newcomer { { self.notice_view(ctx) } }
                 }
@@ -126,7 +126,7 @@ impl App {
         };
         let newcomer = self.is_newcomer();
         let live = self.shown.live.as_ref();
-        let scenes = self.place() == Place::Lab && !self.controls.comparison.is_open() && live.is_none();
+        let scenes = self.section() == Section::Lab && !self.controls.comparison.is_open() && live.is_none();
         html! {
             <section class="stage" id="stage" tabindex="-1" aria-label={i18n::STAGE}
                      data-view={if self.preferences.table { "table" } else { "ring" }}>
@@ -247,7 +247,7 @@ impl App {
     }
 
     fn scene_hint(&self) -> Option<&str> {
-        let is_seen = self.place() == Place::Lab && self.is_interactive() && !self.layout.is_covered();
+        let is_seen = self.section() == Section::Lab && self.is_interactive() && !self.layout.is_covered();
         self.controls.scenes.hint(&self.lab).filter(|_| is_seen)
     }
 

@@ -106,7 +106,7 @@ pub fn address_too_long(most: usize) -> String {
     )
 }
 
-pub fn bad_place(name: &str) -> String {
+pub fn unknown_page(name: &str) -> String {
     say!(
         "There is no page called \u{201c}{name}\u{201d}. Check the address for typos.",
         "Es gibt keine Seite namens \u{201e}{name}\u{201c}. Prüfe die Adresse auf Tippfehler."

@@ -42,7 +42,7 @@ pub struct SavedBranch {
     pub kind: Kind,
     /// Name chosen by the user.
     pub given: Option<String>,
-    /// Index of the parent branch, and the place where this branch split off.
+    /// Index of the parent branch, and the point where this branch split off.
     pub parent: Option<(usize, Stamp)>,
     pub recording: Recording,
 }
@@ -104,8 +104,8 @@ impl Lab {
             }
         }
         sort_few(&mut chosen, |(id, _)| *id);
-        let place = |id: BranchId| chosen.iter().position(|(other, _)| *other == id);
-        let here = place(current)?;
+        let position_of = |id: BranchId| chosen.iter().position(|(other, _)| *other == id);
+        let here = position_of(current)?;
         let run = self.branches.get_kept(current).and_then(Branch::run);
         let cluster = run.unwrap_or(&self.run).cluster();
         let event = cluster.journal().end().0.checked_sub(1);
@@ -120,7 +120,9 @@ impl Lab {
                 Kind::Run(number) => ('r', number),
                 Kind::WhatIf(number) => ('w', number),
             };
-            let parent = branch.parent.and_then(|(parent, at)| Some((place(parent)?, at)));
+            let parent = branch
+                .parent
+                .and_then(|(parent, at)| Some((position_of(parent)?, at)));
             let parent = parent.map_or_else(
                 || "-".to_owned(),
                 |(parent, at)| format!("{parent}:{}:{}", at.at.0, at.after),
@@ -141,7 +143,7 @@ impl Lab {
         (self.lesson, self.card, self.home) = (None, None, None);
         self.replace(run);
         let current = saved.current;
-        let (mut places, mut restored): (Vec<Option<u32>>, Vec<_>) = (Vec::new(), Vec::new());
+        let (mut positions, mut restored): (Vec<Option<u32>>, Vec<_>) = (Vec::new(), Vec::new());
         for (at, branch) in saved.branches.into_iter().enumerate() {
             // The current branch needs no run, because the lab has it. Branches with an invalid recording are
             // skipped.
@@ -151,13 +153,13 @@ impl Lab {
                 Run::open(&branch.recording).ok()
             };
             let fine = at == current || run.is_some();
-            places.push(u32::try_from(restored.len()).ok().filter(|_| fine));
+            positions.push(u32::try_from(restored.len()).ok().filter(|_| fine));
             if !fine {
                 continue;
             }
             let parent = branch.parent.and_then(|(parent, at)| {
-                let place = *places.get(parent)?;
-                Some((BranchId(place?), at))
+                let position = *positions.get(parent)?;
+                Some((BranchId(position?), at))
             });
             restored.push((branch.kind, branch.given, parent, run));
         }
@@ -221,9 +223,9 @@ fn branch(line: &str) -> Option<SavedBranch> {
         parent => {
             let mut numbers = parent.splitn(3, ':').map(|number| number.parse::<u64>().ok());
             let mut number = || numbers.next().flatten();
-            let place = usize::try_from(number()?).ok()?;
+            let position = usize::try_from(number()?).ok()?;
             let (at, after) = (Instant(number()?), number()?);
-            Some((place, Stamp { at, after }))
+            Some((position, Stamp { at, after }))
         }
     };
     let recording = Recording::from_letters(parts.next()?).ok()?;

@@ -164,9 +164,9 @@ impl Lab {
         let nodes: Vec<NodeId> = self.cluster().node_ids().collect();
         let (min, max) = (base.election_timeout_min.0, base.election_timeout_max.0);
         let steps = (nodes.len() as u64).saturating_sub(1).max(1);
-        let actions = nodes.iter().zip(0..).map(|(node, place)| Action::SetTiming {
+        let actions = nodes.iter().zip(0..).map(|(node, step)| Action::SetTiming {
             node: *node,
-            timing: only(base, Micros(min + (max - min) * place / steps)),
+            timing: only(base, Micros(min + (max - min) * step / steps)),
         });
         if self.do_all(actions.collect::<Vec<_>>()) {
             self.notify_also(texts::timers_spread(), None);

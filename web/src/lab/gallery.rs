@@ -57,9 +57,9 @@ impl Lab {
                 self.begin_chapter(if is_last { correct } else { broken }, None, step);
                 self.card = Some(card);
                 // With all violations known, the stage does not mark a minor one that precedes the card's.
-                let place = self.run.place();
+                let position = self.run.place();
                 self.run.advance_to(self.run.end());
-                self.run.go_to(place);
+                self.run.go_to(position);
             }
             Err(error) => self.complain(error),
         }

@@ -69,11 +69,11 @@ impl Lab {
         let at = self.now();
         let says = short(&self.caption().says);
         let moments = &mut self.remarks.moments;
-        let place = moments.partition_point(|moment| moment.event < event);
-        if moments.get(place).is_some_and(|moment| moment.event == event) {
+        let position = moments.partition_point(|moment| moment.event < event);
+        if moments.get(position).is_some_and(|moment| moment.event == event) {
             return false;
         }
-        moments.insert(place, Moment { event, at, says });
+        moments.insert(position, Moment { event, at, says });
         true
     }
 

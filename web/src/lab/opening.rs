@@ -27,7 +27,7 @@ pub struct Opening {
 pub enum Opened {
     /// There is more to play.
     NotYet(Box<Opening>),
-    /// The run is at the requested place.
+    /// The run is at the requested position.
     Ready(Box<Run>, Box<Recorded>),
 }
 

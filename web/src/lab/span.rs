@@ -42,7 +42,7 @@ impl Span {
 
     /// Returns the position of a moment: below 0 or above 1 if the moment is outside the range.
     #[allow(clippy::cast_precision_loss, reason = "a pixel is far coarser")]
-    pub fn place(self, at: Instant) -> f64 {
+    pub fn position(self, at: Instant) -> f64 {
         (at.0 as f64 - self.from.0 as f64) / (self.to.0 - self.from.0).max(1) as f64
     }
 
@@ -53,9 +53,9 @@ impl Span {
         clippy::cast_sign_loss,
         reason = "clamped"
     )]
-    pub fn moment(self, place: f64) -> Instant {
+    pub fn moment(self, position: f64) -> Instant {
         let width = (self.to.0 - self.from.0) as f64;
-        self.from.plus(Micros((place.clamp(0.0, 1.0) * width) as u64))
+        self.from.plus(Micros((position.clamp(0.0, 1.0) * width) as u64))
     }
 }
 

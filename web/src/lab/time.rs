@@ -16,10 +16,10 @@ const STOPS: [JumpTo; 4] = [JumpTo::Action, JumpTo::Election, JumpTo::Commit, Ju
 /// A change of the visible part of the run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Zoom {
-    /// Changes the length of the visible part. One place on the timeline stays fixed.
+    /// Changes the length of the visible part. One position on the timeline stays fixed.
     About {
-        /// The fixed place, from 0 (left edge of the timeline) to 1 (right edge).
-        place: f64,
+        /// The fixed position, from 0 (left edge of the timeline) to 1 (right edge).
+        position: f64,
         /// Factor for the length. Values below 1 zoom in.
         times: f64,
     },
@@ -63,9 +63,9 @@ impl Part {
         let span = self.0.unwrap_or(whole);
         let width = (span.to.0 - span.from.0) as f64;
         let (from, width) = match zoom {
-            Zoom::About { place, times } => {
+            Zoom::About { position, times } => {
                 let fresh = (width * times).max(SPAN_MIN as f64);
-                (span.from.0 as f64 + place * (width - fresh), fresh)
+                (span.from.0 as f64 + position * (width - fresh), fresh)
             }
             Zoom::Pan(parts) => (span.from.0 as f64 + parts * width, width),
             Zoom::At(part) => (whole.to.0 as f64 * part - width / 2.0, width),
@@ -120,11 +120,16 @@ impl Lab {
     }
 
     /// Multiplies the length of the visible part by `times`: values below 1 zoom in. The current instant
-    /// keeps its place on the timeline. If it is not visible, the middle of the visible part keeps its place.
+    /// keeps its position on the timeline. If it is not visible, the middle of the visible part keeps its
+    /// position.
     pub fn zoom_by(&mut self, times: f64) {
-        let place = self.shown.place(self.now());
-        let place = if (0.0..=1.0).contains(&place) { place } else { 0.5 };
-        self.zoom(Zoom::About { place, times });
+        let position = self.shown.position(self.now());
+        let position = if (0.0..=1.0).contains(&position) {
+            position
+        } else {
+            0.5
+        };
+        self.zoom(Zoom::About { position, times });
     }
 
     pub fn zoom_out(&mut self) {
@@ -145,12 +150,12 @@ mod tests {
         let end = Instant(u64::MAX);
         let mut part = Part::default();
         assert_eq!(part.shown(end, end, false).to, end);
-        let (place, times) = (1.0, 0.3);
-        for zoom in [Zoom::About { place, times }, Zoom::Pan(1.0), Zoom::At(1.0)] {
+        let (position, times) = (1.0, 0.3);
+        for zoom in [Zoom::About { position, times }, Zoom::Pan(1.0), Zoom::At(1.0)] {
             part.zoom(zoom, end);
             let shown = part.shown(end, end, true);
             assert!(
-                shown.place(end) > 0.99 && shown.moment(1.0) > shown.from,
+                shown.position(end) > 0.99 && shown.moment(1.0) > shown.from,
                 "{zoom:?}"
             );
         }
@@ -166,7 +171,7 @@ mod tests {
         let mut part = Part::default();
         part.zoom(
             Zoom::About {
-                place: 0.25,
+                position: 0.25,
                 times: 0.5,
             },
             END,
@@ -176,7 +181,7 @@ mod tests {
         assert_eq!(shown.moment(0.25), Instant(2_500_000));
         part.zoom(
             Zoom::About {
-                place: 0.25,
+                position: 0.25,
                 times: 4.0,
             },
             END,
@@ -189,7 +194,7 @@ mod tests {
         let mut part = Part::default();
         part.zoom(
             Zoom::About {
-                place: 0.5,
+                position: 0.5,
                 times: 0.1,
             },
             END,
@@ -200,7 +205,7 @@ mod tests {
         assert_eq!(part.shown(Instant(0), END, false).from, Instant(0));
         part.zoom(
             Zoom::About {
-                place: 0.5,
+                position: 0.5,
                 times: 0.0,
             },
             END,
@@ -214,7 +219,7 @@ mod tests {
         let mut part = Part::default();
         part.zoom(
             Zoom::About {
-                place: 0.0,
+                position: 0.0,
                 times: 0.1,
             },
             END,

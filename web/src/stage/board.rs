@@ -53,7 +53,7 @@ pub(crate) struct BoardArt {
 type Source = (Fingerprint, EventId, Option<Selection>, Rect, usize, u64);
 
 /// The positions of a table's cells.
-struct Places<'a> {
+struct Geometry<'a> {
     grid: Grid,
     table: &'a Table,
 }
@@ -172,7 +172,7 @@ impl BoardArt {
     }
 
     fn draw(&mut self, table: &Table, grid: Grid, notes: &[Note]) {
-        let places = Places { grid, table };
+        let geometry = Geometry { grid, table };
         let order = |table: &Table| -> Vec<_> {
             table
                 .rows
@@ -188,7 +188,7 @@ impl BoardArt {
             || order(table) != order(&self.table);
         if moved {
             clear(&self.headings);
-            remarks::headings(&self.headings, &places);
+            remarks::headings(&self.headings, &geometry);
         }
         let is_gone = |node: &NodeId| table.rows.iter().all(|row| row.head.node != *node);
         for (_, art) in self.rows.extract_if(.., |node, _| is_gone(node)) {
@@ -200,10 +200,10 @@ impl BoardArt {
                 .rows
                 .entry(node)
                 .or_insert_with(|| RowArt::new(&self.row_layer, node));
-            art.paint(row, &places, moved);
+            art.paint(row, &geometry, moved);
         }
         clear(&self.remarks);
-        remarks::remarks(&self.remarks, &places, notes);
+        remarks::remarks(&self.remarks, &geometry, notes);
     }
 
     /// Marks the selected cell, and keeps one cell reachable with the Tab key.
@@ -234,7 +234,7 @@ impl BoardArt {
     }
 }
 
-impl Places<'_> {
+impl Geometry<'_> {
     /// The left and right edge of a column's cells.
     fn span(&self, column: &Column) -> (f64, f64) {
         let x = |quarters: u32| self.grid.left + f64::from(quarters) * self.grid.slot / 4.0;

@@ -36,9 +36,9 @@ impl View {
         };
         // Centre a single node horizontally by its disc, regardless of the side on which it has its label.
         if let [Endpoint::Node(node)] = near
-            && let Some(place) = layout.place(*node)
+            && let Some(position) = layout.position(*node)
         {
-            let centre = place.centre.x;
+            let centre = position.centre.x;
             let half = (centre - wanted.left).max(wanted.right - centre);
             wanted = Rect::new(centre - half, wanted.top, centre + half, wanted.bottom);
         }
@@ -89,8 +89,11 @@ fn bounds(layout: &Layout, near: &[Endpoint]) -> Option<Rect> {
     let of = |end: &Endpoint| match end {
         Endpoint::Client => Some([layout.client_body(), layout.client.label]),
         Endpoint::Node(node) => {
-            let place = layout.place(*node)?;
-            Some([Rect::around(place.centre, layout.rim).grown(6.0), place.label])
+            let position = layout.position(*node)?;
+            Some([
+                Rect::around(position.centre, layout.rim).grown(6.0),
+                position.label,
+            ])
         }
     };
     let all = near.iter().filter_map(of).flatten().reduce(Rect::and)?;

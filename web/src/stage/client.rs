@@ -87,7 +87,7 @@ impl ClientArt {
     }
 
     pub(crate) fn paint(&mut self, mark: &ClientMark, selected: bool, layout: &Layout) {
-        let end = mark.node.and_then(|node| Some(layout.place(node)?.centre));
+        let end = mark.node.and_then(|node| Some(layout.position(node)?.centre));
         if self.line_end.changes_to(end) {
             let port = layout.client_port();
             let points = end.map(|end| {

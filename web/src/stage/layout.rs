@@ -60,8 +60,8 @@ pub struct Layout {
     pub font: f64,
     pub says: Says,
     /// The nodes, sorted by id.
-    pub nodes: Vec<Place>,
-    pub client: Place,
+    pub nodes: Vec<Position>,
+    pub client: Position,
     pub client_radius: f64,
     /// The area of the client's command field, or `None` if the field is elsewhere on the page.
     pub form: Option<Rect>,
@@ -81,7 +81,7 @@ pub enum Says {
 
 /// The position of a node or of the client, with its label.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Place {
+pub struct Position {
     pub centre: Point,
     pub side: Side,
     /// The area that is reserved for the label.
@@ -112,7 +112,7 @@ impl Side {
     }
 }
 
-impl Place {
+impl Position {
     /// The x coordinate at which the rows of the label are anchored.
     pub const fn anchor(&self) -> f64 {
         match self.side {
@@ -238,7 +238,7 @@ impl Layout {
             font,
             says: plan.says,
             nodes,
-            client: Place {
+            client: Position {
                 centre: body.centre(),
                 side: Side::Below,
                 label,
@@ -271,17 +271,21 @@ impl Layout {
     /// Added nodes start in the middle of the ring. Sizes change immediately.
     pub fn between(&self, from: &Self, part: f64) -> Self {
         let count = count_as_f64(self.nodes.len().max(1));
-        let sum = self.nodes.iter().fold(Point::default(), |sum, place| {
-            Point::new(sum.x + place.centre.x / count, sum.y + place.centre.y / count)
+        let sum = self.nodes.iter().fold(Point::default(), |sum, position| {
+            Point::new(
+                sum.x + position.centre.x / count,
+                sum.y + position.centre.y / count,
+            )
         });
         let mut shown = self.clone();
-        for (at, place) in shown.nodes.iter_mut().enumerate() {
+        for (at, position) in shown.nodes.iter_mut().enumerate() {
             let begin = from.nodes.get(at).map_or(sum, |before| before.centre);
-            let centre = begin.towards(place.centre, part);
-            place.label = place
-                .label
-                .moved(Point::new(centre.x - place.centre.x, centre.y - place.centre.y));
-            place.centre = centre;
+            let centre = begin.towards(position.centre, part);
+            position.label = position.label.moved(Point::new(
+                centre.x - position.centre.x,
+                centre.y - position.centre.y,
+            ));
+            position.centre = centre;
         }
         shown
     }
@@ -295,7 +299,7 @@ impl Layout {
         (a, b)
     }
 
-    pub fn place(&self, node: NodeId) -> Option<&Place> {
+    pub fn position(&self, node: NodeId) -> Option<&Position> {
         self.nodes.get(usize::try_from(node.0).ok()?.checked_sub(1)?)
     }
 
@@ -312,9 +316,9 @@ impl Layout {
         !self.islands.is_empty() && island(a) != island(b)
     }
 
-    fn crown(&self, place: &Place) -> Rect {
+    fn crown(&self, position: &Position) -> Rect {
         let scale = crown_scale(self.radius);
-        Rect::new(-13.0 * scale, -self.rim - CROWN * scale, 13.0 * scale, -self.rim).moved(place.centre)
+        Rect::new(-13.0 * scale, -self.rim - CROWN * scale, 13.0 * scale, -self.rim).moved(position.centre)
     }
 
     /// Returns the first problem with the layout, if there is one.
@@ -324,20 +328,20 @@ impl Layout {
             Some(self.client.label),
             self.form.map(|form| form.grown(2.0 * GAP)),
         ];
-        let around = |place: &Place| [place.label, self.crown(place)];
+        let around = |position: &Position| [position.label, self.crown(position)];
         let has_area = |rect: &Rect| rect.width() > 0.0 && rect.height() > 0.0;
-        for (at, place) in self.nodes.iter().enumerate() {
+        for (at, position) in self.nodes.iter().enumerate() {
             let island = self.island(at).map(|island| self.islands[island].ground);
-            let disc = Rect::around(place.centre, self.rim);
+            let disc = Rect::around(position.centre, self.rim);
             let area = island.unwrap_or(self.areas.network);
-            if !around(place)
+            if !around(position)
                 .into_iter()
                 .chain([disc])
                 .all(|rect| area.holds(rect))
             {
                 return Some("a node leaves its area");
             }
-            let others = || self.nodes.iter().filter(|other| !std::ptr::eq(*other, place));
+            let others = || self.nodes.iter().filter(|other| !std::ptr::eq(*other, position));
             // The link between two nodes must be long enough to click.
             let least = 2.0 * self.rim
                 + self
@@ -347,7 +351,7 @@ impl Layout {
                     } else {
                         14.0
                     });
-            if others().any(|other| place.centre.distance(other.centre) < least) {
+            if others().any(|other| position.centre.distance(other.centre) < least) {
                 return Some("two nodes are too near");
             }
             for rect in others()
@@ -355,10 +359,10 @@ impl Layout {
                 .chain(client.into_iter().flatten())
                 .filter(has_area)
             {
-                if rect.distance(place.centre) < self.rim + 2.0 {
+                if rect.distance(position.centre) < self.rim + 2.0 {
                     return Some("something covers a node");
                 }
-                if around(place)
+                if around(position)
                     .into_iter()
                     .filter(has_area)
                     .any(|own| own.overlaps(rect))

@@ -71,14 +71,14 @@ impl LoopArt {
             .map(|(group, beyond)| outline_of(&group.members, layout, beyond))
             .collect();
         let texts: Vec<&str> = loops.iter().map(|group| group.text.as_str()).collect();
-        let places = label::places(layout, &outlines, &texts);
-        for (at, (outline, place)) in (0..).zip(outlines.iter().zip(places)) {
+        let positions = label::positions(layout, &outlines, &texts);
+        for (at, (outline, point)) in (0..).zip(outlines.iter().zip(positions)) {
             if let Some(drawn) = self.outlines.children().item(at) {
                 set(&drawn, "d", &path(outline));
             }
             if let Some(text) = self.labels.children().item(at) {
-                set_number(&text, "x", place.x);
-                set_number(&text, "y", place.y);
+                set_number(&text, "x", point.x);
+                set_number(&text, "y", point.y);
             }
         }
     }
@@ -104,14 +104,14 @@ impl LoopArt {
 
 /// The outline around these nodes. It is narrower near other nodes and labels.
 fn outline_of(members: &[NodeId], layout: &Layout, beyond: f64) -> Vec<Point> {
-    let places = || (1..).map(NodeId).zip(&layout.nodes);
-    let inside: Vec<Point> = places()
+    let positions = || (1..).map(NodeId).zip(&layout.nodes);
+    let inside: Vec<Point> = positions()
         .filter(|(node, _)| members.contains(node))
-        .map(|(_, place)| place.centre)
+        .map(|(_, position)| position.centre)
         .collect();
-    let others: Vec<Point> = places()
+    let others: Vec<Point> = positions()
         .filter(|(node, _)| !members.contains(node))
-        .map(|(_, place)| place.centre)
+        .map(|(_, position)| position.centre)
         .collect();
     let radius = layout.rim + beyond;
     // The minimum distance by which the outline lies outside the links between its outermost nodes. It is
@@ -191,8 +191,8 @@ mod tests {
                 .flat_map(|layout| groups(count).map(move |group| (layout, group)))
             {
                 let outline = outline_of(&group, layout, BEYOND + APART);
-                for (node, place) in (1..).map(NodeId).zip(&layout.nodes) {
-                    let inside = holds(&outline, place.centre);
+                for (node, position) in (1..).map(NodeId).zip(&layout.nodes) {
+                    let inside = holds(&outline, position.centre);
                     assert_eq!(inside, group.contains(&node), "{node:?} of {count}, {group:?}");
                 }
             }
@@ -208,8 +208,9 @@ mod tests {
                     let next = outline.iter().cycle().skip(1);
                     // A label below a node lies between the nodes. Outlines pass behind it.
                     let is_below = |label: &Rect| {
-                        layout.nodes.iter().any(|place| {
-                            place.label.top > place.centre.y && place.label.grown(GAP * 2.0).holds(*label)
+                        layout.nodes.iter().any(|position| {
+                            position.label.top > position.centre.y
+                                && position.label.grown(GAP * 2.0).holds(*label)
                         })
                     };
                     for (from, to) in outline.iter().zip(next) {

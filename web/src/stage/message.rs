@@ -130,7 +130,7 @@ impl Messages {
             if focus.hides(Sign::NoOps) && cargo.is_some_and(|cargo| cargo.text == i18n::BLANK.now()) {
                 continue;
             }
-            let Some(at) = place(mark, cargo, layout) else {
+            let Some(at) = position(mark, cargo, layout) else {
                 continue;
             };
             let far = !focus.sees_message(mark.name, mark.kind);
@@ -422,7 +422,7 @@ fn extent(mark: &MessageMark, cargo: Option<&Cargo>, Point { x, y }: Point) -> [
 }
 
 /// The position of a message. It starts and ends outside the discs, so that it can be read all the way.
-fn place(mark: &MessageMark, cargo: Option<&Cargo>, layout: &Layout) -> Option<Point> {
+fn position(mark: &MessageMark, cargo: Option<&Cargo>, layout: &Layout) -> Option<Point> {
     if mark.lost == Some(LossReason::Cut)
         && let Some(at) = towards_wall(mark, layout)
     {
@@ -440,7 +440,7 @@ fn place(mark: &MessageMark, cargo: Option<&Cargo>, layout: &Layout) -> Option<P
 fn way(mark: &MessageMark, layout: &Layout) -> Option<[Point; 2]> {
     let end = |endpoint: Endpoint| match endpoint {
         Endpoint::Client => Some((layout.client_port(), 0.0)),
-        Endpoint::Node(node) => Some((layout.place(node)?.centre, layout.rim + 1.0)),
+        Endpoint::Node(node) => Some((layout.position(node)?.centre, layout.rim + 1.0)),
     };
     let ((from, from_radius), (to, to_radius)) = (end(mark.name.from)?, end(mark.name.to)?);
     Some(layout.span(from, from_radius, to, to_radius).into())
@@ -527,7 +527,7 @@ mod tests {
         }
     }
 
-    use crate::stage::layout::{Insets, Place};
+    use crate::stage::layout::{Insets, Position};
     use crate::stage::scene::CargoKind;
     use crate::ui::geometry::{Rect, Size};
     use raft_sim::{MessageKind, NodeId, PacketKind};
@@ -559,7 +559,7 @@ mod tests {
         for (from, to) in (1..=5).flat_map(|from| (1..=5).map(move |to| (from, to))) {
             let name = MessageId::new(NodeId(from), NodeId(to), 1);
             let at = |along| {
-                place(
+                position(
                     &MessageMark {
                         name,
                         ..mark(1, along)
@@ -570,7 +570,7 @@ mod tests {
                 .unwrap()
             };
             for along in [0.0, 1.0].into_iter().filter(|_| from != to) {
-                let is_clear = |node: &Place| body.moved(at(along)).distance(node.centre) >= layout.rim;
+                let is_clear = |node: &Position| body.moved(at(along)).distance(node.centre) >= layout.rim;
                 assert!(layout.nodes.iter().all(is_clear), "{name:?} at {along}");
                 assert!(at(0.0).distance(at(1.0)) > 30.0, "{name:?} moves");
             }

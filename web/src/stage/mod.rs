@@ -260,8 +260,13 @@ impl Stage {
         let mut groups = self.split.clone();
         let wide = areas.network.width() > areas.network.height();
         let along = |group: &Vec<usize>| {
-            let places = group.iter().filter_map(|node| ring.nodes.get(*node));
-            let at = middle(places.map(|place| place.centre).collect::<Vec<_>>().into_iter());
+            let positions = group.iter().filter_map(|node| ring.nodes.get(*node));
+            let at = middle(
+                positions
+                    .map(|position| position.centre)
+                    .collect::<Vec<_>>()
+                    .into_iter(),
+            );
             if wide { at.x } else { at.y }
         };
         groups.sort_by(|one, other| along(one).total_cmp(&along(other)));
@@ -338,13 +343,13 @@ impl Stage {
     /// Moves nodes and links to their positions in the layout.
     fn place(&mut self) {
         let layout = &self.layout;
-        for (art, place) in self.nodes.values_mut().zip(&layout.nodes) {
-            art.place(layout, place);
+        for (art, position) in self.nodes.values_mut().zip(&layout.nodes) {
+            art.place(layout, position);
         }
         for ((a, b), art) in &mut self.links {
             if let (Some(a), Some(b)) = (
-                layout.place(*a).map(|place| place.centre),
-                layout.place(*b).map(|place| place.centre),
+                layout.position(*a).map(|position| position.centre),
+                layout.position(*b).map(|position| position.centre),
             ) {
                 art.place(layout, a, b);
             }
@@ -507,9 +512,9 @@ impl Stage {
             self.dragged = None;
             return Vec::new();
         };
-        let places = self.nodes.keys().copied().zip(&self.layout.nodes);
+        let positions = self.nodes.keys().copied().zip(&self.layout.nodes);
         let (right, left): (Vec<_>, Vec<_>) =
-            places.partition(|(_, place)| line.has_on_its_right(place.centre));
+            positions.partition(|(_, position)| line.has_on_its_right(position.centre));
         let ids = |side: Vec<(NodeId, _)>| side.into_iter().map(|(node, _)| node).collect::<Vec<_>>();
         let (right, left) = (ids(right), ids(left));
         // If the wall points upwards, its right side is on the right of the screen.

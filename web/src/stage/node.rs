@@ -3,7 +3,7 @@
 use crate::i18n;
 use crate::lab::focus::Focus;
 use crate::stage::board::signs::dots;
-use crate::stage::layout::{Layout, Place, Says, count_as_f64, crown_scale};
+use crate::stage::layout::{Layout, Position, Says, count_as_f64, crown_scale};
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
 use crate::stage::svg::{
     Drawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
@@ -33,8 +33,8 @@ pub(crate) struct NodeArt {
     /// The latest value, such as `x=5`, which a lesson can show below the name.
     value: Element,
     shown_value: Drawn<Option<String>>,
-    /// The place of the label, and its font size.
-    label: Option<(Place, f64)>,
+    /// The position of the label, and its font size.
+    label: Option<(Position, f64)>,
     /// The badge with the name of the node that has this one's vote.
     ballot: Element,
     label_group: Element,
@@ -154,10 +154,10 @@ impl NodeArt {
         self.label_group.remove();
     }
 
-    /// Moves the node to `place`, and applies the sizes of the layout.
-    pub(crate) fn place(&mut self, layout: &Layout, place: &Place) {
+    /// Moves the node to `position`, and applies the sizes of the layout.
+    pub(crate) fn place(&mut self, layout: &Layout, position: &Position) {
         let mut text = String::new();
-        move_to(&self.group, place.centre, &mut text);
+        move_to(&self.group, position.centre, &mut text);
         self.radius = layout.radius;
         if self
             .size
@@ -178,8 +178,8 @@ impl NodeArt {
             let corner = -layout.radius * 0.75;
             move_to(&self.breaks, Point::new(corner, corner), &mut text);
         }
-        set(&self.fact_text, "text-anchor", place.side.anchor());
-        self.label = Some((*place, layout.font));
+        set(&self.fact_text, "text-anchor", position.side.anchor());
+        self.label = Some((*position, layout.font));
         set_number(&self.fact_text, "font-size", layout.font);
         self.says = layout.says;
         self.fact.forget();
@@ -317,26 +317,28 @@ impl NodeArt {
     }
 
     fn write_label(&self, text: &str) {
-        let Some((place, font)) = self.label else { return };
+        let Some((position, font)) = self.label else {
+            return;
+        };
         let (first, second) = match text
             .find(", ")
             .map(|comma| comma + 1)
             .or_else(|| last_space(text))
         {
-            Some(space) if place.label.height() > 2.0 * font => text.split_at(space + 1),
+            Some(space) if position.label.height() > 2.0 * font => text.split_at(space + 1),
             _ => (text, ""),
         };
-        let is_beside = (place.label.top..place.label.bottom).contains(&place.centre.y);
+        let is_beside = (position.label.top..position.label.bottom).contains(&position.centre.y);
         let y = match is_beside && second.is_empty() {
-            true => place.centre.y + font * 0.36,
-            false => place.label.top + font * 0.92,
+            true => position.centre.y + font * 0.36,
+            false => position.label.top + font * 0.92,
         };
-        set_number(&self.fact_text, "x", place.anchor());
+        set_number(&self.fact_text, "x", position.anchor());
         set_number(&self.fact_text, "y", y);
         self.fact_text.set_text_content(Some(first));
         if !second.is_empty() {
             let line = add(&self.fact_text, "tspan", "");
-            set_number(&line, "x", place.anchor());
+            set_number(&line, "x", position.anchor());
             set_number(&line, "y", y + font + 2.0);
             line.set_text_content(Some(second));
         }

@@ -12,28 +12,28 @@ const STEPS_MAX: usize = 61;
 /// The maximum corner radius where the outline narrows between two nodes.
 const BEND: f64 = 12.0;
 
-/// The outline around the discs at `places`, as an SVG path. `beside` is the distance of its straight parts
+/// The outline around the discs at `centres`, as an SVG path. `beside` is the distance of its straight parts
 /// from the line between two centres. If it is negative, they run on the inner side of that line.
-pub fn outline(places: &[Point], radius: f64, beside: f64) -> String {
+pub fn outline(centres: &[Point], radius: f64, beside: f64) -> String {
     // With two nodes, both straight parts follow the same line, and a negative distance would make them swap
     // sides.
-    let beside = if places.len() == 2 { beside.abs() } else { beside };
-    path(&around(places, radius, |_, _| beside))
+    let beside = if centres.len() == 2 { beside.abs() } else { beside };
+    path(&around(centres, radius, |_, _| beside))
 }
 
-/// The outline around the discs at `places`, as a polygon. `places` must be in clockwise order. `room`
+/// The outline around the discs at `centres`, as a polygon. `centres` must be in clockwise order. `room`
 /// returns the distance of the outline from the line between two centres.
-pub(crate) fn around(places: &[Point], radius: f64, room: impl Fn(Point, Point) -> f64) -> Vec<Point> {
+pub(crate) fn around(centres: &[Point], radius: f64, room: impl Fn(Point, Point) -> f64) -> Vec<Point> {
     let mut corners = Vec::new();
-    let next = places.iter().cycle().skip(1);
-    let sides: Vec<Side> = match places {
+    let next = centres.iter().cycle().skip(1);
+    let sides: Vec<Side> = match centres {
         [only] => {
             let [left, right] = [-radius, radius].map(|x| Point::new(x, 0.0));
             arc(&mut corners, *only, left, right, true);
             arc(&mut corners, *only, right, left, true);
             return corners;
         }
-        _ => places
+        _ => centres
             .iter()
             .zip(next)
             .map(|(from, to)| Side::new(*from, *to, radius, room(*from, *to).min(radius)))

@@ -104,12 +104,12 @@ impl QuorumArt {
 
     #[inline(never)]
     fn draw(&self, joint: &Joint, layout: &Layout) {
-        let place = |node: &NodeId| layout.place(*node).map(|place| place.centre);
+        let position = |node: &NodeId| layout.position(*node).map(|position| position.centre);
         for ((quorum, path), (beyond, beside)) in
             [&joint.old, &joint.new].into_iter().zip(&self.paths).zip(ROOM)
         {
-            let places: Vec<Point> = quorum.voters.iter().filter_map(place).collect();
-            set(path, "d", &outline(&places, layout.radius + beyond, beside));
+            let centres: Vec<Point> = quorum.voters.iter().filter_map(position).collect();
+            set(path, "d", &outline(&centres, layout.radius + beyond, beside));
         }
         let compact = layout.compact;
         let said = |name: &str, quorum: &Quorum| match joint.entry {
@@ -133,5 +133,5 @@ impl QuorumArt {
 }
 
 fn middle(layout: &Layout) -> Point {
-    crate::stage::middle(layout.nodes.iter().map(|place| place.centre))
+    crate::stage::middle(layout.nodes.iter().map(|position| position.centre))
 }

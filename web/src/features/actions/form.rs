@@ -18,14 +18,14 @@ pub struct FormRoom {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct FormPlaceProps {
+pub struct FormPositionProps {
     /// `None` if the form is hidden or does not fit on the stage.
     pub room: Option<FormRoom>,
 }
 
 /// Writes the form's position to CSS variables. Renders nothing.
 #[component]
-pub fn FormPlace(props: &FormPlaceProps) -> Html {
+pub fn FormPosition(props: &FormPositionProps) -> Html {
     use_effect_with(props.room, |room| {
         write(*room);
         || write(None)

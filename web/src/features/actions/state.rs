@@ -3,7 +3,7 @@
 use crate::browser::{self, later, window};
 use crate::features::actions::card::Card;
 use crate::features::actions::commands::on_node;
-use crate::features::actions::form::{FormPlace, FormRoom};
+use crate::features::actions::form::{FormPosition, FormRoom};
 use crate::features::actions::hint::Hints;
 use crate::features::actions::menu_button::MenuButton;
 use crate::features::actions::place::Surroundings;
@@ -18,7 +18,7 @@ use crate::features::request::{Reply, Request};
 use crate::lab::command::{Command, Group};
 use crate::lab::{Lab, Selection};
 use crate::stage::Stage;
-use crate::stage::layout::Place;
+use crate::stage::layout::Position;
 use crate::stage::pointer;
 use crate::ui::geometry::{Point, Rect};
 use crate::ui::widgets::focus;
@@ -186,7 +186,7 @@ impl Popovers {
     /// Renders the cards, hints and forms on the stage.
     pub fn view(&self, page: &Page, stage: &Stage) -> Html {
         if self.choosing.is_some() {
-            return html! { <>{ self.sides_view(page, stage) }<FormPlace room={form_room(page, stage)} /></> };
+            return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_room(page, stage)} /></> };
         }
         let acts = !is_narrated(page.lab);
         let cut = page.lab.cluster().links().filter(|link| link.cut);
@@ -196,28 +196,28 @@ impl Popovers {
                 if acts { { self.actions_view(page, stage) } }
                 <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {cuts}
                        first={page.lab.followed().is_none() && !page.newcomer && !page.lab.acts()} compact={page.layout.compact} />
-                <FormPlace room={form_room(page, stage)} />
+                <FormPosition room={form_room(page, stage)} />
             </>
         }
     }
 
     fn actions_view(&self, page: &Page, stage: &Stage) -> Html {
         let layout = stage.layout();
-        let places = page
+        let positions = page
             .lab
             .cluster()
             .node_ids()
-            .filter_map(|node| layout.place(node));
-        let discs = places.map(|place| seen(stage, Rect::around(place.centre, layout.rim)));
-        let menu = self.menu.and_then(|node| Some((node, layout.place(node)?)));
+            .filter_map(|node| layout.position(node));
+        let discs = positions.map(|position| seen(stage, Rect::around(position.centre, layout.rim)));
+        let menu = self.menu.and_then(|node| Some((node, layout.position(node)?)));
         let message = page.lab.message().filter(|_| !page.layout.compact);
         let settled = self.send.reform(|()| Msg::Settled);
         html! {
             <>
                 <MenuButton discs={discs.collect::<Vec<_>>()} hidden={menu.is_some()} moves={stage.moves()}
                             onopen={self.send.reform(Msg::OpenMenu)} onstale={settled.clone()} />
-                if let Some((node, place)) = menu {
-                    { menu::view(page, node, around(stage, place), stage.moves(), &self.send) }
+                if let Some((node, position)) = menu {
+                    { menu::view(page, node, around(stage, position), stage.moves(), &self.send) }
                 } else if let Some(name) = message {
                     { self.message_card(page, stage, name) }
                 }
@@ -251,8 +251,8 @@ impl Popovers {
     fn sides_view(&self, page: &Page, stage: &Stage) -> Html {
         let layout = stage.layout();
         let members = page.lab.members();
-        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, place)| {
-            let disc = seen(stage, Rect::around(place.centre, layout.rim));
+        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, position)| {
+            let disc = seen(stage, Rect::around(position.centre, layout.rim));
             Seat {
                 node,
                 centre: Point::new(
@@ -293,9 +293,9 @@ fn card_button(page: &Page, command: Command, onclick: Callback<Command>) -> Htm
 }
 
 /// Areas to consider when placing a node's card.
-fn around(stage: &Stage, of: &Place) -> Surroundings {
+fn around(stage: &Stage, of: &Position) -> Surroundings {
     let rim = stage.layout().rim;
-    let mut around = around_all(stage, |place| place != of);
+    let mut around = around_all(stage, |position| position != of);
     around.target = seen(stage, Rect::around(of.centre, rim));
     let Point { x, y } = of.centre;
     let crown = Rect::new(x - CROWN.1, y - rim - CROWN.0, x + CROWN.1, y - rim);
@@ -304,11 +304,16 @@ fn around(stage: &Stage, of: &Place) -> Surroundings {
 }
 
 /// Areas on the stage that a card should not cover. `these` selects the nodes to include.
-fn around_all(stage: &Stage, these: impl Fn(&Place) -> bool) -> Surroundings {
+fn around_all(stage: &Stage, these: impl Fn(&Position) -> bool) -> Surroundings {
     let (layout, insets) = (stage.layout(), stage.insets());
-    let nodes = layout.nodes.iter().filter(|place| these(place));
+    let nodes = layout.nodes.iter().filter(|position| these(position));
     let (discs, labels): (Vec<_>, Vec<_>) = nodes
-        .map(|place| (seen(stage, Rect::around(place.centre, layout.rim)), place.label))
+        .map(|position| {
+            (
+                seen(stage, Rect::around(position.centre, layout.rim)),
+                position.label,
+            )
+        })
         .unzip();
     let client = Rect::around(layout.client.centre, layout.client_radius);
     let room = Rect::new(0.0, 0.0, layout.size.width, layout.size.height);

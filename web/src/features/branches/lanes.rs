@@ -20,7 +20,7 @@ const LETTERS: usize = 18;
 
 /// Position of a lane's name relative to the lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NamePlace {
+pub enum NamePosition {
     /// To the right of the lane.
     Behind,
     /// To the left of the lane.
@@ -29,7 +29,7 @@ pub enum NamePlace {
     On,
 }
 
-impl NamePlace {
+impl NamePosition {
     fn of(from: f64, to: f64) -> Self {
         match (to > LATE, from >= EARLY) {
             (false, _) => Self::Behind,
@@ -61,15 +61,15 @@ pub struct Lane {
     pub to: f64,
     /// True if the branch separates from the current one at `from`.
     pub parts: bool,
-    pub named: NamePlace,
+    pub named: NamePosition,
     /// True if the branch is being compared with the current one.
     pub beside: bool,
     /// Tooltip.
     pub title: String,
 }
 
-/// Returns the branches as lanes of the timeline. `place` converts an instant to a position on it.
-pub fn lanes_of(lab: &Lab, place: impl Fn(Instant) -> f64) -> LanesView {
+/// Returns the branches as lanes of the timeline. `position` converts an instant to a position on it.
+pub fn lanes_of(lab: &Lab, position: impl Fn(Instant) -> f64) -> LanesView {
     let compare = lab.compared();
     let difference = compare.and_then(|compare| compare.first.found());
     let beside = compare.map(|compare| compare.other);
@@ -78,19 +78,19 @@ pub fn lanes_of(lab: &Lab, place: impl Fn(Instant) -> f64) -> LanesView {
         lab.run(),
         beside,
         difference.map(Difference::at),
-        place,
+        position,
     )
 }
 
 impl LanesView {
     /// Creates the lanes. `current` is the run of the current branch. `beside` is the branch that is compared
-    /// with it. `place` converts a time to a position on the timeline.
+    /// with it. `position` converts a time to a position on the timeline.
     pub fn of(
         branches: &Branches,
         current: &Run,
         beside: Option<BranchId>,
         difference: Option<Instant>,
-        place: impl Fn(Instant) -> f64,
+        position: impl Fn(Instant) -> f64,
     ) -> Self {
         let mut others: Vec<&Branch> = branches.others().collect();
         sort_few(&mut others, |branch| {
@@ -100,15 +100,15 @@ impl LanesView {
         let lanes = others.into_iter().take(LANES_MAX).filter_map(|branch| {
             let run = branch.run()?;
             let parting = parting_so_far(run, current).map(|parting| parting.at.at);
-            let from = place(parting.unwrap_or(Instant::ZERO));
-            let to = place(run.end()).max(from);
+            let from = position(parting.unwrap_or(Instant::ZERO));
+            let to = position(run.end()).max(from);
             Some(Lane {
                 id: branch.id,
                 name: shortened(&branch.name(), LETTERS),
                 from,
                 to,
                 parts: parting.is_some(),
-                named: NamePlace::of(from, to),
+                named: NamePosition::of(from, to),
                 beside: beside == Some(branch.id),
                 title: texts::branch_button(&branch.name(), &differs(run, current)),
             })
@@ -116,14 +116,14 @@ impl LanesView {
         Self {
             lanes: lanes.collect(),
             more,
-            difference: difference.map(place),
+            difference: difference.map(position),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::NamePlace;
+    use super::NamePosition;
     use crate::lab::Lab;
     use crate::lab::clock::Speed;
     use raft_sim::{Action, Instant, NodeId, Settings};
@@ -169,8 +169,8 @@ mod tests {
 
     #[test]
     fn branch_name_is_placed_where_its_lane_has_room() {
-        assert_eq!(NamePlace::of(0.1, 0.5), NamePlace::Behind);
-        assert_eq!(NamePlace::of(0.9, 1.0), NamePlace::Before);
-        assert_eq!(NamePlace::of(0.1, 0.95), NamePlace::On);
+        assert_eq!(NamePosition::of(0.1, 0.5), NamePosition::Behind);
+        assert_eq!(NamePosition::of(0.9, 1.0), NamePosition::Before);
+        assert_eq!(NamePosition::of(0.1, 0.95), NamePosition::On);
     }
 }

@@ -1,6 +1,6 @@
 //! View of the lanes below the timeline. A click on a lane switches to its branch.
 
-use crate::features::branches::lanes::{Lane, LanesView, NamePlace};
+use crate::features::branches::lanes::{Lane, LanesView, NamePosition};
 use crate::features::branches::texts;
 use crate::lab::branches::BranchId;
 use crate::lab::command::Command;
@@ -71,9 +71,9 @@ fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
     let curve = format!("M-12 0C-12 {y} -8 {y} 0 {y}");
     // The compare button is between the lane and its name.
     let (anchor, dx, sign, by) = match lane.named {
-        NamePlace::Behind => ("start", "30", "translate(3)", lane.to),
-        NamePlace::Before => ("end", "-30", "translate(-27)", lane.from),
-        NamePlace::On => ("end", "-27", "translate(-24)", lane.to),
+        NamePosition::Behind => ("start", "30", "translate(3)", lane.to),
+        NamePosition::Before => ("end", "-30", "translate(-27)", lane.from),
+        NamePosition::On => ("end", "-27", "translate(-24)", lane.to),
     };
     html! {
         <>

@@ -78,12 +78,12 @@ impl Ask {
 }
 
 fn seek(millis: Value, event: Value) -> Result<Ask, Fault> {
-    let place = match (millis, event) {
+    let ask = match (millis, event) {
         (Value::Number(millis), Value::Nothing) => micros(millis).map(|at| Ask::SeekTime(Instant(at))),
         (Value::Nothing, Value::Number(event)) => whole(event).map(|event| Ask::SeekEvent(EventId(event))),
         _ => None,
     };
-    place.ok_or(Fault::BadPlace)
+    ask.ok_or(Fault::BadPosition)
 }
 
 fn speed(speed: Value) -> Result<Ask, Fault> {
@@ -200,7 +200,7 @@ pub enum Fault {
     /// The type of the message is unknown.
     UnknownMessage(String),
     /// The request to jump has neither a time nor an event number, has both, or has an invalid one.
-    BadPlace,
+    BadPosition,
     /// The speed is invalid or out of range.
     BadSpeed(String),
     /// The run has no event with this number.
@@ -215,7 +215,7 @@ impl Fault {
         match self {
             Self::NoMessage => "no-message",
             Self::UnknownMessage(_) => "unknown-message",
-            Self::BadPlace => "bad-place",
+            Self::BadPosition => "bad-place",
             Self::BadSpeed(_) => "bad-speed",
             Self::NoSuchEvent(_) => "no-such-event",
             Self::NotReady => "not-ready",
@@ -227,7 +227,7 @@ impl Fault {
         match self {
             Self::NoMessage => texts::NO_MESSAGE.to_owned(),
             Self::UnknownMessage(kind) => texts::unknown_message(kind),
-            Self::BadPlace => texts::BAD_PLACE.to_owned(),
+            Self::BadPosition => texts::BAD_POSITION.to_owned(),
             Self::BadSpeed(speed) => texts::bad_speed(speed),
             Self::NoSuchEvent(event) => texts::no_such_event(*event),
             Self::NotReady => texts::NOT_READY.to_owned(),

@@ -44,7 +44,7 @@ pub const NO_MESSAGE: Text = Text::new(
     "A message must be an object whose field \u{201c}raftarium\u{201d} names the command.",
     "Eine Nachricht muss ein Objekt sein, dessen Feld \u{201e}raftarium\u{201c} den Befehl nennt.",
 );
-pub const BAD_PLACE: Text = Text::new(
+pub const BAD_POSITION: Text = Text::new(
     "A seek needs a number in \u{201c}millis\u{201d} or a whole number in \u{201c}event\u{201d}, and it must not be negative.",
     "Ein seek braucht eine Zahl in \u{201e}millis\u{201c} oder eine ganze Zahl in \u{201e}event\u{201c}, und sie darf nicht negativ sein.",
 );

@@ -47,8 +47,8 @@ fn Logs(props: &LogsProps) -> Html {
 
 /// Draws a leader's crown above the given point.
 fn crown(at: Point) -> Html {
-    let place = format!("translate({:.1} {:.1}) scale(0.6)", at.x, at.y);
-    html! { <path class="sketch-crown" transform={place} d="M-11 0l-3.5 -11.5l8 5l6.5 -8.5l6.5 8.5l8 -5l-3.5 11.5z" /> }
+    let transform = format!("translate({:.1} {:.1}) scale(0.6)", at.x, at.y);
+    html! { <path class="sketch-crown" transform={transform} d="M-11 0l-3.5 -11.5l8 5l6.5 -8.5l6.5 8.5l8 -5l-3.5 11.5z" /> }
 }
 
 fn disc(node: &Disc, at: Point) -> Html {
@@ -68,9 +68,9 @@ fn ring(nodes: &[Disc], links: &[(NodeId, NodeId)]) -> Html {
         let angle = TAU * (at as f64 / nodes.len() as f64 - 0.25);
         Point::new(SIZE.0 / 2.0 + 84.0 * angle.cos(), 68.0 + 39.0 * angle.sin())
     };
-    let place = |id: NodeId| nodes.iter().position(|node| node.id == id).map(seat);
+    let position = |id: NodeId| nodes.iter().position(|node| node.id == id).map(seat);
     let line = |(from, to): &(NodeId, NodeId)| {
-        let (from, to) = (place(*from)?, place(*to)?);
+        let (from, to) = (position(*from)?, position(*to)?);
         Some(html! { <path class="sketch-link" d={path(from, to)} /> })
     };
     let differ = nodes.iter().any(|node| node.term != nodes[0].term);

@@ -91,13 +91,17 @@ fn leaves(onclose: &Callback<()>) -> (Listener<KeyboardEvent>, Listener<Event>) 
             escaped.emit(());
         }
     });
-    let place = Listener::first(&window(), "click", move |event: Event| {
+    let navigation = Listener::first(&window(), "click", move |event: Event| {
         let target = event
             .target()
             .and_then(|target| target.dyn_into::<Element>().ok());
-        if target.is_some_and(|target| target.closest("[data-place]").is_ok_and(|place| place.is_some())) {
+        if target.is_some_and(|target| {
+            target
+                .closest("[data-place]")
+                .is_ok_and(|button| button.is_some())
+        }) {
             left.emit(());
         }
     });
-    (escape, place)
+    (escape, navigation)
 }

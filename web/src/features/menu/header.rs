@@ -3,17 +3,17 @@
 use crate::features::command_button::CommandButton;
 use crate::features::menu::list::MenuButton;
 use crate::features::menu::texts;
-use crate::features::tour::view::{Place, Press, places};
+use crate::features::tour::view::{Press, Section, sections};
 use crate::i18n;
 use crate::lab::command::{Command, Facts};
 use crate::ui::icons::{Icon, mark};
 use yew::prelude::*;
 
 /// Returns the title of the browser's tab.
-pub fn title(place: Place) -> String {
-    match place {
-        Place::Lab => i18n::TITLE.to_owned(),
-        _ => format!("{} \u{2013} {}", place.label(), i18n::NAME),
+pub fn title(section: Section) -> String {
+    match section {
+        Section::Lab => i18n::TITLE.to_owned(),
+        _ => format!("{} \u{2013} {}", section.label(), i18n::NAME),
     }
 }
 
@@ -25,7 +25,7 @@ pub struct HeaderProps {
     pub seed: u64,
     /// The state that decides which commands are available.
     pub facts: Facts,
-    pub place: Place,
+    pub section: Section,
     pub onpress: Callback<Press>,
     pub oncommand: Callback<Command>,
 }
@@ -35,7 +35,7 @@ pub fn Header(props: &HeaderProps) -> Html {
     html! {
         <header class="top">
             <h1 class="name">{ mark() }{ i18n::NAME }</h1>
-            if !props.compact && !props.facts.real.live { { places(props.place, &props.onpress) } }
+            if !props.compact && !props.facts.real.live { { sections(props.section, &props.onpress) } }
             // The seed, for screen readers only: the menu shows it to everyone else. The replay of a real
             // cluster has no seed.
             if !props.facts.real.replays {

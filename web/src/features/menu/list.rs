@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct MenuProps {
-    /// True if the header has no room for the links to `PLACES`. The menu then contains them.
+    /// True if the header has no room for the links to `SECTIONS`. The menu then contains them.
     pub compact: bool,
     pub seed: u64,
     /// The state that determines which commands are available.
@@ -31,7 +31,7 @@ const PAPER: &str = "https://raft.github.io/raft.pdf";
 /// The address of the repository, which the release workflow knows.
 const SOURCE: Option<&str> = option_env!("RAFTARIUM_SOURCE");
 /// The commands that open the main parts of the page.
-const PLACES: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, Command::Challenges];
+const SECTIONS: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, Command::Challenges];
 /// The most used commands, in groups.
 const SHORT: [&[Command]; 3] = [
     &[
@@ -114,9 +114,9 @@ pub fn Menu(props: &MenuProps) -> Html {
         };
         Group::ALL.into_iter().map(group).collect::<Html>()
     } else {
-        let places = (props.compact && !props.facts.real.live).then_some(PLACES.as_slice());
+        let sections = (props.compact && !props.facts.real.live).then_some(SECTIONS.as_slice());
         let fits = |command: &&Command| props.facts.real.refusal(**command).is_none();
-        let groups = places.into_iter().chain(SHORT);
+        let groups = sections.into_iter().chain(SHORT);
         let groups = groups.filter(|commands| commands.iter().any(|command| fits(&command)));
         let group = |commands: &[Command]| {
             html! {

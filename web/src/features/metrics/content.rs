@@ -67,7 +67,7 @@ pub struct Plot {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Column {
     /// Column number, counted from the left, starting at 0.
-    pub place: u64,
+    pub bucket: u64,
     pub count: u64,
     /// Event of the most recent value.
     pub event: EventId,
@@ -86,8 +86,8 @@ impl MetricsView {
     pub fn of<'a>(samples: impl Iterator<Item = &'a Sample>, dropped: u64) -> Self {
         let mut kinds: [Vec<Number>; SHOWN.len()] = Default::default();
         for sample in samples {
-            if let Some(place) = SHOWN.iter().position(|kind| *kind == sample.kind) {
-                kinds[place].push(Number {
+            if let Some(position) = SHOWN.iter().position(|kind| *kind == sample.kind) {
+                kinds[position].push(Number {
                     value: sample.value,
                     event: sample.event,
                 });
@@ -125,14 +125,14 @@ impl Plot {
         let end = round(if tail { ninety.saturating_mul(2) } else { worst });
         let mut columns: Vec<Column> = Vec::new();
         for number in numbers {
-            let place = place(number.value, end);
-            match columns.last_mut().filter(|column| column.place == place) {
+            let bucket = bucket_of(number.value, end);
+            match columns.last_mut().filter(|column| column.bucket == bucket) {
                 Some(column) => {
                     column.count += 1;
                     column.event = column.event.max(number.event);
                 }
                 None => columns.push(Column {
-                    place,
+                    bucket,
                     count: 1,
                     event: number.event,
                 }),
@@ -143,7 +143,7 @@ impl Plot {
 
     /// Number of values above [`Plot::end`].
     pub fn beyond(&self) -> u64 {
-        let last = self.columns.last().filter(|column| column.place == COLUMNS);
+        let last = self.columns.last().filter(|column| column.bucket == COLUMNS);
         last.map_or(0, |column| column.count)
     }
 
@@ -174,11 +174,11 @@ impl Plot {
     /// Lower and upper bound of the values in a column, both rounded down to whole numbers. The column for
     /// the values beyond the end has no upper bound.
     pub fn bounds(&self, column: &Column) -> (u64, Option<u64>) {
-        let at = |place: u64| u64::try_from(u128::from(self.end) * u128::from(place) / u128::from(COLUMNS));
-        let from = at(column.place).unwrap_or(u64::MAX);
+        let at = |bucket: u64| u64::try_from(u128::from(self.end) * u128::from(bucket) / u128::from(COLUMNS));
+        let from = at(column.bucket).unwrap_or(u64::MAX);
         (
             from,
-            (column.place < COLUMNS).then(|| at(column.place + 1).unwrap_or(u64::MAX)),
+            (column.bucket < COLUMNS).then(|| at(column.bucket + 1).unwrap_or(u64::MAX)),
         )
     }
 
@@ -196,17 +196,17 @@ impl Plot {
 /// Left edge of a column, in columns from the left.
 #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
 pub fn left(column: &Column) -> f64 {
-    let gap = if column.place == COLUMNS { GAP } else { 0 };
-    (column.place + gap) as f64
+    let gap = if column.bucket == COLUMNS { GAP } else { 0 };
+    (column.bucket + gap) as f64
 }
 
 /// Number of the column that counts a value.
-fn place(value: u64, end: u64) -> u64 {
+fn bucket_of(value: u64, end: u64) -> u64 {
     if value > end {
         return COLUMNS;
     }
-    let place = u128::from(value) * u128::from(COLUMNS) / u128::from(end);
-    u64::try_from(place).unwrap_or(COLUMNS).min(COLUMNS - 1)
+    let bucket = u128::from(value) * u128::from(COLUMNS) / u128::from(end);
+    u64::try_from(bucket).unwrap_or(COLUMNS).min(COLUMNS - 1)
 }
 
 /// Rounds up to 1, 2, 3, 4, 5, 6 or 8 times a power of ten, and to at least [`END_MIN`].

@@ -91,7 +91,7 @@ fn metric_view(kind: Kind, metric: &Metric, onseek: &Callback<EventId>) -> Html 
 /// buttons below the histogram instead.
 fn drawn(kind: Kind, metric: &Metric, spoken: String, onseek: &Callback<EventId>) -> Html {
     let plot = &metric.plot;
-    let places = Places::of(plot);
+    let scale = Scale::of(plot);
     let onclick = {
         let (plot, onseek) = (plot.clone(), onseek.clone());
         Callback::from(move |event: MouseEvent| {
@@ -100,18 +100,18 @@ fn drawn(kind: Kind, metric: &Metric, spoken: String, onseek: &Callback<EventId>
         })
     };
     let mark = |class: &'static str, at: Number, path: &'static str| {
-        html! { <svg x={places.percent(plot.x(at.value))} y="0" overflow="visible"><path {class} d={path} /></svg> }
+        html! { <svg x={scale.percent(plot.x(at.value))} y="0" overflow="visible"><path {class} d={path} /></svg> }
     };
     let tick = |anchor: &'static str, value: u64| {
         html! {
-            <text x={places.percent(plot.x(value))} y="51" text-anchor={anchor}>{ texts::number(kind, value) }</text>
+            <text x={scale.percent(plot.x(value))} y="51" text-anchor={anchor}>{ texts::number(kind, value) }</text>
         }
     };
     html! {
         <svg class="figure-plot" role="img" aria-label={spoken} width="100%" height="53" {onclick}>
-            { for plot.columns.iter().map(|column| bar(kind, plot, column, &places)) }
-            <line class="figure-base" x1="0" x2={places.percent(plot.x(plot.end))} y1="34" y2="34" />
-            if plot.beyond() > 0 { <line class="figure-base" x1={places.percent(plot.x(plot.end) + 2.0)} x2="100%" y1="34" y2="34" /> }
+            { for plot.columns.iter().map(|column| bar(kind, plot, column, &scale)) }
+            <line class="figure-base" x1="0" x2={scale.percent(plot.x(plot.end))} y1="34" y2="34" />
+            if plot.beyond() > 0 { <line class="figure-base" x1={scale.percent(plot.x(plot.end) + 2.0)} x2="100%" y1="34" y2="34" /> }
             { mark("figure-ninety", metric.ninety, "M0 1V34") }
             { mark("figure-median", metric.median, "M0 1V34") }
             { mark("figure-latest", metric.latest, "M0 35l4.5 6h-9z") }
@@ -122,11 +122,11 @@ fn drawn(kind: Kind, metric: &Metric, spoken: String, onseek: &Callback<EventId>
     }
 }
 
-fn bar(kind: Kind, plot: &Plot, column: &Column, places: &Places) -> Html {
+fn bar(kind: Kind, plot: &Plot, column: &Column, scale: &Scale) -> Html {
     let (from, to) = plot.bounds(column);
-    let height = places.height(column.count);
+    let height = scale.height(column.count);
     html! {
-        <rect class="figure-bar" x={places.percent(left(column))} width={places.percent(1.0)}
+        <rect class="figure-bar" x={scale.percent(left(column))} width={scale.percent(1.0)}
               y={decimal(BASE - height, 1)} height={decimal(height, 1)}>
             <title>{ texts::column(kind, from, to, column.count) }</title>
         </rect>
@@ -141,13 +141,13 @@ fn part_of_width(event: &MouseEvent) -> Option<f64> {
 }
 
 /// Converts columns and counts to coordinates.
-struct Places {
+struct Scale {
     width: f64,
     step: f64,
 }
 
-#[allow(clippy::cast_precision_loss, reason = "places of a small plot")]
-impl Places {
+#[allow(clippy::cast_precision_loss, reason = "coordinates of a small plot")]
+impl Scale {
     fn of(plot: &Plot) -> Self {
         Self {
             width: plot.width() as f64,

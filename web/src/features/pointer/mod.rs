@@ -148,7 +148,7 @@ impl Pointer {
     /// Renders the element that contains the stage's SVG and handles its pointer events.
     pub fn view(&self, stage: &Stage) -> Html {
         let host = self.host.clone();
-        let place = move |event: &MouseEvent| {
+        let point_of = move |event: &MouseEvent| {
             let bounds = host.cast::<Element>().map(|host| host.get_bounding_client_rect());
             let (left, top) = bounds.map_or((0.0, 0.0), |bounds| (bounds.left(), bounds.top()));
             Point::new(
@@ -157,13 +157,13 @@ impl Pointer {
             )
         };
         let aim = {
-            let place = place.clone();
+            let point_of = point_of.clone();
             move |event: &MouseEvent| {
                 let at = Point::new(event.client_x().into(), event.client_y().into());
                 let target = Target::of(&aimed(&target(event)?, at));
                 Some(Aim {
                     target,
-                    point: place(event),
+                    point: point_of(event),
                 })
             }
         };
@@ -184,7 +184,7 @@ impl Pointer {
         let dragged = self.drag.is_some();
         let onpointermove = filtered(&self.send, move |event: PointerEvent| {
             // Ignore a pointer that moves without a pressed button.
-            (dragged || event.buttons() == 1).then(|| Msg::Move(place(&event)))
+            (dragged || event.buttons() == 1).then(|| Msg::Move(point_of(&event)))
         });
         html! {
             <div class="stage-host" ref={self.host.clone()} {onpointerdown} {onpointermove} {onclick} {oncontextmenu}

@@ -45,13 +45,13 @@ impl Runs {
             lab.set_note(String::new());
             // The user may have opened a chapter, a challenge or a card since then, which the address names.
             if address::fragment().contains("run=") {
-                address::arriving(|| self.name_place(lab));
+                address::arriving(|| self.update_fragment(lab));
             }
         }
     }
 
     /// Sets the URL fragment to the open chapter or challenge. Removes the fragment if neither is open.
-    pub fn name_place(&self, lab: &Lab) {
+    pub fn update_fragment(&self, lab: &Lab) {
         if lab.followed().is_some() {
             self.save_progress(lab);
         } else {

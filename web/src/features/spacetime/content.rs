@@ -266,8 +266,8 @@ impl Seen {
             EventKind::Acted(_) if inside => self.acts.push((record.id, record.at)),
             _ => {}
         }
-        let place = lane_of(record).and_then(|end| lanes.iter().position(|lane| lane.end == end));
-        let (Some(lane), Some(weight)) = (place, weight(&record.what)) else {
+        let position = lane_of(record).and_then(|end| lanes.iter().position(|lane| lane.end == end));
+        let (Some(lane), Some(weight)) = (position, weight(&record.what)) else {
             return;
         };
         if !inside {

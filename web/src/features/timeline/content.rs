@@ -121,7 +121,7 @@ fn drawn<T>(shown: Span, things: &[T], at: impl Fn(&T) -> Instant) -> Vec<usize>
     }
     let width = shown.to.0 - shown.from.0;
     let mut drawn: Vec<usize> = (0..=DRAWN_MAX as u64)
-        .map(|place| Instant(shown.from.0 + width / DRAWN_MAX as u64 * place))
+        .map(|step| Instant(shown.from.0 + width / DRAWN_MAX as u64 * step))
         .map(|from| things.partition_point(|thing| at(thing) < from))
         .filter(|number| *number < last)
         .collect();
@@ -137,7 +137,7 @@ pub fn timeline_of(lab: &Lab) -> TimelineView {
 impl TimelineView {
     /// Creates the visible part of the timeline, for a run that has reached `end`.
     pub fn of(timeline: &Timeline, shown: Span, end: Instant) -> Self {
-        let at = |instant| shown.place(instant);
+        let at = |instant| shown.position(instant);
         let seen = |instant| at(instant).clamp(0.0, 1.0);
         // Add the last term that began before the visible part, because it lasts into that part.
         let mut terms = drawn(shown, &timeline.terms, |(from, _)| *from);
@@ -146,9 +146,9 @@ impl TimelineView {
             .checked_sub(1)
             .into_iter()
             .for_each(|before| terms.insert(0, before));
-        let bands = terms.iter().enumerate().map(|(place, number)| {
+        let bands = terms.iter().enumerate().map(|(position, number)| {
             let (from, term) = timeline.terms[*number];
-            let next = terms.get(place + 1).map(|next| timeline.terms[*next].0);
+            let next = terms.get(position + 1).map(|next| timeline.terms[*next].0);
             let (from, to) = (seen(from), next.map_or(1.0, seen));
             Band {
                 from,
@@ -207,7 +207,7 @@ impl TimelineView {
         let whole = Span::whole(end);
         Self {
             shown,
-            part: (shown != whole).then(|| (whole.place(shown.from), whole.place(shown.to))),
+            part: (shown != whole).then(|| (whole.position(shown.from), whole.position(shown.to))),
             bands: bands.collect(),
             bars: bars.collect(),
             ticks: ticks.collect(),
@@ -245,8 +245,8 @@ struct Fork {
 fn forks(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<Fork> {
     let until = |reign: &Reign| reign.to.unwrap_or(end).min(end);
     let begins = |term: Term| {
-        let place = terms.partition_point(|(_, other)| *other < term);
-        terms.get(place).map(|(at, _)| *at)
+        let position = terms.partition_point(|(_, other)| *other < term);
+        terms.get(position).map(|(at, _)| *at)
     };
     let mut forks: Vec<Fork> = Vec::new();
     // The earlier reign that ends last. If the next reign overlaps with any earlier one, it overlaps with
@@ -348,7 +348,7 @@ mod tests {
             from: Instant(5_000_000),
             to: Instant(15_000_000),
         };
-        assert_eq!(span.moment(span.place(Instant(7_500_000))), Instant(7_500_000));
+        assert_eq!(span.moment(span.position(Instant(7_500_000))), Instant(7_500_000));
         assert_eq!(span.moment(-1.0), span.from);
         assert_eq!(span.moment(2.0), span.to);
     }
@@ -400,12 +400,12 @@ mod tests {
             ..Timeline::default()
         };
         let view = TimelineView::of(&timeline, Span::whole(Instant(400_000)), Instant(400_000));
-        let places: Vec<_> = view
+        let bands: Vec<_> = view
             .bands
             .iter()
             .map(|band| (band.from, band.to, hue(band.term)))
             .collect();
-        assert_eq!(places, [(0.0, 0.2, 0), (0.2, 0.5, 1), (0.5, 1.0, 2)]);
+        assert_eq!(bands, [(0.0, 0.2, 0), (0.2, 0.5, 1), (0.5, 1.0, 2)]);
         assert_eq!(view.bars[0].lanes, [(0.25, Lane::WHOLE)]);
         assert_eq!(
             (view.bars[0].from, view.bars[0].to, view.bars[0].name.as_str()),

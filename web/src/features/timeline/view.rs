@@ -26,7 +26,7 @@ pub struct Head {
     /// The shading of the time after the end of the run.
     pub beyond: NodeRef,
     pub clock: NodeRef,
-    drawn: Rc<Places>,
+    drawn: Rc<Positions>,
 }
 
 /// The number of steps between the two ends of the timeline. The playhead moves in whole steps, each about
@@ -34,13 +34,13 @@ pub struct Head {
 const STEPS: f64 = 2_000.0;
 
 /// An element and the position, in steps, at which it was last drawn.
-type Place = Option<(Option<Node>, i32)>;
+type Position = Option<(Option<Node>, i32)>;
 
 /// The last drawn positions of the playhead and of the run's end.
 #[derive(Default, PartialEq)]
-struct Places {
-    line: RefCell<Place>,
-    beyond: RefCell<Place>,
+struct Positions {
+    line: RefCell<Position>,
+    beyond: RefCell<Position>,
 }
 
 impl Head {
@@ -48,21 +48,21 @@ impl Head {
     pub fn place(&self, now: Instant, end: Instant, shown: Span) {
         // `transform` moves an element without repainting the page. An element whose position has not changed
         // is skipped.
-        let shift = |node: &NodeRef, drawn: &RefCell<Place>, part: f64| {
+        let shift = |node: &NodeRef, drawn: &RefCell<Position>, part: f64| {
             #[allow(clippy::cast_possible_truncation, reason = "a part of the timeline")]
             let steps = (part * STEPS).round() as i32;
-            let place = Some((node.get(), steps));
-            if *drawn.borrow() != place
+            let position = Some((node.get(), steps));
+            if *drawn.borrow() != position
                 && let Some(element) = node.cast::<HtmlElement>()
             {
-                drawn.replace(place);
+                drawn.replace(position);
                 let _ = element.style().set_property(
                     "transform",
                     &format!("translateX({})", percent(f64::from(steps) / STEPS)),
                 );
             }
         };
-        let here = shown.place(now);
+        let here = shown.position(now);
         // The line is hidden while the current time is outside the part of the run that the timeline shows.
         let outside = !(0.0..=1.0).contains(&here);
         if let Some(line) = self
@@ -73,7 +73,11 @@ impl Head {
             line.set_hidden(outside);
         }
         shift(&self.line, &self.drawn.line, here.clamp(0.0, 1.0));
-        shift(&self.beyond, &self.drawn.beyond, shown.place(end).clamp(0.0, 1.0));
+        shift(
+            &self.beyond,
+            &self.drawn.beyond,
+            shown.position(end).clamp(0.0, 1.0),
+        );
     }
 
     /// Shows the time on the clock.
@@ -220,7 +224,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 [(_, one), (_, two)] => {
                     let other = if which == 0 { two } else { one };
                     let times = (before - other).abs() / (part - other).abs().max(0.01);
-                    onzoom.emit(Zoom::About { place: other, times });
+                    onzoom.emit(Zoom::About {
+                        position: other,
+                        times,
+                    });
                 }
                 [_] if hand.strip => onzoom.emit(Zoom::At(part)),
                 [_] if hand.pans => onzoom.emit(Zoom::Pan(before - part)),
@@ -242,10 +249,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             if x.abs() > y.abs() || event.shift_key() {
                 onzoom.emit(Zoom::Pan((x + y).signum() / 10.0));
             } else if y != 0.0
-                && let Some(place) = part_of(event.client_x())
+                && let Some(position) = part_of(event.client_x())
             {
                 let times = if y > 0.0 { NOTCH } else { 1.0 / NOTCH };
-                onzoom.emit(Zoom::About { place, times });
+                onzoom.emit(Zoom::About { position, times });
             }
         })
     };
@@ -293,7 +300,7 @@ struct TimelineArtProps {
 fn TimelineArt(props: &TimelineArtProps) -> Html {
     let (view, width) = (&props.view, props.width);
     let fitting = Fitting::of(view, width);
-    let x = |place: f64| pixels(place * width);
+    let x = |position: f64| pixels(position * width);
     let band = |(band, name): (&Band, &String)| {
         html! {
             <>

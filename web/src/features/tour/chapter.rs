@@ -117,16 +117,16 @@ fn question_view(predict: &Prediction, at: &Where, onpress: &Callback<Press>) ->
         .guessed
         .zip(at.answer)
         .map(|(guessed, answer)| guessed == answer);
-    let answer = |(place, (answer, _)): (usize, &(raft_lessons::Caption, _))| {
-        let pressed = if at.guessed == Some(place) {
+    let answer = |(position, (answer, _)): (usize, &(raft_lessons::Caption, _))| {
+        let pressed = if at.guessed == Some(position) {
             "true"
         } else {
             "false"
         };
         html! {
-            <button type="button" class="button" data-answer={place.to_string()} aria-pressed={pressed}
-                    data-right={(at.answer == Some(place)).then_some("true")} disabled={at.progress == Progress::Done}
-                    onclick={onpress.reform(move |_: MouseEvent| Press::Guess(place))}>{ answer.plain(language()) }</button>
+            <button type="button" class="button" data-answer={position.to_string()} aria-pressed={pressed}
+                    data-right={(at.answer == Some(position)).then_some("true")} disabled={at.progress == Progress::Done}
+                    onclick={onpress.reform(move |_: MouseEvent| Press::Guess(position))}>{ answer.plain(language()) }</button>
         }
     };
     html! {

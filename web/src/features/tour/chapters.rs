@@ -19,7 +19,7 @@ pub(crate) fn chapters(
 ) -> Html {
     let go_on = was.filter(|_| !here).and_then(|(number, stop)| {
         let chapter = OpenLesson::chapter(number)?;
-        let place = format!(
+        let position = format!(
             "{}. {}, {}",
             number + 1,
             chapter.title.plain(language()),
@@ -28,7 +28,7 @@ pub(crate) fn chapters(
         Some(html! {
             <button type="button" class="button strong" data-command="chapters-continue"
                     onclick={onpress.reform(move |_: MouseEvent| Press::Chapter(number, stop))}>
-                <b>{ words::CONTINUE }</b><span>{ place }</span>
+                <b>{ words::CONTINUE }</b><span>{ position }</span>
             </button>
         })
     });

@@ -12,7 +12,7 @@ use crate::features::tour::chapter::{Buttons, chapter_view, tools};
 use crate::features::tour::chapters::chapters;
 use crate::features::tour::texts;
 use crate::features::tour::view as lesson;
-use crate::features::tour::view::{Place, Press};
+use crate::features::tour::view::{Press, Section};
 use crate::lab::command::Command;
 use crate::lab::lesson::{CHALLENGES, OpenLesson, Where};
 use crate::lab::{Lab, tour};
@@ -200,7 +200,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
             return Some(Request::Uncover);
         }
         Press::TakeOver => runs.take_over(lab),
-        Press::Tour if place(lab, None) != Place::Tour && was().is_none() => {
+        Press::Tour if section(lab, None) != Section::Tour && was().is_none() => {
             return begin_chapter(0, 0, lab, runs);
         }
         Press::Tour | Press::Chapters => return Some(Request::Open(Overlay::Chapters)),
@@ -311,18 +311,18 @@ pub fn has_form(lab: &Lab) -> bool {
 }
 
 /// Returns the part of the page that is open.
-pub const fn place(lab: &Lab, overlay: Option<&Overlay>) -> Place {
+pub const fn section(lab: &Lab, overlay: Option<&Overlay>) -> Section {
     match overlay {
-        Some(Overlay::Chapters) => return Place::Tour,
-        Some(Overlay::Challenges) => return Place::Challenge,
-        Some(Overlay::Gallery(_)) => return Place::Gallery,
+        Some(Overlay::Chapters) => return Section::Tour,
+        Some(Overlay::Challenges) => return Section::Challenge,
+        Some(Overlay::Gallery(_)) => return Section::Gallery,
         _ => {}
     }
     match lab.followed() {
-        Some(_) if lab.card().is_some() => Place::Gallery,
-        Some(OpenLesson::Tour { .. }) => Place::Tour,
-        Some(OpenLesson::Challenge { .. }) => Place::Challenge,
-        None => Place::Lab,
+        Some(_) if lab.card().is_some() => Section::Gallery,
+        Some(OpenLesson::Tour { .. }) => Section::Tour,
+        Some(OpenLesson::Challenge { .. }) => Section::Challenge,
+        None => Section::Lab,
     }
 }
 

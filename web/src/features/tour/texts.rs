@@ -3,7 +3,7 @@
 use crate::i18n::Text;
 use crate::say;
 
-pub const PLACES: Text = Text::new("Pages", "Seiten");
+pub const SECTIONS: Text = Text::new("Pages", "Seiten");
 pub const TOUR: Text = Text::same("Tour");
 pub const LAB: Text = Text::new("Lab", "Labor");
 pub const CHALLENGES: Text = Text::new("Challenges", "Aufgaben");

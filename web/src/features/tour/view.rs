@@ -42,14 +42,14 @@ pub enum Press {
 
 /// The main parts of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum Section {
     Lab,
     Tour,
     Challenge,
     Gallery,
 }
 
-impl Place {
+impl Section {
     pub const fn label(self) -> Text {
         match self {
             Self::Lab => words::LAB,
@@ -61,19 +61,19 @@ impl Place {
 }
 
 /// The navigation between the main parts of the page.
-pub fn places(at: Place, onpress: &Callback<Press>) -> Html {
-    let place = |name: &'static str, place: Place, press: Press| {
+pub fn sections(at: Section, onpress: &Callback<Press>) -> Html {
+    let button = |name: &'static str, section: Section, press: Press| {
         html! {
-            <button type="button" class="button quiet-button" data-place={name} aria-current={(at == place).then_some("page")}
-                    onclick={onpress.reform(move |_: MouseEvent| press)}>{ place.label() }</button>
+            <button type="button" class="button quiet-button" data-place={name} aria-current={(at == section).then_some("page")}
+                    onclick={onpress.reform(move |_: MouseEvent| press)}>{ section.label() }</button>
         }
     };
     html! {
-        <nav class="places" aria-label={words::PLACES}>
-            { place("tour", Place::Tour, Press::Tour) }
-            { place("lab", Place::Lab, Press::Lab) }
-            { place("gallery", Place::Gallery, Press::Gallery) }
-            { place("challenges", Place::Challenge, Press::Challenges) }
+        <nav class="places" aria-label={words::SECTIONS}>
+            { button("tour", Section::Tour, Press::Tour) }
+            { button("lab", Section::Lab, Press::Lab) }
+            { button("gallery", Section::Gallery, Press::Gallery) }
+            { button("challenges", Section::Challenge, Press::Challenges) }
         </nav>
     }
 }

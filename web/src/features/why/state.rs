@@ -107,12 +107,17 @@ impl Why {
 
     /// Moves the focus to the requested part of the answer.
     pub fn focus_answer(&mut self) {
-        let Some(place) = self.goes_to.take() else {
+        let Some(selector) = self.goes_to.take() else {
             return;
         };
         let document = window().document();
         let found = document
-            .and_then(|document| document.query_selector(&format!(".why {place}")).ok().flatten())
+            .and_then(|document| {
+                document
+                    .query_selector(&format!(".why {selector}"))
+                    .ok()
+                    .flatten()
+            })
             .and_then(|found| found.dyn_into::<HtmlElement>().ok());
         if let Some(found) = found {
             let _ = found.focus();

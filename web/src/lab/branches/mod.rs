@@ -1,4 +1,4 @@
-//! Branches: all runs that are kept, with their names and the places where they split off. The run of the
+//! Branches: all runs that are kept, with their names and the points where they split off. The run of the
 //! current branch is stored in `Lab`, not here.
 
 mod switch;
@@ -27,7 +27,7 @@ pub struct Branch {
     pub kind: Kind,
     /// Name chosen by the user.
     pub given: Option<String>,
-    /// Parent branch, and the place where this branch split off.
+    /// Parent branch, and the point where this branch split off.
     pub parent: Option<(BranchId, Stamp)>,
     /// Value of `Branches::changes` when this branch was last shown. The branch with the highest value was
     /// shown most recently.
@@ -418,7 +418,7 @@ fn plain(name: &str) -> String {
     letters.trim_end().to_owned()
 }
 
-/// The place where the actions of two runs of the same cluster diverge.
+/// The point where the actions of two runs of the same cluster diverge.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Parting<'a> {
     pub at: Stamp,

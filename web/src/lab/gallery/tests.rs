@@ -92,24 +92,23 @@ fn every_sentence_is_true_for_as_long_as_it_stands() {
         }
         let mut lab = opened(&card, 0);
         for (number, stop) in card.chapter.stops.iter().enumerate() {
-            let place = format!("{}/{}", card.name, stop.name);
-            assert_eq!(guide(&lab).current(), number, "{place}");
-            assert!(stop.done.is_none(), "{place} replaces its sentence");
-            assert!(!stop.claims().is_empty(), "{place} claims nothing");
+            let case = format!("{}/{}", card.name, stop.name);
+            assert_eq!(guide(&lab).current(), number, "{case}");
+            assert!(stop.done.is_none(), "{case} replaces its sentence");
+            assert!(!stop.claims().is_empty(), "{case} claims nothing");
             let has_always = stop.claims().iter().any(|claim| claim.is_always);
-            assert!(number < card.bet || has_always, "{place} has no `always`");
+            assert!(number < card.bet || has_always, "{case} has no `always`");
             let mut first = None;
             watch(&mut lab, |lab| {
                 if let Some(claim) = guide(lab).false_claim(&lab.run) {
-                    first
-                        .get_or_insert_with(|| format!("{place} at {}: not {}", state(lab), claim.condition));
+                    first.get_or_insert_with(|| format!("{case} at {}: not {}", state(lab), claim.condition));
                 }
             });
             wrong.extend(first);
             if guide(&lab).is_last() && lab.cluster().violations().next().is_some() {
-                wrong.push(format!("{place}: the rule is on"));
+                wrong.push(format!("{case}: the rule is on"));
             }
-            assert_eq!(lab.go_on(), number + 1 == card.steps.len(), "{place}");
+            assert_eq!(lab.go_on(), number + 1 == card.steps.len(), "{case}");
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -23,7 +23,7 @@ pub(crate) struct News {
 /// How far a node's tape has been read, and when the node last answered.
 #[derive(Clone, Copy, Debug)]
 struct Reading {
-    /// The place on the tape where the next report must continue.
+    /// The position on the tape where the next report must continue.
     next: Place,
     contact: Contact,
     /// The time of the node's latest answer.

@@ -62,7 +62,7 @@ impl Watched {
             let tape = tape.filter(|_| contact == Contact::Answers);
             let pieces = tape.map_or_else(Vec::new, |tape| {
                 let first = match after.get(&node) {
-                    Some(place) => tape.read(*place),
+                    Some(position) => tape.read(*position),
                     None => tape.read_since(Instant(self.host.now.saturating_sub(60_000_000))),
                 };
                 tape.read_on(first, usize::MAX).0

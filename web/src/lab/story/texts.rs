@@ -87,11 +87,11 @@ pub(super) fn too_slow(transit: Micros, timeout: Micros) -> String {
 }
 /// A section with the name of its source. Sections of the dissertation already have it.
 pub fn citation(section: &str) -> String {
-    let place = raft_sim::story::section(section, language());
+    let reference = raft_sim::story::section(section, language());
     if section.contains("dissertation") {
-        return place;
+        return reference;
     }
-    say!("Raft paper, {place}", "Raft-Paper, {place}")
+    say!("Raft paper, {reference}", "Raft-Paper, {reference}")
 }
 pub fn still(node: NodeId, term: Term) -> String {
     let node = node_name(node);

@@ -1,7 +1,7 @@
 //! Draws the damage that a card of Break Raft ends in, as the loudest thing on the stage.
 
 use crate::lab::focus::Note;
-use crate::stage::board::Places;
+use crate::stage::board::Geometry;
 use crate::stage::board::remarks::width;
 use crate::stage::svg::{add, add_rect, add_text};
 use crate::ui::geometry::{Point, Rect};
@@ -12,16 +12,22 @@ const MARGIN: f64 = 16.0;
 
 /// Outlines the entries of the note. Its label stands beside the logs, or below them if they are too long.
 #[inline(never)]
-pub(super) fn draw(layer: &Element, places: &Places, note: &Note) {
-    let (grid, group) = (&places.grid, add(layer, "g", "loss"));
-    let cells = (note.nodes.iter()).filter_map(|node| places.cell(*node, note.index?));
+pub(super) fn draw(layer: &Element, geometry: &Geometry, note: &Note) {
+    let (grid, group) = (&geometry.grid, add(layer, "g", "loss"));
+    let cells = (note.nodes.iter()).filter_map(|node| geometry.cell(*node, note.index?));
     let outlined = cells
         .inspect(|cell| drop(add_rect(&group, "loss-entry", cell.grown(2.0), 8.0)))
         .reduce(Rect::and);
     let ems = width(&note.text, 1.0) + 1.0;
     let font = (grid.font * 2.0).min(grid.area.width() / ems);
     let (half, half_height) = (font * ems / 2.0, font * 0.72);
-    let rows = || places.table.rows.iter().map(|row| places.filled(row.head.node));
+    let rows = || {
+        geometry
+            .table
+            .rows
+            .iter()
+            .map(|row| geometry.filled(row.head.node))
+    };
     let Some(logs) = rows().reduce(Rect::and) else {
         return;
     };

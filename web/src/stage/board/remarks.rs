@@ -2,7 +2,7 @@
 //! explanation.
 
 use crate::lab::focus::Note;
-use crate::stage::board::Places;
+use crate::stage::board::Geometry;
 use crate::stage::board::columns::{Column, Kind};
 use crate::stage::board::events::Count;
 use crate::stage::board::loss;
@@ -20,10 +20,10 @@ use web_sys::Element;
 /// The mean width of a letter of a remark, relative to the font size.
 const LETTER: f64 = 0.56;
 
-pub(super) fn headings(layer: &Element, places: &Places) {
-    let grid = &places.grid;
+pub(super) fn headings(layer: &Element, geometry: &Geometry) {
+    let grid = &geometry.grid;
     let (y, size) = (grid.top - grid.font * 0.5, grid.font - 1.0);
-    let has_indexes = !places.table.hidden.contains(&Sign::Indexes);
+    let has_indexes = !geometry.table.hidden.contains(&Sign::Indexes);
     let heading = if has_indexes {
         texts::INDEX
     } else {
@@ -36,8 +36,8 @@ pub(super) fn headings(layer: &Element, places: &Places) {
     }
     // One path for all dots, because each element costs time in every frame.
     let mut dots = String::new();
-    for column in &places.table.columns {
-        let (left, right) = places.span(column);
+    for column in &geometry.table.columns {
+        let (left, right) = geometry.span(column);
         let (x, from, upto) = (
             f64::midpoint(left, right),
             *column.indices.start(),
@@ -59,8 +59,8 @@ pub(super) fn headings(layer: &Element, places: &Places) {
                 &text,
             );
         }
-        for row in &places.table.rows {
-            for (command, number) in [('M', x), (' ', places.row(row.head.node).centre().y)] {
+        for row in &geometry.table.rows {
+            for (command, number) in [('M', x), (' ', geometry.row(row.head.node).centre().y)] {
                 dots.push(command);
                 push_number(&mut dots, number);
             }
@@ -68,11 +68,11 @@ pub(super) fn headings(layer: &Element, places: &Places) {
         }
     }
     set(&add(layer, "path", "empty-slot"), "d", &dots);
-    for pair in places.table.rows.windows(2) {
+    for pair in geometry.table.rows.windows(2) {
         if pair[0].head.island != pair[1].head.island {
             let y = f64::midpoint(
-                places.row(pair[0].head.node).bottom,
-                places.row(pair[1].head.node).top,
+                geometry.row(pair[0].head.node).bottom,
+                geometry.row(pair[1].head.node).top,
             );
             let line = add(layer, "line", "wall-line");
             set_line(
@@ -84,11 +84,11 @@ pub(super) fn headings(layer: &Element, places: &Places) {
     }
 }
 
-pub(super) fn remarks(layer: &Element, places: &Places, notes: &[Note]) {
+pub(super) fn remarks(layer: &Element, geometry: &Geometry, notes: &[Note]) {
     if let Some(note) = notes.iter().find(|note| note.is_loss) {
-        return loss::draw(layer, places, note);
+        return loss::draw(layer, geometry, note);
     }
-    let table = places.table;
+    let table = geometry.table;
     let mut below: Vec<(String, f64)> = Vec::new();
     if let Some(compared) = &table.comparison
         && !table.hidden.contains(&Sign::Comparisons)
@@ -96,7 +96,7 @@ pub(super) fn remarks(layer: &Element, places: &Places, notes: &[Note]) {
         let cells = compared
             .cells
             .iter()
-            .filter_map(|(node, index)| places.cell(*node, *index));
+            .filter_map(|(node, index)| geometry.cell(*node, *index));
         let framed = cells
             .inspect(|cell| drop(signs::frame(layer, *cell)))
             .reduce(Rect::and);
@@ -104,7 +104,7 @@ pub(super) fn remarks(layer: &Element, places: &Places, notes: &[Note]) {
     }
     let mut taken = Vec::new();
     for note in notes {
-        let Some((mut text, x)) = draw_note(layer, places, note, &mut taken) else {
+        let Some((mut text, x)) = draw_note(layer, geometry, note, &mut taken) else {
             continue;
         };
         // Below the board, one of two notes must say which rows it means.
@@ -119,37 +119,37 @@ pub(super) fn remarks(layer: &Element, places: &Places, notes: &[Note]) {
         below.push((text, x));
     }
     for row in &table.rows {
-        frame_broken(layer, places, &row.head);
+        frame_broken(layer, geometry, &row.head);
     }
     let count = table.count.as_ref().filter(|_| below.len() < 2);
-    let counts = count.is_some_and(|count| draw_count(layer, places, count));
+    let counts = count.is_some_and(|count| draw_count(layer, geometry, count));
     let mut line = u8::from(counts);
     for (text, x) in below.iter().take(2) {
-        centred(layer, places, "verdict", (*x, line), text);
+        centred(layer, geometry, "verdict", (*x, line), text);
         line += 1;
     }
     if line < 2
-        && let Some(text) = key(places)
+        && let Some(text) = key(geometry)
     {
-        centred(layer, places, "remark", (0.0, 1), &text);
+        centred(layer, geometry, "remark", (0.0, 1), &text);
     }
 }
 
 /// Frames the entry of a row that violates an invariant, or the place where it is missing.
-pub(super) fn frame_broken(layer: &Element, places: &Places, head: &Head) {
-    if let Some(cell) = head.broken.and_then(|index| places.cell(head.node, index)) {
+pub(super) fn frame_broken(layer: &Element, geometry: &Geometry, head: &Head) {
+    if let Some(cell) = head.broken.and_then(|index| geometry.cell(head.node, index)) {
         set_flag(&signs::frame(layer, cell), "data-broken", true);
     }
 }
 
 /// Names a sign of the rows if there is no room to name it in the row.
-fn key(places: &Places) -> Option<String> {
-    let heads = || places.table.rows.iter().map(|row| &row.head);
+fn key(geometry: &Geometry) -> Option<String> {
+    let heads = || geometry.table.rows.iter().map(|row| &row.head);
     if heads().any(|head| head.confirmed > head.durable) {
         return Some(texts::LYING_DISK.into());
     }
-    if places.table.shows_progress() && !places.grid.has_room_below_cells() {
-        let is_short = places.table.hides_match_index;
+    if geometry.table.shows_progress() && !geometry.grid.has_room_below_cells() {
+        let is_short = geometry.table.hides_match_index;
         return Some(
             if is_short {
                 texts::NEXT_INDEX_KEY
@@ -161,38 +161,43 @@ fn key(places: &Places) -> Option<String> {
     }
     let is_run =
         |column: &Column| column.kind == Kind::Bookkeeping && column.indices.start() < column.indices.end();
-    if places.table.columns.iter().any(is_run) {
+    if geometry.table.columns.iter().any(is_run) {
         return Some(texts::BOOKKEEPING.into());
     }
     let mut snapshots = heads().map(|head| head.snapshot);
     match snapshots.find(|(snapshot, compacted)| *snapshot > 0 && *compacted == 0) {
         Some((upto, _)) => Some(format!("{} {}", texts::SNAPSHOT, texts::range(1, upto))),
-        None => places.table.disks.then(|| format!("\u{2014} {}", texts::DISK)),
+        None => geometry.table.disks.then(|| format!("\u{2014} {}", texts::DISK)),
     }
 }
 
 /// Frames the entries of a note. Writes its text next to them, or returns it if the row has no room.
 #[inline(never)]
-fn draw_note(layer: &Element, places: &Places, note: &Note, taken: &mut Vec<Rect>) -> Option<(String, f64)> {
+fn draw_note(
+    layer: &Element,
+    geometry: &Geometry,
+    note: &Note,
+    taken: &mut Vec<Rect>,
+) -> Option<(String, f64)> {
     let cell = |node| match note.index {
-        Some(index) => places.cell(node, index),
-        None => Some(places.filled(node)),
+        Some(index) => geometry.cell(node, index),
+        None => Some(geometry.filled(node)),
     };
     let cells = note.nodes.iter().filter_map(|node| cell(*node));
     let framed = cells
         .inspect(|cell| drop(signs::frame(layer, *cell)))
         .reduce(Rect::and);
     let Some(framed) = framed else {
-        return Some((note.text.clone(), places.grid.area.centre().x));
+        return Some((note.text.clone(), geometry.grid.area.centre().x));
     };
-    let font = places.grid.font + 1.0;
+    let font = geometry.grid.font + 1.0;
     let beside = note.nodes.iter().filter_map(|node| {
-        let row = places.row(*node);
+        let row = geometry.row(*node);
         // Beside a later cell, the text would seem to be about that one.
-        (places.filled(*node).right <= framed.right).then_some(())?;
+        (geometry.filled(*node).right <= framed.right).then_some(())?;
         let left = framed.right + 12.0;
         let room = Rect::new(left, row.top, left + width(&note.text, font), row.bottom);
-        (room.right <= places.grid.state && !taken.iter().any(|other| other.overlaps(room))).then_some(room)
+        (room.right <= geometry.grid.state && !taken.iter().any(|other| other.overlaps(room))).then_some(room)
     });
     let off_centre = |room: &Rect| (room.centre().y - framed.centre().y).abs();
     let Some(room) = beside.min_by(|a, b| off_centre(a).total_cmp(&off_centre(b))) else {
@@ -207,11 +212,11 @@ fn draw_note(layer: &Element, places: &Places, note: &Note, taken: &mut Vec<Rect
 /// Draws the dots under the counted entry, with their text on the side that has more room. Returns false if
 /// the entry has no column.
 #[inline(never)]
-fn draw_count(layer: &Element, places: &Places, count: &Count) -> bool {
-    let Some(column) = places.column(count.counted.entry) else {
+fn draw_count(layer: &Element, geometry: &Geometry, count: &Count) -> bool {
+    let Some(column) = geometry.column(count.counted.entry) else {
         return false;
     };
-    let (grid, (left, right)) = (&places.grid, places.span(column));
+    let (grid, (left, right)) = (&geometry.grid, geometry.span(column));
     let (x, y) = (f64::midpoint(left, right), grid.footer(0));
     let group = add(layer, "g", "count");
     set(&group, "data-hue", &hue(count.term).to_string());
@@ -239,13 +244,13 @@ fn draw_count(layer: &Element, places: &Places, count: &Count) -> bool {
 }
 
 /// Writes a line below the rows, as near to `x` as it fits.
-fn centred(layer: &Element, places: &Places, class: &str, (x, line): (f64, u8), text: &str) {
-    let grid = &places.grid;
+fn centred(layer: &Element, geometry: &Geometry, class: &str, (x, line): (f64, u8), text: &str) {
+    let grid = &geometry.grid;
     let size = grid.font * (grid.area.width() / width(text, grid.font)).min(1.0);
     let half = width(text, size) / 2.0;
     let x = x.max(grid.area.left + half).min(grid.area.right - half);
     // Clear of the last row's `matchIndex` and `nextIndex`.
-    let lower = if places.table.shows_progress() { 4.0 } else { 0.0 };
+    let lower = if geometry.table.shows_progress() { 4.0 } else { 0.0 };
     let text = add_text(layer, class, Point::new(x, grid.footer(line) + lower), size, text);
     set(&text, "text-anchor", "middle");
 }

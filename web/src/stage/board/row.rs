@@ -1,6 +1,6 @@
 //! Draws one row of the log board: the node's letter, its snapshot, its entries and its state.
 
-use crate::stage::board::Places;
+use crate::stage::board::Geometry;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::{self, CellArt};
@@ -40,11 +40,11 @@ impl RowArt {
     }
 
     /// Draws what has changed, or everything if the cells have `moved`.
-    pub(super) fn paint(&mut self, row: &Row, places: &Places, moved: bool) {
-        if self.head.changes_to((row.head.clone(), places.table.disks)) || moved {
+    pub(super) fn paint(&mut self, row: &Row, geometry: &Geometry, moved: bool) {
+        if self.head.changes_to((row.head.clone(), geometry.table.disks)) || moved {
             clear(&self.backdrop);
             set(&self.group, "aria-label", &texts::log_of(row.head.name));
-            draw_head(&self.group, &self.backdrop, &row.head, places);
+            draw_head(&self.group, &self.backdrop, &row.head, geometry);
         }
         let key = |cell: &Cell| match cell.kind {
             Kind::Earlier => 0,
@@ -56,7 +56,7 @@ impl RowArt {
             art.group.remove();
         }
         for cell in &row.cells {
-            let Some(rect) = places.area(row.head.node, cell) else {
+            let Some(rect) = geometry.area(row.head.node, cell) else {
                 continue;
             };
             let mut is_new = false;
@@ -90,8 +90,8 @@ impl RowArt {
 }
 
 /// Draws everything but the cells into `backdrop`, which is the first child of the row's `group`.
-pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, places: &Places) {
-    let (grid, band) = (&places.grid, places.row(head.node));
+pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, geometry: &Geometry) {
+    let (grid, band) = (&geometry.grid, geometry.row(head.node));
     let middle = band.centre().y;
     set(backdrop, "data-hue", &hue(head.term).to_string());
     set_flag(group, "data-stopped", head.stopped);
@@ -118,15 +118,15 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, places
         size,
         &name,
     );
-    draw_storage(backdrop, head, places, band);
+    draw_storage(backdrop, head, geometry, band);
     if grid.state < grid.area.right {
         draw_state(backdrop, head, grid, band);
     }
     if let Some(progress) = head.progress {
-        draw_progress(backdrop, progress, places, band);
+        draw_progress(backdrop, progress, geometry, band);
     }
     for cell in &head.replaced {
-        if let Some(rect) = places.area(head.node, cell) {
+        if let Some(rect) = geometry.area(head.node, cell) {
             CellArt::new(backdrop).draw(cell, rect);
         }
     }
@@ -161,26 +161,26 @@ fn draw_state(backdrop: &Element, head: &Head, grid: &Grid, band: Rect) {
 }
 
 /// Draws the snapshot and the disk.
-fn draw_storage(backdrop: &Element, head: &Head, places: &Places, band: Rect) {
+fn draw_storage(backdrop: &Element, head: &Head, geometry: &Geometry, band: Rect) {
     let (snapshot, compacted) = head.snapshot;
     let upto = |index| Rect {
-        right: places.right_edge(index),
+        right: geometry.right_edge(index),
         ..band
     };
     if snapshot > 0 {
         // Entries that are still in the log lie on top of the block.
         let block = upto(snapshot).grown(if snapshot > compacted { 2.5 } else { 0.0 });
-        let is_covered = |column| places.is_folded_with_next(column);
+        let is_covered = |column| geometry.is_folded_with_next(column);
         let label = (compacted > 0 && !is_covered(compacted)).then(|| upto(compacted));
         signs::snapshot(backdrop, block, label, snapshot);
     }
-    if places.table.disks {
+    if geometry.table.disks {
         let y = band.bottom + 3.0;
-        let end = places.right_edge(head.durable).max(band.left + 4.0);
+        let end = geometry.right_edge(head.durable).max(band.left + 4.0);
         let line = add(backdrop, "line", "disk-line");
         set_line(&line, Point::new(band.left, y), Point::new(end, y));
         if head.confirmed > head.durable {
-            let claimed = Point::new(places.right_edge(head.confirmed), y);
+            let claimed = Point::new(geometry.right_edge(head.confirmed), y);
             set_line(
                 &add(backdrop, "line", "disk-claim"),
                 Point::new(end + 5.0, y),
@@ -192,15 +192,15 @@ fn draw_storage(backdrop: &Element, head: &Head, places: &Places, band: Rect) {
 
 /// Draws `matchIndex` and `nextIndex` under the row, with their names if there is room.
 #[inline(never)]
-fn draw_progress(backdrop: &Element, (matched, next): (u64, u64), places: &Places, band: Rect) {
-    let grid = &places.grid;
+fn draw_progress(backdrop: &Element, (matched, next): (u64, u64), geometry: &Geometry, band: Rect) {
+    let grid = &geometry.grid;
     let group = add(backdrop, "g", "progress");
     let under = |index: u64| {
         let beyond = if index == 0 { band.left } else { band.right };
-        let span = places.column(index).map(|column| places.span(column));
+        let span = geometry.column(index).map(|column| geometry.span(column));
         span.map_or(beyond, |(left, right)| f64::midpoint(left, right))
     };
-    let has_match = !places.table.hides_match_index;
+    let has_match = !geometry.table.hides_match_index;
     let at_next = under(next).max(under(matched) + 11.0);
     let at_match = if has_match { under(matched) } else { at_next };
     let y = band.bottom + if grid.has_room_below_cells() { 7.0 } else { 1.0 };

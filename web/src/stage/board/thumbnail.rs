@@ -5,7 +5,7 @@ use crate::stage::board::columns::{Column, Kind, WIDE};
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::CellArt;
 use crate::stage::board::table::{Cell, Head, Reader, Row, Status, Table};
-use crate::stage::board::{Places, remarks, row};
+use crate::stage::board::{Geometry, remarks, row};
 use crate::stage::scene::{Manner, Motion, Scene};
 use crate::stage::svg::{add, make, set};
 use crate::ui::geometry::Rect;
@@ -74,18 +74,18 @@ impl Thumbnail {
     pub(crate) fn draw(&self, area: Rect) -> Element {
         let grid = Grid::bare(area, self.rows().len(), self.slots);
         let (table, board) = (&self.table, make("g", "board"));
-        let places = Places { grid, table };
-        remarks::headings(&board, &places);
+        let geometry = Geometry { grid, table };
+        remarks::headings(&board, &geometry);
         for Row { head, cells } in self.rows() {
             let group = add(&board, "g", "");
             set(&group, "data-row", &head.name.to_string());
-            row::draw_head(&group, &add(&group, "g", ""), head, &places);
+            row::draw_head(&group, &add(&group, "g", ""), head, &geometry);
             for cell in cells {
-                if let Some(rect) = places.area(head.node, cell) {
+                if let Some(rect) = geometry.area(head.node, cell) {
                     CellArt::new(&group).draw(cell, rect);
                 }
             }
-            remarks::frame_broken(&group, &places, head);
+            remarks::frame_broken(&group, &geometry, head);
         }
         board
     }

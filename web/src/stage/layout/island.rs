@@ -2,7 +2,7 @@
 //! The islands are side by side or stacked, whichever leaves more space for the nodes.
 
 use crate::stage::layout::plan::Plan;
-use crate::stage::layout::{Layout, Place, count_as_f64};
+use crate::stage::layout::{Layout, Position, count_as_f64};
 use crate::ui::geometry::{Point, Rect};
 
 /// A group of nodes that is cut off from all others.
@@ -48,7 +48,7 @@ const fn title(compact: bool) -> f64 {
 
 impl Plan {
     /// Computes the islands and the positions of their nodes.
-    pub(crate) fn islands(&self, groups: &[Vec<usize>], area: Rect) -> (Vec<Place>, Vec<Island>) {
+    pub(crate) fn islands(&self, groups: &[Vec<usize>], area: Rect) -> (Vec<Position>, Vec<Island>) {
         let compact = self.compact;
         let wall = if compact { WALL_COMPACT } else { WALL };
         let title = title(compact);
@@ -57,7 +57,7 @@ impl Plan {
         let whole: f64 = groups.iter().map(weight).sum();
         let room = if stacked { area.height() } else { area.width() } - wall * count_as_f64(groups.len() - 1);
         let mut from = if stacked { area.top } else { area.left };
-        let mut places = vec![None; self.count];
+        let mut positions = vec![None; self.count];
         let mut islands = Vec::new();
         for group in groups {
             let upto = from + room * weight(group) / whole;
@@ -73,9 +73,9 @@ impl Plan {
                 ground.right - EDGE,
                 ground.bottom - EDGE,
             );
-            for (node, place) in group.iter().zip(self.ring(group.len(), inner)) {
-                if let Some(slot) = places.get_mut(*node) {
-                    *slot = Some(place);
+            for (node, position) in group.iter().zip(self.ring(group.len(), inner)) {
+                if let Some(slot) = positions.get_mut(*node) {
+                    *slot = Some(position);
                 }
             }
             islands.push(Island {
@@ -83,7 +83,7 @@ impl Plan {
                 ground,
             });
         }
-        (places.into_iter().flatten().collect(), islands)
+        (positions.into_iter().flatten().collect(), islands)
     }
 }
 

@@ -1,7 +1,7 @@
 //! A single attempt at a layout, for a given node radius and style of the labels.
 
 use crate::stage::layout::ring::Ring;
-use crate::stage::layout::{CROWN, GAP, MARGIN, Place, RIM, Says, Side, count_as_f64};
+use crate::stage::layout::{CROWN, GAP, MARGIN, Position, RIM, Says, Side, count_as_f64};
 use crate::ui::geometry::{Point, Rect, sin_cos};
 use std::f64::consts::{FRAC_PI_2, TAU};
 
@@ -43,11 +43,11 @@ impl Plan {
     }
 
     /// The positions of `count` nodes on the largest ring that fits into the area.
-    pub(crate) fn ring(&self, count: usize, area: Rect) -> Vec<Place> {
+    pub(crate) fn ring(&self, count: usize, area: Rect) -> Vec<Position> {
         let area = area.grown(-MARGIN / 4.0);
         let upright = area.width() < area.height() * 1.1;
         let (mut rx, mut ry) = (area.width(), area.height());
-        let mut places = Vec::new();
+        let mut positions = Vec::new();
         // In a narrow area, a label beside the ring moves down, where it needs less width.
         let is_tucked = |cos: f64| count < MANY && cos.abs() > 0.01 && area.width() < TUCKED_BELOW;
         // The size of the ring depends on the angles of its nodes, and the angles on the shape of the ring.
@@ -85,17 +85,17 @@ impl Plan {
             let on_ring = |at: Point| Point::new(at.x * rx, at.y * ry);
             let extents = nodes.iter().map(|(at, _, extent)| extent.moved(on_ring(*at)));
             let (is, wanted) = (extents.reduce(Rect::and).unwrap_or(area).centre(), area.centre());
-            let place = |(at, side, _): &(Point, Side, Rect)| {
+            let position_of = |(at, side, _): &(Point, Side, Rect)| {
                 let (tucked, at) = (is_tucked(at.x), on_ring(*at));
-                self.place(
+                self.position(
                     Point::new(at.x + wanted.x - is.x, at.y + wanted.y - is.y),
                     *side,
                     tucked,
                 )
             };
-            places = nodes.iter().map(place).collect();
+            positions = nodes.iter().map(position_of).collect();
         }
-        places
+        positions
     }
 
     /// The side of a node that no link crosses, for its label. `labels` is the width of the area, in labels.
@@ -122,11 +122,11 @@ impl Plan {
 
     /// The area of a node at the origin, with its crown and its label.
     fn extent(&self, side: Side, tucked: bool) -> Rect {
-        let (rim, label) = (self.rim(), self.place(Point::default(), side, tucked).label);
+        let (rim, label) = (self.rim(), self.position(Point::default(), side, tucked).label);
         Rect::new(-rim, -rim - CROWN * crown_scale(self.radius), rim, rim).and(label)
     }
 
-    fn place(&self, centre: Point, side: Side, tucked: bool) -> Place {
+    fn position(&self, centre: Point, side: Side, tucked: bool) -> Position {
         let (rim, width) = (self.rim(), self.label_width(side));
         let lines = match (self.says, side) {
             (Says::Nothing, _) => 0.0,
@@ -146,7 +146,7 @@ impl Plan {
             Side::Below => (x - width / 2.0, y + rim + 1.0),
         };
         let label = Rect::new(left, top, left + width, top + height);
-        Place { centre, side, label }
+        Position { centre, side, label }
     }
 }
 

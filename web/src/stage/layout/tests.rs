@@ -61,7 +61,7 @@ fn five_nodes_have_large_discs_and_full_labels() {
 
 #[test]
 fn labels_keep_away_from_the_edges_of_a_phone() {
-    for Place { label, .. } in layout(5, (390.0, 466.0, 2.0, 2.0, 0.0), &[]).nodes {
+    for Position { label, .. } in layout(5, (390.0, 466.0, 2.0, 2.0, 0.0), &[]).nodes {
         assert!(label.left >= GAP && label.right <= 390.0 - GAP, "{label:?}");
     }
 }
@@ -78,7 +78,7 @@ fn five_nodes_show_their_terms_on_a_low_stage() {
 }
 
 #[test]
-fn split_network_has_islands_and_the_client_stays_in_its_place() {
+fn split_network_has_islands_and_the_client_does_not_move() {
     for window in [LAB, TOUR, PHONE] {
         for groups in [[vec![0, 1], vec![2, 3, 4]], [vec![0], vec![1, 2, 3, 4]]] {
             let split = layout(5, window, &groups);
@@ -104,7 +104,7 @@ fn layout_of_a_stage_of_size_zero_has_finite_positions() {
         assert!(
             nodes
                 .iter()
-                .all(|place| place.centre.x.is_finite() && place.centre.y.is_finite())
+                .all(|position| position.centre.x.is_finite() && position.centre.y.is_finite())
         );
     }
 }

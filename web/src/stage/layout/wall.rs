@@ -20,7 +20,7 @@ impl Layout {
     pub fn wall_around(&self, group: &[NodeId]) -> Option<Line> {
         let nodes: Vec<(bool, Point)> = (1..)
             .zip(&self.nodes)
-            .map(|(node, place)| (group.contains(&NodeId(node)), place.centre))
+            .map(|(node, position)| (group.contains(&NodeId(node)), position.centre))
             .collect();
         // The wall crosses the ring twice, each time between two neighbours.
         let next = nodes.iter().cycle().skip(1);
@@ -100,8 +100,8 @@ mod tests {
                         .collect();
                     let line = layout.wall_around(&group).unwrap();
                     let mut sides = [Vec::new(), Vec::new()];
-                    for (at, place) in (1..).zip(&layout.nodes) {
-                        sides[usize::from(line.has_on_its_right(place.centre))].push(NodeId(at));
+                    for (at, position) in (1..).zip(&layout.nodes) {
+                        sides[usize::from(line.has_on_its_right(position.centre))].push(NodeId(at));
                     }
                     let mut group = group;
                     group.sort_unstable();

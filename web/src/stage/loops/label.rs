@@ -3,7 +3,7 @@
 //!
 //! Each possible position has a cost, and the label gets the position with the lowest cost.
 
-use crate::stage::layout::{Layout, Place, Side};
+use crate::stage::layout::{Layout, Position, Side};
 use crate::stage::outline::holds;
 use crate::ui::geometry::{Point, Rect};
 
@@ -41,43 +41,48 @@ const fn letters(layout: &Layout) -> (f64, f64) {
 /// nodes, and the client.
 pub(super) fn taken(layout: &Layout) -> Vec<Rect> {
     let client = [layout.client.label, layout.client_body()];
-    let labels = layout.nodes.iter().map(|place| {
-        let aside = match place.side {
+    let labels = layout.nodes.iter().map(|position| {
+        let aside = match position.side {
             Side::Left => -ASIDE,
             Side::Right => ASIDE,
             Side::Above | Side::Below => 0.0,
         };
-        let Rect { left, right, .. } = place.label;
+        let Rect { left, right, .. } = position.label;
         Rect {
             left: left + aside,
             right: right + aside,
-            ..place.label
+            ..position.label
         }
     });
     labels.chain(client).chain(layout.form).collect()
 }
 
 /// The position of each label, as the middle of its baseline.
-pub(super) fn places(layout: &Layout, outlines: &[Vec<Point>], texts: &[&str]) -> Vec<Point> {
+pub(super) fn positions(layout: &Layout, outlines: &[Vec<Point>], texts: &[&str]) -> Vec<Point> {
     let (high, wide) = letters(layout);
     let outlines: Vec<Vec<Point>> = outlines.iter().map(|outline| even(outline)).collect();
     let mut taken = taken(layout);
-    taken.extend(layout.nodes.iter().map(|place| {
-        let top = place.centre.y - layout.rim;
-        Rect::new(place.centre.x - 14.0, top - 16.0, place.centre.x + 14.0, top)
+    taken.extend(layout.nodes.iter().map(|position| {
+        let top = position.centre.y - layout.rim;
+        Rect::new(
+            position.centre.x - 14.0,
+            top - 16.0,
+            position.centre.x + 14.0,
+            top,
+        )
     }));
-    let mut places = Vec::new();
+    let mut positions = Vec::new();
     for (own, text) in texts.iter().enumerate() {
         let count = u16::try_from(text.chars().count()).unwrap_or(u16::MAX);
         let half = (f64::from(count) * wide / 2.0, high * 0.65);
         let rect = best(layout, &taken, &outlines, own, half);
         taken.push(rect.grown(2.0 * ROOM));
-        places.push(Point::new(
+        positions.push(Point::new(
             f64::midpoint(rect.left, rect.right),
             rect.bottom - high * 0.32,
         ));
     }
-    places
+    positions
 }
 
 /// Adds points to the straight parts of an outline, so that neighbouring points are close together.
@@ -125,11 +130,11 @@ fn best(layout: &Layout, taken: &[Rect], outlines: &[Vec<Point>], own: usize, ha
 /// The area in which an outline's label may be: near the outline, not above the highest node or node label,
 /// and at most `BELOW` under the lowest one.
 fn area(layout: &Layout, outline: &[Point], far: f64) -> Rect {
-    let places = || layout.nodes.iter();
+    let positions = || layout.nodes.iter();
     let left = outline.iter().map(|corner| corner.x).fold(f64::MAX, f64::min);
     let right = outline.iter().map(|corner| corner.x).fold(0.0, f64::max);
-    let highest = places().map(|place| place.label.top.min(place.centre.y - layout.rim - 16.0));
-    let lowest = places().map(|place| place.label.bottom.max(place.centre.y + layout.rim));
+    let highest = positions().map(|position| position.label.top.min(position.centre.y - layout.rim - 16.0));
+    let lowest = positions().map(|position| position.label.bottom.max(position.centre.y + layout.rim));
     Rect::new(
         ROOM.max(left - far),
         highest.fold(f64::MAX, f64::min),
@@ -139,7 +144,7 @@ fn area(layout: &Layout, outline: &[Point], far: f64) -> Rect {
 }
 
 fn is_free(layout: &Layout, taken: &[Rect], rect: Rect) -> bool {
-    let clear = |place: &Place| rect.distance(place.centre) >= layout.rim + ROOM;
+    let clear = |position: &Position| rect.distance(position.centre) >= layout.rim + ROOM;
     layout.nodes.iter().all(clear) && !taken.iter().any(|other| other.overlaps(rect))
 }
 
@@ -199,9 +204,9 @@ mod tests {
                         outline_of(pair.0, layout, BEYOND),
                         outline_of(pair.1, layout, BEYOND + APART),
                     ];
-                    let places = places(layout, &outlines, &texts);
+                    let positions = positions(layout, &outlines, &texts);
                     let (high, wide) = letters(layout);
-                    let rects: Vec<Rect> = places
+                    let rects: Vec<Rect> = positions
                         .iter()
                         .zip([18.0, 16.0])
                         .map(|(at, count)| {

@@ -175,7 +175,7 @@ fn embedding_guide_documents_every_message_field_and_error() {
     let faults = [
         Fault::NoMessage,
         Fault::UnknownMessage(String::new()),
-        Fault::BadPlace,
+        Fault::BadPosition,
         Fault::BadSpeed(String::new()),
         Fault::NoSuchEvent(0),
         Fault::NotReady,

@@ -143,7 +143,7 @@ fn way(message: &MessageView) -> Vec<Row> {
     rows
 }
 
-fn place(id: LogId) -> String {
+fn entry_name(id: LogId) -> String {
     texts::entry_in_term(id.index.0, id.term.0)
 }
 
@@ -160,7 +160,7 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
     match says {
         MessageContent::Raft(message) => raft_says(message),
         MessageContent::Chunk { upto, from, bytes } => vec![
-            Row::new(texts::SNAPSHOT_UPTO, place(upto)),
+            Row::new(texts::SNAPSHOT_UPTO, entry_name(upto)),
             Row::new(texts::BYTES, format!("{from} \u{2013} {}", from + bytes)),
         ],
         MessageContent::Received(bytes) => vec![Row::new(texts::BYTES, bytes.to_string())],
@@ -181,7 +181,7 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
             hint.map_or_else(|| texts::NONE.to_string(), |node| node_name(node).to_string()),
         )],
         MessageContent::Applied(entry, said) => {
-            let mut rows = vec![Row::new(texts::AS_ENTRY, place(entry))];
+            let mut rows = vec![Row::new(texts::AS_ENTRY, entry_name(entry))];
             if let raft_sim::kv::ApplyOutcome::Answer(answer) = said {
                 rows.push(Row::new(texts::ANSWER, all::answered(answer)));
             }
@@ -192,7 +192,7 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
             Row::new(texts::WAIT_UNTIL_APPLIED, upto.to_string()),
         ],
         MessageContent::Superseded(entry, _) => vec![
-            Row::new(texts::AS_ENTRY, place(entry)),
+            Row::new(texts::AS_ENTRY, entry_name(entry)),
             Row::new(texts::ANSWER, texts::REPLACED.to_string()),
         ],
         _ => vec![Row::new(texts::ANSWER, texts::ANSWER_UNKNOWN.to_string())],
@@ -202,11 +202,11 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
 fn raft_says(message: &Message) -> Vec<Row> {
     match message {
         Message::PreVote { last } => {
-            vec![Row::new(texts::SENDER_LAST, place(*last)).in_paper("lastLogIndex, lastLogTerm")]
+            vec![Row::new(texts::SENDER_LAST, entry_name(*last)).in_paper("lastLogIndex, lastLogTerm")]
         }
         Message::RequestVote { last, transfer } => {
             let mut rows =
-                vec![Row::new(texts::SENDER_LAST, place(*last)).in_paper("lastLogIndex, lastLogTerm")];
+                vec![Row::new(texts::SENDER_LAST, entry_name(*last)).in_paper("lastLogIndex, lastLogTerm")];
             if *transfer {
                 rows.push(Row::new(texts::HANDED_OVER, yes(true)));
             }
@@ -216,7 +216,7 @@ fn raft_says(message: &Message) -> Vec<Row> {
             vec![Row::new(texts::GRANTED, yes(*granted)).in_paper("voteGranted")]
         }
         Message::AppendEntries { previous, commit, .. } => vec![
-            Row::new(texts::PREVIOUS, place(*previous)).in_paper("prevLogIndex, prevLogTerm"),
+            Row::new(texts::PREVIOUS, entry_name(*previous)).in_paper("prevLogIndex, prevLogTerm"),
             Row::new(texts::LEADER_COMMIT, commit.to_string()).in_paper("leaderCommit"),
         ],
         Message::AppendEntriesReply(AppendReply::Accepted { matched }) => vec![
@@ -226,9 +226,9 @@ fn raft_says(message: &Message) -> Vec<Row> {
         Message::AppendEntriesReply(AppendReply::Refused { previous, hint }) => vec![
             Row::new(texts::ACCEPTED, yes(false)).in_paper("success"),
             Row::new(texts::REFUSED_AFTER, previous.to_string()),
-            Row::new(texts::MAY_MATCH, place(*hint)),
+            Row::new(texts::MAY_MATCH, entry_name(*hint)),
         ],
-        Message::InstallSnapshot(snapshot) => vec![Row::new(texts::SNAPSHOT_UPTO, place(snapshot.last))],
+        Message::InstallSnapshot(snapshot) => vec![Row::new(texts::SNAPSHOT_UPTO, entry_name(snapshot.last))],
         Message::ReadIndex { name } => vec![Row::new(texts::READ_NUMBER, name.to_string())],
         Message::ReadIndexReply { name, index } => vec![
             Row::new(texts::READ_NUMBER, name.to_string()),
@@ -245,7 +245,7 @@ fn raft_says(message: &Message) -> Vec<Row> {
         ],
         Message::Propose { command, .. } => vec![Row::new(texts::BYTES, command.len().to_string())],
         Message::ProposeReply { answer, .. } => vec![match answer {
-            Ok(entry) => Row::new(texts::AS_ENTRY, place(*entry)),
+            Ok(entry) => Row::new(texts::AS_ENTRY, entry_name(*entry)),
             Err(_) => Row::new(texts::TAKEN, yes(false)),
         }],
         _ => Vec::new(),
@@ -262,7 +262,7 @@ fn entries(cluster: &Cluster, says: MessageContent<'_>) -> (Vec<(String, String)
         EntryText::Blank => texts::BLANK_ENTRY.to_string(),
         _ => all::content(entry),
     };
-    let lines = shown.iter().map(|entry| (place(entry.id), text(entry)));
+    let lines = shown.iter().map(|entry| (entry_name(entry.id), text(entry)));
     (lines.collect(), more)
 }
 

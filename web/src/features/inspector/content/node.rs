@@ -160,9 +160,9 @@ fn raft(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
 /// Log positions: last entry, durable, committed and applied entries, and the snapshot.
 fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     let (status, at) = (&node.status, node.id);
-    let place = |id: LogId| i18n::entry_of_term(id.index.0, id.term.0);
+    let entry_name = |id: LogId| i18n::entry_of_term(id.index.0, id.term.0);
     let mut rows = vec![
-        Row::new(i18n::LAST_ENTRY, place(status.last)).asked(Question::Last(at)),
+        Row::new(i18n::LAST_ENTRY, entry_name(status.last)).asked(Question::Last(at)),
         Row::new(i18n::ON_DISK, status.durable.to_string()).asked(Question::Disk(at)),
         Row::new(i18n::COMMIT_INDEX, commit_index(cluster, node))
             .in_paper("commitIndex")
@@ -172,7 +172,7 @@ fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
             .asked(Question::Applied(at)),
     ];
     if let Some(last) = status.snapshot {
-        rows.push(Row::new(texts::SNAPSHOT_UPTO, place(last)).asked(Question::Snapshot(at)));
+        rows.push(Row::new(texts::SNAPSHOT_UPTO, entry_name(last)).asked(Question::Snapshot(at)));
     }
     if status.base.index.0 > 0 {
         let first = (status.base.index.0 + 1).to_string();

@@ -55,10 +55,10 @@ fn percentiles_equal_those_of_the_measure_command() {
 
 #[test]
 fn measured_value_appears_only_in_the_chart_of_its_metric() {
-    for (place, kind) in SHOWN.into_iter().enumerate() {
+    for (position, kind) in SHOWN.into_iter().enumerate() {
         let metrics = view(kind, &[5]).metrics;
         for (at, metric) in metrics.iter().enumerate() {
-            assert_eq!(metric.is_some(), at == place, "{kind:?} at {at}");
+            assert_eq!(metric.is_some(), at == position, "{kind:?} at {at}");
         }
     }
     assert_eq!(view(Kind::Answer, &[5]), MetricsView::default());
@@ -69,7 +69,7 @@ fn histogram_counts_every_value_in_its_column() {
     let values: Vec<u64> = (0..200).map(|number| number * 997 % 21_000).collect();
     let plot = metric(&values).plot;
     assert_eq!((plot.end, plot.beyond(), plot.width()), (30_000, 0, COLUMNS));
-    assert!(plot.columns.is_sorted_by(|a, b| a.place < b.place));
+    assert!(plot.columns.is_sorted_by(|a, b| a.bucket < b.bucket));
     let counted: u64 = plot.columns.iter().map(|column| column.count).sum();
     assert_eq!(counted, 200);
     for column in &plot.columns {
@@ -110,7 +110,7 @@ fn histogram_ends_at_a_round_number_for_any_values() {
                 .iter()
                 .all(|x| (0.0..=1.0).contains(x))
         );
-        assert!(summary.plot.columns.iter().all(|column| column.place <= COLUMNS));
+        assert!(summary.plot.columns.iter().all(|column| column.bucket <= COLUMNS));
     }
 }
 

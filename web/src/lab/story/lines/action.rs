@@ -19,7 +19,7 @@ pub(super) struct UserAction {
     /// The number of nodes, links or messages that were changed.
     count: usize,
     /// The nodes and links that got new settings.
-    places: Vec<Place>,
+    targets: Vec<Target>,
     /// The nodes on each side of the network, if the action split it.
     sides: Vec<Vec<NodeId>>,
     /// The term in which the stopped node was leader, if it was leader.
@@ -30,10 +30,10 @@ pub(super) struct UserAction {
 }
 
 /// A link from one node to another. A single node is represented as a link to itself.
-type Place = (NodeId, NodeId);
+type Target = (NodeId, NodeId);
 
 /// Returns the node or link whose settings the action changes.
-const fn place(action: &Action) -> Option<Place> {
+const fn target(action: &Action) -> Option<Target> {
     match action {
         Action::SetLink { from, to, .. } => Some((*from, *to)),
         Action::SetDisk { node, .. }
@@ -63,7 +63,7 @@ impl UserAction {
             at,
             action: action.clone(),
             count: 1,
-            places: place(action).into_iter().collect(),
+            targets: target(action).into_iter().collect(),
             sides,
             led,
             is_by_user,
@@ -113,15 +113,15 @@ impl UserAction {
             return Effect::Grows;
         }
         *taken = true;
-        if let Some((from, to)) = place(action) {
+        if let Some((from, to)) = target(action) {
             // If a node or link is changed repeatedly, the line shows only its latest settings.
-            if place(&self.action) == Some((from, to)) {
+            if target(&self.action) == Some((from, to)) {
                 self.action = action.clone();
             }
-            if self.places.contains(&(from, to)) || self.places.contains(&(to, from)) {
+            if self.targets.contains(&(from, to)) || self.targets.contains(&(to, from)) {
                 return Effect::News;
             }
-            self.places.push((from, to));
+            self.targets.push((from, to));
         }
         self.count += 1;
         if matches!(action, Action::Cut { .. } | Action::CutBoth { .. }) {

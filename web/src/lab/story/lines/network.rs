@@ -254,8 +254,8 @@ impl Network {
     /// Returns how long ago an entry was committed. `None` if the entry is not committed, or if its commit is
     /// too old to be remembered.
     pub(super) fn since_commit(&self, index: Index, now: Instant) -> Option<Micros> {
-        let place = self.commits.partition_point(|(upto, _)| *upto < index);
-        let (_, at) = self.commits.get(place).filter(|_| place > 0)?;
+        let position = self.commits.partition_point(|(upto, _)| *upto < index);
+        let (_, at) = self.commits.get(position).filter(|_| position > 0)?;
         Some(now.since(*at))
     }
 
