@@ -73,8 +73,8 @@ impl App {
             },
             Overlay::Keys => html! {
                 <Keys {onclose}>
-                    <Switch name="letters" label={i18n::LETTERS_SWITCH} on={self.preferences.letters}
-                            onchange={link.callback(|on| Msg::Preferences(preferences::Msg::Letters(on)))} />
+                    <Switch name="letters" label={i18n::SINGLE_KEYS_SWITCH} on={self.preferences.single_keys}
+                            onchange={link.callback(|on| Msg::Preferences(preferences::Msg::SingleKeys(on)))} />
                 </Keys>
             },
             Overlay::Partition => {

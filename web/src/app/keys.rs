@@ -121,7 +121,7 @@ impl App {
             slides: self.layout.slides,
             ..self.lab.facts()
         };
-        let command = Command::of_key(key, self.preferences.letters, &facts)?;
+        let command = Command::of_key(key, self.preferences.single_keys, &facts)?;
         allows(command).then(|| Action::Request(Request::Command(command)))
     }
 
@@ -159,8 +159,8 @@ impl App {
         if let Some(action) = self.stage_key(event, key) {
             return Some(action);
         }
-        let letters = self.preferences.letters;
-        if let Some(msg) = self.controls.popovers.menu_shortcut(key, letters, &self.lab) {
+        let single_keys = self.preferences.single_keys;
+        if let Some(msg) = self.controls.popovers.menu_shortcut(key, single_keys, &self.lab) {
             return Some(Action::Popover(msg));
         }
         let moves = matches!(
@@ -170,7 +170,7 @@ impl App {
         if (moves && within(event, SLIDES)) || presses_control(event, key) {
             return None;
         }
-        let node = || node_of_digit(key, self.lab.facts().nodes).filter(|_| letters);
+        let node = || node_of_digit(key, self.lab.facts().nodes).filter(|_| single_keys);
         (tour::key(key, &self.lab).map(Action::Press))
             .or_else(|| self.shortcut(key, |_| true))
             .or_else(|| node().map(Action::SelectNode))

@@ -8,7 +8,7 @@ use web_sys::Storage;
 const THEME: &str = "raftarium.theme";
 const LANGUAGE: &str = "raftarium.language";
 const SPEED: &str = "raftarium.speed";
-const LETTERS: &str = "raftarium.letters";
+const SINGLE_KEYS: &str = "raftarium.letters";
 const NARRATION: &str = "raftarium.narration";
 const VIEW: &str = "raftarium.view";
 /// Storage key of the run that net.js asks the page to reopen after a crash.
@@ -68,12 +68,12 @@ pub fn save_speed(speed: &str) {
 }
 
 /// Returns `true` if single letters work as shortcuts.
-pub fn letters() -> bool {
-    read(LETTERS).as_deref() != Some("off")
+pub fn single_keys() -> bool {
+    read(SINGLE_KEYS).as_deref() != Some("off")
 }
 
-pub fn save_letters(letters: bool) {
-    write(LETTERS, Some(if letters { "on" } else { "off" }));
+pub fn save_single_keys(single_keys: bool) {
+    write(SINGLE_KEYS, Some(if single_keys { "on" } else { "off" }));
 }
 
 /// Returns `true` if screen readers announce what happens.

@@ -7,7 +7,7 @@ use crate::stage::scene::Motion;
 #[derive(Clone, Copy, Debug)]
 pub enum Msg {
     Theme(Theme),
-    Letters(bool),
+    SingleKeys(bool),
     Table(bool),
     Narrate(bool),
 }
@@ -17,7 +17,7 @@ pub struct Preferences {
     pub theme: Theme,
     pub motion: Motion,
     /// `true` if single letters work as keyboard shortcuts.
-    pub letters: bool,
+    pub single_keys: bool,
     /// `true` if the cluster is shown as a table.
     pub table: bool,
     /// `true` if events are announced to screen readers.
@@ -29,7 +29,7 @@ impl Preferences {
         Self {
             theme: Theme::remembered(),
             motion: motion(),
-            letters: storage::letters(),
+            single_keys: storage::single_keys(),
             table: storage::table_view(),
             narrates: storage::narration(),
         }
@@ -41,9 +41,9 @@ impl Preferences {
                 self.theme = theme;
                 theme.choose();
             }
-            Msg::Letters(on) => {
-                self.letters = on;
-                storage::save_letters(on);
+            Msg::SingleKeys(on) => {
+                self.single_keys = on;
+                storage::save_single_keys(on);
             }
             Msg::Table(on) => {
                 self.table = on;

@@ -45,7 +45,7 @@ pub const ROVING_HELP: Text = Text::new(
     "Tab moves to the links, then to the messages, the client and the nodes. Arrow keys move from one to the next. Enter stops or starts a node, cuts or heals a link, and selects a message or the client.",
     "Tab führt zu den Verbindungen, dann zu den Nachrichten, zum Client und zu den Knoten. Pfeiltasten führen vom einen zum nächsten. Enter wählt einen Knoten, eine Nachricht oder den Client und trennt eine Verbindung oder stellt sie wieder her.",
 );
-pub const LETTERS_SWITCH: Text = Text::new("Single-key shortcuts", "Tastenkürzel aus einem Zeichen");
+pub const SINGLE_KEYS_SWITCH: Text = Text::new("Single-key shortcuts", "Tastenkürzel aus einem Zeichen");
 
 pub const CAPTION_START: Text = Text::new(
     "All nodes are followers, and there is no leader yet.",

@@ -12,11 +12,11 @@ use raft_sim::{EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
 /// Name and version of the format.
 const MARK: &str = "raftarium-1";
 /// Maximum total length of all saved recordings, in characters.
-pub const LETTERS_MAX: usize = 1 << 20;
+pub const CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
 const RECENT_MAX: usize = 10;
 /// Maximum length of a recording in the list of recent runs, in characters.
-const RECENT_LETTERS_MAX: usize = 64 << 10;
+const RECENT_CHARS_MAX: usize = 64 << 10;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct SavedRun {
@@ -87,7 +87,7 @@ impl Lab {
             ids.push((branch.id == current, branch.used(), branch.id));
         }
         sort_few(&mut ids, |id| std::cmp::Reverse(*id));
-        let mut left = LETTERS_MAX;
+        let mut left = CHARS_MAX;
         let mut chosen: Vec<(BranchId, String)> = Vec::new();
         for (_, _, id) in ids {
             let run = self.branches.kept().find(|branch| branch.id == id);
@@ -97,10 +97,10 @@ impl Lab {
             if run.cluster().is_real() {
                 continue;
             }
-            let letters = run.recording().to_letters();
-            if letters.len() <= left {
-                left -= letters.len();
-                chosen.push((id, letters));
+            let encoded = run.recording().to_letters();
+            if encoded.len() <= left {
+                left -= encoded.len();
+                chosen.push((id, encoded));
             }
         }
         sort_few(&mut chosen, |(id, _)| *id);
@@ -112,7 +112,7 @@ impl Lab {
         let event = event.map_or_else(|| "-".to_owned(), |event| event.to_string());
         let (at, playing) = (cluster.now().0, u8::from(playing));
         let mut text = format!("{MARK} {begun} {at} {event} {playing} {speed} {here} {address}");
-        for (id, letters) in &chosen {
+        for (id, encoded) in &chosen {
             let Some(branch) = self.branches.kept().find(|branch| branch.id == *id) else {
                 continue;
             };
@@ -128,7 +128,7 @@ impl Lab {
                 |(parent, at)| format!("{parent}:{}:{}", at.at.0, at.after),
             );
             let name = branch.given.as_deref().unwrap_or_default();
-            text.push_str(&format!("\n{kind}{number} {parent} {letters} {name}"));
+            text.push_str(&format!("\n{kind}{number} {parent} {encoded} {name}"));
         }
         Some(text)
     }
@@ -173,7 +173,7 @@ impl SavedRun {
     pub fn read(text: &str) -> Option<Self> {
         let mut lines = text.lines();
         let mut head = lines.next()?.splitn(8, ' ');
-        if text.len() > 2 * LETTERS_MAX || head.next()? != MARK {
+        if text.len() > 2 * CHARS_MAX || head.next()? != MARK {
             return None;
         }
         let begun = head.next()?.parse().ok()?;
@@ -248,25 +248,25 @@ pub struct Recent {
     pub nodes: u32,
     pub actions: usize,
     /// The recording as text.
-    letters: String,
+    encoded: String,
 }
 
 impl Recent {
     /// Creates an entry. Returns `None` if the recording is too long.
     pub fn of(recording: &Recording, begun: u64) -> Option<Self> {
-        let letters = recording.to_letters();
-        (letters.len() <= RECENT_LETTERS_MAX).then_some(Self {
+        let encoded = recording.to_letters();
+        (encoded.len() <= RECENT_CHARS_MAX).then_some(Self {
             begun,
             seed: recording.seed,
             nodes: recording.settings.nodes,
             actions: recording.actions.len(),
-            letters,
+            encoded,
         })
     }
 
     /// Parses the recording. Returns `None` if it is invalid.
     pub fn recording(&self) -> Option<Recording> {
-        Recording::from_letters(&self.letters).ok()
+        Recording::from_letters(&self.encoded).ok()
     }
 }
 
@@ -279,9 +279,9 @@ pub fn read_recent(text: &str) -> Vec<Recent> {
             seed: u64::from_str_radix(parts.next()?, 16).ok()?,
             nodes: parts.next()?.parse().ok()?,
             actions: parts.next()?.parse().ok()?,
-            letters: parts
+            encoded: parts
                 .next()
-                .filter(|letters| letters.len() <= RECENT_LETTERS_MAX)?
+                .filter(|encoded| encoded.len() <= RECENT_CHARS_MAX)?
                 .to_owned(),
         })
     };
@@ -296,9 +296,9 @@ pub fn write_recent(list: &[Recent]) -> String {
             seed,
             nodes,
             actions,
-            letters,
+            encoded,
         } = run;
-        text.push_str(&format!("{begun} {seed:x} {nodes} {actions} {letters}\n"));
+        text.push_str(&format!("{begun} {seed:x} {nodes} {actions} {encoded}\n"));
     }
     text
 }

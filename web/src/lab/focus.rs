@@ -324,7 +324,7 @@ mod tests {
         let (focus, cluster) = (lab.focus(), lab.cluster());
         let caption = caption.replace("no leader", "nobody");
         let words: Vec<&str> = caption
-            .split(|letter: char| !letter.is_alphanumeric())
+            .split(|ch: char| !ch.is_alphanumeric())
             .filter(|word| !word.is_empty())
             .collect();
         let named = |name: &str| words.iter().any(|word| word.trim_end_matches('s') == name);
@@ -363,8 +363,8 @@ mod tests {
         // At the beginning of a sentence, "A" can be the article instead of the node.
         let within = |at: usize| caption[..at].ends_with(|before: char| before.is_alphanumeric());
         let of_a = caption.match_indices(" A ").any(|(at, _)| within(at));
-        let letters = cluster.node_ids().filter(|node| of_a || *node != NodeId(1));
-        for node in letters.filter(runs) {
+        let candidates = cluster.node_ids().filter(|node| of_a || *node != NodeId(1));
+        for node in candidates.filter(runs) {
             look(letter(node).to_string(), vec![node]);
         }
         if named("client") && !focus.sees_client() {

@@ -10,7 +10,7 @@ use crate::ui::geometry::Point;
 use web_sys::Element;
 
 /// The maximum length of the command below the client, in characters.
-const LETTERS: usize = 13;
+const CHARS_MAX: usize = 13;
 
 pub(crate) struct ClientArt {
     group: Element,
@@ -130,6 +130,6 @@ impl ClientArt {
             &i18n::client_label(&mark.command, mark.open),
         );
         let said = mark.answer.as_ref().unwrap_or(&mark.short);
-        self.command.set_text_content(Some(&shortened(said, LETTERS)));
+        self.command.set_text_content(Some(&shortened(said, CHARS_MAX)));
     }
 }

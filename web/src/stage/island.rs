@@ -7,8 +7,8 @@ use crate::stage::scene::IslandMark;
 use crate::stage::svg::{Drawn, add, clear, set, set_line, set_number};
 use web_sys::Element;
 
-/// The average width of a letter in a title, relative to the font size.
-const LETTER: f64 = 0.55;
+/// The average width of a character in a title, relative to the font size.
+const CHAR_WIDTH: f64 = 0.55;
 const FONT_MIN: f64 = 8.5;
 
 pub(crate) struct IslandArt {
@@ -88,7 +88,7 @@ impl IslandArt {
 
 /// Returns the font size and the title for an island of this width. A narrow island shows only the count.
 fn fit(title: &str, font: f64, width: f64) -> (f64, &str) {
-    let size = (width - 4.0) / (count_as_f64(title.chars().count()) * LETTER);
+    let size = (width - 4.0) / (count_as_f64(title.chars().count()) * CHAR_WIDTH);
     match title.split_once(':') {
         Some((count, _)) if size < FONT_MIN => (font, count),
         _ => (size.min(font), title),

@@ -18,7 +18,7 @@ use plan::{MANY, Plan};
 use raft_sim::NodeId;
 pub use wall::ASIDE;
 
-/// A narrower network uses shorter texts and smaller letters.
+/// A narrower network uses shorter texts and a smaller font.
 const COMPACT_BELOW: f64 = 440.0;
 /// Width of the rim around a disc, which holds the timer arc and the leader's border.
 const RIM: f64 = 8.0;

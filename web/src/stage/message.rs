@@ -519,10 +519,7 @@ mod tests {
         ] {
             for (reply, refusal) in [(false, false), (false, true), (true, false), (true, true)] {
                 let outline = [shape(at, reply, refusal), sign(at, reply, refusal)].concat();
-                assert!(
-                    !outline.contains(|letter: char| letter.is_ascii_uppercase()),
-                    "{outline}"
-                );
+                assert!(!outline.contains(|ch: char| ch.is_ascii_uppercase()), "{outline}");
             }
         }
     }

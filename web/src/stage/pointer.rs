@@ -87,9 +87,9 @@ fn distance(link: &Element, at: Point) -> Option<f64> {
 
 /// Parses the letter of a node: `A` is node 1.
 pub fn node(name: &str) -> Option<NodeId> {
-    let mut letters = name.chars();
-    let letter = letters.next().filter(char::is_ascii_uppercase)?;
-    letters
+    let mut chars = name.chars();
+    let letter = chars.next().filter(char::is_ascii_uppercase)?;
+    chars
         .next()
         .is_none()
         .then(|| NodeId(u32::from(letter) - u32::from('A') + 1))

@@ -54,8 +54,8 @@ impl WallArt {
         }
         let Some((from, to)) = seen else { return };
         set_line(&self.line, from, to);
-        let letters = sides.each_ref().map(|text| text.chars().count());
-        let at = layout.beside_wall(from, to, letters);
+        let chars = sides.each_ref().map(|text| text.chars().count());
+        let at = layout.beside_wall(from, to, chars);
         for ((element, text), aside) in self.sides.iter().zip(sides).zip([-ASIDE, ASIDE]) {
             set_number(element, "x", at.x + aside);
             set_number(element, "y", at.y + 4.0);

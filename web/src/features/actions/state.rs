@@ -109,9 +109,9 @@ impl Popovers {
     }
 
     /// Returns the message for a shortcut such as S. While a menu is open, it applies to the menu's node.
-    pub fn menu_shortcut(&self, key: &str, letters: bool, lab: &Lab) -> Option<Msg> {
+    pub fn menu_shortcut(&self, key: &str, single_keys: bool, lab: &Lab) -> Option<Msg> {
         let node = self.menu?;
-        let command = Command::of_key(key, letters, &lab.facts_about(Some(node)))?;
+        let command = Command::of_key(key, single_keys, &lab.facts_about(Some(node)))?;
         (command.entry().group == Group::Node).then_some(Msg::Run(node, command))
     }
 

@@ -16,7 +16,7 @@ const LATE: f64 = 0.7;
 /// If a lane starts before this position, there is no space for its name to the left.
 const EARLY: f64 = 0.3;
 /// Maximum length of a name, in characters.
-const LETTERS: usize = 18;
+const NAME_CHARS_MAX: usize = 18;
 
 /// Position of a lane's name relative to the lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,7 +104,7 @@ impl LanesView {
             let to = position(run.end()).max(from);
             Some(Lane {
                 id: branch.id,
-                name: shortened(&branch.name(), LETTERS),
+                name: shortened(&branch.name(), NAME_CHARS_MAX),
                 from,
                 to,
                 parts: parting.is_some(),

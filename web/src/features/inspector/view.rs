@@ -67,10 +67,10 @@ pub fn title(view: &Inspector) -> String {
 }
 
 /// Maximum total length of a name and its value that share a line, in characters. Longer rows take two lines.
-const LETTERS_BESIDE: usize = 24;
+const CHARS_BESIDE: usize = 24;
 
 fn rows(rows: &[Row], onask: &Callback<Question>) -> Html {
-    let letters = |row: &Row| {
+    let chars = |row: &Row| {
         let name = row.name.chars().count().max(row.in_paper.map_or(0, str::len));
         name + row.value.chars().count()
     };
@@ -78,7 +78,7 @@ fn rows(rows: &[Row], onask: &Callback<Question>) -> Html {
     html! {
         <dl class={classes!("rows", asks.then_some("asking"))}>
             { for rows.iter().map(|row| html! {
-                <div key={row.name} class={(letters(row) > LETTERS_BESIDE).then_some("long")}>
+                <div key={row.name} class={(chars(row) > CHARS_BESIDE).then_some("long")}>
                     <dt>{ row.name }{ for row.in_paper.map(|name| html! { <code>{ name }</code> }) }</dt>
                     <dd>{ match row.why {
                         Some(question) => ask(row.name, row.value.clone(), question, onask),

@@ -20,8 +20,7 @@ impl Reading {
     /// Begins to hold if the visitor has not seen such a sentence yet.
     pub(super) fn show(&mut self, caption: &Caption) {
         let words = caption.says.split([' ', ',', '.']);
-        let is_general =
-            |word: &&str| word.len() > 3 && !word.contains(|letter: char| letter.is_ascii_digit());
+        let is_general = |word: &&str| word.len() > 3 && !word.contains(|ch: char| ch.is_ascii_digit());
         let kind: String = words.filter(is_general).collect();
         if !self.read.contains(&kind) {
             self.read.push(kind);

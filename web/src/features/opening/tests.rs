@@ -55,7 +55,7 @@ fn working_leader(cluster: &Cluster) -> Option<NodeId> {
 }
 
 fn named(text: &str) -> Vec<NodeId> {
-    let words = text.split(|letter: char| !letter.is_ascii_alphabetic());
+    let words = text.split(|ch: char| !ch.is_ascii_alphabetic());
     words.filter_map(crate::stage::pointer::node).collect()
 }
 
@@ -79,7 +79,7 @@ fn is_true(clause: &str, cluster: &Cluster) -> Option<bool> {
         let said = clause
             .split("term ")
             .nth(1)?
-            .split(|letter: char| !letter.is_ascii_digit());
+            .split(|ch: char| !ch.is_ascii_digit());
         is(&first, Role::Leader) && said.take(1).eq([term(cluster, first).to_string().as_str()])
     } else if has("elect a leader") {
         cluster.leader().is_none()

@@ -106,7 +106,7 @@ pub fn parse_seed(text: &str) -> Option<u64> {
 pub(crate) fn shown(value: &str) -> String {
     value
         .chars()
-        .filter(|letter| !letter.is_control())
+        .filter(|ch| !ch.is_control())
         .take(SHOWN_MAX)
         .collect()
 }

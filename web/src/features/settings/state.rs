@@ -113,8 +113,9 @@ pub fn view(
                         disk={page.lab.disk()} timing={cluster.timing_of(NodeId(1))} preset={Preset::of(cluster)}
                         facts={page.facts} oncommand={page.on(Request::Command)}
                         send={send.clone()}
-                        theme={preferences.theme} letters={preferences.letters}
-                        ontheme={prefer.reform(preferences::Msg::Theme)} onlanguage={page.on(Request::Language)} onletters={prefer.reform(preferences::Msg::Letters)}
+                        theme={preferences.theme} single_keys={preferences.single_keys}
+                        ontheme={prefer.reform(preferences::Msg::Theme)} onlanguage={page.on(Request::Language)}
+                        onsinglekeys={prefer.reform(preferences::Msg::SingleKeys)}
                         page={more} />
     }
 }

@@ -37,12 +37,12 @@ pub struct SettingsProps {
     pub facts: Facts,
     pub theme: Theme,
     /// True if single letters work as keyboard shortcuts.
-    pub letters: bool,
+    pub single_keys: bool,
     pub oncommand: Callback<Command>,
     pub send: Callback<Msg>,
     pub ontheme: Callback<Theme>,
     pub onlanguage: Callback<Language>,
-    pub onletters: Callback<bool>,
+    pub onsinglekeys: Callback<bool>,
     /// Additional controls for the section "Page".
     #[prop_or_default]
     pub page: Html,
@@ -60,7 +60,7 @@ pub fn SettingsPanel(props: &SettingsProps) -> Html {
                 <h3>{ i18n::PAGE }</h3>
                 <ThemeChoice theme={props.theme} ontheme={props.ontheme.clone()} />
                 { languages(&props.onlanguage) }
-                <Switch name="letters" label={i18n::LETTERS_SWITCH} on={props.letters} onchange={props.onletters.clone()} />
+                <Switch name="letters" label={i18n::SINGLE_KEYS_SWITCH} on={props.single_keys} onchange={props.onsinglekeys.clone()} />
                 { props.page.clone() }
             </section>
         </div>

@@ -2,18 +2,18 @@
 //! picture.
 //!
 //! SVG text does not wrap, and all frames of a clip must have the same size. This module therefore breaks the
-//! text into lines, based on the number of letters.
+//! text into lines, based on the number of characters.
 
 use crate::ui::geometry::{Rect, Size};
 
-/// On a stage that is narrower than this number of pixels, texts get more lines and smaller letters.
+/// On a stage that is narrower than this number of pixels, texts get more lines and a smaller font.
 const NARROW_BELOW: f64 = 640.0;
 /// The height of the empty space that the picture keeps above the network and the board, in pixels.
 const HEAD: f64 = 16.0;
 /// The space between the text and the edge of the picture, in pixels.
 const MARGIN: f64 = 16.0;
-/// An upper estimate of the average width of a letter, relative to the font size.
-const LETTER: f64 = 0.56;
+/// An upper estimate of the average width of a character, relative to the font size.
+const CHAR_WIDTH: f64 = 0.56;
 /// The height of a line, relative to the font size.
 const LEADING: f64 = 1.35;
 
@@ -59,7 +59,7 @@ impl Caption {
         let mut y = drawn.bottom.max(top) + MARGIN / 2.0;
         let mut lines = Vec::new();
         for (kind, text, size, most) in parts {
-            let broken = wrap(text, letters(stage.width - 2.0 * MARGIN, size), most);
+            let broken = wrap(text, chars_per_line(stage.width - 2.0 * MARGIN, size), most);
             // Reserve space for missing lines, so that all pictures have the same size.
             for line in 0..most {
                 y += size * LEADING;
@@ -81,46 +81,46 @@ impl Caption {
     }
 }
 
-/// The number of letters that fit into a line.
-fn letters(width: f64, size: f64) -> usize {
+/// The number of characters that fit into a line.
+fn chars_per_line(width: f64, size: f64) -> usize {
     #[allow(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         reason = "some hundreds"
     )]
-    let letters = (width / (size * LETTER)).max(1.0) as usize;
-    letters
+    let chars = (width / (size * CHAR_WIDTH)).max(1.0) as usize;
+    chars
 }
 
 /// Breaks a text into at most `most` lines of similar length. Text that does not fit ends in an ellipsis.
-fn wrap(text: &str, letters: usize, most: usize) -> Vec<String> {
-    let mut lines = broken(text, letters);
+fn wrap(text: &str, chars: usize, most: usize) -> Vec<String> {
+    let mut lines = broken(text, chars);
     if lines.len() <= most {
         // Use the shortest line length that needs no additional line, to avoid a single word on the last
         // line.
-        let even = (1..letters).map(|narrower| broken(text, narrower));
+        let even = (1..chars).map(|narrower| broken(text, narrower));
         let mut even = even.filter(|narrower| narrower.len() == lines.len());
         lines = even.next().unwrap_or(lines);
     }
     let cut = lines.len() > most;
     lines.truncate(most);
     if let Some(last) = lines.last_mut()
-        && (cut || last.chars().count() > letters)
+        && (cut || last.chars().count() > chars)
     {
-        let kept: String = last.chars().take(letters.saturating_sub(1)).collect();
+        let kept: String = last.chars().take(chars.saturating_sub(1)).collect();
         kept.trim_end().clone_into(last);
         last.push('\u{2026}');
     }
     lines
 }
 
-/// Breaks a text between words into lines of at most `letters` letters.
-fn broken(text: &str, letters: usize) -> Vec<String> {
+/// Breaks a text between words into lines of at most `chars` characters.
+fn broken(text: &str, chars: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         let length = word.chars().count();
         match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + length <= letters => {
+            Some(line) if line.chars().count() + 1 + length <= chars => {
                 line.push(' ');
                 line.push_str(word);
             }
@@ -182,11 +182,9 @@ mod tests {
             let one = Caption::of(size, DRAWN, ["B leads.", "", "1"]);
             let other = Caption::of(size, DRAWN, [long.as_str(); 3]);
             assert_eq!(one.view, other.view);
-            assert!(
-                other.lines.iter().all(|line| {
-                    line.text.chars().count() <= letters(size.width - 2.0 * MARGIN, line.size)
-                })
-            );
+            assert!(other.lines.iter().all(|line| {
+                line.text.chars().count() <= chars_per_line(size.width - 2.0 * MARGIN, line.size)
+            }));
         }
     }
 

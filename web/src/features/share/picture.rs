@@ -26,7 +26,7 @@ const STROKE: [&str; 5] = [
     "stroke-linejoin",
 ];
 /// CSS properties that are copied for text.
-const LETTERS: [&str; 4] = ["font-family", "font-size", "font-weight", "text-anchor"];
+const TEXT_PROPERTIES: [&str; 4] = ["font-family", "font-size", "font-weight", "text-anchor"];
 
 /// Returns the stage as an SVG file, or `None` if the browser does not reveal the computed styles.
 pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
@@ -65,7 +65,7 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
     copy_children(&document, stage, &picture, false);
     for line in &caption.lines {
         let text = add(&document, &picture, "text")?;
-        let (ink, letters) = match line.kind {
+        let (ink, font) = match line.kind {
             LineKind::What => ("--ink", "--sans"),
             LineKind::Why => ("--muted", "--sans"),
             LineKind::When => ("--muted", "--mono"),
@@ -80,7 +80,7 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
         );
         set(&text, "text-anchor", "middle");
         set(&text, "fill", &token(ink));
-        set(&text, "font-family", &token(letters));
+        set(&text, "font-family", &token(font));
         text.set_text_content(Some(&line.text));
     }
     XmlSerializer::new().ok()?.serialize_to_string(&picture).ok()
@@ -175,7 +175,7 @@ fn dress(copied: &Element, name: &str, of: &impl Fn(&str) -> String) -> bool {
         set_unless(copied, "paint-order", &of("paint-order"), "normal");
     }
     if name == "text" {
-        for property in LETTERS {
+        for property in TEXT_PROPERTIES {
             set(copied, property, &of(property));
         }
     }

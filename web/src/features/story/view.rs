@@ -13,7 +13,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// The longest time that fits into the narrow column, such as `99.999 s`.
-const SHORT_TIME_LETTERS: usize = 8;
+const SHORT_TIME_CHARS: usize = 8;
 
 #[derive(Properties, PartialEq)]
 pub struct FeedProps {
@@ -32,7 +32,7 @@ pub fn Feed(props: &FeedProps) -> Html {
     let onearlier = props.onearlier.reform(|_| ());
     let newest = view.story.first().map(|line| line.id);
     let latest = (view.story.first().map(|line| line.at)).max(view.lines.first().map(|line| line.at));
-    let has_long_times = latest.is_some_and(|at| seconds(at).len() > SHORT_TIME_LETTERS);
+    let has_long_times = latest.is_some_and(|at| seconds(at).len() > SHORT_TIME_CHARS);
     html! {
         <div class="feed" data-long-times={has_long_times.then_some("true")}>
             if view.lines.is_empty() && view.story.is_empty() { <p class="quiet">{ texts::EMPTY }</p> }

@@ -4,8 +4,8 @@ use crate::features::timeline::content::{Bar, Tick, TimelineView};
 use crate::features::timeline::texts;
 use crate::i18n;
 
-/// Approximate width of a letter in the timeline's small text, in pixels.
-const LETTER: f64 = 6.3;
+/// Approximate width of a character in the timeline's small text, in pixels.
+const CHAR_WIDTH: f64 = 6.3;
 /// Space between two texts, or between a text and the end of its bar, in pixels.
 const GAP: f64 = 6.0;
 /// Space between the start of a bar and its text, in pixels. It is needed because the bar has a round end.
@@ -78,7 +78,7 @@ fn name(bar: &Bar, width: f64) -> (usize, String) {
 
 #[allow(clippy::cast_precision_loss, reason = "a few letters")]
 fn wide(text: &str) -> f64 {
-    text.chars().count() as f64 * LETTER
+    text.chars().count() as f64 * CHAR_WIDTH
 }
 
 #[cfg(test)]

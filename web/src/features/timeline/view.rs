@@ -83,12 +83,12 @@ impl Head {
     /// Shows the time on the clock.
     pub fn show_time(&self, now: Instant) {
         // Change the existing text node, because a new one would cause another layout.
-        let letters = self.clock.cast::<Element>().and_then(|clock| clock.first_child());
+        let text_node = self.clock.cast::<Element>().and_then(|clock| clock.first_child());
         let text = seconds(now);
-        if let Some(letters) =
-            letters.filter(|letters| letters.node_value().as_deref() != Some(text.as_str()))
+        if let Some(text_node) =
+            text_node.filter(|text_node| text_node.node_value().as_deref() != Some(text.as_str()))
         {
-            letters.set_node_value(Some(&text));
+            text_node.set_node_value(Some(&text));
         }
     }
 

@@ -409,13 +409,13 @@ impl Branches {
 
 /// Removes control characters and surrounding spaces, and truncates the name to `NAME_MAX` characters.
 fn plain(name: &str) -> String {
-    let letters: String = name
+    let printable: String = name
         .trim()
         .chars()
-        .filter(|letter| !letter.is_control())
+        .filter(|ch| !ch.is_control())
         .take(NAME_MAX)
         .collect();
-    letters.trim_end().to_owned()
+    printable.trim_end().to_owned()
 }
 
 /// The point where the actions of two runs of the same cluster diverge.

@@ -288,11 +288,11 @@ impl Command {
     }
 
     /// Returns the command that a key runs. It may be one that the challenge forbids, so that the page can
-    /// show the reason. `letters` enables single-character shortcuts; people who use speech input switch them
-    /// off.
-    pub fn of_key(key: &str, letters: bool, facts: &Facts) -> Option<Self> {
+    /// show the reason. `single_keys` enables single-character shortcuts; people who use speech input switch
+    /// them off.
+    pub fn of_key(key: &str, single_keys: bool, facts: &Facts) -> Option<Self> {
         let single = key.chars().count() == 1 && key != " ";
-        if single && !letters {
+        if single && !single_keys {
             return None;
         }
         let lower = key.to_ascii_lowercase();

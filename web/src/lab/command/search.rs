@@ -151,7 +151,7 @@ fn rank(words: &[&str], label: &str, also: &str, help: &str) -> Option<u8> {
 /// English and German letters are supported.
 fn folded(text: &str) -> String {
     text.chars()
-        .map(|letter| match letter {
+        .map(|ch| match ch {
             '\u{c4}' => '\u{e4}',
             '\u{d6}' => '\u{f6}',
             '\u{dc}' => '\u{fc}',

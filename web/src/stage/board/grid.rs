@@ -6,7 +6,7 @@ use crate::ui::geometry::Rect;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
 const PITCH_MAX: f64 = 54.0;
-/// A narrower board uses smaller margins and letters.
+/// A narrower board uses smaller margins and a smaller font.
 const NARROW_BELOW: f64 = 420.0;
 /// The room between the rows of two islands.
 const ISLAND_GAP: f64 = 9.0;

@@ -17,8 +17,8 @@ use raft_lessons::Sign;
 use raft_sim::node_name;
 use web_sys::Element;
 
-/// The mean width of a letter of a remark, relative to the font size.
-const LETTER: f64 = 0.56;
+/// The mean width of a character of a remark, relative to the font size.
+const CHAR_WIDTH: f64 = 0.56;
 
 pub(super) fn headings(layer: &Element, geometry: &Geometry) {
     let grid = &geometry.grid;
@@ -256,5 +256,5 @@ fn centred(layer: &Element, geometry: &Geometry, class: &str, (x, line): (f64, u
 }
 
 pub(super) fn width(text: &str, font: f64) -> f64 {
-    count_as_f64(text.chars().take(200).count().max(1)) * font * LETTER
+    count_as_f64(text.chars().take(200).count().max(1)) * font * CHAR_WIDTH
 }

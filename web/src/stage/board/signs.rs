@@ -13,8 +13,8 @@ use crate::ui::format::shortened;
 use crate::ui::geometry::{Point, Rect};
 use web_sys::Element;
 
-/// The width of a letter of the monospaced font, relative to the font size.
-const LETTER: f64 = 0.6;
+/// The width of a character of the monospaced font, relative to the font size.
+const CHAR_WIDTH: f64 = 0.6;
 const FONT_MIN: f64 = 8.0;
 /// A command that does not fit at this font size loses the end of its key.
 const FONT_READABLE: f64 = 10.0;
@@ -31,15 +31,15 @@ pub(crate) fn fitted(parent: &Element, class: &str, at: Point, (font, room): (f6
     add_text(parent, class, Point::new(at.x, at.y + size * 0.36), size, &text);
 }
 
-/// Returns the font size and the text that fit. A long text gets smaller letters, and is then cut.
+/// Returns the font size and the text that fit. A long text gets a smaller font, and is then cut.
 fn fit(text: &str, font: f64, room: f64) -> (f64, String) {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
-    let most = |size: f64| (room / size / LETTER + 0.01) as usize;
+    let most = |size: f64| (room / size / CHAR_WIDTH + 0.01) as usize;
     let is_cut = text.chars().nth(most(FONT_MIN.min(font))).is_some();
     let text = if is_cut { short_configuration(text) } else { text };
     let text = with_short_key(text, most(FONT_READABLE.min(font)));
-    let letters = count_as_f64(text.chars().take(64).count().max(1));
-    let size = (room / letters / LETTER).clamp(FONT_MIN.min(font), font);
+    let chars = count_as_f64(text.chars().take(64).count().max(1));
+    let size = (room / chars / CHAR_WIDTH).clamp(FONT_MIN.min(font), font);
     (size, shortened(&text, most(size).max(2)))
 }
 
@@ -138,7 +138,7 @@ impl CellArt {
                 );
             }
             Kind::Entry => {
-                // A long term gets smaller letters, which leaves room for the command.
+                // A long term gets a smaller font, which leaves room for the command.
                 let share = room * 0.62 / (count_as_f64(short_term.len()) * 0.56);
                 let size = share.clamp(FONT_MIN, 10.0).min(font);
                 let taken = count_as_f64(short_term.len()) * size * 0.56 + 1.0;
@@ -225,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_command_keeps_its_value_and_readable_letters() {
+    fn long_command_keeps_its_value_and_a_readable_font() {
         for (text, shown) in [
             ("x=5", "x=5"),
             ("session", "session"),

@@ -19,7 +19,7 @@ use std::ops::RangeInclusive;
 /// A disk that takes this long for a write is drawn.
 const SLOW_DISK: Micros = Micros::from_millis(8);
 /// The longest range of indices that fits into the narrowest folded cell.
-const RANGE_LETTERS_MAX: usize = 9;
+const RANGE_CHARS_MAX: usize = 9;
 /// The most entries that share a narrow column, which limits the work of a frame.
 const RUN_MAX: u64 = 64;
 
@@ -404,7 +404,7 @@ fn state(cluster: &Cluster, node: &NodeView) -> Vec<String> {
 /// The range of a folded cell, or only its end if the range would be cut.
 fn folded_text(from: u64, upto: u64) -> String {
     let range = texts::range(from, upto);
-    if range.chars().count() > RANGE_LETTERS_MAX {
+    if range.chars().count() > RANGE_CHARS_MAX {
         return format!("\u{2026}{upto}");
     }
     range

@@ -7,8 +7,8 @@ use raft_sim::NodeId;
 
 /// Distance of the text from the wall.
 pub const ASIDE: f64 = 12.0;
-/// Approximate width of a letter of the text.
-const LETTER: f64 = 8.5;
+/// Approximate width of a character of the text.
+const CHAR_WIDTH: f64 = 8.5;
 /// Half the height of the text.
 const HALF_HIGH: f64 = 9.0;
 /// Distance between the positions along the wall that are tried for the text.
@@ -46,12 +46,11 @@ impl Layout {
     }
 
     /// The highest position on a wall that has enough room for one text to the left of the wall and one to
-    /// the right. If there is no such position, returns one near the upper end. `letters` contains the
-    /// lengths of the two texts, in letters.
-    pub fn beside_wall(&self, from: Point, to: Point, letters: [usize; 2]) -> Point {
+    /// the right. If there is no such position, returns one near the upper end. `chars` contains the
+    /// lengths of the two texts, in characters.
+    pub fn beside_wall(&self, from: Point, to: Point, chars: [usize; 2]) -> Point {
         let (upper, lower) = if from.y < to.y { (from, to) } else { (to, from) };
-        let [left, right] =
-            letters.map(|letters| ASIDE + crate::stage::layout::count_as_f64(letters) * LETTER);
+        let [left, right] = chars.map(|chars| ASIDE + crate::stage::layout::count_as_f64(chars) * CHAR_WIDTH);
         let within = |at: Point| {
             let most = (self.areas.network.right - right).max(left);
             Point::new(at.x.clamp(left, most), at.y)
@@ -122,12 +121,12 @@ mod tests {
             top: 58.0,
             bottom: 122.0,
         };
-        for (count, letters) in [(3, [1, 3]), (5, [3, 5]), (7, [5, 7])] {
+        for (count, chars) in [(3, [1, 3]), (5, [3, 5]), (7, [5, 7])] {
             let layout = Layout::plain(count, Size::new(876.0, 564.0), insets);
             for x in (12..=86).map(|tenth| f64::from(tenth) * 10.0) {
-                let at = layout.beside_wall(Point::new(x, 58.0), Point::new(x + 20.0, 442.0), letters);
+                let at = layout.beside_wall(Point::new(x, 58.0), Point::new(x + 20.0, 442.0), chars);
                 let [left, right] =
-                    letters.map(|letters| ASIDE + crate::stage::layout::count_as_f64(letters) * LETTER);
+                    chars.map(|chars| ASIDE + crate::stage::layout::count_as_f64(chars) * CHAR_WIDTH);
                 let words = Rect::new(at.x - left, at.y - HALF_HIGH, at.x + right, at.y + HALF_HIGH);
                 assert!(layout.is_free(words), "{count} nodes, a wall at {x}: {at:?}");
             }

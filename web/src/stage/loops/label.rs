@@ -32,8 +32,8 @@ const ON_LINK: f64 = 25.0;
 /// The cost of a label on an outline or in another loop, where it seems to belong to the wrong loop.
 const MISTAKABLE: f64 = 600.0;
 
-/// The height of a letter, and the width of a wide one.
-const fn letters(layout: &Layout) -> (f64, f64) {
+/// The height of a character, and the width of a wide one.
+const fn char_size(layout: &Layout) -> (f64, f64) {
     if layout.compact { (12.0, 6.9) } else { (15.0, 8.6) }
 }
 
@@ -59,7 +59,7 @@ pub(super) fn taken(layout: &Layout) -> Vec<Rect> {
 
 /// The position of each label, as the middle of its baseline.
 pub(super) fn positions(layout: &Layout, outlines: &[Vec<Point>], texts: &[&str]) -> Vec<Point> {
-    let (high, wide) = letters(layout);
+    let (high, wide) = char_size(layout);
     let outlines: Vec<Vec<Point>> = outlines.iter().map(|outline| even(outline)).collect();
     let mut taken = taken(layout);
     taken.extend(layout.nodes.iter().map(|position| {
@@ -205,7 +205,7 @@ mod tests {
                         outline_of(pair.1, layout, BEYOND + APART),
                     ];
                     let positions = positions(layout, &outlines, &texts);
-                    let (high, wide) = letters(layout);
+                    let (high, wide) = char_size(layout);
                     let rects: Vec<Rect> = positions
                         .iter()
                         .zip([18.0, 16.0])

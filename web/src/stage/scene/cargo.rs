@@ -9,7 +9,7 @@ use raft_sim::raft::Message;
 use raft_sim::{Cluster, EntryText, MessageContent, MessageView, Observed, PacketKind};
 
 /// The longest text of one command, in characters.
-const LETTERS_MAX: usize = 11;
+const CHARS_MAX: usize = 11;
 /// The number of entries that an append names. It counts the others.
 const NAMED: usize = 2;
 /// With this many nodes, the envelopes of an election would cover each other, so its requests are dots.
@@ -65,7 +65,7 @@ impl Cargo {
         }
         match cluster.carried(message.name)?.says {
             MessageContent::Chunk { upto, .. } => snapshot(upto.index.0),
-            MessageContent::Read(_, answer) => request(shortened(&i18n::answered(answer), LETTERS_MAX)),
+            MessageContent::Read(_, answer) => request(shortened(&i18n::answered(answer), CHARS_MAX)),
             MessageContent::Raft(Message::InstallSnapshot(sent)) => snapshot(sent.last.index.0),
             MessageContent::Raft(Message::RequestVote { .. } | Message::PreVote { .. })
                 if cluster.nodes() >= CROWDED_FROM =>
@@ -85,7 +85,7 @@ impl Cargo {
                 let term = named.last()?.id.term.0;
                 let mut words: Vec<_> = named
                     .iter()
-                    .map(|entry| shortened(&entry::label(cluster, entry), LETTERS_MAX))
+                    .map(|entry| shortened(&entry::label(cluster, entry), CHARS_MAX))
                     .collect();
                 if message.entries > 2 {
                     words.push(format!("+{}", message.entries - 1));
@@ -112,7 +112,7 @@ pub(crate) fn asked_for(request: &ClientRequest) -> String {
         ClientRequest::Command(command) => entry::command_text(command),
         other => other.to_string(),
     };
-    shortened(&text, LETTERS_MAX)
+    shortened(&text, CHARS_MAX)
 }
 
 #[cfg(test)]
