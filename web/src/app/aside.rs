@@ -45,7 +45,7 @@ impl App {
                 }
             </> },
             Panel::Invariants => html! {
-                <InvariantsPanel view={self.shown.invariants.clone()} {onseek} onmend={self.onmend(ctx)} />
+                <InvariantsPanel view={self.shown.invariants.clone()} {onseek} onenable={self.onenable(ctx)} />
             },
             Panel::Metrics => metrics(&self.shown.metrics, self.shown.facts, &onseek, &oncommand),
             Panel::Settings => settings::view(

@@ -24,7 +24,7 @@ use crate::features::client::state::{self as client, CommandForm};
 use crate::features::embed::state::{self as embed, Embedded};
 use crate::features::gallery::state::{self as gallery, Gallery};
 use crate::features::layout::{Layout, Panel, is_compact};
-use crate::features::live::state::{self as live, Live, Sight};
+use crate::features::live::state::{self as live, Live, Visibility};
 use crate::features::members::state as members;
 use crate::features::menu::header;
 use crate::features::menu::state::{self as menu, Menu};
@@ -206,8 +206,8 @@ impl Component for App {
         }
         self.controls.comparison.seek_on(&self.lab);
         if self.live.watches() {
-            let sight = self.sight();
-            self.live.tend(&mut self.lab, sight);
+            let visibility = self.visibility();
+            self.live.tend(&mut self.lab, visibility);
         }
         self.run_frames();
         if render {
@@ -286,8 +286,8 @@ impl App {
         self.runs.opening.is_newcomer() && self.is_interactive() && self.section() == Section::Lab
     }
 
-    const fn sight(&self) -> Sight {
-        Sight {
+    const fn visibility(&self) -> Visibility {
+        Visibility {
             visible: self.frames.visible,
             covered: self.layout.is_covered(),
         }

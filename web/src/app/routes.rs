@@ -15,8 +15,8 @@ impl App {
     /// visit.
     pub(super) fn start_at_address(&mut self) {
         if self.live.watches() {
-            let sight = self.sight();
-            return self.live.start(&mut self.lab, sight);
+            let visibility = self.visibility();
+            return self.live.start(&mut self.lab, visibility);
         }
         self.lab.play(false);
         self.runs.starting = true;

@@ -68,7 +68,7 @@ impl PartialEq for Times {
 }
 
 /// Returns the old pointer if its value equals `new`, which makes later comparisons cheap.
-fn kept<T: PartialEq>(old: &Rc<T>, new: T) -> Rc<T> {
+fn reuse<T: PartialEq>(old: &Rc<T>, new: T) -> Rc<T> {
     if **old == new {
         Rc::clone(old)
     } else {
@@ -94,23 +94,23 @@ impl App {
         let scripted = self.runs.opening.caption(&self.lab);
         let mut shown = Shown {
             caption: scripted.unwrap_or_else(|| self.lab.caption()),
-            feed: kept(&old.feed, self.lab.feed()),
-            inspector: kept(
+            feed: reuse(&old.feed, self.lab.feed()),
+            inspector: reuse(
                 &old.inspector,
                 Inspector::of(self.lab.viewed(), self.lab.selection()),
             ),
-            invariants: kept(
+            invariants: reuse(
                 &old.invariants,
                 InvariantsView::of(self.lab.invariants(), self.lab.cluster()),
             ),
-            timeline: kept(&old.timeline, timeline_of(&self.lab)),
+            timeline: reuse(&old.timeline, timeline_of(&self.lab)),
             metrics: if self.layout.shows(Panel::Metrics) {
-                kept(&old.metrics, metrics_of(&self.lab))
+                reuse(&old.metrics, metrics_of(&self.lab))
             } else {
                 Rc::clone(&old.metrics)
             },
-            picked: kept(&old.picked, picked),
-            lanes: kept(
+            picked: reuse(&old.picked, picked),
+            lanes: reuse(
                 &old.lanes,
                 lanes_of(&self.lab, |at| span.position(at).clamp(0.0, 1.0)),
             ),
@@ -141,7 +141,7 @@ impl App {
         if (self.preferences.table || self.embed.is_some() || self.layout.slides)
             && (!self.lab.playing() || now - old.times.table >= TABLE_MILLIS)
         {
-            shown.table = kept(&old.table, table(self.lab.cluster()));
+            shown.table = reuse(&old.table, table(self.lab.cluster()));
             shown.times.table = now;
         }
         if shown.caption != old.caption {

@@ -20,11 +20,11 @@ use crate::stage::Stage;
 
 impl App {
     pub(super) fn handle(&mut self, msg: Msg) -> Reply {
-        let sight = self.sight();
+        let visibility = self.visibility();
         match msg {
             Msg::Window(event) => Reply::render_if(self.handle_window(event)),
             Msg::Runs(msg) => self.runs.update(msg, &mut self.lab),
-            Msg::Live(msg) => self.live.update(msg, &mut self.lab, &mut self.runs, sight),
+            Msg::Live(msg) => self.live.update(msg, &mut self.lab, &mut self.runs, visibility),
             Msg::SidePanel(msg) => side_panel::update(msg, &mut self.lab, &mut self.layout),
             Msg::Menu(msg) => {
                 self.panels.menu.update(msg, &mut self.lab);

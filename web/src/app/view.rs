@@ -144,7 +144,7 @@ impl App {
                 </div>
                 }
                 if let Some(line) = broken_line(&self.lab, &self.shown.invariants) { { line } }
-                else if !self.shown.invariants.off.is_empty() { { self.rules_off(self.onmend(ctx).as_ref()) } }
+                else if !self.shown.invariants.off.is_empty() { { self.rules_off(self.onenable(ctx).as_ref()) } }
                 if !self.lab.note().is_empty() { { moments::note_view(page, &self.sharing.export.onremark()) } }
                 <div class="panes" data-compare={self.controls.comparison.is_open().then_some("true")} inert={present::is_inert(page)}>
                     <div class="pane" data-side="current">
@@ -203,15 +203,15 @@ impl App {
     }
 
     #[inline(never)]
-    fn rules_off(&self, onmend: Option<&Callback<MouseEvent>>) -> Html {
+    fn rules_off(&self, onenable: Option<&Callback<MouseEvent>>) -> Html {
         let off = self.shown.invariants.off.iter();
-        off.map(|mutant| html! { <p class="rule-off" key={mutant.name}>{ rule_off(mutant, onmend) }</p> })
+        off.map(|mutant| html! { <p class="rule-off" key={mutant.name}>{ rule_off(mutant, onenable) }</p> })
             .collect()
     }
 
     /// Returns a callback that replays the run with all rules enabled. Returns `None` if no rule is disabled,
     /// in a presentation, and for lessons and gallery cards, whose runs need the disabled rule.
-    pub(super) fn onmend(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
+    pub(super) fn onenable(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
         let off = self.shown.invariants.off.clone();
         if off.is_empty() || self.layout.slides || self.lab.visits() {
             return None;

@@ -12,7 +12,7 @@ use web_sys::{CustomEvent, CustomEventInit};
 thread_local! {
     /// Recording of the current run for the error page. It ends at the user's last action, because a replay
     /// computes all later events.
-    static KEPT: RefCell<Option<Recording>> = const { RefCell::new(None) };
+    static SAVED: RefCell<Option<Recording>> = const { RefCell::new(None) };
     static DEAD: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -22,9 +22,9 @@ pub const TEST_EVENT: &str = "raftarium:panic";
 /// Stores a recording for the error page. `None` for the run of a real cluster, which cannot be replayed from
 /// a recording.
 pub fn keep(recording: Option<Recording>) {
-    KEPT.with(|kept| {
-        if let Ok(mut kept) = kept.try_borrow_mut() {
-            *kept = recording;
+    SAVED.with(|saved| {
+        if let Ok(mut saved) = saved.try_borrow_mut() {
+            *saved = recording;
         }
     });
 }
@@ -41,10 +41,11 @@ pub fn watch() {
         if DEAD.with(|dead| dead.replace(true)) {
             return;
         }
-        let recording = KEPT.with(|kept| {
-            kept.try_borrow()
+        let recording = SAVED.with(|saved| {
+            saved
+                .try_borrow()
                 .ok()
-                .and_then(|kept| kept.as_ref().map(Recording::to_json))
+                .and_then(|saved| saved.as_ref().map(Recording::to_json))
         });
         // Prevent the next visit from restoring this run automatically, because the run might crash the page
         // again.

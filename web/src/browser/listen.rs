@@ -78,12 +78,12 @@ impl Drop for SizeWatch {
 
 /// Observes whether an element is in view. In an embedded page, this also depends on how far the host page is
 /// scrolled.
-pub struct SightWatch {
+pub struct VisibilityObserver {
     observer: IntersectionObserver,
     _callback: Closure<dyn FnMut(js_sys::Array)>,
 }
 
-impl SightWatch {
+impl VisibilityObserver {
     /// Calls `changed` shortly after this function returns, and whenever the element becomes visible or
     /// hidden. Returns `None` if the browser does not support this.
     pub fn new(element: &Element, changed: impl Fn(bool) + 'static) -> Option<Self> {
@@ -101,7 +101,7 @@ impl SightWatch {
     }
 }
 
-impl Drop for SightWatch {
+impl Drop for VisibilityObserver {
     fn drop(&mut self) {
         self.observer.disconnect();
     }

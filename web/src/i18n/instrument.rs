@@ -170,7 +170,7 @@ pub const WORKER_STOPPED: Text = Text::new(
 );
 
 pub fn find_progress(tried: u32, kilo_events: u32, a_second: u64) -> String {
-    let storms = if tried == 1 {
+    let runs = if tried == 1 {
         Text::new("1 run", "1 Lauf").now().to_owned()
     } else {
         let tried = grouped(u64::from(tried));
@@ -178,13 +178,13 @@ pub fn find_progress(tried: u32, kilo_events: u32, a_second: u64) -> String {
     };
     // After fewer than 1,000 events, the speed is not meaningful.
     if kilo_events == 0 {
-        return storms;
+        return runs;
     }
     let events = grouped(u64::from(kilo_events) * 1_000);
     let a_second = grouped(a_second);
     say!(
-        "{storms}, {events} events, {a_second} events per second",
-        "{storms}, {events} Ereignisse, {a_second} Ereignisse pro Sekunde"
+        "{runs}, {events} events, {a_second} events per second",
+        "{runs}, {events} Ereignisse, {a_second} Ereignisse pro Sekunde"
     )
 }
 

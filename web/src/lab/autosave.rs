@@ -65,7 +65,7 @@ impl Lab {
     pub fn to_saved(&self, begun: u64, address: &str) -> Option<String> {
         let here = || Own {
             current: self.branches.current(),
-            branches: self.branches.kept().map(|branch| branch.id).collect(),
+            branches: self.branches.stored().map(|branch| branch.id).collect(),
             speed: self.speed(),
             playing: self.playing,
         };
@@ -81,7 +81,7 @@ impl Lab {
         let mut ids: Vec<(bool, u64, BranchId)> = Vec::new();
         for branch in self
             .branches
-            .kept()
+            .stored()
             .filter(|branch| branches.contains(&branch.id))
         {
             ids.push((branch.id == current, branch.used(), branch.id));
@@ -90,7 +90,7 @@ impl Lab {
         let mut left = CHARS_MAX;
         let mut chosen: Vec<(BranchId, String)> = Vec::new();
         for (_, _, id) in ids {
-            let run = self.branches.kept().find(|branch| branch.id == id);
+            let run = self.branches.stored().find(|branch| branch.id == id);
             let Some(run) = run.map(|branch| branch.run().unwrap_or(&self.run)) else {
                 continue;
             };
@@ -106,14 +106,14 @@ impl Lab {
         sort_few(&mut chosen, |(id, _)| *id);
         let position_of = |id: BranchId| chosen.iter().position(|(other, _)| *other == id);
         let here = position_of(current)?;
-        let run = self.branches.get_kept(current).and_then(Branch::run);
+        let run = self.branches.get_stored(current).and_then(Branch::run);
         let cluster = run.unwrap_or(&self.run).cluster();
         let event = cluster.journal().end().0.checked_sub(1);
         let event = event.map_or_else(|| "-".to_owned(), |event| event.to_string());
         let (at, playing) = (cluster.now().0, u8::from(playing));
         let mut text = format!("{MARK} {begun} {at} {event} {playing} {speed} {here} {address}");
         for (id, encoded) in &chosen {
-            let Some(branch) = self.branches.kept().find(|branch| branch.id == *id) else {
+            let Some(branch) = self.branches.stored().find(|branch| branch.id == *id) else {
                 continue;
             };
             let (kind, number) = match branch.kind {

@@ -89,7 +89,7 @@ impl Lab {
     }
 
     /// Returns `true` if any node's timeouts differ from the settings of the run.
-    pub fn is_of_other_patience(&self) -> bool {
+    pub fn has_custom_timeouts(&self) -> bool {
         let usual = self.cluster().settings().timing();
         let mut nodes = self.cluster().node_ids();
         nodes.any(|node| self.cluster().timing_of(node) != usual)
@@ -145,7 +145,7 @@ impl Lab {
     /// Returns the timing from which `spread_timers` and `align_timers` calculate fixed election timeouts.
     /// The nodes may already have fixed timeouts, so their own timing cannot be used. Instead, this returns
     /// the timing of the run's settings or of a preset, whichever has the heartbeat interval of node 1.
-    fn patience(&self) -> Timing {
+    fn base_timing(&self) -> Timing {
         let cluster = self.cluster();
         let current = cluster.timing_of(NodeId(1));
         let presets = Preset::ALL
@@ -160,7 +160,7 @@ impl Lab {
 
     /// Gives each node a fixed election timeout, evenly spread, so that the same node always times out first.
     pub fn spread_timers(&mut self) {
-        let base = self.patience();
+        let base = self.base_timing();
         let nodes: Vec<NodeId> = self.cluster().node_ids().collect();
         let (min, max) = (base.election_timeout_min.0, base.election_timeout_max.0);
         let steps = (nodes.len() as u64).saturating_sub(1).max(1);
@@ -176,7 +176,7 @@ impl Lab {
     /// Gives all nodes the same election timeout. If there is no leader, the election timers of all followers
     /// expire immediately.
     pub fn align_timers(&mut self) {
-        let base = self.patience();
+        let base = self.base_timing();
         let cluster = self.cluster();
         let timing = only(base, base.election_timeout_min);
         let nodes: Vec<NodeId> = cluster.node_ids().collect();
@@ -317,7 +317,7 @@ impl Lab {
 
     /// Deletes the branch of a scene. It cannot be restored, but the user can play the scene again.
     fn drop_scene(&mut self, run: BranchId) {
-        let ids = self.branches.kept().map(|branch| branch.id);
+        let ids = self.branches.stored().map(|branch| branch.id);
         let others: Vec<_> = ids.filter(|id| *id != run).collect();
         self.branches.keep_only(&others);
     }

@@ -62,7 +62,7 @@ impl Lab {
     /// run, or `None` if it stays as a branch.
     pub(crate) fn home(&self, before: Option<Run>) -> Home {
         let current = self.branches.current();
-        let ids = self.branches.kept().map(|branch| branch.id);
+        let ids = self.branches.stored().map(|branch| branch.id);
         let stays = before.is_none();
         Home {
             branches: ids.filter(|id| stays || *id != current).collect(),
@@ -137,7 +137,7 @@ mod tests {
         lab.go_home();
         assert_eq!((lab.now(), lab.recording(), lab.speed()), (now, mine, speed));
         assert!(!lab.visits());
-        assert_eq!(lab.branches().kept().count(), 1, "courses leave no branches");
+        assert_eq!(lab.branches().stored().count(), 1, "courses leave no branches");
     }
 
     #[test]

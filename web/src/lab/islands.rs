@@ -27,10 +27,10 @@ pub(crate) fn islands(run: &Run) -> Vec<Vec<NodeId>> {
     let apart = |a: &NodeId, b: &NodeId| cut.contains(&(*a, *b)) && cut.contains(&(*b, *a));
     let side = |node: &NodeId| sides.iter().position(|group| group.contains(node));
     let nodes: Vec<NodeId> = cluster.node_ids().collect();
-    let stands = nodes
+    let is_intact = nodes
         .iter()
         .all(|a| nodes.iter().all(|b| side(a) == side(b) || apart(a, b)));
-    if !stands {
+    if !is_intact {
         return Vec::new();
     }
     let islands = groups(nodes, |a, b| apart(&a, &b));

@@ -240,7 +240,7 @@ impl Lab {
             leads: node.is_some_and(|node| self.cluster().role(node) == Some(Role::Leader)),
             message: self.message().is_some(),
             in_flight: self.has_messages(),
-            patience: self.is_of_other_patience(),
+            custom_timeouts: self.has_custom_timeouts(),
             stalled: self.has_stalled_disk(),
             cut: self.cluster().links().any(|link| link.cut),
             nodes: self.cluster().nodes(),

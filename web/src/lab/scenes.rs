@@ -18,7 +18,7 @@ const LEAD_IN: Micros = Micros::from_millis(20);
 /// shortly before its next heartbeat, so that the followers' election timers expire soon.
 const BEFORE_HEARTBEAT: Micros = Micros::from_millis(55);
 /// Maximum simulated time to wait for a condition. If it is not met by then, the scene fails.
-const PATIENCE: Micros = Micros::from_millis(5_000);
+const TIMEOUT: Micros = Micros::from_millis(5_000);
 /// With this seed, two election timers expire at almost the same time after the leader has stopped, and the
 /// votes of the four remaining nodes are split evenly. About one seed in a hundred has this effect.
 const SPLIT_SEED: u64 = 0x1cf;
@@ -159,10 +159,10 @@ impl Script {
         self.run.advance_to(self.cluster().now().plus(span));
     }
 
-    /// Advances event by event until `fits` returns a value, and returns that value. Fails after `PATIENCE`,
+    /// Advances event by event until `fits` returns a value, and returns that value. Fails after `TIMEOUT`,
     /// or if there are no more events.
     fn until<T>(&mut self, fits: impl Fn(&Cluster) -> Option<T>) -> Result<T, Failed> {
-        let end = self.cluster().now().plus(PATIENCE);
+        let end = self.cluster().now().plus(TIMEOUT);
         loop {
             if let Some(found) = fits(self.cluster()) {
                 return Ok(found);

@@ -14,7 +14,7 @@ thread_local! {
 /// it belongs to another version of the page, or if chapters are already stored.
 pub fn keep(file: &str) -> bool {
     let texts: Vec<_> = file.split(BETWEEN).map(str::to_owned).collect();
-    texts.len() == TOUR.len() && TEXTS.with(|kept| kept.set(texts).is_ok())
+    texts.len() == TOUR.len() && TEXTS.with(|stored| stored.set(texts).is_ok())
 }
 
 /// Stores the chapters without fetching them. A program that calls this contains their texts.

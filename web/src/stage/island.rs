@@ -29,8 +29,8 @@ impl IslandArt {
     }
 
     pub(crate) fn paint(&mut self, marks: &[IslandMark], layout: &Layout) {
-        let stands = self.drawn.last().is_some_and(|(drawn, _)| !drawn.is_empty());
-        if stands || !marks.is_empty() {
+        let is_shown = self.drawn.last().is_some_and(|(drawn, _)| !drawn.is_empty());
+        if is_shown || !marks.is_empty() {
             self.draw(marks, layout);
         }
     }

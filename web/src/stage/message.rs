@@ -184,8 +184,10 @@ impl Messages {
     /// Makes one message reachable with the Tab key: the selected one. If none is selected, keeps the
     /// previous one, or takes the first.
     fn place_stop(&mut self, selected: Option<MessageId>) {
-        let kept = self.stop.filter(|name| self.drawn.contains_key(name));
-        let stop = selected.or(kept).or_else(|| self.drawn.keys().next().copied());
+        let previous = self.stop.filter(|name| self.drawn.contains_key(name));
+        let stop = selected
+            .or(previous)
+            .or_else(|| self.drawn.keys().next().copied());
         if stop == self.stop {
             return;
         }

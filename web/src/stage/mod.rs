@@ -445,7 +445,7 @@ impl Stage {
         });
         match &self.dragged {
             Some((line, sides)) => self.wall.paint(Some(*line), sides, &self.layout),
-            None if standing.is_none() && !self.wall.stands() => {}
+            None if standing.is_none() && !self.wall.is_shown() => {}
             None => self.wall.paint(standing, &Default::default(), &self.layout),
         }
     }

@@ -16,7 +16,7 @@ pub(crate) struct WallArt {
     drawn: Drawn<(Option<Line>, Sides)>,
     /// True if a wall is shown. `drawn` cannot be used for this, because it is cleared whenever the layout
     /// changes.
-    stands: bool,
+    is_shown: bool,
 }
 
 impl WallArt {
@@ -33,14 +33,14 @@ impl WallArt {
             line,
             sides,
             drawn: Drawn::nothing(),
-            stands: false,
+            is_shown: false,
         }
     }
 
     /// Draws the wall along `line`, or removes the wall if `line` is `None`.
     pub(crate) fn paint(&mut self, line: Option<Line>, sides: &Sides, layout: &Layout) {
         if self.drawn.changes_to((line, sides.clone())) {
-            self.stands = line.is_some();
+            self.is_shown = line.is_some();
             self.draw(line, sides, layout);
         }
     }
@@ -63,8 +63,8 @@ impl WallArt {
         }
     }
 
-    pub(crate) const fn stands(&self) -> bool {
-        self.stands
+    pub(crate) const fn is_shown(&self) -> bool {
+        self.is_shown
     }
 
     /// Must be called when the layout of the stage has changed, so that `paint` draws the wall again.

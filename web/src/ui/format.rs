@@ -65,8 +65,8 @@ pub fn shortened(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
     }
-    let kept = text.chars().take(most.saturating_sub(1));
-    kept.chain(['\u{2026}']).collect()
+    let start = text.chars().take(most.saturating_sub(1));
+    start.chain(['\u{2026}']).collect()
 }
 
 /// Changes the first letter to upper case. Only the letters of English and German are supported, because the

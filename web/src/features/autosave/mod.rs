@@ -56,10 +56,10 @@ impl Autosave {
         let text = saved_runs::run();
         let last = text.as_deref().and_then(SavedRun::read);
         if crashed && text.is_some() {
-            lab.notify(branches_texts::KEPT_AFTER_CRASH, Some(Command::RecentRuns));
+            lab.notify(branches_texts::SAVED_AFTER_CRASH, Some(Command::RecentRuns));
         } else if text.is_some() && last.is_none() {
             saved_runs::save_run(None);
-            lab.complain(branches_texts::KEPT_UNREADABLE);
+            lab.complain(branches_texts::SAVED_UNREADABLE);
         }
         let reloads = |last: &SavedRun| saved_runs::is_reload() && last.address == browser::query();
         let mut last = last.filter(|last| !crashed && (!requested || reloads(last)));
@@ -142,7 +142,7 @@ impl Autosave {
         let has_failed = self.last.is_none() && !self.write(lab);
         let warns = has_failed && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
         if warns {
-            lab.notify(branches_texts::NOT_KEPT, Some(Command::Save));
+            lab.notify(branches_texts::NOT_SAVED, Some(Command::Save));
         }
         warns
     }

@@ -90,15 +90,15 @@ pub const RUN_IS_BACK: Text = Text::new(
     "Your last run is open again, as you left it.",
     "Dein letzter Lauf ist wieder offen, so wie du ihn verlassen hast.",
 );
-pub const KEPT_AFTER_CRASH: Text = Text::new(
+pub const SAVED_AFTER_CRASH: Text = Text::new(
     "The page crashed last time. You can find your run under Recent runs.",
     "Die Seite ist beim letzten Mal abgestürzt. Deinen Lauf findest du unter \u{201e}Letzte Läufe\u{201c}.",
 );
-pub const NOT_KEPT: Text = Text::new(
+pub const NOT_SAVED: Text = Text::new(
     "This browser cannot store your run. Save it as a file before you leave.",
     "Dieser Browser kann deinen Lauf nicht speichern. Sichere ihn als Datei, bevor du gehst.",
 );
-pub const KEPT_UNREADABLE: Text = Text::new(
+pub const SAVED_UNREADABLE: Text = Text::new(
     "Your last run could not be restored, because its data is damaged.",
     "Dein letzter Lauf ließ sich nicht wiederherstellen, weil seine Daten beschädigt sind.",
 );

@@ -1,6 +1,6 @@
 //! State of an embedded page: its controls, and messages to and from the host page.
 
-use crate::browser::listen::SightWatch;
+use crate::browser::listen::VisibilityObserver;
 use crate::browser::{address, later, now};
 use crate::features::command_button::CommandButton;
 use crate::features::embed::host::Host;
@@ -43,7 +43,7 @@ pub struct Embedded {
     way_out: NodeRef,
     /// True if the frame is in view. The run plays only then.
     pub seen: bool,
-    watch: Option<SightWatch>,
+    watch: Option<VisibilityObserver>,
     /// Connection to the host page; `None` if the address names no host.
     host: Option<Host>,
     pace: Pace,
@@ -169,7 +169,7 @@ impl Embedded {
     pub fn watch(&mut self, stage: &Element) {
         if self.watch.is_none() {
             let send = self.send.clone();
-            self.watch = SightWatch::new(stage, move |seen| send.emit(Msg::Seen(seen)));
+            self.watch = VisibilityObserver::new(stage, move |seen| send.emit(Msg::Seen(seen)));
         }
     }
 

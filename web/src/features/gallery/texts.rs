@@ -24,7 +24,7 @@ pub const WITHOUT_IT: Text = Text::new(
 );
 pub const NO_INVARIANT: Text = Text::new("none", "keine");
 pub const FIND_A_RUN: Text = Text::new("Find a run", "Lauf suchen");
-pub const KEPT_RUN: Text = Text::new("Watch from the start", "Von vorn ansehen");
+pub const WATCH_RUN: Text = Text::new("Watch from the start", "Von vorn ansehen");
 pub const ALL_CARDS: Text = Text::new("All cards", "Alle Karten");
 pub const BESIDE: Text = Text::new("Compare with correct Raft", "Mit korrektem Raft vergleichen");
 pub const WATCH: Text = Text::new("Watch", "Ansehen");

@@ -80,8 +80,8 @@ pub fn Gallery(props: &GalleryProps) -> Html {
 
 /// A card in the list: picture, title, question and source of the rule. None of them answers the bet.
 fn card_view(card: &Rc<Card>, onpress: &Callback<Pressed>) -> Html {
-    let (kept, picture) = (Rc::clone(card), made(&card.name));
-    let onclick = onpress.reform(move |_: MouseEvent| Pressed::Begin(Rc::clone(&kept)));
+    let (shared, picture) = (Rc::clone(card), made(&card.name));
+    let onclick = onpress.reform(move |_: MouseEvent| Pressed::Begin(Rc::clone(&shared)));
     html! {
         <li key={card.name.clone()}>
             <button type="button" class="run-card" data-card={card.name.clone()} {onclick}>
@@ -163,7 +163,7 @@ impl Component for CardDialog {
         let (link, card) = (ctx.link(), &props.card);
         let (found, running) = (self.hunt.has_found(), self.hunt.running());
         let searched = card.no_search().is_none();
-        let (kept, compared) = (Rc::clone(card), Rc::clone(card));
+        let (shared, compared) = (Rc::clone(card), Rc::clone(card));
         let invariants = invariants(card);
         let button = |name: &'static str, label: Text, strong: bool, onclick: Callback<MouseEvent>| {
             html! { <button type="button" class={classes!("button", strong.then_some("strong"))} data-command={name} {onclick}>{ label }</button> }
@@ -188,8 +188,8 @@ impl Component for CardDialog {
                         { button("card-find", if found { i18n::FIND_ANOTHER } else { words::FIND_A_RUN }, !found,
                                  link.callback(|_| CardMsg::Begin)) }
                     }
-                    { button("card-kept", words::KEPT_RUN, !searched,
-                             props.onpress.reform(move |_| Pressed::Begin(Rc::clone(&kept)))) }
+                    { button("card-kept", words::WATCH_RUN, !searched,
+                             props.onpress.reform(move |_| Pressed::Begin(Rc::clone(&shared)))) }
                     { button("card-compare", words::BESIDE, false,
                              props.onpress.reform(move |_| Pressed::Compare(Rc::clone(&compared)))) }
                     { button("card-all", words::ALL_CARDS, false, props.onpress.reform(|_| Pressed::Show(None))) }

@@ -17,15 +17,15 @@ pub struct InvariantsProps {
     pub view: Rc<InvariantsView>,
     pub onseek: Callback<EventId>,
     /// Called to enable the disabled rules. If it is `None`, there is no button for that.
-    pub onmend: Option<Callback<MouseEvent>>,
+    pub onenable: Option<Callback<MouseEvent>>,
 }
 
 /// A notice that a rule is disabled, with a button to enable it.
-pub fn rule_off(mutant: &'static Mutant, onmend: Option<&Callback<MouseEvent>>) -> Html {
+pub fn rule_off(mutant: &'static Mutant, onenable: Option<&Callback<MouseEvent>>) -> Html {
     html! {
         <>
             { i18n::rule_off(i18n::rule_says(mutant), mutant.section) }
-            { for onmend.map(|onclick| html! {
+            { for onenable.map(|onclick| html! {
                 <>{ " " }<button type="button" class="rule-on" data-command="switch-on" {onclick}>{ i18n::SWITCH_ON }</button></>
             }) }
         </>
@@ -37,7 +37,7 @@ pub fn InvariantsPanel(props: &InvariantsProps) -> Html {
     html! {
         <div class="laws" data-laws="">
             { for props.view.off.iter().map(|mutant| html! {
-                <p class="rule-off-row" data-rule-off={mutant.name}>{ rule_off(mutant, props.onmend.as_ref()) }</p>
+                <p class="rule-off-row" data-rule-off={mutant.name}>{ rule_off(mutant, props.onenable.as_ref()) }</p>
             }) }
             <p class="quiet">{ i18n::invariants_help(props.view.broken(), props.view.rows.len()) }</p>
             <ol class="law-rows">

@@ -70,7 +70,7 @@ impl Connection {
 
 /// Whether the user can see the stage.
 #[derive(Clone, Copy, Debug)]
-pub struct Sight {
+pub struct Visibility {
     /// `false` while the browser tab is hidden.
     pub visible: bool,
     /// `true` while a dialog covers the stage.
@@ -104,21 +104,21 @@ impl Live {
 
     /// Starts to watch the real cluster. Called when the page loads.
     #[inline(never)]
-    pub fn start(&mut self, lab: &mut Lab, sight: Sight) {
+    pub fn start(&mut self, lab: &mut Lab, visibility: Visibility) {
         lab.begin_live();
-        self.ask_for_news(lab, sight);
+        self.ask_for_news(lab, visibility);
     }
 
     #[inline(never)]
-    pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs, sight: Sight) -> Reply {
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs, visibility: Visibility) -> Reply {
         match msg {
             Msg::Ask(timer) => {
                 if self.connection.as_ref().is_some_and(|live| live.timer == timer) {
-                    self.ask_for_news(lab, sight);
+                    self.ask_for_news(lab, visibility);
                 }
                 return Reply::NOTHING;
             }
-            Msg::News(news) => return self.take_news(news, lab, runs, sight),
+            Msg::News(news) => return self.take_news(news, lab, runs, visibility),
             Msg::Prepare => return Reply::render_if(self.prepare(lab, runs)),
             Msg::Act(acts) => lab.set_acting(acts),
             Msg::Done(what, Ok(None)) => return Request::Confirm(format!("{what}.")).into(),
@@ -134,23 +134,23 @@ impl Live {
     /// Sends the user's actions to the real nodes. Requests new events immediately if the time between
     /// requests has become shorter, for example because the user returned to the present.
     #[inline(never)]
-    pub fn tend(&mut self, lab: &mut Lab, sight: Sight) {
+    pub fn tend(&mut self, lab: &mut Lab, visibility: Visibility) {
         for errand in lab.take_errands() {
             self.perform(errand, lab);
         }
-        let pause = self.pause(lab, sight);
+        let pause = self.pause(lab, visibility);
         if self.connection.as_ref().is_some_and(|live| live.waits > pause) {
-            self.ask_for_news(lab, sight);
+            self.ask_for_news(lab, visibility);
         }
     }
 
     /// Returns the time until the next request for events, in milliseconds.
-    fn pause(&self, lab: &Lab, sight: Sight) -> i32 {
+    fn pause(&self, lab: &Lab, visibility: Visibility) -> i32 {
         let has_problem = self
             .connection
             .as_ref()
             .is_some_and(|live| live.problem.is_some());
-        match (sight.visible, lab.needs_news() && !sight.covered) {
+        match (visibility.visible, lab.needs_news() && !visibility.covered) {
             _ if has_problem => RETRY_MILLIS,
             (false, _) => HIDDEN_MILLIS,
             (true, true) => OFTEN_MILLIS,
@@ -158,12 +158,12 @@ impl Live {
         }
     }
 
-    fn ask_for_news(&mut self, lab: &mut Lab, sight: Sight) {
+    fn ask_for_news(&mut self, lab: &mut Lab, visibility: Visibility) {
         let Some(live) = self.connection.as_mut().filter(|live| !live.asks) else {
             return;
         };
         let Some(request) = lab.ask_for_news() else {
-            return self.ask_later(lab, sight);
+            return self.ask_later(lab, visibility);
         };
         live.asks = true;
         live.timer += 1;
@@ -172,8 +172,8 @@ impl Live {
         yew::platform::spawn_local(async move { send.emit(Msg::News(ask::feed(&token, &request).await)) });
     }
 
-    fn ask_later(&mut self, lab: &Lab, sight: Sight) {
-        let pause = self.pause(lab, sight);
+    fn ask_later(&mut self, lab: &Lab, visibility: Visibility) {
+        let pause = self.pause(lab, visibility);
         let Some(live) = &mut self.connection else { return };
         live.timer += 1;
         live.waits = pause;
@@ -186,7 +186,7 @@ impl Live {
         news: Result<Vec<u8>, AskError>,
         lab: &mut Lab,
         runs: &mut Runs,
-        sight: Sight,
+        visibility: Visibility,
     ) -> Reply {
         if let Ok(file) = &news
             && Incident::is_incident(file)
@@ -224,13 +224,13 @@ impl Live {
         if is_final {
             live.waits = 0;
         } else {
-            self.ask_later(lab, sight);
+            self.ask_later(lab, visibility);
         }
         let prepared = !was_preparing && lab.prepares() && self.prepare(lab, runs);
         // While the run plays, every animation frame updates the panels, so an update is needed only if the
         // run is paused.
         let reply = Reply::render_if(prepared || differs);
-        if !lab.playing() && sight.visible {
+        if !lab.playing() && visibility.visible {
             reply.and(Request::Refresh)
         } else {
             reply

@@ -131,7 +131,7 @@ impl Runs {
         saved_runs::save_run(None);
         self.starting = false;
         lab.play(true);
-        lab.complain(branches_texts::KEPT_UNREADABLE);
+        lab.complain(branches_texts::SAVED_UNREADABLE);
     }
 }
 

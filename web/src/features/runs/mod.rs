@@ -101,7 +101,7 @@ impl Runs {
             autosave::Msg::Open(begun) => {
                 let close = Reply::from(Request::CloseOverlay);
                 let Some(recording) = autosave::recent_run(begun) else {
-                    lab.complain(branches_texts::KEPT_UNREADABLE);
+                    lab.complain(branches_texts::SAVED_UNREADABLE);
                     return close;
                 };
                 self.save(lab);

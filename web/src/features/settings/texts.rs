@@ -66,7 +66,7 @@ pub fn preset_line(preset: Preset) -> String {
 }
 
 /// The range of election timeouts of a preset, if the preset changes it.
-pub fn preset_patience(preset: Preset) -> Option<String> {
+pub fn preset_timeouts(preset: Preset) -> Option<String> {
     let timing = preset.conditions().timing?;
     // A non-breaking space keeps a number and its unit on one line.
     let [min, max] = [timing.election_timeout_min, timing.election_timeout_max]

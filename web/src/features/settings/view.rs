@@ -85,7 +85,7 @@ fn conditions(props: &SettingsProps) -> Html {
                                 onclick={props.oncommand.reform(move |_: MouseEvent| command)}>
                             <b>{ lab_texts::preset(preset) }</b>
                             <span>{ words::preset_line(preset) }</span>
-                            if let Some(patience) = words::preset_patience(preset) { <span>{ patience }</span> }
+                            if let Some(timeouts) = words::preset_timeouts(preset) { <span>{ timeouts }</span> }
                         </button>
                     }
                 }) }

@@ -107,8 +107,8 @@ fn wrap(text: &str, chars: usize, most: usize) -> Vec<String> {
     if let Some(last) = lines.last_mut()
         && (cut || last.chars().count() > chars)
     {
-        let kept: String = last.chars().take(chars.saturating_sub(1)).collect();
-        kept.trim_end().clone_into(last);
+        let start: String = last.chars().take(chars.saturating_sub(1)).collect();
+        start.trim_end().clone_into(last);
         last.push('\u{2026}');
     }
     lines

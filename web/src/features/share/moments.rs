@@ -34,10 +34,10 @@ pub fn update(remark: Remark, lab: &mut Lab) -> Reply {
         Remark::Note(note) => lab.set_note(note),
         Remark::Say(number, says) => lab.say_at_moment(number, &says),
         Remark::Keep if lab.keep_moment() => {
-            return Request::Confirm(words::moment_kept(lab.moments().len())).into();
+            return Request::Confirm(words::moment_saved(lab.moments().len())).into();
         }
         Remark::Keep if lab.keeps_moments() => {
-            return Request::Confirm(words::MOMENT_IS_KEPT.to_owned()).into();
+            return Request::Confirm(words::MOMENT_IS_SAVED.to_owned()).into();
         }
         Remark::Keep => lab.complain(words::no_more_moments(lab.moments().len())),
         Remark::Play | Remark::Save => {

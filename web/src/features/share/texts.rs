@@ -125,10 +125,10 @@ pub const LESSON_SUMMARY: Text = Text::new(
     "You have seen what happened in this run.",
     "Du hast gesehen, was in diesem Lauf geschah.",
 );
-pub const MOMENT_IS_KEPT: Text =
+pub const MOMENT_IS_SAVED: Text =
     Text::new("This moment is already kept.", "Dieser Moment ist schon gemerkt.");
 
-pub fn moment_kept(count: usize) -> String {
+pub fn moment_saved(count: usize) -> String {
     match count {
         1 => say!(
             "Moment kept. Find it under Share.",

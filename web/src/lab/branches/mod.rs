@@ -116,8 +116,8 @@ impl Branches {
     }
 
     /// Finds a branch, even if it is set aside.
-    pub(crate) fn get_kept(&self, id: BranchId) -> Option<&Branch> {
-        self.kept().find(|branch| branch.id == id)
+    pub(crate) fn get_stored(&self, id: BranchId) -> Option<&Branch> {
+        self.stored().find(|branch| branch.id == id)
     }
 
     fn get_mut(&mut self, id: BranchId) -> Option<&mut Branch> {
@@ -280,7 +280,7 @@ impl Branches {
     }
 
     /// Returns all branches, including those that are set aside.
-    pub fn kept(&self) -> impl Iterator<Item = &Branch> {
+    pub fn stored(&self) -> impl Iterator<Item = &Branch> {
         self.aside.iter().chain(&self.all)
     }
 
@@ -385,14 +385,14 @@ impl Branches {
     }
 
     /// Restores saved branches and keeps their order. The branch without a run becomes the current branch.
-    pub(crate) fn restore(kept: Vec<Restored>) -> Self {
+    pub(crate) fn restore(saved: Vec<Restored>) -> Self {
         let mut branches = Self {
             all: Vec::new(),
             ..Self::default()
         };
         branches.made = 0;
         let mut current = BranchId(0);
-        for (kind, given, parent, run) in kept {
+        for (kind, given, parent, run) in saved {
             let id = branches.add(kind, parent);
             if run.is_none() {
                 current = id;

@@ -10,8 +10,8 @@ use std::rc::Rc;
 fn eventful() -> impl Iterator<Item = Cluster> {
     let drawn = (0..12).map(|number| generate::run(number).cluster().clone());
     let varied = (0..24).map(|number| generate::varied(number).cluster().clone());
-    let storm = FaultRun::run(3, Micros::from_millis(20_000)).cluster().clone();
-    drawn.chain(varied).chain([storm])
+    let fault_run = FaultRun::run(3, Micros::from_millis(20_000)).cluster().clone();
+    drawn.chain(varied).chain([fault_run])
 }
 
 /// Returns about 60 events at regular intervals, and the last event.

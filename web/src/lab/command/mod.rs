@@ -167,7 +167,7 @@ pub struct Facts {
     /// `true` if any message is in flight.
     pub in_flight: bool,
     /// `true` if any node's timeouts differ from those in the run's settings.
-    pub patience: bool,
+    pub custom_timeouts: bool,
     /// `true` if any disk is stalled.
     pub stalled: bool,
     /// `true` if any link is cut.

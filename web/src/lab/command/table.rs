@@ -289,7 +289,7 @@ pub const TABLE: &[Entry] = &[
     entry(Command::UsualTimers, Group::Cluster, "usual-timers", &[],
         || (Text::new("Random timers", "Zufällige Timer"),
             Text::new("Give all nodes random election timeouts again.", "Gibt allen Knoten wieder zufällige Wahl-Timeouts.")),
-        |facts| facts.patience),
+        |facts| facts.custom_timeouts),
     entry(Command::Scene(Scene::StopLeader), Group::Cluster, "stop-leader", &[],
         || (Text::new("Stop the leader", "Leader stoppen"),
             Text::new("Play a scene: the leader stops, and another node takes over.", "Spielt eine Szene: Der Leader stoppt, und ein anderer Knoten übernimmt.")),

@@ -27,11 +27,11 @@ fn election_timeouts_can_be_spread_out_or_aligned_and_then_reset() {
     };
     lab.spread_timers();
     assert_eq!(timings(&lab), 5);
-    assert!(lab.facts().patience);
+    assert!(lab.facts().custom_timeouts);
     lab.align_timers();
     assert_eq!(timings(&lab), 1);
     lab.usual_timers();
-    assert!(!lab.facts().patience);
+    assert!(!lab.facts().custom_timeouts);
     lab.run.advance_to(Instant(3_000_000));
     replays(&lab);
 }
@@ -102,7 +102,10 @@ fn network_preset_that_is_chosen_twice_is_recorded_once() {
     lab.choose_preset(Preset::Wan);
     assert_eq!(lab.recording().actions.len(), done);
     lab.choose_preset(Preset::Lan);
-    assert!(!lab.facts().patience, "what the first one changed is taken back");
+    assert!(
+        !lab.facts().custom_timeouts,
+        "what the first one changed is taken back"
+    );
     lab.run.advance_to(Instant(2_000_000));
     replays(&lab);
 }

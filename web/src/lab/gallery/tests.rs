@@ -83,7 +83,7 @@ fn watch(lab: &mut Lab, mut visit: impl FnMut(&Lab)) {
 }
 
 #[test]
-fn every_sentence_is_true_for_as_long_as_it_stands() {
+fn every_sentence_is_true_for_as_long_as_it_is_shown() {
     let mut wrong = Vec::new();
     for card in cards() {
         if let Err(error) = card.chapters() {

@@ -87,13 +87,13 @@ fn chapter_or_challenge_hides_other_branches_until_it_is_closed() {
     lab.begin_chapter(OpenLesson::chapter(1).unwrap(), Some(1), 0);
     assert_eq!(lab.branches().all().len(), 1);
     assert_eq!(
-        lab.branches().kept().count(),
+        lab.branches().stored().count(),
         2,
         "a course that was left for another one is not kept"
     );
-    let kept = crate::lab::autosave::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
+    let saved = crate::lab::autosave::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
     assert_eq!(
-        kept.recording(),
+        saved.recording(),
         Some(&mine),
         "the lab's own run outlasts the visit"
     );
@@ -302,8 +302,8 @@ fn restarted_challenge_moves_old_actions_to_a_branch() {
     assert_eq!(lab.cluster().running(NodeId(2)), Some(raft_sim::Running::Running));
     let replayed = lab.recording().replay().unwrap().fingerprint();
     assert_eq!(lab.cluster().fingerprint(), replayed);
-    let kept = lab.branches().previous().unwrap();
-    assert_eq!(lab.run_of(kept).unwrap().recording(), attempt);
+    let previous = lab.branches().previous().unwrap();
+    assert_eq!(lab.run_of(previous).unwrap().recording(), attempt);
 }
 
 #[test]

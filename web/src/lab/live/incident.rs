@@ -95,7 +95,7 @@ impl Lab {
             if let Some(incident) = incidents.find(|incident| incident.branch == branch) {
                 return Some(incident);
             }
-            (branch, _) = self.branches.get_kept(branch)?.parent?;
+            (branch, _) = self.branches.get_stored(branch)?.parent?;
         }
     }
 

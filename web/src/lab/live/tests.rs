@@ -529,8 +529,8 @@ fn saved_lab_contains_the_simulated_run_but_no_incidents() {
     assert_eq!(lab.to_saved(1, ""), None);
     lab.switch_back();
     let text = lab.to_saved(1, "").expect("the own run is stored");
-    let kept = crate::lab::autosave::SavedRun::read(&text).unwrap();
-    assert_eq!(kept.branches.len(), 1);
+    let saved = crate::lab::autosave::SavedRun::read(&text).unwrap();
+    assert_eq!(saved.branches.len(), 1);
 }
 
 #[test]

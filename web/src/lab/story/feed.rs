@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 /// The maximum number of lines to keep in the list of every event. Older lines are created again when the
 /// user goes back in time.
-const KEPT_MAX: usize = 1_000;
+const LINES_MAX: usize = 1_000;
 
 /// An event as a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -113,7 +113,7 @@ impl Feed {
             }
         }
         self.next = end;
-        while self.lines.len() > KEPT_MAX {
+        while self.lines.len() > LINES_MAX {
             self.lines.pop_front();
         }
     }

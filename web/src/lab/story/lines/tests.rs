@@ -470,7 +470,7 @@ fn minority_with_two_commands() -> Fixture {
 }
 
 #[test]
-fn line_keeps_its_text_while_a_newer_one_stands_above_it() {
+fn line_keeps_its_text_while_a_newer_one_is_above_it() {
     let mut story = minority_with_two_commands();
     story.act(Action::Stop { node: NodeId(2) });
     story.play(30);
