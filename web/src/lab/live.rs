@@ -58,7 +58,7 @@ struct Live {
     /// `true` while the replay follows the running cluster in real time.
     follows: bool,
     /// `true` if the user's actions apply to the real nodes.
-    acts: bool,
+    controls_real_cluster: bool,
     errands: Vec<Errand>,
     /// How far the replay is behind the running cluster, in seconds.
     seconds_ago: u64,
@@ -146,7 +146,7 @@ impl Lab {
             news: None,
             asked: None,
             follows: true,
-            acts: false,
+            controls_real_cluster: false,
             errands: Vec::new(),
             seconds_ago: 0,
             is_wide: true,
@@ -433,7 +433,7 @@ impl Lab {
 
     #[inline(never)]
     pub(in crate::lab) fn allowed_in_replay(&self) -> Allowed {
-        if self.acts() {
+        if self.controls_real_cluster() {
             Allowed::on_real_nodes()
         } else if self.cluster().follows_tapes() {
             Allowed::in_replay()
@@ -475,17 +475,20 @@ impl Lab {
     // ---- acting on the real nodes ----
 
     /// Returns `true` if actions apply to the real nodes.
-    pub fn acts(&self) -> bool {
-        self.real.live.as_ref().is_some_and(|live| live.acts)
+    pub fn controls_real_cluster(&self) -> bool {
+        self.real
+            .live
+            .as_ref()
+            .is_some_and(|live| live.controls_real_cluster)
     }
 
     /// Chooses whether the user's actions apply to the real nodes (`true`) or start a simulation (`false`).
-    pub fn set_acting(&mut self, acts: bool) {
-        if acts && !self.follows_present() {
+    pub fn set_acting(&mut self, controls_real_cluster: bool) {
+        if controls_real_cluster && !self.follows_present() {
             self.return_to_present();
         }
         if let Some(live) = &mut self.real.live {
-            live.acts = acts;
+            live.controls_real_cluster = controls_real_cluster;
         }
         self.dismiss();
     }

@@ -233,7 +233,7 @@ impl Lab {
             },
             playing: self.playing,
             zoomed: self.zoomed,
-            node: node.and_then(|node| match self.acts() {
+            node: node.and_then(|node| match self.controls_real_cluster() {
                 true => self.running_for_real(node),
                 false => self.cluster().running(node),
             }),

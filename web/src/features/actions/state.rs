@@ -177,7 +177,7 @@ impl Popovers {
         }
         self.choosing = Some(lab.playing());
         // Pause the run, unless the action applies to a real cluster, which cannot be paused.
-        if !lab.acts() {
+        if !lab.controls_real_cluster() {
             lab.play(false);
         }
         Request::CloseOverlay.into()
@@ -195,7 +195,8 @@ impl Popovers {
             <>
                 if acts { { self.actions_view(page, stage) } }
                 <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {cuts}
-                       first={page.lab.followed().is_none() && !page.newcomer && !page.lab.acts()} compact={page.layout.compact} />
+                       first={page.lab.followed().is_none() && !page.newcomer && !page.lab.controls_real_cluster()}
+                       compact={page.layout.compact} />
                 <FormPosition room={form_room(page, stage)} />
             </>
         }

@@ -314,7 +314,7 @@ impl Live {
         Some(LiveView {
             moment,
             problem: self.connection.as_ref().and_then(|live| live.problem.clone()),
-            acts: lab.acts(),
+            acts: lab.controls_real_cluster(),
         })
     }
 }

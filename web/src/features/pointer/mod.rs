@@ -233,7 +233,7 @@ fn click_node(node: NodeId, lab: &mut Lab) -> Reply {
         Some(Running::Paused) => (Command::ResumeNode, Action::Resume { node }),
         _ => (Command::Stop, Action::Stop { node }),
     };
-    if lab.acts() || command.refusal(&lab.facts()).is_some() {
+    if lab.controls_real_cluster() || command.refusal(&lab.facts()).is_some() {
         return Request::NodeMenu(node).into();
     }
     lab.act(action);

@@ -30,7 +30,7 @@ impl Lab {
             self.notify(why, None);
             return false;
         }
-        if self.acts() {
+        if self.controls_real_cluster() {
             return self.act_for_real(&action);
         }
         let at = self.run.position();
