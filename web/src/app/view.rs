@@ -26,7 +26,6 @@ use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::Transport;
 use crate::features::tour::state as tour;
 use crate::features::tour::view::Section;
-use crate::features::why::texts as why_texts;
 use crate::i18n::{self, language};
 use crate::lab::Selection;
 use crate::lab::command::Command;
@@ -164,7 +163,7 @@ impl App {
                             { &caption.why }
                             if let Some(event) = caption.explained {
                                 <button type="button" class="why-link" data-command="why-caption" data-why={event.0.to_string()}>
-                                    { why_texts::WHY_BUTTON }
+                                    { i18n::WHY_BUTTON }
                                 </button>
                             }
                         </p>

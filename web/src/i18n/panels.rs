@@ -29,6 +29,7 @@ pub fn entry(index: u64, term: u64, text: &str, state: &str) -> String {
 
 // ---- story ----
 
+pub const WHY_BUTTON: Text = Text::new("Why?", "Warum?");
 pub const EARLIER: Text = Text::new("Show earlier", "Früheres zeigen");
 
 pub const GO_THERE: Text = Text::new("Go to this moment", "Zu diesem Zeitpunkt gehen");

@@ -2,7 +2,6 @@
 
 use crate::features::invariants::content::{InvariantRow, InvariantsView};
 use crate::features::invariants::texts;
-use crate::features::why::texts as why_texts;
 use crate::i18n;
 use crate::lab::BrokenRow;
 use crate::ui::format::{seconds, with_capital};
@@ -110,7 +109,7 @@ fn how(row: &BrokenRow, onseek: &Callback<EventId>) -> Html {
                     { i18n::SEE_IT }{ " " }{ seconds(row.at) }
                 </button>
                 <button type="button" class="button" data-command="why-broken" data-why={event.0.to_string()}>
-                    { why_texts::WHY_BUTTON }
+                    { i18n::WHY_BUTTON }
                 </button>
                 { " " }{ i18n::when_broken(row.ahead, row.times) }
             </p>

@@ -1,7 +1,6 @@
 //! The panel of the space-time diagram: its buttons, and the text about the picked event.
 
 use crate::features::spacetime::texts;
-use crate::features::why::texts as why_texts;
 use crate::i18n;
 use crate::lab::cause::Picked;
 use crate::lab::story::feed::Line;
@@ -83,7 +82,7 @@ fn said(props: &SpacetimeProps) -> Html {
             { for props.picked.lines.iter().map(|line| line_view(line, event)) }
             <div class="st-acts-on">
                 <button type="button" class="button small" data-command="why-picked" onclick={props.onwhy.reform(move |_| event)}>
-                    { why_texts::WHY_BUTTON }
+                    { i18n::WHY_BUTTON }
                 </button>
                 <button type="button" class="button small" data-command="effects" aria-pressed={if effects { "true" } else { "false" }}
                         onclick={props.oneffects.reform(move |_| !effects)}>{ texts::EFFECTS }</button>

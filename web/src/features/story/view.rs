@@ -1,6 +1,5 @@
 //! The list of important events with explanations, and the list of all events, both newest first.
 
-use crate::features::why::texts as why_texts;
 use crate::i18n;
 use crate::lab::story::feed::{FeedView, Line};
 use crate::lab::story::lines::{self, Disks, State};
@@ -103,7 +102,7 @@ fn StoryLine(props: &StoryLineProps) -> Html {
                 if !content.why.is_empty() { <span class="story-why">{ &content.why }{ "." }</span> }
             </button>
             if line.has_causes {
-                <button type="button" class="why-link" data-command="why" data-why={event.0.to_string()}>{ why_texts::WHY_BUTTON }</button>
+                <button type="button" class="why-link" data-command="why" data-why={event.0.to_string()}>{ i18n::WHY_BUTTON }</button>
             }
         </li>
     }
@@ -149,7 +148,7 @@ fn FeedLine(props: &FeedLineProps) -> Html {
             if description.why.is_some() || description.section.is_some() {
                 <p class="feed-why">{ why(description.why.as_deref(), description.section) }</p>
             }
-            <button type="button" class="why-link" data-command="why" data-why={id.0.to_string()}>{ why_texts::WHY_BUTTON }</button>
+            <button type="button" class="why-link" data-command="why" data-why={id.0.to_string()}>{ i18n::WHY_BUTTON }</button>
         </li>
     }
 }

@@ -4,7 +4,6 @@ use crate::i18n::Text;
 use crate::say;
 
 pub const SPACETIME: Text = Text::new("Space-time", "Raumzeit");
-pub const WHY_BUTTON: Text = Text::new("Why?", "Warum?");
 
 // ---- why --------------------------------------------------------------------------------------------------
 
