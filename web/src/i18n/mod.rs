@@ -147,6 +147,10 @@ pub const REOPENED: Text = Text::new(
     "Your run is open again, at its start. Press Play to see your actions again.",
     "Dein Lauf ist wieder offen, an seinem Anfang. Spiel ihn ab, um deine Aktionen wiederzusehen.",
 );
+pub const SAVED_UNREADABLE: Text = Text::new(
+    "Your last run could not be restored, because its data is damaged.",
+    "Dein letzter Lauf ließ sich nicht wiederherstellen, weil seine Daten beschädigt sind.",
+);
 pub const CLOSE: Text = Text::new("Close", "Schließen");
 pub const NO_ENTROPY: Text = Text::new(
     "This browser has no source of random numbers, so the seed was kept.",

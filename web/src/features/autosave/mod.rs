@@ -4,6 +4,7 @@ use crate::browser::{self, crash, later, saved_runs};
 use crate::features::branches::recent::RecentRuns;
 use crate::features::branches::texts as branches_texts;
 use crate::features::page::Page;
+use crate::i18n;
 use crate::lab::Lab;
 use crate::lab::autosave::{Recent, SavedRun, read_recent, remember, write_recent};
 use crate::lab::clock::Speed;
@@ -59,7 +60,7 @@ impl Autosave {
             lab.notify(branches_texts::SAVED_AFTER_CRASH, Some(Command::RecentRuns));
         } else if text.is_some() && last.is_none() {
             saved_runs::save_run(None);
-            lab.complain(branches_texts::SAVED_UNREADABLE);
+            lab.complain(i18n::SAVED_UNREADABLE);
         }
         let reloads = |last: &SavedRun| saved_runs::is_reload() && last.address == browser::query();
         let mut last = last.filter(|last| !crashed && (!requested || reloads(last)));

@@ -98,10 +98,6 @@ pub const NOT_SAVED: Text = Text::new(
     "This browser cannot store your run. Save it as a file before you leave.",
     "Dieser Browser kann deinen Lauf nicht speichern. Sichere ihn als Datei, bevor du gehst.",
 );
-pub const SAVED_UNREADABLE: Text = Text::new(
-    "Your last run could not be restored, because its data is damaged.",
-    "Dein letzter Lauf ließ sich nicht wiederherstellen, weil seine Daten beschädigt sind.",
-);
 pub const RECENT_HELP: Text = Text::new(
     "The last runs that you started or opened. They are stored only in this browser.",
     "Die letzten Läufe, die du begonnen oder geöffnet hast. Sie sind nur in diesem Browser gespeichert.",

@@ -1,7 +1,6 @@
 //! Loads a recording by replaying it in steps.
 
 use crate::browser::{crash, later, saved_runs};
-use crate::features::branches::texts as branches_texts;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::{Msg, Runs};
 use crate::features::tour::texts as tour_texts;
@@ -131,7 +130,7 @@ impl Runs {
         saved_runs::save_run(None);
         self.starting = false;
         lab.play(true);
-        lab.complain(branches_texts::SAVED_UNREADABLE);
+        lab.complain(i18n::SAVED_UNREADABLE);
     }
 }
 

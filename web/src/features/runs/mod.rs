@@ -6,7 +6,6 @@ pub mod start;
 
 use crate::browser::{self, crash, saved_runs};
 use crate::features::autosave::{self, Autosave};
-use crate::features::branches::texts as branches_texts;
 use crate::features::opening::Opening;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::start::Start;
@@ -101,7 +100,7 @@ impl Runs {
             autosave::Msg::Open(begun) => {
                 let close = Reply::from(Request::CloseOverlay);
                 let Some(recording) = autosave::recent_run(begun) else {
-                    lab.complain(branches_texts::SAVED_UNREADABLE);
+                    lab.complain(i18n::SAVED_UNREADABLE);
                     return close;
                 };
                 self.save(lab);
