@@ -3,7 +3,7 @@
 use raft_lessons::{Caption, Guide, Lesson, LessonLink, Progress, Referee, Verdict};
 use raftarium_web::features::embed::lesson::{has_ended, needs_client};
 use raftarium_web::features::tour::texts as words;
-use raftarium_web::i18n::{Text, language};
+use raftarium_web::i18n::{self, Text, language};
 use raftarium_web::lab::lesson::{OpenLesson, Where, foul};
 use raftarium_web::lab::{Lab, tour};
 use serde::Serialize;
@@ -113,7 +113,7 @@ impl LessonState {
         Self {
             result: match verdict {
                 Verdict::Open => String::new(),
-                Verdict::Solved { moves, .. } => words::solved(moves, challenge.par),
+                Verdict::Solved { moves, .. } => i18n::solved(moves, challenge.par),
                 Verdict::Foul(broken) => foul(broken).to_string(),
             },
             hints: shown

@@ -3,7 +3,6 @@
 use crate::browser::{crash, later, saved_runs};
 use crate::features::request::{Reply, Request};
 use crate::features::runs::{Msg, Runs};
-use crate::features::tour::texts as tour_texts;
 use crate::i18n::{self, language};
 use crate::lab::Lab;
 use crate::lab::lesson::OpenLesson;
@@ -141,6 +140,6 @@ fn notify_proof(recording: &Recording, lab: &mut Lab) {
     };
     if let Some(challenge) = OpenLesson::challenge(number) {
         let title = challenge.title.plain(language());
-        lab.notify(tour_texts::proves(&title, moves, challenge.par), None);
+        lab.tell(i18n::proves(&title, moves, challenge.par), None);
     }
 }

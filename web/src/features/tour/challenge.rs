@@ -3,7 +3,7 @@
 use crate::features::tour::caption::said;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::{Press, button};
-use crate::i18n::language;
+use crate::i18n::{self, language};
 use crate::lab::lesson::{self, Where};
 use crate::lab::texts as lab_texts;
 use crate::ui::icons::Icon;
@@ -42,7 +42,7 @@ pub(crate) fn challenge_view(
             <div class="course-top">
             <div class="course-says" aria-live="polite">
                 if let Verdict::Solved { moves, .. } = verdict {
-                    <p class="course-judged course-solved">{ Icon::Tick.html() }{ words::solved(moves, challenge.par) }</p>
+                    <p class="course-judged course-solved">{ Icon::Tick.html() }{ i18n::solved(moves, challenge.par) }</p>
                 }
                 <p class="course-caption" data-caption="">
                     if learned.is_none() { <b>{ challenge.title.plain(language()) }{ ": " }</b> }

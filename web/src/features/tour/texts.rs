@@ -105,31 +105,6 @@ pub fn at_par(moves: u32, par: u32) -> String {
     }
 }
 
-pub fn solved(moves: u32, par: u32) -> String {
-    match moves.cmp(&par) {
-        std::cmp::Ordering::Less => say!(
-            "Solved. Moves: {moves}, fewer than the best solution so far!",
-            "Gelöst. Züge: {moves}, weniger als die bisher beste Lösung!"
-        ),
-        std::cmp::Ordering::Equal => say!(
-            "Solved. Moves: {moves}, the best result.",
-            "Gelöst. Züge: {moves}, der Bestwert."
-        ),
-        std::cmp::Ordering::Greater => say!(
-            "Solved. Moves: {moves}, best: {par}.",
-            "Gelöst. Züge: {moves}, Bestwert: {par}."
-        ),
-    }
-}
-
-pub fn proves(title: &str, moves: u32, par: u32) -> String {
-    let solved = solved(moves, par);
-    say!(
-        "This run solves the challenge \u{201c}{title}\u{201d}. {solved}",
-        "Dieser Lauf löst die Aufgabe \u{201e}{title}\u{201c}. {solved}"
-    )
-}
-
 // ---- the recap ----
 
 pub const RECAP_TITLE: Text = Text::new("That is Raft", "Das ist Raft");
