@@ -24,6 +24,9 @@ pub const TITLE: Text = Text::new(
     "Raftarium: ein Raft-Cluster im Browser",
 );
 
+pub const YES: Text = Text::new("yes", "ja");
+pub const NO: Text = Text::new("no", "nein");
+
 pub const LANGUAGE: Text = Text::new("Language", "Sprache");
 /// Each language with its code, and its name in that language.
 pub const LANGUAGES: [(Language, &str, Text); 2] = [

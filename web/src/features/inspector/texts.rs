@@ -113,6 +113,7 @@ pub const DUPLICATED: Text = Text::new("Messages duplicated", "Duplizierte Nachr
 
 // ---- a message --------------------------------------------------------------------------------------------
 
+pub const ENTRIES_TITLE: Text = Text::new("Entries", "Einträge");
 pub const PREVIEW: Text = Text::new(
     "This preview runs on a copy of the cluster.",
     "Diese Vorschau läuft auf einer Kopie des Clusters.",

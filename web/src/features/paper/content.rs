@@ -11,7 +11,7 @@ pub fn settings(cluster: &Cluster, event: Option<EventId>) -> Vec<(Text, String)
     let settings = cluster.settings();
     let about = |middle, jitter| format!("{} \u{b1} {}", span(middle), span(jitter));
     let part = |per_million: u32| with_unit(f64::from(per_million) / 10_000.0, "%");
-    let yes = |on: bool| (if on { control::YES } else { control::NO }).to_owned();
+    let yes = |on: bool| (if on { i18n::YES } else { i18n::NO }).to_owned();
     let link = settings.link;
     vec![
         (i18n::SEED, format!("{:x}", cluster.seed())),

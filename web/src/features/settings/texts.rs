@@ -1,15 +1,9 @@
-//! Texts for the details of a message, and for the settings of links, disks, clocks, timers and rules.
+//! Texts for the settings of links, disks, clocks, timers and rules.
 
 use crate::i18n::Text;
 use crate::lab::presets::Preset;
 use crate::say;
 use crate::ui::format::span;
-
-// ---- message details --------------------------------------------------------------------------------------
-
-pub const YES: Text = Text::new("yes", "ja");
-pub const NO: Text = Text::new("no", "nein");
-pub const ENTRIES: Text = Text::new("Entries", "Einträge");
 
 // ---- links ------------------------------------------------------------------------------------------------
 

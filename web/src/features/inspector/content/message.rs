@@ -3,7 +3,6 @@
 
 use crate::features::inspector::content::Row;
 use crate::features::inspector::texts;
-use crate::features::settings::texts as settings_texts;
 use crate::i18n as all;
 use crate::ui::format::{seconds, span};
 use raft_sim::raft::{AppendReply, LogId, Message};
@@ -148,12 +147,7 @@ fn entry_name(id: LogId) -> String {
 }
 
 fn yes(is: bool) -> String {
-    if is {
-        settings_texts::YES
-    } else {
-        settings_texts::NO
-    }
-    .to_string()
+    if is { all::YES } else { all::NO }.to_string()
 }
 
 fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> Vec<Row> {

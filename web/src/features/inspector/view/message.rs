@@ -5,7 +5,6 @@ use crate::features::command_button::CommandButton;
 use crate::features::inspector::content::MessageCard;
 use crate::features::inspector::texts;
 use crate::features::inspector::view::{InspectorProps, rows};
-use crate::features::settings::texts as settings_texts;
 use crate::features::story::view::why;
 use crate::lab::command::Command;
 use crate::ui::format::seconds;
@@ -46,7 +45,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
             <div data-says="">
                 { rows(&card.says, &props.onask) }
                 if !card.entries.is_empty() {
-                    <h3 class="part">{ settings_texts::ENTRIES }</h3>
+                    <h3 class="part">{ texts::ENTRIES_TITLE }</h3>
                     <ol class="carried">
                         { for card.entries.iter().map(|(id, text)| html! { <li><span>{ id }</span><code>{ text }</code></li> }) }
                         if card.more > 0 { <li>{ texts::more_entries(card.more) }</li> }
