@@ -198,7 +198,9 @@ impl App {
         if !self.lab.visits() {
             return None;
         }
-        self.lessons.tour.view(page, self.shown.lesson.as_ref()?)
+        self.lessons
+            .tour
+            .view(page, self.shown.lesson.as_ref()?, present::leave_button)
     }
 
     #[inline(never)]

@@ -4,7 +4,6 @@ use crate::browser::{address, gallery, storage, window_height};
 use crate::features::command_button::CommandButton;
 use crate::features::layout::Overlay;
 use crate::features::page::Page;
-use crate::features::present::state as present;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
 use crate::features::tour::challenge::challenge_view;
@@ -111,14 +110,15 @@ impl Tour {
         self.send.reform(Msg::Press)
     }
 
-    /// The panel that replaces the caption during a chapter or a challenge.
+    /// The panel that replaces the caption during a chapter or a challenge. `leave_slides` renders the button
+    /// that ends a presentation.
     #[inline(never)]
-    pub fn view(&self, page: &Page, at: &Where) -> Option<Html> {
+    pub fn view(&self, page: &Page, at: &Where, leave_slides: fn(&Page) -> Html) -> Option<Html> {
         let onpress = self.onpress();
         Some(match page.lab.followed()? {
             OpenLesson::Tour { guide, number, .. } => {
                 let leave = if page.layout.slides {
-                    present::leave_button(page)
+                    leave_slides(page)
                 } else {
                     let (name, label) = ("course-take-over", texts::TAKE_OVER);
                     lesson::button(name, label, "quiet-button", Press::TakeOver, &onpress)
