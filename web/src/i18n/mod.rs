@@ -144,6 +144,27 @@ pub fn speed_range(value: &str) -> String {
     )
 }
 
+pub fn bad_choice(name: &str, value: &str) -> String {
+    say!(
+        "The value of {name} in the address must be 0 or 1, not \u{201c}{value}\u{201d}.",
+        "Der Wert von {name} in der Adresse muss 0 oder 1 sein, nicht \u{201e}{value}\u{201c}."
+    )
+}
+
+pub fn bad_theme(value: &str) -> String {
+    say!(
+        "The theme in the address must be light or dark, not \u{201c}{value}\u{201d}.",
+        "Das Farbschema in der Adresse muss light oder dark sein, nicht \u{201e}{value}\u{201c}."
+    )
+}
+
+pub fn bad_host(value: &str) -> String {
+    say!(
+        "The host in the address must be an origin such as https://example.org, not \u{201c}{value}\u{201d}.",
+        "Der Host in der Adresse muss ein Origin wie https://example.org sein, nicht \u{201e}{value}\u{201c}."
+    )
+}
+
 // ---- notices ----
 
 pub const REOPENED: Text = Text::new(

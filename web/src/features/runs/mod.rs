@@ -1,6 +1,7 @@
 //! Replaces the run in the lab without losing the user's own.
 
 mod address;
+pub mod embedding;
 mod load;
 pub mod start;
 

@@ -1,7 +1,7 @@
 //! Start parameters from the page's address, such as `?seed=7f3a&nodes=5&speed=1/50`. An invalid value
 //! produces an error message and is replaced by the default.
 
-use crate::features::embed::params::Embed;
+use crate::features::runs::embedding::Embed;
 use crate::i18n;
 use crate::lab::clock::{Speed, SpeedError};
 use raft_sim::Settings;
