@@ -1,4 +1,5 @@
-//! Actions on links and partitions, and the node to which the client sends its commands by default.
+//! Performs actions, such as those on links and partitions, and chooses the node to which the client sends its
+//! commands by default.
 
 use crate::i18n;
 use crate::lab::links::{Cut, links};
@@ -8,6 +9,36 @@ use crate::ui::geometry::Line;
 use raft_sim::{Action, DiskSettings, NodeId, Observed, Running};
 
 impl Lab {
+    /// Performs an action at the current instant. If the run already continues after that instant, this
+    /// starts a new branch and keeps the old one. Returns `false` if the action was refused; a notice then
+    /// gives the reason.
+    pub fn act(&mut self, action: Action) -> bool {
+        if let Some(why) = self.refusal(&action) {
+            self.tell(why, None);
+            return false;
+        }
+        if self.acts() {
+            return self.act_for_real(&action);
+        }
+        let at = self.run.position();
+        let before = self.before_acting();
+        let starts = self.awaits_first_move();
+        match self.run.act(action) {
+            Ok(event) => {
+                self.feed.credit_user(self.run.cluster().journal().get(event));
+                self.notice = None;
+                self.grow(before, at);
+                self.playing |= starts;
+                self.lesson_looks();
+                true
+            }
+            Err(error) => {
+                self.complain(i18n::complaint(&error));
+                false
+            }
+        }
+    }
+
     /// Performs the actions in order and stops at the first one that is refused.
     pub fn act_all(&mut self, actions: impl IntoIterator<Item = Action>) {
         for action in actions {

@@ -6,7 +6,7 @@ use crate::lab::branches::{BranchId, Branches, CHECKPOINTS};
 use crate::lab::command::Command;
 use crate::lab::texts;
 use crate::lab::{FEED_LINES, Invariants, Lab, Selection, conditions};
-use raft_sim::{Action, NodeId, Recording, Run, Settings, Stamp};
+use raft_sim::{NodeId, Recording, Run, Settings, Stamp};
 
 impl Lab {
     pub const fn branches(&self) -> &Branches {
@@ -20,36 +20,6 @@ impl Lab {
             return Some(&self.run);
         }
         self.branches.get(id)?.run()
-    }
-
-    /// Performs an action at the current instant. If the run already continues after that instant, this
-    /// starts a new branch and keeps the old one. Returns `false` if the action was refused; a notice then
-    /// gives the reason.
-    pub fn act(&mut self, action: Action) -> bool {
-        if let Some(why) = self.refusal(&action) {
-            self.notify(why, None);
-            return false;
-        }
-        if self.controls_real_cluster() {
-            return self.act_for_real(&action);
-        }
-        let at = self.run.position();
-        let before = self.before_acting();
-        let starts = self.awaits_first_move();
-        match self.run.act(action) {
-            Ok(event) => {
-                self.feed.credit_user(self.run.cluster().journal().get(event));
-                self.notice = None;
-                self.grow(before, at);
-                self.playing |= starts;
-                self.lesson_looks();
-                true
-            }
-            Err(error) => {
-                self.complain(i18n::complaint(&error));
-                false
-            }
-        }
     }
 
     /// Returns a copy of the run if the next action would replace a part of the run. If the action succeeds,
