@@ -4,6 +4,7 @@
 pub mod card;
 pub mod commands;
 pub mod form;
+mod geometry;
 pub mod hint;
 mod menu;
 pub mod menu_button;
@@ -11,3 +12,4 @@ pub mod place;
 pub mod sides;
 pub mod state;
 pub mod texts;
+mod view;

@@ -1,38 +1,21 @@
 //! UI state for actions on the stage: the open menu or card, the command form, and the chosen sides of a partition.
 
 use crate::browser::{self, later, window};
-use crate::features::actions::card::Card;
 use crate::features::actions::commands::on_node;
-use crate::features::actions::form::{FormPosition, FormRoom};
-use crate::features::actions::hint::Hints;
-use crate::features::actions::menu_button::MenuButton;
-use crate::features::actions::place::Surroundings;
-use crate::features::actions::sides::{Seat, Sides};
-use crate::features::actions::{menu, texts};
-use crate::features::command_button::CommandButton;
-use crate::features::inspector::view::MESSAGE_COMMANDS;
+use crate::features::actions::menu;
 use crate::features::layout::{Layout, Overlay, Panel};
-use crate::features::page::Page;
-use crate::features::pointer::{details, is_narrated};
+use crate::features::pointer::details;
 use crate::features::request::{Reply, Request};
 use crate::lab::command::{Command, Group};
 use crate::lab::{Lab, Selection};
 use crate::stage::Stage;
-use crate::stage::layout::Position;
-use crate::stage::pointer;
-use crate::ui::geometry::{Point, Rect};
 use crate::ui::widgets::focus;
-use raft_lessons::Kind;
-use raft_sim::{Instant, MessageId, NodeId, Observed};
+use raft_sim::{Instant, NodeId};
 use web_sys::Document;
 use yew::prelude::*;
 
-/// Height and half the width of the crown above a leader, in stage coordinates.
-const CROWN: (f64, f64) = (16.0, 14.0);
 /// Minimum radius at which nodes are large enough to click, in stage coordinates.
 const PRESSED_LEAST: f64 = 13.0;
-/// Distance between a node and the ring that shows its side of a partition, in pixels.
-const SIDE_RING: f64 = 5.0;
 /// Minimum window height for choosing partition sides on the stage, in pixels. In a smaller window, the stage
 /// scrolls, but the buttons over its nodes do not.
 const WINDOW_LEAST: f64 = 560.0;
@@ -65,13 +48,13 @@ pub enum Msg {
 #[derive(Debug)]
 pub struct Popovers {
     /// The node whose menu is open. It is not selected, because a selection changes the panels.
-    menu: Option<NodeId>,
+    pub(super) menu: Option<NodeId>,
     /// True if the run was playing before the user started to choose partition sides; `None` if the user is
     /// not choosing them.
-    choosing: Option<bool>,
+    pub(super) choosing: Option<bool>,
     /// The seed and the instant of the run that opening a message's card has paused.
     holds: Option<(u64, Instant)>,
-    send: Callback<Msg>,
+    pub(super) send: Callback<Msg>,
 }
 
 impl Popovers {
@@ -182,166 +165,6 @@ impl Popovers {
         }
         Request::CloseOverlay.into()
     }
-
-    /// Renders the cards, hints and forms on the stage.
-    pub fn view(&self, page: &Page, stage: &Stage) -> Html {
-        if self.choosing.is_some() {
-            return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_room(page, stage)} /></> };
-        }
-        let acts = !is_narrated(page.lab);
-        let cut = page.lab.cluster().links().filter(|link| link.cut);
-        let cuts = acts && page.facts.allowed.refusal(&[Kind::Cut]).is_none();
-        html! {
-            <>
-                if acts { { self.actions_view(page, stage) } }
-                <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {cuts}
-                       first={page.lab.followed().is_none() && !page.newcomer && !page.lab.controls_real_cluster()}
-                       compact={page.layout.compact} />
-                <FormPosition room={form_room(page, stage)} />
-            </>
-        }
-    }
-
-    fn actions_view(&self, page: &Page, stage: &Stage) -> Html {
-        let layout = stage.layout();
-        let positions = page
-            .lab
-            .cluster()
-            .node_ids()
-            .filter_map(|node| layout.position(node));
-        let discs = positions.map(|position| seen(stage, Rect::around(position.centre, layout.rim)));
-        let menu = self.menu.and_then(|node| Some((node, layout.position(node)?)));
-        let message = page.lab.message().filter(|_| !page.layout.compact);
-        let settled = self.send.reform(|()| Msg::Settled);
-        html! {
-            <>
-                <MenuButton discs={discs.collect::<Vec<_>>()} hidden={menu.is_some()} moves={stage.moves()}
-                            onopen={self.send.reform(Msg::OpenMenu)} onstale={settled.clone()} />
-                if let Some((node, position)) = menu {
-                    { menu::view(page, node, around(stage, position), stage.moves(), &self.send) }
-                } else if let Some(name) = message {
-                    { self.message_card(page, stage, name) }
-                }
-                if menu.is_some() && stage.moves() { <Later onlater={settled} /> }
-            </>
-        }
-    }
-
-    fn message_card(&self, page: &Page, stage: &Stage, message: MessageId) -> Html {
-        let name = pointer::name_of(message);
-        let commands = MESSAGE_COMMANDS.into_iter();
-        let commands = commands.filter(|command| *command != Command::DelayMessageMore);
-        let around = Surroundings {
-            target: Rect::default(),
-            ..around_all(stage, |_| true)
-        };
-        html! {
-            <Card key={format!("message {name}")} label={texts::MESSAGE_ACTIONS} of={format!("[data-message=\"{name}\"]")}
-                  {around} onclose={self.send.reform(|()| Msg::Close)}>
-                { for commands.map(|command| card_button(page, command, self.send.reform(Msg::Treat))) }
-                if !page.layout.shows(Panel::Inspector) || page.newcomer {
-                    { menu::details_button(Selection::Message(message), &self.send) }
-                }
-                if page.lab.followed().is_none() {
-                    <Held onhold={self.send.reform(Msg::Hold)} />
-                }
-            </Card>
-        }
-    }
-
-    fn sides_view(&self, page: &Page, stage: &Stage) -> Html {
-        let layout = stage.layout();
-        let members = page.lab.members();
-        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, position)| {
-            let disc = seen(stage, Rect::around(position.centre, layout.rim));
-            Seat {
-                node,
-                centre: Point::new(
-                    f64::midpoint(disc.left, disc.right),
-                    f64::midpoint(disc.top, disc.bottom),
-                ),
-                radius: disc.width() / 2.0 + SIDE_RING,
-                votes: members.is_voter(node),
-            }
-        });
-        html! {
-            <Sides seats={seats.collect::<Vec<_>>()} leader={page.lab.cluster().leader()}
-                   onsplit={self.send.reform(|side| Msg::Chosen(Some(side)))}
-                   oncancel={self.send.reform(|()| Msg::Chosen(None))} />
-        }
-    }
-}
-
-/// Area for the command form; `None` if it is hidden or does not fit.
-fn form_room(page: &Page, stage: &Stage) -> Option<FormRoom> {
-    if is_narrated(page.lab) || Command::Write.refusal(&page.facts).is_some() {
-        return None;
-    }
-    let layout = stage.layout();
-    let field = layout.form?;
-    let pixels = seen(stage, field);
-    Some(FormRoom {
-        field: pixels,
-        words: seen(stage, layout.client.label),
-        scale: pixels.width() / field.width(),
-    })
-}
-
-fn card_button(page: &Page, command: Command, onclick: Callback<Command>) -> Html {
-    html! {
-        <CommandButton key={command.name()} {command} facts={page.facts} {onclick} />
-    }
-}
-
-/// Areas to consider when placing a node's card.
-fn around(stage: &Stage, of: &Position) -> Surroundings {
-    let rim = stage.layout().rim;
-    let mut around = around_all(stage, |position| position != of);
-    around.target = seen(stage, Rect::around(of.centre, rim));
-    let Point { x, y } = of.centre;
-    let crown = Rect::new(x - CROWN.1, y - rim - CROWN.0, x + CROWN.1, y - rim);
-    around.own = vec![seen(stage, crown), seen(stage, of.label)];
-    around
-}
-
-/// Areas on the stage that a card should not cover. `these` selects the nodes to include.
-fn around_all(stage: &Stage, these: impl Fn(&Position) -> bool) -> Surroundings {
-    let (layout, insets) = (stage.layout(), stage.insets());
-    let nodes = layout.nodes.iter().filter(|position| these(position));
-    let (discs, labels): (Vec<_>, Vec<_>) = nodes
-        .map(|position| {
-            (
-                seen(stage, Rect::around(position.centre, layout.rim)),
-                position.label,
-            )
-        })
-        .unzip();
-    let client = Rect::around(layout.client.centre, layout.client_radius);
-    let room = Rect::new(0.0, 0.0, layout.size.width, layout.size.height);
-    let head = Rect {
-        bottom: insets.top,
-        ..room
-    };
-    let foot = Rect {
-        top: room.bottom - insets.bottom,
-        ..room
-    };
-    let things = labels
-        .into_iter()
-        .chain([client, layout.client.label, head, foot]);
-    Surroundings {
-        nodes: discs,
-        others: things.map(|thing| seen(stage, thing)).collect(),
-        room: seen(stage, room),
-        ..Surroundings::default()
-    }
-}
-
-/// Converts stage coordinates to pixels relative to the top left corner of the stage's element.
-fn seen(stage: &Stage, part: Rect) -> Rect {
-    let from = stage.outside(Point::new(part.left, part.top));
-    let to = stage.outside(Point::new(part.right, part.bottom));
-    Rect::new(from.x, from.y, to.x, to.y)
 }
 
 /// Moves the focus to the side panel if the button that opens it was pressed with the keyboard. After a mouse
@@ -358,37 +181,6 @@ fn follow_into_panel() {
             focus(&first);
         }
     });
-}
-
-#[derive(Properties, PartialEq)]
-struct HeldProps {
-    /// Called with `true` when the component appears, and with `false` when it is removed.
-    onhold: Callback<bool>,
-}
-
-/// Pauses the run while this component is mounted. Otherwise a message in flight would arrive before the user
-/// can choose an action. Renders nothing.
-#[component]
-fn Held(props: &HeldProps) -> Html {
-    let hold = props.onhold.clone();
-    use_effect_with((), move |()| {
-        hold.emit(true);
-        move || hold.emit(false)
-    });
-    html! {}
-}
-
-#[derive(Properties, PartialEq)]
-struct LaterProps {
-    onlater: Callback<()>,
-}
-
-/// Calls `onlater` 60 ms after each render. Renders nothing itself.
-#[component]
-fn Later(props: &LaterProps) -> Html {
-    let later = props.onlater.clone();
-    use_effect(move || browser::later(60, move || later.emit(())));
-    html! {}
 }
 
 #[cfg(test)]

@@ -1,0 +1,154 @@
+//! Renders the actions on the stage: the open menu or card, hints, the command form and the sides of a partition.
+
+use crate::browser;
+use crate::features::actions::card::Card;
+use crate::features::actions::form::FormPlace;
+use crate::features::actions::geometry::{around, around_all, form_room, seen};
+use crate::features::actions::hint::Hints;
+use crate::features::actions::menu_button::MenuButton;
+use crate::features::actions::place::Surroundings;
+use crate::features::actions::sides::{Seat, Sides};
+use crate::features::actions::state::{Msg, Popovers};
+use crate::features::actions::{menu, texts};
+use crate::features::command_button::CommandButton;
+use crate::features::inspector::view::MESSAGE_COMMANDS;
+use crate::features::layout::Panel;
+use crate::features::page::Page;
+use crate::features::pointer::is_narrated;
+use crate::lab::Selection;
+use crate::lab::command::Command;
+use crate::stage::Stage;
+use crate::stage::pointer;
+use crate::ui::geometry::{Point, Rect};
+use raft_lessons::Kind;
+use raft_sim::{MessageId, NodeId, Observed};
+use yew::prelude::*;
+
+/// Distance between a node and the ring that shows its side of a partition, in pixels.
+const SIDE_RING: f64 = 5.0;
+
+impl Popovers {
+    /// Renders the cards, hints and forms on the stage.
+    pub fn view(&self, page: &Page, stage: &Stage) -> Html {
+        if self.choosing.is_some() {
+            return html! { <>{ self.sides_view(page, stage) }<FormPlace room={form_room(page, stage)} /></> };
+        }
+        let acts = !is_narrated(page.lab);
+        let cut = page.lab.cluster().links().filter(|link| link.cut);
+        let cuts = acts && page.facts.allowed.refusal(&[Kind::Cut]).is_none();
+        html! {
+            <>
+                if acts { { self.actions_view(page, stage) } }
+                <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {cuts}
+                       first={page.lab.followed().is_none() && !page.newcomer && !page.lab.acts()} compact={page.layout.compact} />
+                <FormPlace room={form_room(page, stage)} />
+            </>
+        }
+    }
+
+    fn actions_view(&self, page: &Page, stage: &Stage) -> Html {
+        let layout = stage.layout();
+        let places = page
+            .lab
+            .cluster()
+            .node_ids()
+            .filter_map(|node| layout.place(node));
+        let discs = places.map(|place| seen(stage, Rect::around(place.centre, layout.rim)));
+        let menu = self.menu.and_then(|node| Some((node, layout.place(node)?)));
+        let message = page.lab.message().filter(|_| !page.layout.compact);
+        let settled = self.send.reform(|()| Msg::Settled);
+        html! {
+            <>
+                <MenuButton discs={discs.collect::<Vec<_>>()} hidden={menu.is_some()} moves={stage.moves()}
+                            onopen={self.send.reform(Msg::OpenMenu)} onstale={settled.clone()} />
+                if let Some((node, place)) = menu {
+                    { menu::view(page, node, around(stage, place), stage.moves(), &self.send) }
+                } else if let Some(name) = message {
+                    { self.message_card(page, stage, name) }
+                }
+                if menu.is_some() && stage.moves() { <Later onlater={settled} /> }
+            </>
+        }
+    }
+
+    fn message_card(&self, page: &Page, stage: &Stage, message: MessageId) -> Html {
+        let name = pointer::name_of(message);
+        let commands = MESSAGE_COMMANDS.into_iter();
+        let commands = commands.filter(|command| *command != Command::DelayMessageMore);
+        let around = Surroundings {
+            target: Rect::default(),
+            ..around_all(stage, |_| true)
+        };
+        html! {
+            <Card key={format!("message {name}")} label={texts::MESSAGE_ACTIONS} of={format!("[data-message=\"{name}\"]")}
+                  {around} onclose={self.send.reform(|()| Msg::Close)}>
+                { for commands.map(|command| card_button(page, command, self.send.reform(Msg::Treat))) }
+                if !page.layout.shows(Panel::Inspector) || page.newcomer {
+                    { menu::details_button(Selection::Message(message), &self.send) }
+                }
+                if page.lab.followed().is_none() {
+                    <Held onhold={self.send.reform(Msg::Hold)} />
+                }
+            </Card>
+        }
+    }
+
+    fn sides_view(&self, page: &Page, stage: &Stage) -> Html {
+        let layout = stage.layout();
+        let members = page.lab.members();
+        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, place)| {
+            let disc = seen(stage, Rect::around(place.centre, layout.rim));
+            Seat {
+                node,
+                centre: Point::new(
+                    f64::midpoint(disc.left, disc.right),
+                    f64::midpoint(disc.top, disc.bottom),
+                ),
+                radius: disc.width() / 2.0 + SIDE_RING,
+                votes: members.is_voter(node),
+            }
+        });
+        html! {
+            <Sides seats={seats.collect::<Vec<_>>()} leader={page.lab.cluster().leader()}
+                   onsplit={self.send.reform(|side| Msg::Chosen(Some(side)))}
+                   oncancel={self.send.reform(|()| Msg::Chosen(None))} />
+        }
+    }
+}
+
+fn card_button(page: &Page, command: Command, onclick: Callback<Command>) -> Html {
+    html! {
+        <CommandButton key={command.name()} {command} facts={page.facts} {onclick} />
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct HeldProps {
+    /// Called with `true` when the component appears, and with `false` when it is removed.
+    onhold: Callback<bool>,
+}
+
+/// Pauses the run while this component is mounted. Otherwise a message in flight would arrive before the user
+/// can choose an action. Renders nothing.
+#[component]
+fn Held(props: &HeldProps) -> Html {
+    let hold = props.onhold.clone();
+    use_effect_with((), move |()| {
+        hold.emit(true);
+        move || hold.emit(false)
+    });
+    html! {}
+}
+
+#[derive(Properties, PartialEq)]
+struct LaterProps {
+    onlater: Callback<()>,
+}
+
+/// Calls `onlater` 60 ms after each render. Renders nothing itself.
+#[component]
+fn Later(props: &LaterProps) -> Html {
+    let later = props.onlater.clone();
+    use_effect(move || browser::later(60, move || later.emit(())));
+    html! {}
+}
