@@ -1,6 +1,8 @@
 //! A lint that keeps the layers of `web` apart. ARCHITECTURE.md describes them.
 
-use super::{Source, assert_clean};
+use std::collections::BTreeSet;
+
+use super::{Source, assert_clean, sources};
 
 /// The directories of `web/src`, from the top down. Each may import only its own level and those below it.
 const LAYERS: &[&[&str]] = &[
@@ -14,6 +16,31 @@ const LAYERS: &[&[&str]] = &[
 #[test]
 fn layers_of_web_import_only_downwards() {
     assert_clean(upward_imports);
+}
+
+#[test]
+fn features_of_web_do_not_import_each_other() {
+    let all = sources("web/src/features");
+    let pairs: BTreeSet<_> = all.iter().flat_map(feature_imports).collect();
+    assert!(!pairs.is_empty());
+    let is_mutual = |&&(a, b): &&(&str, &str)| a < b && pairs.contains(&(b, a));
+    let mutual: Vec<_> = pairs.iter().filter(is_mutual).collect();
+    assert!(
+        mutual.is_empty(),
+        "features import each other: {mutual:?}: move the shared item, or pass it as an argument"
+    );
+}
+
+/// Returns a pair (this file's feature, imported feature) for each path `features::NAME` outside tests.
+fn feature_imports(source: &Source) -> Vec<(&str, &str)> {
+    let path = source.name.strip_prefix("web/src/features/");
+    let path = path.filter(|_| source.is_rust() && !source.is_test());
+    let feature = path.and_then(|path| words(path).next());
+    let code = source.text.split("#[cfg(test)]\nmod tests {").next();
+    let lines = code.unwrap_or_default().lines();
+    let lines = lines.filter(|line| !line.trim_start().starts_with("//"));
+    let paths = lines.flat_map(|line| line.split("features::").skip(1));
+    paths.filter_map(|path| feature.zip(words(path).next())).collect()
 }
 
 /// Reports imports of a higher layer, and `impl App` outside `app`. Unit tests may use any layer.
