@@ -14,10 +14,10 @@ impl Lab {
     /// gives the reason.
     pub fn act(&mut self, action: Action) -> bool {
         if let Some(why) = self.refusal(&action) {
-            self.tell(why, None);
+            self.notify(why, None);
             return false;
         }
-        if self.acts() {
+        if self.controls_real_cluster() {
             return self.act_for_real(&action);
         }
         let at = self.run.position();

@@ -6,7 +6,7 @@ use crate::features::page::Page;
 use crate::features::pointer::is_narrated;
 use crate::lab::command::Command;
 use crate::stage::Stage;
-use crate::stage::layout::Place;
+use crate::stage::layout::Position;
 use crate::ui::geometry::{Point, Rect};
 
 /// Height and half the width of the crown above a leader, in stage coordinates.
@@ -28,9 +28,9 @@ pub(super) fn form_room(page: &Page, stage: &Stage) -> Option<FormRoom> {
 }
 
 /// Areas to consider when placing a node's card.
-pub(super) fn around(stage: &Stage, of: &Place) -> Surroundings {
+pub(super) fn around(stage: &Stage, of: &Position) -> Surroundings {
     let rim = stage.layout().rim;
-    let mut around = around_all(stage, |place| place != of);
+    let mut around = around_all(stage, |position| position != of);
     around.target = seen(stage, Rect::around(of.centre, rim));
     let Point { x, y } = of.centre;
     let crown = Rect::new(x - CROWN.1, y - rim - CROWN.0, x + CROWN.1, y - rim);
@@ -39,11 +39,16 @@ pub(super) fn around(stage: &Stage, of: &Place) -> Surroundings {
 }
 
 /// Areas on the stage that a card should not cover. `these` selects the nodes to include.
-pub(super) fn around_all(stage: &Stage, these: impl Fn(&Place) -> bool) -> Surroundings {
+pub(super) fn around_all(stage: &Stage, these: impl Fn(&Position) -> bool) -> Surroundings {
     let (layout, insets) = (stage.layout(), stage.insets());
-    let nodes = layout.nodes.iter().filter(|place| these(place));
+    let nodes = layout.nodes.iter().filter(|position| these(position));
     let (discs, labels): (Vec<_>, Vec<_>) = nodes
-        .map(|place| (seen(stage, Rect::around(place.centre, layout.rim)), place.label))
+        .map(|position| {
+            (
+                seen(stage, Rect::around(position.centre, layout.rim)),
+                position.label,
+            )
+        })
         .unzip();
     let client = Rect::around(layout.client.centre, layout.client_radius);
     let room = Rect::new(0.0, 0.0, layout.size.width, layout.size.height);

@@ -2,7 +2,7 @@
 
 use crate::browser;
 use crate::features::actions::card::Card;
-use crate::features::actions::form::FormPlace;
+use crate::features::actions::form::FormPosition;
 use crate::features::actions::geometry::{around, around_all, form_room, seen};
 use crate::features::actions::hint::Hints;
 use crate::features::actions::menu_button::MenuButton;
@@ -31,7 +31,7 @@ impl Popovers {
     /// Renders the cards, hints and forms on the stage.
     pub fn view(&self, page: &Page, stage: &Stage) -> Html {
         if self.choosing.is_some() {
-            return html! { <>{ self.sides_view(page, stage) }<FormPlace room={form_room(page, stage)} /></> };
+            return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_room(page, stage)} /></> };
         }
         let acts = !is_narrated(page.lab);
         let cut = page.lab.cluster().links().filter(|link| link.cut);
@@ -40,29 +40,29 @@ impl Popovers {
             <>
                 if acts { { self.actions_view(page, stage) } }
                 <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {cuts}
-                       first={page.lab.followed().is_none() && !page.newcomer && !page.lab.acts()} compact={page.layout.compact} />
-                <FormPlace room={form_room(page, stage)} />
+                       first={page.lab.followed().is_none() && !page.newcomer && !page.lab.controls_real_cluster()} compact={page.layout.compact} />
+                <FormPosition room={form_room(page, stage)} />
             </>
         }
     }
 
     fn actions_view(&self, page: &Page, stage: &Stage) -> Html {
         let layout = stage.layout();
-        let places = page
+        let positions = page
             .lab
             .cluster()
             .node_ids()
-            .filter_map(|node| layout.place(node));
-        let discs = places.map(|place| seen(stage, Rect::around(place.centre, layout.rim)));
-        let menu = self.menu.and_then(|node| Some((node, layout.place(node)?)));
+            .filter_map(|node| layout.position(node));
+        let discs = positions.map(|position| seen(stage, Rect::around(position.centre, layout.rim)));
+        let menu = self.menu.and_then(|node| Some((node, layout.position(node)?)));
         let message = page.lab.message().filter(|_| !page.layout.compact);
         let settled = self.send.reform(|()| Msg::Settled);
         html! {
             <>
                 <MenuButton discs={discs.collect::<Vec<_>>()} hidden={menu.is_some()} moves={stage.moves()}
                             onopen={self.send.reform(Msg::OpenMenu)} onstale={settled.clone()} />
-                if let Some((node, place)) = menu {
-                    { menu::view(page, node, around(stage, place), stage.moves(), &self.send) }
+                if let Some((node, position)) = menu {
+                    { menu::view(page, node, around(stage, position), stage.moves(), &self.send) }
                 } else if let Some(name) = message {
                     { self.message_card(page, stage, name) }
                 }
@@ -96,8 +96,8 @@ impl Popovers {
     fn sides_view(&self, page: &Page, stage: &Stage) -> Html {
         let layout = stage.layout();
         let members = page.lab.members();
-        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, place)| {
-            let disc = seen(stage, Rect::around(place.centre, layout.rim));
+        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, position)| {
+            let disc = seen(stage, Rect::around(position.centre, layout.rim));
             Seat {
                 node,
                 centre: Point::new(

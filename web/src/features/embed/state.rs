@@ -4,7 +4,7 @@ use crate::browser::listen::VisibilityObserver;
 use crate::browser::{address, later, now};
 use crate::features::command_button::CommandButton;
 use crate::features::embed::host::Host;
-use crate::features::embed::talk::{Ask, Fault, Pace, State, Tell, Turn};
+use crate::features::embed::talk::{Ask, Fault, Outgoing, Pace, State, Turn};
 use crate::features::embed::texts;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};

@@ -140,6 +140,6 @@ fn notify_proof(recording: &Recording, lab: &mut Lab) {
     };
     if let Some(challenge) = OpenLesson::challenge(number) {
         let title = challenge.title.plain(language());
-        lab.tell(i18n::proves(&title, moves, challenge.par), None);
+        lab.notify(i18n::proves(&title, moves, challenge.par), None);
     }
 }
