@@ -86,7 +86,7 @@ fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
             "cargo::rerun-if-changed={}",
             directory.join("index.html").display()
         );
-        return in_folder(directory);
+        return in_directory(directory);
     }
     println!("cargo::rerun-if-changed=page.bin");
     let files = fs::read("page.bin").ok().and_then(|archive| in_archive(&archive));
@@ -100,12 +100,17 @@ fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
 /// Files of the published site that the page itself does not use.
 const PUBLISHED_ONLY: [&str; 2] = ["SHA256SUMS", "changes.html"];
 
-fn in_folder(folder: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
+fn in_directory(directory: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
     let mut files = Vec::new();
-    let missing = |error| io::Error::other(format!("cannot read the page in {}: {error}", folder.display()));
-    for entry in fs::read_dir(folder).map_err(missing)? {
+    let missing = |error| {
+        io::Error::other(format!(
+            "cannot read the page in {}: {error}",
+            directory.display()
+        ))
+    };
+    for entry in fs::read_dir(directory).map_err(missing)? {
         let path = entry?.path();
-        // Skip folders: their files belong to other pages.
+        // Skip directories: their files belong to other pages.
         if path.is_dir() {
             continue;
         }

@@ -9,7 +9,7 @@ use crate::script::Script;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Replays all test data in `path`: one file, or all `.txt` files in a directory and its subfolders.
+/// Replays all test data in `path`: one file, or all `.txt` files in a directory and its subdirectories.
 ///
 /// # Errors
 /// The path cannot be read, or the directory contains no test data. Errors in a single file are in the report of

@@ -69,7 +69,7 @@ fn script_with_an_unknown_command_fails() {
 }
 
 #[test]
-fn folder_without_test_data_is_an_error() {
+fn directory_without_test_data_is_an_error() {
     let path = directory("empty");
     assert!(matches!(
         etcd_conformance::run(&path),

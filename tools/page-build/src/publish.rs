@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn checksums_include_files_in_subfolders() {
+    fn checksums_include_files_in_subdirectories() {
         let directory = std::env::temp_dir().join(format!("publish-{}", std::process::id()));
         std::fs::create_dir_all(directory.join("inner")).unwrap();
         std::fs::write(directory.join("inner/abc"), "abc").unwrap();

@@ -21,7 +21,7 @@ use std::path::Path;
 use std::time::{Duration, SystemTime};
 
 /// The directory for the certificates if the config file names none. It is next to that file.
-pub(crate) const FOLDER: &str = "certs";
+pub(crate) const DIRECTORY: &str = "certs";
 /// Days for which the certificate of a node is valid.
 pub(crate) const DAYS: u64 = 365;
 /// Days for which the certificate of the authority is valid.
@@ -51,7 +51,7 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     let directory = config
         .certificates
         .clone()
-        .unwrap_or_else(|| path.with_file_name(FOLDER));
+        .unwrap_or_else(|| path.with_file_name(DIRECTORY));
     let made = make(&config, &directory, args.days)?;
     let shown = directory.display();
     if made.is_empty() {
@@ -69,7 +69,7 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     }
     if config.certificates.is_none() {
         note(&format!(
-            "the nodes do not use the certificates yet: write certificates = \"{FOLDER}\" at the top of {}, then restart all nodes",
+            "the nodes do not use the certificates yet: write certificates = \"{DIRECTORY}\" at the top of {}, then restart all nodes",
             path.display()
         ));
     }

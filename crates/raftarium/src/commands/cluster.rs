@@ -64,8 +64,8 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
         }
         check_ports(&config, &[])?;
         if up.tls {
-            certs::make(&config, &up.data.join(certs::FOLDER), certs::DAYS)?;
-            config.certificates = Some(certs::FOLDER.into());
+            certs::make(&config, &up.data.join(certs::DIRECTORY), certs::DAYS)?;
+            config.certificates = Some(certs::DIRECTORY.into());
         }
         write(&config, &path)?;
     }

@@ -8,7 +8,7 @@ use crate::interrupt::Stop;
 use crate::output::file::Destination;
 use crate::output::terminal;
 use crate::recording::load;
-use crate::recording::save::RunFolder;
+use crate::recording::save::RunDirectory;
 use crate::{Common, Outcome};
 use raft_sim::faults::FaultRunOutcome;
 use serde::Serialize;
@@ -78,7 +78,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             results: &results,
         });
     } else {
-        let reproductions = results.reproduce_first(&RunFolder::Temporary, (common, stop));
+        let reproductions = results.reproduce_first(&RunDirectory::Temporary, (common, stop));
         print_report(&results, &reproductions, &missing);
     }
     let outcome = if stop.is_set() {

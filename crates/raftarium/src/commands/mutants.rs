@@ -13,7 +13,7 @@ use crate::fault_runs::plan::PlanArgs;
 use crate::interrupt::Stop;
 use crate::output::progress::Progress;
 use crate::output::terminal;
-use crate::recording::save::{RunFolder, SavedRun};
+use crate::recording::save::{RunDirectory, SavedRun};
 use crate::{Common, Outcome};
 use hunt::Hunt;
 use raft_sim::mutants::Mutant;
@@ -113,12 +113,12 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         return Ok(Outcome::Success);
     }
     let plan = args.plan.plan();
-    let folder = match &args.keep {
-        Some(_) => Some(RunFolder::of(args.keep.as_ref())?),
+    let directory = match &args.keep {
+        Some(_) => Some(RunDirectory::of(args.keep.as_ref())?),
         None => None,
     };
     let mut progress = Progress::of(Some(rules.len() as u64), "rules");
-    let hunt = Hunt::new(args, &plan, folder.as_ref(), common, stop);
+    let hunt = Hunt::new(args, &plan, directory.as_ref(), common, stop);
     let rows = hunt.hunt_all(&rules, &mut progress);
     let events: u64 = rows.iter().map(|row| row.events).sum();
     let correct = hunt.run_correct(events, rows.len() as u64, &mut progress)?;

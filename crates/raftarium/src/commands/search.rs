@@ -10,7 +10,7 @@ use crate::output::file::Destination;
 use crate::output::format::{many, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
-use crate::recording::save::{RunFolder, SavedRun, quoted};
+use crate::recording::save::{RunDirectory, SavedRun, quoted};
 use crate::{Common, Outcome};
 use raft_sim::goal::Goal;
 use raft_sim::search::{Found, SearchProgress};
@@ -91,7 +91,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             return SavedRun::at(run, destination, common, stop);
         }
         let name = format!("{}-{}", args.goal, found.number);
-        SavedRun::in_folder(run, (&RunFolder::Temporary, &name), common, stop)
+        SavedRun::in_directory(run, (&RunDirectory::Temporary, &name), common, stop)
     });
     // Without `--out`, a failure to save the run is not an error, because the user can reproduce the run from
     // its number or its link.

@@ -10,7 +10,7 @@ use crate::output::format::{grouped, many};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
 use crate::recording::load::{RECORDING, load};
-use crate::recording::save::{RunFolder, SavedRun};
+use crate::recording::save::{RunDirectory, SavedRun};
 use crate::{Common, Outcome};
 use raft_sim::ReplayError;
 use raft_sim::goal::Goal;
@@ -121,7 +121,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         SavedRun::at(run, destination, common, stop)
     } else {
         let name = format!("{}-small", stem(&args.recording));
-        SavedRun::in_folder(run, (&RunFolder::Temporary, &name), common, stop)
+        SavedRun::in_directory(run, (&RunDirectory::Temporary, &name), common, stop)
     };
     let error = saved.error.clone();
     let document = Document {

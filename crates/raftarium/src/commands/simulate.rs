@@ -16,7 +16,7 @@ use crate::output::file::Destination;
 use crate::output::format::many;
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, WARN, say};
-use crate::recording::save::RunFolder;
+use crate::recording::save::RunDirectory;
 use crate::{Common, Outcome};
 use raft_sim::faults::{CoverageMark, FaultProfile, FaultRunOutcome};
 pub(crate) use report::print as print_report;
@@ -96,7 +96,7 @@ struct Document<'a> {
 pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
     let (whole, batch) = args.batch()?;
     let destination = Destination::of(args.out.as_ref(), common)?;
-    let folder = RunFolder::of(args.keep.as_ref())?;
+    let directory = RunDirectory::of(args.keep.as_ref())?;
     let corners = corner_cases(&whole, &batch);
     let runs = batch.numbers.end - batch.numbers.start + corners.end - corners.start;
     let mut progress = Progress::of(Some(runs), "runs");
@@ -136,7 +136,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     results.set_ranges(ShardedRange::new(&whole, args.shard), &corners, skipped);
     let written = destination.map_or(Ok(()), |destination| destination.write(results.to_json(), stop));
     let error = written.err().map(|error| error.to_string());
-    let reproductions = results.reproduce_first(&folder, (common, stop));
+    let reproductions = results.reproduce_first(&directory, (common, stop));
     let seconds = progress.elapsed_seconds();
     if common.json {
         terminal::json(&Document {

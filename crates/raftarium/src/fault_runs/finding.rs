@@ -5,7 +5,7 @@ use crate::fault_runs::plan::Plan;
 use crate::interrupt::Stop;
 use crate::output::format::{invariant_title, seconds};
 use crate::output::terminal::{BAD, BOLD, say};
-use crate::recording::save::{RunFolder, SavedRun};
+use crate::recording::save::{RunDirectory, SavedRun};
 use raft_sim::faults::{Failure, FaultRun};
 use raft_sim::{EventId, Instant, NodeId, Observed, Record, Recording, letter};
 use serde::{Deserialize, Serialize};
@@ -86,7 +86,7 @@ impl Finding {
         &self,
         plan: &Plan,
         recording: Option<&Recording>,
-        folder: &RunFolder,
+        directory: &RunDirectory,
         (common, stop): (&Common, &Stop),
     ) -> Reproduction {
         let (name, event) = (format!("storm-{}", self.number), self.event.map(EventId));
@@ -94,7 +94,8 @@ impl Finding {
             finding: self.clone(),
             commit: crate::COMMIT,
             again: self.command(plan),
-            saved: recording.map(|run| SavedRun::in_folder((run, event), (folder, &name), common, stop)),
+            saved: recording
+                .map(|run| SavedRun::in_directory((run, event), (directory, &name), common, stop)),
         }
     }
 

@@ -6,7 +6,7 @@ use crate::fault_runs::finding::{Finding, Reproduction};
 use crate::fault_runs::plan::Plan;
 use crate::fault_runs::shard::{MissingRuns, NumberRange, ShardedRange, gaps};
 use crate::interrupt::Stop;
-use crate::recording::save::RunFolder;
+use crate::recording::save::RunDirectory;
 use raft_sim::Recording;
 use raft_sim::faults::{self, CoverageMark, FaultRun, FaultRunOutcome};
 use raft_sim::metrics::Distribution;
@@ -203,13 +203,13 @@ impl Results {
     /// repeated first, unless the command is interrupted.
     pub(crate) fn reproduce_first(
         &self,
-        folder: &RunFolder,
+        directory: &RunDirectory,
         (common, stop): (&Common, &Stop),
     ) -> Vec<Reproduction> {
         let reproduce = |finding: &Finding| {
             let known = self.recordings.get(&finding.number).cloned();
             let run = known.or_else(|| Some(self.plan.run(finding.number, stop)?.recording()));
-            finding.reproduce(&self.plan, run.as_ref(), folder, (common, stop))
+            finding.reproduce(&self.plan, run.as_ref(), directory, (common, stop))
         };
         self.findings.iter().take(REPRODUCED_MAX).map(reproduce).collect()
     }

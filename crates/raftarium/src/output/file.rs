@@ -51,10 +51,10 @@ impl Destination {
     }
 }
 
-/// Checks that a folder can be used or created.
-pub(crate) fn check_folder(folder: &Path) -> Result<(), Error> {
-    let existing = folder.ancestors().find(|folder| folder.exists());
-    check_writable_folder(existing.unwrap_or(Path::new("."))).map_err(|why| cannot_write(folder, why))
+/// Checks that a directory can be used or created.
+pub(crate) fn check_directory(directory: &Path) -> Result<(), Error> {
+    let existing = directory.ancestors().find(|directory| directory.exists());
+    check_writable_directory(existing.unwrap_or(Path::new("."))).map_err(|why| cannot_write(directory, why))
 }
 
 fn cannot_write(path: &Path, why: String) -> Error {
@@ -69,26 +69,26 @@ fn check(path: &Path) -> Result<(), String> {
         Ok(_) => platform::may_write(path).map_err(|error| reason(&error)),
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let mut new = path.to_path_buf();
-            // If `path` is a link to a missing file, that file's folder must be writable.
+            // If `path` is a link to a missing file, that file's directory must be writable.
             while let Ok(to) = fs::read_link(&new) {
                 new = new.parent().unwrap_or(Path::new("")).join(to);
             }
             if new.file_name().is_none() || new.to_string_lossy().ends_with('/') {
                 return Err("it does not name a file".to_owned());
             }
-            let folder = new.parent().filter(|folder| !folder.as_os_str().is_empty());
-            check_writable_folder(folder.unwrap_or(Path::new(".")))
+            let directory = new.parent().filter(|directory| !directory.as_os_str().is_empty());
+            check_writable_directory(directory.unwrap_or(Path::new(".")))
         }
         Err(error) => Err(reason(&error)),
     }
 }
 
-/// Checks that files can be created in a folder. The error says why they cannot.
-fn check_writable_folder(folder: &Path) -> Result<(), String> {
-    let shown = folder.display();
-    match fs::metadata(folder) {
+/// Checks that files can be created in a directory. The error says why they cannot.
+fn check_writable_directory(directory: &Path) -> Result<(), String> {
+    let shown = directory.display();
+    match fs::metadata(directory) {
         Ok(existing) if existing.is_dir() => {
-            platform::may_write(folder).map_err(|error| format!("folder {shown}: {}", reason(&error)))
+            platform::may_write(directory).map_err(|error| format!("folder {shown}: {}", reason(&error)))
         }
         Ok(_) => Err(format!("{shown} is not a folder")),
         Err(error) if error.kind() == ErrorKind::NotFound => Err(format!("there is no folder {shown}")),
@@ -111,7 +111,7 @@ fn write(path: &Path, bytes: &[u8]) -> std::io::Result<()> {
 /// Writes a new file next to the old one, and then renames it to the old name. So no reader sees a partial
 /// result, and a full disk does not destroy the old file. Returns `None` if the old file must be overwritten
 /// instead: because the new one would not have the same owner, links or type, or because this user cannot
-/// create files in the folder.
+/// create files in the directory.
 fn replace(path: &Path, bytes: &[u8]) -> Option<std::io::Result<()>> {
     let real = match fs::canonicalize(path) {
         Ok(real) => real,

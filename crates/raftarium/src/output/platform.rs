@@ -9,7 +9,7 @@ mod system {
     use std::os::unix::fs::{DirBuilderExt, FileTypeExt, MetadataExt, OpenOptionsExt};
     use std::path::Path;
 
-    /// Fails if this user cannot write to the file, or cannot create files in the folder.
+    /// Fails if this user cannot write to the file, or cannot create files in the directory.
     pub(crate) fn may_write(path: &Path) -> std::io::Result<()> {
         let wanted = if path.is_dir() {
             Access::WRITE_OK | Access::EXEC_OK
@@ -50,10 +50,10 @@ mod system {
         options.write(true).create_new(true).mode(0o600).open(path)
     }
 
-    /// Creates a folder that only this user can read. Fails if the folder exists and belongs to another user.
-    pub(crate) fn own_folder(path: &Path) -> std::io::Result<()> {
-        let mut folder = std::fs::DirBuilder::new();
-        folder.recursive(true).mode(0o700).create(path)?;
+    /// Creates a directory that only this user can read. Fails if it exists and belongs to another user.
+    pub(crate) fn own_directory(path: &Path) -> std::io::Result<()> {
+        let mut directory = std::fs::DirBuilder::new();
+        directory.recursive(true).mode(0o700).create(path)?;
         if path.symlink_metadata()?.uid() == rustix::process::geteuid().as_raw() {
             return Ok(());
         }
@@ -85,7 +85,7 @@ mod system {
         false
     }
 
-    /// Returns a constant, because outside Unix each user has their own temporary folder.
+    /// Returns a constant, because outside Unix each user has their own temporary directory.
     pub(crate) fn user() -> String {
         "runs".to_owned()
     }
@@ -94,7 +94,7 @@ mod system {
         std::fs::File::create_new(path)
     }
 
-    pub(crate) fn own_folder(path: &Path) -> std::io::Result<()> {
+    pub(crate) fn own_directory(path: &Path) -> std::io::Result<()> {
         std::fs::create_dir_all(path)
     }
 }

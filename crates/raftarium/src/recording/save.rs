@@ -24,44 +24,48 @@ pub(crate) struct SavedRun {
     pub error: Option<String>,
 }
 
-/// The folder in which runs are saved.
+/// The directory in which runs are saved.
 #[derive(Clone, Debug)]
-pub(crate) enum RunFolder {
-    /// The folder of `--keep`.
+pub(crate) enum RunDirectory {
+    /// The directory of `--keep`.
     Chosen(PathBuf),
-    /// This user's folder in the system's temporary folder. File names contain the run's fingerprint, so a
-    /// command does not overwrite the files of earlier commands.
+    /// This user's directory in the system's temporary directory. File names contain the run's fingerprint,
+    /// so a command does not overwrite the files of earlier commands.
     Temporary,
 }
 
-impl RunFolder {
-    /// Returns the folder of `--keep`, or the temporary one. Fails if the chosen folder cannot be used.
+impl RunDirectory {
+    /// Returns the directory of `--keep`, or the temporary one. Fails if the chosen directory cannot be used.
     pub(crate) fn of(chosen: Option<&PathBuf>) -> Result<Self, Error> {
-        let Some(folder) = chosen else {
+        let Some(directory) = chosen else {
             return Ok(Self::Temporary);
         };
-        file::check_folder(folder)?;
-        Ok(Self::Chosen(folder.clone()))
+        file::check_directory(directory)?;
+        Ok(Self::Chosen(directory.clone()))
     }
 
-    /// Creates the folder if necessary, and returns the path of the file for a run.
+    /// Creates the directory if necessary, and returns the path of the file for a run.
     fn file(&self, name: &str, recording: &Recording) -> Result<PathBuf, Error> {
-        let (folder, created, name) = match self {
-            Self::Chosen(folder) => (
-                folder.clone(),
-                std::fs::create_dir_all(folder),
+        let (directory, created, name) = match self {
+            Self::Chosen(directory) => (
+                directory.clone(),
+                std::fs::create_dir_all(directory),
                 format!("{name}.json"),
             ),
             Self::Temporary => {
-                let folder = std::env::temp_dir().join(format!("raftarium-{}", platform::user()));
-                let created = platform::own_folder(&folder);
-                (folder, created, format!("{name}-{}.json", recording.fingerprint))
+                let directory = std::env::temp_dir().join(format!("raftarium-{}", platform::user()));
+                let created = platform::own_directory(&directory);
+                (
+                    directory,
+                    created,
+                    format!("{name}-{}.json", recording.fingerprint),
+                )
             }
         };
         match created {
-            Ok(()) => Ok(folder.join(name)),
+            Ok(()) => Ok(directory.join(name)),
             Err(error) => Err(Error::Write {
-                to: format!("to folder {}", folder.display()),
+                to: format!("to folder {}", directory.display()),
                 why: reason(&error),
             }),
         }
@@ -69,13 +73,13 @@ impl RunFolder {
 }
 
 impl SavedRun {
-    pub(crate) fn in_folder(
+    pub(crate) fn in_directory(
         (recording, event): (&Recording, Option<EventId>),
-        (folder, name): (&RunFolder, &str),
+        (directory, name): (&RunDirectory, &str),
         common: &Common,
         stop: &Stop,
     ) -> Self {
-        let file = folder.file(name, recording).map(Destination::File);
+        let file = directory.file(name, recording).map(Destination::File);
         Self::save((recording, event), file, common, stop)
     }
 

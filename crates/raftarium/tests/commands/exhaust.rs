@@ -1,7 +1,7 @@
 //! Tests that `raftarium exhaust` explores a small cluster completely, and saves the violations that it
 //! finds.
 
-use super::{folder, raftarium};
+use super::{new_directory, raftarium};
 use raft_sim::Recording;
 
 #[test]
@@ -28,7 +28,7 @@ fn exploration_with_a_state_limit_is_inconclusive() {
 
 #[test]
 fn violation_is_described_and_saved_as_a_recording() {
-    let path = folder("exhaust").join("found.json");
+    let path = new_directory("exhaust").join("found.json");
     let arguments = format!(
         "exhaust --instant-disks --crashes 0 --shortest --mutant vote_checks_log --out {}",
         path.display()

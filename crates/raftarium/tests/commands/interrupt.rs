@@ -1,7 +1,7 @@
 //! Ctrl-C and SIGTERM end every command quickly, with a partial result.
 #![cfg(unix)]
 
-use super::{Ran, broken, command, folder, written};
+use super::{Ran, broken, command, new_directory, written};
 use serde_json::Value;
 use std::io::Read;
 use std::process::{Child, Stdio};
@@ -59,13 +59,13 @@ fn read(from: Option<impl Read + Send + 'static>) -> JoinHandle<String> {
 
 #[test]
 fn signal_ends_every_command_within_seconds() {
-    let folder = folder("signals");
+    let directory = new_directory("signals");
     let mut endless = broken();
     endless.end.at.0 = 1 << 53;
     let endless = written("endless", &endless);
     // A command that opens one of these pipes is blocked, because the other end is never opened.
     let [no_writer, no_reader] =
-        ["no-writer", "no-reader"].map(|name| folder.join(name).display().to_string());
+        ["no-writer", "no-reader"].map(|name| directory.join(name).display().to_string());
     let made = std::process::Command::new("mkfifo")
         .args([&no_writer, &no_reader])
         .status();
@@ -114,7 +114,7 @@ fn signal_ends_every_command_within_seconds() {
 
 #[test]
 fn interrupted_command_reports_its_finished_runs() {
-    let out = folder("interrupt").join("out.json");
+    let out = new_directory("interrupt").join("out.json");
     let simulate = format!(
         "simulate --seeds 0..10000000 --time 1s --json --jobs 1 --out {}",
         out.display()

@@ -58,17 +58,17 @@ fn raftarium(arguments: &str) -> Ran {
     command(arguments).output().expect("the program starts").into()
 }
 
-/// Creates a new, empty folder for a test.
-fn folder(test: &str) -> PathBuf {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("a folder");
-    folder
+/// Creates a new, empty directory for a test.
+fn new_directory(test: &str) -> PathBuf {
+    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
+    let _ = std::fs::remove_dir_all(&directory);
+    std::fs::create_dir_all(&directory).expect("a folder");
+    directory
 }
 
-/// Writes a recording to a file in a new folder.
+/// Writes a recording to a file in a new directory.
 fn written(name: &str, recording: &Recording) -> PathBuf {
-    let path = folder(name).join("run.json");
+    let path = new_directory(name).join("run.json");
     std::fs::write(&path, recording.to_json()).expect("written");
     path
 }

@@ -1,7 +1,7 @@
 //! Tests the output formats of `raftarium measure`, and that `raftarium mutants` finds a violation if a rule
 //! is switched off.
 
-use super::{folder, raftarium};
+use super::{new_directory, raftarium};
 use raft_sim::Recording;
 
 #[test]
@@ -36,7 +36,7 @@ fn measure_reports_election_and_commit_times_in_every_format() {
     let csv = raftarium(&format!("{arguments} --as csv")).out;
     assert_eq!(csv.lines().next(), Some("figure,unit,value,count,share"));
     assert!(csv.lines().all(|line| line.split(',').count() == 5));
-    let out = folder("figures").join("figures.json");
+    let out = new_directory("figures").join("figures.json");
     raftarium(&format!("{arguments} --as json --out {}", out.display()));
     let written: serde_json::Value =
         serde_json::from_str(&std::fs::read_to_string(out).expect("written")).expect("JSON");
@@ -69,7 +69,7 @@ fn jitter_greater_than_latency_is_refused() {
 
 #[test]
 fn mutants_violate_invariants_and_correct_raft_does_not() {
-    let keep = folder("kills");
+    let keep = new_directory("kills");
     let arguments = "mutants vote_checks_log replies_wait_for_disk --catches 2 --budget-events 500k";
     let ran = raftarium(&format!("{arguments} --json --keep {}", keep.display()));
     assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);

@@ -1,14 +1,14 @@
 //! Tests how `raftarium merge` handles missing shards and different text encodings.
 
-use super::{folder, raftarium};
+use super::{new_directory, raftarium};
 use raft_sim::faults::CoverageMark;
 use serde_json::{Value, json};
 use std::path::Path;
 
 /// Runs one of three shards, each with three runs, and returns the path of its results. The results are
 /// edited as if every situation had occurred, because so few runs would otherwise be inconclusive.
-fn shard(folder: &Path, index: u32) -> String {
-    let path = folder.join(format!("part-{index}.json"));
+fn shard(directory: &Path, index: u32) -> String {
+    let path = directory.join(format!("part-{index}.json"));
     let arguments = format!("simulate --seeds 0..9 --time 1s --shard {index}/3 --out");
     raftarium(&format!("{arguments} {}", path.display()));
     let text = std::fs::read_to_string(&path).expect("written");
@@ -24,8 +24,8 @@ fn shard(folder: &Path, index: u32) -> String {
 
 #[test]
 fn missing_shard_is_listed_and_makes_the_result_inconclusive() {
-    let folder = folder("missing");
-    let [first, second, third] = [0, 1, 2].map(|index| shard(&folder, index));
+    let directory = new_directory("missing");
+    let [first, second, third] = [0, 1, 2].map(|index| shard(&directory, index));
     let whole = raftarium(&format!("merge {first} {second} {third}"));
     assert_eq!(whole.status, Some(0), "{}{}", whole.out, whole.err);
     let verdict = |out: &str| out.lines().last().unwrap_or_default().to_owned();
@@ -48,9 +48,9 @@ fn missing_shard_is_listed_and_makes_the_result_inconclusive() {
 /// Result files of older versions do not contain the range of runs that was requested.
 #[test]
 fn missing_runs_are_reported_when_results_of_old_versions_are_merged() {
-    let folder = folder("gap");
+    let directory = new_directory("gap");
     let [first, third] = [0, 2].map(|index| {
-        let path = shard(&folder, index);
+        let path = shard(&directory, index);
         let text = std::fs::read_to_string(&path).expect("written");
         let mut result: Value = serde_json::from_str(&text).expect("JSON");
         result.as_object_mut().expect("an object").remove("split");
@@ -66,8 +66,8 @@ fn missing_runs_are_reported_when_results_of_old_versions_are_merged() {
 /// block.
 #[test]
 fn merge_accepts_results_in_utf_16_or_markdown_code_block() {
-    let folder = folder("encodings");
-    let path = shard(&folder, 0);
+    let directory = new_directory("encodings");
+    let path = shard(&directory, 0);
     let text = std::fs::read_to_string(&path).expect("written");
     let expected = raftarium(&format!("merge {path} --json")).out;
     let marked = format!("\u{feff}{text}");
@@ -82,8 +82,8 @@ fn merge_accepts_results_in_utf_16_or_markdown_code_block() {
 
 #[test]
 fn merge_rejects_counts_whose_sum_would_overflow() {
-    let folder = folder("overflow");
-    let paths = [0, 1].map(|index| shard(&folder, index));
+    let directory = new_directory("overflow");
+    let paths = [0, 1].map(|index| shard(&directory, index));
     let texts = paths
         .each_ref()
         .map(|path| std::fs::read_to_string(path).expect("written"));

@@ -3,7 +3,7 @@
 
 #[cfg(target_os = "linux")]
 use super::Ran;
-use super::{broken, command, folder, raftarium, written};
+use super::{broken, command, new_directory, raftarium, written};
 use raft_lessons::LessonLink;
 use raft_sim::link::Link;
 use raft_sim::{Action, NodeId, Recording, generate};
@@ -97,7 +97,7 @@ fn port(link: &str) -> &str {
 /// Returns a directory for `PATH`, in which the only program that opens a browser is this script.
 #[cfg(target_os = "linux")]
 fn browser(test: &str, script: &str) -> std::path::PathBuf {
-    let directory = folder(test);
+    let directory = new_directory(test);
     let opener = directory.join("xdg-open");
     std::fs::write(&opener, format!("#!/bin/sh\n{script}\n")).expect("written");
     std::fs::set_permissions(&opener, std::fs::Permissions::from_mode(0o755)).expect("made executable");
@@ -197,7 +197,7 @@ fn run_that_is_too_long_for_a_link_gets_the_page_and_advice() {
 
 #[test]
 fn missing_or_damaged_recording_is_a_one_line_error() {
-    let directory = folder("unreadable");
+    let directory = new_directory("unreadable");
     std::fs::write(directory.join("damaged.json"), "{\"format\": 1, \"se").expect("written");
     for name in ["missing.json", "damaged.json"] {
         let ran = raftarium(&format!(
@@ -216,7 +216,7 @@ fn missing_or_damaged_recording_is_a_one_line_error() {
 #[cfg(target_os = "linux")]
 #[test]
 fn open_keeps_serving_without_a_browser() {
-    let mut serving = Serving::start(command("open --port 0").env("PATH", folder("headless")));
+    let mut serving = Serving::start(command("open --port 0").env("PATH", new_directory("headless")));
     assert_serves_page(&serving.link());
     let err = serving.interrupt();
     assert!(err.contains("note: no browser"), "{err}");
@@ -301,7 +301,7 @@ fn open_of_another_page_without_a_browser_prints_the_link_and_an_error() {
 #[test]
 fn trace_is_served_to_the_page_and_a_damaged_one_is_refused() {
     let trace = include_str!("../../../../tests/e2e/late-append.trace");
-    let path = folder("open-trace").join("late-append.trace");
+    let path = new_directory("open-trace").join("late-append.trace");
     std::fs::write(&path, trace).expect("written");
     let mut serving = Serving::without_browser(&format!("open {} --port 0", path.display()));
     assert!(serving.link().contains("?live="));
@@ -319,7 +319,7 @@ const CHALLENGE: &str = "challenge: mine\ntitle: Mine\ntask: Make C the leader.\
     after: one leader and all agree\nallowed: time-out\ngoal: C leads\npar: 1\nhint: Time out.\nsolve: time out C\n";
 
 fn lesson_file(test: &str, content: impl AsRef<[u8]>) -> String {
-    let path = folder(test).join("lesson.txt");
+    let path = new_directory(test).join("lesson.txt");
     std::fs::write(&path, content).expect("written");
     path.display().to_string()
 }

@@ -1,7 +1,7 @@
-//! Tests the output location of commands: `--out`, `--keep`, and the temporary folder.
+//! Tests the output location of commands: `--out`, `--keep`, and the temporary directory.
 #![cfg(unix)]
 
-use super::{Ran, broken, command, folder, raftarium, without_space, written};
+use super::{Ran, broken, command, new_directory, raftarium, without_space, written};
 use raft_sim::Recording;
 use std::fs;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt, symlink};
@@ -24,15 +24,19 @@ fn commands(recording: &Path, result: &Path) -> [String; 7] {
 }
 
 fn all(name: &str) -> [String; 7] {
-    let result = folder(&format!("{name}-result")).join("result.json");
+    let result = new_directory(&format!("{name}-result")).join("result.json");
     raftarium(&format!("{SHORT} --out {}", result.display()));
     commands(&written(&format!("{name}-run"), &broken()), &result)
 }
 
 #[test]
 fn output_file_keeps_its_links_and_permissions() {
-    let folder = folder("kept");
-    let (file, link, other) = (folder.join("file"), folder.join("link"), folder.join("other"));
+    let directory = new_directory("kept");
+    let (file, link, other) = (
+        directory.join("file"),
+        directory.join("link"),
+        directory.join("other"),
+    );
     for arguments in all("kept") {
         let _ = fs::remove_file(&link);
         fs::write(&file, "old").expect("written");
@@ -71,13 +75,13 @@ fn output_file_keeps_its_links_and_permissions() {
         );
         assert!(file.is_file(), "{arguments}");
     }
-    let left: Vec<_> = fs::read_dir(&folder).expect("a folder").flatten().collect();
+    let left: Vec<_> = fs::read_dir(&directory).expect("a folder").flatten().collect();
     assert_eq!(left.len(), 2, "{left:?}");
 }
 
 #[test]
 fn named_pipe_receives_the_result_and_stays_a_pipe() {
-    let pipe = folder("pipe").join("pipe");
+    let pipe = new_directory("pipe").join("pipe");
     let made = std::process::Command::new("mkfifo").arg(&pipe).status();
     assert!(made.is_ok_and(|status| status.success()));
     let reader = std::thread::spawn({
@@ -94,8 +98,8 @@ fn named_pipe_receives_the_result_and_stays_a_pipe() {
 /// These commands would run for days if they did not check the path first.
 #[test]
 fn invalid_output_path_is_refused_before_the_run() {
-    let folder = folder("impossible");
-    fs::write(folder.join("file"), "").expect("written");
+    let directory = new_directory("impossible");
+    fs::write(directory.join("file"), "").expect("written");
     let long = "--seeds 0..1000000000";
     for arguments in [
         format!("simulate {long}"),
@@ -108,7 +112,7 @@ fn invalid_output_path_is_refused_before_the_run() {
             ("file/x.json", "cannot write"),
             ("", "it is a folder"),
         ] {
-            let out = folder.join(out);
+            let out = directory.join(out);
             let ran = raftarium(&format!("{arguments} --out {}", out.display()));
             assert_eq!(ran.status, Some(2), "{arguments}: {}", ran.err);
             assert!(ran.err.contains(said), "{arguments}: {}", ran.err);
@@ -125,7 +129,7 @@ fn invalid_output_path_is_refused_before_the_run() {
     ] {
         let ran = raftarium(&format!(
             "{arguments} --keep {}",
-            folder.join("file/runs").display()
+            directory.join("file/runs").display()
         ));
         assert_eq!(ran.status, Some(2), "{arguments}");
         assert!(ran.err.contains("is not a folder"), "{arguments}: {}", ran.err);
@@ -134,7 +138,7 @@ fn invalid_output_path_is_refused_before_the_run() {
 
 #[test]
 fn result_is_printed_even_if_its_file_cannot_be_written() {
-    let out = folder("unwritten").join("out.json");
+    let out = new_directory("unwritten").join("out.json");
     for arguments in all("unwritten") {
         if arguments.starts_with("export") {
             continue;
@@ -156,10 +160,10 @@ fn result_is_printed_even_if_its_file_cannot_be_written() {
     }
 }
 
-/// The temporary folder may be full or belong to another user.
+/// The temporary directory may be full or belong to another user.
 #[test]
 fn violation_is_reported_even_if_its_run_cannot_be_saved() {
-    let taken = folder("taken").join("file");
+    let taken = new_directory("taken").join("file");
     fs::write(&taken, "").expect("written");
     for (arguments, status) in [
         ("simulate --seeds 0..9 --mutant vote_checks_log", 1),
@@ -179,11 +183,11 @@ fn violation_is_reported_even_if_its_run_cannot_be_saved() {
 
 #[test]
 fn temporary_files_of_different_users_and_searches_do_not_collide() {
-    let folder = folder("users");
-    fs::set_permissions(&folder, fs::Permissions::from_mode(0o1777)).expect("set");
+    let directory = new_directory("users");
+    fs::set_permissions(&directory, fs::Permissions::from_mode(0o1777)).expect("set");
     let file = |arguments: &str| {
         let ran = command(arguments)
-            .env("TMPDIR", &folder)
+            .env("TMPDIR", &directory)
             .output()
             .expect("it starts");
         let json = Ran::from(ran).json();
@@ -192,7 +196,7 @@ fn temporary_files_of_different_users_and_searches_do_not_collide() {
     let one = file("search rollback --json");
     let other = file("search rollback --json --mutant vote_checks_log --nodes 5");
     assert_ne!(one, other);
-    // The folder's name contains the user's id, and only this user can read it.
+    // The directory's name contains the user's id, and only this user can read it.
     let own = fs::metadata(Path::new(&one).parent().expect("a folder")).expect("there");
     assert_eq!(own.mode() & 0o777, 0o700);
     assert!(one.contains(&format!("raftarium-{}/", own.uid())), "{one}");
@@ -200,8 +204,8 @@ fn temporary_files_of_different_users_and_searches_do_not_collide() {
 
 #[test]
 fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
-    let folder = folder("dash");
-    symlink("/proc/self/fd/1", folder.join("stdout")).expect("linked");
+    let directory = new_directory("dash");
+    symlink("/proc/self/fd/1", directory.join("stdout")).expect("linked");
     let outs = if cfg!(target_os = "linux") {
         &["-", "stdout"][..]
     } else {
@@ -210,7 +214,7 @@ fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
     for arguments in all("dash") {
         for out in outs {
             let arguments = format!("{arguments} --out {out}");
-            let ran = command(&arguments).current_dir(&folder).output();
+            let ran = command(&arguments).current_dir(&directory).output();
             let ran = Ran::from(ran.expect("it starts"));
             if arguments.starts_with("measure") {
                 assert!(
@@ -225,7 +229,7 @@ fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
                 assert!(ran.err.lines().count() > 1, "{arguments}: {}", ran.err);
             }
             let both = command(&format!("{arguments} --json"))
-                .current_dir(&folder)
+                .current_dir(&directory)
                 .output();
             let both = Ran::from(both.expect("it starts"));
             assert_eq!(both.status, Some(2), "{arguments}");
@@ -236,8 +240,10 @@ fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
             );
         }
     }
-    assert!(!folder.join("-").exists());
-    let run = command("search rollback --out -").current_dir(&folder).output();
+    assert!(!directory.join("-").exists());
+    let run = command("search rollback --out -")
+        .current_dir(&directory)
+        .output();
     let run = Ran::from(run.expect("it starts"));
     assert!(
         Recording::from_json(&run.out)

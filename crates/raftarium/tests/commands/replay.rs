@@ -1,6 +1,6 @@
 //! Tests what `raftarium replay` prints, where it stops, and how it reports invalid recordings.
 
-use super::{broken, folder, raftarium, written};
+use super::{broken, new_directory, raftarium, written};
 use raft_sim::{Action, Instant, NodeId, Run, Settings, generate};
 
 #[test]
@@ -102,7 +102,7 @@ fn replay_until_a_time_includes_the_actions_before_it() {
 fn invalid_recording_gives_a_one_line_error() {
     let recording = generate::recording(3);
     let json = recording.to_json();
-    let folder = folder("refused");
+    let directory = new_directory("refused");
     for (name, text, said) in [
         ("empty", "", "is empty"),
         ("cut", &json[..json.len() / 2], "ends too early"),
@@ -113,7 +113,7 @@ fn invalid_recording_gives_a_one_line_error() {
             "format 99",
         ),
     ] {
-        let path = folder.join(name);
+        let path = directory.join(name);
         std::fs::write(&path, text).expect("written");
         let ran = raftarium(&format!("replay {}", path.display()));
         assert_eq!(ran.status, Some(2), "{name}: {}", ran.out);
@@ -125,7 +125,7 @@ fn invalid_recording_gives_a_one_line_error() {
             "{json}"
         );
     }
-    let path = folder.join("long");
+    let path = directory.join("long");
     let length = 10 << 20;
     std::fs::write(&path, " ".repeat(length)).expect("written");
     let long = raftarium(&format!("replay {}", path.display()));

@@ -1,7 +1,7 @@
 //! Tests that the example jobs in `docs/sharding` are valid for their schedulers, and that `raftarium` accepts
 //! their arguments.
 
-use super::{Ran, command, folder};
+use super::{Ran, command, new_directory};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -44,7 +44,7 @@ fn kubernetes_job_runs_one_shard_per_completion() {
     assert!(text.contains(&format!("--shard=$(JOB_COMPLETION_INDEX)/{completions}\n")));
     assert!(text.contains("--out=/results/part-$(JOB_COMPLETION_INDEX).json"));
 
-    let results = folder("kubernetes").display().to_string();
+    let results = new_directory("kubernetes").display().to_string();
     let last = (completions - 1).to_string();
     let arguments = arguments(job, &last)
         .into_iter()
@@ -61,8 +61,8 @@ fn kubernetes_job_runs_one_shard_per_completion() {
 
 #[test]
 fn slurm_array_task_runs_its_shard() {
-    let folder = folder("slurm");
-    let srun = folder.join("srun");
+    let directory = new_directory("slurm");
+    let srun = directory.join("srun");
     std::fs::write(
         &srun,
         "#!/bin/sh\n# The first argument is for srun.\nshift\nexec \"$@\" --time 1s\n",
@@ -72,10 +72,10 @@ fn slurm_array_task_runs_its_shard() {
     let program = Path::new(env!("CARGO_BIN_EXE_raftarium"))
         .parent()
         .expect("a folder");
-    let path = format!("{}:{}:/usr/bin:/bin", folder.display(), program.display());
+    let path = format!("{}:{}:/usr/bin:/bin", directory.display(), program.display());
     let ran: Ran = Command::new("bash")
         .arg(docs().join("array.sh"))
-        .current_dir(&folder)
+        .current_dir(&directory)
         .env("PATH", path)
         .env("SEEDS", "10..14")
         .env("SLURM_ARRAY_TASK_ID", "1")
@@ -86,13 +86,13 @@ fn slurm_array_task_runs_its_shard() {
         .expect("bash starts")
         .into();
     assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
-    let text = std::fs::read_to_string(folder.join("results/part-1.json")).expect("written");
+    let text = std::fs::read_to_string(directory.join("results/part-1.json")).expect("written");
     let result: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!(result["seeds"], serde_json::json!([[12, 14]]));
 
     let alone = Command::new("bash")
         .arg(docs().join("array.sh"))
-        .current_dir(&folder)
+        .current_dir(&directory)
         .output();
     assert!(
         !alone.expect("bash starts").status.success(),

@@ -1,12 +1,12 @@
 //! Tests that `raftarium search` finds a run for a goal, and that a run still violates its invariant after
 //! `raftarium shrink`.
 
-use super::{broken, folder, raftarium, written};
+use super::{broken, new_directory, raftarium, written};
 use raft_sim::{Recording, generate};
 
 #[test]
 fn run_found_by_search_is_saved_and_meets_its_goal_in_a_replay() {
-    let out = folder("search").join("found.json");
+    let out = new_directory("search").join("found.json");
     let arguments = format!("search rollback --out {}", out.display());
     let ran = raftarium(&arguments);
     assert_eq!(ran.status, Some(0), "{}", ran.err);

@@ -1,10 +1,10 @@
 //! Tests `raftarium simulate`, also with shards whose results are merged.
 
-use super::{folder, raftarium};
+use super::{new_directory, raftarium};
 
 #[test]
 fn violation_can_be_reproduced_with_printed_command_and_link() {
-    let keep = folder("findings");
+    let keep = new_directory("findings");
     let arguments = format!(
         "simulate --seeds 0..9 --mutant vote_checks_log --keep {}",
         keep.display()
@@ -68,9 +68,9 @@ fn result_of_few_runs_is_inconclusive() {
 
 #[test]
 fn merged_shard_results_equal_result_of_unsharded_simulation() {
-    let folder = folder("shards");
+    let directory = new_directory("shards");
     let shape = "--time 3s --mutant vote_checks_log";
-    let path = |name: &str| folder.join(name).display().to_string();
+    let path = |name: &str| directory.join(name).display().to_string();
     for shard in 0..3 {
         let out = path(&format!("{shard}.json"));
         raftarium(&format!(
@@ -89,7 +89,7 @@ fn merged_shard_results_equal_result_of_unsharded_simulation() {
         path("sum.json")
     ));
     assert!(matches!(merged.status, Some(1 | 3)), "{}", merged.err);
-    let read = |name: &str| std::fs::read_to_string(folder.join(name)).expect("written");
+    let read = |name: &str| std::fs::read_to_string(directory.join(name)).expect("written");
     assert_eq!(read("sum.json"), read("whole.json"));
     assert!(read("sum.json").contains("\"seeds\""));
 

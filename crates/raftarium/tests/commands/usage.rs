@@ -1,6 +1,6 @@
 //! Tests for the help text, usage errors, shell completions, and the options that every command accepts.
 
-use super::{broken, command, folder, raftarium, written};
+use super::{broken, command, new_directory, raftarium, written};
 
 const COMMANDS: [&str; 13] = [
     "simulate",
@@ -212,7 +212,7 @@ fn page_option_overrides_the_environment_variable() {
 #[cfg(unix)]
 #[test]
 fn full_disk_is_reported_if_standard_output_is_a_file() {
-    let out = folder("full").join("settings.txt");
+    let out = new_directory("full").join("settings.txt");
     let ran = super::without_space("settings")
         .stdout(std::fs::File::create(out).expect("made"))
         .output()

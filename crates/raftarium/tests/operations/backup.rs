@@ -30,7 +30,7 @@ pub(crate) fn complete((backup, mut connection): (Child, TcpStream)) -> Ran {
 }
 
 fn names(cluster: &Cluster) -> Vec<String> {
-    let files = fs::read_dir(&cluster.folder).unwrap().flatten();
+    let files = fs::read_dir(&cluster.directory).unwrap().flatten();
     let mut names: Vec<_> = files
         .map(|file| file.file_name().into_string().unwrap())
         .collect();
@@ -41,7 +41,7 @@ fn names(cluster: &Cluster) -> Vec<String> {
 fn wait_for_partial_files(cluster: &Cluster, count: usize) {
     let is_partial = |name: &&String| {
         name.contains("unfinished")
-            && fs::metadata(cluster.folder.join(name)).is_ok_and(|file| file.len() > 0)
+            && fs::metadata(cluster.directory.join(name)).is_ok_and(|file| file.len() > 0)
     };
     cluster.wait_for("the partial files", || {
         names(cluster).iter().filter(is_partial).count() == count
@@ -122,9 +122,9 @@ fn backup_of_another_cluster_is_replaced_only_by_force() {
     let mut cluster = Cluster::start("other-cluster", 1);
     cluster.run("shell mset x 1 y 2");
     assert_done(&cluster.run("backup keys.raft"));
-    let good = fs::read(cluster.folder.join("keys.raft")).unwrap();
+    let good = fs::read(cluster.directory.join("keys.raft")).unwrap();
     cluster.kill(1);
-    fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
+    fs::remove_dir_all(cluster.directory.join("node-1")).unwrap();
     cluster.start_node(1);
     cluster.wait_until_ready();
     // The new cluster has later entries than the backup.
@@ -133,7 +133,7 @@ fn backup_of_another_cluster_is_replaced_only_by_force() {
         &cluster.run("backup keys.raft"),
         &["another cluster", "2 keys", "restore", "--force"],
     );
-    assert_eq!(fs::read(cluster.folder.join("keys.raft")).unwrap(), good);
+    assert_eq!(fs::read(cluster.directory.join("keys.raft")).unwrap(), good);
     assert_done(&cluster.run("backup keys.raft --force"));
     assert_done(&cluster.run("backup keys.raft"));
 }
@@ -143,15 +143,15 @@ fn backup_of_another_cluster_is_replaced_only_by_force() {
 fn backup_and_salvage_follow_links_and_replace_no_other_kind_of_file() {
     use std::os::unix::fs::{FileTypeExt, symlink};
     let mut cluster = Cluster::start("destinations", 1);
-    let folder = cluster.folder.clone();
-    fs::create_dir(folder.join("disk")).unwrap();
-    symlink("disk/keys.raft", folder.join("link")).unwrap();
+    let directory = cluster.directory.clone();
+    fs::create_dir(directory.join("disk")).unwrap();
+    symlink("disk/keys.raft", directory.join("link")).unwrap();
     let made = std::process::Command::new("mkfifo")
-        .arg(folder.join("pipe"))
+        .arg(directory.join("pipe"))
         .status();
     assert!(made.unwrap().success());
     let assert_target_has = |cluster: &Cluster, keys: &str| {
-        assert!(folder.join("link").is_symlink());
+        assert!(directory.join("link").is_symlink());
         let verified = cluster.run_offline("backup --verify disk/keys.raft");
         assert!(verified.out.contains(keys), "{verified:?}");
     };
@@ -182,8 +182,13 @@ fn backup_and_salvage_follow_links_and_replace_no_other_kind_of_file() {
     }
     assert_done(&cluster.run_offline("salvage --force node-1 link"));
     assert_target_has(&cluster, "3 keys");
-    assert!(fs::metadata(folder.join("pipe")).unwrap().file_type().is_fifo());
-    assert!(!folder.join("-").exists());
+    assert!(
+        fs::metadata(directory.join("pipe"))
+            .unwrap()
+            .file_type()
+            .is_fifo()
+    );
+    assert!(!directory.join("-").exists());
 }
 
 #[cfg(unix)]
@@ -191,10 +196,10 @@ fn backup_and_salvage_follow_links_and_replace_no_other_kind_of_file() {
 fn restore_ignores_lost_and_found_and_leaves_nothing_after_a_failure() {
     let cluster = Cluster::described("failed-restore", 3, "");
     assert_done(&complete(partial_backup(&cluster, "", 5)));
-    let volume = cluster.folder.join("node-1");
+    let volume = cluster.directory.join("node-1");
     fs::create_dir_all(volume.join("lost+found")).unwrap();
     // The first two nodes are restored before this fails.
-    fs::write(cluster.folder.join("node-3"), "").unwrap();
+    fs::write(cluster.directory.join("node-3"), "").unwrap();
     assert_refused(&cluster.run("restore keys.raft"), &["node 3"]);
     assert_eq!(names(&cluster), ["cluster.toml", "keys.raft", "node-1", "node-3"]);
     let left = fs::read_dir(&volume)
@@ -202,7 +207,7 @@ fn restore_ignores_lost_and_found_and_leaves_nothing_after_a_failure() {
         .flatten()
         .map(|file| file.file_name());
     assert_eq!(left.collect::<Vec<_>>(), ["lost+found"]);
-    fs::remove_file(cluster.folder.join("node-3")).unwrap();
+    fs::remove_file(cluster.directory.join("node-3")).unwrap();
     assert_done(&cluster.run("restore keys.raft"));
 }
 
@@ -223,20 +228,20 @@ fn damaged_backup_is_neither_verified_nor_restored() {
     );
 
     let new = Cluster::described("verify-new", 1, "");
-    let mut bytes = fs::read(cluster.folder.join("keys.raft")).unwrap();
+    let mut bytes = fs::read(cluster.directory.join("keys.raft")).unwrap();
     let value = bytes.windows(4).position(|part| part == b"1000").unwrap();
     bytes[value] = b'9';
-    fs::write(new.folder.join("keys.raft"), bytes).unwrap();
+    fs::write(new.directory.join("keys.raft"), bytes).unwrap();
     for command in ["backup --verify keys.raft", "restore keys.raft"] {
         assert_refused(&new.run(command), &["keys.raft: it is damaged", "checksum"]);
     }
-    assert!(!new.folder.join("node-1").exists());
+    assert!(!new.directory.join("node-1").exists());
 }
 
 #[test]
 fn empty_store_replaces_a_backup_with_keys_only_by_force() {
     let cluster = Cluster::start("empty", 1);
-    let path = cluster.folder.join("keys.raft");
+    let path = cluster.directory.join("keys.raft");
     assert_done(&cluster.run("backup keys.raft"));
     assert_done(&cluster.run("backup keys.raft"));
     cluster.run("shell set x 5");
@@ -260,11 +265,11 @@ fn empty_store_replaces_a_backup_with_keys_only_by_force() {
 fn only_the_owner_can_read_a_backup() {
     use std::os::unix::fs::PermissionsExt;
     let cluster = Cluster::start("private", 1);
-    let earlier = cluster.folder.join("keys.raft");
+    let earlier = cluster.directory.join("keys.raft");
     fs::write(&earlier, "").unwrap();
     fs::set_permissions(earlier, fs::Permissions::from_mode(0o644)).unwrap();
     assert_done(&cluster.run("backup keys.raft"));
-    let file = fs::metadata(cluster.folder.join("keys.raft")).unwrap();
+    let file = fs::metadata(cluster.directory.join("keys.raft")).unwrap();
     assert_eq!(file.permissions().mode() & 0o777, 0o600);
 }
 
@@ -272,22 +277,22 @@ fn only_the_owner_can_read_a_backup() {
 fn restore_for_several_machines_requires_the_number_of_a_node() {
     let cluster = Cluster::start("machines", 1);
     assert_eq!(cluster.run("backup keys.raft").status, Some(0));
-    let backup = cluster.folder.join("keys.raft");
+    let backup = cluster.directory.join("keys.raft");
     let backup = backup.display();
 
     let new = Cluster::described("new-machines", 3, "");
-    let description = new.folder.join("cluster.toml");
+    let description = new.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     let port = new.ports[1][0];
     let text = text.replace(&format!("127.0.0.1:{port}"), &format!("127.0.0.2:{port}"));
     fs::write(&description, text).unwrap();
-    let folders = || (1..=3).filter(|node| new.folder.join(format!("node-{node}")).exists());
+    let directories = || (1..=3).filter(|node| new.directory.join(format!("node-{node}")).exists());
 
     let ran = new.run(&format!("restore {backup}"));
     assert_eq!(ran.status, Some(2), "{ran:?}");
     assert!(ran.err.contains("--node N"), "{ran:?}");
-    assert_eq!(folders().count(), 0);
+    assert_eq!(directories().count(), 0);
     let ran = new.run(&format!("restore {backup} --node 2"));
     assert_eq!(ran.status, Some(0), "{ran:?}");
-    assert!(folders().eq([2]));
+    assert!(directories().eq([2]));
 }

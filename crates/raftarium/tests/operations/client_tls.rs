@@ -32,7 +32,7 @@ fn fail(cluster: &Cluster, arguments: &str, reason: &str) {
 }
 
 fn edit_config(cluster: &Cluster, old: &str, new: &str) {
-    let path = cluster.folder.join("cluster.toml");
+    let path = cluster.directory.join("cluster.toml");
     fs::write(&path, fs::read_to_string(&path).unwrap().replace(old, new)).unwrap();
 }
 
@@ -40,7 +40,13 @@ fn edit_config(cluster: &Cluster, old: &str, new: &str) {
 fn client(cluster: &Cluster, line: &str) -> String {
     let mut words = line.split(' ');
     let mut command = Command::new(words.next().unwrap());
-    let ran = Ran::from(command.args(words).current_dir(&cluster.folder).output().unwrap());
+    let ran = Ran::from(
+        command
+            .args(words)
+            .current_dir(&cluster.directory)
+            .output()
+            .unwrap(),
+    );
     ran.out + &ran.err
 }
 
@@ -59,7 +65,7 @@ fn operator_commands_and_the_shell_work_over_tls() {
     succeed(&cluster, "backup keys.raft");
     let mut save = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     save.args(["incident", "save", "a.incident", "-c", "cluster.toml"]);
-    let saved = Ran::from(save.current_dir(&cluster.folder).output().unwrap());
+    let saved = Ran::from(save.current_dir(&cluster.directory).output().unwrap());
     assert_eq!(saved.status, Some(0), "{saved:?}");
 }
 

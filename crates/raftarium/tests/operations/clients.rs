@@ -69,7 +69,7 @@ fn redis_cli_loads_and_lists_many_keys() {
     let commands: String = (0..2_000)
         .map(|number| format!("*3\r\n$3\r\nSET\r\n$8\r\nkey:{number:04}\r\n$1\r\n1\r\n"))
         .collect();
-    let file = cluster.folder.join("commands");
+    let file = cluster.directory.join("commands");
     fs::write(&file, commands).unwrap();
     let loaded = output("redis-cli", &["-p", &port, "--pipe"], Some(&file));
     assert!(loaded.contains("errors: 0, replies: 2000"), "{loaded}");
@@ -118,7 +118,7 @@ fn documented_commands_work_with_redis_py() {
 fn documented_http_requests_work_with_curl() {
     let cluster = Cluster::steady("curl", 3, "");
     let file = |name: &str, content: &[u8]| {
-        let path = cluster.folder.join(name);
+        let path = cluster.directory.join(name);
         fs::write(&path, content).unwrap();
         format!("@{}", path.display())
     };

@@ -7,12 +7,12 @@ use std::process::Command;
 
 /// Runs `cluster up` until a condition is met, and ends it as Ctrl-C does. Returns what it and the nodes printed.
 fn up_until(cluster: &Cluster, mut is_met: impl FnMut(&str) -> bool) -> String {
-    let path = cluster.folder.join("up.txt");
+    let path = cluster.directory.join("up.txt");
     let (output, printed) = (File::create(&path).unwrap(), || {
         fs::read_to_string(&path).unwrap()
     });
     let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-    command.args(["cluster", "up", "--data"]).arg(&cluster.folder);
+    command.args(["cluster", "up", "--data"]).arg(&cluster.directory);
     let mut up = command
         .stdout(output.try_clone().unwrap())
         .stderr(output)
@@ -56,8 +56,8 @@ fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
     });
     cluster.wait_until_ready();
     [1, 2, 4].into_iter().for_each(|node| cluster.kill(node));
-    fs::remove_dir_all(cluster.folder.join("node-3")).unwrap();
-    fs::remove_file(cluster.folder.join("node-2/identity")).unwrap();
+    fs::remove_dir_all(cluster.directory.join("node-3")).unwrap();
+    fs::remove_file(cluster.directory.join("node-2/identity")).unwrap();
     // Node 5 waits to be added.
     cluster.describe_joining_node();
     let printed = up_until(&cluster, |so_far| {
@@ -69,5 +69,5 @@ fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
         printed.contains("node 3   was removed") && !printed.contains("Start it again"),
         "{printed}"
     );
-    assert!(!cluster.folder.join("node-3").exists(), "{printed}");
+    assert!(!cluster.directory.join("node-3").exists(), "{printed}");
 }

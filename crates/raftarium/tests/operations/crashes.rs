@@ -13,14 +13,14 @@ use torture::{Cluster, FAULTS, Needs, Plan, Reply, reserve_ports, run};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftarium");
 
-/// A folder that is deleted after the test.
-struct Folder(PathBuf);
+/// A directory that is deleted after the test.
+struct TempDirectory(PathBuf);
 
-impl Folder {
+impl TempDirectory {
     fn new(name: &str) -> Self {
-        let folder = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
-        let _ = fs::remove_dir_all(&folder);
-        Self(folder)
+        let directory = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
+        let _ = fs::remove_dir_all(&directory);
+        Self(directory)
     }
 
     fn cluster(&self, nodes: u32) -> Cluster {
@@ -28,7 +28,7 @@ impl Folder {
     }
 }
 
-impl Drop for Folder {
+impl Drop for TempDirectory {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.0);
     }
@@ -36,8 +36,8 @@ impl Drop for Folder {
 
 #[test]
 fn five_node_cluster_has_a_leader_only_while_a_majority_runs() {
-    let folder = Folder::new("five");
-    let mut cluster = folder.cluster(5);
+    let directory = TempDirectory::new("five");
+    let mut cluster = directory.cluster(5);
     for node in 1..=2 {
         cluster.start(node).unwrap();
         sleep(Duration::from_millis(900));
@@ -78,10 +78,10 @@ fn clients_see_a_linearizable_store_while_nodes_fail() {
 }
 
 fn survives_faults(transport: &str) {
-    let folder = Folder::new(&format!("faults-{transport}"));
+    let directory = TempDirectory::new(&format!("faults-{transport}"));
     let plan = Plan {
         program: PROGRAM.into(),
-        directory: folder.0.clone(),
+        directory: directory.0.clone(),
         seed: 1,
         length: Duration::from_secs(6),
         faults: FAULTS
@@ -102,8 +102,8 @@ fn survives_faults(transport: &str) {
 fn time_in_which_a_node_is_frozen_does_not_count_against_its_scripts() {
     // Too many steps for the connection's thread, and far too few for the time limit.
     const SCRIPT: &str = "local sum = 0 for i = 1, 15000 do sum = sum + 1 end return sum";
-    let folder = Folder::new("frozen-script");
-    let mut cluster = folder.cluster(1);
+    let directory = TempDirectory::new("frozen-script");
+    let mut cluster = directory.cluster(1);
     cluster.start(1).unwrap();
     cluster.wait_for_leader().unwrap();
     let port = cluster.address(1).redis;
@@ -128,13 +128,13 @@ fn time_in_which_a_node_is_frozen_does_not_count_against_its_scripts() {
 
 #[test]
 fn cluster_up_starts_three_nodes_and_reuses_their_data() {
-    let folder = Folder::new("up");
+    let directory = TempDirectory::new("up");
     let base = reserve_ports().unwrap();
     for turn in 0..2 {
         let mut command = Command::new(PROGRAM);
         command
             .args(["cluster", "up", "--port", &base.to_string(), "--data"])
-            .arg(&folder.0);
+            .arg(&directory.0);
         let mut up = command
             .stdout(Stdio::null())
             .stderr(Stdio::null())
@@ -158,20 +158,20 @@ fn cluster_up_starts_three_nodes_and_reuses_their_data() {
         stop(&up);
         assert!(up.wait().unwrap().success());
     }
-    check_log(&folder.0);
+    check_log(&directory.0);
 }
 
 #[test]
 fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
     let names = ["killed-a", "killed-b"].map(|name| {
-        let folder = Folder::new(name);
+        let directory = TempDirectory::new(name);
         let base = reserve_ports().unwrap();
         let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
         let mut command = Command::new(PROGRAM);
         command.args(["cluster", "up", "--nodes", "1", "--port-step", "10"]);
         command
             .args(["--port", &base.to_string(), "--data"])
-            .arg(&folder.0);
+            .arg(&directory.0);
         let mut up = command
             .stdout(Stdio::null())
             .stderr(Stdio::null())
@@ -187,7 +187,7 @@ fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
             eventually(|| ports.into_iter().all(is_free)),
             "the node still runs"
         );
-        let config = fs::read_to_string(folder.0.join("cluster.toml")).unwrap();
+        let config = fs::read_to_string(directory.0.join("cluster.toml")).unwrap();
         config
             .lines()
             .find(|line| line.starts_with("name = "))
@@ -199,9 +199,9 @@ fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
 
 #[test]
 fn node_of_an_old_ini_file_requires_its_password() {
-    let folder = Folder::new("ini");
-    fs::create_dir_all(&folder.0).unwrap();
-    let (path, base) = (folder.0.join("raft.ini"), reserve_ports().unwrap());
+    let directory = TempDirectory::new("ini");
+    fs::create_dir_all(&directory.0).unwrap();
+    let (path, base) = (directory.0.join("raft.ini"), reserve_ports().unwrap());
     let text = format!(
         "[Cluster]\npassword = x\n[Nodes]\nNode1 = A\n[Node.A]\nHost = 127.0.0.1\nPort = {}\n",
         base + 1
@@ -234,10 +234,10 @@ fn stop(child: &Child) {
 }
 
 /// Checks that the log of a stopped node can be read.
-fn check_log(folder: &Path) {
+fn check_log(directory: &Path) {
     let output = Command::new(PROGRAM)
         .arg("log")
-        .arg(folder.join("node-1"))
+        .arg(directory.join("node-1"))
         .output()
         .unwrap();
     let text = String::from_utf8_lossy(&output.stdout).into_owned();

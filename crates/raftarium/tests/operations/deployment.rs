@@ -94,9 +94,9 @@ fn kubernetes_gives_a_node_ten_minutes_to_read_its_data() {
 
 #[test]
 fn kubernetes_secret_describes_one_node_for_each_pod() {
-    let folder = std::env::temp_dir().join(format!("raftarium-secret-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
-    let path = folder.join("cluster.toml");
+    let directory = std::env::temp_dir().join(format!("raftarium-secret-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).unwrap();
+    let path = directory.join("cluster.toml");
     std::fs::write(
         &path,
         of_kind("Secret")["stringData"]["cluster.toml"].as_str().unwrap(),
@@ -116,7 +116,7 @@ fn kubernetes_secret_describes_one_node_for_each_pod() {
         error.contains(&format!("its nodes are {}", nodes.join(", "))),
         "{error}"
     );
-    std::fs::remove_dir_all(&folder).unwrap();
+    std::fs::remove_dir_all(&directory).unwrap();
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn guide_installs_the_program_before_its_first_command() {
 }
 
 #[test]
-fn systemd_service_can_read_and_write_the_documented_folders() {
+fn systemd_service_can_read_and_write_the_documented_directories() {
     let unit = std::fs::read_to_string(docs().join("raftarium@.service")).unwrap();
     let setting = |key: &str| {
         unit.lines()
@@ -176,10 +176,10 @@ fn systemd_service_can_read_and_write_the_documented_folders() {
 
 #[test]
 fn monitoring_guide_lists_exactly_the_metrics_of_a_node() {
-    let folder = page::Folder::new("metrics");
-    let _cluster = page::Page::of_cluster(&folder);
+    let directory = page::ClusterDirectory::new("metrics");
+    let _cluster = page::Page::of_cluster(&directory);
     let response = page::agent()
-        .get(format!("http://{}/metrics", folder.http[0]))
+        .get(format!("http://{}/metrics", directory.http[0]))
         .call();
     let text = response.unwrap().body_mut().read_to_string().unwrap();
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE "));

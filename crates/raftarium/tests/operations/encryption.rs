@@ -67,8 +67,8 @@ fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
     cluster.wait_for_report(&[1, 2], "the certificate of node 3 is from another authority");
 
     cluster.kill(3);
-    let folder = cluster.folder.clone();
-    let certificate = |node: u32, end: &str| folder.join(format!("certs/node-{node}.{end}"));
+    let directory = cluster.directory.clone();
+    let certificate = |node: u32, end: &str| directory.join(format!("certs/node-{node}.{end}"));
     for end in ["pem", "key"] {
         fs::copy(certificate(3, end), certificate(4, end)).unwrap();
         fs::copy(certificate(2, end), certificate(3, end)).unwrap();
@@ -92,22 +92,22 @@ fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
 }
 
 /// Replaces the certificate of node 3 with one that has expired.
-fn expire(folder: &Path) {
-    let key = |name| KeyPair::from_pem(&fs::read_to_string(folder.join(name)).unwrap()).unwrap();
+fn expire(directory: &Path) {
+    let key = |name| KeyPair::from_pem(&fs::read_to_string(directory.join(name)).unwrap()).unwrap();
     let mut authority = CertificateParams::default();
     authority.distinguished_name.push(DnType::CommonName, "raftarium");
     let authority = Issuer::new(authority, key("authority.key"));
     let mut expired = CertificateParams::new(["node-3.raft".to_owned()]).unwrap();
     expired.not_after = date_time_ymd(2001, 2, 3);
     let signed = expired.signed_by(&key("node-3.key"), &authority).unwrap();
-    fs::write(folder.join("node-3.pem"), signed.pem()).unwrap();
+    fs::write(directory.join("node-3.pem"), signed.pem()).unwrap();
 }
 
 #[test]
 fn expired_certificate_is_reported_and_replaced() {
     let mut cluster = described("expired", "");
     cluster.run("certs --days 20");
-    expire(&cluster.folder.join("certs"));
+    expire(&cluster.directory.join("certs"));
     for node in 1..=3 {
         cluster.start_node(node);
     }
@@ -170,13 +170,13 @@ fn encrypted_cluster_can_use_udp() {
 
 #[test]
 fn cluster_up_with_tls_refuses_plain_connections() {
-    let folder = std::env::temp_dir().join(format!("raftarium-up-tls-{}", std::process::id()));
-    let _ = fs::remove_dir_all(&folder);
+    let directory = std::env::temp_dir().join(format!("raftarium-up-tls-{}", std::process::id()));
+    let _ = fs::remove_dir_all(&directory);
     let base = reserve_ports().unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     command
         .args(["cluster", "up", "--tls", "--port", &base.to_string(), "--data"])
-        .arg(&folder);
+        .arg(&directory);
     let mut up = command
         .stdout(Stdio::null())
         .stderr(Stdio::null())
@@ -196,7 +196,7 @@ fn cluster_up_with_tls_refuses_plain_connections() {
     let process = rustix::process::Pid::from_raw(i32::try_from(up.id()).unwrap()).unwrap();
     rustix::process::kill_process(process, rustix::process::Signal::INT).unwrap();
     assert!(up.wait().unwrap().success());
-    fs::remove_dir_all(&folder).unwrap();
+    fs::remove_dir_all(&directory).unwrap();
 }
 
 #[test]
@@ -214,7 +214,7 @@ fn error_for_missing_certificate_files_says_how_to_make_them() {
     );
     let printed = certs(&cluster, "plain.toml");
     assert!(printed.contains("do not use the certificates yet"), "{printed}");
-    fs::remove_file(cluster.folder.join("certs/authority.key")).unwrap();
+    fs::remove_file(cluster.directory.join("certs/authority.key")).unwrap();
     let printed = certs(&cluster, "plain.toml");
     assert!(
         printed.contains("copy it from the machine that made"),
@@ -226,7 +226,7 @@ fn error_for_missing_certificate_files_says_how_to_make_them() {
 fn certs_command_replaces_a_certificate_whose_key_is_missing() {
     let mut cluster = described("lost-key", "");
     certs(&cluster, "cluster.toml");
-    let key = cluster.folder.join("certs/node-2.key");
+    let key = cluster.directory.join("certs/node-2.key");
     fs::remove_file(&key).unwrap();
     cluster.start_node(2);
     cluster.wait_for_report(

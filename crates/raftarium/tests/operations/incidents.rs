@@ -1,7 +1,7 @@
 //! Tests saving, checking and opening incident files of real clusters. All traffic stays on 127.0.0.1.
 
 use crate::LIMIT;
-use crate::page::{Folder, Page, agent};
+use crate::page::{ClusterDirectory, Page, agent};
 use raft_node::kv::KeyValue;
 use raft_node::raft::{self, RuleSet};
 use raft_node::storage::Memory;
@@ -21,10 +21,10 @@ fn text(bytes: &[u8]) -> String {
 }
 
 /// Saves an incident and checks it. Returns the output of both commands.
-fn save_and_check(folder: &Folder) -> (Output, Output) {
-    let saved = folder.run("incident save -c cluster.toml monday.incident");
+fn save_and_check(directory: &ClusterDirectory) -> (Output, Output) {
+    let saved = directory.run("incident save -c cluster.toml monday.incident");
     assert!(saved.status.success(), "{}", text(&saved.stderr));
-    (saved, folder.run("incident check monday.incident"))
+    (saved, directory.run("incident check monday.incident"))
 }
 
 #[track_caller]
@@ -34,10 +34,14 @@ fn assert_passes(checked: &Output) {
     assert!(out.contains("all invariants"), "{out}");
 }
 
-fn leader(page: &Page, folder: &Folder) -> u32 {
+fn leader(page: &Page, directory: &ClusterDirectory) -> u32 {
     let mut leader = None;
     page.wait_for("a leader", || {
-        let leads = |node: &u32| folder.state(*node).is_some_and(|state| state["role"] == "leader");
+        let leads = |node: &u32| {
+            directory
+                .state(*node)
+                .is_some_and(|state| state["role"] == "leader")
+        };
         leader = (1..=3).find(leads);
         leader.is_some()
     });
@@ -52,43 +56,43 @@ fn write(page: &Page, node: u32) {
 
 #[test]
 fn saved_incident_of_a_healthy_cluster_passes_and_has_no_client_data() {
-    let folder = Folder::steady("incident");
-    let page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::steady("incident");
+    let page = Page::of_cluster(&directory);
     assert_eq!(page.submit(1, "set name confidential").0, 200);
-    let saved = folder.run("incident save -c cluster.toml monday.incident");
+    let saved = directory.run("incident save -c cluster.toml monday.incident");
     assert!(saved.status.success(), "{}", text(&saved.stderr));
     assert!(
         text(&saved.stdout).contains("nodes 1, 2, 3"),
         "{}",
         text(&saved.stdout)
     );
-    let incident = Incident::decode(&fs::read(folder.path.join("monday.incident")).unwrap()).unwrap();
+    let incident = Incident::decode(&fs::read(directory.path.join("monday.incident")).unwrap()).unwrap();
     let has = |bytes: &[u8]| bytes.windows(12).any(|part| part == b"confidential");
     let feed = page.full_feed(&[]);
     assert!(feed.nodes[0].pieces.iter().any(|chunk| has(&chunk.encode())));
     assert!(!incident.pieces.iter().any(|chunk| has(&chunk.encode())));
-    let checked = folder.run("incident check monday.incident");
+    let checked = directory.run("incident check monday.incident");
     let out = text(&checked.stdout);
     assert_eq!(checked.status.code(), Some(0), "{out}{}", text(&checked.stderr));
     assert!(
         out.contains("is leader at the end") && out.contains("all invariants"),
         "{out}"
     );
-    let written = folder.run("incident test monday.incident --out tests");
+    let written = directory.run("incident test monday.incident --out tests");
     assert!(written.status.success(), "{}", text(&written.stderr));
-    let test = fs::read_to_string(folder.path.join("tests/incident_monday.rs")).unwrap();
+    let test = fs::read_to_string(directory.path.join("tests/incident_monday.rs")).unwrap();
     assert!(test.contains("fn incident_monday()"), "{test}");
-    assert!(folder.path.join("tests/incident_monday.incident").exists());
+    assert!(directory.path.join("tests/incident_monday.incident").exists());
 }
 
 #[test]
 fn incident_without_the_leaders_tape_reports_no_violation() {
-    let folder = Folder::new("no-leader");
-    let page = Page::of_cluster(&folder);
-    let leader = leader(&page, &folder);
+    let directory = ClusterDirectory::new("no-leader");
+    let page = Page::of_cluster(&directory);
+    let leader = leader(&page, &directory);
     write(&page, leader);
     page.done(&json!({ "stop": leader }));
-    let (saved, checked) = save_and_check(&folder);
+    let (saved, checked) = save_and_check(&directory);
     let missing = format!("node {leader} is missing: it is not running");
     assert!(text(&saved.stderr).contains(&missing), "{}", text(&saved.stderr));
     assert_passes(&checked);
@@ -102,9 +106,9 @@ fn incident_without_the_leaders_tape_reports_no_violation() {
 
 #[test]
 fn incident_with_a_restarted_node_reports_no_violation() {
-    let folder = Folder::new("restarted");
-    let page = Page::of_cluster(&folder);
-    let leader = leader(&page, &folder);
+    let directory = ClusterDirectory::new("restarted");
+    let page = Page::of_cluster(&directory);
+    let leader = leader(&page, &directory);
     let (restarted, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
     page.done(&json!({ "stop": other }));
     // The leader commits these entries because `restarted` stores them too. The tape that shows this is lost
@@ -114,7 +118,7 @@ fn incident_with_a_restarted_node_reports_no_violation() {
     page.done(&json!({ "start": restarted }));
     page.done(&json!({ "start": other }));
     write(&page, leader);
-    let (_, checked) = save_and_check(&folder);
+    let (_, checked) = save_and_check(&directory);
     assert_passes(&checked);
 }
 
@@ -147,19 +151,19 @@ fn incident_without(rule: &str) -> Incident {
 
 #[test]
 fn incident_check_reports_the_violated_invariant() {
-    let folder = Folder::new("broken");
+    let directory = ClusterDirectory::new("broken");
     let incident = incident_without("vote_is_persisted");
-    fs::write(folder.path.join("broken.incident"), incident.encode()).unwrap();
-    let checked = folder.run("incident check broken.incident");
+    fs::write(directory.path.join("broken.incident"), incident.encode()).unwrap();
+    let checked = directory.run("incident check broken.incident");
     let out = text(&checked.stdout);
     assert_eq!(checked.status.code(), Some(1), "{out}{}", text(&checked.stderr));
     assert!(out.contains("violated  Monotonic State: "), "{out}");
     assert!(!out.contains("all invariants"), "{out}");
     assert_eq!(out.matches("violated").count(), 1, "{out}");
 
-    let written = folder.run("incident test broken.incident --out tests");
+    let written = directory.run("incident test broken.incident --out tests");
     assert!(written.status.success(), "{}", text(&written.stderr));
-    let test = fs::read_to_string(folder.path.join("tests/incident_broken.rs")).unwrap();
+    let test = fs::read_to_string(directory.path.join("tests/incident_broken.rs")).unwrap();
     // The generated test is not compiled here. Instead, check parts of its text, and replay the incident in
     // the same way as the generated test.
     assert!(
@@ -167,7 +171,7 @@ fn incident_check_reports_the_violated_invariant() {
         "{test}"
     );
     assert!(test.contains("assert!(broken.is_empty(), "), "{test}");
-    let copy = fs::read(folder.path.join("tests/incident_broken.incident")).unwrap();
+    let copy = fs::read(directory.path.join("tests/incident_broken.incident")).unwrap();
     let incident = Incident::decode(&copy).unwrap();
     let tapes = Tapes::new(&incident.pieces, incident.saved).unwrap();
     tapes.close();
@@ -182,19 +186,19 @@ fn incident_check_reports_the_violated_invariant() {
 
 #[test]
 fn incident_open_serves_the_incident_and_starts_the_browser() {
-    let folder = Folder::new("open");
+    let directory = ClusterDirectory::new("open");
     fs::write(
-        folder.path.join("monday.incident"),
+        directory.path.join("monday.incident"),
         incident_without("vote_is_persisted").encode(),
     )
     .unwrap();
     // Instead of a browser, this script is started. It writes the address to a file.
-    let browser = folder.path.join("xdg-open");
+    let browser = directory.path.join("xdg-open");
     fs::write(&browser, "#!/bin/sh\necho \"$1\" > opened\n").unwrap();
     fs::set_permissions(&browser, fs::Permissions::from_mode(0o755)).unwrap();
-    let mut command = folder.command("incident open monday.incident");
+    let mut command = directory.command("incident open monday.incident");
     let mut program = command
-        .env("PATH", &folder.path)
+        .env("PATH", &directory.path)
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
@@ -213,7 +217,7 @@ fn incident_open_serves_the_incident_and_starts_the_browser() {
     let mut file = ask("feed", token, "{\"after\":[]}");
     assert_eq!(
         file.body_mut().read_to_vec().unwrap(),
-        fs::read(folder.path.join("monday.incident")).unwrap()
+        fs::read(directory.path.join("monday.incident")).unwrap()
     );
     assert_eq!(ask("feed", "", "{\"after\":[]}").status(), 401);
     assert_eq!(
@@ -222,7 +226,7 @@ fn incident_open_serves_the_incident_and_starts_the_browser() {
         "there is no cluster"
     );
     let until = std::time::Instant::now() + LIMIT;
-    while fs::read_to_string(folder.path.join("opened"))
+    while fs::read_to_string(directory.path.join("opened"))
         .unwrap_or_default()
         .trim()
         != address
@@ -237,8 +241,8 @@ fn incident_open_serves_the_incident_and_starts_the_browser() {
 
 #[test]
 fn incident_check_refuses_a_file_that_is_not_an_incident() {
-    let folder = Folder::new("other");
-    let checked = folder.run("incident check cluster.toml");
+    let directory = ClusterDirectory::new("other");
+    let checked = directory.run("incident check cluster.toml");
     assert_eq!(checked.status.code(), Some(2));
     assert!(
         text(&checked.stderr).contains("not an incident"),
@@ -249,11 +253,11 @@ fn incident_check_refuses_a_file_that_is_not_an_incident() {
 
 #[test]
 fn error_for_incident_given_as_recording_suggests_incident_open() {
-    let folder = Folder::new("recording");
+    let directory = ClusterDirectory::new("recording");
     let incident = incident_without("vote_is_persisted");
-    fs::write(folder.path.join("monday.incident"), incident.encode()).unwrap();
+    fs::write(directory.path.join("monday.incident"), incident.encode()).unwrap();
     for command in ["open", "replay", "link"] {
-        let refused = folder.run(&format!("{command} monday.incident"));
+        let refused = directory.run(&format!("{command} monday.incident"));
         let err = text(&refused.stderr);
         assert_eq!(refused.status.code(), Some(2), "{err}");
         assert!(err.contains("`raftarium incident open`"), "{err}");

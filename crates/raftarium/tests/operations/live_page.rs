@@ -2,7 +2,7 @@
 //! use it. All traffic stays on 127.0.0.1.
 
 use crate::LIMIT;
-use crate::page::{Folder, Page, agent};
+use crate::page::{ClusterDirectory, Page, agent};
 use raft_tape::{Contact, Place, Step, WatchedNode};
 #[cfg(target_os = "linux")]
 use rustix::process::{Signal, kill_process};
@@ -22,8 +22,8 @@ fn steps(node: &WatchedNode) -> Vec<Step> {
 
 #[test]
 fn live_feed_sends_node_states_once_and_then_only_new_steps() {
-    let folder = Folder::steady("feed");
-    let page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::steady("feed");
+    let page = Page::of_cluster(&directory);
     let first = page.full_feed(&[]);
     let after: Vec<_> = first.nodes.iter().map(next).collect();
     assert_eq!(after.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3]);
@@ -49,8 +49,8 @@ fn live_feed_sends_node_states_once_and_then_only_new_steps() {
 
 #[test]
 fn command_from_the_page_goes_to_the_chosen_node() {
-    let folder = Folder::steady("submit");
-    let page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::steady("submit");
+    let page = Page::of_cluster(&directory);
     for (command, answer) in [
         ("set x 5", "OK"),
         ("add x 2", "7"),
@@ -83,8 +83,8 @@ fn command_from_the_page_goes_to_the_chosen_node() {
 
 #[test]
 fn nodes_stopped_from_the_page_can_be_started_again() {
-    let folder = Folder::steady("stop");
-    let mut page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::steady("stop");
+    let mut page = Page::of_cluster(&directory);
     let after: Vec<_> = page.full_feed(&[]).nodes.iter().map(next).collect();
     assert_eq!(page.submit(2, "set x 5").0, 200);
     page.done(&json!({ "stop": 2 }));
@@ -119,8 +119,8 @@ fn nodes_stopped_from_the_page_can_be_started_again() {
 #[cfg(target_os = "linux")]
 #[test]
 fn up_command_keeps_running_while_a_manually_started_node_runs() {
-    let folder = Folder::new("by-hand");
-    let mut page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::new("by-hand");
+    let mut page = Page::of_cluster(&directory);
     let kill = |page: &Page, node| {
         let process = page.process(node).unwrap();
         kill_process(process, Signal::KILL).unwrap();
@@ -129,8 +129,8 @@ fn up_command_keeps_running_while_a_manually_started_node_runs() {
         page.wait_for("the end of a node", || !fs::exists(&entry).unwrap());
     };
     kill(&page, 1);
-    let mut by_hand = folder.command("node -c cluster.toml -n 1").spawn().unwrap();
-    page.wait_for("the node", || folder.state(1).is_some());
+    let mut by_hand = directory.command("node -c cluster.toml -n 1").spawn().unwrap();
+    page.wait_for("the node", || directory.state(1).is_some());
     kill(&page, 2);
     kill(&page, 3);
     sleep(Duration::from_millis(1_500));
@@ -143,8 +143,8 @@ fn up_command_keeps_running_while_a_manually_started_node_runs() {
 
 #[test]
 fn interrupt_also_ends_paused_nodes() {
-    let folder = Folder::new("pause");
-    let mut page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::new("pause");
+    let mut page = Page::of_cluster(&directory);
     page.done(&json!({ "pause": 1 }));
     assert_eq!(page.contact(1), Contact::Silent);
     page.done(&json!({ "resume": 1 }));
@@ -154,13 +154,13 @@ fn interrupt_also_ends_paused_nodes() {
     assert!(page.interrupt());
     // If the paused node did not react to the signal, the program would kill it after 8 seconds.
     assert!(begun.elapsed() < Duration::from_secs(8), "{:?}", begun.elapsed());
-    assert!(!folder.run("shell -c cluster.toml ping").status.success());
+    assert!(!directory.run("shell -c cluster.toml ping").status.success());
 }
 
 #[test]
 fn cut_link_stays_cut_after_a_restart_of_its_sender() {
-    let folder = Folder::new("cut");
-    let page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::new("cut");
+    let page = Page::of_cluster(&directory);
     let cuts = || {
         let steps = steps(&page.full_feed(&[]).nodes[0]).into_iter();
         let cuts = steps.filter_map(|step| match step {
@@ -182,8 +182,8 @@ fn cut_link_stays_cut_after_a_restart_of_its_sender() {
 
 #[test]
 fn server_refuses_other_websites_and_requests_without_a_valid_token() {
-    let folder = Folder::new("access");
-    let page = Page::of(folder.command("watch -c cluster.toml"));
+    let directory = ClusterDirectory::new("access");
+    let page = Page::of(directory.command("watch -c cluster.toml"));
     let (token, origin) = (
         ("x-raftarium-token", page.token.as_str()),
         format!("http://{}", page.host),
@@ -206,8 +206,8 @@ fn server_refuses_other_websites_and_requests_without_a_valid_token() {
 
 #[test]
 fn live_server_errors_are_in_the_requested_language() {
-    let folder = Folder::new("german");
-    let page = Page::of(folder.command("watch -c cluster.toml"));
+    let directory = ClusterDirectory::new("german");
+    let page = Page::of(directory.command("watch -c cluster.toml"));
     let token = ("x-raftarium-token", page.token.as_str());
     let error = |language| {
         let headers = [token, ("accept-language", language)];
@@ -220,8 +220,8 @@ fn live_server_errors_are_in_the_requested_language() {
 
 #[test]
 fn live_server_sends_the_files_of_the_page_and_no_others() {
-    let folder = Folder::new("files");
-    let page = Page::of(folder.command("watch -c cluster.toml"));
+    let directory = ClusterDirectory::new("files");
+    let page = Page::of(directory.command("watch -c cluster.toml"));
     let agent = agent();
     let get = |path: &str, encoding: &str| {
         let request = agent
@@ -275,9 +275,9 @@ fn live_server_sends_the_files_of_the_page_and_no_others() {
 
 #[test]
 fn page_of_the_watch_command_cannot_stop_nodes() {
-    let folder = Folder::steady("watch");
-    let cluster = Page::of_cluster(&folder);
-    let mut page = Page::of(folder.command("watch -c cluster.toml"));
+    let directory = ClusterDirectory::steady("watch");
+    let cluster = Page::of_cluster(&directory);
+    let mut page = Page::of(directory.command("watch -c cluster.toml"));
     page.wait_for_contact(2);
     assert_eq!(page.submit(2, "set x 5").0, 200);
     let (status, error) = page.act(&json!({ "stop": 2 }));
@@ -291,20 +291,20 @@ fn page_of_the_watch_command_cannot_stop_nodes() {
 
 #[test]
 fn node_accepts_http_requests_only_for_ip_addresses_and_its_own_host_names() {
-    let folder = Folder::new("hosts");
+    let directory = ClusterDirectory::new("hosts");
     // The node listens on 127.0.0.1. The address 10.78.0.1 is only written in the description of the cluster:
     // this machine does not have it.
-    let path = folder.path.join("cluster.toml");
+    let path = directory.path.join("cluster.toml");
     let text = fs::read_to_string(&path).unwrap();
     let text = text.replace(
         "http = \"127.0.0.1:",
         "listen = \"127.0.0.1\"\nhttp = \"10.78.0.1:",
     );
     fs::write(&path, text).unwrap();
-    let mut node = folder.command("node -c cluster.toml -n 1").spawn().unwrap();
+    let mut node = directory.command("node -c cluster.toml -n 1").spawn().unwrap();
     let status = |host: &str| {
-        let request = agent().get(format!("http://{}/v1/cluster", folder.http[0]));
-        let request = request.header("host", format!("{host}:{}", folder.http[0].port()));
+        let request = agent().get(format!("http://{}/v1/cluster", directory.http[0]));
+        let request = request.header("host", format!("{host}:{}", directory.http[0].port()));
         request.call().ok().map(|response| response.status().as_u16())
     };
     let until = Instant::now() + LIMIT;
@@ -320,12 +320,12 @@ fn node_accepts_http_requests_only_for_ip_addresses_and_its_own_host_names() {
 
 #[test]
 fn page_gets_an_error_with_the_cause_if_nodes_refuse_to_send_tapes() {
-    let folder = Folder::with("refused", "password = \"secret\"\n");
-    let _cluster = Page::of_cluster(&folder);
-    let text = fs::read_to_string(folder.path.join("cluster.toml")).unwrap();
+    let directory = ClusterDirectory::with("refused", "password = \"secret\"\n");
+    let _cluster = Page::of_cluster(&directory);
+    let text = fs::read_to_string(directory.path.join("cluster.toml")).unwrap();
     let text = text.replace("password = \"secret\"\n", "");
-    fs::write(folder.path.join("watch.toml"), text).unwrap();
-    let page = Page::of(folder.command("watch -c watch.toml"));
+    fs::write(directory.path.join("watch.toml"), text).unwrap();
+    let page = Page::of(directory.command("watch -c watch.toml"));
     let headers = [("x-raftarium-token", page.token.as_str())];
     let (status, body) = page.request("/live/feed", &headers, "{\"after\":[]}");
     let body = String::from_utf8_lossy(&body);

@@ -81,9 +81,9 @@ fn assert_done(ran: &Ran) {
     assert_eq!((ran.status, &ran.err[..]), (Some(0), ""), "{ran:?}");
 }
 
-/// A cluster of real processes, with a folder of its own.
+/// A cluster of real processes, with a directory of its own.
 struct Cluster {
-    folder: PathBuf,
+    directory: PathBuf,
     /// The ports of each node: for the other nodes, for Redis clients, for HTTP clients.
     ports: Vec<[u16; 3]>,
     running: Vec<Option<Child>>,
@@ -111,18 +111,18 @@ impl Cluster {
     /// Writes the description of a cluster without starting its nodes. `settings` contains additional lines
     /// for the description.
     fn described(name: &str, count: usize, settings: &str) -> Self {
-        let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("operations-{name}"));
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).unwrap();
+        let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("operations-{name}"));
+        let _ = fs::remove_dir_all(&directory);
+        fs::create_dir_all(&directory).unwrap();
         let ports = free_ports(count * 3);
         let ports: Vec<[u16; 3]> = ports.chunks(3).map(|ports| ports.try_into().unwrap()).collect();
         let mut text = format!("election_timeout_ms = 200\nheartbeat_interval_ms = 40\n{settings}");
         for (place, ports) in ports.iter().enumerate() {
             text += &node_section(place + 1, *ports);
         }
-        fs::write(folder.join("cluster.toml"), text).unwrap();
+        fs::write(directory.join("cluster.toml"), text).unwrap();
         Self {
-            folder,
+            directory,
             running: ports.iter().map(|_| None).collect(),
             ports,
         }
@@ -132,13 +132,13 @@ impl Cluster {
         self.start_node_with(node, "cluster.toml");
     }
 
-    /// Starts a node with another config file in the cluster's folder.
+    /// Starts a node with another config file in the cluster's directory.
     fn start_node_with(&mut self, node: usize, file: &str) {
         self.start_node_with_options(node, file, "");
     }
 
     fn start_node_with_options(&mut self, node: usize, file: &str, options: &str) {
-        let report = File::create(self.folder.join(format!("{node}.txt"))).unwrap();
+        let report = File::create(self.directory.join(format!("{node}.txt"))).unwrap();
         let mut command = self.command_with(file, &format!("node --with-parent -n {node} {options}"));
         self.running[node - 1] = Some(command.stderr(report).spawn().unwrap());
     }
@@ -212,8 +212,11 @@ impl Cluster {
         let mut words = arguments.split_whitespace();
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
         command.arg(words.next().unwrap()).arg("-c");
-        command.arg(self.folder.join(file));
-        command.args(words).current_dir(&self.folder).stdin(Stdio::null());
+        command.arg(self.directory.join(file));
+        command
+            .args(words)
+            .current_dir(&self.directory)
+            .stdin(Stdio::null());
         command
     }
 
@@ -225,7 +228,7 @@ impl Cluster {
     /// Runs a command that takes no config file, in the cluster's directory.
     fn run_offline(&self, arguments: &str) -> Ran {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-        command.args(arguments.split(' ')).current_dir(&self.folder);
+        command.args(arguments.split(' ')).current_dir(&self.directory);
         command.output().unwrap().into()
     }
 
@@ -245,8 +248,8 @@ impl Cluster {
 
     /// Writes a changed copy of the config file.
     fn copy_config(&self, file: &str, edit: impl FnOnce(String) -> String) {
-        let text = fs::read_to_string(self.folder.join("cluster.toml")).unwrap();
-        fs::write(self.folder.join(file), edit(text)).unwrap();
+        let text = fs::read_to_string(self.directory.join("cluster.toml")).unwrap();
+        fs::write(self.directory.join(file), edit(text)).unwrap();
     }
 
     /// Waits until a node ends by itself, and returns its exit status.
@@ -281,7 +284,7 @@ impl Cluster {
 
     /// Returns what a node has logged since its last start.
     fn report(&self, node: usize) -> String {
-        fs::read_to_string(self.folder.join(format!("{node}.txt"))).unwrap_or_default()
+        fs::read_to_string(self.directory.join(format!("{node}.txt"))).unwrap_or_default()
     }
 }
 
@@ -291,7 +294,7 @@ impl Drop for Cluster {
             let _ = child.kill();
             let _ = child.wait();
         }
-        let _ = fs::remove_dir_all(&self.folder);
+        let _ = fs::remove_dir_all(&self.directory);
     }
 }
 

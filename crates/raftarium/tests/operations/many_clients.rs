@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 fn limited(name: &str, limit: &str) -> Cluster {
     let mut cluster = Cluster::described(name, 1, "");
     let node = cluster.command("node --with-parent -n 1");
-    let report = File::create(cluster.folder.join("1.txt")).unwrap();
+    let report = File::create(cluster.directory.join("1.txt")).unwrap();
     let mut shell = Command::new("sh");
     shell
         .args(["-c", &format!("{limit} && exec \"$@\""), "sh"])

@@ -15,7 +15,7 @@ fn refused(cluster: &Cluster, node: usize) -> String {
 
 #[track_caller]
 fn refused_with_status(status: i32, cluster: &Cluster, node: usize) -> String {
-    let before = content(&cluster.folder);
+    let before = content(&cluster.directory);
     let mut command = cluster.command(&format!("node --with-parent -n {node}"));
     let mut child = command
         .stdout(Stdio::piped())
@@ -26,15 +26,18 @@ fn refused_with_status(status: i32, cluster: &Cluster, node: usize) -> String {
     let _ = child.kill();
     let ran = Ran::from(child.wait_with_output().unwrap());
     assert_eq!(ran.status, Some(status), "{ran:?}");
-    assert!(content(&cluster.folder) == before, "a file has changed: {ran:?}");
+    assert!(
+        content(&cluster.directory) == before,
+        "a file has changed: {ran:?}"
+    );
     // The first line of the log names the data directory and the addresses, too.
     ran.err.split_once("error: ").unwrap().1.to_owned()
 }
 
-/// Returns the paths and contents of all files in a folder and its subfolders, except lock files.
-pub(crate) fn content(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+/// Returns the paths and contents of all files in a directory and its subdirectories, except lock files.
+pub(crate) fn content(directory: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut files = BTreeMap::new();
-    for file in fs::read_dir(folder).unwrap().flatten() {
+    for file in fs::read_dir(directory).unwrap().flatten() {
         let path = file.path();
         if path.is_dir() {
             files.extend(content(&path));
@@ -84,12 +87,12 @@ fn error_for_a_port_in_use_contains_its_address() {
 }
 
 #[test]
-fn data_folder_of_another_node_is_refused() {
+fn data_directory_of_another_node_is_refused() {
     let cluster = used("another-node");
-    let description = cluster.folder.join("cluster.toml");
+    let description = cluster.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     fs::write(&description, text.replace("[nodes.1]", "[nodes.2]")).unwrap();
-    fs::rename(cluster.folder.join("node-1"), cluster.folder.join("node-2")).unwrap();
+    fs::rename(cluster.directory.join("node-1"), cluster.directory.join("node-2")).unwrap();
     let error = refused(&cluster, 2);
     assert_has(
         &error,
@@ -99,19 +102,19 @@ fn data_folder_of_another_node_is_refused() {
 
 #[test]
 fn disk_error_during_the_start_has_the_status_of_a_failed_disk() {
-    // A folder with the name of a file causes an error of the operating system, as a broken disk does.
+    // A directory with the name of a file causes an error of the operating system, as a broken disk does.
     for file in ["identity", "lock"] {
         let cluster = Cluster::described(&format!("disk-error-{file}"), 1, "");
-        fs::create_dir_all(cluster.folder.join("node-1").join(file)).unwrap();
+        fs::create_dir_all(cluster.directory.join("node-1").join(file)).unwrap();
         let error = refused_with_status(4, &cluster, 1);
         assert_has(&error, &["the disk failed", "node-1"]);
     }
 }
 
 #[test]
-fn data_folder_that_is_a_file_is_not_a_failed_disk() {
+fn data_directory_that_is_a_file_is_not_a_failed_disk() {
     let cluster = Cluster::described("file", 1, "");
-    fs::write(cluster.folder.join("node-1"), "").unwrap();
+    fs::write(cluster.directory.join("node-1"), "").unwrap();
     assert_has(
         &refused(&cluster, 1),
         &["cannot open the data directory", "node-1"],
@@ -119,20 +122,20 @@ fn data_folder_that_is_a_file_is_not_a_failed_disk() {
 }
 
 /// Replaces a data directory with a copy of another one.
-fn replace(folder: &Path, by: &Path) {
+fn replace(directory: &Path, by: &Path) {
     let files = content(by);
-    let _ = fs::remove_dir_all(folder);
-    fs::create_dir(folder).unwrap();
+    let _ = fs::remove_dir_all(directory);
+    fs::create_dir(directory).unwrap();
     for (path, bytes) in files {
-        fs::write(folder.join(path.file_name().unwrap()), bytes).unwrap();
+        fs::write(directory.join(path.file_name().unwrap()), bytes).unwrap();
     }
 }
 
 #[test]
 fn node_with_a_wiped_or_outdated_disk_is_refused() {
     let mut cluster = Cluster::start("replaced", 3);
-    let (disk, log) = (cluster.folder.join("node-2"), cluster.folder.join("node-1"));
-    let old = cluster.folder.join("old");
+    let (disk, log) = (cluster.directory.join("node-2"), cluster.directory.join("node-1"));
+    let old = cluster.directory.join("old");
     // Counts the entries in the log of node 1 in which node 2 has reported its disk or its progress.
     let announcements = || {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
@@ -158,7 +161,7 @@ fn node_with_a_wiped_or_outdated_disk_is_refused() {
     for state in ["an old copy", "empty"] {
         cluster.start_node(2);
         cluster.wait_for(&format!("the refusal of node 2, whose disk is {state}"), || {
-            let report = fs::read_to_string(cluster.folder.join("2.txt")).unwrap();
+            let report = fs::read_to_string(cluster.directory.join("2.txt")).unwrap();
             causes.iter().any(|cause| report.contains(cause)) && report.contains("under another ")
         });
         assert_eq!(cluster.exit_status(2), Some(4), "{state}");
@@ -167,9 +170,9 @@ fn node_with_a_wiped_or_outdated_disk_is_refused() {
 }
 
 #[test]
-fn data_folder_of_another_cluster_is_refused() {
+fn data_directory_of_another_cluster_is_refused() {
     let cluster = used("another-cluster");
-    let description = cluster.folder.join("cluster.toml");
+    let description = cluster.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     fs::write(&description, text + "[nodes.2]\nraft = \"127.0.0.1:9\"\n").unwrap();
     let error = refused(&cluster, 1);
@@ -192,9 +195,9 @@ fn data_directory_of_a_cluster_with_another_name_is_refused() {
 }
 
 #[test]
-fn data_folder_of_a_newer_version_is_refused() {
+fn data_directory_of_a_newer_version_is_refused() {
     let cluster = used("newer");
-    let identity = cluster.folder.join("node-1/identity");
+    let identity = cluster.directory.join("node-1/identity");
     let text = fs::read_to_string(&identity).unwrap();
     fs::write(&identity, text.replace("format 1", "format 7")).unwrap();
     let error = refused(&cluster, 1);
@@ -213,7 +216,7 @@ fn damaged_log_is_refused_and_kept() {
     cluster.wait_until_ready();
     cluster.run("shell set other value");
     cluster.kill(1);
-    let logs = content(&cluster.folder.join("node-1"));
+    let logs = content(&cluster.directory.join("node-1"));
     let (path, mut bytes) = logs
         .into_iter()
         .find(|(_, bytes)| bytes.windows(9).any(|part| part == b"key\x05value"))
@@ -228,9 +231,9 @@ fn damaged_log_is_refused_and_kept() {
 #[test]
 fn data_directory_that_lost_a_file_is_refused_and_the_file_is_named() {
     let cluster = used("lost-file");
-    let aside = cluster.folder.join("aside");
+    let aside = cluster.directory.join("aside");
     for name in ["identity", "log-00000000000000000001"] {
-        let path = cluster.folder.join("node-1").join(name);
+        let path = cluster.directory.join("node-1").join(name);
         fs::rename(&path, &aside).unwrap();
         let error = refused_with_status(4, &cluster, 1);
         assert_has(&error, &[&format!("{name} is missing"), "Put the file back"]);
@@ -252,7 +255,7 @@ fn first_member_without_data_is_refused_if_bootstrap_is_forbidden() {
         added.status == Some(0) || added.err.contains("is a member already")
     });
     (1..=2).for_each(|node| cluster.kill(node));
-    let directory = cluster.folder.join("node-1");
+    let directory = cluster.directory.join("node-1");
     fs::remove_dir_all(&directory).unwrap();
     let parts = ["node-1 has no data", "`bootstrap = false`", "replace node 1"];
     assert_has(&refused_with_status(4, &cluster, 1), &parts);

@@ -90,7 +90,7 @@ fn commands_work_with_a_password_outside_ascii() {
     assert_done(&cluster.run("snapshot 1"));
     let mut save = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     save.args(["incident", "save", "a.incident", "-c", "cluster.toml"]);
-    let saved = Ran::from(save.current_dir(&cluster.folder).output().unwrap());
+    let saved = Ran::from(save.current_dir(&cluster.directory).output().unwrap());
     assert_eq!(saved.status, Some(0), "{saved:?}");
 }
 
@@ -99,7 +99,7 @@ fn members_commands_accept_the_cluster_file_at_the_end() {
     let cluster = Cluster::start("file-at-end", 1);
     let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     command.args(["members", "remove", "9", "-c"]);
-    let ran = command.arg(cluster.folder.join("cluster.toml")).output();
+    let ran = command.arg(cluster.directory.join("cluster.toml")).output();
     assert_refused(&ran.unwrap().into(), &["node 9 is not a member"]);
 }
 
@@ -180,7 +180,7 @@ fn members_watch_command_runs_a_program_after_each_change() {
         "cat > state; echo $RAFTARIUM_LEADER of $RAFTARIUM_MEMBERS >> seen",
     ]);
     let mut watch = command.stdout(Stdio::null()).spawn().unwrap();
-    let seen = || fs::read_to_string(cluster.folder.join("seen")).unwrap_or_default();
+    let seen = || fs::read_to_string(cluster.directory.join("seen")).unwrap_or_default();
     cluster.wait_for("the first leader", || seen().contains(" of 1 2 3\n"));
     let leader: usize = seen()[..1].parse().unwrap();
     let (next, removed) = (leader % 3 + 1, (leader + 1) % 3 + 1);
@@ -191,7 +191,7 @@ fn members_watch_command_runs_a_program_after_each_change() {
     assert_done(&cluster.run(&format!("members remove {removed}")));
     let left = format!("{next} of {} {}\n", leader.min(next), leader.max(next));
     cluster.wait_for("two members", || seen().ends_with(&left));
-    let state = fs::read_to_string(cluster.folder.join("state")).unwrap();
+    let state = fs::read_to_string(cluster.directory.join("state")).unwrap();
     assert!(state.contains(&format!("\"leader\":{next}")), "{state}");
     watch.kill().unwrap();
     watch.wait().unwrap();
@@ -249,7 +249,7 @@ fn snapshot_command_saves_the_state_of_a_node() {
     let cluster = Cluster::start("snapshot", 1);
     cluster.run("shell set x 5");
     assert_done(&cluster.run("snapshot 1"));
-    let files = fs::read_dir(cluster.folder.join("node-1")).unwrap().flatten();
+    let files = fs::read_dir(cluster.directory.join("node-1")).unwrap().flatten();
     let mut names = files.map(|file| file.file_name().into_string().unwrap());
     assert!(names.any(|name| name.starts_with("snapshot")));
     assert_refused(&cluster.run("snapshot 2"), &["no node 2", "its nodes are 1"]);
@@ -267,8 +267,8 @@ fn new_cluster_starts_from_the_backup_of_a_running_one() {
         &cluster.run("backup missing/keys.raft"),
         &["missing/keys.raft", "no such file"],
     );
-    let backup = cluster.folder.join("keys.raft");
-    // The folders of this cluster already contain data.
+    let backup = cluster.directory.join("keys.raft");
+    // The directories of this cluster already contain data.
     assert_refused(
         &cluster.run("restore keys.raft"),
         &["node-1", "needs an empty directory", "-c"],
@@ -276,13 +276,13 @@ fn new_cluster_starts_from_the_backup_of_a_running_one() {
 
     let mut restored = Cluster::described("restored", 3, "");
     let cut = fs::read(&backup).unwrap();
-    fs::write(restored.folder.join("cut.raft"), &cut[..cut.len() - 1]).unwrap();
+    fs::write(restored.directory.join("cut.raft"), &cut[..cut.len() - 1]).unwrap();
     assert_refused(&restored.run("restore cut.raft"), &["cut.raft: it is cut off"]);
     assert_refused(
         &restored.run("restore cluster.toml"),
         &["cluster.toml: it is not a backup"],
     );
-    assert!(!restored.folder.join("node-1").exists());
+    assert!(!restored.directory.join("node-1").exists());
     assert_done(&restored.run(&format!("restore {}", backup.display())));
     (1..=3).for_each(|node| restored.start_node(node));
     restored.wait_until_ready();
@@ -306,26 +306,29 @@ fn new_cluster_starts_from_the_backup_of_a_running_one() {
 fn log_command_shows_what_a_node_has_written() {
     let cluster = Cluster::start("log", 1);
     cluster.run("shell set x 5");
-    let log_from = |entry: &str, folder: &Path| -> Ran {
+    let log_from = |entry: &str, directory: &Path| -> Ran {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-        command.args(["log", "--from", entry]).arg(folder);
+        command.args(["log", "--from", entry]).arg(directory);
         command.output().unwrap().into()
     };
-    let log = |folder: &Path| log_from("1", folder);
-    let shown = log(&cluster.folder.join("node-1"));
+    let log = |directory: &Path| log_from("1", directory);
+    let shown = log(&cluster.directory.join("node-1"));
     assert_done(&shown);
     assert!(
         shown.out.contains("SET x 5") || shown.out.contains("set x 5"),
         "{shown:?}"
     );
-    let later = log_from("2", &cluster.folder.join("node-1"));
+    let later = log_from("2", &cluster.directory.join("node-1"));
     assert!(shown.out.contains("       1 term ") && !later.out.contains("       1 term "));
     assert!(later.out.contains("       2 term "), "{later:?}");
-    assert_refused(&log(&cluster.folder), &["several nodes", "node-1"]);
-    assert_refused(&log(&cluster.folder.join("missing")), &["missing: no such file"]);
-    fs::create_dir(cluster.folder.join("empty")).unwrap();
+    assert_refused(&log(&cluster.directory), &["several nodes", "node-1"]);
     assert_refused(
-        &log(&cluster.folder.join("empty")),
+        &log(&cluster.directory.join("missing")),
+        &["missing: no such file"],
+    );
+    fs::create_dir(cluster.directory.join("empty")).unwrap();
+    assert_refused(
+        &log(&cluster.directory.join("empty")),
         &["not the data directory of a node", "node-1"],
     );
 }
@@ -356,7 +359,7 @@ fn error_for_a_stopped_cluster_says_how_to_start_it() {
             &["node 2 does not answer", "raftarium node -n 2"],
         );
     }
-    fs::remove_file(cluster.folder.join("cluster.toml")).unwrap();
+    fs::remove_file(cluster.directory.join("cluster.toml")).unwrap();
     assert_refused(&cluster.run("members"), &["there is no file", "cluster up", "-c"]);
 }
 
@@ -389,7 +392,7 @@ fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
     (2..=3).for_each(|node| cluster.start_node(node));
     cluster.wait_until_ready();
     // With a timeout of 20 seconds, node 1 still regards itself as the leader when it resumes.
-    let description = cluster.folder.join("cluster.toml");
+    let description = cluster.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     let patient = text.replace("election_timeout_ms = 200", "election_timeout_ms = 20000");
     fs::write(&description, patient).unwrap();

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 /// Maximum size of an answer, in bytes. The state of a node that has just started has up to 16 MiB.
 const BYTES_MAX: u64 = 1 << 30;
-/// The file name of the program in a test's folder.
+/// The file name of the program in a test's directory.
 const PROGRAM: &str = "raftarium";
 
 /// Returns a client that treats every status as an answer, and uses no proxy.
@@ -26,8 +26,8 @@ pub(crate) fn agent() -> ureq::Agent {
     config.build().new_agent()
 }
 
-/// A folder with the description of a cluster.
-pub(crate) struct Folder {
+/// A directory with the description of a cluster.
+pub(crate) struct ClusterDirectory {
     pub(crate) path: PathBuf,
     /// The ports for Redis clients, by node.
     pub(crate) redis: Vec<u16>,
@@ -35,7 +35,7 @@ pub(crate) struct Folder {
     pub(crate) http: Vec<SocketAddr>,
 }
 
-impl Folder {
+impl ClusterDirectory {
     /// Describes a cluster of three nodes with short timeouts.
     pub(crate) fn new(name: &str) -> Self {
         Self::with(name, "election_timeout_ms = 200\nheartbeat_interval_ms = 40\n")
@@ -89,7 +89,7 @@ impl Folder {
     }
 }
 
-impl Drop for Folder {
+impl Drop for ClusterDirectory {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.path);
     }
@@ -124,8 +124,8 @@ impl Page {
     }
 
     /// Starts a cluster, and waits until each node answers reads.
-    pub(crate) fn of_cluster(folder: &Folder) -> Self {
-        let page = Self::of(folder.command("cluster up --data ."));
+    pub(crate) fn of_cluster(directory: &ClusterDirectory) -> Self {
+        let page = Self::of(directory.command("cluster up --data ."));
         for node in 1..=3 {
             page.wait_for("a read at each node", || page.submit(node, "get x").0 == 200);
         }

@@ -96,7 +96,7 @@ fn assert_survives(name: &str, (mut command, program): (Command, String), fault:
     cluster.wait_until_ready();
     // The worst case: the client also loses the sentinel that it asks first.
     cluster.make_leader(1);
-    let output = cluster.folder.join("client.txt");
+    let output = cluster.directory.join("client.txt");
     command.arg(with_ports(&program, &cluster)).stdin(Stdio::null());
     let mut client = Client(command.stdout(File::create(&output).unwrap()).spawn().unwrap());
 

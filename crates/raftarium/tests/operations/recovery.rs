@@ -25,7 +25,7 @@ fn wait_for_value(cluster: &Cluster, node: usize, value: &str) {
 
 fn lose_disk(cluster: &mut Cluster, node: usize) {
     cluster.kill(node);
-    fs::remove_dir_all(cluster.folder.join(format!("node-{node}"))).unwrap();
+    fs::remove_dir_all(cluster.directory.join(format!("node-{node}"))).unwrap();
 }
 
 /// Sends an HTTP request without a body to node 1. Returns the first line of the response that begins with `start`.
@@ -71,7 +71,7 @@ fn node_that_lost_its_disk_is_replaced() {
 fn nodes_whose_directories_were_deleted_take_no_writes_and_give_a_backup() {
     let mut cluster = with_data("deleted");
     for node in 1..=3 {
-        fs::remove_dir_all(cluster.folder.join(format!("node-{node}"))).unwrap();
+        fs::remove_dir_all(cluster.directory.join(format!("node-{node}"))).unwrap();
     }
     for node in 1..=3 {
         cluster.wait_for_report(&[node], "make a backup now");
@@ -111,18 +111,18 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
     // A supervisor has started a node with an empty disk.
     cluster.start_node(2);
     cluster.wait_for("the rejection", || {
-        cluster.folder.join("node-2/rejected").exists()
+        cluster.directory.join("node-2/rejected").exists()
     });
     cluster.kill(2);
     let empty = cluster.run_offline("salvage node-2 empty.raft");
     assert_refused(&empty, &["halted earlier", "another disk"]);
     assert!(!empty.err.contains("remove"), "{empty:?}");
-    fs::remove_dir_all(cluster.folder.join("node-2")).unwrap();
+    fs::remove_dir_all(cluster.directory.join("node-2")).unwrap();
 
     let salvage = "salvage node-1 keys.raft";
     assert_refused(&cluster.run_offline(salvage), &["is running", "stop it"]);
     cluster.kill(1);
-    let before = content(&cluster.folder);
+    let before = content(&cluster.directory);
     let salvaged = cluster.run_offline(salvage);
     assert_done(&salvaged);
     assert!(
@@ -130,8 +130,8 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
         "{salvaged:?}"
     );
     assert!(salvaged.out.contains("are missing"), "{salvaged:?}");
-    let mut after = content(&cluster.folder);
-    after.remove(&cluster.folder.join("keys.raft"));
+    let mut after = content(&cluster.directory);
+    after.remove(&cluster.directory.join("keys.raft"));
     assert!(after == before, "salvage has changed or left a file");
     assert_refused(&cluster.run_offline(salvage), &["keys.raft exists", "--force"]);
     restore(&mut cluster);
@@ -140,15 +140,15 @@ fn cluster_that_lost_its_majority_is_rebuilt_from_the_last_disk() {
 #[test]
 fn salvage_chooses_among_disks_and_backups_by_term_and_then_by_entry() {
     let mut cluster = Cluster::start("choose", 1);
-    let folder = cluster.folder.clone();
+    let directory = cluster.directory.clone();
     cluster.run_with("shell", &"incr x\n".repeat(10));
     assert_done(&cluster.run("backup early.raft"));
     cluster.run("shell set y 1");
     cluster.kill(1);
-    let early = fs::read(folder.join("early.raft")).unwrap();
-    fs::write(folder.join("cut.raft"), &early[..early.len() - 1]).unwrap();
+    let early = fs::read(directory.join("early.raft")).unwrap();
+    fs::write(directory.join("cut.raft"), &early[..early.len() - 1]).unwrap();
     let salvage = |sources: &str| {
-        let _ = fs::remove_file(folder.join("best.raft"));
+        let _ = fs::remove_file(directory.join("best.raft"));
         cluster.run_offline(&format!("salvage {sources} best.raft"))
     };
     let ran = salvage("cut.raft node-1 early.raft");
@@ -162,14 +162,14 @@ fn salvage_chooses_among_disks_and_backups_by_term_and_then_by_entry() {
     let verified = cluster.run_offline("backup --verify early.raft").out;
     let id = &verified.split_once("cluster ").unwrap().1[..16];
     let back_up = |id: &str| {
-        let _ = fs::remove_file(folder.join("keys.raft"));
+        let _ = fs::remove_file(directory.join("keys.raft"));
         let headers = format!("Raft-Term: 90\r\nRaft-Cluster: {id}\r\n");
         assert_done(&complete(partial_backup(&cluster, &headers, 5)));
     };
     back_up(id);
     let ran = salvage("node-1 keys.raft");
     assert!(ran.out.contains("Chose keys.raft"), "{ran:?}");
-    let read = |name| fs::read(folder.join(name)).unwrap();
+    let read = |name| fs::read(directory.join(name)).unwrap();
     assert_eq!(read("best.raft"), read("keys.raft"));
 
     back_up("00000000000000aa");
@@ -177,7 +177,7 @@ fn salvage_chooses_among_disks_and_backups_by_term_and_then_by_entry() {
     assert_eq!(ran.status, Some(3), "{ran:?}");
     assert!(ran.out.contains("node-1 and keys.raft"), "{ran:?}");
     assert!(ran.out.contains("different clusters"), "{ran:?}");
-    assert!(!folder.join("best.raft").exists());
+    assert!(!directory.join("best.raft").exists());
 }
 
 #[test]
@@ -187,7 +187,7 @@ fn salvage_saves_what_is_intact_on_a_damaged_disk_and_says_what_is_missing() {
     assert_done(&cluster.run("snapshot 1"));
     cluster.run_with("shell", "set b second\nset c third\nset d fourth\n");
     cluster.kill(1);
-    let files = content(&cluster.folder.join("node-1"));
+    let files = content(&cluster.directory.join("node-1"));
     let salvage = |kind: &str, value: &str, damage: fn(&mut Vec<u8>, usize), keys: &str| {
         let is_of_kind =
             |path: &std::path::Path| path.file_name().unwrap().to_str().unwrap().starts_with(kind);
@@ -258,7 +258,7 @@ fn node_with_a_full_disk_exits_and_continues_when_there_is_space() {
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", "trap '' XFSZ; ulimit -f 3072 && exec \"$@\"", "sh"]);
     shell.arg(node.get_program()).args(node.get_args());
-    let report = fs::File::create(cluster.folder.join("3.txt")).unwrap();
+    let report = fs::File::create(cluster.directory.join("3.txt")).unwrap();
     cluster.running[2] = Some(shell.stderr(report).spawn().unwrap());
     wait_for_value(&cluster, 3, "5");
     let set = format!("set large {}\n", "x".repeat(1 << 20));
@@ -302,14 +302,20 @@ mod clocks {
         }\n";
 
     fn restart_a_year_ahead(cluster: &mut Cluster, node: usize) {
-        let library = cluster.folder.join(format!("ahead-{node}.so"));
-        fs::write(cluster.folder.join("ahead.c"), YEAR_AHEAD).unwrap();
+        let library = cluster.directory.join(format!("ahead-{node}.so"));
+        fs::write(cluster.directory.join("ahead.c"), YEAR_AHEAD).unwrap();
         let mut compiler = Command::new("cc");
         compiler.args(["-shared", "-fPIC", "ahead.c", "-o"]).arg(&library);
-        assert!(compiler.current_dir(&cluster.folder).status().unwrap().success());
+        assert!(
+            compiler
+                .current_dir(&cluster.directory)
+                .status()
+                .unwrap()
+                .success()
+        );
         cluster.kill(node);
         let mut command = cluster.command(&format!("node --with-parent -n {node}"));
-        command.stderr(fs::File::create(cluster.folder.join(format!("{node}.txt"))).unwrap());
+        command.stderr(fs::File::create(cluster.directory.join(format!("{node}.txt"))).unwrap());
         cluster.running[node - 1] = Some(command.env("LD_PRELOAD", library).spawn().unwrap());
     }
 

@@ -17,7 +17,7 @@ const LOG_BYTES: u64 = 1_048_647;
 fn copied(commit: &str, name: &str) -> Cluster {
     let cluster = Cluster::described(&format!("released-{commit}-{name}"), 1, "");
     for directory in ["", "node-1"] {
-        let to = cluster.folder.join(directory);
+        let to = cluster.directory.join(directory);
         fs::create_dir_all(&to).unwrap();
         let files = fs::read_dir(Path::new(FILES).join(commit).join(directory))
             .unwrap()
@@ -26,7 +26,7 @@ fn copied(commit: &str, name: &str) -> Cluster {
             fs::write(to.join(file.file_name()), fs::read(file.path()).unwrap()).unwrap();
         }
     }
-    let log = cluster.folder.join("node-1/log-00000000000000000001");
+    let log = cluster.directory.join("node-1/log-00000000000000000001");
     File::options()
         .write(true)
         .open(log)
@@ -78,7 +78,7 @@ fn released_backups_are_verified_and_restored() {
             !has_checksum,
             "{verified:?}"
         );
-        fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
+        fs::remove_dir_all(cluster.directory.join("node-1")).unwrap();
         assert_done(&cluster.run("restore keys.raft"));
         assert_has_all_data(&mut cluster);
         assert_done(&cluster.run("shell del greeting bytes lease counter"));
@@ -91,7 +91,7 @@ fn released_data_directories_can_be_salvaged() {
     for commit in COMMITS {
         let mut cluster = copied(commit, "salvage");
         assert_done(&cluster.run_offline("salvage node-1 salvaged.raft"));
-        fs::remove_dir_all(cluster.folder.join("node-1")).unwrap();
+        fs::remove_dir_all(cluster.directory.join("node-1")).unwrap();
         assert_done(&cluster.run("restore salvaged.raft"));
         assert_has_all_data(&mut cluster);
     }
@@ -114,13 +114,18 @@ fn released_incidents_replay() {
 fn ini_file_of_03ce0a09_finds_its_data() {
     let mut cluster = copied("03ce0a09", "ini");
     let port = torture::reserve_ports().unwrap();
-    let path = cluster.folder.join("raft.ini");
+    let path = cluster.directory.join("raft.ini");
     let text = fs::read_to_string(&path).unwrap();
     fs::write(path, text.replace("5001", &port.to_string())).unwrap();
     let mut node = std::process::Command::new(env!("CARGO_BIN_EXE_raftarium"));
     node.args(["node", "--with-parent", "-n", "1", "-c", "raft.ini"]);
-    let report = File::create(cluster.folder.join("1.txt")).unwrap();
-    cluster.running[0] = Some(node.current_dir(&cluster.folder).stderr(report).spawn().unwrap());
+    let report = File::create(cluster.directory.join("1.txt")).unwrap();
+    cluster.running[0] = Some(
+        node.current_dir(&cluster.directory)
+            .stderr(report)
+            .spawn()
+            .unwrap(),
+    );
     cluster.wait_for("the value", || {
         cluster.run_offline("shell -c raft.ini get greeting").out == "hello world\n"
     });

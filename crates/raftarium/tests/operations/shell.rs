@@ -106,11 +106,11 @@ fn interactive_shell_completes_command_names_with_tab() {
     let shell = format!(
         "{} shell -c {}",
         env!("CARGO_BIN_EXE_raftarium"),
-        cluster.folder.join("cluster.toml").display()
+        cluster.directory.join("cluster.toml").display()
     );
     let mut command = Command::new("script");
     command.args(["--quiet", "--return", "--command", &shell, "/dev/null"]);
-    command.env("HOME", &cluster.folder).env("TERM", "xterm");
+    command.env("HOME", &cluster.directory).env("TERM", "xterm");
     let mut script = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -135,6 +135,6 @@ fn interactive_shell_completes_command_names_with_tab() {
     assert!(shown.contains("getdel x"), "{shown}");
     input.write_all(b"exit\r").unwrap();
     assert!(script.wait().unwrap().success());
-    let history = std::fs::read_to_string(cluster.folder.join(".raftarium_history")).unwrap();
+    let history = std::fs::read_to_string(cluster.directory.join(".raftarium_history")).unwrap();
     assert!(history.contains("getdel x"), "{history}");
 }

@@ -1,7 +1,7 @@
 //! Replays the tapes of real nodes, and compares the result with the nodes. All traffic stays on 127.0.0.1.
 
 use crate::LIMIT;
-use crate::page::{Folder, Page};
+use crate::page::{ClusterDirectory, Page};
 use raft_node::raft::{Entry, Role, Status};
 use raft_node::storage::Segments;
 use raft_sim::{Cluster, NodeId, Tapes, story};
@@ -40,7 +40,7 @@ fn hash(entry: &Entry<'_>) -> u64 {
 }
 
 /// Reads the log of a node from its disk. The node may be running.
-fn log_on_disk(folder: &Path) -> Log {
+fn log_on_disk(directory: &Path) -> Log {
     let mut log = Log::new();
     let see = &mut |write: &raft_node::raft::Write| {
         if let Some(first) = write.truncate_from {
@@ -48,7 +48,7 @@ fn log_on_disk(folder: &Path) -> Log {
         }
         log.extend(write.entries.iter().map(|entry| (entry.id.index.0, hash(&entry))));
     };
-    Segments::inspect(folder, see).unwrap();
+    Segments::inspect(directory, see).unwrap();
     log
 }
 
@@ -130,10 +130,10 @@ impl<'a> Follower<'a> {
 
     /// Compares the committed entries with those on the disks. Skips entries that are not on the disk, and
     /// returns the number of compared ones.
-    fn compare(&mut self, folder: &Folder) -> usize {
+    fn compare(&mut self, directory: &ClusterDirectory) -> usize {
         let mut compared = 0;
         for (node, committed) in &self.committed {
-            let disk = log_on_disk(&folder.path.join(format!("node-{node}")));
+            let disk = log_on_disk(&directory.path.join(format!("node-{node}")));
             for (index, hash) in committed {
                 let Some(on_disk) = disk.get(index) else { continue };
                 compared += 1;
@@ -168,8 +168,8 @@ impl<'a> Follower<'a> {
 }
 
 /// Returns what a real node reports, in the same form as [`Follower::state`].
-fn real_state(folder: &Folder, node: u32) -> Option<Value> {
-    let state = folder.state(node)?;
+fn real_state(directory: &ClusterDirectory, node: u32) -> Option<Value> {
+    let state = directory.state(node)?;
     let names = ["role", "term", "leader", "last", "committed", "applied"];
     Some(names.map(|name| state[name].clone()).into_iter().collect())
 }
@@ -203,14 +203,18 @@ fn write(port: u16, stop: &AtomicBool, written: &AtomicU64) {
     }
 }
 
-fn leader(folder: &Folder) -> Option<u32> {
-    let leads = |node: &u32| folder.state(*node).is_some_and(|state| state["role"] == "leader");
+fn leader(directory: &ClusterDirectory) -> Option<u32> {
+    let leads = |node: &u32| {
+        directory
+            .state(*node)
+            .is_some_and(|state| state["role"] == "leader")
+    };
     (1..=NODES).find(leads)
 }
 
 /// Causes a fault, which depends on `number`, and ends it. Returns a description of the fault.
-fn disturb(folder: &Folder, page: &Page, number: usize) -> String {
-    let Some(leader) = leader(folder) else {
+fn disturb(directory: &ClusterDirectory, page: &Page, number: usize) -> String {
+    let Some(leader) = leader(directory) else {
         return "nothing, because there is no leader".to_owned();
     };
     let other = leader % NODES + 1;
@@ -230,7 +234,7 @@ fn disturb(folder: &Folder, page: &Page, number: usize) -> String {
             format!("crash of leader {leader}")
         }
         1 => {
-            let done = folder.run(&format!("transfer -c cluster.toml {other}"));
+            let done = directory.run(&format!("transfer -c cluster.toml {other}"));
             format!("transfer from {leader} to {other}: {}", done.status)
         }
         2 => {
@@ -265,14 +269,14 @@ fn replay_matches_real_cluster_under_load_and_faults() {
     let seconds = env::var(LENGTH).map_or(60, |seconds| seconds.parse().unwrap());
     let length = Duration::from_secs(seconds);
     let calm = (length / 20).clamp(Duration::from_secs(8), Duration::from_secs(150));
-    let folder = Folder::with(&format!("replay-{}", std::process::id()), "");
-    let mut page = Page::of_cluster(&folder);
+    let directory = ClusterDirectory::with(&format!("replay-{}", std::process::id()), "");
+    let mut page = Page::of_cluster(&directory);
     let (stop, written) = (AtomicBool::new(false), AtomicU64::new(0));
     let (begun, mut comparisons) = (Instant::now(), 0);
     let mut follower = Follower::new(&page);
     thread::scope(|scope| {
-        let (folder, page, stop, written) = (&folder, &page, &stop, &written);
-        for port in &folder.redis {
+        let (directory, page, stop, written) = (&directory, &page, &stop, &written);
+        for port in &directory.redis {
             scope.spawn(move || write(*port, stop, written));
         }
         scope.spawn(move || {
@@ -284,7 +288,7 @@ fn replay_matches_real_cluster_under_load_and_faults() {
                     }
                     sleep(Duration::from_millis(100));
                 }
-                let fault = disturb(folder, page, number);
+                let fault = disturb(directory, page, number);
                 println!("{:>6} s  {fault}", begun.elapsed().as_secs());
                 next = Instant::now() + calm;
             }
@@ -295,7 +299,7 @@ fn replay_matches_real_cluster_under_load_and_faults() {
             if Instant::now() > compare_at {
                 compare_at = Instant::now() + COMPARE_EVERY;
                 comparisons += 1;
-                let compared = follower.compare(folder);
+                let compared = follower.compare(directory);
                 println!(
                     "{:>6} s  {} writes, {} events, {compared} entries compared, {} MB",
                     begun.elapsed().as_secs(),
@@ -307,7 +311,7 @@ fn replay_matches_real_cluster_under_load_and_faults() {
             let is_wrong = !follower.problems.is_empty() || follower.cluster.violations().next().is_some();
             if is_wrong && !is_saved {
                 is_saved = true;
-                let saved = folder.run("incident save -c cluster.toml ../replay.incident");
+                let saved = directory.run("incident save -c cluster.toml ../replay.incident");
                 println!("{}", String::from_utf8_lossy(&saved.stdout));
             }
             sleep(FOLLOW_EVERY);
@@ -320,7 +324,7 @@ fn replay_matches_real_cluster_under_load_and_faults() {
     let states = loop {
         follower.follow();
         let states: Vec<_> = (1..=NODES)
-            .map(|node| (follower.state(node), real_state(&folder, node)))
+            .map(|node| (follower.state(node), real_state(&directory, node)))
             .collect();
         if states.iter().all(|(replayed, real)| replayed == real) || Instant::now() > until {
             break states;
@@ -328,7 +332,7 @@ fn replay_matches_real_cluster_under_load_and_faults() {
         sleep(FOLLOW_EVERY);
     };
     comparisons += 1;
-    let compared = follower.compare(&folder);
+    let compared = follower.compare(&directory);
     let Follower {
         cluster,
         tapes,

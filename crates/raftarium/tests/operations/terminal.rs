@@ -59,7 +59,7 @@ fn first_log_line_has_the_date_version_directory_and_addresses_in_one_write() {
     let [raft, redis, http] = cluster.ports[0];
     let end = format!(
         ", cluster orders, data {}, Raft 127.0.0.1:{raft}, Redis 127.0.0.1:{redis}, HTTP 127.0.0.1:{http}\n",
-        cluster.folder.join("node-1").display()
+        cluster.directory.join("node-1").display()
     );
     assert!(line.ends_with(&end), "{line}");
     assert!(line.contains(" node 1 starting at 2"), "{line}");
@@ -87,7 +87,7 @@ fn command_started_with_nohup_survives_the_end_of_its_terminal() {
     let watch = cluster.command("members watch");
     let mut command = Command::new("nohup");
     command.arg(watch.get_program()).args(watch.get_args());
-    let output = cluster.folder.join("watch.txt");
+    let output = cluster.directory.join("watch.txt");
     command.stdin(Stdio::null()).stderr(Stdio::null());
     let mut watch = command.stdout(File::create(&output).unwrap()).spawn().unwrap();
     cluster.wait_for("the first line", || output.metadata().unwrap().len() > 0);

@@ -27,7 +27,7 @@ fn node_with_a_wiped_disk_ends_on_every_transport() {
         let knows_disk = || cluster.run_offline("log node-1").out.contains("node 3 is at");
         cluster.wait_for("node 3 announces itself", knows_disk);
         cluster.kill(3);
-        std::fs::remove_dir_all(cluster.folder.join("node-3")).unwrap();
+        std::fs::remove_dir_all(cluster.directory.join("node-3")).unwrap();
         cluster.start_node(3);
         assert_eq!(
             cluster.exit_status(3),
@@ -76,7 +76,7 @@ fn grpcurl_can_call_a_node_with_a_certificate_but_not_in_the_name_of_another() {
             format!("raft.v1.Transport/{method}"),
         ]);
         let output = grpcurl
-            .current_dir(cluster.folder.join("certs"))
+            .current_dir(cluster.directory.join("certs"))
             .output()
             .unwrap();
         String::from_utf8([output.stdout, output.stderr].concat()).unwrap()

@@ -9,12 +9,12 @@ fn missing_transport_is_named_before_any_data_is_written() {
         let settings = format!("transport = \"{feature}\"\n");
         let cluster = Cluster::described(&format!("without-{feature}"), 3, &settings);
         let mut up = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-        up.args(["cluster", "up", "--data"]).arg(&cluster.folder);
+        up.args(["cluster", "up", "--data"]).arg(&cluster.directory);
         for ran in [cluster.run("node -n 1"), Ran::from(up.output().unwrap())] {
             assert_refused(&ran, &[&format!("--features {feature}")]);
             assert_eq!(ran.err.lines().count(), 1, "{ran:?}");
         }
-        assert!(!cluster.folder.join("node-1").exists());
+        assert!(!cluster.directory.join("node-1").exists());
     }
 }
 

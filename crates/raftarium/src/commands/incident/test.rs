@@ -3,7 +3,7 @@
 use crate::commands::incident::{Replay, date, span};
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::output::file::{Destination, check_folder};
+use crate::output::file::{Destination, check_directory};
 use crate::output::format::seconds;
 use crate::output::terminal::{self, say};
 use crate::{Common, Outcome};
@@ -27,7 +27,7 @@ pub(super) struct Args {
 }
 
 pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
-    check_folder(&args.out)?;
+    check_directory(&args.out)?;
     let replay = Replay::read(&args.file, usize::MAX)?;
     let mut lines = Vec::new();
     replay.play(stop, |record| lines.push(sentence(record)))?;

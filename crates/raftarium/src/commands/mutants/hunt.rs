@@ -11,7 +11,7 @@ use crate::fault_runs::results::Results;
 use crate::interrupt::Stop;
 use crate::output::format::grouped;
 use crate::output::progress::Progress;
-use crate::recording::save::{RunFolder, SavedRun};
+use crate::recording::save::{RunDirectory, SavedRun};
 use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
@@ -35,9 +35,9 @@ struct Catch {
 pub(super) struct Hunt<'a> {
     args: &'a Args,
     plan: &'a Plan,
-    /// Folder for the saved runs. For each rule, it gets the smallest run that violates an invariant while
+    /// Directory for the saved runs. For each rule, it gets the smallest run that violates an invariant while
     /// this rule is off. `None` if no runs are saved.
-    folder: Option<&'a RunFolder>,
+    directory: Option<&'a RunDirectory>,
     common: &'a Common,
     stop: &'a Stop,
     /// Number of events simulated so far, for all rules together.
@@ -48,14 +48,14 @@ impl<'a> Hunt<'a> {
     pub(super) const fn new(
         args: &'a Args,
         plan: &'a Plan,
-        folder: Option<&'a RunFolder>,
+        directory: Option<&'a RunDirectory>,
         common: &'a Common,
         stop: &'a Stop,
     ) -> Self {
         Self {
             args,
             plan,
-            folder,
+            directory,
             common,
             stop,
             events: AtomicU64::new(0),
@@ -123,8 +123,8 @@ impl<'a> Hunt<'a> {
                 smallest = Some((run, finding));
             }
         }
-        let saved = self.folder.zip(smallest.as_ref());
-        let saved = saved.map(|(folder, (run, finding))| self.save(run, finding, (folder, rule.name)));
+        let saved = self.directory.zip(smallest.as_ref());
+        let saved = saved.map(|(directory, (run, finding))| self.save(run, finding, (directory, rule.name)));
         Row {
             rule: rule.name,
             part: part_name(rule.part),
@@ -181,7 +181,7 @@ impl<'a> Hunt<'a> {
 
     /// Shrinks a run and saves it. A run that failed without violating an invariant is saved without
     /// shrinking.
-    fn save(&self, run: &FaultRun, finding: &Finding, place: (&RunFolder, &str)) -> SavedRun {
+    fn save(&self, run: &FaultRun, finding: &Finding, place: (&RunDirectory, &str)) -> SavedRun {
         let recording = run.recording();
         let event = finding.event.map(EventId);
         let law = Invariant::ALL
@@ -195,10 +195,10 @@ impl<'a> Hunt<'a> {
             while shrink.step(SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}
             if shrink.event().is_some() {
                 let small = (shrink.recording(), shrink.event());
-                return SavedRun::in_folder(small, place, self.common, self.stop);
+                return SavedRun::in_directory(small, place, self.common, self.stop);
             }
         }
-        SavedRun::in_folder((&recording, event), place, self.common, self.stop)
+        SavedRun::in_directory((&recording, event), place, self.common, self.stop)
     }
 }
 

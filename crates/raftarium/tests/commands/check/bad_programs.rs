@@ -1,6 +1,6 @@
 //! A program that cannot be checked gets a sentence with the cause, and leaves no process behind.
 
-use super::{RAFTARIUM, Ran, check_in, command, files, folder};
+use super::{RAFTARIUM, Ran, check_in, command, files, new_directory};
 use rustix::process::{Pid, Signal, kill_process};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -11,7 +11,7 @@ const INIT_OK: &str = r#"read -r line; echo '{"src":"n1","dest":"c0","body":{"ty
 const STUBBORN: &str = "trap '' INT TERM HUP; sleep 600 & echo $$ $! >> pids; wait";
 
 fn with_script(name: &str, script: &str) -> PathBuf {
-    let directory = folder(name);
+    let directory = new_directory(name);
     std::fs::write(directory.join("node.sh"), script).unwrap();
     directory
 }
@@ -145,7 +145,7 @@ fn state_files_are_not_shared_between_exams() {
     std::fs::write(work.join("settings"), "").unwrap();
     let check = || {
         let mut check = command("check --only one-vote --only late-append -- sh ../node.sh");
-        let temporary = folder("check-state-temporary");
+        let temporary = new_directory("check-state-temporary");
         let ran = Ran::from(
             check
                 .current_dir(&work)
@@ -167,7 +167,7 @@ fn state_files_are_not_shared_between_exams() {
 #[test]
 fn ctrl_c_leaves_no_working_directory() {
     let directory = with_script("check-state-interrupted", STUBBORN);
-    let temporary = folder("check-state-interrupted-temporary");
+    let temporary = new_directory("check-state-interrupted-temporary");
     for name in ["state-n1.json", "pids"] {
         std::fs::write(directory.join(name), "").unwrap();
     }

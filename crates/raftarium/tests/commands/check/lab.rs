@@ -1,6 +1,6 @@
 //! Tests `--lab` on a skeleton of MIT's lab, in the layouts of all years.
 
-use super::{Ran, check_in, command, files, folder, verdicts};
+use super::{Ran, check_in, command, files, new_directory, verdicts};
 use raft_check::{Lab, Launch, Limits, Nodes, Output};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -56,7 +56,7 @@ pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
             file("raft/persister.go", &format!("package raft\n{PERSISTER}")),
         ]);
     }
-    let directory = folder(name);
+    let directory = new_directory(name);
     for (path, text) in files {
         let path = directory.join("src").join(path);
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();

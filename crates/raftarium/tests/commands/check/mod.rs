@@ -4,7 +4,7 @@
 mod bad_programs;
 mod lab;
 
-use super::{Ran, command, folder, raftarium};
+use super::{Ran, command, new_directory, raftarium};
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
@@ -36,7 +36,7 @@ fn files(directory: &Path) -> Vec<String> {
 
 #[test]
 fn our_core_passes_and_leaves_no_file() {
-    let directory = folder("check-core");
+    let directory = new_directory("check-core");
     let only = "--only one-vote --only late-append --only vote-survives";
     let ran = check_in(&directory, &format!("--json {only} -- {RAFTARIUM} maelstrom"));
     let expected = ["one-vote", "late-append", "vote-survives"].map(|name| (name, "passed"));
@@ -46,7 +46,7 @@ fn our_core_passes_and_leaves_no_file() {
 
 #[test]
 fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
-    let directory = folder("check-mutant");
+    let directory = new_directory("check-mutant");
     let program = format!("{RAFTARIUM} maelstrom --mutant truncates_only_on_conflict");
     let ran = check_in(&directory, &format!("--only late-append -- {program}"));
     assert_eq!(ran.status, Some(1), "{}{}", ran.out, ran.err);
@@ -70,7 +70,7 @@ fn broken_rule_is_reported_with_a_trace_and_a_command_that_repeats_it() {
 #[test]
 #[ignore = "needs Go and Python"]
 fn starters_answer_and_have_nothing_written_yet() {
-    let directory = folder("check-starters");
+    let directory = new_directory("check-starters");
     for (language, file) in [("python", "raft.py"), ("go", "main.go")] {
         let source = raftarium(&format!("check --starter {language}")).out;
         std::fs::write(directory.join(file), source).unwrap();
