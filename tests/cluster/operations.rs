@@ -89,7 +89,7 @@ fn follower_grants_vote_at_once_after_forgetting_its_leader() {
             settings.pre_vote = false;
         });
         let leader = play.elect();
-        let [voter, other] = [0, 1].map(|place| play.all_but(&[leader])[place]);
+        let [voter, other] = [0, 1].map(|position| play.all_but(&[leader])[position]);
         play.partition(&[&[leader]]);
         if forgets {
             play.act(Action::ForgetLeader { node: voter });

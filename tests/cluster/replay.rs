@@ -78,12 +78,12 @@ fn seeking_back_and_forth_does_not_change_a_run() {
 #[test]
 fn seeking_back_restores_every_earlier_state() {
     let mut straight = Run::new(Settings::default(), 5).unwrap();
-    let mut places = Vec::new();
+    let mut checkpoints = Vec::new();
     for millis in (0..1_500).step_by(7) {
         straight.advance_to(at(millis));
-        places.push((millis, straight.cluster().fingerprint()));
+        checkpoints.push((millis, straight.cluster().fingerprint()));
     }
-    for (millis, fingerprint) in places.into_iter().rev() {
+    for (millis, fingerprint) in checkpoints.into_iter().rev() {
         straight.seek(at(millis));
         assert_eq!(straight.cluster().fingerprint(), fingerprint, "at {millis} ms");
     }

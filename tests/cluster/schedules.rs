@@ -88,11 +88,11 @@ fn seeking_back_and_forth_does_not_change_a_random_run() {
         steps(3),
         proptest::collection::vec(0..4_000_u64, 1..5),
     );
-    let result = runner(40).run(&strategy, |(seed, steps, places)| {
+    let result = runner(40).run(&strategy, |(seed, steps, seek_times)| {
         let mut run = play(3, seed, true, &steps);
         let (end, fingerprint) = (run.end(), run.cluster().fingerprint());
-        for place in places {
-            run.seek(at(place).min(end));
+        for time in seek_times {
+            run.seek(at(time).min(end));
             run.step_back();
             run.seek(end);
             prop_assert_eq!(run.cluster().fingerprint(), fingerprint);

@@ -38,10 +38,10 @@ fn decoders_never_panic_on_stored_inputs_and_their_variants() {
             println!("{}", file.display());
             feed(&input);
             // Truncated inputs, and inputs with one wrong byte.
-            for place in (0..input.len()).step_by(1 + input.len() / 64) {
-                feed(&input[..place]);
+            for offset in (0..input.len()).step_by(1 + input.len() / 64) {
+                feed(&input[..offset]);
                 let mut wrong = input.clone();
-                wrong[place] = wrong[place].wrapping_add(1);
+                wrong[offset] = wrong[offset].wrapping_add(1);
                 feed(&wrong);
             }
         }

@@ -90,17 +90,17 @@ fn schema_accepts_every_recording_in_this_repository() {
 /// JavaScript represents integers exactly up to 2^53 - 1.
 #[test]
 fn schema_allows_only_integers_that_javascript_represents_exactly() {
-    fn check(value: &Value, place: &str) {
+    fn check(value: &Value, location: &str) {
         for (number, value) in value.as_array().into_iter().flatten().enumerate() {
-            check(value, &format!("{place}/{number}"));
+            check(value, &format!("{location}/{number}"));
         }
         if let Some(fields) = value.as_object() {
             if value["type"] == "integer" {
                 let most = value["maximum"].as_u64();
-                assert!(most.is_some_and(|most| most < 1 << 53), "{place}: {most:?}");
+                assert!(most.is_some_and(|most| most < 1 << 53), "{location}: {most:?}");
             }
             for (name, value) in fields {
-                check(value, &format!("{place}/{name}"));
+                check(value, &format!("{location}/{name}"));
             }
         }
     }
@@ -160,16 +160,21 @@ fn schema_and_parser_reject_the_same_recordings() {
             {"Steps": {"steps": [{"AddVoter": 4}], "transition": "Auto", "more": 1}}}),
         ),
     ];
-    for (place, with) in wrong {
+    for (pointer, with) in wrong {
         let mut changed = right.clone();
-        *changed.pointer_mut(place).unwrap_or_else(|| panic!("{place}")) = with.clone();
-        assert!(schema.check(&changed).is_err(), "the schema takes {place} {with}");
+        *changed
+            .pointer_mut(pointer)
+            .unwrap_or_else(|| panic!("{pointer}")) = with.clone();
+        assert!(
+            schema.check(&changed).is_err(),
+            "the schema takes {pointer} {with}"
+        );
         assert!(
             Recording::from_json(&changed.to_string()).is_err(),
-            "{place} {with} is read"
+            "{pointer} {with} is read"
         );
     }
-    let places = [
+    let pointers = [
         "",
         "/settings",
         "/settings/link",
@@ -178,16 +183,16 @@ fn schema_and_parser_reject_the_same_recordings() {
         "/actions/0",
         "/actions/0/action",
     ];
-    for place in places {
+    for pointer in pointers {
         let mut changed = right.clone();
-        changed.pointer_mut(place).unwrap()["unheard_of"] = json!(1);
+        changed.pointer_mut(pointer).unwrap()["unheard_of"] = json!(1);
         assert!(
             schema.check(&changed).is_err(),
-            "the schema takes more in {place}"
+            "the schema takes more in {pointer}"
         );
         assert!(
             Recording::from_json(&changed.to_string()).is_err(),
-            "more in {place} is read"
+            "more in {pointer} is read"
         );
     }
     for name in right.as_object().unwrap().keys() {

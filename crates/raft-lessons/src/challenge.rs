@@ -159,8 +159,8 @@ impl Challenge {
         let mut sizes: Vec<usize> = groups.iter().map(Vec::len).collect();
         sizes.push(nodes.saturating_sub(named));
         let mut pairs = 0;
-        for (place, size) in sizes.iter().enumerate() {
-            let others: usize = sizes.iter().skip(place + 1).sum();
+        for (position, size) in sizes.iter().enumerate() {
+            let others: usize = sizes.iter().skip(position + 1).sum();
             pairs += size * others;
         }
         u32::try_from(pairs).unwrap_or(u32::MAX)

@@ -163,13 +163,13 @@ impl Reader {
                 "until" => exercise.until = self.condition(number, text, nodes).map(|until| (until, number)),
                 "look" | "zoom" => {
                     let mut words = Words::new(text, &self.called, nodes);
-                    let (read, places) = if line.key == "look" {
+                    let (read, targets) = if line.key == "look" {
                         (look::read(&mut words), &mut stop.look)
                     } else {
                         (look::camera(&mut words), &mut stop.zoom)
                     };
                     match read {
-                        Ok(looks) => places.extend(looks),
+                        Ok(looks) => targets.extend(looks),
                         Err(what) => self.fault(number, what),
                     }
                 }

@@ -116,7 +116,7 @@ fn boot_script(directory: &Path, page: &Program, later: &[File], offline: bool) 
     let mut boot = without_comments(BOOT)
         .replace("@OFFLINE@", &offline)
         .replace("@PARTS@", &parts.collect::<String>());
-    for (place, file) in [
+    for (placeholder, file) in [
         ("GALLERY", &cards),
         ("TOUR", &tour),
         ("GLUE", &page.glue),
@@ -126,8 +126,8 @@ fn boot_script(directory: &Path, page: &Program, later: &[File], offline: bool) 
         ("FINDER_GLUE", &finder.glue),
     ] {
         boot = boot
-            .replace(&format!("@{place}@"), &file.address())
-            .replace(&format!("@{place}_INTEGRITY@"), &file.integrity());
+            .replace(&format!("@{placeholder}@"), &file.address())
+            .replace(&format!("@{placeholder}_INTEGRITY@"), &file.integrity());
     }
     named("boot", "js", &boot)
 }
@@ -215,10 +215,10 @@ mod tests {
         for file in list(&to).unwrap() {
             let text = read_text(&file).unwrap();
             let mut parts = text.split('@');
-            let is_place = |part: &str| {
+            let is_placeholder = |part: &str| {
                 !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_')
             };
-            assert!(!parts.any(is_place), "{}", file.display());
+            assert!(!parts.any(is_placeholder), "{}", file.display());
         }
         let html = read_text(&to.join("index.html")).unwrap();
         assert!(

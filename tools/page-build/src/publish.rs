@@ -62,9 +62,9 @@ fn changes(text: &str) -> String {
 fn inline(text: &str) -> String {
     let pairs = |text: &str, mark: &str, tag: &str| {
         let parts = text.split(mark).enumerate();
-        parts.fold(String::new(), |all, (place, part)| match place {
+        parts.fold(String::new(), |all, (position, part)| match position {
             0 => part.to_owned(),
-            _ if place % 2 == 1 => format!("{all}<{tag}>{part}"),
+            _ if position % 2 == 1 => format!("{all}<{tag}>{part}"),
             _ => format!("{all}</{tag}>{part}"),
         })
     };

@@ -14,12 +14,12 @@ use crate::program::File;
 /// `html`.
 pub(crate) fn join(directory: &Path, html: &str) -> Result<String> {
     let mut sheets = String::new();
-    let mut place = None;
+    let mut link_offset = None;
     let mut joined = String::new();
     let mut left = html;
     while let Some((before, tag, after)) = next_sheet(left) {
         joined.push_str(before);
-        place.get_or_insert(joined.len());
+        link_offset.get_or_insert(joined.len());
         let name = address(tag).unwrap_or_default();
         let file = directory.join(name.trim_start_matches("./"));
         sheets.push_str(&read_text(&file)?);
@@ -27,7 +27,7 @@ pub(crate) fn join(directory: &Path, html: &str) -> Result<String> {
         left = after;
     }
     joined.push_str(left);
-    ensure!(place.is_some(), "index.html links no stylesheet");
+    ensure!(link_offset.is_some(), "index.html links no stylesheet");
     let name = format!("style-{}.css", short_name(sheets.as_bytes()));
     let file = File::write(directory, &name, sheets)?;
     let link = format!(
@@ -35,7 +35,7 @@ pub(crate) fn join(directory: &Path, html: &str) -> Result<String> {
         file.address(),
         file.integrity()
     );
-    joined.insert_str(place.unwrap_or_default(), &link);
+    joined.insert_str(link_offset.unwrap_or_default(), &link);
     Ok(joined)
 }
 

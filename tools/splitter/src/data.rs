@@ -213,9 +213,12 @@ fn plain_bytes(map: &LinkMap, stored: u32) -> Option<Range<u32>> {
 /// accesses.
 fn numbers(program: &Program, functions: &[u32], map: &LinkMap) -> Result<Vec<u32>, SplitError> {
     let mut numbers = Vec::new();
-    for place in functions.iter().filter_map(|function| program.place(*function)) {
+    for position in functions
+        .iter()
+        .filter_map(|function| program.position(*function))
+    {
         let mut follows_constant = false;
-        for operator in program.bodies[place].get_operators_reader()? {
+        for operator in program.bodies[position].get_operators_reader()? {
             let operator = operator?;
             match operator {
                 Operator::I32Const { value } => numbers.push(value.cast_unsigned()),

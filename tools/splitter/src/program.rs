@@ -100,13 +100,13 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the position of a function among those that are not imported, or `None` if it is imported.
-    pub(crate) fn place(&self, function: u32) -> Option<usize> {
+    pub(crate) fn position(&self, function: u32) -> Option<usize> {
         Some(function.checked_sub(self.imported())? as usize)
     }
 
     pub(crate) fn type_of(&self, function: u32) -> u32 {
-        match self.place(function) {
-            Some(place) => self.own_types[place],
+        match self.position(function) {
+            Some(position) => self.own_types[position],
             None => self.import_types[function as usize],
         }
     }
@@ -123,10 +123,10 @@ impl<'a> Program<'a> {
     /// Returns the functions that a function calls directly.
     pub(crate) fn called_by(&self, function: u32) -> Result<BTreeSet<u32>, SplitError> {
         let mut called = BTreeSet::new();
-        let Some(place) = self.place(function) else {
+        let Some(position) = self.position(function) else {
             return Ok(called);
         };
-        for operator in self.bodies[place].get_operators_reader()? {
+        for operator in self.bodies[position].get_operators_reader()? {
             if let Operator::Call { function_index } = operator? {
                 called.insert(function_index);
             }

@@ -12,7 +12,7 @@ use crate::program::TABLE;
 
 /// The location of a function, as seen from a module.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Place {
+pub(crate) enum Location {
     /// Defined or imported by this module, with this index.
     Here(u32),
     /// In another part, and called through the table slot `slot`. `kind` is the type of the function.
@@ -23,7 +23,7 @@ pub(crate) enum Place {
 
 pub(crate) struct Relinker<'p> {
     /// The location of each function, indexed by its number in the program before the split.
-    pub(crate) places: &'p [Place],
+    pub(crate) locations: &'p [Location],
     /// The stubs in the first part: maps a function of a later part to the index of its stub. Empty for the
     /// later parts.
     pub(crate) stubs: &'p BTreeMap<u32, u32>,
@@ -33,8 +33,8 @@ impl Reencode for Relinker<'_> {
     type Error = SplitError;
 
     fn function_index(&mut self, function: u32) -> Result<u32, Error<SplitError>> {
-        let index = match self.places.get(function as usize) {
-            Some(Place::Here(index)) => Some(index),
+        let index = match self.locations.get(function as usize) {
+            Some(Location::Here(index)) => Some(index),
             _ => self.stubs.get(&function),
         };
         index.copied().ok_or(Error::UserError(SplitError::Unsupported(
@@ -48,8 +48,8 @@ impl Relinker<'_> {
         let mut function = self.new_function_with_parsed_locals(body)?;
         for operator in body.get_operators_reader()? {
             match operator? {
-                Operator::Call { function_index } => match self.places.get(function_index as usize) {
-                    Some(Place::Slot { slot, kind }) => call_slot(&mut function, *slot, *kind),
+                Operator::Call { function_index } => match self.locations.get(function_index as usize) {
+                    Some(Location::Slot { slot, kind }) => call_slot(&mut function, *slot, *kind),
                     _ => {
                         function.instruction(&Instruction::Call(self.function_index(function_index)?));
                     }

@@ -15,7 +15,7 @@ use crate::SplitError;
 use crate::data::Data;
 use crate::map::LinkMap;
 use crate::program::{Program, TABLE, count};
-use crate::relink::{Place, Relinker, call_slot};
+use crate::relink::{Location, Relinker, call_slot};
 
 /// Module names for imports, which boot.js also uses. For each later part, the first part imports a function
 /// from `LOADERS` that loads the later part. The name of this function is the number of the later part. Later
@@ -66,7 +66,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         let entry_points: BTreeSet<u32> = program.entry_points().collect();
         // Returns `None` for an imported function.
         let part_of = |function: u32| {
-            let number = numbers[program.place(function)?];
+            let number = numbers[program.position(function)?];
             Some(if entry_points.contains(&function) {
                 0
             } else {
@@ -138,18 +138,18 @@ impl<'w, 'a> Plan<'w, 'a> {
 
     /// Returns the location of each function, as seen from a part. `numbered` are the functions that the part
     /// imports or contains, with their new numbers.
-    fn places(&self, numbered: impl Iterator<Item = (u32, u32)>) -> Vec<Place> {
-        let mut places = vec![Place::Nowhere; self.program.own().end as usize];
+    fn locations(&self, numbered: impl Iterator<Item = (u32, u32)>) -> Vec<Location> {
+        let mut locations = vec![Location::Nowhere; self.program.own().end as usize];
         for (function, slot) in &self.slot_of {
-            places[*function as usize] = Place::Slot {
+            locations[*function as usize] = Location::Slot {
                 slot: *slot,
                 kind: self.program.type_of(*function),
             };
         }
         for (index, function) in numbered {
-            places[function as usize] = Place::Here(index);
+            locations[function as usize] = Location::Here(index);
         }
-        places
+        locations
     }
 
     /// Returns the first part. Its functions are numbered in this order: imports, the loaders of the later parts,
@@ -160,11 +160,11 @@ impl<'w, 'a> Plan<'w, 'a> {
         let loaders = count(imports.len());
         let start = loaders + count(self.parts.len()) - 1;
         let numbered = (0..).zip(imports).chain((start..).zip(own));
-        let places = self.places(numbered.map(|(index, function)| (index, *function)));
+        let locations = self.locations(numbered.map(|(index, function)| (index, *function)));
         let stubs = self.stubs.iter().copied();
         let stubs = stubs.zip(start + count(own.len())..).collect();
         let mut relinker = Relinker {
-            places: &places,
+            locations: &locations,
             stubs: &stubs,
         };
         let mut module = Module::new();
@@ -270,9 +270,9 @@ impl<'w, 'a> Plan<'w, 'a> {
         let program = self.program;
         let (imports, shared) = (&self.imports[part], &self.shared[part]);
         let numbered = imports.iter().chain(shared).chain(&self.parts[part]);
-        let places = self.places((0..).zip(numbered.copied()));
+        let locations = self.locations((0..).zip(numbered.copied()));
         let mut relinker = Relinker {
-            places: &places,
+            locations: &locations,
             stubs: &BTreeMap::new(),
         };
         let mut module = Module::new();
@@ -331,8 +331,8 @@ impl<'w, 'a> Plan<'w, 'a> {
         let (mut functions, mut code) = (FunctionSection::new(), CodeSection::new());
         for function in numbers {
             functions.function(self.program.type_of(*function));
-            let place = self.program.place(*function).unwrap_or_default();
-            code.function(&relinker.body(&self.program.bodies[place])?);
+            let position = self.program.position(*function).unwrap_or_default();
+            code.function(&relinker.body(&self.program.bodies[position])?);
         }
         Ok((functions, code))
     }

@@ -52,8 +52,8 @@ struct Key {
 #[derive(Debug, Default)]
 struct Content {
     keys: BTreeMap<String, Key>,
-    /// The keys are named `key-PLACE-NUMBER`. Clients write to one key for each `PLACE` at a time. This array
-    /// contains the `NUMBER` of that key, indexed by `PLACE`.
+    /// The keys are named `key-SLOT-NUMBER`. Clients write to one key for each `SLOT` at a time. This array
+    /// contains the `NUMBER` of that key, indexed by `SLOT`.
     current: [usize; KEYS],
     /// The keys that were used since the last check.
     used: BTreeSet<String>,
@@ -102,15 +102,15 @@ impl Histories {
     /// key.
     pub(crate) fn key(&self, draw: usize) -> String {
         let mut content = self.content();
-        let place = draw % KEYS;
-        let name = |number: usize| format!("key-{place}-{number}");
-        let current = name(content.current[place]);
+        let slot = draw % KEYS;
+        let name = |number: usize| format!("key-{slot}-{number}");
+        let current = name(content.current[slot]);
         let is_full = |key: &Key| key.writes >= WRITES_MAX || key.unknown >= UNKNOWN_MAX;
         if !content.keys.get(&current).is_some_and(is_full) {
             return current;
         }
-        content.current[place] += 1;
-        name(content.current[place])
+        content.current[slot] += 1;
+        name(content.current[slot])
     }
 
     /// Records a request. Must be called before the request is sent.

@@ -202,8 +202,8 @@ impl Rounds<'_> {
         for (key, history) in verdicts.broken {
             let path = self.cluster.directory().join(format!("{key}.txt"));
             let written = std::fs::write(&path, &history);
-            let place = written.map_or_else(|error| error.to_string(), |()| path.display().to_string());
-            text += &format!("\n  the history of {key} is not linearizable: {place}");
+            let location = written.map_or_else(|error| error.to_string(), |()| path.display().to_string());
+            text += &format!("\n  the history of {key} is not linearizable: {location}");
             // A test deletes the file, and on a CI machine nobody could read it.
             text.extend(excerpt(&history).map(|line| format!("\n    {line}")));
         }

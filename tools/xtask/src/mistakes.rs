@@ -207,27 +207,27 @@ fn copy_all(from: &Path, to: &Path) -> Result<()> {
 /// any indentation.
 fn make(mistake: &Mistake, change: &Change, text: &str) -> Result<String> {
     let lines: Vec<&str> = text.lines().collect();
-    let fits = |place: &usize| {
-        let there = lines[*place..].iter().map(|line| line.trim());
+    let fits = |start: &usize| {
+        let there = lines[*start..].iter().map(|line| line.trim());
         there
             .take(change.old.len())
             .eq(change.old.iter().map(|line| line.trim()))
     };
-    let places: Vec<usize> = (0..lines.len()).filter(fits).collect();
-    let [place] = places[..] else {
+    let starts: Vec<usize> = (0..lines.len()).filter(fits).collect();
+    let [start] = starts[..] else {
         bail!(
             "{}: its old lines occur in {} {} times, not once. The core has changed there: adapt the mistake's file",
             mistake.name,
             change.file,
-            places.len()
+            starts.len()
         );
     };
     let new = change.new.iter().map(String::as_str);
-    let all = lines[..place]
+    let all = lines[..start]
         .iter()
         .copied()
         .chain(new)
-        .chain(lines[place + change.old.len()..].iter().copied());
+        .chain(lines[start + change.old.len()..].iter().copied());
     Ok(all.collect::<Vec<_>>().join("\n") + "\n")
 }
 

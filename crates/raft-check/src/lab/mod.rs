@@ -14,7 +14,7 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Our files, by their places in the lab.
+/// Our files, by their paths in the lab.
 const ADAPTER: [(&str, &str); 5] = [
     ("labrpc/raftarium.go", include_str!("labrpc.go")),
     ("labrpc/raftarium_fields.go", include_str!("fields.go")),

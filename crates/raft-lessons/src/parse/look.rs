@@ -5,7 +5,7 @@ use super::words::Words;
 use crate::look::{Family, Look};
 
 /// Words that a `look` line can contain. They are suggested if a word is misspelt.
-const PLACES: [&str; 11] = [
+const WORDS: [&str; 11] = [
     "client",
     "link",
     "logs",
@@ -33,11 +33,11 @@ pub(super) fn read(words: &mut Words<'_>) -> Result<Vec<Look>, String> {
             Look::Logs
         } else if words.take("timers") {
             Look::Timers
-        } else if let Some(place) = place(words)? {
-            place
+        } else if let Some(target) = target(words)? {
+            target
         } else {
             let word = words.next();
-            let meant = suggest::closest(word, PLACES);
+            let meant = suggest::closest(word, WORDS);
             let otherwise = "write nodes, `link A B`, `client`, `logs`, `timers`, `messages`, `votes`, `appends`, `heartbeats` or `snapshots`";
             return Err(format!("cannot look at \"{word}\"{}", suggest::or_else(meant, otherwise)));
         });
@@ -49,19 +49,19 @@ pub(super) fn read(words: &mut Words<'_>) -> Result<Vec<Look>, String> {
 pub(super) fn camera(words: &mut Words<'_>) -> Result<Vec<Look>, String> {
     let mut looks = Vec::new();
     while !words.is_done() {
-        let Some(place) = place(words)? else {
+        let Some(target) = target(words)? else {
             let word = words.next();
             return Err(format!(
                 "cannot zoom to \"{word}\": write nodes, `link A B` or `client`"
             ));
         };
-        looks.push(place);
+        looks.push(target);
     }
     Ok(looks)
 }
 
 /// Parses `client`, `link A B` or a node. Returns `None` if the next word is something else.
-fn place(words: &mut Words<'_>) -> Result<Option<Look>, String> {
+fn target(words: &mut Words<'_>) -> Result<Option<Look>, String> {
     Ok(if words.take("client") {
         Some(Look::Client)
     } else if words.take("link") {

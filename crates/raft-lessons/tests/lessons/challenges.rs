@@ -105,7 +105,7 @@ fn solved_by_cuts(name: &str, count: usize) -> Option<Vec<Action>> {
     let choices = cuts.len().pow(u32::try_from(count).expect("a few"));
     (0..choices).find_map(|choice| {
         let chosen: Vec<_> = (0..count)
-            .map(|place| choice / cuts.len().pow(u32::try_from(place).expect("a few")) % cuts.len())
+            .map(|digit| choice / cuts.len().pow(u32::try_from(digit).expect("a few")) % cuts.len())
             .collect();
         // The order of the cuts makes no difference, so skip all combinations that are not in ascending
         // order.
@@ -113,7 +113,7 @@ fn solved_by_cuts(name: &str, count: usize) -> Option<Vec<Action>> {
             return None;
         }
         let (mut referee, mut run) = (referee.clone(), begun.clone());
-        let actions: Vec<_> = chosen.iter().map(|place| cuts[*place].clone()).collect();
+        let actions: Vec<_> = chosen.iter().map(|position| cuts[*position].clone()).collect();
         for action in &actions {
             run.act(action.clone()).expect("a link can be cut");
         }

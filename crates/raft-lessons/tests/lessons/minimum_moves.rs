@@ -107,7 +107,7 @@ fn challenge_to_delay_a_read_needs_a_cut_in_every_link_of_the_leader() {
         .collect();
     // `choice` has two bits for each link: one of the three ways to cut it, or no cut.
     let cut = |choice: usize| -> Try {
-        let way = |(place, link): (usize, &[Action; 3])| link.get(choice >> (2 * place) & 3).cloned();
+        let way = |(position, link): (usize, &[Action; 3])| link.get(choice >> (2 * position) & 3).cloned();
         links
             .iter()
             .enumerate()

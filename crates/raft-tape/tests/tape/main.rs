@@ -51,11 +51,11 @@ fn replay_from_any_part_of_a_tape_ends_in_the_nodes_current_state() {
             for since in [0, 25, 45, 65] {
                 let pieces = read_since(&host.tape, Instant(since * 1_000_000));
                 parts = parts.max(pieces.len());
-                let place = format!("node {id}, seed {seed}, since {since} s");
+                let context = format!("node {id}, seed {seed}, since {since} s");
                 let replayed = replay(&pieces, false);
-                assert!(written(&replayed) == written(&host.node), "{place}");
+                assert!(written(&replayed) == written(&host.node), "{context}");
                 // Events must not change what a node does.
-                assert_eq!(replay(&pieces, true).status(), host.node.status(), "{place}");
+                assert_eq!(replay(&pieces, true).status(), host.node.status(), "{context}");
             }
             assert!(parts >= 3, "{parts} parts");
             committed = committed.max(host.node.commit_index().0);

@@ -518,10 +518,10 @@ mod tests {
             log.seal();
         }
         assert!(log.sealed.len() < 200, "{} segments", log.sealed.len());
-        let places: Vec<_> = (1..=10_000)
+        let indexes: Vec<_> = (1..=10_000)
             .map(|index| log.get(Index(index)).unwrap().id.index.0)
             .collect();
-        assert!(places.into_iter().eq(1..=10_000));
+        assert!(indexes.into_iter().eq(1..=10_000));
     }
 
     /// A random change that the test makes to a log, and to a simple list with the expected terms and

@@ -50,13 +50,13 @@ proptest! {
     #[test]
     fn decoding_disk_writes_with_replaced_bytes_never_panics(
         write in values::write(),
-        place in any::<prop::sample::Index>(),
+        offset in any::<prop::sample::Index>(),
         part in proptest::collection::vec(any::<u8>(), 1..9),
     ) {
         let mut bytes = write.encode();
         bytes.extend(&part);
-        let place = place.index(bytes.len() - part.len() + 1);
-        bytes[place..place + part.len()].copy_from_slice(&part);
+        let offset = offset.index(bytes.len() - part.len() + 1);
+        bytes[offset..offset + part.len()].copy_from_slice(&part);
         decode_all(&bytes);
     }
 }

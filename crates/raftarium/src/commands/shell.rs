@@ -114,8 +114,8 @@ fn run_one(mut session: Session, words: &[Vec<u8>], as_json: bool) -> Result<Out
 /// begin with `#`.
 fn run_lines(mut session: Session, lines: impl BufRead, as_json: bool) -> Result<Outcome, Error> {
     let mut outcome = Outcome::Success;
-    for (place, line) in lines.split(b'\n').enumerate() {
-        let at_line = |problem: String| Error::Usage(format!("line {}: {problem}", place + 1));
+    for (position, line) in lines.split(b'\n').enumerate() {
+        let at_line = |problem: String| Error::Usage(format!("line {}: {problem}", position + 1));
         let line = line.map_err(|error| at_line(crate::error::reason(&error)))?;
         let words = notation::split(&line).map_err(at_line)?;
         if words.first().is_none_or(|word| word.starts_with(b"#")) {

@@ -51,10 +51,10 @@ pub(crate) enum State {
 impl Processes {
     /// Prepares the processes. [`Processes::run`] starts them, except those of `removed` nodes.
     pub(crate) fn new(path: PathBuf, config: &Config, removed: &[u32]) -> Self {
-        let places = config.numbered();
-        let addresses = places
+        let node_configs = config.numbered();
+        let addresses = node_configs
             .iter()
-            .map(|(_, place)| place.http.as_ref().unwrap_or(&place.raft).clone())
+            .map(|(_, node_config)| node_config.http.as_ref().unwrap_or(&node_config.raft).clone())
             .collect();
         let process = |node| {
             if removed.contains(node) {
@@ -63,7 +63,10 @@ impl Processes {
                 Process::Wanted
             }
         };
-        let nodes = places.iter().map(|(node, _)| (*node, process(node))).collect();
+        let nodes = node_configs
+            .iter()
+            .map(|(node, _)| (*node, process(node)))
+            .collect();
         Self(Arc::new(Shared {
             config: path,
             addresses,

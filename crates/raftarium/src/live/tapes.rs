@@ -133,8 +133,11 @@ impl TapeReader {
     /// Adds the nodes of a newer config that are not known yet.
     pub(crate) fn add_nodes(&self, newer: Config) {
         let mut config = self.config.lock().unwrap_or_else(PoisonError::into_inner);
-        for (name, place) in newer.nodes {
-            Arc::make_mut(&mut config).nodes.entry(name).or_insert(place);
+        for (name, node_config) in newer.nodes {
+            Arc::make_mut(&mut config)
+                .nodes
+                .entry(name)
+                .or_insert(node_config);
         }
     }
 
@@ -250,8 +253,8 @@ impl TapeReader {
 
     fn address(&self, node: u32, path: &str) -> Result<String, ReadError> {
         let config = self.config();
-        let place = config.node(node).ok();
-        let address = place.and_then(|place| place.http.as_ref());
+        let node_config = config.node(node).ok();
+        let address = node_config.and_then(|node_config| node_config.http.as_ref());
         let address = address
             .ok_or_else(|| ReadError::Refused("the config file has no address for HTTP there".to_owned()))?;
         client_tls::authority(&config).map_err(|error| ReadError::Refused(error.to_string()))?;
@@ -319,8 +322,8 @@ pub(super) mod tests {
     ) -> Config {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let mut config = Config::local(1, 20_000, 1_000).unwrap();
-        let place = config.nodes.get_mut("1").unwrap();
-        place.http = Some(listener.local_addr().unwrap().to_string());
+        let node_config = config.nodes.get_mut("1").unwrap();
+        node_config.http = Some(listener.local_addr().unwrap().to_string());
         thread::spawn(move || {
             let mut requests = 0;
             for stream in listener.incoming() {

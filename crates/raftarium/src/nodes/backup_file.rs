@@ -39,7 +39,7 @@ pub(crate) enum Replace {
     AnyFile,
 }
 
-/// The place of a new backup: a regular file, or none yet.
+/// The destination of a new backup: a regular file, or none yet.
 #[derive(Clone)]
 pub(crate) struct Destination {
     /// After all symbolic links.

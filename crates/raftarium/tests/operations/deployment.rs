@@ -149,8 +149,8 @@ fn systemd_service_starts_a_node_with_valid_options() {
 #[test]
 fn guide_installs_the_program_before_its_first_command() {
     let guide = std::fs::read_to_string(docs().join("../nodes.md")).unwrap();
-    let place = |text: &str| guide.find(text).unwrap_or_else(|| panic!("{text:?} is missing"));
-    assert!(place("\ncargo install --path crates/raftarium --locked") < place("\nraftarium "));
+    let offset = |text: &str| guide.find(text).unwrap_or_else(|| panic!("{text:?} is missing"));
+    assert!(offset("\ncargo install --path crates/raftarium --locked") < offset("\nraftarium "));
 }
 
 #[test]

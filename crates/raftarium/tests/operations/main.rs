@@ -117,8 +117,8 @@ impl Cluster {
         let ports = free_ports(count * 3);
         let ports: Vec<[u16; 3]> = ports.chunks(3).map(|ports| ports.try_into().unwrap()).collect();
         let mut text = format!("election_timeout_ms = 200\nheartbeat_interval_ms = 40\n{settings}");
-        for (place, ports) in ports.iter().enumerate() {
-            text += &node_section(place + 1, *ports);
+        for (position, ports) in ports.iter().enumerate() {
+            text += &node_section(position + 1, *ports);
         }
         fs::write(directory.join("cluster.toml"), text).unwrap();
         Self {

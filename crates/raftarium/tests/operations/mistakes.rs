@@ -221,8 +221,8 @@ fn damaged_log_is_refused_and_kept() {
         .into_iter()
         .find(|(_, bytes)| bytes.windows(9).any(|part| part == b"key\x05value"))
         .unwrap();
-    let place = bytes.windows(3).position(|part| part == b"key").unwrap();
-    bytes[place] ^= 1;
+    let offset = bytes.windows(3).position(|part| part == b"key").unwrap();
+    bytes[offset] ^= 1;
     fs::write(&path, bytes).unwrap();
     let error = refused_with_status(4, &cluster, 1);
     assert_has(&error, &["is damaged", "Remove the node", "a new number"]);

@@ -1,7 +1,7 @@
 //! Runs a script case by case, and compares the results with etcd's output.
 
 use super::cluster::Cluster;
-use super::difference::{Difference, Place, Side};
+use super::difference::{Difference, Side, Stage};
 use super::etcd_output;
 use super::etcd_state::{self, Known};
 use super::facts::Shown;
@@ -98,14 +98,14 @@ impl Script {
 
     fn differences(&self, printed: &Shown, got: &Shown, case: &Case) -> Vec<Difference> {
         let mut found = self.known.differences(&self.cluster);
-        for (place, theirs, ours) in [
-            (Place::Sent, &printed.sent, &got.sent),
-            (Place::Received, &printed.received, &got.received),
-            (Place::Dropped, &printed.dropped, &got.dropped),
+        for (stage, theirs, ours) in [
+            (Stage::Sent, &printed.sent, &got.sent),
+            (Stage::Received, &printed.received, &got.received),
+            (Stage::Dropped, &printed.dropped, &got.dropped),
         ] {
             unmatched(theirs, ours, |side, message| {
                 let message = message.clone();
-                found.push(Difference::Message { place, side, message });
+                found.push(Difference::Message { stage, side, message });
             });
         }
         unmatched(&printed.happened, &got.happened, |side, what| {
@@ -181,8 +181,8 @@ fn unmatched<T: PartialEq>(theirs: &[T], ours: &[T], mut tell: impl FnMut(Side, 
     let mut left: Vec<_> = ours.iter().collect();
     for item in theirs {
         match left.iter().position(|other| *other == item) {
-            Some(place) => {
-                left.remove(place);
+            Some(position) => {
+                left.remove(position);
             }
             None => tell(Side::Theirs, item),
         }

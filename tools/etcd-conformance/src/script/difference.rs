@@ -4,7 +4,7 @@ use super::facts::{Entry, Happened, Hard, Message, Progress, Snapshot, Soft, Sta
 use std::fmt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Place {
+pub(crate) enum Stage {
     Sent,
     Received,
     Dropped,
@@ -53,7 +53,7 @@ pub(crate) enum Difference {
         got: Option<Snapshot>,
     },
     Message {
-        place: Place,
+        stage: Stage,
         side: Side,
         message: Message,
     },
@@ -126,13 +126,13 @@ impl fmt::Display for Difference {
                 some(expected.as_ref()),
                 some(got.as_ref())
             ),
-            Self::Message { place, side, message } => {
-                let place = match place {
-                    Place::Sent => "sent",
-                    Place::Received => "received",
-                    Place::Dropped => "dropped",
+            Self::Message { stage, side, message } => {
+                let stage = match stage {
+                    Stage::Sent => "sent",
+                    Stage::Received => "received",
+                    Stage::Dropped => "dropped",
                 };
-                write!(f, "{} to be {place}: {message}", side.name())
+                write!(f, "{} to be {stage}: {message}", side.name())
             }
             Self::Happened { side, what } => write!(f, "{}: {what}", side.name()),
             Self::Progress { side, what } => write!(f, "{}: {what}", side.name()),

@@ -1,7 +1,7 @@
 //! Detects cluster states, such as a removed node, in which a difference from etcd is intended.
 
 use super::cluster::Cluster;
-use super::difference::{Difference, Place, Side};
+use super::difference::{Difference, Side, Stage};
 use super::etcd_state::Known;
 use super::facts::{Content, Happened, Standing};
 use super::ours;
@@ -63,7 +63,7 @@ pub(crate) fn but_for_vote(one: &Standing, other: &Standing) -> bool {
 
 pub(crate) fn waiting_vote_request(found: &Difference, cluster: &Cluster) -> Option<Exception> {
     let Difference::Message {
-        place: Place::Sent,
+        stage: Stage::Sent,
         side: Side::Theirs,
         message,
     } = found
@@ -81,7 +81,7 @@ pub(crate) fn waiting_vote_request(found: &Difference, cluster: &Cluster) -> Opt
 /// them.
 pub(crate) fn outdated_answer(found: &Difference, cluster: &Cluster) -> Option<Exception> {
     let Difference::Message {
-        place: Place::Sent,
+        stage: Stage::Sent,
         side: Side::Theirs,
         message,
     } = found

@@ -3,7 +3,7 @@
 //! if the cause explains the difference.
 
 use super::cluster::Cluster;
-use super::difference::{Difference, Place, Side};
+use super::difference::{Difference, Side, Stage};
 use super::etcd_state::Known;
 use super::exception_causes::{
     but_for_vote, change_pends, forwarded, outdated_answer, refused_change, removed, removed_leader,
@@ -68,9 +68,9 @@ impl Judge {
         cluster: &Cluster,
         known: &Known,
     ) -> Option<Exception> {
-        if let Difference::Message { place, side, message } = found {
+        if let Difference::Message { stage, side, message } = found {
             let same = |(other, sent, _): &(Side, Message, Exception)| other == side && sent == message;
-            if *place != Place::Sent
+            if *stage != Stage::Sent
                 && let Some(at) = self.carried.iter().position(same)
             {
                 return Some(self.carried.remove(at).2);
@@ -93,7 +93,7 @@ impl Judge {
             .or_else(|| refused_change(found, &self.replaced, self.etcd_refused))
             .or_else(|| self.changing(found, cluster))?;
         if let Difference::Message {
-            place: Place::Sent,
+            stage: Stage::Sent,
             side,
             message,
         } = found
@@ -105,7 +105,7 @@ impl Judge {
 
     fn stale_answer(&mut self, found: &Difference) -> Option<Exception> {
         let Difference::Message {
-            place: Place::Sent,
+            stage: Stage::Sent,
             side,
             message,
         } = found

@@ -33,11 +33,11 @@ pub(crate) fn svg(title: &str, curves: &[Curve<'_>]) -> String {
          .below {{ fill: #3987e5; opacity: .16 }} .grid {{ stroke: #33332f }} }}\n</style>\n"
     );
     let _ = writeln!(svg, "<text x=\"{LEFT}\" y=\"26\">{title}</text>");
-    for (place, curve) in curves.iter().enumerate() {
+    for (position, curve) in curves.iter().enumerate() {
         let _ = writeln!(
             svg,
             "<g transform=\"translate(0 {})\">",
-            36.0 + PANEL * place as f64
+            36.0 + PANEL * position as f64
         );
         panel(&mut svg, curve);
         svg.push_str("</g>\n");

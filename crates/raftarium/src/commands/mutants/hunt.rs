@@ -68,10 +68,10 @@ impl<'a> Hunt<'a> {
         let (next, rows) = (AtomicUsize::new(0), Mutex::new(BTreeMap::new()));
         std::thread::scope(|scope| {
             let work = || {
-                while let Some((place, rule)) = take(&next, rules).filter(|_| !self.stop.is_set()) {
+                while let Some((position, rule)) = take(&next, rules).filter(|_| !self.stop.is_set()) {
                     let row = self.hunt_one(rule);
                     if let Ok(mut rows) = rows.lock() {
-                        rows.insert(place, row);
+                        rows.insert(position, row);
                     }
                 }
             };
@@ -181,7 +181,7 @@ impl<'a> Hunt<'a> {
 
     /// Shrinks a run and saves it. A run that failed without violating an invariant is saved without
     /// shrinking.
-    fn save(&self, run: &FaultRun, finding: &Finding, place: (&RunDirectory, &str)) -> SavedRun {
+    fn save(&self, run: &FaultRun, finding: &Finding, destination: (&RunDirectory, &str)) -> SavedRun {
         let recording = run.recording();
         let event = finding.event.map(EventId);
         let law = Invariant::ALL
@@ -195,21 +195,21 @@ impl<'a> Hunt<'a> {
             while shrink.step(SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}
             if shrink.event().is_some() {
                 let small = (shrink.recording(), shrink.event());
-                return SavedRun::in_directory(small, place, self.common, self.stop);
+                return SavedRun::in_directory(small, destination, self.common, self.stop);
             }
         }
-        SavedRun::in_directory((&recording, event), place, self.common, self.stop)
+        SavedRun::in_directory((&recording, event), destination, self.common, self.stop)
     }
 }
 
 fn take(next: &AtomicUsize, rules: &[&'static Mutant]) -> Option<(usize, &'static Mutant)> {
-    let place = next.fetch_add(1, Ordering::Relaxed);
-    rules.get(place).map(|rule| (place, *rule))
+    let position = next.fetch_add(1, Ordering::Relaxed);
+    rules.get(position).map(|rule| (position, *rule))
 }
 
 fn median<T: Ord>(numbers: impl Iterator<Item = T>) -> Option<T> {
     let mut numbers: Vec<_> = numbers.collect();
     numbers.sort_unstable();
-    let place = numbers.len().checked_sub(1)? / 2;
-    numbers.into_iter().nth(place)
+    let middle = numbers.len().checked_sub(1)? / 2;
+    numbers.into_iter().nth(middle)
 }

@@ -170,11 +170,11 @@ fn write_readable(answer: &Value, indent: usize, text: &mut String) {
         *text += "(empty)\n";
     }
     let width = parts.len().to_string().len();
-    for (place, part) in parts.into_iter().enumerate() {
-        if place > 0 {
+    for (position, part) in parts.into_iter().enumerate() {
+        if position > 0 {
             *text += &" ".repeat(indent);
         }
-        let _ = write!(text, "{:>width$}) ", place + 1);
+        let _ = write!(text, "{:>width$}) ", position + 1);
         write_readable(part, indent + width + 2, text);
     }
 }
@@ -190,8 +190,8 @@ pub(super) fn raw(answer: &Value) -> Vec<u8> {
 /// Formats an answer on one line, with tabs between the parts of a list.
 pub(super) fn one_line(answer: &Value) -> Vec<u8> {
     fn write(answer: &Value, line: &mut Vec<u8>) {
-        for (place, part) in parts(answer).into_iter().flatten().enumerate() {
-            if place > 0 {
+        for (position, part) in parts(answer).into_iter().flatten().enumerate() {
+            if position > 0 {
                 line.push(b'\t');
             }
             write(part, line);

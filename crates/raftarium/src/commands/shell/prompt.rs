@@ -104,8 +104,13 @@ impl Validator for Commands {}
 impl Completer for Commands {
     type Candidate = String;
 
-    fn complete(&self, line: &str, place: usize, _: &Context<'_>) -> rustyline::Result<(usize, Vec<String>)> {
-        Ok((0, completions(&line[..place])))
+    fn complete(
+        &self,
+        line: &str,
+        cursor: usize,
+        _: &Context<'_>,
+    ) -> rustyline::Result<(usize, Vec<String>)> {
+        Ok((0, completions(&line[..cursor])))
     }
 }
 
@@ -129,8 +134,8 @@ fn completions(typed: &str) -> Vec<String> {
 impl Hinter for Commands {
     type Hint = String;
 
-    fn hint(&self, line: &str, place: usize, _: &Context<'_>) -> Option<String> {
-        hint(line).filter(|_| place == line.len())
+    fn hint(&self, line: &str, cursor: usize, _: &Context<'_>) -> Option<String> {
+        hint(line).filter(|_| cursor == line.len())
     }
 }
 

@@ -13,7 +13,7 @@ pub(super) struct Session {
     nodes: Vec<(u32, String)>,
     connector: Connector,
     /// The position in `nodes` of the current node, which receives the commands.
-    place: usize,
+    position: usize,
     connection: Option<Connection>,
     /// True from `WATCH` or `MULTI` to the end of the transaction. The node forgets a transaction when the
     /// connection is lost.
@@ -28,13 +28,13 @@ impl Session {
     pub(super) fn new(config: &Config, first: Option<u32>) -> Result<Self, Error> {
         let nodes = config.numbered().into_iter();
         let nodes: Vec<_> = nodes
-            .filter_map(|(node, place)| Some((node, place.redis.clone()?)))
+            .filter_map(|(node, node_config)| Some((node, node_config.redis.clone()?)))
             .collect();
         if let Some(first) = first {
             config.node(first)?;
         }
-        let place = first.map_or(Some(0), |first| nodes.iter().position(|(node, _)| *node == first));
-        let place = place.filter(|place| *place < nodes.len()).ok_or_else(|| {
+        let position = first.map_or(Some(0), |first| nodes.iter().position(|(node, _)| *node == first));
+        let position = position.filter(|position| *position < nodes.len()).ok_or_else(|| {
             Error::Usage(
                 "the config file has no address for Redis clients there: add `redis = \"HOST:PORT\"` to the node"
                     .to_owned(),
@@ -43,7 +43,7 @@ impl Session {
         Ok(Self {
             nodes,
             connector: Connector::new(config)?,
-            place,
+            position,
             connection: None,
             in_transaction: false,
             started: SystemTime::now()
@@ -56,7 +56,7 @@ impl Session {
 
     /// Returns the number of the node that receives the commands.
     pub(super) fn node(&self) -> u32 {
-        self.nodes[self.place].0
+        self.nodes[self.position].0
     }
 
     /// Sends a command to the current node, and returns the answer. If this node cannot answer, tries the
@@ -104,7 +104,7 @@ impl Session {
                 };
                 return Err(Error::Node(format!("{problem}; {outcome}")));
             }
-            self.place = (self.place + 1) % self.nodes.len();
+            self.position = (self.position + 1) % self.nodes.len();
             if !problems.contains(&problem) {
                 problems.push(problem);
             }
@@ -121,7 +121,7 @@ impl Session {
     fn send(&mut self, command: &Cmd) -> Result<Value, String> {
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
-            None => self.connector.connect(&self.nodes[self.place].1)?,
+            None => self.connector.connect(&self.nodes[self.position].1)?,
         };
         let answer = connection.ask(command);
         self.connection = Some(connection);
