@@ -151,17 +151,14 @@ fn kinds_in(recording: &Recording) -> BTreeSet<String> {
 /// Returns the special cases that the link covers. Each case in `SPECIALS` must be covered by a stored link
 /// of this version.
 fn specials(link: &Link) -> Vec<&'static str> {
-    let letters = link.to_fragment().map_or(0, |fragment| fragment.len());
+    let length = link.to_fragment().map_or(0, |fragment| fragment.len());
     let recording = &link.recording;
     let cluster = recording.replay().expect("a run of this core");
     let happened = |is: fn(&EventKind) -> bool| cluster.journal().iter().any(|record| is(&record.what));
     let mut found = Vec::new();
     let mut mark = |name, is: bool| found.extend(is.then_some(name));
-    mark("a short link", letters < 256);
-    mark(
-        "nearly as long as links may be",
-        letters > Link::BYTES_MAX * 3 / 4,
-    );
+    mark("a short link", length < 256);
+    mark("nearly as long as links may be", length > Link::BYTES_MAX * 3 / 4);
     mark("a rule is off", mutants::off_in(&recording.settings).count() > 0);
     mark("an invariant is violated", cluster.violations().count() > 0);
     mark(

@@ -145,7 +145,7 @@ fn is_script(path: &Path) -> bool {
 /// Whether a file or directory is named after a node, as in `state-n1.json` or `n2`.
 fn is_state(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let mut words = name.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let mut words = name.split(|character: char| !character.is_ascii_alphanumeric());
     let is_node = |word: &str| matches!(word.as_bytes(), [b'n', b'0'..=b'5']);
     words.clone().any(is_node) && !words.any(|word| NO_STATE.contains(&word)) && !is_executable(path)
 }

@@ -35,9 +35,11 @@ pub(crate) fn name(pointer: &str, count: usize) -> String {
         .rmatch_indices('/')
         .nth(count - 1)
         .map_or(0, |(start, _)| start);
-    let letters = pointer[start..].chars().filter(|letter| letter.is_alphanumeric());
+    let chars = pointer[start..]
+        .chars()
+        .filter(|character| character.is_alphanumeric());
     let mut name = String::with_capacity(pointer.len() - start);
-    name.extend(letters);
+    name.extend(chars);
     name.make_ascii_lowercase();
     name
 }
@@ -61,15 +63,15 @@ pub(crate) fn set(value: &mut Value, pointer: &str, new: Value) {
 
 /// Makes a program's output safe for a terminal, and cuts it off after `most` characters.
 pub(crate) fn printable(text: &str, most: usize) -> String {
-    let is_unsafe = |letter: char| {
-        letter.is_control() || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    let is_unsafe = |character: char| {
+        character.is_control() || matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
     let mut shown = String::new();
-    for letter in text.chars().take(most) {
-        match letter {
+    for character in text.chars().take(most) {
+        match character {
             '\t' => shown.push_str("  "),
-            _ if is_unsafe(letter) => shown.extend(letter.escape_default()),
-            _ => shown.push(letter),
+            _ if is_unsafe(character) => shown.extend(character.escape_default()),
+            _ => shown.push(character),
         }
     }
     if text.chars().nth(most).is_some() {

@@ -18,12 +18,12 @@ pub(crate) fn letter(node: usize) -> char {
 }
 
 pub(crate) fn sentence(text: &str) -> String {
-    let mut letters = text.chars();
-    letters
+    let mut chars = text.chars();
+    chars
         .next()
         .into_iter()
         .flat_map(char::to_uppercase)
-        .chain(letters)
+        .chain(chars)
         .collect()
 }
 

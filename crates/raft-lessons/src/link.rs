@@ -47,9 +47,9 @@ impl LessonLink {
     /// # Errors
     /// The link would be too long.
     pub fn to_fragment(&self) -> Result<String, LessonLinkError> {
-        let letters = Base64UrlUnpadded::encode_string(&compress_to_vec(self.text.as_bytes(), 9));
+        let encoded = Base64UrlUnpadded::encode_string(&compress_to_vec(self.text.as_bytes(), 9));
         let stop = self.stop.as_ref().map(|stop| format!("&stop={stop}"));
-        let fragment = format!("lesson={letters}{}", stop.unwrap_or_default());
+        let fragment = format!("lesson={encoded}{}", stop.unwrap_or_default());
         within(&fragment)?;
         Ok(fragment)
     }
@@ -119,11 +119,11 @@ mod tests {
     #[test]
     fn too_long_lesson_link_is_refused() {
         let mut seed = 7_u32;
-        let mut letter = || {
+        let mut random_char = || {
             seed = seed.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
             char::from(b' ' + u8::try_from(seed >> 26).unwrap_or_default())
         };
-        let text: String = (0..20_000).map(|_| letter()).collect();
+        let text: String = (0..20_000).map(|_| random_char()).collect();
         let long = LessonLink { text, stop: None }.to_fragment();
         assert!(matches!(long, Err(LessonLinkError::TooLong { .. })), "{long:?}");
         let read = LessonLink::from_fragment(&format!("lesson={}", "A".repeat(9_000)));
@@ -153,9 +153,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn reading_a_lesson_link_from_any_address_never_panics(letters in "[A-Za-z0-9_=&-]{0,200}") {
-            let _ = LessonLink::from_fragment(&letters);
-            let _ = LessonLink::from_fragment(&format!("lesson={letters}"));
+        fn reading_a_lesson_link_from_any_address_never_panics(fragment in "[A-Za-z0-9_=&-]{0,200}") {
+            let _ = LessonLink::from_fragment(&fragment);
+            let _ = LessonLink::from_fragment(&format!("lesson={fragment}"));
         }
     }
 }

@@ -92,8 +92,8 @@ impl NodeRef {
 
 /// Returns node 1 for `A`, node 2 for `B`, and so on up to `K`. `None` for any other word.
 fn node(word: &str) -> Option<NodeId> {
-    let mut letters = word.bytes();
-    match (letters.next(), letters.next()) {
+    let mut bytes = word.bytes();
+    match (bytes.next(), bytes.next()) {
         (Some(letter @ b'A'..=b'K'), None) => Some(NodeId(u32::from(letter - b'A') + 1)),
         _ => None,
     }

@@ -61,7 +61,7 @@ pub(crate) fn is_served_on(port: u16, stop: &Stop) -> Result<bool, Error> {
 /// address, for example from an empty environment variable, means the local page.
 pub(crate) fn address(text: &str) -> Result<String, String> {
     let text = text.trim();
-    if text.contains(|letter: char| letter.is_whitespace() || letter.is_control()) {
+    if text.contains(|character: char| character.is_whitespace() || character.is_control()) {
         return Err("an address cannot contain spaces".to_owned());
     }
     Ok(match text {

@@ -111,18 +111,18 @@ impl Argument {
 /// Splits a line into words. A list in parentheses is one word.
 fn split(line: &str) -> Result<Vec<String>, SyntaxError> {
     let (mut words, mut word, mut within) = (Vec::new(), String::new(), false);
-    for letter in line.chars() {
-        match letter {
+    for character in line.chars() {
+        match character {
             '(' => within = true,
             ')' => within = false,
             _ => {}
         }
-        if letter.is_whitespace() && !within {
+        if character.is_whitespace() && !within {
             if !word.is_empty() {
                 words.push(std::mem::take(&mut word));
             }
         } else {
-            word.push(letter);
+            word.push(character);
         }
     }
     if within {

@@ -7,15 +7,15 @@ use raft::{Configuration, NodeId, Step};
 pub(crate) fn steps<'a>(lines: impl Iterator<Item = &'a str>) -> Result<Vec<Step>, String> {
     let mut steps = Vec::new();
     for word in lines.flat_map(str::split_whitespace) {
-        let mut letters = word.chars();
-        let step = match letters.next() {
+        let mut chars = word.chars();
+        let step = match chars.next() {
             _ if word.len() < 2 => return Err(format!("unknown token {word}")),
             Some('v') => Step::AddVoter,
             Some('l') => Step::AddLearner,
             Some('r' | 'u') => Step::Remove,
             _ => return Err(format!("unknown input: {word}")),
         };
-        let node = letters
+        let node = chars
             .as_str()
             .parse()
             .map(NodeId)

@@ -195,8 +195,8 @@ fn damaged_script_never_causes_panic() {
         }
     }
     for at in 0..SCRIPT.len() {
-        for letter in ["", "(", "\"", "9", "=", "\u{fffd}"] {
-            let text = format!("{}{letter}{}", &SCRIPT[..at], &SCRIPT[at + 1..]);
+        for replacement in ["", "(", "\"", "9", "=", "\u{fffd}"] {
+            let text = format!("{}{replacement}{}", &SCRIPT[..at], &SCRIPT[at + 1..]);
             let _ = etcd_conformance::replay("script.txt".into(), &text);
         }
     }

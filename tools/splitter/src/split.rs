@@ -368,8 +368,8 @@ impl<'w, 'a> Plan<'w, 'a> {
             ),
         ];
         let mut common = Vec::new();
-        for (letter, kind, size) in sizes {
-            common.extend((0..size).map(|index| (format!("{letter}.{index}"), kind, index)));
+        for (prefix, kind, size) in sizes {
+            common.extend((0..size).map(|index| (format!("{prefix}.{index}"), kind, index)));
         }
         common
     }

@@ -210,9 +210,9 @@ fn contents(bytes: &[u8]) -> Contents {
 
 /// Returns the text at an address, up to the first zero byte or gap.
 fn text(contents: &Contents, address: i32) -> String {
-    let letters = (address.cast_unsigned()..).map_while(|address| contents.memory.get(&address).copied());
-    let letters = letters.take_while(|letter| *letter != 0);
-    String::from_utf8(letters.collect()).expect("UTF-8")
+    let bytes = (address.cast_unsigned()..).map_while(|address| contents.memory.get(&address).copied());
+    let bytes = bytes.take_while(|byte| *byte != 0);
+    String::from_utf8(bytes.collect()).expect("UTF-8")
 }
 
 fn map() -> LinkMap {

@@ -64,7 +64,7 @@ mod tests {
         let words: Vec<&str> = text.split_whitespace().collect();
         let named = words.windows(2).filter(|pair| browsers.contains(&pair[0]));
         let number = |word: &str| {
-            let end = word.find(|letter: char| !letter.is_ascii_digit() && letter != '.');
+            let end = word.find(|character: char| !character.is_ascii_digit() && character != '.');
             word[..end.unwrap_or(word.len())].trim_end_matches('.').to_owned()
         };
         named

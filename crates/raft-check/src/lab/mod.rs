@@ -248,7 +248,7 @@ fn wanted_go(root: &Path, errors: &str) -> u32 {
 
 fn minor_version(text: &str, after: &str) -> Option<u32> {
     let (_, rest) = text.split_once(after)?;
-    rest.split(|letter: char| !letter.is_ascii_digit())
+    rest.split(|character: char| !character.is_ascii_digit())
         .next()?
         .parse()
         .ok()

@@ -37,7 +37,7 @@ impl<'a> Names<'a> {
                 "type" | "var" | "const" | "import" if depth == 0 => keyword = token,
                 "(" | "[" | "{" => depth += 1,
                 ")" | "]" | "}" => (depth, is_receiver) = (depth.saturating_sub(1), false),
-                _ if before == "." || token == "_" || !token.starts_with(is_letter) => {}
+                _ if before == "." || token == "_" || !token.starts_with(is_word_char) => {}
                 _ => {
                     let is_listed = matches!(before, "\n" | " " | "(" | "," | ";");
                     let is_declared = match keyword {
@@ -61,8 +61,8 @@ impl<'a> Names<'a> {
     }
 }
 
-fn is_letter(letter: char) -> bool {
-    letter.is_alphanumeric() || letter == '_'
+fn is_word_char(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
 }
 
 /// Splits a source into words, literals and signs. A line begins with `"\n"`, or with `" "` if it is indented.
@@ -70,9 +70,9 @@ pub(super) fn tokens(mut rest: &str) -> Vec<&str> {
     let mut tokens = vec!["\n"];
     while let Some(first) = rest.chars().next() {
         let mut is_escaped = false;
-        let closes = |letter| {
-            let closes = letter == '\n' || (letter == first && !is_escaped);
-            is_escaped = letter == '\\' && !is_escaped;
+        let closes = |character| {
+            let closes = character == '\n' || (character == first && !is_escaped);
+            is_escaped = character == '\\' && !is_escaped;
             closes
         };
         let length = match first {
@@ -81,7 +81,7 @@ pub(super) fn tokens(mut rest: &str) -> Vec<&str> {
             '.' if rest.starts_with("...") => Some(3),
             '`' => rest[1..].find('`').map(|end| end + 2),
             '"' | '\'' => rest[1..].find(closes).map(|end| end + 2),
-            _ if is_letter(first) => rest.find(|letter| !is_letter(letter)),
+            _ if is_word_char(first) => rest.find(|character| !is_word_char(character)),
             _ => Some(first.len_utf8()),
         };
         let token;

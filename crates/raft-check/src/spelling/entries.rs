@@ -91,7 +91,7 @@ pub(super) fn has_write(value: &Value) -> bool {
 fn collect_values(value: &Value, found: &mut BTreeSet<i64>) {
     let mut in_text = |text: &str| {
         let numbers = text
-            .split(|letter: char| !letter.is_ascii_digit())
+            .split(|character: char| !character.is_ascii_digit())
             .filter(|digits| digits.len() == 5);
         found.extend(
             numbers

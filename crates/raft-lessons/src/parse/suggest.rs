@@ -3,16 +3,16 @@
 use strsim::osa_distance;
 
 /// Maximum length, in characters, of a text that gets a suggestion. A longer text is not a misspelt word.
-const LETTERS_MAX: usize = 60;
+const CHARS_MAX: usize = 60;
 
 /// Returns the known text that is closest to a misspelt one, if any is similar enough.
 pub(super) fn closest<'a>(typed: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let letters = typed.chars().count();
-    if letters > LETTERS_MAX {
+    let length = typed.chars().count();
+    if length > CHARS_MAX {
         return None;
     }
     let distances = known.into_iter().map(|known| (osa_distance(typed, known), known));
-    let close = distances.filter(|(distance, _)| *distance <= letters / 3);
+    let close = distances.filter(|(distance, _)| *distance <= length / 3);
     close
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, known)| known)

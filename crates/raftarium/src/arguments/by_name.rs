@@ -14,8 +14,10 @@ const SIMILARITY_MIN: f64 = 0.8;
 
 /// Returns the name in lower case, without separators.
 fn normalized(name: &str) -> String {
-    let letters = name.chars().filter(|letter| !matches!(letter, '-' | '_' | ' '));
-    letters.flat_map(char::to_lowercase).collect()
+    let chars = name
+        .chars()
+        .filter(|character| !matches!(character, '-' | '_' | ' '));
+    chars.flat_map(char::to_lowercase).collect()
 }
 
 /// Finds the name that equals `given`, ignoring case and separators.

@@ -156,7 +156,7 @@ fn stem(source: &str) -> String {
         (1..=64).contains(&stem.len())
             && stem
                 .chars()
-                .all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter))
+                .all(|character| character.is_ascii_alphanumeric() || "._-".contains(character))
     };
     stem.filter(plain).unwrap_or("run").to_owned()
 }

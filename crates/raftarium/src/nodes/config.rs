@@ -221,7 +221,7 @@ impl Config {
     /// Returns the name and the value of the HTTP header with the password, if the nodes need one.
     pub(crate) fn authorization(&self) -> Option<(&'static str, Vec<u8>)> {
         let password = self.password.as_ref()?;
-        // `ureq` refuses an `Authorization` header with letters outside ASCII, so the nodes accept another
+        // `ureq` refuses an `Authorization` header with non-ASCII characters, so the nodes accept another
         // name.
         let name = if password.is_ascii() {
             "authorization"

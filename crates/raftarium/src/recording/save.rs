@@ -144,7 +144,7 @@ impl SavedRun {
 /// Quotes a path for a shell.
 pub(crate) fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
-    let plain = |letter: char| letter.is_ascii_alphanumeric() || "/._-+=:@%".contains(letter);
+    let plain = |character: char| character.is_ascii_alphanumeric() || "/._-+=:@%".contains(character);
     // A leading dash would look like a flag.
     let text = if text.starts_with('-') {
         format!("./{text}")

@@ -5,7 +5,7 @@ use super::facts::{Content, Entry, Message, Progress, Snapshot};
 /// Splits off the number at the beginning of `text`.
 pub(crate) fn number(text: &str) -> Option<(u64, &str)> {
     let end = text
-        .find(|letter: char| !letter.is_ascii_digit())
+        .find(|character: char| !character.is_ascii_digit())
         .unwrap_or(text.len());
     Some((text[..end].parse().ok()?, &text[end..]))
 }
@@ -13,16 +13,16 @@ pub(crate) fn number(text: &str) -> Option<(u64, &str)> {
 /// Decodes a Go string literal.
 fn unquoted(text: &str) -> Option<Vec<u8>> {
     let inner = text.trim().strip_prefix('"')?.strip_suffix('"')?;
-    let (mut bytes, mut letters) = (Vec::new(), inner.chars());
+    let (mut bytes, mut chars) = (Vec::new(), inner.chars());
     let mut buffer = [0; 4];
-    while let Some(letter) = letters.next() {
-        if letter != '\\' {
-            bytes.extend(letter.encode_utf8(&mut buffer).as_bytes());
+    while let Some(character) = chars.next() {
+        if character != '\\' {
+            bytes.extend(character.encode_utf8(&mut buffer).as_bytes());
             continue;
         }
-        let escaped = letters.next()?;
+        let escaped = chars.next()?;
         let mut code = |digits: usize| {
-            let hex: String = letters.by_ref().take(digits).collect();
+            let hex: String = chars.by_ref().take(digits).collect();
             u32::from_str_radix(&hex, 16).ok()
         };
         match escaped {
@@ -61,8 +61,8 @@ pub(crate) fn entry(text: &str) -> Option<Entry> {
 /// Splits `text` into the contents of the brackets at its beginning, and the rest.
 fn bracketed(text: &str) -> Option<(&str, &str)> {
     let (mut depth, mut quoted, mut escaped) = (0_usize, false, false);
-    for (at, letter) in text.char_indices() {
-        match letter {
+    for (at, character) in text.char_indices() {
+        match character {
             _ if escaped => escaped = false,
             '\\' if quoted => escaped = true,
             '"' => quoted = !quoted,
@@ -85,8 +85,8 @@ fn bracketed(text: &str) -> Option<(&str, &str)> {
 /// Returns the number of brackets that are still open at the end of `text`.
 pub(crate) fn open_brackets(text: &str) -> i64 {
     let (mut depth, mut quoted, mut escaped) = (0, false, false);
-    for letter in text.chars() {
-        match letter {
+    for character in text.chars() {
+        match character {
             _ if escaped => escaped = false,
             '\\' if quoted => escaped = true,
             '"' => quoted = !quoted,

@@ -100,20 +100,20 @@ fn in_prose(text: &str, has_a: bool) -> String {
 
 fn in_line(line: &str, has_a: bool) -> String {
     let (mut text, mut quote) = (String::new(), None);
-    for (at, letter) in line.char_indices() {
-        let (before, after) = (&line[..at], &line[at + letter.len_utf8()..]);
-        if matches!(letter, '"' | '`') && quote.is_none_or(|open| open == letter) {
-            quote = quote.xor(Some(letter));
+    for (at, character) in line.char_indices() {
+        let (before, after) = (&line[..at], &line[at + character.len_utf8()..]);
+        if matches!(character, '"' | '`') && quote.is_none_or(|open| open == character) {
+            quote = quote.xor(Some(character));
         }
         let is_word = (before.is_empty() || before.ends_with([' ', '(']))
             && (after.is_empty() || after.starts_with([' ', '.', ',', ':', ';', '?', ')', '\'']));
         let begins_sentence = before.is_empty() || [". ", "? "].iter().any(|end| before.ends_with(end));
-        let is_node = letter != 'A'
+        let is_node = character != 'A'
             || has_a && (!begins_sentence || AFTER_NODE.iter().any(|words| after.starts_with(words)));
-        match server(&letter.to_string()).filter(|_| quote.is_none() && is_word && is_node) {
+        match server(&character.to_string()).filter(|_| quote.is_none() && is_word && is_node) {
             Some(name) if begins_sentence => text += &name.replacen('s', "S", 1),
             Some(name) => text += &name,
-            None => text.push(letter),
+            None => text.push(character),
         }
     }
     text

@@ -14,7 +14,7 @@ const STDERR: &str = " Its last lines on standard error:";
 pub(super) type Traces = BTreeMap<String, String>;
 
 pub(super) fn quoted(word: &str) -> String {
-    let is_plain = |letter: char| letter.is_alphanumeric() || "-_./=:,+@".contains(letter);
+    let is_plain = |character: char| character.is_alphanumeric() || "-_./=:,+@".contains(character);
     if !word.is_empty() && word.chars().all(is_plain) {
         return word.to_owned();
     }

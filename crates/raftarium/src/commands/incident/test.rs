@@ -99,9 +99,9 @@ fn test(replay: &Replay, name: &str, lines: &[String]) -> String {
 
 /// Returns a valid function name. It begins with `incident_`, so it cannot be a Rust keyword.
 fn function_name(text: &str) -> String {
-    let plain = |letter: char| {
-        if letter.is_ascii_alphanumeric() {
-            letter.to_ascii_lowercase()
+    let plain = |character: char| {
+        if character.is_ascii_alphanumeric() {
+            character.to_ascii_lowercase()
         } else {
             '_'
         }

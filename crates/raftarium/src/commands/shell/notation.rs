@@ -71,17 +71,17 @@ pub(super) fn quoted(bytes: &[u8]) -> String {
         }
     };
     for chunk in bytes.utf8_chunks() {
-        for letter in chunk.valid().chars() {
-            match letter {
+        for character in chunk.valid().chars() {
+            match character {
                 '"' => text += "\\\"",
                 '\\' => text += "\\\\",
                 '\n' => text += "\\n",
                 '\r' => text += "\\r",
                 '\t' => text += "\\t",
-                letter if letter.is_control() => {
-                    escape(letter.encode_utf8(&mut [0; 4]).as_bytes(), &mut text);
+                character if character.is_control() => {
+                    escape(character.encode_utf8(&mut [0; 4]).as_bytes(), &mut text);
                 }
-                letter => text.push(letter),
+                character => text.push(character),
             }
         }
         escape(chunk.invalid(), &mut text);

@@ -93,7 +93,7 @@ fn control_characters_do_not_reach_the_terminal() {
         r"printf '\033]0;title\007\033[2J\r\377 on stderr\n' >&2; printf '\033[31m on stdout\n'; sleep 600";
     let ran = check_in(&with_script("check-escapes", script), "-- sh node.sh");
     assert!(ran.err.contains("on stdout"), "{}", ran.err);
-    let is_control = |letter: char| letter.is_control() && letter != '\n';
+    let is_control = |character: char| character.is_control() && character != '\n';
     assert!(!ran.err.contains(is_control), "{:?}", ran.err);
 }
 
