@@ -6,7 +6,7 @@ pub enum Exception {
     /// A configuration takes effect when it is appended, not when it is applied.
     MembershipOnAppend,
     /// A removed node receives no messages.
-    RemovedIsToldNothing,
+    RemovedIsNotNotified,
     RemovedLeaderStepsDown,
     /// A new leader changes members only after it has committed an entry of its own term.
     ChangeWaitsForOwnTerm,
@@ -34,7 +34,7 @@ const TABLE: &[(Exception, &str, &str)] = &[
          count towards a majority, and new members get entries earlier",
     ),
     (
-        Exception::RemovedIsToldNothing,
+        Exception::RemovedIsNotNotified,
         "the log, the members and the messages of a removed node",
         "a leader sends only to members of its latest configuration. A removed node gets no messages, times out, and is ignored \
          (§6)",

@@ -7,7 +7,7 @@ const WRONG: &str = include_str!("../wrong.txt");
 #[test]
 fn all_errors_in_a_lesson_are_reported_with_their_line_numbers() {
     let faults = Chapter::parse(WRONG).expect_err("it is wrong");
-    let told = faults.to_string();
+    let report = faults.to_string();
     let expected = [
         "line 1: \"Wrong Name\" cannot name a chapter: use lowercase letters, digits and `-`",
         "line 1: a line is missing: `summary: What it shows.`",
@@ -36,7 +36,7 @@ fn all_errors_in_a_lesson_are_reported_with_their_line_numbers() {
         "line 36: a stop with `try` must show all nodes: delete its `zoom`",
     ];
     for line in expected {
-        assert!(told.contains(line), "{line}\nis missing in:\n{told}");
+        assert!(report.contains(line), "{line}\nis missing in:\n{report}");
     }
 }
 
@@ -44,14 +44,14 @@ fn all_errors_in_a_lesson_are_reported_with_their_line_numbers() {
 fn errors_in_a_challenge_header_are_reported_with_line_numbers() {
     let faults =
         Challenge::parse("challenge: Wrong Name\ntitle: A title\nchapter: another").expect_err("it is wrong");
-    let told = faults.to_string();
+    let report = faults.to_string();
     let expected = [
         "line 1: \"Wrong Name\" cannot name a challenge: use lowercase letters, digits and `-`",
         "line 1: a line is missing: `task: Make C the leader.`",
         "line 3: unknown line \"chapter\"",
     ];
     for line in expected {
-        assert!(told.contains(line), "{line}\nis missing in:\n{told}");
+        assert!(report.contains(line), "{line}\nis missing in:\n{report}");
     }
     let nameless = Challenge::parse("task: Make C the leader.").expect_err("it has no name");
     let missing = "a line is missing: `challenge: my-challenge`";
@@ -74,10 +74,10 @@ fn misspelt_words_in_a_lesson_get_a_suggestion() {
         ("look: votse", "votes"),
     ] {
         let faults = Chapter::parse(&format!("{head}{line}\n")).expect_err("a word is misspelt");
-        let told = faults.to_string();
+        let report = faults.to_string();
         assert!(
-            told.starts_with("line 8: ") && told.ends_with(&format!(". Did you mean `{meant}`?")),
-            "{line}: {told}"
+            report.starts_with("line 8: ") && report.ends_with(&format!(". Did you mean `{meant}`?")),
+            "{line}: {report}"
         );
     }
     let faults =

@@ -199,8 +199,8 @@ impl Node {
         let may_send = progress.may_send(limits);
         let has_entries = progress.next <= last && may_send;
         let waits = self.config.combine_commit_notices && progress.inflight() > 0;
-        let is_told = progress.is_streaming() && progress.sent_commit < commit && may_send && !waits;
-        if !has_entries && !is_told {
+        let must_notify = progress.is_streaming() && progress.sent_commit < commit && may_send && !waits;
+        if !has_entries && !must_notify {
             return false;
         }
         let (next, previous) = (progress.next, progress.next.previous());
@@ -211,7 +211,7 @@ impl Node {
         };
         let is_missing = has_entries && next <= self.log.dropped() && !self.loads.hold(next);
         let (streams, bytes_max) = (progress.is_streaming(), self.config.append_bytes_max);
-        if is_missing && streams && !is_told {
+        if is_missing && streams && !must_notify {
             // The next entry is only on disk. While the host loads it, the other followers do not wait.
             self.want_load(next, Index(u64::MAX), bytes_max);
             return false;

@@ -16,7 +16,7 @@ pub(crate) struct Script {
     known: Known,
     judge: Judge,
     /// Unexpected differences that were reported before and still exist.
-    told: Vec<Difference>,
+    reported: Vec<Difference>,
     /// Intended differences that were already counted and still exist. They are not counted again, but become
     /// failures as soon as no exception explains them.
     excused: Vec<Difference>,
@@ -28,7 +28,7 @@ impl Script {
             cluster: Cluster::new(),
             known: Known::default(),
             judge: Judge::default(),
-            told: Vec::new(),
+            reported: Vec::new(),
             excused: Vec::new(),
         }
     }
@@ -43,23 +43,23 @@ impl Script {
         };
         if !all_shown {
             self.known.forget();
-            self.told.clear();
+            self.reported.clear();
         }
         self.known.learn(&printed, self.cluster.level);
         let mut differences = self.differences(&printed, &got, case);
         // A difference that lasts for several cases is reported only in the first.
-        differences.retain(|found| !self.told.contains(found));
+        differences.retain(|found| !self.reported.contains(found));
         self.judge.see(&mut self.cluster, &printed, &got);
         let (failed, mut reasons) = self.judged(&differences);
         if got.replied_early && !reasons.contains(&Exception::VoteRequestWaits) {
             reasons.push(Exception::VoteRequestWaits);
         }
         let still = self.known.differences(&self.cluster);
-        self.told.retain(|found| still.contains(found));
+        self.reported.retain(|found| still.contains(found));
         self.excused.clone_from(&differences);
         self.excused
             .retain(|found| is_state(found) && !failed.contains(found));
-        self.told
+        self.reported
             .extend(failed.iter().filter(|found| is_state(found)).cloned());
         let failed: Vec<_> = failed.iter().map(ToString::to_string).collect();
         match (failed.is_empty(), reasons.is_empty()) {
@@ -75,7 +75,7 @@ impl Script {
     pub(crate) fn finish(&mut self) -> Verdict {
         self.judge.begin(&self.cluster);
         let mut differences = self.known.differences(&self.cluster);
-        differences.retain(|found| !self.told.contains(found));
+        differences.retain(|found| !self.reported.contains(found));
         let (failed, _) = self.judged(&differences);
         if failed.is_empty() {
             return Verdict::Silent;
@@ -175,19 +175,19 @@ const fn is_state(difference: &Difference) -> bool {
     )
 }
 
-/// Calls `tell` for each item that only one side has. If an item occurs more often on one side, the extra
+/// Calls `report` for each item that only one side has. If an item occurs more often on one side, the extra
 /// copies are reported, too.
-fn unmatched<T: PartialEq>(theirs: &[T], ours: &[T], mut tell: impl FnMut(Side, &T)) {
+fn unmatched<T: PartialEq>(theirs: &[T], ours: &[T], mut report: impl FnMut(Side, &T)) {
     let mut left: Vec<_> = ours.iter().collect();
     for item in theirs {
         match left.iter().position(|other| *other == item) {
             Some(position) => {
                 left.remove(position);
             }
-            None => tell(Side::Theirs, item),
+            None => report(Side::Theirs, item),
         }
     }
     for item in left {
-        tell(Side::Ours, item);
+        report(Side::Ours, item);
     }
 }

@@ -199,7 +199,7 @@ pub(crate) fn removed(found: &Difference, cluster: &Cluster) -> Option<Exception
         }
         _ => false,
     };
-    covered.then_some(Exception::RemovedIsToldNothing)
+    covered.then_some(Exception::RemovedIsNotNotified)
 }
 
 /// Explains a log entry that is a membership change on one side and empty on the other, because only the

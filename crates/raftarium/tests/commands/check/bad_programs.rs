@@ -73,8 +73,8 @@ fn program_that_hangs_after_init_is_told_so() {
     let script = format!("{INIT_OK}; echo taking the lock >&2; sleep 600");
     let ran = check_in(&with_script("check-deadlock", &script), "-- sh node.sh");
     assert_eq!(ran.status, Some(3));
-    let is_told = ran.out.contains("deadlock") && ran.out.contains("taking the lock");
-    assert!(is_told, "{}", ran.out);
+    let is_explained = ran.out.contains("deadlock") && ran.out.contains("taking the lock");
+    assert!(is_explained, "{}", ran.out);
 }
 
 #[test]
