@@ -37,14 +37,14 @@ fn only_the_leader_with_a_majority_commits_during_a_partition() {
     assert_eq!(both, expected);
 
     let lost = play.submit(old, "set x 1");
-    let kept = play.submit(new, "set 2");
+    let accepted = play.submit(new, "set 2");
     play.run_for(400);
     let last = play.view(old).status.last.index;
     let entry = play.cluster.entry(old, last).unwrap();
     assert!(!entry.committed, "the minority's entry is not committed");
     assert_eq!(play.log(with_old), ["set x 1"]);
     assert!(matches!(play.state(lost), SubmissionState::Waiting { .. }));
-    assert!(matches!(play.state(kept), SubmissionState::Done { .. }));
+    assert!(matches!(play.state(accepted), SubmissionState::Done { .. }));
     assert_eq!(play.view(third).value, Some(("x".into(), Some(2))));
 
     play.heal().run_for(1_000);

@@ -117,9 +117,9 @@ fn stored_run_violates_no_invariant_if_its_raft_rule_is_enabled() {
 
 #[test]
 fn each_raft_rule_has_stored_violation_or_reason_why_none_exists() {
-    let kept: BTreeSet<_> = kills().into_iter().map(|(rule, _)| rule).collect();
+    let stored: BTreeSet<_> = kills().into_iter().map(|(rule, _)| rule).collect();
     for mutant in Mutant::ALL {
-        let reasons = [kept.contains(mutant.name), mutant.equivalent.is_some()];
+        let reasons = [stored.contains(mutant.name), mutant.equivalent.is_some()];
         let count = reasons.iter().filter(|reason| **reason).count();
         assert_eq!(count, 1, "{}: kept, equivalent: {reasons:?}", mutant.name);
     }

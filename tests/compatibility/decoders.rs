@@ -13,12 +13,12 @@ use raft_sim::{Action, EventId, Recording, Saved, Settings, faults, generate, te
 use std::path::{Path, PathBuf};
 use targets::TARGETS;
 
-fn kept(target: &str) -> PathBuf {
+fn regressions_directory(target: &str) -> PathBuf {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../tools/fuzz/regressions")).join(target)
 }
 
 fn inputs(target: &str) -> Vec<(PathBuf, Vec<u8>)> {
-    let directory = kept(target);
+    let directory = regressions_directory(target);
     let entries =
         std::fs::read_dir(&directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     let mut files: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
@@ -92,7 +92,7 @@ fn each_decoder_accepts_at_least_one_stored_input() {
 #[test]
 fn web_links_in_the_first_format_can_be_read() {
     for name in ["short", "drawn", "stormy"] {
-        let link = std::fs::read_to_string(kept("link").join(name)).unwrap();
+        let link = std::fs::read_to_string(regressions_directory("link").join(name)).unwrap();
         let link = Link::from_fragment(&link).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(link.event, Some(EventId(7)));
         assert!(link.recording.actions.len() >= 4, "{name}");
@@ -113,8 +113,8 @@ fn inflated(recording: &Recording) -> Vec<u8> {
 #[ignore = "writes files"]
 fn write_example_inputs() {
     let write = |target: &str, name: &str, bytes: &[u8]| {
-        std::fs::create_dir_all(kept(target)).unwrap();
-        std::fs::write(kept(target).join(name), bytes).unwrap();
+        std::fs::create_dir_all(regressions_directory(target)).unwrap();
+        std::fs::write(regressions_directory(target).join(name), bytes).unwrap();
     };
     let mut short = generate::recording(6);
     short.actions.truncate(4);

@@ -186,7 +186,7 @@ impl Process {
         };
         let (stdin, waiting) = sync_channel::<String>(1_000);
         let stderr = Arc::<Mutex<Stderr>>::default();
-        let kept = stderr.clone();
+        let captured = stderr.clone();
         thread::Builder::new().spawn(move || {
             // A program that polls its input, but reads it through a buffer, misses a line that arrives with another.
             let write = |line: String| {
@@ -210,8 +210,8 @@ impl Process {
         thread::Builder::new().spawn(move || {
             read_lines(errors, |line| {
                 let start = String::from_utf8_lossy(&line[..line.len().min(4 * STDERR_LINE_MAX + 4)]);
-                lock(&kept).push(printable(start.trim_end(), STDERR_LINE_MAX));
-                Arc::strong_count(&kept) > 1
+                lock(&captured).push(printable(start.trim_end(), STDERR_LINE_MAX));
+                Arc::strong_count(&captured) > 1
             });
         })?;
         Ok(Self { group, stdin, stderr })

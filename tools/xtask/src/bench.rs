@@ -87,12 +87,12 @@ fn save() -> Result<()> {
 
 pub(crate) fn check_instructions() -> Result<()> {
     let program = &build(ONLY_NORAFT)?;
-    let kept = read(&sh().read_file(SAVED)?)?;
+    let saved = read(&sh().read_file(SAVED)?)?;
     let (ours, peers) = (count(program, CORES[0])?, count(program, CORES[1])?);
     println!("\n| instructions | ours | saved | noraft | ratio |\n|---|---:|---:|---:|---:|");
     let mut grown = Vec::new();
     for (workload, instructions) in &ours {
-        let was = kept.get(workload).copied().unwrap_or(0);
+        let was = saved.get(workload).copied().unwrap_or(0);
         let peer = peers.get(workload).copied().unwrap_or(0).max(1);
         let hundredths = instructions * 100 / peer;
         println!(
@@ -113,8 +113,8 @@ pub(crate) fn check_instructions() -> Result<()> {
     Ok(())
 }
 
-fn is_more(instructions: u64, kept: u64) -> bool {
-    instructions * 1_000 > kept * (1_000 + SLACK_PER_MILLE)
+fn is_more(instructions: u64, saved: u64) -> bool {
+    instructions * 1_000 > saved * (1_000 + SLACK_PER_MILLE)
 }
 
 fn read(text: &str) -> Result<Instructions> {
@@ -138,8 +138,8 @@ mod tests {
 
     #[test]
     fn saved_instruction_counts_are_read() {
-        let kept = read("# note\nlat5x16 9000\nbatch5x16 900\n").unwrap_or_default();
-        assert_eq!(kept.get("lat5x16"), Some(&9_000));
+        let saved = read("# note\nlat5x16 9000\nbatch5x16 900\n").unwrap_or_default();
+        assert_eq!(saved.get("lat5x16"), Some(&9_000));
         assert!(read("lat5x16\n").is_err());
     }
 

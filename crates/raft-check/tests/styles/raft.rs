@@ -385,7 +385,7 @@ impl Raft {
         }
         for entry in append.entries {
             if self.term_at(entry.index) != Some(entry.term) || self.has(Bug::TruncatesWithoutConflict) {
-                self.state.log.retain(|kept| kept.index < entry.index);
+                self.state.log.retain(|stored| stored.index < entry.index);
                 self.state.log.push(entry);
                 self.persist();
             }

@@ -8,7 +8,7 @@ use raftarium_core::{
 };
 use std::fmt::Debug;
 
-const KEPT: &str = include_str!("compatibility.txt");
+const STORED: &str = include_str!("compatibility.txt");
 
 pub fn entries() -> Entries {
     let members = Configuration::of([1, 2, 3].map(NodeId)).unwrap();
@@ -110,8 +110,8 @@ pub fn messages() -> Vec<(&'static str, Message)> {
 }
 
 /// Returns the bytes that `compatibility.txt` contains for `name`.
-fn kept(name: &str) -> Option<Vec<u8>> {
-    let line = KEPT
+fn stored(name: &str) -> Option<Vec<u8>> {
+    let line = STORED
         .lines()
         .find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?;
     let pairs = line
@@ -136,14 +136,14 @@ impl Checked {
         decode: fn(&[u8]) -> Result<T, DecodeError>,
     ) {
         self.names += 1;
-        if let Some(kept) = kept(name) {
+        if let Some(stored) = stored(name) {
             assert_eq!(
-                decode(&kept).as_ref(),
+                decode(&stored).as_ref(),
                 Ok(value),
                 "{name} is decoded to something else"
             );
         }
-        if kept(name).as_deref() != Some(encoded) {
+        if stored(name).as_deref() != Some(encoded) {
             let hex: String = encoded.iter().map(|byte| format!("{byte:02x}")).collect();
             self.wrong += &format!("{name} {hex}\n");
         }
@@ -165,6 +165,6 @@ fn encoding_and_decoding_match_saved_bytes() {
         "not as in compatibility.txt:\n{}",
         checked.wrong
     );
-    let lines = KEPT.lines().filter(|line| !line.starts_with('#')).count();
+    let lines = STORED.lines().filter(|line| !line.starts_with('#')).count();
     assert_eq!(lines, checked.names, "a line of compatibility.txt is not checked");
 }

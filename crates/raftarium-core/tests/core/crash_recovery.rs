@@ -291,7 +291,7 @@ fn late_or_repeated_disk_reports_never_lower_saved_index() {
 #[test]
 fn crash_never_loses_acknowledged_entries() {
     for flushed in 0..=4 {
-        for kept in 0..=4 - flushed {
+        for saved in 0..=4 - flushed {
             let mut cluster = Cluster::with_slow_disks();
             for index in 0..4 {
                 let previous = if index == 0 { LogId::ZERO } else { log_id(1, index) };
@@ -300,8 +300,8 @@ fn crash_never_loses_acknowledged_entries() {
             cluster.flush_writes(N1, flushed);
             let acknowledged = cluster.messages_from(N1).len();
             assert_eq!(acknowledged, flushed);
-            cluster.crash_after_writes(N1, kept);
-            assert_eq!(cluster.log_terms(N1).len(), flushed + kept);
+            cluster.crash_after_writes(N1, saved);
+            assert_eq!(cluster.log_terms(N1).len(), flushed + saved);
         }
     }
 }

@@ -533,11 +533,11 @@ fn node_cannot_be_serialized_while_it_has_unread_outputs() {
 /// field to `Node`, extend `busy_nodes` with a node that uses this field.
 #[test]
 fn saved_nodes_from_earlier_versions_can_be_read() {
-    let kept = include_str!("node_copies.txt");
+    let stored = include_str!("node_copies.txt");
     let mut missing = String::new();
     for (name, node) in busy_nodes() {
-        let mut lines = kept.lines().filter_map(|line| line.split_once(' '));
-        let Some((_, hex)) = lines.find(|(kept, _)| *kept == name) else {
+        let mut lines = stored.lines().filter_map(|line| line.split_once(' '));
+        let Some((_, hex)) = lines.find(|(stored_name, _)| *stored_name == name) else {
             missing += &format!("\n{name} {}", to_hex(&written_node(&node)));
             continue;
         };

@@ -186,7 +186,7 @@ fn vote_request_waits_for_last_of_several_writes() {
         builder.push(Term(1), Payload::Command(&[b'x'; 100_000]));
         builder.finish()
     };
-    for kept in 0..=2 {
+    for saved in 0..=2 {
         let mut cluster = Cluster::with_slow_disks();
         // The node handles two appends and starts an election before the harness collects its writes.
         let now = cluster.now;
@@ -204,7 +204,7 @@ fn vote_request_waits_for_last_of_several_writes() {
         cluster.campaign(N1);
         assert_eq!(cluster.disks[&N1].queue.len(), 2);
         assert!(cluster.messages.is_empty());
-        if kept == 2 {
+        if saved == 2 {
             cluster.flush_writes(N1, 1);
             assert!(
                 cluster.messages.is_empty(),
@@ -213,10 +213,10 @@ fn vote_request_waits_for_last_of_several_writes() {
             cluster.flush_writes(N1, 1);
             assert_eq!(cluster.messages_from(N1), [&vote_request(log_id(1, 2)); 2]);
         } else {
-            cluster.crash_after_writes(N1, kept);
+            cluster.crash_after_writes(N1, saved);
             assert_eq!(
                 (cluster.log_terms(N1).len(), cluster.term(N1)),
-                (kept, 2 * kept as u64)
+                (saved, 2 * saved as u64)
             );
         }
     }

@@ -88,8 +88,8 @@ fn commands_of_one_session_may_arrive_in_any_order() {
     replica.assert_outcome(command(1, 7, 5), Outcome::Applied(b"answer 1"));
     replica.assert_outcome(command(1, 5, 5), Outcome::Applied(b"answer 2"));
     replica.assert_outcome(command(1, 7, 5), Outcome::Repeated(b"answer 1"));
-    let kept: Vec<_> = replica.sessions.replies(ClientId(1)).collect();
-    assert_eq!(kept, [(Serial(5), &b"answer 2"[..]), (Serial(7), b"answer 1")]);
+    let stored: Vec<_> = replica.sessions.replies(ClientId(1)).collect();
+    assert_eq!(stored, [(Serial(5), &b"answer 2"[..]), (Serial(7), b"answer 1")]);
 }
 
 #[test]

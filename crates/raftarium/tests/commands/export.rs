@@ -3,7 +3,7 @@
 
 use crate::raftarium;
 
-const KEPT: &str = "../../tests/exported/a_forgotten_vote.rs";
+const STORED: &str = "../../tests/exported/a_forgotten_vote.rs";
 const RUN: &str = "../../tests/counterexamples/vote_is_persisted.json";
 
 /// Removes the comment at the start, because its sentences come from the simulator and may change.
@@ -20,8 +20,8 @@ fn exported_test_has_the_same_code_as_the_stored_test() {
     let off = "const OFF: &[&str] = &[\"vote_is_persisted\"];";
     assert!(written.out.contains(off), "{}", written.out);
     let with_rule_on = written.out.replace(off, "const OFF: &[&str] = &[];");
-    let kept = std::fs::read_to_string(KEPT).expect("the kept test");
-    assert_eq!(code(&with_rule_on), code(&kept));
+    let stored = std::fs::read_to_string(STORED).expect("the kept test");
+    assert_eq!(code(&with_rule_on), code(&stored));
     let comment = [
         "//! A run without the rule `vote_is_persisted`",
         "//!    193.156 ms  B starts an election",

@@ -72,10 +72,10 @@ pub(super) fn run(mut session: Session, stop: &Stop, as_json: bool) -> Result<Ou
                     let answer = session.ask(&words);
                     (session, answer)
                 });
-                let Some((kept, answer)) = asked else {
+                let Some((returned, answer)) = asked else {
                     return Err(Error::Interrupted);
                 };
-                session = kept;
+                session = returned;
                 match answer {
                     Ok(answer) if as_json => terminal::bytes(&notation::json_line(&answer)),
                     Ok(answer) => terminal::bytes(notation::readable(&answer, &name).as_bytes()),

@@ -183,7 +183,7 @@ fn resolve_directories(config: &mut Config, beside: &Path, home: Option<&Path>) 
         let (former, resolved) = (join(beside, certificates), resolve(certificates));
         let keeps_former = former != resolved && is_used(&former);
         if keeps_former {
-            warnings.push(kept(&former, &resolved));
+            warnings.push(old_directory_warning(&former, &resolved));
         }
         *certificates = if keeps_former { former } else { resolved };
     }
@@ -195,13 +195,13 @@ fn keep_former_data(config: &mut Config, former: &Path) {
     for node in nodes {
         let (old, new) = (node_directory(former, node), config.data_of(node));
         if old != new && is_used(&old) {
-            config.warnings.push(kept(&old, &new));
+            config.warnings.push(old_directory_warning(&old, &new));
             config.former_data.insert(node, old);
         }
     }
 }
 
-fn kept(old: &Path, new: &Path) -> String {
+fn old_directory_warning(old: &Path, new: &Path) -> String {
     format!(
         "using {}, because an earlier version did. This file means {}: stop the node, and move the directory \
          there",

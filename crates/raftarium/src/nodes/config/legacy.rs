@@ -55,20 +55,20 @@ pub(super) fn read(text: &str, reading: Reading) -> Result<Config, String> {
 
 /// Removes comments, except after a password, which may contain any character.
 fn without_comments(text: &str) -> Result<String, String> {
-    let mut kept = String::new();
+    let mut stripped = String::new();
     for (number, line) in (1..).zip(text.replace("\r\n", "\n").split(['\n', '\r'])) {
         let line = line.trim();
         match line.split_once(['=', ':']) {
             _ if line.is_empty() || line.starts_with([';', '#']) => {}
-            _ if line.starts_with('[') => kept += line.split_inclusive(']').next().unwrap_or(line),
-            Some((key, _)) if key.trim().eq_ignore_ascii_case("Password") => kept += line,
-            Some((key, value)) => kept.extend([key, "=", before_comment(value)]),
+            _ if line.starts_with('[') => stripped += line.split_inclusive(']').next().unwrap_or(line),
+            Some((key, _)) if key.trim().eq_ignore_ascii_case("Password") => stripped += line,
+            Some((key, value)) => stripped.extend([key, "=", before_comment(value)]),
             None => return Err(format!("line {number} is neither `[Section]` nor `Key = value`")),
         }
         // Without the space, the parser would join a path that ends in a backslash with the next line.
-        kept += " \n";
+        stripped += " \n";
     }
-    Ok(kept)
+    Ok(stripped)
 }
 
 /// Returns a value up to the first `;` or `#` that follows a space and is not in quotes.
