@@ -118,11 +118,11 @@ fn write_example_inputs() {
     };
     let mut short = generate::recording(6);
     short.actions.truncate(4);
-    let stormy = faults::FaultRun::run(0, raft_sim::Micros::from_millis(2_000)).recording();
+    let with_faults = faults::FaultRun::run(0, raft_sim::Micros::from_millis(2_000)).recording();
     for (name, recording) in [
         ("short", short),
         ("drawn", generate::recording(2)),
-        ("stormy", stormy),
+        ("stormy", with_faults),
     ] {
         let link = Link {
             recording: recording.clone(),

@@ -65,7 +65,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let written = destination.map_or(Ok(()), |destination| destination.write(results.to_json(), stop));
     let error = written.err().map(|error| error.to_string());
     let missing = results.missing();
-    let mut verdict = results.storms.outcome();
+    let mut verdict = results.totals.outcome();
     if verdict == FaultRunOutcome::Held && !missing.is_empty() {
         verdict = FaultRunOutcome::Void;
     }

@@ -83,7 +83,8 @@ struct Document<'a> {
     interrupted: bool,
     seconds: f64,
     events_a_second: f64,
-    storms_a_second: f64,
+    #[serde(rename = "storms_a_second")]
+    runs_a_second: f64,
     #[serde(rename = "seen")]
     reproductions: &'a [Reproduction],
     /// The error if the results could not be written to their file.
@@ -102,7 +103,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let mut progress = Progress::of(Some(runs), "runs");
     let mut results = Results::new(batch.plan.clone());
     for numbers in [batch.numbers.clone(), corners.clone()] {
-        let (done_before, events_before) = (results.storms.storms, results.storms.events);
+        let (done_before, events_before) = (results.totals.storms, results.totals.events);
         let part = Batch {
             numbers,
             events_max: batch
@@ -111,7 +112,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             ..batch.clone()
         };
         let part = part.run(stop, |part, events| {
-            let done = done_before + part.storms.storms;
+            let done = done_before + part.totals.storms;
             let share_of_runs = done as f64 / runs.max(1) as f64;
             let share_of_budget = batch
                 .events_max
@@ -141,11 +142,11 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     if common.json {
         terminal::json(&Document {
             command: "simulate",
-            verdict: json_verdict(results.storms.outcome()),
+            verdict: json_verdict(results.totals.outcome()),
             interrupted,
             seconds,
-            events_a_second: results.storms.events as f64 / seconds,
-            storms_a_second: results.storms.storms as f64 / seconds,
+            events_a_second: results.totals.events as f64 / seconds,
+            runs_a_second: results.totals.storms as f64 / seconds,
             reproductions: &reproductions,
             error: error.as_ref(),
             results: &results,
@@ -155,14 +156,14 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         say!(
             "{seconds:.1} s on {}: {}, {}",
             many(batch.jobs.get() as u64, "thread"),
-            progress.speed(results.storms.events, "events"),
-            progress.speed(results.storms.storms, "runs")
+            progress.speed(results.totals.events, "events"),
+            progress.speed(results.totals.storms, "runs")
         );
         if interrupted {
             say!("{WARN}interrupted{WARN:#}: the results cover the finished runs");
         }
     }
-    let mut outcome = outcome_of(results.storms.outcome());
+    let mut outcome = outcome_of(results.totals.outcome());
     // A single shard often has too few runs for a verdict, so this is not a failure. `raftarium merge` gives
     // the verdict for all shards.
     if outcome == Outcome::Inconclusive && args.shard.is_some() {
@@ -234,16 +235,16 @@ impl Args {
 
 fn progress_message(progress: &Progress, results: &Results, events: u64) -> String {
     let occurred = results
-        .storms
+        .totals
         .times
         .iter()
         .filter(|(_, times)| *times > 0)
         .count();
     format!(
         "{}, {}, {}, {occurred} of {} situations",
-        many(results.storms.broken, "violation"),
+        many(results.totals.broken, "violation"),
         progress.speed(events, "events"),
-        progress.speed(results.storms.storms, "runs"),
+        progress.speed(results.totals.storms, "runs"),
         CoverageMark::ALL.len()
     )
 }

@@ -40,7 +40,8 @@ pub(crate) struct Results {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<NumberRange>,
     /// Totals of the finished runs, such as the number of events, and how often each situation occurred.
-    pub storms: faults::FaultRunSummary,
+    #[serde(rename = "storms")]
+    pub totals: faults::FaultRunSummary,
     /// Times from a repair until the cluster answers requests again, in thousandths of the longest election
     /// timeout.
     pub recoveries: Distribution,
@@ -75,7 +76,7 @@ impl Results {
             seeds: Vec::new(),
             split: Some(Vec::new()),
             left_out: Vec::new(),
-            storms: faults::FaultRunSummary::default(),
+            totals: faults::FaultRunSummary::default(),
             recoveries: Distribution::default(),
             broken: BTreeMap::new(),
             findings: Vec::new(),
@@ -86,7 +87,7 @@ impl Results {
     pub(crate) fn add(&mut self, number: u64, run: &FaultRun) {
         self.seeds.push((number, number + 1));
         self.join_seeds();
-        self.storms.count(run);
+        self.totals.count(run);
         run.recoveries()
             .iter()
             .for_each(|took| self.recoveries.add(*took));
@@ -140,7 +141,7 @@ impl Results {
     pub(crate) fn check_counts(&self) -> Result<(), String> {
         const SUM_MAX: u64 = u64::MAX / 2;
         const COUNT_MAX: u64 = SUM_MAX / 1_000;
-        let runs = &self.storms;
+        let runs = &self.totals;
         let marks = CoverageMark::ALL.map(|mark| runs.times.of(mark).max(runs.storms_with.of(mark)));
         let recoveries = self.recoveries.iter().map(|(_, count)| count);
         let recoveries = recoveries.fold(0, u64::saturating_add);
@@ -188,7 +189,7 @@ impl Results {
         });
         self.left_out.extend(other.left_out);
         self.drop_complete_ranges();
-        self.storms.add(&other.storms);
+        self.totals.add(&other.totals);
         self.recoveries.merge(&other.recoveries);
         for (invariant, runs) in other.broken {
             *self.broken.entry(invariant).or_default() += runs;
@@ -280,7 +281,7 @@ mod tests {
         sum.merge(of([2, 1])).unwrap();
         assert_eq!(sum, of(0..6));
         assert_eq!(sum.seeds, [(0, 6)]);
-        assert_eq!(sum.storms.storms, 6);
+        assert_eq!(sum.totals.storms, 6);
     }
 
     #[test]

@@ -160,7 +160,7 @@ impl<'a> Hunt<'a> {
         };
         let mut results = Results::new(self.plan.clone());
         for (numbers, events_max) in parts {
-            let before = results.storms.events;
+            let before = results.totals.events;
             let batch = Batch {
                 plan: self.plan.clone(),
                 numbers,

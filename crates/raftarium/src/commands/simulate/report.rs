@@ -43,7 +43,7 @@ pub(crate) fn print(results: &Results, reproductions: &[Reproduction], missing: 
 }
 
 fn print_situations(results: &Results) {
-    let runs = &results.storms;
+    let runs = &results.totals;
     let rare: BTreeSet<_> = runs.missed().map(CoverageMark::name).collect();
     say!(
         "{BOLD}{:46} {:>14} {:>12} {:>8}{BOLD:#}",
@@ -79,9 +79,9 @@ fn percent(part: u64, whole: u64) -> String {
 fn print_summary(results: &Results) {
     say!(
         "{}: {} events in {} of simulated time, {} invariants checked after each",
-        many(results.storms.storms, "run"),
-        grouped(results.storms.events),
-        exact(Micros(results.storms.simulated)),
+        many(results.totals.storms, "run"),
+        grouped(results.totals.events),
+        exact(Micros(results.totals.simulated)),
         Invariant::ALL.len()
     );
     let at = |part| results.recoveries.per_thousand(part).unwrap_or_default();
@@ -98,7 +98,7 @@ fn print_summary(results: &Results) {
 }
 
 fn print_verdict(results: &Results, incomplete: bool) {
-    let runs = &results.storms;
+    let runs = &results.totals;
     match runs.outcome() {
         FaultRunOutcome::Held if incomplete => {
             say!("{WARN}inconclusive{WARN:#}: no invariant was violated, but some runs are missing");
