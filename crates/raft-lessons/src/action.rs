@@ -203,11 +203,11 @@ impl LessonAction {
                 node: find(&NodeRef::Leader)?,
                 to: find(node_ref)?,
             }],
-            Self::Links(None, dials) => vec![Action::SetAllLinks { dials: *dials }],
-            Self::Links(Some((from, to)), dials) => vec![Action::SetLink {
+            Self::Links(None, settings) => vec![Action::SetAllLinks { dials: *settings }],
+            Self::Links(Some((from, to)), settings) => vec![Action::SetLink {
                 from: find(from)?,
                 to: find(to)?,
-                dials: *dials,
+                dials: *settings,
             }],
             Self::Disk(node_ref, flush) => vec![Action::SetDisk {
                 node: find(node_ref)?,

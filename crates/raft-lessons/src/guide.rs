@@ -452,10 +452,10 @@ impl Guide {
     fn run_actions(
         &self,
         run: &mut Run,
-        deeds: &[LessonAction],
+        steps: &[LessonAction],
         names: &NodeNames,
     ) -> Result<(), GuideError> {
-        for step in deeds {
+        for step in steps {
             let actions = step
                 .actions(run.cluster(), names)
                 .map_err(|why| self.no_such_node(why))?;

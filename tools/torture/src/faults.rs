@@ -211,11 +211,11 @@ fn cut(scene: &mut Rounds<'_>, sends: bool, receives: bool) {
 
 fn partition(scene: &mut Rounds<'_>) -> Result<bool, String> {
     for _ in 0..scene.random.u32(1..4) {
-        scene.cluster.links().mend();
+        scene.cluster.links().heal();
         cut(scene, true, true);
         scene.wait(200..2_500);
     }
-    scene.cluster.links().mend();
+    scene.cluster.links().heal();
     Ok(true)
 }
 
@@ -223,6 +223,6 @@ fn one_way(scene: &mut Rounds<'_>) -> Result<bool, String> {
     let sends = scene.random.bool();
     cut(scene, sends, !sends);
     scene.wait(300..3_000);
-    scene.cluster.links().mend();
+    scene.cluster.links().heal();
     Ok(true)
 }

@@ -44,7 +44,7 @@ impl Links {
         cuts.insert((from, to), cut);
     }
 
-    pub(crate) fn mend(&self) {
+    pub(crate) fn heal(&self) {
         self.0.write().unwrap_or_else(PoisonError::into_inner).clear();
     }
 

@@ -175,7 +175,7 @@ fn members(words: &mut Words<'_>) -> Result<LessonAction, String> {
 /// Parses link settings: a latency such as `20ms`, then optionally `loss 10%`, `jitter 4ms` and `twice 5%`
 /// (duplicated messages).
 fn link_settings(words: &mut Words<'_>) -> Result<LinkSettings, String> {
-    let mut dials = LinkSettings {
+    let mut settings = LinkSettings {
         latency: words.span()?,
         jitter: Micros::ZERO,
         loss_per_million: 0,
@@ -183,15 +183,15 @@ fn link_settings(words: &mut Words<'_>) -> Result<LinkSettings, String> {
     };
     loop {
         if words.take("loss") {
-            dials.loss_per_million = words.share()?;
+            settings.loss_per_million = words.share()?;
         } else if words.take("twice") {
-            dials.duplicate_per_million = words.share()?;
+            settings.duplicate_per_million = words.share()?;
         } else if words.take("jitter") {
-            dials.jitter = words.span()?;
+            settings.jitter = words.span()?;
         } else {
             break;
         }
     }
-    dials.validate().map_err(|error| error.to_string())?;
-    Ok(dials)
+    settings.validate().map_err(|error| error.to_string())?;
+    Ok(settings)
 }

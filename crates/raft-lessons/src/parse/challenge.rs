@@ -55,7 +55,7 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
             seed: chapter.seed,
             slowness: chapter.slowness,
             after: draft.after,
-            deeds: draft.deeds,
+            deeds: draft.actions,
             allowed: draft.allowed,
             goal,
             never: draft.never,
@@ -70,7 +70,7 @@ pub(crate) fn challenge(text: &str) -> Result<Challenge, Faults> {
 #[derive(Default)]
 struct Draft {
     after: Option<Condition>,
-    deeds: Vec<LessonAction>,
+    actions: Vec<LessonAction>,
     allowed: Vec<Kind>,
     goal: Option<Condition>,
     never: Option<Condition>,
@@ -90,7 +90,9 @@ impl Draft {
         let all = raft_sim::Settings::NODES_MAX;
         match line.key {
             "after" => self.after = Some(condition::read(text, &[], nodes)?),
-            "do" => self.deeds.push(action::read(&mut Words::new(text, &[], nodes))?),
+            "do" => self
+                .actions
+                .push(action::read(&mut Words::new(text, &[], nodes))?),
             "goal" => self.goal = Some(condition::read(text, &[], all)?),
             "never" => self.never = Some(condition::read(text, &[], all)?),
             "par" => {

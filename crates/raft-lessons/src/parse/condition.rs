@@ -137,7 +137,7 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
         let invariant = Invariant::ALL
             .into_iter()
             .find(|invariant| Goal::Law(*invariant).to_string() == name);
-        ConditionPart::Broken(invariant.ok_or_else(|| unknown_law(name))?)
+        ConditionPart::Broken(invariant.ok_or_else(|| unknown_invariant(name))?)
     } else if words.take("found") {
         ConditionPart::Situation(Goal::parse(&words.rest()).map_err(|error| error.to_string())?)
     } else if let Some(count) = words.number() {
@@ -152,7 +152,7 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
 }
 
 /// Returns the error message for an unknown invariant.
-fn unknown_law(name: &str) -> String {
+fn unknown_invariant(name: &str) -> String {
     let invariants = Invariant::ALL.map(|invariant| Goal::Law(invariant).to_string());
     let meant = suggest::closest(name, invariants.iter().map(String::as_str));
     let all = format!("the laws are {}", invariants.join(", "));

@@ -122,7 +122,7 @@ fn challenge_to_delay_a_read_needs_a_cut_in_every_link_of_the_leader() {
     assert!(solved("waiting-read", whole, 1_500).is_some());
 }
 
-/// Every solution takes a snapshot and compacts the log, and mending links costs no move. So a solution with
+/// Every solution takes a snapshot and compacts the log, and healing links costs no move. So a solution with
 /// three moves would have only one other move.
 #[test]
 fn challenge_to_send_a_snapshot_needs_at_least_four_moves() {
@@ -157,8 +157,8 @@ fn challenge_to_send_a_snapshot_needs_at_least_four_moves() {
 
 #[test]
 fn challenge_to_reach_term_9_needs_at_least_two_cuts() {
-    let mended = [400, 1_000, 1_600, 2_500, 4_000];
-    let one = cuts(5).flat_map(|cut| mended.map(|at| vec![(0, cut.clone()), (at, Action::MendAll)]));
+    let heal_times = [400, 1_000, 1_600, 2_500, 4_000];
+    let one = cuts(5).flat_map(|cut| heal_times.map(|at| vec![(0, cut.clone()), (at, Action::MendAll)]));
     assert_eq!(solved("term-nine", one, 1_000), None);
     let both = |a, b| {
         (

@@ -155,7 +155,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     }
     playback.clear();
     let cluster = playback.cluster();
-    let is_held = |law: &&Invariant| violations.iter().all(|found| found.invariant != law.name());
+    let is_held = |invariant: &&Invariant| violations.iter().all(|found| found.invariant != invariant.name());
     let document = Document {
         command: "replay",
         fingerprint: cluster.fingerprint().to_string(),
@@ -173,7 +173,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         held: Invariant::ALL
             .iter()
             .filter(is_held)
-            .map(|law| law.name())
+            .map(|invariant| invariant.name())
             .collect(),
         violations,
         story: lines,

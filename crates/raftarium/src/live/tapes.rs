@@ -386,15 +386,15 @@ pub(super) mod tests {
 
     #[test]
     fn clock_of_a_busy_node_is_not_measured_again() {
-        let stands = now();
-        let time = move |request| if request < 3 { now() } else { stands - HOUR };
+        let frozen = now();
+        let time = move |request| if request < 3 { now() } else { frozen - HOUR };
         let reader = TapeReader::new(fake_node(Duration::ZERO, time));
         let read = || reader.read(1, Start::LastMinute, LIMIT).unwrap();
         read();
         read();
         for _ in 0..2 {
             let news = read();
-            assert_eq!((news.until, news.pieces[0].life.epoch), (stands - HOUR, 0));
+            assert_eq!((news.until, news.pieces[0].life.epoch), (frozen - HOUR, 0));
         }
     }
 

@@ -171,7 +171,7 @@ impl Cluster {
 
     /// Returns the output of the command `raft-state`: the role, term and leader of each node.
     pub(crate) fn standing(&self) -> Vec<Standing> {
-        let stands = |peer: &Peer| Standing {
+        let standing = |peer: &Peer| Standing {
             node: peer.id,
             role: ours::role(peer.node.role()).to_owned(),
             voter: peer
@@ -181,7 +181,7 @@ impl Cluster {
             term: ours::term(peer.node.term()),
             leader: peer.node.leader().map_or(0, ours::node),
         };
-        self.peers.iter().map(stands).collect()
+        self.peers.iter().map(standing).collect()
     }
 
     /// Returns the output of the command `status`: a leader's replication progress for each member.

@@ -50,7 +50,7 @@ pub(super) fn long_cut(scene: &mut Rounds<'_>) -> Result<bool, String> {
         }
         wait_without_majority(scene, &members)?;
     }
-    scene.cluster.links().mend();
+    scene.cluster.links().heal();
     Ok(true)
 }
 

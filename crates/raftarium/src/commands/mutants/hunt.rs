@@ -184,12 +184,12 @@ impl<'a> Hunt<'a> {
     fn save(&self, run: &FaultRun, finding: &Finding, destination: (&RunDirectory, &str)) -> SavedRun {
         let recording = run.recording();
         let event = finding.event.map(EventId);
-        let law = Invariant::ALL
+        let invariant = Invariant::ALL
             .into_iter()
-            .find(|law| law.name() == finding.invariant);
-        let shrink = law
+            .find(|invariant| invariant.name() == finding.invariant);
+        let shrink = invariant
             .filter(|_| event.is_some())
-            .and_then(|law| Shrink::new(recording.clone(), Goal::Law(law)).ok());
+            .and_then(|invariant| Shrink::new(recording.clone(), Goal::Law(invariant)).ok());
         if let Some(shrink) = shrink {
             let mut shrink = shrink.within(SHRINK_EVENTS);
             while shrink.step(SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}

@@ -25,7 +25,8 @@ struct Listed {
     part: &'static str,
     section: &'static str,
     says: &'static str,
-    laws: Vec<&'static str>,
+    #[serde(rename = "laws")]
+    invariants: Vec<&'static str>,
     equivalent: Option<&'static str>,
 }
 
@@ -36,7 +37,7 @@ pub(super) fn list(rules: &[&'static Mutant], common: &Common) {
             part: part_name(rule.part),
             section: rule.section,
             says: rule.says,
-            laws: rule.laws.iter().map(|law| law.name()).collect(),
+            invariants: rule.laws.iter().map(|invariant| invariant.name()).collect(),
             equivalent: rule.equivalent,
         };
         let rules: Vec<_> = rules.iter().map(listed).collect();
