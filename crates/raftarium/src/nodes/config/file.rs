@@ -7,7 +7,7 @@ use crate::nodes::data_directory::is_used;
 use std::path::{Path, PathBuf};
 
 impl Config {
-    /// Reads `cluster.toml`, or a `raft.ini` of the old Python nodes.
+    /// Reads `cluster.toml`, or a legacy `raft.ini`.
     pub(crate) fn read(path: &Path) -> Result<Self, Error> {
         let bytes = std::fs::read(path).map_err(Error::read(path))?;
         parse(&bytes, path, std::env::home_dir().as_deref()).map_err(|problem| Error::Results {

@@ -1,10 +1,10 @@
-//! Reads `raft.ini`, the configuration file of the old Python nodes.
+//! Reads a legacy `raft.ini` config file.
 
 use crate::nodes::config::{Config, NodeConfig};
 use ini::Ini;
 use std::collections::BTreeMap;
 
-/// The keys of `[Cluster]`. Only the Python nodes used the last one.
+/// The keys of `[Cluster]`. The last one is accepted and ignored.
 const CLUSTER_KEYS: [&str; 7] = [
     "DataDirectory",
     "Password",
@@ -14,7 +14,7 @@ const CLUSTER_KEYS: [&str; 7] = [
     "Debug",
     "StorageClass",
 ];
-/// The keys of a node's section. Only the Python nodes used the last one.
+/// The keys of a node's section. The last one is accepted and ignored.
 const NODE_KEYS: [&str; 4] = ["Id", "Host", "Port", "Label"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
