@@ -18,7 +18,7 @@ pub(crate) struct Args {
     /// Number of the node in that file.
     #[arg(short, long, value_name = "N", value_parser = number(1..=u32::MAX))]
     node: u32,
-    /// Has no effect. Scripts for the old Python nodes use this option.
+    /// Has no effect. Scripts for a legacy `raft.ini` use this option.
     #[arg(short, long, value_name = "RUNTIME", hide = true)]
     runtime: Option<Runtime>,
     /// End when the process that started this one ends.

@@ -71,13 +71,13 @@ fn is_origin(text: &str) -> bool {
         .and_then(|name| name.strip_suffix(']'))
         .map_or(name, |six| if six.contains(':') { six } else { "" });
     let six = inner.len() != name.len();
-    let character = |byte: u8| {
+    let is_allowed = |byte: u8| {
         byte.is_ascii_lowercase()
             || byte.is_ascii_digit()
             || matches!(byte, b'.' | b'-' | b'_')
             || (six && byte == b':')
     };
-    let named = !inner.is_empty() && inner.bytes().all(character);
+    let named = !inner.is_empty() && inner.bytes().all(is_allowed);
     let usual = if text.starts_with("https") { 443 } else { 80 };
     let fine = |port: &str| {
         let number = port.parse::<u16>().ok();

@@ -14,7 +14,7 @@ fn page() -> String {
          Every command of the page. \"All commands\" in the menu lists them, and the palette (Ctrl+K, or Command+K)\n\
          finds them by name, in the language of the page.\n\n\
          Digits select nodes: 1 is A, 2 is B. Tab goes to the links, the messages, the client and the nodes, and the\n\
-         arrow keys go from one to the next. Enter stops or starts a node, and cuts or repairs a link.\n\
+         arrow keys go from one to the next. Enter stops or starts a node, and cuts or heals a link.\n\
          Shift+Enter opens the menu of a node, or the details of a link or a message. Shortcuts that are\n\
          a single character can be switched off in the settings.\n\n\
          This page is generated from `web/src/lab/command/table.rs`. To update it, run\n\
