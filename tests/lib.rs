@@ -192,7 +192,7 @@ impl Play {
 
     /// # Panics
     /// Panics if an invariant was violated.
-    pub fn assert_lawful(&self) -> &Self {
+    pub fn assert_no_violation(&self) -> &Self {
         assert_eq!(self.broken(), Vec::<&str>::new());
         self
     }

@@ -31,7 +31,7 @@ fn cluster_has_a_leader_if_and_only_if_a_majority_runs() {
         assert_eq!(play.leaders(), [], "the two that remain elect nobody");
         play.restart(first);
         play.elect();
-        play.assert_lawful();
+        play.assert_no_violation();
     }
 }
 
@@ -61,7 +61,7 @@ fn confirmed_write_survives_a_crash_of_the_leader() {
             Some(("x".into(), Some(5))),
             "it has caught up"
         );
-        play.assert_lawful();
+        play.assert_no_violation();
     }
 }
 
@@ -73,7 +73,7 @@ fn client_is_redirected_from_a_follower_to_the_leader() {
     let write = play.submit(follower, "add 2");
     play.run_for(400);
     assert!(matches!(play.state(write), SubmissionState::Done { .. }));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// §5.3: with two of five nodes stopped, the others continue to commit. Restarted nodes catch up.
@@ -93,7 +93,7 @@ fn stopped_minority_does_not_block_commits_and_catches_up() {
     for node in [A, B, C, D, E] {
         assert_eq!(play.view(node).status.applied.0, 21, "{node:?}");
     }
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// Unlike a stopped node, a paused node keeps its memory, and messages to it are queued.
@@ -113,5 +113,5 @@ fn paused_leader_is_replaced_and_becomes_follower_on_resume() {
         .run_for(500);
     assert_eq!(play.leaders().len(), 1);
     assert_ne!(play.leaders(), [first]);
-    play.assert_lawful();
+    play.assert_no_violation();
 }

@@ -42,7 +42,7 @@ fn node_joins_as_a_learner_and_is_promoted() {
     // A majority is three of four voters. With the leader stopped, this includes the new node.
     play.stop(leader);
     play.elect();
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// While several voters change at once, a commit needs two majorities: one of the old voters, and one of the
@@ -84,7 +84,7 @@ fn joint_configuration_replaces_all_voters_at_once() {
     let write = play.submit(now, "set 2");
     play.run_for(500);
     assert!(matches!(play.state(write), SubmissionState::Done { .. }));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// §6: in a joint configuration, a commit needs a majority of the old voters and a majority of the new
@@ -133,7 +133,7 @@ fn joint_configuration_commits_nothing_without_both_majorities() {
     play.run_for(1_000);
     let leader = play.cluster.leader().expect("a leader");
     assert!(!play.view(leader).status.configuration.is_joint());
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A membership change takes effect as soon as its entry is in the log, so removing the entry must revert it
@@ -155,7 +155,7 @@ fn log_truncation_reverts_an_uncommitted_membership_change() {
         record.node == Some(old) && matches!(record.what, EventKind::Node(Event::MembershipReverted { .. }))
     };
     assert!(play.cluster.journal().iter().any(reverted));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// The caller gets the error, and the log does not change (known mistake 37).

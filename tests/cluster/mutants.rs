@@ -61,7 +61,7 @@ fn forgotten_vote_elects_two_leaders_in_one_term() {
         play.time_out(s5).run_for(300);
         play
     };
-    play_on(None).assert_lawful();
+    play_on(None).assert_no_violation();
     let broken = play_on(Some(|rules| rules.vote_is_persisted = false)).broken();
     assert!(broken.contains(&"Election Safety"), "{broken:?}");
 }
@@ -86,7 +86,7 @@ fn vote_that_ignores_the_log_elects_a_leader_without_committed_entries() {
         play.time_out(s5).run_for(200).time_out(s5).run_for(400);
         play
     };
-    play_on(None).assert_lawful();
+    play_on(None).assert_no_violation();
     let broken = play_on(Some(|rules| rules.vote_checks_log = false)).broken();
     assert!(broken.contains(&"Leader Completeness"), "{broken:?}");
 }
@@ -133,7 +133,7 @@ fn reply_sent_before_its_write_is_on_disk_loses_committed_entries() {
     for seed in 0..8 {
         // A crash loses a random part of the pending writes, so the committed entry is lost only with some
         // seeds.
-        play_on(None, seed).assert_lawful();
+        play_on(None, seed).assert_no_violation();
         broken.extend(play_on(Some(|rules| rules.replies_wait_for_disk = false), seed).broken());
     }
     assert!(broken.contains(&"Leader Completeness"), "{broken:?}");

@@ -16,7 +16,7 @@ fn leadership_is_transferred_to_the_named_node() {
     assert!(play.until(140, |cluster| cluster.role(new) == Some(Role::Leader)));
     play.run_for(100);
     assert_eq!(play.leaders(), [new]);
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// The leader cancels a transfer that does not finish in time, and accepts commands again. This test catches
@@ -43,7 +43,7 @@ fn leadership_transfer_to_a_stopped_node_is_cancelled() {
     let write = play.submit(leader, "set 2");
     play.run_for(300);
     assert!(matches!(play.state(write), SubmissionState::Done { .. }));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// Messages to a suspended node are lost, while those to a paused node are queued.
@@ -59,7 +59,7 @@ fn suspended_leader_is_replaced_and_can_be_unsuspended() {
     play.act(Action::Unsuspend { node: old }).run_for(1_000);
     assert_eq!(play.leaders().len(), 1);
     assert!(!play.view(old).status.paused);
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A shutdown finishes pending disk writes and answers waiting clients.
@@ -76,7 +76,7 @@ fn shutdown_answers_waiting_clients_and_loses_no_write() {
     play.act(Action::ShutDown { node: leader }).run_for(25);
     assert_eq!(play.view(leader).status.last.index.0, 2, "on its disk");
     assert!(matches!(play.state(write), SubmissionState::Unknown { .. }));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A follower that has recently heard from its leader votes for no other node (dissertation §4.2.3), unless
@@ -98,7 +98,7 @@ fn follower_grants_vote_at_once_after_forgetting_its_leader() {
         play.time_out(other);
         let elected = play.until(60, |cluster| cluster.role(other) == Some(Role::Leader));
         assert_eq!(elected, forgets);
-        play.assert_lawful();
+        play.assert_no_violation();
     }
 }
 
@@ -144,7 +144,7 @@ fn leader_with_a_stalled_disk_steps_down() {
         play.view(old).status.write_issued,
         play.view(old).status.write_persisted
     );
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// After a failed write, the content of the disk is unknown. The node must restart and read it again.
@@ -162,7 +162,7 @@ fn node_halts_after_a_disk_failure_until_it_restarts() {
     play.stop(leader).restart(leader).run_for(1_000);
     assert_eq!(play.view(leader).status.halted, None);
     assert_eq!(play.leaders().len(), 1);
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// The clock speed changes a node's timeouts, but must not affect safety.
@@ -187,7 +187,7 @@ fn different_clock_speeds_violate_no_invariant() {
             !matches!(play.state(write), SubmissionState::Travelling),
             "seed {seed}"
         );
-        play.assert_lawful();
+        play.assert_no_violation();
     }
 }
 
@@ -206,7 +206,7 @@ fn follower_forwards_a_command_if_forwarding_is_enabled() {
         matches!(&state, SubmissionState::Done { answer, .. } if answer.to_string() == "x = 5"),
         "{state:?}"
     );
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// Back-pressure: a leader that cannot commit accepts new commands only up to a total size.
@@ -228,5 +228,5 @@ fn leader_without_a_majority_limits_uncommitted_bytes() {
         "{taken:?}"
     );
     play.heal().run_for(1_500);
-    play.assert_lawful();
+    play.assert_no_violation();
 }

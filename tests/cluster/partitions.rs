@@ -60,7 +60,7 @@ fn only_the_leader_with_a_majority_commits_during_a_partition() {
         "{:?}",
         play.state(lost)
     );
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// Dissertation §6.2: a leader steps down if it does not hear from a majority for an election timeout.
@@ -98,7 +98,7 @@ fn leader_in_the_minority_steps_down_within_two_election_timeouts() {
         ),
         "{why:?}"
     );
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// One follower receives no messages from the leader, and another cannot reply to it.
@@ -124,7 +124,7 @@ fn cluster_keeps_working_with_links_cut_in_one_direction() {
             "seed {seed}: {:?}",
             play.state(write)
         );
-        play.assert_lawful();
+        play.assert_no_violation();
     }
 }
 

@@ -27,7 +27,7 @@ fn read_at_any_node_returns_the_last_committed_value() {
     let missing = play.submit(leader, "get y");
     play.run_for(300);
     assert_eq!(read(&play.state(missing)).as_deref(), Some("there is no y"));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A leader that cannot reach a majority may have been replaced, so it must not answer.
@@ -40,7 +40,7 @@ fn isolated_leader_does_not_answer_reads() {
     play.run_for(1_000);
     assert_eq!(play.state(asked), SubmissionState::Reading);
     play.heal().run_for(1_000);
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// Isolates a leader whose clock runs at half speed, while the other clocks run at double speed. The others
@@ -89,7 +89,7 @@ fn read_from_a_slow_leader(lease: bool) -> Play {
 /// Dissertation §6.4.1: a lease is safe only while clocks drift less than it allows for.
 #[test]
 fn lease_allows_a_stale_read_if_clocks_drift_too_much() {
-    read_from_a_slow_leader(false).assert_lawful();
+    read_from_a_slow_leader(false).assert_no_violation();
     let broken = read_from_a_slow_leader(true).broken();
     assert_eq!(broken, ["Read Is Current", "Linearizable"]);
 }
@@ -108,5 +108,5 @@ fn leader_with_a_lease_answers_a_read_at_once() {
         Some("x = 7"),
         "the way there and back, and no more"
     );
-    play.assert_lawful();
+    play.assert_no_violation();
 }

@@ -43,7 +43,7 @@ fn add_while_answers_are_lost(sessions: bool) -> Option<i64> {
         .last()
         .is_some_and(|last| matches!(last.state, SubmissionState::Done { .. }));
     assert!(settled);
-    play.assert_lawful();
+    play.assert_no_violation();
     play.cluster.machine(leader).and_then(|machine| machine.get("x"))
 }
 
@@ -70,7 +70,7 @@ fn client_opens_a_session_before_its_first_command() {
     let texts = [2, 3].map(|index| play.cluster.entry(leader, raft_sim::Index(index)).unwrap().text);
     assert_eq!(texts[0], EntryText::Register);
     assert_eq!(texts[1].to_string(), "set x 5");
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A snapshot contains the sessions, so a node that restarts from it knows which commands were already
@@ -104,6 +104,6 @@ fn command_applied_before_a_snapshot_is_not_applied_again() {
             counted.iter().all(|(_, value)| *value == 1),
             "seed {seed}: {counted:?}"
         );
-        play.assert_lawful();
+        play.assert_no_violation();
     }
 }

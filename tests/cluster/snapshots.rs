@@ -49,7 +49,7 @@ fn follower_far_behind_receives_a_snapshot_in_chunks() {
         |record| matches!(&record.what, EventKind::Delivered(packet) if packet.kind == PacketKind::Chunk),
     );
     assert!(pieces.count() > 3, "it came in several pieces");
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A lost chunk is sent again. If no chunk arrives, the leader gives up and tries again later (known mistake
@@ -86,7 +86,7 @@ fn snapshot_is_sent_again_after_a_cut_link_is_restored() {
     play.heal();
     assert!(play.until(5_000, |cluster| cluster.machine(behind)
         == cluster.machine(leader)));
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn restarted_node_loads_its_snapshot() {
         matches!(&state, SubmissionState::Read { answer, .. } if answer.to_string() == "key3 = 24"),
         "{state:?}"
     );
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A log can be compacted only after a snapshot was taken.
@@ -144,7 +144,7 @@ fn log_is_compacted_up_to_a_manual_snapshot() {
     assert_eq!(status.base, status.snapshot.unwrap());
     assert_eq!(play.cluster.entry(node, status.base.index), None);
     fill(&mut play, 3);
-    play.assert_lawful();
+    play.assert_no_violation();
 }
 
 /// A node ignores a snapshot that is not completely on disk.
@@ -165,5 +165,5 @@ fn crash_while_writing_a_snapshot_loses_only_the_snapshot() {
         Some(5)
     );
     assert!(!play.broken().contains(&Invariant::StateMachineSafety.name()));
-    play.assert_lawful();
+    play.assert_no_violation();
 }

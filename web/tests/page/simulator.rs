@@ -27,7 +27,7 @@ fn committed_entry_survives_a_stopped_leader() {
     assert!(matches!(play.state(write), SubmissionState::Done { .. }));
     play.stop(first);
     assert_ne!(play.elect(), first);
-    play.run_for(300).assert_lawful();
+    play.run_for(300).assert_no_violation();
     for node in play.all_but(&[first]) {
         assert_eq!(play.view(node).value, Some(("x".into(), Some(5))));
     }
@@ -46,6 +46,6 @@ fn follower_behind_a_cut_link_catches_up_when_the_link_heals() {
     play.run_for(100);
     assert!(matches!(play.state(write), SubmissionState::Done { .. }));
     assert_eq!(play.view(follower).value, None);
-    play.heal().run_for(2_000).assert_lawful();
+    play.heal().run_for(2_000).assert_no_violation();
     assert_eq!(play.view(follower).value, Some(("x".into(), Some(5))));
 }
