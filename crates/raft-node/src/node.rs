@@ -14,7 +14,7 @@ use crate::announcement::Announcement;
 use crate::clock::LogClock;
 use crate::cluster_events::{ClusterEvents, Subscriptions};
 use crate::engine::events::Events;
-use crate::engine::inbox::Own;
+use crate::engine::own::Own;
 use crate::engine::requests::{Request as Waiting, Requests};
 use crate::engine::{Event, Visit, visit};
 use crate::entry::{Body, Request};

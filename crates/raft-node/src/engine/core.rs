@@ -1,18 +1,22 @@
 //! Runs the protocol: passes events to [`raft::Node`], and its outputs to the other threads. Never waits for
 //! the disk or the network.
 
+pub(crate) mod founding;
+pub(crate) mod membership;
+
 use crate::clock::LogClock;
 use crate::cluster_events::Subscriptions;
+use crate::engine::backpressure::Backpressure;
+use crate::engine::core::founding::Founding;
+use crate::engine::core::membership::Membership;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
-use crate::engine::founding::Founding;
-use crate::engine::inbox::{Backpressure, Own};
-use crate::engine::membership::Membership;
+use crate::engine::own::Own;
 use crate::engine::proposals::Batches;
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
-use crate::engine::{Event, disk, machine};
+use crate::engine::{DiskTask, Event, MachineTask};
 use crate::entry::with_time;
 use crate::handshake::{Halt, Peers, is_hello};
 use crate::host::{Host, Tasks, Worker};
@@ -41,10 +45,10 @@ pub(crate) struct Core {
     pub(crate) batches: Batches,
     pub(crate) events: Events,
     pub(crate) backpressure: Backpressure,
-    pub(crate) disk_tasks: Tasks<disk::Task>,
+    pub(crate) disk_tasks: Tasks<DiskTask>,
     pub(crate) disk: Arc<Disk>,
     pub(crate) has_disk_tasks: bool,
-    pub(crate) machine: Tasks<machine::Task>,
+    pub(crate) machine: Tasks<MachineTask>,
     pub(crate) transport: Arc<dyn Transport>,
     pub(crate) storage: Arc<dyn Storage>,
     pub(crate) watchers: Watchers,
@@ -79,12 +83,12 @@ pub(crate) struct Core {
 const OWN_TICKETS: u64 = 1 << 63;
 
 impl Core {
-    pub(super) fn now(&self) -> Instant {
+    fn now(&self) -> Instant {
         let passed = self.host.now().duration_since(self.started);
         Instant(u64::try_from(passed.as_micros()).unwrap_or(u64::MAX))
     }
 
-    pub(super) const fn own_ticket(&mut self) -> Ticket {
+    const fn own_ticket(&mut self) -> Ticket {
         self.own_tickets += 1;
         Ticket(OWN_TICKETS + self.own_tickets)
     }
@@ -98,7 +102,7 @@ impl Core {
         let has_round_ended = self.peers.run_round(self.node.configuration());
         if has_round_ended {
             self.snapshots.end_pause();
-            self.give_to_disk(disk::Task::Check);
+            self.give_to_disk(DiskTask::Check);
             self.status_log.round_ended(&self.node, &self.peers, &self.clock);
         }
         let mut handled = 0;
@@ -148,7 +152,7 @@ impl Core {
         }
     }
 
-    fn give_to_disk(&mut self, task: disk::Task) {
+    fn give_to_disk(&mut self, task: DiskTask) {
         self.has_disk_tasks = true;
         self.disk_tasks.queue(task);
     }
@@ -284,7 +288,7 @@ impl Core {
                 self.receive(envelope);
             }
             Event::Unreachable(peer) => self.input(Input::Unreachable { peer }),
-            Event::ReadLocal(ticket) => self.machine.send(machine::Task::ReadLocal(ticket)),
+            Event::ReadLocal(ticket) => self.machine.send(MachineTask::ReadLocal(ticket)),
             Event::Read(ticket) if self.membership.is_removed => self.fail(ticket, RequestError::NotAMember),
             Event::Read(ticket) => {
                 if let Err(error) = self.node.read(self.now(), ticket) {
@@ -308,7 +312,7 @@ impl Core {
             Event::Persisted(upto) => self.input(Input::Persisted { upto }),
             Event::Loaded(id, entries) => self.input(Input::EntriesLoaded { id, entries }),
             Event::Applied(upto) => self.input(Input::Applied { upto }),
-            Event::TakeSnapshot(sender) => self.machine.send(machine::Task::Freeze(Some(sender))),
+            Event::TakeSnapshot(sender) => self.machine.send(MachineTask::Freeze(Some(sender))),
             Event::SnapshotWanted(upto, sender) => self.snapshots.requests.push((upto, sender)),
             #[cfg(feature = "server")]
             Event::DataDiffers(differs, sender) => {
@@ -321,7 +325,7 @@ impl Core {
             }
             Event::SnapshotLacksData(envelope) => {
                 if self.snapshots.wait_for_data(envelope) {
-                    self.machine.send(machine::Task::FreezeWithData);
+                    self.machine.send(MachineTask::FreezeWithData);
                 }
             }
             Event::SnapshotSaved(upto) => {
@@ -365,10 +369,10 @@ impl Core {
                 // The snapshot may contain a forwarded command, which the log then cannot show.
                 self.forwarded.clear();
                 // The snapshot is on the disk, so the entries that it contains are not needed.
-                self.give_to_disk(disk::Task::Compact(snapshot.last.index));
-                self.machine.send(machine::Task::Install(*snapshot));
+                self.give_to_disk(DiskTask::Compact(snapshot.last.index));
+                self.machine.send(MachineTask::Install(*snapshot));
             }
-            Output::Apply(entries) => self.machine.send(machine::Task::Apply(entries)),
+            Output::Apply(entries) => self.machine.send(MachineTask::Apply(entries)),
             Output::Reply(ticket, outcome) => self.reply(ticket, outcome),
             Output::LoadEntries {
                 id,
@@ -376,7 +380,7 @@ impl Core {
                 upto,
                 bytes_max,
             } => {
-                self.give_to_disk(disk::Task::Load(id, from, upto, bytes_max));
+                self.give_to_disk(DiskTask::Load(id, from, upto, bytes_max));
             }
             Output::Event(_) => {}
             other => unreachable!("this version does not know the output {other:?}"),
@@ -401,7 +405,7 @@ impl Core {
             self.input(Input::Stop);
         }
         if self.in_database.is_none() || !matches!(self.failed, Some(Ended::StateMachine(_))) {
-            self.give_to_disk(disk::Task::Write(write));
+            self.give_to_disk(DiskTask::Write(write));
         }
     }
 
@@ -426,10 +430,10 @@ impl Core {
             && term < self.node.term()
             && matches!(outcome, Outcome::Unknown)
         {
-            return self.machine.send(machine::Task::Doubt(ticket, term));
+            return self.machine.send(MachineTask::Doubt(ticket, term));
         }
         let error = match outcome {
-            Outcome::Readable(_) => return self.machine.send(machine::Task::Read(ticket)),
+            Outcome::Readable(_) => return self.machine.send(MachineTask::Read(ticket)),
             Outcome::Applied(_) => None,
             Outcome::Superseded { .. } | Outcome::NotTaken { .. } => Some(RequestError::NotApplied),
             Outcome::ReadFailed => Some(RequestError::NoLeader),
@@ -445,19 +449,19 @@ impl Core {
     }
 
     fn fail(&self, ticket: Ticket, error: RequestError) {
-        self.machine.send(machine::Task::Fail(ticket, error));
+        self.machine.send(MachineTask::Fail(ticket, error));
     }
 
     fn send_waiting_snapshots(&mut self) {
         if self.snapshots.send_waiting(&self.transport) {
-            self.machine.send(machine::Task::FreezeWithData);
+            self.machine.send(MachineTask::FreezeWithData);
         }
     }
 
     fn start_next_snapshot(&mut self) {
         self.send_waiting_snapshots();
         if self.snapshots.is_wanted() {
-            self.machine.send(machine::Task::Freeze(None));
+            self.machine.send(MachineTask::Freeze(None));
         }
     }
 
@@ -474,7 +478,7 @@ impl Core {
         let upto = self.snapshots.deletable(&self.node, previous, upto);
         self.input(Input::Compact { upto });
         // After a restart, the disk may still have entries that the protocol's log does not have.
-        self.give_to_disk(disk::Task::Compact(upto));
+        self.give_to_disk(DiskTask::Compact(upto));
     }
 
     fn report_changes(&mut self) -> bool {

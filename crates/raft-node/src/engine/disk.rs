@@ -4,29 +4,16 @@
 //! because waking another thread takes almost as long as a sync.
 
 use crate::engine::events::Events;
-use crate::engine::{Event, catch_storage_panic};
+use crate::engine::{DiskTask, Event, catch_storage_panic};
 use crate::host::{Host, Job, Next, Tasks, Worker};
 use crate::metrics::Metrics;
 use crate::storage::{Storage, StorageError};
-use raft::{Index, LoadId, NodeId, Write};
+use raft::{NodeId, Write};
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, TryRecvError, channel};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::task::Waker;
-
-/// Tasks for the disk.
-pub(crate) enum Task {
-    /// Save this write durably.
-    Write(Write),
-    /// Load the entries from the first index to the second, inclusive. The last field limits their total
-    /// size, in bytes: see [`Storage::load`].
-    Load(LoadId, Index, Index, u64),
-    /// Delete the entries up to this index, which are in a snapshot.
-    Compact(Index),
-    /// Check that the stored data is still there.
-    Check,
-}
 
 /// The disk, which one thread at a time can use.
 pub(crate) struct Disk {
@@ -38,11 +25,11 @@ pub(crate) struct Disk {
 struct Writer {
     host: Arc<dyn Host>,
     storage: Arc<dyn Storage>,
-    tasks: Receiver<Task>,
+    tasks: Receiver<DiskTask>,
     events: Events,
     metrics: Arc<Metrics>,
     /// A task peeked from the channel.
-    next: Option<Task>,
+    next: Option<DiskTask>,
     /// Set after an error, or when the node has ended.
     has_ended: bool,
     /// The number of checks in a row that have failed.
@@ -60,7 +47,7 @@ impl Disk {
         events: Events,
         metrics: Arc<Metrics>,
         is_deleted: Arc<AtomicBool>,
-    ) -> io::Result<(Arc<Self>, Tasks<Task>, Worker)> {
+    ) -> io::Result<(Arc<Self>, Tasks<DiskTask>, Worker)> {
         let (sender, tasks) = channel();
         let disk = Arc::new(Self {
             writer: Mutex::new(Writer {
@@ -136,23 +123,23 @@ impl Writer {
             }
         };
         let done = catch_storage_panic(|| match task {
-            Task::Write(write) => {
+            DiskTask::Write(write) => {
                 let mut writes = vec![write];
                 // Writes that arrived during the last sync share the next one.
                 self.next = loop {
                     match self.tasks.try_recv() {
-                        Ok(Task::Write(write)) => writes.push(write),
+                        Ok(DiskTask::Write(write)) => writes.push(write),
                         other => break other.ok(),
                     }
                 };
                 self.save(&writes)
             }
-            Task::Load(id, from, upto, bytes) => self
+            DiskTask::Load(id, from, upto, bytes) => self
                 .storage
                 .load(from, upto, bytes)
                 .map(|entries| Some(Event::Loaded(id, entries))),
-            Task::Compact(upto) => self.storage.compact(upto).map(|()| None),
-            Task::Check => {
+            DiskTask::Compact(upto) => self.storage.compact(upto).map(|()| None),
+            DiskTask::Check => {
                 self.check();
                 Ok(None)
             }

@@ -2,16 +2,16 @@
 
 use crate::Members;
 use crate::engine::Event;
+use crate::engine::backpressure::Backpressure;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
+use crate::engine::own::Own;
 use crate::storage::{Origin, SnapshotWriter, Storage};
-use raft::{ClusterId, Envelope, Message, NodeId};
+use raft::{Envelope, Message, NodeId};
 use std::io;
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
-/// Senders have to wait while the total size of all unhandled messages is above this limit, in bytes.
-const BYTES_MAX: usize = 64 << 20;
 /// Estimated size of a message without its entries, in bytes.
 const MESSAGE_BYTES: usize = 128;
 
@@ -26,22 +26,6 @@ pub struct Inbox {
     pub(crate) election_timeout: Duration,
     #[cfg(feature = "zeromq")]
     pub(crate) observer: crate::replica::Observer,
-}
-
-/// Identity of this node, which it sends when it connects to another node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Own {
-    /// The id of the node.
-    pub node: NodeId,
-    /// The id of its cluster, which must be the same on both nodes of a connection.
-    pub cluster: ClusterId,
-    /// The random id of its disk, chosen when the disk was first used.
-    pub disk: u128,
-    /// The number of times that the node has started with this disk, including the current start.
-    pub run: u64,
-    /// The latest command version that the node understands: see
-    /// [`Options::version`](crate::Options::version).
-    pub version: u32,
 }
 
 impl std::fmt::Debug for Inbox {
@@ -193,39 +177,5 @@ impl io::Write for Incoming {
 
     fn flush(&mut self) -> io::Result<()> {
         self.writer.flush()
-    }
-}
-
-/// Counts the bytes of all unhandled messages. Above `BYTES_MAX`, senders have to wait.
-#[derive(Clone, Default)]
-pub(crate) struct Backpressure(Arc<(Mutex<usize>, Condvar)>);
-
-impl Backpressure {
-    fn take(&self, bytes: usize) {
-        let (taken, freed) = &*self.0;
-        let taken = taken.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut taken = freed
-            .wait_while(taken, |taken| *taken > BYTES_MAX)
-            .unwrap_or_else(PoisonError::into_inner);
-        *taken = taken.saturating_add(bytes);
-    }
-
-    fn try_take(&self, bytes: usize) -> bool {
-        let mut taken = self.0.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let has_room = *taken <= BYTES_MAX;
-        if has_room {
-            *taken = taken.saturating_add(bytes);
-        }
-        has_room
-    }
-
-    pub(crate) fn give_back(&self, bytes: usize) {
-        let (taken, freed) = &*self.0;
-        let mut taken = taken.lock().unwrap_or_else(PoisonError::into_inner);
-        let was_full = *taken > BYTES_MAX;
-        *taken = taken.saturating_sub(bytes);
-        if was_full {
-            freed.notify_all();
-        }
     }
 }

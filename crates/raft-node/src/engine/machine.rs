@@ -1,9 +1,8 @@
 //! The state machine's thread: applies commands, answers clients, and freezes the state for snapshots.
 
-use crate::answer::Sender;
 use crate::engine::events::Events;
 use crate::engine::requests::{Request, Requests};
-use crate::engine::{Event, catch_panic};
+use crate::engine::{Event, MachineTask, catch_panic};
 use crate::host::Next;
 use crate::metrics::Metrics;
 use crate::replica::{Replica, Restore};
@@ -13,25 +12,6 @@ use raft::{Entries, Index, Snapshot, Term, Ticket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, TryRecvError};
-
-/// Tasks of the state machine's thread.
-pub(crate) enum Task {
-    Apply(Entries),
-    /// Freeze the state for a snapshot now. The sender waits for a snapshot that has this state.
-    Freeze(Option<Sender<()>>),
-    /// Like `Freeze`, but with the data of a durable state machine, for a follower.
-    FreezeWithData,
-    /// Replace the state with this snapshot, or with a later one that has replaced it on the disk.
-    Install(Snapshot),
-    /// Run a client's read request.
-    Read(Ticket),
-    /// Like `Read`, for a request that accepts any state.
-    ReadLocal(Ticket),
-    /// Report to a client that its request failed.
-    Fail(Ticket, RequestError),
-    /// A command was forwarded to the leader of this term, which has ended without an answer.
-    Doubt(Ticket, Term),
-}
 
 pub(crate) struct Machine<M> {
     pub(crate) replica: Replica<M>,
@@ -58,7 +38,7 @@ pub(crate) struct Machine<M> {
 
 impl<M: StateMachine> Machine<M> {
     /// Does the next task.
-    pub(crate) fn step(&mut self, tasks: &Receiver<Task>) -> Next {
+    pub(crate) fn step(&mut self, tasks: &Receiver<MachineTask>) -> Next {
         let task = match tasks.try_recv() {
             Ok(task) => task,
             Err(TryRecvError::Empty) => return Next::WhenWoken,
@@ -72,50 +52,50 @@ impl<M: StateMachine> Machine<M> {
         })
     }
 
-    fn run(&mut self, task: Task) -> Result<Next, String> {
+    fn run(&mut self, task: MachineTask) -> Result<Next, String> {
         match task {
-            Task::Apply(entries) => {
+            MachineTask::Apply(entries) => {
                 self.upto = self.apply(&entries)?;
                 self.unconfirmed.take_if(|index| *index <= self.upto);
                 self.resolve_doubts();
             }
-            Task::Doubt(ticket, term) => {
+            MachineTask::Doubt(ticket, term) => {
                 self.doubts.push((ticket, term));
                 self.resolve_doubts();
                 return Ok(Next::Now);
             }
-            Task::Install(snapshot) => {
+            MachineTask::Install(snapshot) => {
                 self.install(&snapshot)?;
                 for (ticket, _) in std::mem::take(&mut self.doubts) {
                     self.fail(ticket, RequestError::Unknown);
                 }
                 self.upto = snapshot.last.index;
             }
-            Task::Freeze(sender) => {
+            MachineTask::Freeze(sender) => {
                 if let Some(sender) = sender {
                     let _ = self.events.send(Event::SnapshotWanted(self.upto, sender));
                 }
                 self.bytes = self.snapshot_bytes;
             }
-            Task::FreezeWithData => {
+            MachineTask::FreezeWithData => {
                 self.bytes = 0;
                 let _ = self
                     .events
                     .send(Event::Frozen(self.upto, self.replica.freeze(), true));
                 return Ok(Next::Now);
             }
-            Task::Read(ticket) if self.unconfirmed.is_some() => {
+            MachineTask::Read(ticket) if self.unconfirmed.is_some() => {
                 self.fail(ticket, RequestError::NoLeader);
                 return Ok(Next::Now);
             }
-            Task::Read(ticket) | Task::ReadLocal(ticket) => {
+            MachineTask::Read(ticket) | MachineTask::ReadLocal(ticket) => {
                 if let Some(Request::Query(query)) = self.requests.take(ticket.0) {
                     let applied = self.upto.max(self.replica.skips_upto);
                     query(Ok((&self.replica.machine, applied)));
                 }
                 return Ok(Next::Now);
             }
-            Task::Fail(ticket, error) => {
+            MachineTask::Fail(ticket, error) => {
                 self.fail(ticket, error);
                 return Ok(Next::Now);
             }

@@ -1,14 +1,14 @@
 //! The workers of a node: `core` runs the protocol, `disk` writes the log, and `machine` applies commands and
 //! answers clients.
 
+pub(crate) mod backpressure;
 pub(crate) mod core;
 pub(crate) mod disk;
 pub(crate) mod events;
-pub(crate) mod founding;
 mod handover;
 pub(crate) mod inbox;
 pub(crate) mod machine;
-pub(crate) mod membership;
+pub(crate) mod own;
 pub(crate) mod proposals;
 pub(crate) mod requests;
 pub(crate) mod snapshots;
@@ -23,12 +23,14 @@ mod sync {
 
 use crate::storage::StorageError;
 use crate::{Answer, Frozen, RequestError};
-use raft::{Change, Entries, Envelope, Index, Instant, LoadId, NodeId, Ticket, WriteId};
+use raft::{
+    Change, Entries, Envelope, Index, Instant, LoadId, NodeId, Snapshot, Term, Ticket, Write, WriteId,
+};
 use raft_tape::RecordedNode;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// Events that the protocol's thread handles.
+/// The inputs of the protocol, apart from commands, which arrive in batches.
 pub(crate) enum Event {
     /// A message from another node, and the number of bytes that it uses in the inbox.
     Message(Envelope, usize),
@@ -70,6 +72,38 @@ pub(crate) enum Event {
     DiskFailed(StorageError),
     MachineFailed(String),
     Stop,
+}
+
+/// The inputs of the disk worker.
+pub(crate) enum DiskTask {
+    /// Save this write durably.
+    Write(Write),
+    /// Load the entries from the first index to the second, inclusive. The last field limits their total
+    /// size, in bytes: see [`Storage::load`](crate::Storage::load).
+    Load(LoadId, Index, Index, u64),
+    /// Delete the entries up to this index, which are in a snapshot.
+    Compact(Index),
+    /// Check that the stored data is still there.
+    Check,
+}
+
+/// The inputs of the machine worker.
+pub(crate) enum MachineTask {
+    Apply(Entries),
+    /// Freeze the state for a snapshot now. The sender waits for a snapshot that has this state.
+    Freeze(Option<crate::answer::Sender<()>>),
+    /// Like `Freeze`, but with the data of a durable state machine, for a follower.
+    FreezeWithData,
+    /// Replace the state with this snapshot, or with a later one that has replaced it on the disk.
+    Install(Snapshot),
+    /// Run a client's read request.
+    Read(Ticket),
+    /// Like `Read`, for a request that accepts any state.
+    ReadLocal(Ticket),
+    /// Report to a client that its request failed.
+    Fail(Ticket, RequestError),
+    /// A command was forwarded to the leader of this term, which has ended without an answer.
+    Doubt(Ticket, Term),
 }
 
 /// Runs code that the user of this crate has written. If it panics, returns the text of the panic. The caller

@@ -1,7 +1,7 @@
 //! Decides which of two nodes has the wrong data, if any.
 
 use crate::Members;
-use crate::engine::inbox::Own;
+use crate::engine::own::Own;
 use crate::handshake::hello::Hello;
 use crate::members::Identity;
 use raft::NodeId;

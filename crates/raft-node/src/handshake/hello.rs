@@ -4,7 +4,7 @@
 //! because terms start at 1.
 
 use crate::Members;
-use crate::engine::inbox::Own;
+use crate::engine::own::Own;
 use prost::Message as _;
 use raft::{Envelope, Message, NodeId, Term};
 

@@ -2,7 +2,7 @@
 
 use crate::Members;
 use crate::clock::LogClock;
-use crate::engine::inbox::Own;
+use crate::engine::own::Own;
 use crate::handshake::checks::{Caller, Halt, Objection, judge, refused_by};
 use crate::handshake::hello::{DiskState, Hello};
 use crate::host::{Host, after};

@@ -2,7 +2,7 @@
 
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
-use crate::engine::inbox::Own;
+use crate::engine::own::Own;
 use crate::handshake::Peers;
 use crate::handshake::hello::Hello;
 use crate::host::{Host, Job, Step, Worker};

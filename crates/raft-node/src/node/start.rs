@@ -3,13 +3,15 @@
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
 use crate::cluster_events::Subscriptions;
+use crate::engine::backpressure::Backpressure;
 use crate::engine::core::Core;
+use crate::engine::core::founding::Founding;
+use crate::engine::core::membership::Membership;
 use crate::engine::disk::Disk;
 use crate::engine::events::Events;
-use crate::engine::founding::Founding;
-use crate::engine::inbox::{Backpressure, Inbox, Own};
+use crate::engine::inbox::Inbox;
 use crate::engine::machine::Machine;
-use crate::engine::membership::Membership;
+use crate::engine::own::Own;
 use crate::engine::proposals::Proposals;
 use crate::engine::requests::Requests;
 use crate::engine::snapshots::Snapshots;

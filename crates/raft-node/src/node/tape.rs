@@ -2,7 +2,7 @@
 //! explained.
 
 use crate::engine::Event;
-use crate::engine::inbox::Own;
+use crate::engine::own::Own;
 use crate::host::Host;
 use crate::{Answer, Node, StateMachine};
 use raft::{Config, Instant, NodeId};

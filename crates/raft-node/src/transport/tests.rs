@@ -1,8 +1,9 @@
 //! Tests the transports with network faults: silent and hostile nodes, lost connections, stalled transfers.
 
 use crate::engine::Event;
+use crate::engine::backpressure::Backpressure;
 use crate::engine::events::Events;
-use crate::engine::inbox::{Backpressure, Own};
+use crate::engine::own::Own;
 use crate::engine::proposals::Proposals;
 use crate::handshake::is_hello;
 use crate::members::FAREWELL;
