@@ -123,7 +123,7 @@ impl<M: StateMachine> Node<M> {
     /// every command that this node had applied before the call.
     pub fn take_snapshot(&self) -> Answer<()> {
         let (sender, answer) = Answer::channel();
-        let _ = self.0.events.send(Event::TakeSnapshot(sender));
+        let _ = self.0.events.send_to_protocol_thread(Event::TakeSnapshot(sender));
         answer
     }
 
@@ -132,7 +132,10 @@ impl<M: StateMachine> Node<M> {
     #[cfg(feature = "server")]
     pub(crate) fn set_data_differs(&self, differs: bool) -> Answer<()> {
         let (sender, answer) = Answer::channel();
-        let _ = self.0.events.send(Event::DataDiffers(differs, sender));
+        let _ = self
+            .0
+            .events
+            .send_to_protocol_thread(Event::DataDiffers(differs, sender));
         answer
     }
 
@@ -167,7 +170,7 @@ impl<M: StateMachine> Node<M> {
                     body,
                 };
                 let proposal = (Ticket(number), request.encode());
-                let sent = self.0.events.propose(proposal, self.is_only_request());
+                let sent = self.0.events.propose_in_batch(proposal, self.is_only_request());
                 self.fail_unsent(sent.is_err(), number);
             }
             Err((request, error)) => request.fail(error),
@@ -194,7 +197,7 @@ impl<M: StateMachine> Node<M> {
     ) -> Answer<T> {
         let (visit, answer): (Visit, _) = visit(ask);
         // If the node has stopped, the answer reports it.
-        let _ = self.0.events.send(Event::Visit(visit));
+        let _ = self.0.events.send_to_protocol_thread(Event::Visit(visit));
         answer
     }
 
@@ -240,7 +243,10 @@ impl<M: StateMachine> Node<M> {
 
     fn change(&self, change: Change, force: bool) -> Answer<()> {
         let (sender, answer) = Answer::channel();
-        let _ = self.0.events.send(Event::Change(change, force, sender));
+        let _ = self
+            .0
+            .events
+            .send_to_protocol_thread(Event::Change(change, force, sender));
         answer
     }
 
@@ -402,7 +408,7 @@ impl<M: StateMachine> Node<M> {
 
     /// Stops the node at once, without transferring its leadership. Returns the reason why it ended.
     pub fn kill(&self) -> Ended {
-        let _ = self.0.events.send(Event::Stop);
+        let _ = self.0.events.send_to_protocol_thread(Event::Stop);
         self.wait()
     }
 
@@ -425,7 +431,7 @@ impl<M: StateMachine> Node<M> {
 
 impl<M> Drop for Shared<M> {
     fn drop(&mut self) {
-        let _ = self.events.send(Event::Stop);
+        let _ = self.events.send_to_protocol_thread(Event::Stop);
         self.transport.stop();
     }
 }

@@ -361,7 +361,9 @@ impl Core {
             Output::SendSnapshot(Envelope { to, .. })
                 if self.data_differs || self.cut.contains(&to) || !self.peers.is_open(to) =>
             {
-                let _ = self.events.send(Event::SnapshotSent(to, false));
+                let _ = self
+                    .events
+                    .send_to_protocol_thread(Event::SnapshotSent(to, false));
             }
             Output::SendSnapshot(envelope) => self.snapshots.send(envelope, self.transport.clone(), true),
             Output::InstallSnapshot(snapshot) => {

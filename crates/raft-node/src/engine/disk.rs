@@ -151,10 +151,10 @@ impl Writer {
             // If another task is waiting, leave the event to the protocol's own thread, so that the disk can
             // continue with the task at once.
             let sent = if has_next {
-                self.events.send(event)
+                self.events.send_to_protocol_thread(event)
             } else {
                 // The caller looks for the disk tasks that result from the event.
-                self.events.handle_and(event, |_| {})
+                self.events.handle_on_this_thread_then(event, |_| {})
             };
             sent.is_ok()
         });

@@ -44,9 +44,15 @@ impl Events {
         }
     }
 
-    /// Proposes a client's request. If `is_only` is true, no other request is open. It is then faster to run
-    /// the protocol on this thread. Several requests are faster if the protocol's thread handles them together.
-    pub(crate) fn propose(&self, proposal: Proposal, is_only: bool) -> Result<(), SendError<Proposal>> {
+    /// Adds a client's request to the next batch, and has the protocol run if that batch is due.
+    ///
+    /// If `is_only` is true, no other request is open. It is then faster to run the protocol on this thread.
+    /// Several requests are faster if the protocol's thread handles them together.
+    pub(crate) fn propose_in_batch(
+        &self,
+        proposal: Proposal,
+        is_only: bool,
+    ) -> Result<(), SendError<Proposal>> {
         if self.proposals.add(proposal)? {
             if is_only {
                 self.protocol.run_once(Disk::wake);
@@ -58,7 +64,7 @@ impl Events {
     }
 
     /// Queues an event for the protocol's own thread, which handles all waiting events together.
-    pub(crate) fn send(&self, event: Event) -> Result<(), SendError<Event>> {
+    pub(crate) fn send_to_protocol_thread(&self, event: Event) -> Result<(), SendError<Event>> {
         self.sender.send(event)?;
         self.protocol.wake();
         Ok(())
@@ -71,13 +77,17 @@ impl Events {
 
     /// Handles an event on this thread. If another thread is running the protocol, that thread handles the
     /// event.
-    pub(crate) fn handle(&self, event: Event) -> Result<(), SendError<Event>> {
-        self.handle_and(event, Disk::wake)
+    pub(crate) fn handle_on_this_thread(&self, event: Event) -> Result<(), SendError<Event>> {
+        self.handle_on_this_thread_then(event, Disk::wake)
     }
 
-    /// Like [`Events::handle`], but if there are new tasks for the disk, calls `write` instead of
-    /// [`Disk::wake`].
-    pub(crate) fn handle_and(&self, event: Event, write: fn(&Disk)) -> Result<(), SendError<Event>> {
+    /// Like [`Events::handle_on_this_thread`], but if there are new tasks for the disk, then calls `write`
+    /// instead of [`Disk::wake`]. With [`Disk::work`], this thread does the next task itself.
+    pub(crate) fn handle_on_this_thread_then(
+        &self,
+        event: Event,
+        write: fn(&Disk),
+    ) -> Result<(), SendError<Event>> {
         self.sender.send(event)?;
         self.protocol.run_once(write);
         Ok(())

@@ -68,7 +68,9 @@ impl Inbox {
     }
 
     fn handle(&self, envelope: Envelope, bytes: usize, write: fn(&Disk)) {
-        let handled = self.events.handle_and(Event::Message(envelope, bytes), write);
+        let handled = self
+            .events
+            .handle_on_this_thread_then(Event::Message(envelope, bytes), write);
         if handled.is_err() {
             self.backpressure.give_back(bytes);
         }
@@ -77,7 +79,7 @@ impl Inbox {
     /// Reports that messages to `peer` were lost. Without this report, a leader would notice the loss only at
     /// a later heartbeat.
     pub fn unreachable(&self, peer: NodeId) {
-        let _ = self.events.send(Event::Unreachable(peer));
+        let _ = self.events.send_to_protocol_thread(Event::Unreachable(peer));
     }
 
     /// Starts receiving the snapshot that a message announces. Write its data to the returned [`Incoming`].

@@ -47,7 +47,7 @@ impl<M: StateMachine> Machine<M> {
         // The state machine and the functions that read it belong to the user. If one of them panics, the node
         // must end, because a leader without this thread would commit commands and never answer them.
         catch_panic(|| self.run(task)).flatten().unwrap_or_else(|error| {
-            let _ = self.events.send(Event::MachineFailed(error));
+            let _ = self.events.send_to_protocol_thread(Event::MachineFailed(error));
             Next::Done
         })
     }
@@ -73,15 +73,19 @@ impl<M: StateMachine> Machine<M> {
             }
             MachineTask::Freeze(sender) => {
                 if let Some(sender) = sender {
-                    let _ = self.events.send(Event::SnapshotWanted(self.upto, sender));
+                    let _ = self
+                        .events
+                        .send_to_protocol_thread(Event::SnapshotWanted(self.upto, sender));
                 }
                 self.bytes = self.snapshot_bytes;
             }
             MachineTask::FreezeWithData => {
                 self.bytes = 0;
-                let _ = self
-                    .events
-                    .send(Event::Frozen(self.upto, self.replica.freeze(), true));
+                let _ = self.events.send_to_protocol_thread(Event::Frozen(
+                    self.upto,
+                    self.replica.freeze(),
+                    true,
+                ));
                 return Ok(Next::Now);
             }
             MachineTask::Read(ticket) if self.unconfirmed.is_some() => {
@@ -100,7 +104,11 @@ impl<M: StateMachine> Machine<M> {
                 return Ok(Next::Now);
             }
         }
-        if self.events.handle(Event::Applied(self.upto)).is_err() {
+        if self
+            .events
+            .handle_on_this_thread(Event::Applied(self.upto))
+            .is_err()
+        {
             return Ok(Next::Done);
         }
         self.freeze_if_due()?;
@@ -182,7 +190,9 @@ impl<M: StateMachine> Machine<M> {
             let frozen = self.replica.freeze_without_data();
             frozen.map_err(|error| format!("cannot sync: {error}"))?
         };
-        let _ = self.events.send(Event::Frozen(self.upto, frozen, has_data));
+        let _ = self
+            .events
+            .send_to_protocol_thread(Event::Frozen(self.upto, frozen, has_data));
         Ok(())
     }
 }

@@ -89,7 +89,9 @@ impl Snapshots {
         let send = move || {
             let sent = match send_latest(&*storage, &*transport, envelope.clone()).transpose() {
                 Some(sent) => sent,
-                None if may_wait => return drop(events.send(Event::SnapshotLacksData(envelope))),
+                None if may_wait => {
+                    return drop(events.send_to_protocol_thread(Event::SnapshotLacksData(envelope)));
+                }
                 None => Err(io::Error::other(
                     "the storage did not keep the snapshot with the data",
                 )),
@@ -98,14 +100,16 @@ impl Snapshots {
                 Ok(last) => log::info!("sent node {to} the snapshot up to entry {last}"),
                 Err(error) => log::warn!("the snapshot for node {to} did not arrive: {error}"),
             }
-            let _ = events.send(Event::SnapshotSent(to, sent.is_ok()));
+            let _ = events.send_to_protocol_thread(Event::SnapshotSent(to, sent.is_ok()));
         };
         if self
             .host
             .spawn(Job::Snapshot, format!("snapshot to {to}"), once(send))
             .is_err()
         {
-            let _ = self.events.send(Event::SnapshotSent(to, false));
+            let _ = self
+                .events
+                .send_to_protocol_thread(Event::SnapshotSent(to, false));
         }
     }
 
@@ -149,7 +153,7 @@ impl Snapshots {
                 }
                 file.finish().map(|()| Event::SnapshotSaved(snapshot.last.index))
             });
-            let _ = events.send(saved.unwrap_or_else(failed));
+            let _ = events.send_to_protocol_thread(saved.unwrap_or_else(failed));
         };
         self.saving = self
             .host
@@ -197,7 +201,9 @@ impl Snapshots {
     pub(crate) fn end_pause(&mut self) {
         if self.paused_until.take_if(|end| *end <= self.host.now()).is_some() {
             for envelope in self.waiting.drain(..) {
-                let _ = self.events.send(Event::SnapshotSent(envelope.to, false));
+                let _ = self
+                    .events
+                    .send_to_protocol_thread(Event::SnapshotSent(envelope.to, false));
             }
         }
     }

@@ -85,7 +85,7 @@ impl<M: StateMachine> Join<M> {
             });
         }
         if has_run || known.is_some_and(|known| known.address == self.address) {
-            let _ = own.0.events.send(Event::AddMember(self.node));
+            let _ = own.0.events.send_to_protocol_thread(Event::AddMember(self.node));
         } else if status.leader.is_some() && status.applied == status.commit && self.may_introduce(now) {
             let answer = own.introduce_node(self.node, &self.address);
             self.introduction = Some((answer, after(now, ATTEMPT)));

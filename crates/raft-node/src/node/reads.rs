@@ -55,9 +55,9 @@ impl<M: StateMachine> Node<M> {
             Ok(number) => {
                 let event = event(Ticket(number));
                 let sent = if self.is_only_request() {
-                    self.0.events.handle(event)
+                    self.0.events.handle_on_this_thread(event)
                 } else {
-                    self.0.events.send(event)
+                    self.0.events.send_to_protocol_thread(event)
                 };
                 self.fail_unsent(sent.is_err(), number);
             }

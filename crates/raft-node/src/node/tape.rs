@@ -53,7 +53,7 @@ impl<M: StateMachine> Node<M> {
     /// still receives the messages of the other one.
     pub fn cut(&self, to: NodeId, cut: bool) -> Answer<()> {
         let (sender, answer) = Answer::channel();
-        let _ = self.0.events.send(Event::Cut(to, cut, sender));
+        let _ = self.0.events.send_to_protocol_thread(Event::Cut(to, cut, sender));
         answer
     }
 }

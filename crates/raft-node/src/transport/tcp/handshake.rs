@@ -138,7 +138,7 @@ pub(super) fn call(
     }
     let message = Envelope::decode(&welcome.message).ok();
     if let Some(message) = message.filter(|message| message.from == to && is_hello(message)) {
-        let _ = inbox.events.send(Event::Message(message, 0));
+        let _ = inbox.events.send_to_protocol_thread(Event::Message(message, 0));
     }
     Err(refused(refused_by(to, &welcome.refusal)))
 }
