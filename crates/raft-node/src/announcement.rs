@@ -1,7 +1,7 @@
 //! Announcements in the log: a member's details, or the identity of the cluster.
 
 use crate::Member;
-use crate::entry::{Body, Request, read_number, write_number};
+use crate::entry::{Body, LoggedRequest, read_number, write_number};
 use crate::members::Identity;
 use raft::{Entries, Index, NodeId, Payload};
 
@@ -53,7 +53,7 @@ impl Announcement {
             let Payload::Command(bytes) = entry.payload else {
                 return None;
             };
-            match Request::decode(bytes)?.body {
+            match LoggedRequest::decode(bytes)?.body {
                 Body::Introduce(bytes) => Self::decode(bytes),
                 Body::Run(_) | Body::Session(_) | Body::Raise(_) => None,
             }

@@ -1,14 +1,14 @@
 //! Readable descriptions of log entries.
 
 use crate::announcement::Announcement;
-use crate::entry::{Body, Request};
+use crate::entry::{Body, LoggedRequest};
 use crate::kv;
 use raft::sessions;
 
 /// Describes the command of an entry. Commands of the key-value store are shown as a client would type them.
 #[must_use]
 pub fn describe(command: &[u8]) -> String {
-    let Some(request) = Request::decode(command) else {
+    let Some(request) = LoggedRequest::decode(command) else {
         return format!("{} bytes that this version cannot read", command.len());
     };
     let what = match request.body {

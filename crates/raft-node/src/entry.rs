@@ -30,7 +30,7 @@ pub(crate) enum Body<'a> {
 
 /// A request in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Request<'a> {
+pub(crate) struct LoggedRequest<'a> {
     /// The time at which the node received the request, in milliseconds since 1970.
     pub(crate) time_ms: u64,
     /// The node that received the request and will answer it.
@@ -42,7 +42,7 @@ pub(crate) struct Request<'a> {
     pub(crate) body: Body<'a>,
 }
 
-impl<'a> Request<'a> {
+impl<'a> LoggedRequest<'a> {
     pub(crate) fn encode(&self) -> Vec<u8> {
         let (kind, body) = match self.body {
             Body::Run(body) => (RUN, body),
@@ -83,9 +83,9 @@ impl<'a> Request<'a> {
 
 /// Returns an encoded request with the leader's time, if its own time disagrees with that.
 pub(crate) fn with_time(bytes: &[u8], time_ms: u64) -> Option<Vec<u8>> {
-    let request = Request::decode(bytes)?;
+    let request = LoggedRequest::decode(bytes)?;
     let is_wrong = u128::from(request.time_ms.abs_diff(time_ms)) > TOLERANCE.as_millis();
-    is_wrong.then(|| Request { time_ms, ..request }.encode())
+    is_wrong.then(|| LoggedRequest { time_ms, ..request }.encode())
 }
 
 pub(crate) fn read_number(bytes: &mut &[u8]) -> Option<u64> {
@@ -104,20 +104,20 @@ mod tests {
             (128, Body::Introduce(b"a")),
             (u64::MAX, Body::Run(&[0xff; 300])),
         ] {
-            let request = Request {
+            let request = LoggedRequest {
                 time_ms: 1_797_000_000_000,
                 node: NodeId(3),
                 run: 7,
                 number,
                 body,
             };
-            assert_eq!(Request::decode(&request.encode()), Some(request));
+            assert_eq!(LoggedRequest::decode(&request.encode()), Some(request));
         }
     }
 
     #[test]
     fn damaged_client_request_is_refused() {
-        let request = Request {
+        let request = LoggedRequest {
             time_ms: 1,
             node: NodeId(3),
             run: 7,
@@ -126,11 +126,11 @@ mod tests {
         };
         let bytes = request.encode();
         for end in 0..bytes.len() {
-            assert_eq!(Request::decode(&bytes[..end]), None, "{end} bytes");
+            assert_eq!(LoggedRequest::decode(&bytes[..end]), None, "{end} bytes");
         }
-        assert_eq!(Request::decode(&[9, 0, 0, 0, 0]), None, "unknown kind");
+        assert_eq!(LoggedRequest::decode(&[9, 0, 0, 0, 0]), None, "unknown kind");
         assert_eq!(
-            Request::decode(&[
+            LoggedRequest::decode(&[
                 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f, 0, 0, 0
             ]),
             None,

@@ -15,9 +15,9 @@ use crate::clock::LogClock;
 use crate::cluster_events::{ClusterEvents, Subscriptions};
 use crate::engine::events::Events;
 use crate::engine::own::Own;
-use crate::engine::requests::{Request as Waiting, Requests};
+use crate::engine::requests::{PendingRequest, PendingRequests};
 use crate::engine::{Event, Visit, visit};
-use crate::entry::{Body, Request};
+use crate::entry::{Body, LoggedRequest};
 use crate::host::{Host, System, Worker};
 use crate::metrics::Metrics;
 use crate::node::start::StopOnce;
@@ -51,7 +51,7 @@ struct Shared<M> {
     own: Own,
     host: Arc<dyn Host>,
     events: Events,
-    requests: Arc<Requests<M>>,
+    requests: Arc<PendingRequests<M>>,
     watchers: Sender<Sender<Notice>>,
     members: Members,
     config: Arc<Mutex<Config>>,
@@ -157,12 +157,12 @@ impl<M: StateMachine> Node<M> {
     fn request(&self, body: Body<'_>) -> Answer<Vec<u8>> {
         let (sender, answer) = Answer::channel();
         let request = match body {
-            Body::Run(_) | Body::Session(_) => Waiting::Command(sender),
-            Body::Introduce(_) | Body::Raise(_) => Waiting::Announcement(sender),
+            Body::Run(_) | Body::Session(_) => PendingRequest::Command(sender),
+            Body::Introduce(_) | Body::Raise(_) => PendingRequest::Announcement(sender),
         };
         match self.0.requests.add(request) {
             Ok(number) => {
-                let request = Request {
+                let request = LoggedRequest {
                     time_ms: self.0.clock.now_ms(),
                     node: self.0.own.node,
                     run: self.0.own.run,

@@ -10,7 +10,7 @@ pub(crate) use snapshot::{Restore, has_data};
 
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
-use crate::entry::{Body, Request};
+use crate::entry::{Body, LoggedRequest};
 use crate::host::System;
 use crate::replica::commands::Batch;
 use crate::{Command, Members, RequestError, StateMachine};
@@ -139,7 +139,7 @@ impl<M: StateMachine> Replica<M> {
         batch: &mut Batch<'a, '_>,
     ) -> Result<(), String> {
         let unknown = || format!("a later version wrote entry {index}: update this node");
-        let request = Request::decode(bytes).ok_or_else(unknown)?;
+        let request = LoggedRequest::decode(bytes).ok_or_else(unknown)?;
         let number = ((request.node, request.run) == self.own).then_some(request.number);
         self.time_ms = self.time_ms.max(request.time_ms);
         let (time_ms, version) = (self.time_ms, self.version);

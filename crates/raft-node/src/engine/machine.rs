@@ -1,7 +1,7 @@
 //! The state machine's thread: applies commands, answers clients, and freezes the state for snapshots.
 
 use crate::engine::events::Events;
-use crate::engine::requests::{Request, Requests};
+use crate::engine::requests::{PendingRequest, PendingRequests};
 use crate::engine::{Event, MachineTask, catch_panic};
 use crate::host::Next;
 use crate::metrics::Metrics;
@@ -15,7 +15,7 @@ use std::sync::mpsc::{Receiver, TryRecvError};
 
 pub(crate) struct Machine<M> {
     pub(crate) replica: Replica<M>,
-    pub(crate) requests: Arc<Requests<M>>,
+    pub(crate) requests: Arc<PendingRequests<M>>,
     pub(crate) storage: Arc<dyn Storage>,
     pub(crate) events: Events,
     /// Take a snapshot when the entries applied since the last snapshot have at least this total size, in
@@ -93,7 +93,7 @@ impl<M: StateMachine> Machine<M> {
                 return Ok(Next::Now);
             }
             MachineTask::Read(ticket) | MachineTask::ReadLocal(ticket) => {
-                if let Some(Request::Query(query)) = self.requests.take(ticket.0) {
+                if let Some(PendingRequest::Query(query)) = self.requests.take(ticket.0) {
                     let applied = self.upto.max(self.replica.skips_upto);
                     query(Ok((&self.replica.machine, applied)));
                 }
@@ -139,7 +139,8 @@ impl<M: StateMachine> Machine<M> {
             .take_while(|_| !self.gives_up.load(Ordering::Relaxed));
         let wanted = wanted.inspect(|entry| (upto, self.term) = (entry.id.index, entry.id.term));
         self.replica.apply(wanted, &mut |(number, answer)| {
-            if let Some(Request::Command(sender) | Request::Announcement(sender)) = self.requests.take(number)
+            if let Some(PendingRequest::Command(sender) | PendingRequest::Announcement(sender)) =
+                self.requests.take(number)
             {
                 let _ = sender.send(answer);
             }

@@ -11,14 +11,14 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 pub(crate) type Query<M> = Box<dyn FnOnce(Result<(&M, Index), RequestError>) + Send>;
 
 /// A request that waits for an answer.
-pub(crate) enum Request<M> {
+pub(crate) enum PendingRequest<M> {
     Command(Sender<Vec<u8>>),
     /// Like `Command`, but from the node itself, which announces its address or its progress.
     Announcement(Sender<Vec<u8>>),
     Query(Query<M>),
 }
 
-impl<M> Request<M> {
+impl<M> PendingRequest<M> {
     pub(crate) fn fail(self, error: RequestError) {
         match self {
             Self::Command(sender) | Self::Announcement(sender) => drop(sender.send(Err(error))),
@@ -28,18 +28,18 @@ impl<M> Request<M> {
 }
 
 /// The open requests, by ticket number.
-pub(crate) struct Requests<M> {
+pub(crate) struct PendingRequests<M> {
     open: Mutex<Open<M>>,
     most: usize,
 }
 
 struct Open<M> {
     last: u64,
-    requests: HashMap<u64, Request<M>>,
+    requests: HashMap<u64, PendingRequest<M>>,
     stopped: bool,
 }
 
-impl<M> Requests<M> {
+impl<M> PendingRequests<M> {
     pub(crate) fn new(most: usize) -> Self {
         let open = Open {
             last: 0,
@@ -57,7 +57,7 @@ impl<M> Requests<M> {
     }
 
     /// Adds a request and returns its number. If it is refused, returns the request and the error.
-    pub(crate) fn add(&self, request: Request<M>) -> Result<u64, (Request<M>, RequestError)> {
+    pub(crate) fn add(&self, request: PendingRequest<M>) -> Result<u64, (PendingRequest<M>, RequestError)> {
         let mut open = self.open();
         let waiting = open.requests.len();
         if open.stopped {
@@ -72,13 +72,13 @@ impl<M> Requests<M> {
         Ok(number)
     }
 
-    pub(crate) fn take(&self, number: u64) -> Option<Request<M>> {
+    pub(crate) fn take(&self, number: u64) -> Option<PendingRequest<M>> {
         self.open().requests.remove(&number)
     }
 
     /// Returns whether a client waits for an answer.
     pub(crate) fn has_clients(&self) -> bool {
-        let is_client = |request: &Request<M>| !matches!(request, Request::Announcement(_));
+        let is_client = |request: &PendingRequest<M>| !matches!(request, PendingRequest::Announcement(_));
         self.open().requests.values().any(is_client)
     }
 

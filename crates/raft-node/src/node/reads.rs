@@ -1,7 +1,7 @@
 //! The ways to read the state machine.
 
 use crate::engine::Event;
-use crate::engine::requests::Request;
+use crate::engine::requests::PendingRequest;
 use crate::{Answer, Node, RequestError, StateMachine};
 use raft::{Index, Ticket};
 
@@ -51,7 +51,7 @@ impl<M: StateMachine> Node<M> {
         let query = move |state: Result<(&M, Index), RequestError>| {
             let _ = sender.send(state.map(|(machine, applied)| read(machine, applied)));
         };
-        match self.0.requests.add(Request::Query(Box::new(query))) {
+        match self.0.requests.add(PendingRequest::Query(Box::new(query))) {
             Ok(number) => {
                 let event = event(Ticket(number));
                 let sent = if self.is_only_request() {

@@ -13,7 +13,7 @@ use crate::engine::inbox::Inbox;
 use crate::engine::machine::Machine;
 use crate::engine::own::Own;
 use crate::engine::proposals::Proposals;
-use crate::engine::requests::Requests;
+use crate::engine::requests::PendingRequests;
 use crate::engine::snapshots::Snapshots;
 use crate::engine::status_log::StatusLog;
 use crate::engine::watchers::Watchers;
@@ -81,7 +81,7 @@ impl<M: StateMachine> Node<M> {
         let (proposals, batches) = Proposals::channel();
         let events = Events::new(sender, proposals);
         let (watchers, new_watchers) = channel();
-        let requests = Arc::new(Requests::new(options.requests_max));
+        let requests = Arc::new(PendingRequests::new(options.requests_max));
         let (backpressure, metrics) = (Backpressure::default(), Arc::new(Metrics::default()));
         let [gives_up, is_deleted]: [Arc<AtomicBool>; 2] = Default::default();
         let spawn = |job, name: &str, step| host.spawn(job, format!("{name} {}", own.node), step);
@@ -301,7 +301,7 @@ fn protocol_worker<M: StateMachine>(core: Core, events: Events, shutdown: Shutdo
 struct Shutdown<M> {
     workers: [Worker; 2],
     gives_up: Arc<AtomicBool>,
-    requests: Arc<Requests<M>>,
+    requests: Arc<PendingRequests<M>>,
     transport: Arc<StopOnce>,
     subscriptions: Subscriptions,
     storage: Arc<dyn Storage>,

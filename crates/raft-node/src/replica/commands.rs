@@ -183,7 +183,7 @@ fn session_answer(outcome: Outcome<'_>) -> Result<Vec<u8>, RequestError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::entry::{Body, Request};
+    use crate::entry::{Body, LoggedRequest};
     use crate::replica::Restore;
     use crate::storage::SnapshotReader;
     use crate::{Configuration, Frozen, Index, NodeId};
@@ -216,7 +216,7 @@ mod tests {
         index: u64,
         request: SessionRequest<'_>,
     ) -> Result<Vec<u8>, RequestError> {
-        let request = Request {
+        let request = LoggedRequest {
             time_ms: 0,
             node: NodeId(0),
             run: 0,

@@ -2,7 +2,7 @@
 
 use crate::announcement::Announcement;
 use crate::engine::core::Core;
-use crate::entry::{Body, Request};
+use crate::entry::{Body, LoggedRequest};
 use crate::members::Identity;
 use raft::{Index, Payload, Role, Term};
 
@@ -73,7 +73,7 @@ impl Core {
     /// Returns whether the protocol has taken the request.
     fn propose_own(&mut self, body: Body<'_>, time_ms: u64) -> bool {
         let ticket = self.own_ticket();
-        let request = Request {
+        let request = LoggedRequest {
             time_ms,
             node: self.own.node,
             run: self.own.run,
