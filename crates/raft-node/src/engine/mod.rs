@@ -1,5 +1,62 @@
-//! The workers of a node: `core` runs the protocol, `disk` writes the log, and `machine` applies commands and
-//! answers clients.
+//! The engine of a node: the workers around [`raft::Node`], and the inputs that they send each other.
+//!
+//! # Workers
+//!
+//! A worker is a step function that the [`Host`](crate::host::Host) calls again and again: on a thread of its
+//! own in production, and in virtual time in the simulation. `Node::start_on` in `node/start.rs` starts these
+//! three. When the protocol has ended, `Shutdown` in the same file waits for the other two.
+//!
+//! | worker | job | inputs | the `match` on them |
+//! |---|---|---|---|
+//! | protocol | runs Raft, never waits for I/O | [`Event`] | [`core::Core::handle`] |
+//! | disk | writes and loads the log | [`DiskTask`] | `Writer::do_next` in [`disk`] |
+//! | machine | applies commands, answers clients | [`MachineTask`] | [`machine::Machine::run`] |
+//!
+//! One step of the protocol is [`core::Core::turn`]: it handles the waiting events, proposes the commands
+//! that [`proposals`] has batched, and fires a timeout that is due. [`core::Core::carry_out`] then passes each
+//! output of Raft to the disk, the machine or the transport. They report back with events, the transport
+//! through its [`inbox`].
+//!
+//! The other workers have no queue. [`snapshots`] starts one for each snapshot that it saves or sends.
+//! `start_on` also starts the one in `node/announcements.rs`, and `Node::add_member` starts one for each call.
+//!
+//! # Who runs the protocol
+//!
+//! Waking a thread takes longer than handling an event, so the sender of an input may run the turn itself. It
+//! chooses by the method of [`events::Events`] that it calls:
+//!
+//! | method | the turn runs on |
+//! |---|---|
+//! | `send_to_protocol_thread` | the protocol's own thread |
+//! | `handle_on_this_thread` | the caller's thread |
+//! | `handle_on_this_thread_then` | the caller's thread, which also chooses who does new disk tasks |
+//! | `propose_in_batch` | the caller's thread if no other request is open, otherwise the protocol's |
+//!
+//! A caller never waits for the protocol's lock: if it is taken, [`handover`] leaves the input to the holder.
+//!
+//! # The path of a command
+//!
+//! 1. `Node::submit` stores a [`requests::PendingRequest`] under a new ticket, encodes the command as a
+//!    [`LoggedRequest`](crate::entry::LoggedRequest), and adds that to the next batch.
+//! 2. [`core::Core::propose_batch`] gives it to Raft. A follower forwards it to the leader.
+//! 3. The entry goes to the followers, which answer with an [`Event::Message`], and to the disk as a
+//!    [`DiskTask::Write`], which ends in an [`Event::Persisted`].
+//! 4. Once the entry is committed, [`MachineTask::Apply`] applies it, answers the pending request, and reports
+//!    [`Event::Applied`].
+//!
+//! # The path of a read
+//!
+//! 1. `Node::read` stores the query as a pending request, and passes its ticket in an [`Event::Read`].
+//! 2. Raft confirms the leader's commit index, and replies when this node has applied the log up to there.
+//! 3. [`core::Core::reply`] sends a [`MachineTask::Read`], which runs the query and answers the client.
+//!
+//! A local read skips step 2. If Raft rejects a command or a read, [`MachineTask::Fail`] answers the client.
+//!
+//! # Imports
+//!
+//! [`inbox`] and [`machine`] use [`events`], which uses [`core`](mod@self::core), which uses the remaining
+//! modules. Only one import points back: `core`, [`disk`] and [`snapshots`] send events, so each holds an
+//! `Events`, and `Events` owns the core so that any thread can run it.
 
 pub(crate) mod backpressure;
 pub(crate) mod core;
