@@ -86,15 +86,15 @@ impl FromIterator<(Key, Value)> for Store {
         let (mut store, mut names, mut expiring) = (Self::default(), Vec::new(), Vec::new());
         let mut next = items.next();
         let sorted = std::iter::from_fn(|| {
-            let (place, value) = next.take()?;
-            next = items.next_if(|(later, _)| *later > place);
-            let key = &place.1;
+            let (tree_key, value) = next.take()?;
+            next = items.next_if(|(later, _)| *later > tree_key);
+            let key = &tree_key.1;
             store.count(key, &value);
             names.push(key.clone());
             if value.expires_ms() > 0 {
                 expiring.push((value.expires_ms(), key.clone()));
             }
-            Some((place, value))
+            Some((tree_key, value))
         });
         store.values = Tree::from_sorted(sorted);
         (store.by_name, store.expiring) = (into_set(names), into_set(expiring));

@@ -72,8 +72,8 @@ fn every_node_accepts_commands_and_reads_the_latest_state() {
     let cluster = cluster(3);
     cluster.steady_leader();
     for round in 0..10 {
-        for (place, node) in cluster.nodes.values().enumerate() {
-            let number = round * 3 + place as u64;
+        for (position, node) in cluster.nodes.values().enumerate() {
+            let number = round * 3 + position as u64;
             assert_eq!(submit(node, number), number + 1);
             for reader in cluster.nodes.values() {
                 assert_eq!(read(reader).last(), Some(&number));

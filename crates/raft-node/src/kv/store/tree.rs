@@ -121,13 +121,13 @@ impl<K: Ord + Clone, V: Clone> Tree<K, V> {
         loop {
             match node {
                 Node::Branch(children) => {
-                    let place = child_for(children, first);
-                    iter.branches.push(children[place + 1..].iter());
-                    node = &children[place].1;
+                    let position = child_for(children, first);
+                    iter.branches.push(children[position + 1..].iter());
+                    node = &children[position].1;
                 }
                 Node::Leaf(items) => {
-                    let (Ok(place) | Err(place)) = search(items, first);
-                    iter.leaf = items[place..].iter();
+                    let (Ok(position) | Err(position)) = search(items, first);
+                    iter.leaf = items[position..].iter();
                     return iter;
                 }
             }
@@ -155,18 +155,18 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
     fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self {
             Self::Leaf(items) => match search(items, &key) {
-                Ok(place) => Some(mem::replace(&mut items[place].1, value)),
-                Err(place) => {
-                    insert_at(items, place, (key, value));
+                Ok(position) => Some(mem::replace(&mut items[position].1, value)),
+                Err(position) => {
+                    insert_at(items, position, (key, value));
                     None
                 }
             },
             Self::Branch(children) => {
-                let place = child_for(children, &key);
-                let child = Arc::make_mut(&mut children[place].1);
+                let position = child_for(children, &key);
+                let child = Arc::make_mut(&mut children[position].1);
                 let previous = child.insert(key, value);
                 if let Some(upper) = child.split_if_too_wide() {
-                    insert_at(children, place + 1, upper);
+                    insert_at(children, position + 1, upper);
                 }
                 previous
             }
@@ -176,13 +176,13 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
     /// May leave this node too narrow.
     fn remove(&mut self, key: &impl Comparable<K>) -> Option<(K, V)> {
         match self {
-            Self::Leaf(items) => search(items, key).ok().map(|place| remove_at(items, place)),
+            Self::Leaf(items) => search(items, key).ok().map(|position| remove_at(items, position)),
             Self::Branch(children) => {
-                let place = child_for(children, key);
-                let child = Arc::make_mut(&mut children[place].1);
+                let position = child_for(children, key);
+                let child = Arc::make_mut(&mut children[position].1);
                 let removed = child.remove(key)?;
                 if child.width() < WIDTH_MIN {
-                    let left = place.saturating_sub(1);
+                    let left = position.saturating_sub(1);
                     let (_, right) = remove_at(children, left + 1);
                     let merged = Arc::make_mut(&mut children[left].1);
                     merged.append(Arc::unwrap_or_clone(right));
@@ -212,37 +212,38 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
     }
 }
 
-/// Returns the place of the child to which `key` belongs.
+/// Returns the position of the child to which `key` belongs.
 fn child_for<K, V>(children: &[Child<K, V>], key: &impl Comparable<K>) -> usize {
-    search(&children[1..], key).map_or_else(|place| place, |place| place + 1)
+    search(&children[1..], key).map_or_else(|position| position, |position| position + 1)
 }
 
-/// Returns the place of `key`, or the place at which it belongs. A binary search is up to twice as slow in a large
-/// tree, because it waits for one cache miss after the other. Here the CPU can load the next slots early.
+/// Returns the position of `key`, or the position at which it belongs. A binary search is up to twice as slow
+/// in a large tree, because it waits for one cache miss after the other. Here the CPU can load the next slots
+/// early.
 fn search<K, V>(items: &[(K, V)], key: &impl Comparable<K>) -> Result<usize, usize> {
     let is_before = |(other, _): &(K, V)| key.compare(other).is_gt();
-    let mut place = 0;
-    while items.get(place + STRIDE - 1).is_some_and(is_before) {
-        place += STRIDE;
+    let mut position = 0;
+    while items.get(position + STRIDE - 1).is_some_and(is_before) {
+        position += STRIDE;
     }
-    for (other, _) in &items[place..] {
+    for (other, _) in &items[position..] {
         match key.compare(other) {
-            Ordering::Greater => place += 1,
-            Ordering::Equal => return Ok(place),
+            Ordering::Greater => position += 1,
+            Ordering::Equal => return Ok(position),
             Ordering::Less => break,
         }
     }
-    Err(place)
+    Err(position)
 }
 
-fn insert_at<T>(items: &mut Vec<T>, place: usize, item: T) {
+fn insert_at<T>(items: &mut Vec<T>, position: usize, item: T) {
     // Allocators round sizes up, so most calls move nothing.
     items.reserve_exact(1);
-    items.insert(place, item);
+    items.insert(position, item);
 }
 
-fn remove_at<T>(items: &mut Vec<T>, place: usize) -> T {
-    let item = items.remove(place);
+fn remove_at<T>(items: &mut Vec<T>, position: usize) -> T {
+    let item = items.remove(position);
     if items.capacity() - items.len() > SPARE_MAX {
         shrink(items);
     }

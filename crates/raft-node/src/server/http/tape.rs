@@ -21,15 +21,15 @@ pub(super) const READS_MAX: usize = 2;
 #[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Since {
-    /// Continue after this place of the tape.
+    /// Continue after this position in the tape.
     After(Place),
     /// Begin at the latest state that is at least this many seconds old.
     Seconds(u64),
 }
 
-/// Responds with the chunks of the tape since a place or a time. If the header `x-more` is `true`, the chunks
-/// did not all fit into the response: send another request for the rest. Otherwise, the response is complete
-/// until the time in the header `x-now`, in microseconds since 1970 by the clock of this node.
+/// Responds with the chunks of the tape since a position or a time. If the header `x-more` is `true`, the
+/// chunks did not all fit into the response: send another request for the rest. Otherwise, the response is
+/// complete until the time in the header `x-now`, in microseconds since 1970 by the clock of this node.
 pub(super) async fn read<M: StateMachine>(
     State(shown): State<Arc<Shown<M>>>,
     Json(since): Json<Since>,

@@ -64,7 +64,7 @@ impl History {
                 call.length
             ));
         }
-        self.place(call.key, length - 1, token)
+        self.record_position(call.key, length - 1, token)
     }
 
     pub(super) fn read(&mut self, call: Call, value: &[u8]) -> Result<(), String> {
@@ -76,8 +76,9 @@ impl History {
             ));
         }
         let mut tokens = value.chunks(TOKEN_BYTES).enumerate();
-        tokens
-            .try_for_each(|(position, token)| self.place(call.key, position, &String::from_utf8_lossy(token)))
+        tokens.try_for_each(|(position, token)| {
+            self.record_position(call.key, position, &String::from_utf8_lossy(token))
+        })
     }
 
     /// Returns a write that a client has seen, which is in `source` and not in `chosen`.
@@ -103,7 +104,7 @@ impl History {
         Ok(history)
     }
 
-    fn place(&mut self, key: usize, position: usize, token: &str) -> Result<(), String> {
+    fn record_position(&mut self, key: usize, position: usize, token: &str) -> Result<(), String> {
         let list = &mut self.lists[key];
         list.length = list.length.max(position + 1);
         match (list.known.get(&position), self.tokens.get(token)) {
