@@ -355,8 +355,8 @@ fn set(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
     let known = (args.len() > 2).then(|| store.get(args[0]).cloned()).flatten();
     let sets = must_exist.is_none_or(|must| must == known.is_some());
     if sets {
-        let kept = known.as_ref().filter(|_| keeps).map_or(0, Value::expires_ms);
-        store.set(args[0], args[1], expires_ms.unwrap_or(kept), now);
+        let old_expires_ms = known.as_ref().filter(|_| keeps).map_or(0, Value::expires_ms);
+        store.set(args[0], args[1], expires_ms.unwrap_or(old_expires_ms), now);
     }
     Ok(match (gets, sets) {
         (true, _) => known.map_or(Ok(Reply::Nothing), |value| store.reply_with(value.bytes()))?,

@@ -7,7 +7,7 @@ use crate::kv::store::{Bytes, stable_hash};
 use imbl::{OrdMap, OrdSet};
 
 /// How long a reply is kept, by the time of the log.
-const KEPT_MS: u64 = 24 * 3_600 * 1_000;
+const RETENTION_MS: u64 = 24 * 3_600 * 1_000;
 
 #[derive(Clone, Debug)]
 pub(super) struct Answered {
@@ -28,7 +28,7 @@ pub(super) struct Replies {
 }
 
 const fn has_expired(answered_ms: u64, time_ms: u64) -> bool {
-    time_ms.saturating_sub(answered_ms) >= KEPT_MS
+    time_ms.saturating_sub(answered_ms) >= RETENTION_MS
 }
 
 impl Replies {
@@ -66,7 +66,9 @@ impl Replies {
 
     #[cfg(feature = "server")]
     pub(super) fn next_expiry(&self) -> Option<u64> {
-        self.by_time.get_min().map(|(at, _)| at.saturating_add(KEPT_MS))
+        self.by_time
+            .get_min()
+            .map(|(at, _)| at.saturating_add(RETENTION_MS))
     }
 
     pub(super) const fn bytes(&self) -> u64 {

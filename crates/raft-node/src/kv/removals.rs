@@ -4,7 +4,7 @@ use crate::kv::store::position;
 use imbl::{OrdMap, OrdSet};
 
 /// The number of removals that are kept. Changing it needs a new [`VERSION`](super::VERSION).
-const KEPT: usize = 65_536;
+const REMOVALS_MAX: usize = 65_536;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Removals {
@@ -27,7 +27,7 @@ impl Removals {
         }
         self.by_hash.insert(hash, index);
         self.by_index.insert((index, hash));
-        if self.by_index.len() > KEPT
+        if self.by_index.len() > REMOVALS_MAX
             && let Some((index, hash)) = self.by_index.remove_min()
         {
             self.by_hash.remove(&hash);

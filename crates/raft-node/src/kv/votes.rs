@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, VecDeque};
 /// The name of the command with a node's hash. Only the server sends it, so it is not in the command table.
 const REPORT_HASH: &[u8] = b"REPORT-HASH";
 /// Reports can arrive after the next comparisons have begun.
-const ROUNDS_KEPT: usize = 32;
+const ROUNDS_MAX: usize = 32;
 
 /// The latest comparisons, newest first.
 #[derive(Debug, Default)]
@@ -27,7 +27,7 @@ struct Round {
 impl Votes {
     pub(super) fn begin(&mut self, own_hash: u64, leader: Checkpoint) {
         let reports = BTreeMap::new();
-        self.0.truncate(ROUNDS_KEPT - 1);
+        self.0.truncate(ROUNDS_MAX - 1);
         self.0.push_front(Round {
             own_hash,
             leader,

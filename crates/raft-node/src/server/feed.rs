@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::Notify;
 
 /// Maximum number of changes that are kept. The changes of the last entry are always kept.
-const KEPT: usize = 65_536;
+const CHANGES_MAX: usize = 65_536;
 /// Maximum size of these changes in bytes. Old values are kept here although the store has replaced them.
-const BYTES_KEPT: usize = 64 << 20;
+const BYTES_MAX: usize = 64 << 20;
 
 /// The recent changes of a store.
 #[derive(Debug, Default)]
@@ -125,10 +125,10 @@ impl Feed {
 }
 
 impl Recent {
-    /// Drops the oldest entries above [`KEPT`] and [`BYTES_KEPT`].
+    /// Drops the oldest entries above [`CHANGES_MAX`] and [`BYTES_MAX`].
     fn drop_oldest(&mut self) {
         while self.entries.len() > 1
-            && (self.changes > KEPT || self.bytes > BYTES_KEPT)
+            && (self.changes > CHANGES_MAX || self.bytes > BYTES_MAX)
             && let Some(oldest) = self.entries.pop_front()
         {
             self.changes -= oldest.changes.len();
@@ -144,7 +144,7 @@ fn size(change: &Change) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::{BYTES_KEPT, Feed, News};
+    use super::{BYTES_MAX, Feed, News};
     use crate::kv::{Change, Heard};
 
     #[test]
@@ -155,8 +155,8 @@ mod tests {
             let key = (&b"x"[..]).into();
             feed.handle(&Heard::Changes(&[Change { index, key, value }]));
         }
-        let kept = feed.recent.lock().unwrap().changes;
-        assert!((50..=BYTES_KEPT >> 20).contains(&kept), "{kept} are kept");
+        let count = feed.recent.lock().unwrap().changes;
+        assert!((50..=BYTES_MAX >> 20).contains(&count), "{count} are kept");
         assert!(matches!(feed.next(1), Some(News::Missed(_))));
         assert!(matches!(feed.next(99), Some(News::Entry(_))));
     }

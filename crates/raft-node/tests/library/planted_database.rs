@@ -57,8 +57,8 @@ impl Database {
 
     /// Loses the last transaction, unless it is synced.
     fn reopen(self) -> Self {
-        let kept = self.transactions.len().saturating_sub(2);
-        Self::open(self.bug, self.transactions[kept].clone())
+        let surviving = self.transactions.len().saturating_sub(2);
+        Self::open(self.bug, self.transactions[surviving].clone())
     }
 
     fn tables(&self) -> Tables {

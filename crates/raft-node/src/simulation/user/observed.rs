@@ -231,14 +231,14 @@ impl<M: StateMachine> StateMachine for Observed<M> {
             |error: &io::Error| finding(BAD_SNAPSHOT, format!("the snapshot after entry {last}: {error}"));
         self.machine.restore(data).inspect_err(failed)?;
         if let Some(lines) = self.difference(|_| ["frozen".to_owned(), "restored".to_owned()]) {
-            let or_kept = if was_used {
+            let or_left_over = if was_used {
                 ", or that `restore` keeps from the state before"
             } else {
                 ""
             };
             let text = format!(
                 "the snapshot after entry {last}:{lines}\nLook for a field that \
-                 is missing from the snapshot{or_kept}, or that `freeze` shares with later commands."
+                 is missing from the snapshot{or_left_over}, or that `freeze` shares with later commands."
             );
             finding(BAD_SNAPSHOT, text);
         }

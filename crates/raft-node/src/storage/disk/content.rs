@@ -52,10 +52,10 @@ impl Before {
 #[derive(Debug, Default)]
 pub(super) struct Content {
     pub(super) before: Before,
-    /// The last entries, with about `kept_bytes_max` bytes in total.
-    kept: VecDeque<Entries>,
-    kept_bytes: u64,
-    kept_bytes_max: u64,
+    /// The last entries, with about `cached_bytes_max` bytes in total.
+    cached: VecDeque<Entries>,
+    cached_bytes: u64,
+    cached_bytes_max: u64,
     /// The first entry of each term.
     terms: Vec<LogId>,
     last: LogId,
@@ -64,9 +64,9 @@ pub(super) struct Content {
 
 impl Content {
     /// Creates the content of an empty log, which keeps about this many bytes of the last entries in memory.
-    pub(super) fn keeping(kept_bytes_max: u64) -> Self {
+    pub(super) fn keeping(cached_bytes_max: u64) -> Self {
         Self {
-            kept_bytes_max,
+            cached_bytes_max,
             ..Self::default()
         }
     }
@@ -98,11 +98,11 @@ impl Content {
             self.last = entry.id;
         }
         if !entries.is_empty() {
-            self.kept_bytes += weight(entries);
-            self.kept.push_back(entries.clone());
+            self.cached_bytes += weight(entries);
+            self.cached.push_back(entries.clone());
         }
-        while self.kept_bytes > self.kept_bytes_max && self.kept.len() > 1 {
-            self.kept_bytes -= self.kept.pop_front().as_ref().map_or(0, weight);
+        while self.cached_bytes > self.cached_bytes_max && self.cached.len() > 1 {
+            self.cached_bytes -= self.cached.pop_front().as_ref().map_or(0, weight);
         }
     }
 
@@ -116,11 +116,11 @@ impl Content {
     fn truncate(&mut self, first: Index) {
         self.terms.retain(|id| id.index < first);
         self.configurations.retain(|(index, _)| *index < first);
-        self.kept
+        self.cached
             .iter_mut()
             .for_each(|chunk| *chunk = chunk.ending_at(first.previous()));
-        self.kept.retain(|chunk| !chunk.is_empty());
-        self.kept_bytes = self.kept.iter().map(weight).sum();
+        self.cached.retain(|chunk| !chunk.is_empty());
+        self.cached_bytes = self.cached.iter().map(weight).sum();
         let last = self.last.index.min(first.previous());
         self.last = self
             .terms
@@ -132,13 +132,13 @@ impl Content {
     /// on the disk.
     pub(super) fn after(&self, base: LogId) -> (Entries, Unloaded) {
         let in_memory = self
-            .kept
+            .cached
             .front()
             .and_then(Entries::first)
             .map_or(self.last.index.next(), |id| id.index);
         let first = in_memory.max(base.index.next());
         let mut entries = EntriesBuilder::starting_at(first);
-        for chunk in &self.kept {
+        for chunk in &self.cached {
             entries.extend(&chunk.starting_at(first));
         }
         let upto = first.previous();

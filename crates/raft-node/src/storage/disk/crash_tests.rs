@@ -85,7 +85,7 @@ impl Story {
         storage.sizes = Sizes {
             segment: 600,
             reserved: 150,
-            kept: 200,
+            cached: 200,
         };
         storage
     }

@@ -65,11 +65,11 @@ fn interrupted_last_write_is_removed_at_startup() {
     let [.., last, end] = offsets[..] else {
         panic!("{offsets:?}")
     };
-    for kept in last..end {
+    for written in last..end {
         let disk = disk_with(3);
-        disk.damage(LOG, |log| log[kept..end].fill(0));
+        disk.damage(LOG, |log| log[written..end].fill(0));
         let stored = start(&disk).unwrap();
-        assert_eq!(stored.entries.len(), 2, "{} bytes are lost", end - kept);
+        assert_eq!(stored.entries.len(), 2, "{} bytes are lost", end - written);
     }
 }
 

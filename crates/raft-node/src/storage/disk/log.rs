@@ -55,7 +55,7 @@ pub(super) struct Sizes {
     pub(super) reserved: usize,
     /// Maximum size of the entries that a node has in memory after a start. Earlier entries are loaded from the
     /// disk when they are needed.
-    pub(super) kept: u64,
+    pub(super) cached: u64,
 }
 
 impl Default for Sizes {
@@ -63,7 +63,7 @@ impl Default for Sizes {
         Self {
             segment: 64 << 20,
             reserved: 1 << 20,
-            kept: 64 << 20,
+            cached: 64 << 20,
         }
     }
 }
@@ -96,7 +96,7 @@ impl Log {
                 .map_err(StorageError::io(format!("delete {}", directory.path(&name))))?;
         }
         names.sort();
-        let mut content = Content::keeping(sizes.kept);
+        let mut content = Content::keeping(sizes.cached);
         let mut segments = VecDeque::new();
         let (mut next, mut bytes) = (1, Vec::new());
         let last = names.last().cloned();

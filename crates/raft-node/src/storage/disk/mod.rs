@@ -124,7 +124,7 @@ impl Segments {
         storage.sizes = Sizes {
             segment,
             reserved: 256,
-            kept: segment,
+            cached: segment,
         };
         storage
     }

@@ -117,8 +117,8 @@ impl Disk {
     /// Returns the disk after a crash: all synced data, and a random part of the data that was not synced.
     fn after_crash(&self, draw: &mut impl FnMut(u64) -> u64) -> Self {
         let mut names = self.synced_names.clone();
-        let kept = usize::try_from(draw(self.changes.len() as u64 + 1)).unwrap();
-        self.changes[..kept]
+        let surviving = usize::try_from(draw(self.changes.len() as u64 + 1)).unwrap();
+        self.changes[..surviving]
             .iter()
             .for_each(|change| change.apply(&mut names));
         // Drop the deleted files, which would pile up over many restarts.

@@ -146,14 +146,15 @@ impl Snapshots {
         Ok(reader.snapshot)
     }
 
-    /// Deletes all snapshots except `kept`. Received snapshots that are later than `kept` are deleted only at
-    /// startup, because a running node may still need them. Failed deletions are retried at the next start.
-    fn delete_others(&self, kept: LogId, starting: bool) {
+    /// Deletes all snapshots except `current`. Received snapshots that are later than `current` are deleted
+    /// only at startup, because a running node may still need them. Failed deletions are retried at the next
+    /// start.
+    fn delete_others(&self, current: LogId, starting: bool) {
         for name in self.directory.names().unwrap_or_default() {
             let Some((origin, last)) = parse(&name) else {
                 continue;
             };
-            if last != kept && (starting || origin == Origin::Taken || last.index < kept.index) {
+            if last != current && (starting || origin == Origin::Taken || last.index < current.index) {
                 let _ = self.directory.remove(&name);
             }
         }

@@ -11,10 +11,10 @@ const SCRIPTS_MAX: usize = 10_000;
 const BYTES_MAX: usize = 16 << 20;
 
 #[derive(Default)]
-pub(super) struct Cache(Mutex<Kept>);
+pub(super) struct Cache(Mutex<Scripts>);
 
 #[derive(Default)]
-struct Kept {
+struct Scripts {
     code: BTreeMap<String, Arc<[u8]>>,
     oldest_first: VecDeque<String>,
     bytes: usize,
@@ -31,7 +31,7 @@ pub(super) fn sha1(bytes: &[u8]) -> String {
 impl Cache {
     pub(super) fn get(&self, sha: &[u8]) -> Option<Arc<[u8]>> {
         let sha = str::from_utf8(sha).ok().filter(|sha| sha.len() == 40)?;
-        self.kept().code.get(&sha.to_ascii_lowercase()).cloned()
+        self.lock().code.get(&sha.to_ascii_lowercase()).cloned()
     }
 
     /// Returns the script's SHA-1 and its bytecode.
@@ -48,24 +48,24 @@ impl Cache {
         }
         let code = lua::compile(source)
             .map_err(|error| Reply::Error(format!("ERR Error compiling script: {error}")))?;
-        let (code, mut kept) = (Arc::<[u8]>::from(code), self.kept());
-        if kept.code.insert(sha.clone(), code.clone()).is_none() {
-            kept.oldest_first.push_back(sha.clone());
-            kept.bytes += code.len();
+        let (code, mut scripts) = (Arc::<[u8]>::from(code), self.lock());
+        if scripts.code.insert(sha.clone(), code.clone()).is_none() {
+            scripts.oldest_first.push_back(sha.clone());
+            scripts.bytes += code.len();
         }
-        while (kept.code.len() > SCRIPTS_MAX || kept.bytes > BYTES_MAX)
-            && let Some(oldest) = kept.oldest_first.pop_front()
+        while (scripts.code.len() > SCRIPTS_MAX || scripts.bytes > BYTES_MAX)
+            && let Some(oldest) = scripts.oldest_first.pop_front()
         {
-            kept.bytes -= kept.code.remove(&oldest).map_or(0, |code| code.len());
+            scripts.bytes -= scripts.code.remove(&oldest).map_or(0, |code| code.len());
         }
         Ok((sha, code))
     }
 
     pub(super) fn clear(&self) {
-        *self.kept() = Kept::default();
+        *self.lock() = Scripts::default();
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn lock(&self) -> MutexGuard<'_, Scripts> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -76,6 +76,6 @@ fn oldest_script_is_dropped_above_the_limit() {
     let cache = Cache::default();
     let load = |number: usize| cache.load(format!("return {number}").as_bytes()).unwrap().0;
     let shas: Vec<_> = (0..=SCRIPTS_MAX).map(load).collect();
-    let is_kept = |number: usize| cache.get(shas[number].as_bytes()).is_some();
-    assert_eq!([0, 1, SCRIPTS_MAX].map(is_kept), [false, true, true]);
+    let is_cached = |number: usize| cache.get(shas[number].as_bytes()).is_some();
+    assert_eq!([0, 1, SCRIPTS_MAX].map(is_cached), [false, true, true]);
 }

@@ -310,8 +310,8 @@ impl Queue {
                 Some(Obstacle::NeedsLong) => client.answer(Ok(Vec::new())),
                 Some(Obstacle::NeedsTurn) => {
                     client.add_keys(&outcome);
-                    let kept = self.send_for_turn(client);
-                    self.clients.extend(kept);
+                    let staying = self.send_for_turn(client);
+                    self.clients.extend(staying);
                 }
                 Some(Obstacle::BatchIsFull) | None => self.clients.push_back(client),
             }
@@ -359,11 +359,11 @@ impl Queue {
             .for_each(|(client, outcome)| client.add_keys(outcome));
         self.turn
             .take_if(|turn| !ran.iter().all(|(client, _)| turn.keys.includes(&client.keys)));
-        let kept: Vec<_> = (ran.into_iter())
+        let staying: Vec<_> = (ran.into_iter())
             .filter_map(|(client, outcome)| Some((self.send_for_turn(client)?, outcome)))
             .collect();
-        if !kept.is_empty() {
-            self.retry(kept, Next::Retry);
+        if !staying.is_empty() {
+            self.retry(staying, Next::Retry);
         }
     }
 
