@@ -183,7 +183,7 @@ fn check(settings: &Settings, headers: &HeaderMap) -> Result<(), Failure> {
         ));
     }
     if let Some(password) = settings.needed_password() {
-        // Compare bytes, because a header with letters outside ASCII cannot be read as text.
+        // Compare bytes, because a header with non-ASCII characters cannot be read as text.
         let given = headers
             .get(AUTHORIZATION)
             .or_else(|| headers.get(OTHER_AUTHORIZATION))

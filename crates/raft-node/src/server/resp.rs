@@ -209,7 +209,7 @@ fn parse_quoted<'a>(mut line: &'a [u8], quote: u8, word: &mut Vec<u8>) -> Option
                 )
             }
             (b'"', [b'\\', escaped, rest @ ..]) => {
-                let known = b"nrtba".iter().position(|letter| letter == escaped);
+                let known = b"nrtba".iter().position(|name| name == escaped);
                 (known.map_or(*escaped, |known| b"\n\r\t\x08\x07"[known]), rest)
             }
             (b'\'', [b'\\', b'\'', rest @ ..]) => (quote, rest),

@@ -63,7 +63,7 @@ impl Storage for BrokenStorage {
 }
 
 #[test]
-fn broken_storage_is_told_its_rule() {
+fn check_names_the_rule_that_a_storage_breaks() {
     let broken_rule = |change: fn(&mut Write), origin| {
         let mut open = memories();
         check_storage(|name| BrokenStorage(open(name), change, origin))
@@ -160,7 +160,7 @@ impl<T: Transport> Transport for CutsSnapshots<T> {
 }
 
 #[test]
-fn broken_transport_is_told_its_rule() {
+fn check_names_the_rule_that_a_transport_breaks() {
     let network = Local::new();
     let violation =
         check_transport(|node, _| (CutsSnapshots(network.join(node)), String::new())).unwrap_err();
@@ -184,7 +184,7 @@ fn our_store_conforms() {
 }
 
 #[test]
-fn broken_state_machine_is_told_its_rule() {
+fn check_names_the_rule_that_a_state_machine_breaks() {
     let commands = [&[1][..], &[2], &[3], &[], &[], &[4], &[], &[5], &[], &[]].repeat(4);
     let commands = [commands, vec![&[7]]].concat();
     let broken_rule = |bug| {

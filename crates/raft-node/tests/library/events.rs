@@ -97,12 +97,12 @@ fn one_call_at_a_follower_adds_a_voter() {
     events_until(&mut events, ClusterEvent::Joined(NEW));
     let new = start(NEW, Memory::new(), network.join(NEW));
     added.wait().unwrap();
-    let told = |voters: &Vec<Vec<u32>>| voters.len() == 3;
+    let has_three_configurations = |voters: &Vec<Vec<u32>>| voters.len() == 3;
     let voters = eventually(|| {
         new.read(|counter| counter.voters.clone())
             .wait()
             .ok()
-            .filter(told)
+            .filter(has_three_configurations)
     });
     assert_eq!(voters, [vec![1, 2, 3], vec![1, 2, 3], vec![1, 2, 3, 4]]);
     assert_eq!(nodes[1].add_member(NEW, "four", LIMIT).wait(), Ok(()));
@@ -150,7 +150,7 @@ fn learner_that_never_answers_is_not_promoted() {
 }
 
 #[test]
-fn removed_follower_is_told_even_if_it_missed_the_change() {
+fn removed_follower_is_notified_even_if_it_missed_the_change() {
     let (network, _, nodes) = cluster();
     let removed = follower(&nodes);
     let (id, mut events) = (removed.id(), removed.events());
@@ -179,7 +179,7 @@ fn local_read_works_without_a_majority() {
 }
 
 #[test]
-fn watcher_is_not_told_again_when_another_one_subscribes() {
+fn watcher_is_not_notified_again_when_another_one_subscribes() {
     let options = Options::new(NEW, [NEW]);
     let node = Node::start(
         &options,

@@ -234,7 +234,7 @@ fn commands_of_version_3_answer_as_in_redis() {
 }
 
 #[test]
-fn flush_aborts_transactions_and_is_told_to_listeners() {
+fn flush_aborts_transactions_and_notifies_listeners() {
     let (mut log, (sender, heard)) = (Log::default(), std::sync::mpsc::channel());
     log.run("SET other 1");
     let missing = log.store.version(b"x");

@@ -301,7 +301,7 @@ fn empty_password_counts_as_none() {
 }
 
 #[test]
-fn password_with_a_letter_outside_ascii_works_in_http() {
+fn password_with_a_non_ascii_character_works_in_http() {
     let cluster = Servers::start(|settings| settings.password = Some("Schlüssel".into()));
     let status = |password: &str| {
         let request = format!("GET /v1/cluster HTTP/1.1\nAuthorization: Bearer {password}");

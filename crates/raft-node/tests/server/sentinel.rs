@@ -141,7 +141,7 @@ fn node_that_stays_without_a_leader_announces_when_the_master_is_down_and_back()
 
 /// Jedis asks for the master once, and then relies on this message.
 #[test]
-fn client_that_subscribes_without_a_leader_is_told_of_the_next_one() {
+fn client_that_subscribes_without_a_leader_is_notified_of_the_next_one() {
     let cluster = cluster();
     let old = cut_off_leader(&cluster);
     let mut client = cluster.redis(old);

@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 /// The time for an election and a first request, after which the next step follows anyway.
-const PATIENCE: Duration = Duration::from_secs(2);
+const STEP_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Cuts a node off, salvages it with its real database instead of a copy, and starts it again. It must refuse to
 /// start, or be right.
@@ -40,7 +40,7 @@ pub(super) async fn salvage_in_place(cluster: &Cluster, id: NodeId) {
             sleep(Duration::from_millis(50)).await;
         }
     };
-    let _ = timeout(PATIENCE, read).await;
+    let _ = timeout(STEP_TIMEOUT, read).await;
 }
 
 /// Sends the `follower` snapshots from leaders that have just restarted, and nothing else. Such a leader needs the
@@ -51,30 +51,30 @@ pub(super) async fn snapshots_of_restarted_leaders(cluster: &Cluster, follower: 
     let halves: Vec<_> = others.chunks(others.len().div_ceil(2)).collect();
     // The second leader will have the later snapshot, and often less data than the first.
     for node in others.iter().filter_map(|id| cluster.node(*id)) {
-        let _ = timeout(PATIENCE, node.take_snapshot()).await;
+        let _ = timeout(STEP_TIMEOUT, node.take_snapshot()).await;
         for _ in 0..cluster.random.between(1..=3) {
             clients::submit(cluster, &node).await;
         }
     }
     for node in halves[0].iter().filter_map(|id| cluster.node(*id)) {
-        let _ = timeout(PATIENCE, node.read(Ledger::store)).await;
+        let _ = timeout(STEP_TIMEOUT, node.read(Ledger::store)).await;
     }
     others.iter().for_each(|node| cluster.crash(*node));
     for half in halves {
         cluster.network.heal();
         half.iter().for_each(|node| operator::start(cluster, *node));
-        if timeout(PATIENCE, next_snapshot(cluster)).await.is_ok() {
+        if timeout(STEP_TIMEOUT, next_snapshot(cluster)).await.is_ok() {
             count("snapshot from a restarted leader");
         }
         cluster.isolate(follower);
         sleep(cluster.random.millis(1..=50)).await;
         half.iter().for_each(|node| cluster.crash(*node));
         if let Some(node) = cluster.node(follower).filter(|_| cluster.random.percent(30)) {
-            let _ = timeout(PATIENCE, node.take_snapshot()).await;
+            let _ = timeout(STEP_TIMEOUT, node.take_snapshot()).await;
         }
         if let Some(node) = cluster.node(follower).filter(|_| cluster.random.percent(60)) {
             if cluster.random.percent(70) {
-                let _ = timeout(PATIENCE, node.read_local(Ledger::store)).await;
+                let _ = timeout(STEP_TIMEOUT, node.read_local(Ledger::store)).await;
             }
             cluster.crash(follower);
             operator::start(cluster, follower);
