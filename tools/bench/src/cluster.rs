@@ -114,18 +114,18 @@ impl<N: Node> Cluster for Stepped<N> {
     }
 
     fn step(&mut self) -> bool {
-        for (place, node) in self.nodes.iter_mut().enumerate() {
-            if std::mem::take(&mut self.touched[place]) {
-                self.network.sender = place;
+        for (position, node) in self.nodes.iter_mut().enumerate() {
+            if std::mem::take(&mut self.touched[position]) {
+                self.network.sender = position;
                 node.drain(&mut self.network);
             }
         }
         std::mem::swap(&mut self.arriving, &mut self.network.next);
         let mut any = false;
-        for (place, node) in self.nodes.iter_mut().enumerate() {
-            for (from, message) in self.arriving[place].drain(..) {
+        for (position, node) in self.nodes.iter_mut().enumerate() {
+            for (from, message) in self.arriving[position].drain(..) {
                 any = true;
-                self.touched[place] = true;
+                self.touched[position] = true;
                 node.deliver(from, message);
             }
         }

@@ -29,18 +29,18 @@ unsafe impl GlobalAlloc for Counting {
     }
 
     #[inline]
-    unsafe fn dealloc(&self, place: *mut u8, layout: Layout) {
+    unsafe fn dealloc(&self, ptr: *mut u8, layout: Layout) {
         add(&LIVE_BYTES, (layout.size() as u64).wrapping_neg());
         // SAFETY: the caller upholds the contract of `GlobalAlloc`.
-        unsafe { System.dealloc(place, layout) }
+        unsafe { System.dealloc(ptr, layout) }
     }
 
     #[inline]
-    unsafe fn realloc(&self, place: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+    unsafe fn realloc(&self, ptr: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         add(&ALLOCATIONS, 1);
         add(&LIVE_BYTES, (size as u64).wrapping_sub(layout.size() as u64));
         // SAFETY: the caller upholds the contract of `GlobalAlloc`.
-        unsafe { System.realloc(place, layout, size) }
+        unsafe { System.realloc(ptr, layout, size) }
     }
 }
 

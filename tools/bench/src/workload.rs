@@ -108,8 +108,8 @@ fn check<C: Cluster>(cluster: &C, count: u64) {
 }
 
 fn propose_batch<C: Cluster>(cluster: &mut C, leader: usize, batch: u64, command: &mut [u8]) {
-    for place in 0..BATCH {
-        number(command, batch * BATCH + place);
+    for offset in 0..BATCH {
+        number(command, batch * BATCH + offset);
         cluster.propose(leader, command);
     }
 }

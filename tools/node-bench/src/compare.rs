@@ -109,14 +109,14 @@ pub(crate) fn builds(directory: &Path, rounds: usize, programs: &[&str]) -> std:
     );
     let row = |name: &str, value: &dyn Fn(&Result) -> f64| {
         print!("| {name} |");
-        for place in 0..systems.len() {
-            let mut values: Vec<_> = results.iter().map(|round| value(&round[place])).collect();
+        for position in 0..systems.len() {
+            let mut values: Vec<_> = results.iter().map(|round| value(&round[position])).collect();
             values.sort_by(f64::total_cmp);
             let [low, middle, high] = [1, 2, 3].map(|quarter| values[values.len() * quarter / 4]);
             let ratio = median(
                 results
                     .iter()
-                    .map(|round| value(&round[place]) / value(&round[programs.len()])),
+                    .map(|round| value(&round[position]) / value(&round[programs.len()])),
             );
             print!(" {middle:.0} ({low:.0} to {high:.0}), {ratio:.2} |");
         }
@@ -126,8 +126,8 @@ pub(crate) fn builds(directory: &Path, rounds: usize, programs: &[&str]) -> std:
     row("1 client: waits for a write", &|result| result.waits);
     row("writes of 256 clients", &|result| result.rate);
     row("µs of processor time for a write", &|result| result.processor);
-    for (place, load) in LOADS.iter().enumerate() {
-        row(load.name, &|result| result.rates[place]);
+    for (position, load) in LOADS.iter().enumerate() {
+        row(load.name, &|result| result.rates[position]);
     }
     Ok(())
 }
@@ -165,8 +165,8 @@ fn measure(
             // a short time, and starts with a different system.
             for clients in [1, CLIENTS] {
                 for turn in 0..running.len() {
-                    let place = (turn + round) % running.len();
-                    let (system, result) = (&running[place], &mut round_results[place]);
+                    let position = (turn + round) % running.len();
+                    let (system, result) = (&running[position], &mut round_results[position]);
                     if clients == 1 {
                         measure_latency(system, result).await?;
                     } else if !is_floor(system.kind) {
@@ -250,9 +250,9 @@ pub(crate) fn median(values: impl Iterator<Item = f64>) -> f64 {
 }
 
 fn print(rounds: &[Vec<Result>]) {
-    let place = |kind| SYSTEMS.iter().position(|other| *other == kind).unwrap_or(0);
-    let [floor, redis, ours, etcd] = [Kind::Floor, Kind::Redis, Kind::Raftarium, Kind::Etcd].map(place);
-    let replicated = place(Kind::ReplicatedFloor);
+    let position_of = |kind| SYSTEMS.iter().position(|other| *other == kind).unwrap_or(0);
+    let [floor, redis, ours, etcd] = [Kind::Floor, Kind::Redis, Kind::Raftarium, Kind::Etcd].map(position_of);
+    let replicated = position_of(Kind::ReplicatedFloor);
     // Ratios between systems are calculated for each round, because other programs may have slowed down the
     // machine in some rounds. The table shows the median ratio.
     let median = |value: &dyn Fn(&Vec<Result>) -> f64| median(rounds.iter().map(value));
@@ -289,8 +289,8 @@ fn print(rounds: &[Vec<Result>]) {
     let to_floor = median(&|round| round[ours].latency / round[replicated].latency);
     println!("\nOne write takes {to_floor:.2} times as long as on three bare servers.\n");
     println!("| per second | Raftarium | Redis | etcd | ratio to Redis |\n|---|---:|---:|---:|---:|");
-    for (place, Load { name, .. }) in LOADS.iter().enumerate() {
-        let rate = |result: &Result| result.rates[place];
+    for (position, Load { name, .. }) in LOADS.iter().enumerate() {
+        let rate = |result: &Result| result.rates[position];
         let ratio = median(&|round| rate(&round[ours]) / rate(&round[redis]));
         let [ours, redis, etcd] = [ours, redis, etcd].map(|system| median(&|round| rate(&round[system])));
         let etcd = if etcd > 0.0 {

@@ -43,8 +43,8 @@ impl Measured {
 
     /// Returns the latency that `percent` percent of the requests do not exceed. 50 gives the median.
     pub(crate) fn latency(&self, percent: usize) -> Duration {
-        let place = (self.latencies.len() * percent / 100).min(self.latencies.len().saturating_sub(1));
-        self.latencies.get(place).copied().unwrap_or_default()
+        let position = (self.latencies.len() * percent / 100).min(self.latencies.len().saturating_sub(1));
+        self.latencies.get(position).copied().unwrap_or_default()
     }
 }
 

@@ -27,8 +27,8 @@ const fn ticks(count: u64) -> Micros {
     Micros(count * TICK.0)
 }
 
-fn name(place: usize) -> NodeId {
-    NodeId(u32::try_from(place + 1).unwrap_or(u32::MAX))
+fn name(position: usize) -> NodeId {
+    NodeId(u32::try_from(position + 1).unwrap_or(u32::MAX))
 }
 
 fn place(name: NodeId) -> usize {
