@@ -71,10 +71,10 @@
       const region = document.querySelector("[data-crash]");
       if (!region) return;
       const put = (name, words) => {
-        const place = region.querySelector(`[data-crash-${name}]`);
-        if (place && words) place.textContent = say(words);
+        const element = region.querySelector(`[data-crash-${name}]`);
+        if (element && words) element.textContent = say(words);
       };
-      for (const place of region.querySelectorAll("h1, button, a, summary")) place.textContent = say(place.textContent);
+      for (const element of region.querySelectorAll("h1, button, a, summary")) element.textContent = say(element.textContent);
       put("title", title);
       put("text", text);
       put("report", [report || text, navigator.userAgent, location.href].join("\n\n"));

@@ -19,7 +19,7 @@ async function grown(lab: Lab): Promise<void> {
   await lab.leader();
   await lab.pause();
   await lab.dragTimeTo(0.3);
-  await lab.tell("B", "stop");
+  await lab.nodeCommand("B", "stop");
   await expect(lanes(lab)).toHaveCount(1);
 }
 
@@ -121,7 +121,7 @@ for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }])
 
 test("a page that is too busy to handle its messages still saves its run when it closes", async ({ lab, page }) => {
   await lab.open({ seed: "7" });
-  await lab.tell("B", "stop");
+  await lab.nodeCommand("B", "stop");
   await expect(stopped(lab)).toHaveCount(1);
   await page.evaluate(async () => {
     // Every turn of yew now seems long, and the task in which it would continue never comes.
@@ -199,7 +199,7 @@ test("page works when browser storage is full or contains invalid data", async (
   await page.goto("./?speed=10");
   await expect(notice(lab)).toContainText("could not be restored");
   await lab.leader();
-  await lab.tell("B", "stop");
+  await lab.nodeCommand("B", "stop");
   await expect(stopped(lab)).toHaveCount(1);
   await expect(notice(lab)).toContainText("cannot store your run");
 });

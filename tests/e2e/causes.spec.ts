@@ -22,8 +22,8 @@ test("space-time diagram shows messages, events and the leader, and returns to t
   await expect(diagram(lab)).toBeVisible();
   for (let times = 0; times < 2; times++) await lab.command("spacetime-out").click();
   // Scroll back to the commit. How far back it is depends on the speed of the machine.
-  const place = await diagram(lab).boundingBox();
-  await page.mouse.move((place?.x ?? 0) + 200, (place?.y ?? 0) + 60);
+  const box = await diagram(lab).boundingBox();
+  await page.mouse.move((box?.x ?? 0) + 200, (box?.y ?? 0) + 60);
   await expect(async () => {
     await page.mouse.wheel(0, -140);
     expect(await dots(lab).count()).toBeGreaterThan(5);

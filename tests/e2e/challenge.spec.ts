@@ -25,7 +25,7 @@ test("solved challenge says what it teaches, and shows its moves in the list, wh
   await expect(page.locator('[data-dialog="challenges"]')).toHaveCount(0);
   expect(page.url()).toContain("#challenge/elect-c");
   await expect(page.locator(".course-caption")).toHaveText("Elect C: Make C the leader.");
-  await lab.tell("C", "time-out");
+  await lab.nodeCommand("C", "time-out");
   await expect(page.locator(".course")).toHaveAttribute("data-verdict", "solved");
   await expect(page.locator(".course-solved")).toContainText("Solved");
   await expect(page.locator(".course-caption")).toContainText("The node that times out first usually wins");

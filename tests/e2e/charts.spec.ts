@@ -70,8 +70,8 @@ test("the CSV export contains the numbers shown on the page", async ({ lab, page
     expect(new Set(of.map((row) => row[3]))).toEqual(new Set([unit]));
     const values = of.map((row) => Math.round(Number(row[2]) * (unit === "us" ? 1 : 1000)));
     const sorted = values.toSorted((a, b) => a - b);
-    const told = { count: values.length, latest: values.at(-1), worst: sorted.at(-1), median: sorted[Math.ceil(values.length / 2) - 1], ninety: sorted[Math.ceil(values.length * 0.9) - 1] };
-    for (const [which, value] of Object.entries(told)) expect(await number(lab, name, which), `${which} of ${name}`).toBe(value);
+    const expected = { count: values.length, latest: values.at(-1), worst: sorted.at(-1), median: sorted[Math.ceil(values.length / 2) - 1], ninety: sorted[Math.ceil(values.length * 0.9) - 1] };
+    for (const [which, value] of Object.entries(expected)) expect(await number(lab, name, which), `${which} of ${name}`).toBe(value);
   }
 });
 

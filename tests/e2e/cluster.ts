@@ -103,13 +103,13 @@ export class Cluster {
   }
 
   /** Selects a node and presses these shortcuts. */
-  async tell(node: string, ...keys: string[]): Promise<void> {
+  async selectAndPress(node: string, ...keys: string[]): Promise<void> {
     for (const key of [String(node.charCodeAt(0) - 64), ...keys]) await shortcut(this.lab.page, key);
   }
 
   /** Selects a node and returns a row of its inspector. */
   async row(node: string, name: string | RegExp): Promise<string | undefined> {
-    await this.tell(node);
+    await this.selectAndPress(node);
     await this.lab.page.evaluate(() => settled());
     const rows = this.lab.page.locator("[data-inspector] .rows > div", { has: this.lab.page.locator("dt", { hasText: name }) });
     return (await rows.locator("dd").allTextContents())[0];
@@ -122,7 +122,7 @@ export class Cluster {
 
   /** Restarts a node, and returns the election timeout that it draws. */
   async freshTimeout(node: string): Promise<number> {
-    await this.tell(node, "s", "s");
+    await this.selectAndPress(node, "s", "s");
     return this.electionTimer(node);
   }
 

@@ -67,15 +67,15 @@ async function inspectLink(page: Page): Promise<void> {
   await shows(page, '[data-command="link-latency"]');
 }
 
-async function inspectDials({ user, cluster, page }: Context, name: string): Promise<void> {
-  await cluster.tell(name);
+async function inspectSettings({ user, cluster, page }: Context, name: string): Promise<void> {
+  await cluster.selectAndPress(name);
   if ((await page.locator('[data-more="dials"][open]').count()) === 0) await user.press("more-dials");
 }
 
 /** Goes back to the election and stops C there, which starts a second branch. */
 async function branch({ cluster, page }: Context): Promise<void> {
   await keys(page, "[");
-  await cluster.tell("C", "s");
+  await cluster.selectAndPress("C", "s");
   await shows(page, node("C", STOPPED));
 }
 
@@ -113,7 +113,7 @@ function linkSliders(prefix: string, labels: RegExp): Checks {
 function nodeSliders(prefix: string): Checks {
   const slide = async (context: Context, of: string, name: string, value: number) => {
     if (!prefix) return inSettings(context.page, () => context.user.slide(name, value));
-    await inspectDials(context, of);
+    await inspectSettings(context, of);
     return context.user.slide(prefix + name, value);
   };
   return {
@@ -147,13 +147,13 @@ function rules(prefix: string): Checks {
   return {
     [`${prefix}pre-vote`]: async (context) => {
       await toggle(context, "pre-vote");
-      await context.cluster.tell("A", "s");
+      await context.cluster.selectAndPress("A", "s");
       const [first] = await context.cluster.run(400, /vote/, '.message[data-message][aria-label*="vote"]');
       expect(first?.label).toMatch(/^vote request/);
     },
     [`${prefix}check-quorum`]: async (context) => {
       await toggle(context, "check-quorum");
-      for (const follower of ["B", "C"]) await context.cluster.tell(follower, "s");
+      for (const follower of ["B", "C"]) await context.cluster.selectAndPress(follower, "s");
       await context.cluster.run(350);
       await shows(context.page, node("A", LEADS));
     },
@@ -221,33 +221,33 @@ const AREAS: Record<string, Checks> = {
   "disk, clock and timeouts of a node": {
     ...nodeSliders("node-"),
     "more-dials clock-rate": async (context) => {
-      await inspectDials(context, "A");
+      await inspectSettings(context, "A");
       await context.user.slide("clock-rate", 200);
       near(await context.cluster.heartbeatInterval(60), 25, 1);
     },
     "jump-clock jump-clock-more": async (context) => {
       const { user, cluster } = context;
       const before = await cluster.electionTimer("B");
-      await inspectDials(context, "B");
+      await inspectSettings(context, "B");
       await user.press("jump-clock");
       expect(await cluster.electionTimer("B")).toBe(before - 50);
       await user.press("jump-clock-more");
       expect(await cluster.run(5, /pre-vote.* from B/)).toHaveLength(2);
     },
     "stall-disk unstall-disk": async (context) => {
-      await inspectDials(context, "B");
+      await inspectSettings(context, "B");
       await context.user.press("stall-disk");
       expect((await context.cluster.writeTimes(60)).map(Number.isFinite)).toEqual([false, true]);
       await context.user.press("unstall-disk");
       expect(await context.cluster.run(10, /^append confirmation from B/)).toHaveLength(1);
     },
     "fail-disk": async (context) => {
-      await inspectDials(context, "B");
+      await inspectSettings(context, "B");
       await context.user.press("fail-disk");
       expect(await context.cluster.run(45, /from B/)).toHaveLength(0);
     },
     "tear-write": async (context) => {
-      await inspectDials(context, "B");
+      await inspectSettings(context, "B");
       await context.user.press("stall-disk");
       await context.cluster.writeTimes(60);
       await context.user.press("tear-write");
@@ -323,7 +323,7 @@ const AREAS: Record<string, Checks> = {
       await shows(page, "dialog", 0);
     },
     "reset new-seed start-fresh": async ({ user, cluster, page }) => {
-      await cluster.tell("B", "s");
+      await cluster.selectAndPress("B", "s");
       await user.press("reset");
       expect(await cluster.recording()).toMatchObject({ seed: expect.stringMatching(/^0*2a$/), actions: [] });
       await user.press("new-seed");
@@ -350,19 +350,19 @@ const AREAS: Record<string, Checks> = {
       expect(await cluster.run(80, /from B/)).not.toHaveLength(0);
     },
     "pause-node resume-node": async ({ user, cluster }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("pause-node");
       expect(await cluster.run(45, /from B/)).toHaveLength(0);
       await user.press("resume-node");
       expect(await cluster.run(50, /from B/)).not.toHaveLength(0);
     },
     "time-out": async ({ user, cluster }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("time-out");
       expect(await cluster.run(5, /vote.* from B/)).toHaveLength(2);
     },
     "more-actions suspend unsuspend forget-leader shut-down wipe-disk": async ({ user, cluster, page }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("more-actions");
       await user.press("suspend");
       expect(await cluster.run(45, /from B/)).toHaveLength(0);
@@ -376,7 +376,7 @@ const AREAS: Record<string, Checks> = {
       expect(await cluster.row("B", "currentTerm")).toBe("0");
     },
     "take-snapshot compact": async ({ user, cluster }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("more-actions");
       await user.press("take-snapshot");
       await cluster.run(20);
@@ -397,7 +397,7 @@ const AREAS: Record<string, Checks> = {
 
   members: {
     "make-leader hand-over": async ({ user, cluster }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("make-leader");
       await cluster.reaches(node("B", LEADS));
       await cluster.run(50);
@@ -407,7 +407,7 @@ const AREAS: Record<string, Checks> = {
     "add-node add-learner promote demote remove": async ({ user, cluster, page }) => {
       await user.press("add-node");
       await shows(page, "[data-node]", 4);
-      await cluster.tell("D");
+      await cluster.selectAndPress("D");
       for (const [name, member] of [["add-learner", "learner"], ["promote", "voter"], ["demote", "learner"], ["remove", "outside"]] as const) {
         await cluster.reaches(`[data-inspector] [data-command="${name}"]:enabled`);
         await user.press(name);
@@ -463,7 +463,7 @@ const AREAS: Record<string, Checks> = {
     "stage:message duplicate-message drop-message": async ({ user, cluster, lab, page }) => {
       // A heartbeat cannot be clicked.
       const vote = '[data-message][aria-label*="vote"][aria-label*="B to C"]';
-      await cluster.tell("B", "t");
+      await cluster.selectAndPress("B", "t");
       await lab.playFor(8);
       await user.press("stage:message", vote);
       await user.press("duplicate-message");
@@ -523,7 +523,7 @@ const AREAS: Record<string, Checks> = {
       expect(await after("message-back")).toBe(STEADY_AT);
     },
     "election-back election-forth commit-back commit-forth action-back action-forth": async ({ user, cluster, page }) => {
-      await cluster.tell("C", "s", "Escape");
+      await cluster.selectAndPress("C", "s", "Escape");
       await cluster.run(10);
       for (const [kind, back, forth] of [["election", 262, 182], ["commit", 303, 303], ["action", STEADY_AT, STEADY_AT]] as const) {
         await keys(page, "End");
@@ -759,7 +759,7 @@ const AREAS: Record<string, Checks> = {
     },
     "recent-runs recent-open recent-forget forget-all": async ({ user, cluster, page }) => {
       for (let runs = 0; runs < 3; runs++) {
-        await cluster.tell("B", "s");
+        await cluster.selectAndPress("B", "s");
         await user.press("start-fresh");
         await shows(page, `[data-node]${STOPPED}`, 0);
       }
@@ -828,7 +828,7 @@ const AREAS: Record<string, Checks> = {
       await shows(page, "#stage :focus");
     },
     "palette field:palette palette-hit menu-item": async ({ user, cluster, page }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("palette");
       await user.write("field:palette", "stop");
       await user.operate("field:palette", { mouse: () => user.press("palette-hit"), keys: () => page.keyboard.press("Enter") });
@@ -849,7 +849,7 @@ const AREAS: Record<string, Checks> = {
       await shows(page, "[data-settings]");
     },
     "keys letters": async ({ user, cluster, page }) => {
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("keys");
       await user.press("letters");
       await closeDialog(page);
@@ -922,7 +922,7 @@ const AREAS: Record<string, Checks> = {
       await user.press("challenges");
       await user.press("challenge");
       await shows(page, '[data-verdict="open"]');
-      await cluster.tell("B", "s");
+      await cluster.selectAndPress("B", "s");
       await shows(page, node("B", STOPPED));
       await shows(page, PLAYING);
       await user.press("course-again");
@@ -994,7 +994,7 @@ const AREAS: Record<string, Checks> = {
       await shows(page, "[data-sheet] [data-feed]");
       await user.press("close-panel");
       await shows(page, "[data-sheet]", 0);
-      await cluster.tell("B");
+      await cluster.selectAndPress("B");
       await user.press("sheet-inspector");
       await says(page, "[data-sheet] [data-inspector] .standing", "follower");
     },

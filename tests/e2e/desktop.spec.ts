@@ -102,7 +102,7 @@ test("notice after copying a link names the branches that it does not include", 
   await page.addInitScript(() => Object.defineProperty(navigator, "clipboard", { value: { writeText: async () => {} } }));
   await held(lab);
   await page.locator("body").press("ArrowLeft");
-  await lab.tell("B", "stop");
+  await lab.nodeCommand("B", "stop");
   await lab.command("share").click();
   await expect(page.locator("[data-one-branch]")).toContainText("includes only this branch");
   await page.screenshot({ path: "results/screens/desk-share.png" });
@@ -175,7 +175,7 @@ test.describe("on a large window", () => {
   test("two stages side by side use the available height", long, async ({ lab, page }) => {
     await held(lab);
     await page.locator("body").press("ArrowLeft");
-    await lab.tell("B", "stop");
+    await lab.nodeCommand("B", "stop");
     await lab.choose("compare");
     for (const side of ["current", "other"]) {
       const stage = await page.locator(`[data-side="${side}"] .stage-host`).boundingBox();

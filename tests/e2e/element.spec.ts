@@ -11,10 +11,10 @@ const TYPES: Record<string, string> = { html: "text/html", js: "text/javascript"
 async function open(page: Page, name: string, allowed?: Promise<void>): Promise<string[]> {
   const requested: string[] = [];
   await page.route("**/{element,examples}/**", async (route) => {
-    const [folder, file] = /\/(element|examples)\/(.*)$/.exec(new URL(route.request().url()).pathname)!.slice(1);
+    const [directory, file] = /\/(element|examples)\/(.*)$/.exec(new URL(route.request().url()).pathname)!.slice(1);
     requested.push(file!);
-    if (folder === "element") await allowed;
-    const path = new URL(folder === "element" ? `package/${file}` : `web/element/examples/${file}`, ROOT);
+    if (directory === "element") await allowed;
+    const path = new URL(directory === "element" ? `package/${file}` : `web/element/examples/${file}`, ROOT);
     return route.fulfill({ body: readFileSync(path), contentType: TYPES[file!.split(".").at(-1)!] });
   });
   await page.goto(`./examples/${name}`, { waitUntil: allowed ? "commit" : "load" });

@@ -151,13 +151,13 @@ for (const size of [{ width: 640, height: 400 }, { width: 320, height: 240 }]) {
           (element) => element.textContent !== "" || element instanceof SVGGeometryElement || element.matches(".embed-bar > *"),
         );
         // Line height differs between browsers, so measure only the letters, which are centered in the line.
-        const letters = (element: Element) => {
+        const textBox = (element: Element) => {
           const { x, y, width, height } = element.getBoundingClientRect();
           const air = element instanceof SVGTextElement ? Math.max(0, height - Number.parseFloat(getComputedStyle(element).fontSize)) : 0;
           return new DOMRect(x, y + air / 2, width, height - air);
         };
         const boxes = visible
-          .map((element) => ({ name: `${element.getAttribute("class")} ${element.textContent}`.slice(0, 40), box: letters(element) }))
+          .map((element) => ({ name: `${element.getAttribute("class")} ${element.textContent}`.slice(0, 40), box: textBox(element) }))
           .filter(({ box }) => box.width > 1 && box.height > 1);
         const faults = boxes
           .filter(({ box }) => box.left < 0 || box.top < 0 || box.right > innerWidth || box.bottom > innerHeight)
@@ -202,16 +202,16 @@ const listening = (query: string) => `<!doctype html><meta charset="utf-8"><body
   window.say = (message) => document.querySelector("iframe").contentWindow.postMessage(message, "*");
 </script>`;
 
-const told = (lab: Lab, kind: string) =>
+const received = (lab: Lab, kind: string) =>
   lab.page.evaluate((kind) => (window as unknown as { told: Told[] }).told.filter((each) => each.raftarium === kind), kind);
 const say = (lab: Lab, message: unknown) =>
   lab.page.evaluate((message) => (window as unknown as { say(message: unknown): void }).say(message), message);
-const latest = async (lab: Lab) => (await told(lab, "state")).at(-1) ?? ({} as Told);
+const latest = async (lab: Lab) => (await received(lab, "state")).at(-1) ?? ({} as Told);
 
 test("host page can play, pause, seek and set the speed, and receives the state of the run", async ({ lab, page }) => {
   served = listening(`seed=7&speed=1&host=${around}`);
   await page.goto(around);
-  await expect.poll(() => told(lab, "ready")).toHaveLength(1);
+  await expect.poll(() => received(lab, "ready")).toHaveLength(1);
   await expect.poll(() => latest(lab)).toMatchObject({
     origin: new URL(frame("")).origin,
     playing: false,
@@ -239,25 +239,25 @@ test("host page can play, pause, seek and set the speed, and receives the state 
   await expect.poll(() => latest(lab)).toMatchObject({ speed: "1/2" });
 
   // A paused frame sends its state only on request.
-  const before = (await told(lab, "state")).length;
+  const before = (await received(lab, "state")).length;
   await page.waitForTimeout(400);
-  expect(await told(lab, "state")).toHaveLength(before);
+  expect(await received(lab, "state")).toHaveLength(before);
   await say(lab, { raftarium: "state" });
-  await expect.poll(() => told(lab, "state")).toHaveLength(before + 1);
-  expect(await told(lab, "error")).toEqual([]);
+  await expect.poll(() => received(lab, "state")).toHaveLength(before + 1);
+  expect(await received(lab, "error")).toEqual([]);
 });
 
 test("frame sends its state at most about ten times a second, however often the run changes", long, async ({ lab, page }) => {
   served = listening(`seed=7&speed=1&autoplay=1&host=${around}`);
   await page.goto(around);
-  await expect.poll(() => told(lab, "ready")).toHaveLength(1);
+  await expect.poll(() => received(lab, "ready")).toHaveLength(1);
   await page.evaluate(async () => {
     for (let millis = 0; millis < 100; millis++) {
       (window as unknown as { say(message: unknown): void }).say({ raftarium: "seek", millis });
       await new Promise((done) => setTimeout(done, 10));
     }
   });
-  const states = await told(lab, "state");
+  const states = await received(lab, "state");
   const seconds = ((states.at(-1)?.at as number) - (states[0]?.at as number)) / 1_000;
   expect(states.length).toBeGreaterThan(3);
   expect(states.length / seconds).toBeLessThan(12);
@@ -266,8 +266,8 @@ test("frame sends its state at most about ten times a second, however often the 
 test("frame answers an invalid message with an error and does not change", async ({ lab, page }) => {
   served = listening(`seed=7&speed=1&lang=en&host=${around}`);
   await page.goto(around);
-  await expect.poll(() => told(lab, "ready")).toHaveLength(1);
-  const before = (await told(lab, "state")).length;
+  await expect.poll(() => received(lab, "ready")).toHaveLength(1);
+  const before = (await received(lab, "state")).length;
   const wrong: [unknown, string][] = [
     [null, "no-message"],
     ["play", "no-message"],
@@ -292,10 +292,10 @@ test("frame answers an invalid message with an error and does not change", async
   for (const [message] of wrong) await say(lab, message);
   // The frame does not reply to errors.
   await say(lab, { raftarium: "error", code: "no-message" });
-  await expect.poll(async () => (await told(lab, "error")).map(({ code }) => code)).toEqual(wrong.map(([, code]) => code));
-  expect((await told(lab, "error"))[6]?.says).toBe("Unknown message “explode”. Use play, pause, seek, speed or state.");
-  expect((await told(lab, "error"))[7]?.says).not.toContain("x".repeat(100));
-  expect(await told(lab, "state")).toHaveLength(before);
+  await expect.poll(async () => (await received(lab, "error")).map(({ code }) => code)).toEqual(wrong.map(([, code]) => code));
+  expect((await received(lab, "error"))[6]?.says).toBe("Unknown message “explode”. Use play, pause, seek, speed or state.");
+  expect((await received(lab, "error"))[7]?.says).not.toContain("x".repeat(100));
+  expect(await received(lab, "state")).toHaveLength(before);
   await say(lab, { raftarium: "play" });
   await expect.poll(async () => (await latest(lab)).playing).toBe(true);
 });
@@ -314,7 +314,7 @@ test("frame exchanges messages only with its parent window, and only if its orig
   // A second frame in the host page is not the parent window, so its messages are ignored.
   served = listening(`seed=7&speed=1&host=${around}`);
   await page.goto(around);
-  await expect.poll(() => told(lab, "ready")).toHaveLength(1);
+  await expect.poll(() => received(lab, "ready")).toHaveLength(1);
   await page.evaluate(() => {
     const other = document.createElement("iframe");
     other.srcdoc = `<script>parent.frames[0].postMessage({ raftarium: "play" }, "*")</${"script"}>`;

@@ -17,7 +17,7 @@ async function saved(lab: Lab): Promise<Recording> {
   return JSON.parse(bytes.toString()) as Recording;
 }
 
-const deeds = async (lab: Lab) => (await saved(lab)).actions.map(({ action }) => action.do);
+const actionKinds = async (lab: Lab) => (await saved(lab)).actions.map(({ action }) => action.do);
 const inspector = (lab: Lab) => lab.page.locator("[data-inspector]");
 const card = (lab: Lab) => lab.page.locator('[data-card="message"]');
 const messages = (lab: Lab) => lab.page.locator("[data-message]:not(.lost)");
@@ -121,7 +121,7 @@ test("messages can be selected, delayed, duplicated, delivered and dropped with 
   for (const key of ["h", "u", "g"]) await page.keyboard.press(key);
   await page.keyboard.press("j");
   await page.keyboard.press("x");
-  expect((await deeds(lab)).slice(-4)).toEqual(["delay_message", "duplicate_message", "deliver_message", "drop_message"]);
+  expect((await actionKinds(lab)).slice(-4)).toEqual(["delay_message", "duplicate_message", "deliver_message", "drop_message"]);
 });
 
 test.describe("by touch", () => {
@@ -188,7 +188,7 @@ test("disk, clock and election timeout of a node can be set in its inspector", l
   await lab.command("jump-clock").click();
   await turn(lab, "node-timeout-min", 400);
   expect(await findings(lab)).toEqual([]);
-  expect(await deeds(lab)).toEqual(["set_disk", "stall_disk", "unstall_disk", "set_clock", "jump_clock", "set_timing"]);
+  expect(await actionKinds(lab)).toEqual(["set_disk", "stall_disk", "unstall_disk", "set_clock", "jump_clock", "set_timing"]);
 });
 
 test("every slider in the settings has a name for screen readers", async ({ lab, page }) => {
@@ -211,7 +211,7 @@ test("network preset sets all links and disks, and the cluster still elects a le
   await page.keyboard.press("Escape");
   await lab.command("play").click();
   await lab.leader();
-  expect(new Set(await deeds(lab))).toEqual(new Set(["set_all_links", "set_disk", "set_timing"]));
+  expect(new Set(await actionKinds(lab))).toEqual(new Set(["set_all_links", "set_disk", "set_timing"]));
 });
 
 test("election timers can be spread, aligned and reset", long, async ({ lab, page }) => {
@@ -225,13 +225,13 @@ test("election timers can be spread, aligned and reset", long, async ({ lab, pag
   await expect(lab.command("usual-timers")).toBeDisabled();
   await page.keyboard.press("Escape");
   await expect(page.locator("dialog")).toHaveCount(0);
-  expect(await deeds(lab)).toHaveLength(15);
+  expect(await actionKinds(lab)).toHaveLength(15);
 });
 
 test("one click replays the same seed and actions with pre-vote off", long, async ({ lab, page }) => {
   await lab.open({ seed: "2a", speed: "1" });
   const leader = await lab.leader();
-  await lab.tell(leader, "stop");
+  await lab.nodeCommand(leader, "stop");
   await lab.pause();
   const before = await saved(lab);
   const clock = await page.locator("[data-clock]").first().textContent();

@@ -8,7 +8,7 @@ const invitation = (lab: Lab) => lab.page.locator("[data-invitation]");
 const app = (lab: Lab) => lab.page.locator(".app");
 
 /** The boxes that must stay in place during the opening. */
-const places = (lab: Lab) => Promise.all(["#stage", "[data-caption]", '[data-door="tour"]'].map((one) => lab.page.locator(one).boundingBox()));
+const boundingBoxes = (lab: Lab) => Promise.all(["#stage", "[data-caption]", '[data-door="tour"]'].map((one) => lab.page.locator(one).boundingBox()));
 
 /** Pauses in the frame that shows the first invitation, before the page accepts it itself. */
 const pauseWhenInvited = (lab: Lab) =>
@@ -24,8 +24,8 @@ const controls = (lab: Lab) =>
     return [...all]
       .filter((one) => {
         const { left, right, top, bottom, width, height } = one.getBoundingClientRect();
-        const inSight = width > 1 && height > 1 && right > 0 && bottom > 0 && left < innerWidth && top < innerHeight;
-        return inSight && one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest("svg.stage-svg, .story");
+        const inViewport = width > 1 && height > 1 && right > 0 && bottom > 0 && left < innerWidth && top < innerHeight;
+        return inViewport && one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest("svg.stage-svg, .story");
       })
       .map((one) => (one.getAttribute("aria-label") ?? one.textContent ?? "").trim().slice(0, 30) || one.outerHTML.slice(0, 80));
   });
@@ -41,19 +41,19 @@ for (const [width, height] of [[1280, 720], [390, 844]] as const)
     expect.soft(first.length, `at first: ${first.join(", ")}`).toBeLessThanOrEqual(CONTROLS_MAX);
     await expect(page.locator("[data-headline]")).toBeVisible();
     await expect(page.locator(".aside")).toHaveCount(0);
-    const before = await places(lab);
+    const before = await boundingBoxes(lab);
     // Not faster, because a slow machine could miss the invitation.
     await lab.faster(1);
     await pauseWhenInvited(lab);
     await page.screenshot({ path: `results/screens/first-${width}.png` });
     const then = await controls(lab);
     expect.soft(then.length, `when invited: ${then.join(", ")}`).toBeLessThanOrEqual(CONTROLS_MAX);
-    expect(await places(lab)).toEqual(before);
+    expect(await boundingBoxes(lab)).toEqual(before);
     const [stage, invited] = [await page.locator("#stage").boundingBox(), await invitation(lab).boundingBox()];
     expect(invited!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
     await lab.command("try-stop").click();
     await expect(page.locator('[data-node][data-state="stopped"]')).toHaveCount(1);
-    expect(await places(lab)).toEqual(before);
+    expect(await boundingBoxes(lab)).toEqual(before);
     expect(await findings(lab)).toEqual([]);
   });
 

@@ -47,8 +47,8 @@ export async function frameCost(page: Page, what: string): Promise<number> {
   // Other load only makes a round slower, so the minimum is the best estimate.
   const least = (each: "page" | "plain") => Math.min(...rounds.map((round) => round[each]));
   const cost = least("page") / least("plain");
-  const told = rounds.map(({ page, plain }) => `${page.toFixed(2)}/${plain.toFixed(2)}`).join(", ");
-  console.log(`    ${what}: ${least("page").toFixed(2)} ms of thread time a frame, ${cost.toFixed(2)} plain frames (${told})`);
+  const summary = rounds.map(({ page, plain }) => `${page.toFixed(2)}/${plain.toFixed(2)}`).join(", ");
+  console.log(`    ${what}: ${least("page").toFixed(2)} ms of thread time a frame, ${cost.toFixed(2)} plain frames (${summary})`);
   return cost;
 }
 

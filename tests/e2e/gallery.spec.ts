@@ -90,7 +90,7 @@ test("Back goes from a card's run to the gallery, and from there to the unchange
   await lab.leader();
   await lab.submit("set x 5");
   await lab.pause();
-  const told = await page.locator("[data-clock]").first().textContent();
+  const clockText = await page.locator("[data-clock]").first().textContent();
   for (const leave of [() => page.goBack(), () => page.keyboard.press("Escape")]) {
     await page.locator('[data-place="gallery"]').click();
     await page.locator('[data-card="double-vote"]').click();
@@ -101,7 +101,7 @@ test("Back goes from a card's run to the gallery, and from there to the unchange
     await expect(list(lab)).toHaveCount(0);
     await expect(panel(lab)).toHaveCount(0);
     expect(page.url()).not.toContain("#");
-    await expect(page.locator("[data-clock]").first()).toHaveText(told!);
+    await expect(page.locator("[data-clock]").first()).toHaveText(clockText!);
   }
 });
 

@@ -15,7 +15,7 @@ test("the stage shows five nodes and their ten links", long, async ({ lab, page 
 test("another node becomes leader after the leader stops", long, async ({ lab }) => {
   await lab.open({ speed: "1" });
   const first = await lab.leader();
-  await lab.tell(first, "stop");
+  await lab.nodeCommand(first, "stop");
   await expect(lab.node(first)).toHaveAttribute("data-state", "stopped");
   await expect.poll(async () => (await lab.inRole("leader"))[0], { timeout: 20_000 }).toMatch(/^[A-Z]$/);
   expect((await lab.inRole("leader"))[0]).not.toBe(first);
@@ -26,7 +26,7 @@ test("no node becomes leader while three of five are stopped, and the page says 
   const leader = await lab.leader();
   const others = ["A", "B", "C", "D", "E"].filter((name) => name !== leader);
   for (const name of [others[0], others[1], leader]) {
-    await lab.tell(name, "stop");
+    await lab.nodeCommand(name, "stop");
     await expect(lab.node(name)).toHaveAttribute("data-state", "stopped");
   }
   await page.waitForTimeout(4_000);
@@ -37,9 +37,9 @@ test("no node becomes leader while three of five are stopped, and the page says 
 test("a stopped node can be restarted", long, async ({ lab }) => {
   await lab.open({ speed: "1" });
   await lab.leader();
-  await lab.tell("B", "stop");
+  await lab.nodeCommand("B", "stop");
   await expect(lab.node("B")).toHaveAttribute("data-state", "stopped");
-  await lab.tell("B", "restart");
+  await lab.nodeCommand("B", "restart");
   await expect(lab.node("B")).toHaveAttribute("data-state", "running");
 });
 

@@ -128,14 +128,14 @@ export class Lab {
   }
 
   /** Runs a command from the menu of a node. */
-  async tell(node: string, command: string): Promise<void> {
+  async nodeCommand(node: string, command: string): Promise<void> {
     await this.openMenu(node);
     await this.actions().locator(`[data-command="${command}"]`).click();
   }
 
   /** Shows the details of a node: in the side panel, or on a phone in a sheet. */
   async inspect(node: string): Promise<void> {
-    await this.tell(node, "details");
+    await this.nodeCommand(node, "details");
     await expect(this.page.locator("[data-inspector]")).toBeVisible();
   }
 

@@ -24,7 +24,7 @@ const notice = (lab: Lab) => lab.page.locator("[data-notice]");
 async function arrange(lab: Lab): Promise<void> {
   await lab.open({ seed: "2a", speed: "1" });
   const leader = await lab.leader();
-  await lab.tell(leader, "stop");
+  await lab.nodeCommand(leader, "stop");
   await expect.poll(() => lab.inRole("leader"), { timeout: 20_000 }).not.toEqual([]);
   await lab.pause();
   await lab.page.keyboard.press("Escape");
@@ -226,16 +226,16 @@ test("a run that is too long for a link is offered as a file", { tag: ["@chromiu
 const broken = () => readFile(new URL("broken.json", import.meta.url), "utf8");
 
 /** Expects the run to be paused where a law breaks, and every part of the page to say so. */
-async function standsAtTheBrokenLaw(lab: Lab): Promise<void> {
+async function expectPausedAtViolation(lab: Lab): Promise<void> {
   await expect(lab.page.locator(".app")).toHaveAttribute("data-playing", "false");
   await expect(lab.page.locator('[data-command="tab-laws"]')).toHaveAccessibleName("1 invariant broken");
   expect(await clock(lab)).toBe("0.484 s");
   await expect(lab.page.locator("[data-feed] li").first()).toContainText("Leader Completeness is broken");
   await expect(lab.page.locator("[data-caption]")).toContainText("Leader Completeness is broken");
   await lab.command("tab-laws").click();
-  const law = lab.page.locator('[data-law="Leader Completeness"]');
-  await expect(law).toHaveAttribute("data-state", "broken");
-  await expect(law).toContainText("broken");
+  const invariant = lab.page.locator('[data-law="Leader Completeness"]');
+  await expect(invariant).toHaveAttribute("data-state", "broken");
+  await expect(invariant).toContainText("broken");
   await expect(lab.page.locator('[data-law][data-state="holds"]')).toHaveCount(13);
 }
 
@@ -244,13 +244,13 @@ test("a run that breaks a law opens at that event, from a file and from a link",
   await lab.open({ seed: "7", speed: "1" });
   await lab.leader();
   await drop(lab, [{ name: "broken.json", content: await broken() }]);
-  await standsAtTheBrokenLaw(lab);
+  await expectPausedAtViolation(lab);
   await lab.share("copy-link");
   await expect(notice(lab)).toContainText("copied");
   const link = await page.evaluate(() => navigator.clipboard.readText());
   await page.goto("about:blank");
   await page.goto(link);
-  await standsAtTheBrokenLaw(lab);
+  await expectPausedAtViolation(lab);
 });
 
 test("the flag on the timeline and the laws tab lead to the event that breaks a law", long, async ({ lab, page }) => {
@@ -284,14 +284,14 @@ test("the laws tab shows that all laws hold, with their sections of the paper", 
 });
 
 /** Reads a link from `tests/links`, with the results that are expected of it. */
-async function kept(name: string): Promise<Record<string, string>> {
+async function storedLink(name: string): Promise<Record<string, string>> {
   const text = await readFile(new URL(`../links/${name}.txt`, import.meta.url), "utf8");
   return Object.fromEntries(text.trim().split("\n").map((line) => line.split(/: (.*)/).slice(0, 2)));
 }
 
 test("stored links open the state they were made from, and incompatible ones are reported", async ({ lab, page }) => {
   const open = async (name: string) => {
-    const said = await kept(name);
+    const said = await storedLink(name);
     await page.goto("about:blank");
     await page.goto(`./#${said.link}`);
     await expect(lab.nodes().first()).toBeVisible();

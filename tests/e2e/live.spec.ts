@@ -133,7 +133,7 @@ test("stopped leader is replaced, and the user can go back and ask why", async (
   await page.keyboard.press("Escape");
 
   // While watching, an action starts a simulation.
-  await lab.tell(next, "stop");
+  await lab.nodeCommand(next, "stop");
   await expect(strip).toHaveAttribute("data-strip", "what-if");
   await expect(strip).toContainText("What if? Simulated from a real moment");
   await lab.command("go-live").click();
@@ -141,7 +141,7 @@ test("stopped leader is replaced, and the user can go back and ask why", async (
   await expect(lab.node(next)).toHaveAttribute("data-state", "running");
 
   await lab.command("act").click();
-  await lab.tell(leader, "restart");
+  await lab.nodeCommand(leader, "restart");
   await expect(lab.node(leader)).toHaveAttribute("data-state", "running");
   await page.reload();
   await expect(lab.command("watch")).toHaveAttribute("aria-pressed", "true");
@@ -152,10 +152,10 @@ test("paused node is marked, and cut links can be mended", async ({ lab, cluster
   const [follower, other] = await lab.inRole("follower");
   if (!follower || !other) throw new Error("there are two followers");
   await lab.command("act").press("Enter");
-  await lab.tell(follower, "pause-node");
+  await lab.nodeCommand(follower, "pause-node");
   await expect(lab.node(follower)).toHaveAttribute("data-absent", "true");
   await expect(page.locator("#stage")).toContainText(/silent for \d+ s/);
-  await lab.tell(follower, "resume-node");
+  await lab.nodeCommand(follower, "resume-node");
   await expect(lab.node(follower)).not.toHaveAttribute("data-absent", "true");
   const pair = [leader, other].sort().join("-");
   await lab.link(pair).press("Enter");
@@ -201,7 +201,7 @@ test("incident open shows the incident at once, also after a reload", async ({ l
     await expect(strip).toHaveAttribute("data-strip", "incident");
     const back = lab.command("to-incident");
     for (const goBack of [() => back.click(), () => back.press("Enter")]) {
-      await lab.tell(leader, "stop");
+      await lab.nodeCommand(leader, "stop");
       await expect(lab.node(leader)).toHaveAttribute("data-state", "stopped");
       await goBack();
       await expect(lab.node(leader)).toHaveAttribute("data-state", "running");

@@ -104,8 +104,8 @@ test("seeking in ten busy minutes is about as fast anywhere as at the start @chr
     near.push(await goTo((5 + (turn % 3)) / 997));
   }
   const [toFar, toNear] = [far, near].map((times) => times.toSorted((a, b) => a - b));
-  const told = (times: number[]) => `${times[20].toFixed(1)} ms, at worst ${times[39].toFixed(1)} ms`;
-  console.log(`    ten minutes with 16 commands a second, run whole: ${whole.toFixed(0)} ms; gone to: ${told(toFar)}; to their beginning: ${told(toNear)}`);
+  const format = (times: number[]) => `${times[20].toFixed(1)} ms, at worst ${times[39].toFixed(1)} ms`;
+  console.log(`    ten minutes with 16 commands a second, run whole: ${whole.toFixed(0)} ms; gone to: ${format(toFar)}; to their beginning: ${format(toNear)}`);
   expect(toFar[20]).toBeLessThan(toNear[20] * SEEK_TIMES_MAX);
 });
 
@@ -122,8 +122,8 @@ test("a log of ten thousand entries hardly slows down frames and answers @chromi
   await page.locator("body").press("End");
   await expect.poll(() => page.locator('[data-log="B"] [data-index]:not([data-quiet])').last().getAttribute("data-index").then(Number)).toBeGreaterThan(9_000);
   const far = await whyTimes(lab);
-  const told = (times: number[]) => times.map((time) => time.toFixed(1)).join(", ");
-  console.log(`    why, of ${ASKS.join(", ")}: ${told(near)} ms of thread time beside a short log, ${told(far)} beside a long one`);
+  const format = (times: number[]) => times.map((time) => time.toFixed(1)).join(", ");
+  console.log(`    why, of ${ASKS.join(", ")}: ${format(near)} ms of thread time beside a short log, ${format(far)} beside a long one`);
   for (const [at, ask] of ASKS.entries()) expect(far[at], `time to answer why, for ${ask}`).toBeLessThan((near[at] ?? 0) * WHY_TIMES_MAX);
   await lab.command("play").click();
   await page.waitForTimeout(1_000);
@@ -135,8 +135,8 @@ test("an hour of simulated time stays within the page's memory limit @chromium",
   await watchMemory(page);
   await openRun(lab, 60, 1);
   const { program, heap } = await memory(page);
-  const told = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`;
-  console.log(`    an hour with a command a second: ${told(program)} of the program, ${told(heap)} of the page's heap`);
+  const format = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`;
+  console.log(`    an hour with a command a second: ${format(program)} of the program, ${format(heap)} of the page's heap`);
   expect(program, "the program's memory was found").toBeGreaterThan(1e6);
   expect(program + heap).toBeLessThan(MEMORY_MAX);
 });

@@ -116,12 +116,12 @@ test("adding nodes rearranges the ring without overlaps, up to eleven nodes", lo
   await lab.open({ nodes: 7, speed: "1" });
   await lab.leader();
   await lab.pause();
-  const place = async () => (await lab.node("C").getAttribute("transform")) ?? "";
+  const position = async () => (await lab.node("C").getAttribute("transform")) ?? "";
   for (let count = 8; count <= 11; count++) {
-    const before = await place();
+    const before = await position();
     await addNode(lab);
     await expect(lab.nodes()).toHaveCount(count);
-    await expect.poll(place).not.toBe(before);
+    await expect.poll(position).not.toBe(before);
     await look(lab, `added-${count}`);
   }
   await expect(lab.command("add-node")).toBeDisabled();
@@ -164,7 +164,7 @@ test("a compacted log is shown as one block, and a node that lacks entries gets 
   const leader = await lab.leader();
   // Across the ring, so that the snapshot has room between the two nodes.
   const away = "CDEAB"["ABCDE".indexOf(leader)]!;
-  await lab.tell(away, "stop");
+  await lab.nodeCommand(away, "stop");
   for (const value of [1, 2, 3, 4]) await lab.submit(`set key${value} ${value}`, leader);
   await expect(lab.entry(leader, 5)).toHaveAttribute("data-status", "known");
   await inspect(lab, leader);
@@ -175,7 +175,7 @@ test("a compacted log is shown as one block, and a node that lacks entries gets 
   await expect(page.locator(`[data-log="${away}"] [data-snapshot]`)).toHaveCount(0);
   // Pause and step: the snapshot is in flight only briefly, and the next message reuses its element.
   await lab.pause();
-  await lab.tell(away, "restart");
+  await lab.nodeCommand(away, "restart");
   await lab.stepUntil(SNAPSHOT);
   // A message starts under its sender. Let it fly half the way, in slow motion.
   for (let presses = 0; presses < 6; presses++) await page.keyboard.press("-");
@@ -349,7 +349,7 @@ test("an empty command field sends its example, and a command can go to a chosen
   expect(await overlaps(lab)).toEqual([]);
   await lab.pause();
   const other = leader === "A" ? "B" : "A";
-  await lab.tell(other, "send-to");
+  await lab.nodeCommand(other, "send-to");
   await expect(form.locator('[data-field="command"]')).toBeFocused();
   await expect(form.locator('[data-field="node"]')).toHaveValue(other);
 });

@@ -66,7 +66,7 @@ test("the lab returns to a run that was started from a chapter's address", async
   await expect(course(lab)).toHaveCount(0);
   const seed = (await page.locator("[data-seed]").textContent()) ?? "";
   expect(seed).not.toBe("2a");
-  await lab.tell("B", "stop");
+  await lab.nodeCommand("B", "stop");
   await place(lab, "tour").click();
   await lab.command("chapters-continue").click();
   await expect(course(lab)).toHaveCount(1);

@@ -27,12 +27,12 @@ async function covered(lab: Lab): Promise<string[]> {
       // Elements with `visibility: hidden` count too: hiding them while a notice is shown is no better than covering them.
       const range = document.createRange();
       range.selectNodeContents(one);
-      const letters = one.matches("p, dt, dd, label, div") ? range.getBoundingClientRect() : one.getBoundingClientRect();
+      const textBox = one.matches("p, dt, dd, label, div") ? range.getBoundingClientRect() : one.getBoundingClientRect();
       // Content that is scrolled out of a dialog's view cannot be covered.
       const room = one.closest(".dialog-body")?.getBoundingClientRect();
-      const bottom = Math.min(letters.bottom, room?.bottom ?? letters.bottom);
-      const wide = Math.min(letters.right, box.right) - Math.max(letters.left, box.left);
-      const high = Math.min(bottom, box.bottom) - Math.max(letters.top, box.top);
+      const bottom = Math.min(textBox.bottom, room?.bottom ?? textBox.bottom);
+      const wide = Math.min(textBox.right, box.right) - Math.max(textBox.left, box.left);
+      const high = Math.min(bottom, box.bottom) - Math.max(textBox.top, box.top);
       if (wide > 1 && high > 1) found.push(`${one.getAttribute("class") ?? ""} “${(one.textContent ?? "").trim().slice(0, 24)}”`);
     }
     if (box.left < 0 || box.right > innerWidth || box.top < 0 || box.bottom > innerHeight) found.push("it leaves the window");
@@ -74,7 +74,7 @@ for (const [width, height] of [[1280, 720], [390, 844], [320, 568]] as const)
       await lab.timeline().scrollIntoViewIfNeeded();
       const time = (await lab.timeline().boundingBox())!;
       await page.mouse.click(time.x + time.width * 0.3, time.y + time.height / 2);
-      await lab.tell("B", "stop");
+      await lab.nodeCommand("B", "stop");
       await expect(page.locator("[data-notice] .notice-deeds")).toBeVisible();
       await look("branch");
       await page.locator('[data-notice] [data-command="compare"]').click();

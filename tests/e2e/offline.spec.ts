@@ -29,18 +29,18 @@ test("the page opens and runs offline after it was used once", async ({ lab, pag
 test("the offline cache contains only the files that the page needs", async ({ lab, page }) => {
   await lab.open();
   await ready(page);
-  const kept = await page.evaluate(async () => {
+  const cached = await page.evaluate(async () => {
     const names = await caches.keys();
     const keys = await (await caches.open(names[0])).keys();
     return { names, files: keys.map(({ url }) => new URL(url).pathname.split("/").pop()) };
   });
-  expect(kept.names).toHaveLength(1);
-  expect(kept.files).toContain("");
-  expect(kept.files).not.toContain("offline.js");
-  expect(kept.files).not.toContain("preview.png");
-  expect(kept.files.filter((name) => /\.woff2$/.test(name ?? ""))).toHaveLength(2);
+  expect(cached.names).toHaveLength(1);
+  expect(cached.files).toContain("");
+  expect(cached.files).not.toContain("offline.js");
+  expect(cached.files).not.toContain("preview.png");
+  expect(cached.files.filter((name) => /\.woff2$/.test(name ?? ""))).toHaveLength(2);
   // One for the page, and one for its worker.
-  expect(kept.files.filter((name) => /_bg\.wasm$/.test(name ?? ""))).toHaveLength(2);
+  expect(cached.files.filter((name) => /_bg\.wasm$/.test(name ?? ""))).toHaveLength(2);
 });
 
 /** Reads a file of the published page. */

@@ -12,10 +12,10 @@ const TYPES = { css: "text/css", html: "text/html", js: "text/javascript", svg: 
 
 /** Serves the page as most web hosts do: compressed. Returns its address. */
 async function serve() {
-  const folder = new URL(process.env.RAFTARIUM_FOLDER);
+  const directory = new URL(process.env.RAFTARIUM_FOLDER);
   const files = new Map();
-  for (const { name } of (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile())) {
-    const bytes = await readFile(new URL(name, folder));
+  for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((entry) => entry.isFile())) {
+    const bytes = await readFile(new URL(name, directory));
     const type = TYPES[name.split(".").at(-1)];
     const headers = type ? { "content-type": type, "content-encoding": "br" } : {};
     files.set(`/${name}`, { headers, body: type ? brotliCompressSync(bytes) : bytes });

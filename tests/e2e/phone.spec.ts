@@ -61,7 +61,7 @@ async function branched(lab: Lab, language: string, branches: number): Promise<v
   await lab.pause();
   for (const [at, node] of ["B", "C", "D"].slice(0, branches).entries()) {
     await seekTo(lab, 0.3 - at * 0.1);
-    await lab.tell(node, "stop");
+    await lab.nodeCommand(node, "stop");
     await expect(lab.page.locator("[data-lane]")).toHaveCount(Math.min(at + 1, 2));
     if (at + 1 < branches) await lab.page.keyboard.press("Escape");
   }

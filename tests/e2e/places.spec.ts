@@ -136,7 +136,7 @@ for (const colorScheme of ["light", "dark"] as const)
     const blank = async () => {
       const picture = (await page.screenshot()).toString("base64");
       return page.evaluate(async (picture) => {
-        const image = await createImageBitmap(new Blob([Uint8Array.from(atob(picture), (letter) => letter.charCodeAt(0))]));
+        const image = await createImageBitmap(new Blob([Uint8Array.from(atob(picture), (char) => char.charCodeAt(0))]));
         const canvas = document.createElement("canvas");
         [canvas.width, canvas.height] = [image.width, image.height];
         const brush = canvas.getContext("2d");

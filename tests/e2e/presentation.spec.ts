@@ -16,7 +16,7 @@ async function run(lab: Lab): Promise<string> {
   const leader = await lab.leader();
   await lab.submit("set x 1");
   await expect(lab.committed(leader).filter({ hasText: "x=1" }).first()).toBeVisible();
-  await lab.tell(leader, "stop");
+  await lab.nodeCommand(leader, "stop");
   await lab.pause();
   await press(lab, "Home");
   return leader;
@@ -41,8 +41,8 @@ test("a remote moves between stops in both directions, and Escape ends the prese
     expect(Number.parseFloat((await clock(lab)) ?? "")).toBeGreaterThanOrEqual(Number.parseFloat(before ?? ""));
   }
   await expect(page.locator("[data-notice]")).toContainText("last stop so far");
-  const told = stops.map((stop) => stop.caption).join("\n");
-  for (const what of ["is leader of term 1", "The client sends x=1", "x=1 is committed", "You stopped"]) expect(told).toContain(what);
+  const captions = stops.map((stop) => stop.caption).join("\n");
+  for (const what of ["is leader of term 1", "The client sends x=1", "x=1 is committed", "You stopped"]) expect(captions).toContain(what);
   await expect(lab.node(leader)).toHaveAttribute("data-state", "stopped");
   await page.screenshot({ path: "results/screens/slides-end.png" });
 

@@ -57,8 +57,8 @@ test("searching again finds a different run", longAlone, async ({ lab }) => {
   await lab.command("find-begin").click();
   await expect(state(lab)).not.toHaveAttribute("data-find", "found");
   await expect(state(lab)).toHaveAttribute("data-find", "found", { timeout: 50_000 });
-  const storm = (text: string | null) => /run ([0-9a-f]+)/.exec(text ?? "")?.[1];
-  expect(storm(await state(lab).textContent())).not.toBe(storm(first));
+  const runSeed = (text: string | null) => /run ([0-9a-f]+)/.exec(text ?? "")?.[1];
+  expect(runSeed(await state(lab).textContent())).not.toBe(runSeed(first));
 });
 
 test("a search shows its progress and stops immediately when cancelled", async ({ lab, page }) => {
@@ -155,7 +155,7 @@ test("a running search does not make frames slower @measure", async ({ lab, page
   const during = [await frameTime(page), await frameTime(page)];
   expect(await tried(lab)).toBeGreaterThan(0);
   const least = (costs: { each: number }[]) => Math.min(...costs.map(({ each }) => each));
-  const told = (costs: { each: number; drawn: number }[]) => costs.map(({ each, drawn }) => `${each.toFixed(2)} ms of ${drawn}`).join(", ");
-  console.log(`    without: ${told(without)}; during: ${told(during)}`);
+  const format = (costs: { each: number; drawn: number }[]) => costs.map(({ each, drawn }) => `${each.toFixed(2)} ms of ${drawn}`).join(", ");
+  console.log(`    without: ${format(without)}; during: ${format(during)}`);
   expect(least(during)).toBeLessThan(least(without) * 1.35 + 0.4);
 });

@@ -113,7 +113,7 @@ for (const theme of ["light", "dark"] as const) {
     const leader = await lab.leader();
     await page.keyboard.press(" ");
     await expect(page.locator(".app")).toHaveAttribute("data-playing", "false");
-    await lab.tell(leader, "stop");
+    await lab.nodeCommand(leader, "stop");
     await page.keyboard.press("Escape");
     // Wait for the colour transitions to end.
     await page.waitForFunction(() => document.getAnimations().length === 0);
@@ -157,7 +157,7 @@ async function played(lab: Lab, bytes: Buffer): Promise<{ width: number; height:
   const other = await lab.page.context().newPage();
   await other.setContent("<video muted></video>");
   const shown = await other.evaluate(async (base64) => {
-    const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+    const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
     const video = document.querySelector("video");
     if (!video) throw new Error("there is no video");
     const heard = (name: string) => new Promise((done) => video.addEventListener(name, done, { once: true }));

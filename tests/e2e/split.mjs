@@ -51,7 +51,7 @@ async function watch(page, until, part, latest = Infinity) {
     return [clock(), Array.from(new Uint8Array(globalThis.marks?.buffer ?? 0)), document.documentElement.outerHTML];
   }, until);
   if (clock > latest) return false;
-  for (const [place, mark] of called.entries()) parts[place] = Math.min(parts[place] ?? REST, mark ? part : REST);
+  for (const [index, mark] of called.entries()) parts[index] = Math.min(parts[index] ?? REST, mark ? part : REST);
   if (content.includes("\0")) throw new Error("a part of the program reads a text of a later part: see tools/splitter/src/data.rs");
   return true;
 }

@@ -7,7 +7,7 @@ async function eventful(lab: Lab): Promise<void> {
   const leader = await lab.leader();
   await lab.submit("set x 5", leader);
   await expect(lab.committed(leader).filter({ hasText: "x=5" }).first()).toBeVisible();
-  await lab.tell(leader === "B" ? "C" : "B", "stop");
+  await lab.nodeCommand(leader === "B" ? "C" : "B", "stop");
   await lab.pause();
 }
 
@@ -19,18 +19,18 @@ test("stepping by event and by message works in both directions", long, async ({
   // Start at a time that depends only on the seed: near the pause, two messages may arrive within one millisecond.
   await body.press("Home");
   for (let step = 0; step < 10; step++) await body.press(".");
-  const places: string[] = [await clock(lab)];
+  const times: string[] = [await clock(lab)];
   for (let step = 0; step < 3; step++) {
     await body.press(",");
-    places.push(await clock(lab));
+    times.push(await clock(lab));
   }
-  expect(new Set(places).size, places.join(" ")).toBe(4);
+  expect(new Set(times).size, times.join(" ")).toBe(4);
   await body.press(".");
   await body.press(".");
-  expect(await clock(lab)).toBe(places[1]);
+  expect(await clock(lab)).toBe(times[1]);
   await body.press("ArrowLeft");
   await body.press("ArrowRight");
-  expect(await clock(lab)).toBe(places[1]);
+  expect(await clock(lab)).toBe(times[1]);
 });
 
 test("jump commands go to the previous and the next election, commit and action", async ({ lab, page }) => {

@@ -151,7 +151,7 @@ test("returning to the tour lists all chapters and offers to continue at the las
 });
 
 /** The x and y positions of all nodes on the screen, in one flat list. */
-async function places(page: Page): Promise<number[]> {
+async function nodePositions(page: Page): Promise<number[]> {
   const discs = page.locator("[data-node] .disc");
   return discs.evaluateAll((discs) => discs.flatMap((disc) => {
     const { x, y } = disc.getBoundingClientRect();
@@ -181,14 +181,14 @@ for (const [name, viewport, lines] of [["desk", { width: 1280, height: 720 }, 2]
     await page.emulateMedia({ reducedMotion: "reduce" });
     await at(lab, "tour/elections/first");
     const button = () => page.locator(".course-buttons > :nth-child(2)").boundingBox();
-    const [nodes, middle] = [await places(page), await button()];
+    const [nodes, middle] = [await nodePositions(page), await button()];
     // One stop with a question, and one with an exercise.
     for (const [stop, command] of [["write/commit", "course-continue"], ["elections/stop-leader", "course-hint"]] as const) {
       await page.evaluate((stop) => void (location.hash = `tour/${stop}`), stop);
       await expect.poll(async () => (await where(lab)).slice(0, 2).join("/")).toBe(stop);
       for (const press of [true, false]) {
         expect(await button()).toEqual(middle);
-        for (const [at, place] of (await places(page)).entries()) expect(Math.abs(place - (nodes[at] ?? 0))).toBeLessThanOrEqual(2);
+        for (const [at, position] of (await nodePositions(page)).entries()) expect(Math.abs(position - (nodes[at] ?? 0))).toBeLessThanOrEqual(2);
         const { words, discs } = await boxes(lab);
         expect(collisions(words, words)).toEqual([]);
         const says = await page.locator(".course-caption").evaluate((caption) => caption.getBoundingClientRect().top);
@@ -352,9 +352,9 @@ test("the explanation of a word does not cover the caption", async ({ lab, page 
   for (let word = 0; word < (await words.count()); word += 1) {
     await words.nth(word).focus();
     const { told, said } = await words.nth(word).evaluate((word) => {
-      const told = getComputedStyle(word, "::after");
+      const tooltipStyle = getComputedStyle(word, "::after");
       const block = word.closest(".course-says")?.getBoundingClientRect();
-      return { told: (block?.bottom ?? 0) - Number.parseFloat(told.bottom), said: word.closest("p")?.getBoundingClientRect().top ?? 0 };
+      return { told: (block?.bottom ?? 0) - Number.parseFloat(tooltipStyle.bottom), said: word.closest("p")?.getBoundingClientRect().top ?? 0 };
     });
     expect(told).toBeLessThanOrEqual(said);
   }
@@ -409,7 +409,7 @@ test("a challenge can be solved, and the list of challenges then shows the best 
   expect(await findings(lab)).toEqual([]);
   await page.locator('[data-begin="elect-c"]').click();
   await expect(course(lab)).toHaveAttribute("data-verdict", "open");
-  await lab.tell("C", "time-out");
+  await lab.nodeCommand("C", "time-out");
   await expect(course(lab)).toHaveAttribute("data-verdict", "solved");
   await expect(page.locator('[data-node="C"]')).toHaveAttribute("data-role", "leader");
   expect(await findings(lab)).toEqual([]);
@@ -435,9 +435,9 @@ test("a challenge refuses actions that it does not allow, and names the allowed 
   expect(await findings(lab)).toEqual([]);
   // Closing the notice must not move the caption. The next allowed action closes the notice too.
   const caption = page.locator(".course-caption");
-  const place = await caption.boundingBox();
+  const box = await caption.boundingBox();
   await lab.command("dismiss").click();
-  expect(await caption.boundingBox()).toEqual(place);
+  expect(await caption.boundingBox()).toEqual(box);
   await page.keyboard.press("1");
   await page.keyboard.press("s");
   await expect(notice).toHaveCount(1);
@@ -552,13 +552,13 @@ test.describe("on a phone", () => {
 
   test("the continue button stays in place from stop to stop, and nothing is cut off", long, async ({ lab, page }) => {
     await at(lab, "tour/leader");
-    const place = async () => (await lab.command("course-continue").boundingBox())?.y ?? 0;
-    const first = await place();
+    const buttonTop = async () => (await lab.command("course-continue").boundingBox())?.y ?? 0;
+    const first = await buttonTop();
     for (let stop = 0; stop < 3; stop += 1) {
       const before = await where(lab);
       await tap(page, lab.command("course-continue"));
       await expect.poll(() => where(lab)).not.toEqual(before);
-      expect(Math.abs((await place()) - first)).toBeLessThan(2);
+      expect(Math.abs((await buttonTop()) - first)).toBeLessThan(2);
     }
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(PHONE.width);
     expect(await findings(lab)).toEqual([]);
