@@ -11,12 +11,12 @@ use raft::{Change, Micros, NodeId, Step};
 /// Describes an action.
 #[must_use]
 pub fn acted(action: &Action, language: Language) -> Description {
-    let (what, says) = says(language, action);
+    let (what, says) = subject_and_predicate(language, action);
     description(what, says, Importance::Main)
 }
 
 /// Returns the subject and the predicate of the sentence.
-fn says(language: Language, action: &Action) -> (String, String) {
+fn subject_and_predicate(language: Language, action: &Action) -> (String, String) {
     let say = |english: &'static str, german: &'static str| language.choose(english, german).to_owned();
     let name = |node: &NodeId| node_name(*node).to_string();
     let link = |from: &NodeId, to: &NodeId| {
@@ -42,7 +42,7 @@ fn says(language: Language, action: &Action) -> (String, String) {
         Action::Mend { from, to } => (link(from, to), say("is healed", "wird wiederhergestellt")),
         Action::CutBoth { a, b } => (pair(a, b), say("is cut", "wird getrennt")),
         Action::MendBoth { a, b } => (pair(a, b), say("is healed", "wird wiederhergestellt")),
-        Action::Partition { groups } => parted(language, groups),
+        Action::Partition { groups } => describe_partition(language, groups),
         Action::MendAll => (
             say("all links", "alle Verbindungen"),
             say("are healed", "werden wiederhergestellt"),
@@ -65,8 +65,8 @@ fn says(language: Language, action: &Action) -> (String, String) {
                 link_settings(language, dials)
             ),
         ),
-        Action::Submit { node, command: said } => (
-            command(said),
+        Action::Submit { node, command: text } => (
+            command(text),
             tr!(language, "is submitted to {}", "wird an {} gesendet", name(node)),
         ),
         Action::DropMessage { name } => (message(language, *name), say("is dropped", "wird verworfen")),
@@ -307,7 +307,7 @@ fn describe_timing(language: Language, timing: &Timing) -> String {
     }
 }
 
-fn parted(language: Language, groups: &[Vec<NodeId>]) -> (String, String) {
+fn describe_partition(language: Language, groups: &[Vec<NodeId>]) -> (String, String) {
     let group = |group: &Vec<NodeId>| {
         let names: Vec<_> = group.iter().map(|node| node_name(*node).to_string()).collect();
         and(language, &names)

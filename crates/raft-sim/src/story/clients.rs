@@ -24,9 +24,9 @@ pub(super) fn asked(journal: &Journal, before: &Record, of: SubmissionId) -> Opt
     earlier.find_map(|record| match &record.what {
         EventKind::Asked {
             submission,
-            command: said,
+            command: text,
             ..
-        } if *submission == of => Some(command(said)),
+        } if *submission == of => Some(command(text)),
         _ => None,
     })
 }
@@ -156,7 +156,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
     match what {
         EventKind::Asked {
             node,
-            command: said,
+            command: text,
             why,
             attempt,
             ..
@@ -166,14 +166,14 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 _ => Importance::Main,
             };
             let node = node_name(*node);
-            let says = if said == REGISTER {
+            let says = if text == REGISTER {
                 tr!(
                     language,
                     "asks {node} for a session",
                     "bittet {node} um eine Sitzung"
                 )
             } else {
-                let command = command(said);
+                let command = command(text);
                 tr!(
                     language,
                     "sends {command} to {node}",
@@ -181,7 +181,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 )
             };
             description(word("the client", "der Client"), says, importance)
-                .because(ask_reason(language, *why, said))
+                .because(ask_reason(language, *why, text))
         }
         EventKind::Accepted { entry, .. } => node(
             tr!(
@@ -278,7 +278,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
             "der Knoten hatte alle Einträge bis {upto} angewendet"
         ))
         .by("§8"),
-        other => hears(language, other),
+        other => response_without_result(language, other),
     }
 }
 
@@ -293,7 +293,7 @@ fn leader_known(language: Language, leader: Letter) -> String {
 
 /// Describes a response without a result: the command was replaced, its outcome is unknown, or the session
 /// was opened or has expired.
-fn hears(language: Language, what: &EventKind) -> Description {
+fn response_without_result(language: Language, what: &EventKind) -> Description {
     let word = |english, german| language.choose(english, german);
     let client = |english, german| {
         description(

@@ -32,12 +32,17 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
                     ),
                     Importance::Detail,
                 )
-                .because(leader_said(language, node_name(*leader), *verified, *upto)),
+                .because(follower_commit_reason(
+                    language,
+                    node_name(*leader),
+                    *verified,
+                    *upto,
+                )),
                 CommitReason::Majority { .. } => say(
                     tr!(language, "commits {which}", "committet {which}"),
                     Importance::Main,
                 )
-                .because(by_counting(language, *from, *upto, *why)),
+                .because(leader_commit_reason(language, *from, *upto, *why)),
                 _ => say(
                     tr!(language, "commits {which}", "committet {which}"),
                     Importance::Main,
@@ -65,7 +70,7 @@ pub(super) fn committed(language: Language, who: &str, event: &Event) -> Descrip
 }
 
 /// Reason why a follower accepts its leader's commit index (§5.3).
-fn leader_said(language: Language, leader: Letter, verified: Index, upto: Index) -> String {
+fn follower_commit_reason(language: Language, leader: Letter, verified: Index, upto: Index) -> String {
     if verified < upto {
         return tr!(
             language,
@@ -81,7 +86,7 @@ fn leader_said(language: Language, leader: Letter, verified: Index, upto: Index)
 }
 
 /// Reason why a leader commits an entry: the number of disks that store it (§5.4.2).
-fn by_counting(language: Language, from: Index, upto: Index, why: CommitReason) -> String {
+fn leader_commit_reason(language: Language, from: Index, upto: Index, why: CommitReason) -> String {
     let CommitReason::Majority {
         holders,
         voters,

@@ -284,9 +284,9 @@ fn recovery(language: Language, why: &RecoverError) -> String {
             "das gesicherte Log hat {}, wo Eintrag {expected} kommen müsste",
             entry(*found)
         ),
-        RecoverError::TermFalls { entry: falls, before } => format!(
+        RecoverError::TermFalls { entry: later, before } => format!(
             "das gesicherte Log hat {} nach einem Eintrag aus Term {before}",
-            entry(*falls)
+            entry(*later)
         ),
         RecoverError::EntryBeyondTerm { entry: last, term } => format!(
             "das gesicherte Log endet mit {}, der gesicherte Term aber ist {term}",

@@ -23,13 +23,13 @@ const LINES_DEPTH: usize = 2;
 #[must_use]
 pub fn text(recording: &Recording) -> String {
     let json = serde_json::to_string(recording).unwrap_or_default();
-    let mut lines = in_lines(&json);
+    let mut lines = break_lines(&json);
     lines.push('\n');
     lines
 }
 
 /// Splits a JSON text into lines, down to the nesting depth `LINES_DEPTH`.
-fn in_lines(json: &str) -> String {
+fn break_lines(json: &str) -> String {
     let mut lines = String::with_capacity(json.len() * 2);
     let (mut depth, mut quoted, mut escaped) = (0_usize, false, false);
     let line = |lines: &mut String, depth: usize| {
@@ -181,7 +181,7 @@ fn headline(cluster: Option<&Cluster>, goal: &Goal, off: &[String]) -> String {
         [one] => format!(" without the rule `{one}`"),
         more => format!(" without the rules `{}`", more.join("`, `")),
     };
-    match cluster.filter(|_| goal.is_invariant()).map(first_broken) {
+    match cluster.filter(|_| goal.is_invariant()).map(first_violated) {
         Some(Some(invariant)) => {
             format!(
                 "A run{without} that breaks {} ({}): {}.",
@@ -195,7 +195,7 @@ fn headline(cluster: Option<&Cluster>, goal: &Goal, off: &[String]) -> String {
     }
 }
 
-fn first_broken(cluster: &Cluster) -> Option<crate::Invariant> {
+fn first_violated(cluster: &Cluster) -> Option<crate::Invariant> {
     cluster
         .violations()
         .next()
@@ -262,7 +262,7 @@ mod tests {
     #[test]
     fn adding_line_breaks_to_json_leaves_quoted_text_unchanged() {
         let json = r#"{"a":["\\",",:{[",{"b":"\"}"}],"c":{}}"#;
-        let lines = in_lines(json);
+        let lines = break_lines(json);
         let read: serde_json::Value = serde_json::from_str(&lines).unwrap();
         assert_eq!(read, serde_json::from_str::<serde_json::Value>(json).unwrap());
         assert!(lines.contains("\n    \",:{[\","), "{lines}");

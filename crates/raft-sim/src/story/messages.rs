@@ -35,7 +35,7 @@ pub(super) const fn called(language: Language, kind: MessageKind) -> &'static st
 }
 
 /// Returns the name of a message, with the number of its entries.
-fn named(language: Language, packet: &Packet) -> String {
+fn message_name(language: Language, packet: &Packet) -> String {
     let entries = packet.entries;
     let (english, german) = match packet.kind {
         PacketKind::Raft(MessageKind::AppendEntries) if entries > 1 => {
@@ -115,7 +115,7 @@ const fn weight(packet: &Packet) -> Importance {
 }
 
 pub(super) fn sent(language: Language, packet: &Packet) -> Description {
-    let (what, to) = (named(language, packet), to(language, packet.name.to));
+    let (what, to) = (message_name(language, packet), to(language, packet.name.to));
     description(
         end(language, packet.name.from),
         tr!(language, "sends {what} to {to}", "sendet {what} an {to}"),
@@ -124,7 +124,7 @@ pub(super) fn sent(language: Language, packet: &Packet) -> Description {
 }
 
 pub(super) fn delivered(language: Language, packet: &Packet) -> Description {
-    let (what, from) = (named(language, packet), from(language, packet.name.from));
+    let (what, from) = (message_name(language, packet), from(language, packet.name.from));
     description(
         end(language, packet.name.to),
         tr!(language, "receives {what} {from}", "erhält {what} {from}"),
@@ -145,7 +145,7 @@ pub(super) fn is_duplicate(journal: &Journal, record: &Record, packet: &Packet) 
 /// Describes the delivery of a duplicate. It is more important than other deliveries, because the node may
 /// handle the same message twice.
 pub(super) fn delivered_again(language: Language, packet: &Packet) -> Description {
-    let (what, from) = (named(language, packet), from(language, packet.name.from));
+    let (what, from) = (message_name(language, packet), from(language, packet.name.from));
     description(
         end(language, packet.name.to),
         tr!(
@@ -158,7 +158,7 @@ pub(super) fn delivered_again(language: Language, packet: &Packet) -> Descriptio
 }
 
 pub(super) fn waits(language: Language, who: &str, packet: &Packet) -> Description {
-    let (what, from) = (named(language, packet), from(language, packet.name.from));
+    let (what, from) = (message_name(language, packet), from(language, packet.name.from));
     let says = tr!(
         language,
         "is paused, so {what} {from} must wait",
@@ -168,7 +168,7 @@ pub(super) fn waits(language: Language, who: &str, packet: &Packet) -> Descripti
 }
 
 pub(super) fn duplicated(language: Language, packet: &Packet) -> Description {
-    let (what, route) = (named(language, packet), route(language, packet.name));
+    let (what, route) = (message_name(language, packet), route(language, packet.name));
     description(
         language.choose("the network", "das Netz"),
         tr!(language, "duplicates {what} {route}", "dupliziert {what} {route}"),
@@ -225,7 +225,7 @@ pub(super) fn lost(language: Language, packet: &Packet, why: LossReason) -> Desc
         LossReason::Dropped => Importance::Main,
         _ => weight(packet),
     };
-    let what = named(language, packet);
+    let what = message_name(language, packet);
     description(
         tr!(language, "{what} {from} to {to}", "{what} {from} an {to}"),
         match (is_known, many) {

@@ -3,7 +3,7 @@
 
 use super::commits::committed;
 use super::messages::called;
-use super::reasons::{compared, dropped, halted, heard_as_leader, members, refusal, role, timer};
+use super::reasons::{dropped, halted, heard_as_leader, log_comparison, members, refusal, role, timer};
 use super::{Description, Importance, Language, description, entries};
 use crate::id::node_name;
 use raft::{AppendSource, DropReason, Event, LogId, NodeId, RoleReason};
@@ -320,7 +320,7 @@ fn vote(language: Language, who: &str, event: &Event) -> Description {
                 Importance::Main
             };
             description(who, says, importance)
-                .because(compared(language, who, *candidate, *theirs, *ours, true))
+                .because(log_comparison(language, who, *candidate, *theirs, *ours, true))
         }
         Event::VoteRefused {
             candidate, pre, why, ..

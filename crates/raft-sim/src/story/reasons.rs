@@ -8,12 +8,12 @@ use raft::{
 };
 
 /// Text for a reason that only a newer version of the core reports.
-const fn by_the_rules(language: Language) -> &'static str {
+const fn unknown_reason(language: Language) -> &'static str {
     language.choose("the rules say so", "so wollen es die Regeln")
 }
 
 /// Describes the two logs that a voter compared before it granted or refused its vote (§5.4.1).
-pub(super) fn compared(
+pub(super) fn log_comparison(
     language: Language,
     voter: &str,
     candidate: NodeId,
@@ -79,7 +79,7 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
     };
     let voters = names(configuration.voters());
     let is_one = configuration.voters().len() == 1;
-    let mut said = if configuration.is_joint() {
+    let mut text = if configuration.is_joint() {
         let old = names(configuration.outgoing());
         let new = match is_one {
             true => tr!(
@@ -127,9 +127,9 @@ pub(crate) fn members(language: Language, configuration: &Configuration) -> Stri
             [_] => language.choose("plus learner", "dazu Lernender"),
             _ => language.choose("plus learners", "dazu Lernende"),
         };
-        said += &format!(", {what} {learners}");
+        text += &format!(", {what} {learners}");
     }
-    said
+    text
 }
 
 pub(super) fn timer(language: Language, why: TimerReason) -> String {
@@ -156,7 +156,7 @@ pub(super) fn timer(language: Language, why: TimerReason) -> String {
         TimerReason::BecameFollower => {
             language.choose("it became a follower again", "er wurde wieder Follower")
         }
-        _ => by_the_rules(language),
+        _ => unknown_reason(language),
     };
     why.to_owned()
 }
@@ -206,7 +206,7 @@ pub(super) fn role(
 
 /// Describes the number of votes that a node counted, and the smallest number that can be a majority. In a
 /// joint configuration, a majority may need more votes than that (§6).
-fn counted(language: Language, yes: u32, what: &str, needed: u32) -> String {
+fn vote_count(language: Language, yes: u32, what: &str, needed: u32) -> String {
     if yes < needed {
         return tr!(
             language,
@@ -233,14 +233,14 @@ fn role_reason(language: Language, why: RoleReason) -> String {
         }
         RoleReason::WonPreVote { yes, needed } => {
             let what = language.choose("yes in its pre-vote", "Ja in seiner Vorabstimmung");
-            return counted(language, yes, what, needed);
+            return vote_count(language, yes, what, needed);
         }
         RoleReason::WonElection { yes, needed } => {
             let what = match yes {
                 1 => language.choose("vote", "Stimme"),
                 _ => language.choose("votes", "Stimmen"),
             };
-            return counted(language, yes, what, needed);
+            return vote_count(language, yes, what, needed);
         }
         RoleReason::LostElection { no: 1, .. } => language.choose(
             "it counted 1 refusal and can no longer win",
@@ -296,7 +296,7 @@ fn role_reason(language: Language, why: RoleReason) -> String {
             "it was removed from the voters, and that change is committed",
             "er wurde aus den Stimmberechtigten entfernt, und das ist committet",
         ),
-        _ => by_the_rules(language),
+        _ => unknown_reason(language),
     };
     why.to_owned()
 }
@@ -344,7 +344,9 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
             "er folgt schon Leader {}",
             node_name(leader)
         ),
-        VoteRefusal::LogBehind { theirs, ours } => compared(language, voter, candidate, theirs, ours, false),
+        VoteRefusal::LogBehind { theirs, ours } => {
+            log_comparison(language, voter, candidate, theirs, ours, false)
+        }
         VoteRefusal::HearsLeader { leader, heard, .. } if is_itself(leader) => {
             let heard = language.rounded(heard);
             tr!(
@@ -373,7 +375,7 @@ pub(super) fn refusal(language: Language, voter: &str, candidate: NodeId, why: V
                 "er hat einem Leader versprochen, für keinen anderen zu stimmen, und das gilt noch",
             )
             .into(),
-        _ => by_the_rules(language).to_owned(),
+        _ => unknown_reason(language).to_owned(),
     }
 }
 
@@ -431,7 +433,7 @@ pub(super) fn dropped(language: Language, kind: MessageKind, from: NodeId, why: 
             "the message contains impossible numbers",
             "die Nachricht enthält unmögliche Zahlen",
         ),
-        _ => by_the_rules(language),
+        _ => unknown_reason(language),
     };
     why.to_owned()
 }
@@ -457,7 +459,7 @@ pub(super) fn halted(language: Language, why: HaltReason) -> String {
             "Leader {} fehlt in der Mitgliederliste dieses Knotens: Vielleicht starteten die Knoten mit verschiedenen Mitgliedern",
             node_name(leader)
         ),
-        _ => by_the_rules(language).to_owned(),
+        _ => unknown_reason(language).to_owned(),
     }
 }
 

@@ -44,7 +44,7 @@ fn not_leader(language: Language, hint: Option<NodeId>) -> String {
     }
 }
 
-fn handed_to(language: Language, to: NodeId) -> String {
+fn transferring_to(language: Language, to: NodeId) -> String {
     tr!(
         language,
         "it is transferring leadership to {}",
@@ -111,7 +111,7 @@ fn change(language: Language, error: &ChangeError) -> String {
     let word = |english: &'static str, german: &'static str| language.choose(english, german).to_owned();
     match error {
         ChangeError::NotLeader { hint } => not_leader(language, *hint),
-        ChangeError::Transferring { to } => handed_to(language, *to),
+        ChangeError::Transferring { to } => transferring_to(language, *to),
         ChangeError::Halted { why } => has_halted(language, *why),
         ChangeError::Pending { index } => tr!(
             language,
@@ -197,7 +197,7 @@ fn transfer(language: Language, error: &TransferError) -> String {
             language,
             "{}: wait until that is done",
             "{}: Warte, bis das fertig ist",
-            handed_to(language, *to)
+            transferring_to(language, *to)
         ),
         TransferError::Halted { why } => has_halted(language, *why),
         TransferError::Paused => suspended(language),

@@ -69,7 +69,7 @@ fn description_of(event: Event) -> Description {
 }
 
 /// At least one example of every event.
-fn everything() -> impl Iterator<Item = Record> {
+fn example_records() -> impl Iterator<Item = Record> {
     let inside = inside::all().into_iter().map(EventKind::Node);
     inside.chain(outside::all()).map(record)
 }
@@ -129,7 +129,7 @@ fn fault(language: Language, description: &Description) -> Option<String> {
         }
         // These characters and words appear in `Debug` output, but never in a description.
         let debug = ["{", "}", "::", "(", "\"", "Some", "None", "NodeId", "_"];
-        let of_a_language: &[&str] = match language {
+        let language_specific: &[&str] = match language {
             Language::English => &["Term", "Index"],
             Language::German => &[
                 " the ", " is ", " it ", " its ", " of ", " to ", " a ", " entry", "node ", "client ",
@@ -141,7 +141,7 @@ fn fault(language: Language, description: &Description) -> Option<String> {
         });
         if let Some(mark) = debug
             .iter()
-            .chain(of_a_language)
+            .chain(language_specific)
             .find(|mark| plain.contains(**mark))
         {
             return Some(format!("{mark:?} in {text:?}"));
@@ -176,7 +176,7 @@ fn fault(language: Language, description: &Description) -> Option<String> {
 }
 
 /// Texts of invariants, goals and rules.
-fn principles(language: Language) -> Vec<&'static str> {
+fn rule_texts(language: Language) -> Vec<&'static str> {
     let invariants = Invariant::ALL.map(|invariant| invariant_says(invariant, language));
     let goals = Goal::SITUATIONS.map(|goal| goal_says(goal, language));
     // The English texts of the core's rules are in the crate `raft`, so they are not checked here.
@@ -192,7 +192,7 @@ fn texts_of_invariants_goals_and_rules_are_short_and_plain() {
     for language in LANGUAGES {
         let avoided = AVOIDED[language as usize];
         let is_wrong = |text: &&str| words(text) > 22 || avoided.iter().any(|word| text.contains(word));
-        let wrong: Vec<_> = principles(language).into_iter().filter(is_wrong).collect();
+        let wrong: Vec<_> = rule_texts(language).into_iter().filter(is_wrong).collect();
         assert_eq!(wrong, Vec::<&str>::new());
     }
 }
@@ -228,7 +228,7 @@ fn untranslated(record: &Record) -> Option<String> {
 #[test]
 fn every_event_is_described_in_every_language() {
     for language in LANGUAGES {
-        let faults: Vec<_> = everything()
+        let faults: Vec<_> = example_records()
             .filter_map(|record| fault(language, &describe_in(&record, language)))
             .collect();
         assert_eq!(faults, Vec::<String>::new());
@@ -237,7 +237,9 @@ fn every_event_is_described_in_every_language() {
 
 #[test]
 fn german_descriptions_are_translated() {
-    let faults: Vec<_> = everything().filter_map(|record| untranslated(&record)).collect();
+    let faults: Vec<_> = example_records()
+        .filter_map(|record| untranslated(&record))
+        .collect();
     assert_eq!(faults, Vec::<String>::new());
 }
 
@@ -502,15 +504,15 @@ fn event_descriptions_use_earlier_events_of_the_journal() {
 #[test]
 fn action_descriptions_do_not_mention_the_user() {
     let node = A;
-    let said = |action: &Action, language| acted(action, language).title();
+    let title_of = |action: &Action, language| acted(action, language).title();
     let stopped = Action::Stop { node };
-    assert_eq!(said(&stopped, Language::English), "A is stopped");
-    assert_eq!(said(&stopped, Language::German), "A wird gestoppt");
+    assert_eq!(title_of(&stopped, Language::English), "A is stopped");
+    assert_eq!(title_of(&stopped, Language::German), "A wird gestoppt");
     let personal = ["you", "your", "du", "dein", "dir"];
     for seed in 0..200 {
         for done in generate::recording(seed).actions {
             for language in [Language::English, Language::German] {
-                let text = said(&done.action, language);
+                let text = title_of(&done.action, language);
                 let word = |word: &str| personal.contains(&word.to_lowercase().as_str());
                 assert!(!text.split_whitespace().any(word), "{text}");
             }

@@ -112,7 +112,7 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             what: MonotonicValue::Vote,
             from,
             to,
-        } => revoted(language, node, from, to),
+        } => changed_vote(language, node, from, to),
         Violation::WentBack { node, what, from, to } => tr!(
             language,
             "{}'s {} falls from {from} to {to}",
@@ -160,7 +160,7 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             "the client got a wrong answer to request {}, based on entry {index}: {}",
             "der Client bekam auf Anfrage {} eine falsche Antwort, die auf Eintrag {index} beruht: {}",
             submission.0,
-            untruth(language, why)
+            wrong_answer(language, why)
         ),
         Violation::DoneTwice { serial, index, .. } => tr!(
             language,
@@ -184,7 +184,7 @@ pub fn broken_in(violation: &Violation, language: Language) -> String {
             language,
             "the time to recover is over, but the cluster still lacks {}",
             "die Zeit zur Erholung ist vorbei, aber dem Cluster fehlt noch {}",
-            lack(language, lacks)
+            missing_progress(language, lacks)
         ),
         Violation::Unanswered {
             node,
@@ -212,7 +212,7 @@ fn stored(language: Language, disks: u32) -> String {
 }
 
 /// Describes a vote that changed within a term. `to` is 0 if the node forgot its vote.
-fn revoted(language: Language, node: NodeId, from: u64, to: u64) -> String {
+fn changed_vote(language: Language, node: NodeId, from: u64, to: u64) -> String {
     let name = |vote: u64| node_name(NodeId(u32::try_from(vote).unwrap_or_default()));
     let (node, from) = (node_name(node), name(from));
     match to {
@@ -273,7 +273,7 @@ fn unanswered(
 
 /// Names what is missing in a cluster that makes no progress, such as a leader. The English text comes from
 /// `MissingProgress`.
-fn lack(language: Language, lacks: MissingProgress) -> String {
+fn missing_progress(language: Language, lacks: MissingProgress) -> String {
     if language == Language::English {
         return lacks.to_string();
     }
@@ -309,7 +309,7 @@ const fn mark(language: Language, mark: LogPosition) -> &'static str {
     language.choose(english, german)
 }
 
-const fn untruth(language: Language, why: WrongAnswer) -> &'static str {
+const fn wrong_answer(language: Language, why: WrongAnswer) -> &'static str {
     let (english, german) = match why {
         WrongAnswer::NotCommitted => (
             "that entry was never committed",

@@ -12,7 +12,7 @@ pub(super) fn all() -> Vec<Event> {
 
 fn roles() -> Vec<Event> {
     let timeout = Micros(201_500);
-    let whys = [
+    let reasons = [
         (Role::Follower, Role::Follower, RoleReason::Started),
         (
             Role::Follower,
@@ -77,13 +77,13 @@ fn roles() -> Vec<Event> {
         term: Term(3),
         why,
     };
-    whys.into_iter().map(role).collect()
+    reasons.into_iter().map(role).collect()
 }
 
 fn votes() -> Vec<Event> {
     let (heard, timeout) = (Micros(20_000), Micros(150_000));
     let logs = [LogId::ZERO, entry(5, 2), entry(6, 2)];
-    let mut whys = vec![
+    let mut reasons = vec![
         VoteRefusal::TermOver { ours: Term(3) },
         VoteRefusal::AlreadyVoted { vote: A },
         VoteRefusal::LeaderKnown { leader: A },
@@ -105,7 +105,7 @@ fn votes() -> Vec<Event> {
     let mut events = Vec::new();
     for theirs in logs {
         for ours in logs {
-            whys.push(VoteRefusal::LogBehind { theirs, ours });
+            reasons.push(VoteRefusal::LogBehind { theirs, ours });
             events.extend([true, false].map(|pre| Event::VoteGranted {
                 candidate: A,
                 term: Term(3),
@@ -115,7 +115,7 @@ fn votes() -> Vec<Event> {
             }));
         }
     }
-    for why in whys {
+    for why in reasons {
         events.extend([true, false].map(|pre| Event::VoteRefused {
             candidate: A,
             term: Term(3),
@@ -198,7 +198,7 @@ fn logs() -> Vec<Event> {
             hint: LogId::ZERO,
         });
     }
-    let whys = [
+    let reasons = [
         CommitReason::Majority {
             holders: 3,
             voters: 5,
@@ -228,7 +228,7 @@ fn logs() -> Vec<Event> {
             verified: Index(2),
         },
     ];
-    for why in whys {
+    for why in reasons {
         events.push(Event::Committed { from, upto, why });
         events.push(Event::Committed {
             from: Index(4),
@@ -314,7 +314,7 @@ fn others() -> Vec<Event> {
         Event::Paused,
         Event::Resumed,
     ];
-    let whys = [
+    let reasons = [
         DropReason::TermOver {
             theirs: Term(2),
             ours: Term(3),
@@ -339,7 +339,7 @@ fn others() -> Vec<Event> {
             to: A,
             term: Term(2),
         });
-        events.extend(whys.map(|why| Event::MessageDropped { kind, from: A, why }));
+        events.extend(reasons.map(|why| Event::MessageDropped { kind, from: A, why }));
     }
     events
 }

@@ -154,7 +154,7 @@ pub(super) fn all() -> Vec<EventKind> {
                 term: Term(3),
                 bytes: 40,
             };
-            let whys = [
+            let reasons = [
                 LossReason::Chance,
                 LossReason::Cut,
                 LossReason::Stopped,
@@ -168,7 +168,7 @@ pub(super) fn all() -> Vec<EventKind> {
                 EventKind::Delivered(packet),
                 EventKind::Waits(packet),
             ]);
-            all.extend(whys.map(|why| EventKind::Lost(packet, why)));
+            all.extend(reasons.map(|why| EventKind::Lost(packet, why)));
             let copy = MessageId::new(from, to, 8);
             all.push(EventKind::Duplicated {
                 original: packet,

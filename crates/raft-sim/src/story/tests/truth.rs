@@ -14,7 +14,7 @@ use crate::id::{EventId, MessageId};
 use crate::run::player::Player;
 use crate::run::recording::Recording;
 use crate::story::describe;
-use claims::Said;
+use claims::Args;
 use raft::{Event, Instant, Message, MessageKind, Micros, Node, NodeId, Role, Term, TimerReason};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -72,7 +72,7 @@ impl Scene<'_> {
         (packet.name.from.node() == Some(from)).then_some((packet.term, (*message)?))
     }
 
-    fn after_at(&self, node: NodeId) -> Option<&Node> {
+    fn node_after(&self, node: NodeId) -> Option<&Node> {
         self.cluster.core(node)
     }
 
@@ -89,12 +89,12 @@ impl Scene<'_> {
 #[derive(Default)]
 struct Report {
     faults: BTreeMap<String, (u32, String)>,
-    made: BTreeSet<&'static str>,
+    checked: BTreeSet<&'static str>,
 }
 
 impl Report {
     /// Checks all events since the previous call.
-    fn look(&mut self, run: &str, cluster: &Cluster, past: &mut Past) {
+    fn check_new_events(&mut self, run: &str, cluster: &Cluster, past: &mut Past) {
         let records: Vec<_> = cluster.journal().since(past.next).cloned().collect();
         past.next = cluster.journal().end();
         past.remember(cluster, &records);
@@ -130,12 +130,12 @@ impl Report {
         }
         let description = describe(scene.record);
         let Some(why) = &description.why else { return };
-        let claim = claims::all().find_map(|(words, holds)| Some((*words, holds, Said::read(words, why)?)));
+        let claim = claims::all().find_map(|(words, holds)| Some((*words, holds, Args::read(words, why)?)));
         let fault = match claim {
             None => format!("no claim has the words of {why:?}"),
-            Some((words, holds, said)) => {
-                self.made.insert(words);
-                if holds(scene, &said) == Some(true) {
+            Some((words, holds, args)) => {
+                self.checked.insert(words);
+                if holds(scene, &args) == Some(true) {
                     return;
                 }
                 words.to_owned()
@@ -265,9 +265,9 @@ fn saved_recordings(directory: &str) -> Vec<(String, Recording)> {
 fn play(report: &mut Report, name: &str, recording: &Recording) {
     let mut player = Player::new(recording).unwrap();
     let mut past = Past::default();
-    report.look(name, player.cluster(), &mut past);
+    report.check_new_events(name, player.cluster(), &mut past);
     while player.step().unwrap() {
-        report.look(name, player.cluster(), &mut past);
+        report.check_new_events(name, player.cluster(), &mut past);
     }
 }
 

@@ -17,17 +17,17 @@ use raft::{
 
 /// Function that checks whether a claim is true. It returns `None` if something that the claim mentions does
 /// not exist.
-type Check = fn(&Scene<'_>, &Said<'_>) -> Option<bool>;
+type Check = fn(&Scene<'_>, &Args<'_>) -> Option<bool>;
 
 /// Values of the placeholders in a claim.
-pub(super) struct Said<'a>(Vec<&'a str>);
+pub(super) struct Args<'a>(Vec<&'a str>);
 
-impl<'a> Said<'a> {
+impl<'a> Args<'a> {
     /// Reads the values from a text, if the text matches the claim.
     pub(super) fn read(words: &str, text: &'a str) -> Option<Self> {
         let mut parts = words.split("{}");
         let mut rest = text.strip_prefix(parts.next()?)?;
-        let mut said = Vec::new();
+        let mut args = Vec::new();
         let mut parts = parts.peekable();
         while let Some(part) = parts.next() {
             let end = match parts.peek() {
@@ -35,10 +35,10 @@ impl<'a> Said<'a> {
                 Some(_) => rest.find(part)?,
             };
             let (value, after) = rest.split_at(end);
-            said.push(value);
+            args.push(value);
             rest = after.strip_prefix(part)?;
         }
-        rest.is_empty().then_some(Self(said))
+        rest.is_empty().then_some(Self(args))
     }
 
     fn text(&self, position: usize) -> &'a str {
@@ -93,7 +93,7 @@ fn compared(
         return Some(false);
     };
     let is_correct = (theirs >= ours) == granted;
-    let is_so = match verdict {
+    let is_true = match verdict {
         "ahead" => is_correct && theirs > ours,
         "behind" => is_correct && theirs < ours,
         "alike" => is_correct && theirs == ours,
@@ -102,7 +102,7 @@ fn compared(
         _ => false,
     };
     let is_named = names.is_none_or(|names| names == (candidate, scene.who()));
-    Some(is_so && is_named && *last == theirs && scene.before()?.log().last() == ours)
+    Some(is_true && is_named && *last == theirs && scene.before()?.log().last() == ours)
 }
 
 /// Returns `true` if the node received a message from this leader.
@@ -121,15 +121,15 @@ fn heard_as_leader(scene: &Scene<'_>, leader: NodeId) -> Option<bool> {
     Some(kinds.contains(&message.kind()) && scene.past.led.contains(&(leader, term)))
 }
 
-/// Returns `true` if an action that `is_it` accepts was performed shortly before the event.
-fn follows_action(scene: &Scene<'_>, is_it: fn(&Action) -> bool) -> bool {
+/// Returns `true` if an action that `predicate` accepts was performed shortly before the event.
+fn follows_action(scene: &Scene<'_>, predicate: fn(&Action) -> bool) -> bool {
     let records = scene
         .cluster
         .journal()
         .since(crate::EventId(scene.record.id.0.saturating_sub(2_000)));
     records
         .take_while(|record| record.id <= scene.record.id)
-        .any(|record| matches!(&record.what, EventKind::Acted(action) if is_it(action)))
+        .any(|record| matches!(&record.what, EventKind::Acted(action) if predicate(action)))
 }
 
 fn event<'a>(scene: &Scene<'a>) -> Option<&'a Event> {
@@ -163,13 +163,13 @@ fn replicas(scene: &Scene<'_>, entry: LogId, holders: u64, voters: u64) -> Optio
     let (status, earlier) = (node.status(), scene.before()?.status());
     let configuration = scene.before()?.configuration();
     let voting = configuration.voters();
-    let said = |peer: &NodeId| match scene.message_of(*peer) {
+    let args = |peer: &NodeId| match scene.message_of(*peer) {
         Some((_, Message::AppendEntriesReply(AppendReply::Accepted { matched }))) => *matched >= entry.index,
         _ => false,
     };
     let matches = |peer: &NodeId| {
         let mut known = status.progress.iter().chain(&earlier.progress);
-        said(peer) || known.any(|known| known.peer == *peer && known.matched >= entry.index)
+        args(peer) || known.any(|known| known.peer == *peer && known.matched >= entry.index)
     };
     let others = voting
         .iter()
@@ -209,7 +209,7 @@ fn earlier<T>(scene: &Scene<'_>, of: impl Fn(&EventKind) -> Option<T>) -> Option
     earlier.find_map(|record| of(&record.what))
 }
 
-const fn so(_: &Scene<'_>, _: &Said<'_>) -> Option<bool> {
+const fn always_true(_: &Scene<'_>, _: &Args<'_>) -> Option<bool> {
     Some(true)
 }
 

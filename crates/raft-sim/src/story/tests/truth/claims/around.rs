@@ -22,8 +22,8 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         });
         Some(named.is_some())
     }),
-    ("the request failed at the previous node", so),
-    ("the previous node did not answer in time", so),
+    ("the request failed at the previous node", always_true),
+    ("the previous node did not answer in time", always_true),
     (
         "a session numbers its commands, so that none is applied twice",
         |scene, _| Some(scene.cluster.settings().client.sessions),
@@ -31,10 +31,10 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("its session has room for another command", |scene, _| {
         Some(scene.cluster.settings().client.sessions)
     }),
-    ("it is the leader of term {}", |scene, said| {
-        Some(led(scene, scene.who(), said.term(0)?))
+    ("it is the leader of term {}", |scene, args| {
+        Some(led(scene, scene.who(), args.term(0)?))
     }),
-    ("as far as it knows, the leader is {}", |scene, said| {
+    ("as far as it knows, the leader is {}", |scene, args| {
         let (EventKind::SentAway {
             hint: Some(leader), ..
         }
@@ -45,7 +45,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         let known = [scene.before()?.leader(), scene.after()?.leader()];
         Some(
             scene.after()?.role() != Role::Leader
-                && *leader == said.node(0)?
+                && *leader == args.node(0)?
                 && known.contains(&Some(*leader)),
         )
     }),
@@ -58,32 +58,35 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
             Some(hint.is_none())
         },
     ),
-    ("a read changes nothing, so it needs no entry in the log", so),
-    ("the node had applied all entries up to {}", |scene, said| {
+    (
+        "a read changes nothing, so it needs no entry in the log",
+        always_true,
+    ),
+    ("the node had applied all entries up to {}", |scene, args| {
         let from = scene.received.as_ref()?.0.name.from.node()?;
         // After a restart, a node may have applied fewer entries than when it answered.
         Some(
             scene
-                .after_at(from)
-                .is_none_or(|node| node.applied_index() >= said.index(0).unwrap())
+                .node_after(from)
+                .is_none_or(|node| node.applied_index() >= args.index(0).unwrap())
                 || scene.has_restarted(from),
         )
     }),
     (
         "according to a node, an entry of term {} replaced entry {} of term {}",
-        |scene, said| {
+        |scene, args| {
             let EventKind::Superseded { entry, by, .. } = &scene.record.what else {
                 return None;
             };
-            Some(*by == said.term(0)? && *entry == said.entry(1)?)
+            Some(*by == args.term(0)? && *entry == args.entry(1)?)
         },
     ),
-    ("an entry of term {} replaced the change", so),
-    ("it applied entry {}", |scene, said| {
-        Some(scene.after()?.applied_index() >= said.index(0)?)
+    ("an entry of term {} replaced the change", always_true),
+    ("it applied entry {}", |scene, args| {
+        Some(scene.after()?.applied_index() >= args.index(0)?)
     }),
-    ("entry {} created it", |scene, said| {
-        let index = said.index(0)?;
+    ("entry {} created it", |scene, args| {
+        let index = args.index(0)?;
         let mut nodes = scene.cluster.ids();
         Some(nodes.any(|node| {
             let entry = scene.cluster.entry(node, index);
@@ -92,9 +95,9 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     }),
     (
         "the node that answered does not know whether the command was applied",
-        so,
+        always_true,
     ),
-    ("it is the result of the command in entry {}", |scene, said| {
+    ("it is the result of the command in entry {}", |scene, args| {
         let (EventKind::Answered { entry, .. }
         | EventKind::ChangeDecided {
             outcome: raft::Outcome::Applied(entry),
@@ -102,9 +105,9 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         else {
             return None;
         };
-        Some(entry.index == said.index(0)?)
+        Some(entry.index == args.index(0)?)
     }),
-    ("the node that answered does not have this session", so),
+    ("the node that answered does not have this session", always_true),
     // Nodes and disks.
     ("the log on disk is empty", |scene, _| {
         let EventKind::Flushed { last, .. } = &scene.record.what else {
@@ -112,19 +115,22 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         };
         Some(*last == LogId::ZERO)
     }),
-    ("the log on disk ends with entry {}", |scene, said| {
+    ("the log on disk ends with entry {}", |scene, args| {
         let EventKind::Flushed { last, .. } = &scene.record.what else {
             return None;
         };
-        Some(last.index == said.index(0)?)
+        Some(last.index == args.index(0)?)
     }),
-    ("it crashed during the write, so the checksum does not match", so),
-    ("its disk stores term {} and an empty log", |scene, said| {
-        Some(scene.after()?.term() >= said.term(0)?)
+    (
+        "it crashed during the write, so the checksum does not match",
+        always_true,
+    ),
+    ("its disk stores term {} and an empty log", |scene, args| {
+        Some(scene.after()?.term() >= args.term(0)?)
     }),
     (
         "its disk stores term {} and the log up to entry {}",
-        |scene, said| Some(scene.after()?.term() >= said.term(0)?),
+        |scene, args| Some(scene.after()?.term() >= args.term(0)?),
     ),
     ("it keeps only what is on its disk", |scene, _| {
         Some(scene.after().is_none())
@@ -138,11 +144,11 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("it does nothing, but keeps its memory", |scene, _| {
         Some(scene.cluster.running(scene.who()) == Some(Running::Paused))
     }),
-    ("nothing was waiting for it", so),
-    ("1 event was waiting for it", so),
-    ("{} events were waiting for it", so),
+    ("nothing was waiting for it", always_true),
+    ("1 event was waiting for it", always_true),
+    ("{} events were waiting for it", always_true),
     ("its disk failed", |scene, _| Some(has_halted(scene))),
-    ("its memory holds only part of the log", so),
+    ("its memory holds only part of the log", always_true),
     // Messages.
     ("this link loses some messages", |scene, _| {
         let EventKind::Lost(packet, LossReason::Chance) = &scene.record.what else {
@@ -152,13 +158,13 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         let mut links = scene.cluster.links();
         Some(links.any(|link| (link.from, link.to) == (from, to) && link.dials.loss_per_million > 0))
     }),
-    ("the link from {} to {} is cut", |scene, said| {
+    ("the link from {} to {} is cut", |scene, args| {
         let mut links = scene.cluster.links();
-        Some(links.any(|link| Some(link.from) == said.node(0) && Some(link.to) == said.node(1) && link.cut))
+        Some(links.any(|link| Some(link.from) == args.node(0) && Some(link.to) == args.node(1) && link.cut))
     }),
-    ("{} is stopped", |scene, said| {
-        Some(scene.cluster.running(said.node(0)?) == Some(Running::Stopped))
+    ("{} is stopped", |scene, args| {
+        Some(scene.cluster.running(args.node(0)?) == Some(Running::Stopped))
     }),
-    ("the message was dropped", so),
-    ("too many messages are waiting for {}", so),
+    ("the message was dropped", always_true),
+    ("too many messages are waiting for {}", always_true),
 ];

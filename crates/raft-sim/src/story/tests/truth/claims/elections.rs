@@ -3,13 +3,13 @@
 
 use super::*;
 
-fn counted_enough(scene: &Scene<'_>, said: &Said<'_>) -> Option<bool> {
-    let (yes, needed) = (said.number(0)?, said.number(1)?);
+fn counted_enough(scene: &Scene<'_>, args: &Args<'_>) -> Option<bool> {
+    let (yes, needed) = (args.number(0)?, args.number(1)?);
     Some(counted(scene, yes, needed, true)? && yes >= needed)
 }
 
-fn counted_too_few(scene: &Scene<'_>, said: &Said<'_>) -> Option<bool> {
-    let (yes, needed) = (said.number(0)?, said.number(1)?);
+fn counted_too_few(scene: &Scene<'_>, args: &Args<'_>) -> Option<bool> {
+    let (yes, needed) = (args.number(0)?, args.number(1)?);
     Some(counted(scene, yes, needed, true)? && yes < needed)
 }
 
@@ -27,7 +27,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("every node starts as a follower", |scene, _| {
         Some(scene.before().is_none())
     }),
-    ("its election timeout of {} ran out", |scene, said| {
+    ("its election timeout of {} ran out", |scene, args| {
         let Event::RoleChanged {
             why: RoleReason::ElectionTimeout { timeout },
             ..
@@ -41,7 +41,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
             return Some(!status.configuration.is_voter(scene.who()));
         };
         let ran_out = timer.deadline <= scene.clock() && timer.started.plus(*timeout) <= timer.deadline;
-        Some(ran_out && said.is_time(0, *timeout))
+        Some(ran_out && args.is_time(0, *timeout))
     }),
     ("it was asked to start one", |scene, _| {
         Some(follows_action(scene, |action| {
@@ -58,7 +58,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ),
     (
         "it counted 1 vote, but needs at least {}: correct Raft would wait",
-        |scene, said| Some(counted(scene, 1, said.number(0)?, true)? && said.number(0)? > 1),
+        |scene, args| Some(counted(scene, 1, args.number(0)?, true)? && args.number(0)? > 1),
     ),
     ("it counted 1 vote and needs at least 1", |scene, _| {
         counted(scene, 1, 1, true)
@@ -71,31 +71,31 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("it counted 1 refusal and can no longer win", |scene, _| {
         has_lost(scene, 1)
     }),
-    ("it counted {} refusals and can no longer win", |scene, said| {
-        has_lost(scene, said.number(0)?)
+    ("it counted {} refusals and can no longer win", |scene, args| {
+        has_lost(scene, args.number(0)?)
     }),
     (
         "a message from {} has term {}, newer than its own term {}",
-        |scene, said| {
-            let (term, _) = scene.message_of(said.node(0)?)?;
-            Some(term == said.term(1)? && scene.before()?.term() == said.term(2)?)
+        |scene, args| {
+            let (term, _) = scene.message_of(args.node(0)?)?;
+            Some(term == args.term(1)? && scene.before()?.term() == args.term(2)?)
         },
     ),
     (
         "it heard from leader {} {} ago by its own clock",
-        |scene, said| {
-            let heard = *scene.past.heard.get(&(scene.who(), said.node(0)?))?;
+        |scene, args| {
+            let heard = *scene.past.heard.get(&(scene.who(), args.node(0)?))?;
             let timeout = scene.cluster.timing_of(scene.who()).election_timeout_min;
             let ago = scene.clock().since(heard);
-            Some(said.is_time(1, ago) && ago < timeout)
+            Some(args.is_time(1, ago) && ago < timeout)
         },
     ),
-    ("it heard from leader {}", |scene, said| {
-        heard_as_leader(scene, said.node(0)?)
+    ("it heard from leader {}", |scene, args| {
+        heard_as_leader(scene, args.node(0)?)
     }),
     (
         "it has not heard from a majority for {} by its own clock",
-        |scene, said| {
+        |scene, args| {
             let Event::RoleChanged {
                 why: RoleReason::NoQuorum { silence, .. },
                 ..
@@ -113,15 +113,15 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
                 set.iter().filter(|node| heard(**node)).count() < set.len() / 2 + 1
             };
             let sets = [configuration.voters(), configuration.outgoing()];
-            Some(sets.iter().any(too_few) && said.is_time(0, *silence))
+            Some(sets.iter().any(too_few) && args.is_time(0, *silence))
         },
     ),
-    ("{} asked it to take over", |scene, said| {
-        Some(matches!(scene.message_of(said.node(0)?)?.1, Message::TimeoutNow))
+    ("{} asked it to take over", |scene, args| {
+        Some(matches!(scene.message_of(args.node(0)?)?.1, Message::TimeoutNow))
     }),
     (
         "its disk has been stalled for {} by its own clock",
-        |scene, said| Some(said.is_time(0, scene.clock().since(scene.before()?.status().writes_since?))),
+        |scene, args| Some(args.is_time(0, scene.clock().since(scene.before()?.status().writes_since?))),
     ),
     (
         "it was removed from the voters, and that change is committed",
@@ -135,17 +135,17 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("a write to its disk failed", |scene, _| Some(has_halted(scene))),
     (
         "a heartbeat says that entry {} is stored here, but the log ends with entry {}: data may be lost",
-        |scene, said| {
+        |scene, args| {
             let Message::Heartbeat { commit, .. } = scene.received.as_ref()?.1? else {
                 return Some(false);
             };
-            Some(*commit == said.index(0)? && scene.after()?.log().last().index == said.index(1)?)
+            Some(*commit == args.index(0)? && scene.after()?.log().last().index == args.index(1)?)
         },
     ),
     (
         "leader {} is not in this node's member list: the nodes may have started with different members",
-        |scene, said| {
-            let leader = said.node(0)?;
+        |scene, args| {
+            let leader = args.node(0)?;
             Some(!scene.after()?.configuration().is_member(leader) && heard_as_leader(scene, leader)?)
         },
     ),
@@ -157,71 +157,71 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("every election starts a new term", |scene, _| {
         Some(scene.before()?.term() < scene.after()?.term())
     }),
-    ("a message from {} has that term", |scene, said| {
+    ("a message from {} has that term", |scene, args| {
         let Event::TermRaised { to, .. } = event(scene)? else {
             return None;
         };
-        Some(scene.message_of(said.node(0)?)?.0 == *to)
+        Some(scene.message_of(args.node(0)?)?.0 == *to)
     }),
     // Votes.
-    ("both logs are empty: correct Raft would {}", |scene, said| {
-        compared(scene, None, LogId::ZERO, LogId::ZERO, said.text(0))
+    ("both logs are empty: correct Raft would {}", |scene, args| {
+        compared(scene, None, LogId::ZERO, LogId::ZERO, args.text(0))
     }),
     ("both logs are empty", |scene, _| {
         compared(scene, None, LogId::ZERO, LogId::ZERO, "alike")
     }),
     (
         "both logs end with entry {} of term {}: correct Raft would {}",
-        |scene, said| compared(scene, None, said.entry(0)?, said.entry(0)?, said.text(2)),
+        |scene, args| compared(scene, None, args.entry(0)?, args.entry(0)?, args.text(2)),
     ),
-    ("both logs end with entry {} of term {}", |scene, said| {
-        compared(scene, None, said.entry(0)?, said.entry(0)?, "alike")
+    ("both logs end with entry {} of term {}", |scene, args| {
+        compared(scene, None, args.entry(0)?, args.entry(0)?, "alike")
     }),
     (
         "{}'s log is {}: it ends with entry {} of term {}, {}'s with entry {} of term {}",
-        |scene, said| {
-            let names = Some((said.node(0)?, said.node(4)?));
-            compared(scene, names, said.entry(2)?, said.entry(5)?, said.text(1))
+        |scene, args| {
+            let names = Some((args.node(0)?, args.node(4)?));
+            compared(scene, names, args.entry(2)?, args.entry(5)?, args.text(1))
         },
     ),
     (
         "{}'s log is {}: it ends with entry {} of term {}, {}'s is empty",
-        |scene, said| {
-            let names = Some((said.node(0)?, said.node(4)?));
-            compared(scene, names, said.entry(2)?, LogId::ZERO, said.text(1))
+        |scene, args| {
+            let names = Some((args.node(0)?, args.node(4)?));
+            compared(scene, names, args.entry(2)?, LogId::ZERO, args.text(1))
         },
     ),
     (
         "{}'s log is {}: it is empty, {}'s ends with entry {} of term {}",
-        |scene, said| {
-            let names = Some((said.node(0)?, said.node(2)?));
-            compared(scene, names, LogId::ZERO, said.entry(3)?, said.text(1))
+        |scene, args| {
+            let names = Some((args.node(0)?, args.node(2)?));
+            compared(scene, names, LogId::ZERO, args.entry(3)?, args.text(1))
         },
     ),
     (
         "{}'s log ends with entry {} of term {}, {}'s with entry {} of term {}: correct Raft would {}",
-        |scene, said| {
-            let names = Some((said.node(0)?, said.node(3)?));
-            compared(scene, names, said.entry(1)?, said.entry(4)?, said.text(6))
+        |scene, args| {
+            let names = Some((args.node(0)?, args.node(3)?));
+            compared(scene, names, args.entry(1)?, args.entry(4)?, args.text(6))
         },
     ),
     (
         "{}'s log ends with entry {} of term {}, {}'s is empty: correct Raft would {}",
-        |scene, said| {
-            let names = Some((said.node(0)?, said.node(3)?));
-            compared(scene, names, said.entry(1)?, LogId::ZERO, said.text(4))
+        |scene, args| {
+            let names = Some((args.node(0)?, args.node(3)?));
+            compared(scene, names, args.entry(1)?, LogId::ZERO, args.text(4))
         },
     ),
     (
         "{}'s log is empty, {}'s ends with entry {} of term {}: correct Raft would {}",
-        |scene, said| {
-            let names = Some((said.node(0)?, said.node(1)?));
-            compared(scene, names, LogId::ZERO, said.entry(2)?, said.text(4))
+        |scene, args| {
+            let names = Some((args.node(0)?, args.node(1)?));
+            compared(scene, names, LogId::ZERO, args.entry(2)?, args.text(4))
         },
     ),
     (
         "{} yes and {} no so far; it needs at least {} yes",
-        |scene, said| {
+        |scene, args| {
             let Event::VoteCounted { from, .. } = event(scene)? else {
                 return None;
             };
@@ -229,28 +229,28 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
             // node.
             let twice = !scene.cluster.settings().rules.votes_counted_once;
             let is_from = *from == scene.who() || scene.message_of(*from).is_some() || twice;
-            Some(is_from && said.number(2)? == scene.after()?.configuration().majority() as u64)
+            Some(is_from && args.number(2)? == scene.after()?.configuration().majority() as u64)
         },
     ),
     (
         "the request is from an old term; this node is in term {}",
-        |scene, said| Some(scene.after()?.term() == said.term(0)?),
+        |scene, args| Some(scene.after()?.term() == args.term(0)?),
     ),
     ("it already voted for itself in this term", |scene, _| {
         Some(scene.before()?.vote()? == scene.who())
     }),
-    ("it already voted for {} in this term", |scene, said| {
-        Some(scene.before()?.vote()? == said.node(0)?)
+    ("it already voted for {} in this term", |scene, args| {
+        Some(scene.before()?.vote()? == args.node(0)?)
     }),
     ("it is the leader of this term", |scene, _| {
         Some(scene.after()?.role() == Role::Leader)
     }),
-    ("it already follows leader {}", |scene, said| {
-        Some(scene.before()?.leader()? == said.node(0)?)
+    ("it already follows leader {}", |scene, args| {
+        Some(scene.before()?.leader()? == args.node(0)?)
     }),
     (
         "it is the leader and heard from a majority {} ago by its own clock",
-        |scene, said| {
+        |scene, args| {
             let Event::VoteRefused {
                 why: VoteRefusal::HearsLeader { heard, .. },
                 ..
@@ -259,7 +259,7 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
                 return None;
             };
             let timeout = scene.cluster.timing_of(scene.who()).election_timeout_min;
-            Some(scene.after()?.role() == Role::Leader && *heard < timeout && said.is_time(0, *heard))
+            Some(scene.after()?.role() == Role::Leader && *heard < timeout && args.is_time(0, *heard))
         },
     ),
     (
@@ -286,8 +286,8 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         },
     ),
     // Timers.
-    ("it voted for {}", |scene, said| {
-        Some(scene.after()?.vote()? == said.node(0)?)
+    ("it voted for {}", |scene, args| {
+        Some(scene.after()?.vote()? == args.node(0)?)
     }),
     ("it has new timeouts", |scene, _| {
         let range = |core: &raft::Node| {

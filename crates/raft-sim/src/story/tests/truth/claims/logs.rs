@@ -25,55 +25,55 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
         "committing an entry of its own term also commits all earlier ones",
         |scene, _| Some(scene.after()?.role() == Role::Leader),
     ),
-    ("leader {} sent it", |scene, said| {
+    ("leader {} sent it", |scene, args| {
         let Event::Appended { first, last, .. } = event(scene)? else {
             return None;
         };
-        let (_, message) = scene.message_of(said.node(0)?)?;
+        let (_, message) = scene.message_of(args.node(0)?)?;
         Some(first == last && sent(message, first.index) == Some(first.term))
     }),
-    ("leader {} sent them", |scene, said| {
+    ("leader {} sent them", |scene, args| {
         let Event::Appended { first, last, .. } = event(scene)? else {
             return None;
         };
-        let (_, message) = scene.message_of(said.node(0)?)?;
+        let (_, message) = scene.message_of(args.node(0)?)?;
         let are_sent = [first, last].map(|entry| sent(message, entry.index) == Some(entry.term));
         Some(first < last && are_sent == [true; 2])
     }),
-    ("entry {} has term {} on {}, but term {} here", |scene, said| {
-        let theirs = sent(scene.message_of(said.node(2)?)?.1, said.index(0)?);
-        let ours = scene.before()?.log().term_at(said.index(0)?);
-        Some(theirs == said.term(1) && ours == said.term(3))
+    ("entry {} has term {} on {}, but term {} here", |scene, args| {
+        let theirs = sent(scene.message_of(args.node(2)?)?.1, args.index(0)?);
+        let ours = scene.before()?.log().term_at(args.index(0)?);
+        Some(theirs == args.term(1) && ours == args.term(3))
     }),
     (
         "the append from {} ends before entry {}: correct Raft would keep the rest",
-        |scene, said| {
+        |scene, args| {
             let Event::Truncated { first, .. } = event(scene)? else {
                 return None;
             };
-            Some(sent(scene.message_of(said.node(0)?)?.1, first.index).is_none())
+            Some(sent(scene.message_of(args.node(0)?)?.1, first.index).is_none())
         },
     ),
     (
         "the append follows entry {}, which is missing here",
-        |scene, said| Some(scene.after()?.log().last().index < said.index(0)?),
+        |scene, args| Some(scene.after()?.log().last().index < args.index(0)?),
     ),
     (
         "the append follows entry {} of term {}, but entry {} here has term {}",
-        |scene, said| {
+        |scene, args| {
             let Event::AppendRefused { leader, .. } = event(scene)? else {
                 return None;
             };
-            let theirs = sent(scene.message_of(*leader)?.1, said.index(0)?);
-            let ours = scene.after()?.log().term_at(said.index(0)?);
-            Some(theirs == said.term(1) && ours == said.term(3) && said.index(2) == said.index(0))
+            let theirs = sent(scene.message_of(*leader)?.1, args.index(0)?);
+            let ours = scene.after()?.log().term_at(args.index(0)?);
+            Some(theirs == args.term(1) && ours == args.term(3) && args.index(2) == args.index(0))
         },
     ),
-    ("this follows from {}'s reply", |scene, said| {
-        Some(scene.message_of(said.node(0)?)?.1.kind().is_reply())
+    ("this follows from {}'s reply", |scene, args| {
+        Some(scene.message_of(args.node(0)?)?.1.kind().is_reply())
     }),
-    ("{} refused its append", |scene, said| {
-        Some(scene.message_of(said.node(0)?)?.1.is_refusal())
+    ("{} refused its append", |scene, args| {
+        Some(scene.message_of(args.node(0)?)?.1.is_refusal())
     }),
     (
         "it must first find the last entry that both logs share",
@@ -99,56 +99,56 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ),
     (
         "by its count, entry {} is on {} of {} disks, but it is from the older term {}: correct Raft would wait",
-        |scene, said| {
+        |scene, args| {
             let (from, upto, entry) = counted_entry(scene)?;
-            let is_so = replicas(scene, entry, said.number(1)?, said.number(2)?)?;
+            let is_true = replicas(scene, entry, args.number(1)?, args.number(2)?)?;
             let is_older = entry.term < scene.after()?.term();
-            let is_named = upto == said.index(0)? && entry.term == said.term(3)?;
-            Some(is_so && is_older && is_named && from < upto)
+            let is_named = upto == args.index(0)? && entry.term == args.term(3)?;
+            Some(is_true && is_older && is_named && from < upto)
         },
     ),
     (
         "by its count, entry {} is on {} of {} disks: correct Raft would wait for a majority",
-        |scene, said| {
+        |scene, args| {
             let (_, upto, entry) = counted_entry(scene)?;
-            let (holders, voters) = (said.number(1)?, said.number(2)?);
-            Some(replicas(scene, entry, holders, voters)? && holders * 2 <= voters && upto == said.index(0)?)
+            let (holders, voters) = (args.number(1)?, args.number(2)?);
+            Some(replicas(scene, entry, holders, voters)? && holders * 2 <= voters && upto == args.index(0)?)
         },
     ),
     (
         "by its count, entry {} is on {} of {} disks; this also commits earlier entries",
-        |scene, said| {
+        |scene, args| {
             let (from, upto, entry) = counted_entry(scene)?;
-            let (holders, voters) = (said.number(1)?, said.number(2)?);
+            let (holders, voters) = (args.number(1)?, args.number(2)?);
             let is_majority = replicas(scene, entry, holders, voters)? && holders * 2 > voters;
-            Some(is_majority && is_own(scene, entry)? && upto == said.index(0)? && from.next() < upto)
+            Some(is_majority && is_own(scene, entry)? && upto == args.index(0)? && from.next() < upto)
         },
     ),
-    ("by its count, the entry is on {} of {} disks", |scene, said| {
+    ("by its count, the entry is on {} of {} disks", |scene, args| {
         let (from, upto, entry) = counted_entry(scene)?;
-        let (holders, voters) = (said.number(0)?, said.number(1)?);
+        let (holders, voters) = (args.number(0)?, args.number(1)?);
         let is_majority = replicas(scene, entry, holders, voters)? && holders * 2 > voters;
         Some(is_majority && is_own(scene, entry)? && from.next() == upto)
     }),
     (
         "{} has reported this, but the logs may differ after entry {}: correct Raft would wait",
-        |scene, said| {
+        |scene, args| {
             let Event::Committed { upto, .. } = event(scene)? else {
                 return None;
             };
-            Some(said.index(1)? < *upto && scene.message_of(said.node(0)?).is_some())
+            Some(args.index(1)? < *upto && scene.message_of(args.node(0)?).is_some())
         },
     ),
     (
         "{} has reported this, and as far as this node knows, both logs match up to there",
-        |scene, said| {
+        |scene, args| {
             let Event::Committed { upto, .. } = event(scene)? else {
                 return None;
             };
             if let Some((_, None)) = scene.received {
-                return heard_as_leader(scene, said.node(0)?);
+                return heard_as_leader(scene, args.node(0)?);
             }
-            let commit = match scene.message_of(said.node(0)?)?.1 {
+            let commit = match scene.message_of(args.node(0)?)?.1 {
                 Message::AppendEntries { commit, .. } | Message::Heartbeat { commit, .. } => *commit,
                 Message::InstallSnapshot(snapshot) => snapshot.last.index,
                 _ => return Some(false),
@@ -158,11 +158,11 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ),
     (
         "it counts enough disks, but the entry is from term {}: an entry of term {} must be committed first",
-        |scene, said| {
+        |scene, args| {
             let Event::CommitHeldBack { entry, .. } = event(scene)? else {
                 return None;
             };
-            Some(entry.term == said.term(0)? && scene.after()?.term() == said.term(1)?)
+            Some(entry.term == args.term(0)? && scene.after()?.term() == args.term(1)?)
         },
     ),
     // Messages that are held back or ignored.
@@ -180,12 +180,12 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
             )
         },
     ),
-    ("term {} is over", |scene, said| {
-        Some(said.term(0)? < scene.after()?.term())
+    ("term {} is over", |scene, args| {
+        Some(args.term(0)? < scene.after()?.term())
     }),
     (
         "the message is from term {}, and this node is in term {}",
-        |scene, said| Some(said.term(0)? < said.term(1)? && said.term(1)? == scene.after()?.term()),
+        |scene, args| Some(args.term(0)? < args.term(1)? && args.term(1)? == scene.after()?.term()),
     ),
     ("the message would overwrite a committed entry", |scene, _| {
         let Event::MessageDropped {
@@ -207,31 +207,31 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     ("it is not waiting for this reply", |scene, _| {
         Some(scene.received.as_ref()?.1?.kind().is_reply())
     }),
-    ("it does not follow {}, or is not a voter", |scene, said| {
+    ("it does not follow {}, or is not a voter", |scene, args| {
         let node = scene.before()?;
-        Some(node.leader() != said.node(0) || !node.configuration().is_voter(scene.who()))
+        Some(node.leader() != args.node(0) || !node.configuration().is_voter(scene.who()))
     }),
-    ("as far as it knows, {} is not a member", |scene, said| {
-        Some(!scene.before()?.configuration().is_member(said.node(0)?))
+    ("as far as it knows, {} is not a member", |scene, args| {
+        Some(!scene.before()?.configuration().is_member(args.node(0)?))
     }),
     ("the message contains nothing new", |scene, _| {
         let (before, after) = (scene.before()?.status(), scene.after()?.status());
         Some((before.role, before.term, before.commit) == (after.role, after.term, after.commit))
     }),
     ("it is suspended", |scene, _| Some(scene.after()?.status().paused)),
-    ("the message contains impossible numbers", so),
+    ("the message contains impossible numbers", always_true),
     // Members.
     (
         "its commit index has reached entry {}, which lists the members",
-        |scene, said| Some(scene.after()?.commit_index() >= said.index(0)?),
+        |scene, args| Some(scene.after()?.commit_index() >= args.index(0)?),
     ),
     (
         "entry {}, which changed the members, was removed from its log",
-        |scene, said| {
+        |scene, args| {
             let Event::MembershipReverted { from, to, .. } = event(scene)? else {
                 return None;
             };
-            Some(*from == said.index(0)? && to < from)
+            Some(*from == args.index(0)? && to < from)
         },
     ),
     // Snapshots.
@@ -244,19 +244,19 @@ pub(super) const CLAIMS: &[(&str, Check)] = &[
     }),
     (
         "its log no longer has the entries that {} needs",
-        |scene, said| {
+        |scene, args| {
             let status = scene.after()?.status();
             let peer = status
                 .progress
                 .iter()
-                .find(|progress| Some(progress.peer) == said.node(0))?;
+                .find(|progress| Some(progress.peer) == args.node(0))?;
             Some(peer.next <= scene.after()?.log().base().index)
         },
     ),
-    ("{} sent the snapshot instead of entries", |scene, said| {
-        heard_as_leader(scene, said.node(0)?)
+    ("{} sent the snapshot instead of entries", |scene, args| {
+        heard_as_leader(scene, args.node(0)?)
     }),
-    ("no reply confirms that the snapshot arrived", so),
+    ("no reply confirms that the snapshot arrived", always_true),
     // Requests to a node.
     ("it was asked to", |scene, _| {
         Some(follows_action(scene, |action| {
