@@ -105,6 +105,7 @@ pub fn asked(question: Question) -> String {
     }
 }
 
+/// The rules that make a node a follower are in `raft_sim::story::stepping_down`.
 pub const fn rule(what: &EventKind) -> Option<Text> {
     Some(match what {
         EventKind::Node(event) => match event {
@@ -124,10 +125,6 @@ pub const fn rule(what: &EventKind) -> Option<Text> {
             } => Text::new(
                 "With pre-vote, a node starts an election only after a majority has said that it would vote for it.",
                 "Mit Vorabstimmung startet ein Knoten erst dann eine Wahl, wenn eine Mehrheit geantwortet hat, dass sie für ihn stimmen würde.",
-            ),
-            Event::RoleChanged { .. } => Text::new(
-                "A node becomes a follower when it learns of a newer term, or of a leader in its own term.",
-                "Ein Knoten wird Follower, wenn er von einem neueren Term erfährt oder von einem Leader in seinem eigenen Term.",
             ),
             Event::TermRaised { .. } => Text::new(
                 "A node's term never decreases. It increases when the node starts an election or learns of a newer term.",

@@ -46,13 +46,6 @@ pub(super) fn steps_down(why: RoleReason, is_disrupted: bool) -> String {
             "Er hat zu lange nicht von einer Mehrheit gehört",
         )
         .to_owned(),
-        RoleReason::HeardLeader { leader } => {
-            let leader = node_name(leader);
-            say!(
-                "It heard from the leader, {leader}",
-                "Er hat vom Leader {leader} gehört"
-            )
-        }
         RoleReason::DiskStalled { .. } => Text::new("Its disk has stalled", "Seine Platte hängt").to_owned(),
         RoleReason::Removed => {
             Text::new("It is no longer a voter", "Er ist nicht mehr stimmberechtigt").to_owned()
