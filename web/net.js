@@ -7,7 +7,7 @@
 // follow from it.
 "use strict";
 (() => {
-  let dead = false;
+  let hasFailed = false;
 
   const TOO_OLD =
     "This browser is too old for Raftarium, which needs Chrome or Edge 114, Firefox 121, Safari 16.5, or a later version.";
@@ -48,7 +48,7 @@
     [FAILED_AT_START]:
       "Diese Seite ist beim Start auf einen Fehler im Programm gestoßen. Beginne neu. Der Bericht zeigt, was schiefging.",
   };
-  const say = (words) => (document.documentElement.lang === "de" && german[words]) || words;
+  const translate = (words) => (document.documentElement.lang === "de" && german[words]) || words;
 
   // What an error that ended the start means. The digests have been checked: a program that does not compile is too new for
   // this browser.
@@ -59,9 +59,9 @@
     return isA(WebAssembly.RuntimeError) ? FAILED_AT_START : NOT_ARRIVED;
   };
 
-  const fall = ({ title, text, report, recording, error }) => {
-    if (dead) return;
-    dead = true;
+  const fail = ({ title, text, report, recording, error }) => {
+    if (hasFailed) return;
+    hasFailed = true;
     if (error) {
       text = reason(error);
       report = String(error.stack || error);
@@ -72,13 +72,13 @@
       if (!region) return;
       const put = (name, words) => {
         const element = region.querySelector(`[data-crash-${name}]`);
-        if (element && words) element.textContent = say(words);
+        if (element && words) element.textContent = translate(words);
       };
-      for (const element of region.querySelectorAll("h1, button, a, summary")) element.textContent = say(element.textContent);
+      for (const element of region.querySelectorAll("h1, button, a, summary")) element.textContent = translate(element.textContent);
       put("title", title);
       put("text", text);
       put("report", [report || text, navigator.userAgent, location.href].join("\n\n"));
-      if (recording) keep(region, recording);
+      if (recording) offerRecording(region, recording);
       const app = document.getElementById("app");
       if (app) app.inert = true;
       region.hidden = false;
@@ -89,7 +89,7 @@
   };
 
   // Offers the run as it was: to open it again, or to send it with the report.
-  const keep = (region, recording) => {
+  const offerRecording = (region, recording) => {
     const link = region.querySelector('[data-command="save-recording"]');
     if (!link) return;
     link.href = URL.createObjectURL(new Blob([recording], { type: "application/json" }));
@@ -97,7 +97,7 @@
     const again = document.createElement("button");
     again.type = "button";
     again.dataset.command = "reopen";
-    again.textContent = say("Open the run again");
+    again.textContent = translate("Open the run again");
     again.addEventListener("click", () => {
       try {
         // The program removes it when it reads it, so that a run that crashes the page does so only once.
@@ -117,18 +117,18 @@
     };
     on("reload", () => location.reload());
     on("copy-report", async () => {
-      const said = region.querySelector("[data-crash-copied]");
+      const feedback = region.querySelector("[data-crash-copied]");
       try {
         await navigator.clipboard.writeText(region.querySelector("[data-crash-report]").textContent);
-        said.textContent = say("Copied.");
+        feedback.textContent = translate("Copied.");
       } catch {
         region.querySelector("details").open = true;
-        said.textContent = say("This browser does not let the page copy text. The report is below.");
+        feedback.textContent = translate("This browser does not let the page copy text. The report is below.");
       }
     });
   };
 
-  addEventListener("raftarium:crash", (event) => fall(event.detail || {}));
+  addEventListener("raftarium:crash", (event) => fail(event.detail || {}));
 
   // Only the page's own scripts count, and they are directly in its folder. Proxies and extensions add scripts of their own, which
   // the policy in index.html blocks or which fail to load.
@@ -141,7 +141,7 @@
     (event) => {
       if (!(event.target instanceof HTMLScriptElement)) return stopped(event.error);
       if (!isOurs(event.target.src)) return;
-      fall({ text: location.protocol === "file:" ? FILE : NOT_ARRIVED, report: `could not load ${event.target.src}` });
+      fail({ text: location.protocol === "file:" ? FILE : NOT_ARRIVED, report: `could not load ${event.target.src}` });
     },
     true,
   );
@@ -155,7 +155,7 @@
     const scripts = stack.match(/[\w:-]+:\/\/[^\s)]+/g) || [];
     const named = scripts.filter((address) => !address.startsWith("wasm:"));
     if (named.length > 0 && !named.some(isOurs)) return;
-    fall({ title: "Raftarium has crashed", text: FAILED, report: stack });
+    fail({ title: "Raftarium has crashed", text: FAILED, report: stack });
   };
 
   // Looks for what the page needs and older browsers lack: programs over 4 KB compiled on the main thread (Chrome 114), `:has()`
@@ -170,6 +170,6 @@
       return true;
     }
   };
-  if (typeof WebAssembly !== "object") fall({ text: NO_WEBASSEMBLY });
-  else if (isTooOld()) fall({ text: TOO_OLD });
+  if (typeof WebAssembly !== "object") fail({ text: NO_WEBASSEMBLY });
+  else if (isTooOld()) fail({ text: TOO_OLD });
 })();

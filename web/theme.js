@@ -5,7 +5,7 @@
 {
   const query = new URLSearchParams(location.search);
   const embedded = query.get("embed") === "1";
-  const remembered = (name) => {
+  const stored = (name) => {
     try {
       return embedded ? null : localStorage.getItem(`raftarium.${name}`);
     } catch {
@@ -14,12 +14,12 @@
     }
   };
 
-  const asked = [query.get("lang"), remembered("language")];
-  const spoken = [...asked, ...(navigator.languages || [])]
+  const requested = [query.get("lang"), stored("language")];
+  const supported = [...requested, ...(navigator.languages || [])]
     .map((language) => String(language || "").toLowerCase().split("-")[0])
     .find((language) => language === "en" || language === "de");
-  document.documentElement.lang = spoken || "en";
+  document.documentElement.lang = supported || "en";
 
-  const theme = embedded ? query.get("theme") : remembered("theme");
+  const theme = embedded ? query.get("theme") : stored("theme");
   if (theme === "light" || theme === "dark") document.documentElement.dataset.theme = theme;
 }

@@ -1,5 +1,5 @@
 // Branches, comparing two of them, and runs stored in the browser.
-import { comeTo, daily, expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, expect, findings, findingsInBothThemes, long, test, type Lab } from "./lab.ts";
 
 const notice = (lab: Lab) => lab.page.locator("[data-notice]");
 const dialog = (lab: Lab, name: string) => lab.page.locator(`[data-dialog="${name}"]`);
@@ -165,7 +165,7 @@ test("a damaged lesson link leaves the stored run as it is, and the lab opens it
   const stored = () => page.evaluate(() => localStorage.getItem("raftarium.run")?.split("\n").length ?? 0);
   await grown(lab);
   await expect.poll(stored, { timeout: 10_000 }).toBe(3);
-  await comeTo(page, "./#lesson=AAAA");
+  await loadAfresh(page, "./#lesson=AAAA");
   await expect(notice(lab)).toContainText("The link is damaged");
   await expect(stopped(lab)).toHaveCount(1);
   await expect(lanes(lab)).toHaveCount(1);

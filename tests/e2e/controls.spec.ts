@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { Cluster, STEADY, STEADY_AT } from "./cluster.ts";
 import { download } from "./download.ts";
-import { comeTo, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, test } from "./lab.ts";
+import { loadAfresh, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, test } from "./lab.ts";
 import { COMMANDS, defineSettled, KeyboardUser, MouseUser, shortcut, type User } from "./user.ts";
 
 interface Context {
@@ -1031,7 +1031,7 @@ const OTHER_PAGES: Record<string, Checks> = {
     },
     door: async ({ user, page }) => {
       await page.addInitScript(() => location.protocol.startsWith("http") && localStorage.clear());
-      await comeTo(page, "./");
+      await loadAfresh(page, "./");
       await user.press("door");
       await shows(page, '[data-stop="one"]');
     },

@@ -190,23 +190,23 @@ for (const theme of ["light", "dark"] as const) {
 }
 
 /** A message that the host page received. */
-type Told = Record<string, unknown> & { raftarium: string };
+type FrameMessage = Record<string, unknown> & { raftarium: string };
 
 /** A host page that records the messages from its frame, and their origin. */
 const listening = (query: string) => `<!doctype html><meta charset="utf-8"><body><iframe width="640" height="400"></iframe><script>
-  window.told = [];
+  window.messages = [];
   addEventListener("message", ({ source, origin, data }) => {
-    if (source === document.querySelector("iframe").contentWindow) window.told.push({ origin, at: performance.now(), ...data });
+    if (source === document.querySelector("iframe").contentWindow) window.messages.push({ origin, at: performance.now(), ...data });
   });
   document.querySelector("iframe").src = ${JSON.stringify(frame(query))};
   window.say = (message) => document.querySelector("iframe").contentWindow.postMessage(message, "*");
 </script>`;
 
 const received = (lab: Lab, kind: string) =>
-  lab.page.evaluate((kind) => (window as unknown as { told: Told[] }).told.filter((each) => each.raftarium === kind), kind);
+  lab.page.evaluate((kind) => (window as unknown as { messages: FrameMessage[] }).messages.filter((each) => each.raftarium === kind), kind);
 const say = (lab: Lab, message: unknown) =>
   lab.page.evaluate((message) => (window as unknown as { say(message: unknown): void }).say(message), message);
-const latest = async (lab: Lab) => (await received(lab, "state")).at(-1) ?? ({} as Told);
+const latest = async (lab: Lab) => (await received(lab, "state")).at(-1) ?? ({} as FrameMessage);
 
 test("host page can play, pause, seek and set the speed, and receives the state of the run", async ({ lab, page }) => {
   served = listening(`seed=7&speed=1&host=${around}`);
@@ -309,7 +309,7 @@ test("frame exchanges messages only with its parent window, and only if its orig
     for (const message of [{ raftarium: "play" }, { raftarium: "state" }, "nonsense"]) await say(lab, message);
     await page.waitForTimeout(300);
     await expect(inner.locator(".app")).toHaveAttribute("data-playing", "false");
-    expect(await page.evaluate(() => (window as unknown as { told: Told[] }).told)).toEqual([]);
+    expect(await page.evaluate(() => (window as unknown as { messages: FrameMessage[] }).messages)).toEqual([]);
   }
   // A second frame in the host page is not the parent window, so its messages are ignored.
   served = listening(`seed=7&speed=1&host=${around}`);

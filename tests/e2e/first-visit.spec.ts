@@ -1,5 +1,5 @@
 // The first minute: what a newcomer sees, the script of the opening, and its invitations.
-import { comeTo, daily, expect, findings, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, expect, findings, test, type Lab } from "./lab.ts";
 
 /** The most controls that a newcomer may see. */
 const CONTROLS_MAX = 12;
@@ -92,11 +92,11 @@ test("all controls appear on request and stay, but not after the first action", 
   await expect(app(lab)).not.toHaveAttribute("data-newcomer");
   await expect(page.locator("#stage")).toBeFocused();
   await expect(lab.command("stop-leader")).toBeVisible();
-  await comeTo(page, "./");
+  await loadAfresh(page, "./");
   await expect(lab.command("stop-leader")).toBeVisible();
 
   await page.evaluate(() => localStorage.clear());
-  await comeTo(page, "./");
+  await loadAfresh(page, "./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
   await page.keyboard.press(" ");
   await lab.clickLink("A-C");
@@ -112,7 +112,7 @@ test("a visitor who only watched sees the opening again", async ({ lab, page }) 
   // The next visit keeps the speed.
   await lab.faster(2);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
-  await comeTo(page, "./");
+  await loadAfresh(page, "./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
   await expect(page.locator("[data-notice]")).toHaveCount(0);
   await expect(invitation(lab)).toBeVisible({ timeout: 30_000 });
@@ -126,10 +126,10 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
   await expect(page.locator("[data-submission]")).toHaveCount(0);
   await expect(invitation(lab)).toHaveCount(0);
 
-  await comeTo(page, "./#gallery");
+  await loadAfresh(page, "./#gallery");
   await page.keyboard.press("Escape");
   await page.evaluate(() => localStorage.clear());
-  await comeTo(page, "./");
+  await loadAfresh(page, "./");
   await expect(lab.nodes().first()).toBeVisible();
   await page.keyboard.press(" ");
   await lab.clickLink("A-C");

@@ -9,12 +9,12 @@ const SECONDS = 2;
 /** Counts the animation frames that a page requests. Call it before opening the page. */
 export async function countFrames(page: Page): Promise<void> {
   await page.addInitScript(() => {
-    const ask = window.requestAnimationFrame.bind(window);
+    const request = window.requestAnimationFrame.bind(window);
     const counter = window as unknown as { framesAsked: number };
     counter.framesAsked = 0;
     window.requestAnimationFrame = (draw) => {
       counter.framesAsked += 1;
-      return ask(draw);
+      return request(draw);
     };
   });
 }

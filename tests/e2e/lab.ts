@@ -8,7 +8,7 @@ import { expect, test as base, type CDPSession, type Locator, type Page } from "
 export { expect };
 
 /** Settings that the address of the page may contain. */
-export interface Opening {
+export interface OpenOptions {
   seed?: string;
   nodes?: number;
   speed?: string;
@@ -20,13 +20,13 @@ const IN_MENU = ["reset", "new-seed", "settings", "theme", "language", "live", "
 /** Scenes that only the list of all scenes offers, in any window. */
 const IN_SCENES = ["two-leaders", "split-vote", "uneven-logs", "lose-messages"];
 /** Buttons at the top of the menu. The menu stays open when they are clicked. */
-const AT_ITS_TOP = ["more-nodes", "fewer-nodes"];
+const AT_MENU_TOP = ["more-nodes", "fewer-nodes"];
 
 export class Lab {
   constructor(readonly page: Page) {}
 
   /** Opens the page as a returning visitor and waits for the stage. For a first visit, go to "./". */
-  async open({ seed, nodes, speed, theme }: Opening = {}): Promise<this> {
+  async open({ seed, nodes, speed, theme }: OpenOptions = {}): Promise<this> {
     if (theme) await remember(this.page, "raftarium.theme", theme);
     await remember(this.page, "raftarium.newcomer", "no");
     const query = new URLSearchParams();
@@ -62,7 +62,7 @@ export class Lab {
         await this.command("scenes").click();
         await click(options);
       };
-    if (AT_ITS_TOP.includes(name))
+    if (AT_MENU_TOP.includes(name))
       found.click = async (options) => {
         await this.command("menu").click();
         await click(options);
@@ -372,7 +372,7 @@ async function taskDuration(session: CDPSession): Promise<number> {
  * Opens an address like a link from another site: the page loads again even if only the hash differs. Reloading right after a
  * change of the hash would cancel requests in progress, which Firefox reports as errors.
  */
-export async function comeTo(page: Page, address: string): Promise<void> {
+export async function loadAfresh(page: Page, address: string): Promise<void> {
   await page.goto("about:blank");
   await page.goto(address);
 }
@@ -398,7 +398,7 @@ export async function remember(page: Page, key: string, value: string): Promise<
 
 /** The errors that the page reported, and whether the test expects them. */
 export interface Complaints {
-  said: string[];
+  errors: string[];
   expected: boolean;
 }
 
@@ -409,16 +409,16 @@ export interface Complaints {
 export const test = base.extend<{ lab: Lab; complaints: Complaints }>({
   complaints: [
     async ({ page }, use) => {
-      const complaints: Complaints = { said: [], expected: false };
+      const complaints: Complaints = { errors: [], expected: false };
       page.on("console", (message) => {
         if (message.type() === "error" || /violates|Content.Security.Policy|TrustedHTML/i.test(message.text()))
-          complaints.said.push(`console: ${message.text()}`);
+          complaints.errors.push(`console: ${message.text()}`);
       });
-      page.on("pageerror", (error) => complaints.said.push(`thrown: ${error.message}`));
+      page.on("pageerror", (error) => complaints.errors.push(`thrown: ${error.message}`));
       page.on("requestfailed", (request) => {
         // An urgent request for a part of the program cancels the background one (boot.js). That is not a failure.
         const stopped = /\/(watch|rest)-[0-9a-f]+\.wasm$/.test(request.url()) && /abort/i.test(request.failure()?.errorText ?? "");
-        if (!stopped) complaints.said.push(`not loaded: ${request.url()}`);
+        if (!stopped) complaints.errors.push(`not loaded: ${request.url()}`);
       });
       await page.addInitScript(() => {
         addEventListener("securitypolicyviolation", (event) =>
@@ -426,7 +426,7 @@ export const test = base.extend<{ lab: Lab; complaints: Complaints }>({
         );
       });
       await use(complaints);
-      if (!complaints.expected) expect(complaints.said, "errors that the page reported").toEqual([]);
+      if (!complaints.expected) expect(complaints.errors, "errors that the page reported").toEqual([]);
     },
     { auto: true },
   ],

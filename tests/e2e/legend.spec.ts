@@ -1,5 +1,5 @@
 // The legend: it opens next to the stage wherever symbols appear, and draws them as they look there.
-import { comeTo, daily, expect, findings, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, expect, findings, test, type Lab } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 const legend = (lab: Lab) => lab.page.locator("[data-legend]");
@@ -29,7 +29,7 @@ for (const [size, viewport] of Object.entries(SIZES))
   test(`one click opens the legend next to the stage in lab, tour and challenge: ${size}`, daily(size === "phone"), async ({ lab, page }) => {
     await page.setViewportSize(viewport);
     for (const there of ["?seed=2a", "#tour/leader/waiting", "#challenge/figure-8"]) {
-      await comeTo(page, `./${there}`);
+      await loadAfresh(page, `./${there}`);
       await expect(lab.nodes().first()).toBeVisible();
       await lab.command("legend").click();
       await expect(legend(lab)).toBeVisible();

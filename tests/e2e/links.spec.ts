@@ -1,7 +1,7 @@
 // Sharing a run: it opens from an address or a file, and is saved as a link or a file.
 import { readFile } from "node:fs/promises";
 import { download } from "./download.ts";
-import { comeTo, drop, expect, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, drop, expect, long, test, type Lab } from "./lab.ts";
 
 /** Saves the run and returns the content of the file. */
 async function saved(lab: Lab): Promise<{ text: string; recording: Recording }> {
@@ -89,7 +89,7 @@ test("a challenge keeps its address when a move follows an opened link", { tag: 
   await arrange(lab);
   await lab.share("copy-link");
   await expect(notice(lab)).toContainText("copied");
-  await comeTo(page, await page.evaluate(() => navigator.clipboard.readText()));
+  await loadAfresh(page, await page.evaluate(() => navigator.clipboard.readText()));
   await expect(page.locator("[data-seed]")).toHaveText("2a");
   await page.locator('[data-place="challenges"]').click();
   await page.locator('[data-begin="two-leaders"]').click();
@@ -131,7 +131,7 @@ test("a link with a damaged or invalid run shows one sentence, and the cluster k
     await lab.command("dismiss").click();
   }
   expect(await lab.isPaused()).toBe(false);
-  await comeTo(page, "./?speed=1#run=AAAA");
+  await loadAfresh(page, "./?speed=1#run=AAAA");
   await expect(notice(lab)).toBeVisible();
   await lab.leader();
 });

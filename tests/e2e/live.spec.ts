@@ -18,7 +18,7 @@ interface Cluster {
   /** The address of the page, without the token. */
   server: string;
   token: string;
-  folder: string;
+  directory: string;
   process: ChildProcess;
 }
 
@@ -41,19 +41,19 @@ async function freePort(): Promise<number> {
 }
 
 async function start(): Promise<Cluster> {
-  const folder = await mkdtemp(join(tmpdir(), "raftarium-live-"));
+  const directory = await mkdtemp(join(tmpdir(), "raftarium-live-"));
   const port = await freePort();
-  return serve(folder, ["cluster", "up", "--data", join(folder, "cluster"), "--port", String(port)]);
+  return serve(directory, ["cluster", "up", "--data", join(directory, "cluster"), "--port", String(port)]);
 }
 
 /** Starts a program that serves the page, and waits for its address. */
-async function serve(folder: string, words: string[], env = process.env): Promise<Cluster> {
+async function serve(directory: string, words: string[], env = process.env): Promise<Cluster> {
   const program = spawn(PROGRAM, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   let printed = "";
   for (const stream of [program.stdout, program.stderr]) stream.on("data", (bytes: Buffer) => (printed += bytes.toString()));
   await expect.poll(() => printed, { message: "the program prints the address", timeout: 20_000 }).toMatch(/\?live=\w+/);
   const [, server, token] = /(http:\/\/127\.0\.0\.1:\d+)\/\?live=(\w+)/.exec(printed) ?? [];
-  return { server: server ?? "", token: token ?? "", folder, process: program };
+  return { server: server ?? "", token: token ?? "", directory, process: program };
 }
 
 /** Passes the page's requests for a real cluster on to the program that serves it. */
@@ -82,7 +82,7 @@ const test = base.extend<{ cluster: Cluster; strip: ReturnType<Lab["page"]["loca
       cluster.process.kill("SIGINT");
       await once(cluster.process, "exit");
     }
-    await rm(cluster.folder, { recursive: true, force: true });
+    await rm(cluster.directory, { recursive: true, force: true });
   },
   strip: async ({ page }, use) => use(page.locator("[data-strip]")),
 });
@@ -168,7 +168,7 @@ test("paused node is marked, and cut links can be mended", async ({ lab, cluster
 
 test("node that joins appears on the page", async ({ lab, cluster, page }) => {
   await watch(lab, cluster);
-  const [config, port] = [join(cluster.folder, "cluster/cluster.toml"), Number(new URL(cluster.server).port)];
+  const [config, port] = [join(cluster.directory, "cluster/cluster.toml"), Number(new URL(cluster.server).port)];
   await appendFile(config, `\n[nodes.4]\nraft = "127.0.0.1:${port + 2004}"\nhttp = "127.0.0.1:${port + 1004}"\njoins = true\n`);
   const joiner = spawn(PROGRAM, ["node", "-c", config, "-n", "4"], { stdio: "ignore" });
   try {
@@ -185,10 +185,10 @@ test("node that joins appears on the page", async ({ lab, cluster, page }) => {
 
 test("incident open shows the incident at once, also after a reload", async ({ lab, cluster, strip, page }) => {
   const leader = await watch(lab, cluster);
-  const file = join(cluster.folder, "monday.incident");
-  execFileSync(PROGRAM, ["incident", "save", "-c", join(cluster.folder, "cluster/cluster.toml"), file]);
+  const file = join(cluster.directory, "monday.incident");
+  execFileSync(PROGRAM, ["incident", "save", "-c", join(cluster.directory, "cluster/cluster.toml"), file]);
   // Without a search path, the program finds no browser, so it only prints the address.
-  const opened = await serve(cluster.folder, ["incident", "open", file], { ...process.env, PATH: "" });
+  const opened = await serve(cluster.directory, ["incident", "open", file], { ...process.env, PATH: "" });
   try {
     await page.goto("about:blank");
     await passOn(page, opened);

@@ -1,5 +1,5 @@
 // The page works in whatever order it is used: changes of place, browser history, keyboard focus, remembered runs.
-import { comeTo, daily, expect, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, expect, long, test, type Lab } from "./lab.ts";
 
 const app = (lab: Lab) => lab.page.locator(".app");
 const notice = (lab: Lab) => lab.page.locator("[data-notice]");
@@ -45,10 +45,10 @@ test("the lab returns to its own run after the tour, also on a later visit", asy
   await place(lab, "tour").click();
   await expect(lab.nodes()).toHaveCount(1);
   await page.waitForTimeout(1_500);
-  await comeTo(page, "./");
+  await loadAfresh(page, "./");
   await expect(lab.nodes()).toHaveCount(5);
   await expect(page.locator("[data-seed]")).toHaveText("2a");
-  await comeTo(page, "./#tour/leader/votes");
+  await loadAfresh(page, "./#tour/leader/votes");
   await expect(course(lab)).toHaveAttribute("data-stop", "votes");
   await place(lab, "lab").click();
   await expect(page.locator("[data-seed]")).toHaveText("2a");
@@ -60,7 +60,7 @@ test("the lab returns to a run that was started from a chapter's address", async
   await lab.leader();
   await lab.submit("set x 5");
   await expect.poll(() => page.evaluate(() => localStorage.getItem("raftarium.run"))).not.toBeNull();
-  await comeTo(page, "./#tour/leader/votes");
+  await loadAfresh(page, "./#tour/leader/votes");
   await expect(course(lab)).toHaveAttribute("data-stop", "votes");
   await lab.choose("new-seed");
   await expect(course(lab)).toHaveCount(0);
@@ -80,7 +80,7 @@ test("a gallery card leads back to the stored run after a chapter's address", as
   await lab.leader();
   await lab.submit("set x 5");
   await expect.poll(() => page.evaluate(() => localStorage.getItem("raftarium.run"))).not.toBeNull();
-  await comeTo(page, "./#tour/leader/votes");
+  await loadAfresh(page, "./#tour/leader/votes");
   await expect(course(lab)).toHaveAttribute("data-stop", "votes");
   await place(lab, "gallery").click();
   await page.locator('[data-card="figure-8"]').click();
@@ -222,7 +222,7 @@ test("the number of nodes in the address takes precedence over a remembered run"
 
 test("an unknown name in the address is reported", async ({ lab, page }) => {
   for (const name of ["challenge/xyz", "tour/xyz", "xyz"]) {
-    await comeTo(page, `./#${name}`);
+    await loadAfresh(page, `./#${name}`);
     await expect(notice(lab)).toContainText(name);
     await expect(app(lab)).toHaveAttribute("data-playing", "true");
     expect(hash(lab)).toBe("");

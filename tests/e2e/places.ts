@@ -60,17 +60,17 @@ const legend: Place = {
   },
 };
 
-const address = (name: string, hash: string, there: string): Place => ({
+const address = (name: string, hash: string, selector: string): Place => ({
   name,
   async go(lab) {
     await lab.page.evaluate((hash) => void (location.hash = hash), hash);
-    await expect(lab.page.locator(there).first()).toBeVisible();
+    await expect(lab.page.locator(selector).first()).toBeVisible();
   },
   async leave() {},
 });
 
 /** The lab, paused just after the commit of a command. */
-const stand = (query: string): Place => ({
+const pausedLab = (query: string): Place => ({
   name: "lab",
   async go(lab) {
     await lab.page.goto(`./?seed=2a&speed=1/1000${query}`);
@@ -115,7 +115,7 @@ const node: Place = {
 /** Every place, ordered so that each can be opened from the previous one. */
 export function places({ compact, query = "" }: { compact: boolean; query?: string }): Place[] {
   return [
-    stand(query),
+    pausedLab(query),
     why,
     ...["feed", "laws", "spacetime", "figures", "settings"].map((name) => panel(name, compact)),
     legend,

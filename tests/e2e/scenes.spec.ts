@@ -1,6 +1,6 @@
 // The scenes: each plays in its own run, has a link that restores it, and leads back to the previous run.
 import { download } from "./download.ts";
-import { comeTo, expect, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, expect, long, test, type Lab } from "./lab.ts";
 
 const notice = (lab: Lab) => lab.page.locator("[data-notice]");
 const app = (lab: Lab) => lab.page.locator(".app");
@@ -45,7 +45,7 @@ for (const [name, drama] of Object.entries(DRAMAS))
     const { fingerprint, settings } = await saved(lab);
     expect(settings.check_quorum).toBe(name !== "two-leaders");
     await lab.share("copy-link");
-    await comeTo(page, await page.locator('[data-field="link"]').inputValue());
+    await loadAfresh(page, await page.locator('[data-field="link"]').inputValue());
     await expect(app(lab)).toHaveAttribute("data-playing", "false");
     await expect(page.locator("[data-seed]")).not.toHaveText("2a");
     expect((await saved(lab)).fingerprint).toBe(fingerprint);

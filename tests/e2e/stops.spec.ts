@@ -1,6 +1,6 @@
 // Opens every stop of the tour by its link, checks it with axe, and takes screenshots in both themes for review.
 // This takes minutes, and other tests cover part of it, so it runs only with `--all`.
-import { comeTo, expect, findingsInBothThemes, test } from "./lab.ts";
+import { loadAfresh, expect, findingsInBothThemes, test } from "./lab.ts";
 import { CHAPTERS } from "./chapters.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
@@ -13,7 +13,7 @@ for (const [size, viewport] of Object.entries(SIZES)) {
       await page.emulateMedia({ reducedMotion: "reduce" });
       const found: Record<string, string[]> = {};
       for (const stop of stops) {
-        await comeTo(page, `./#tour/${stop}`);
+        await loadAfresh(page, `./#tour/${stop}`);
         const course = page.locator(".course");
         await expect(course).toHaveAttribute("data-tour", chapter);
         // If the stop asks a question, choose any answer: the stop continues either way. Then wait for its event, or until it waits for

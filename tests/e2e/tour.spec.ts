@@ -2,7 +2,7 @@
 import { type Locator, type Page } from "@playwright/test";
 import { boxes, collisions } from "./boxes.ts";
 import { CHAPTERS } from "./chapters.ts";
-import { comeTo, daily, drop, expect, findings, long, tap, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, drop, expect, findings, long, tap, test, type Lab } from "./lab.ts";
 
 const PHONE = { width: 390, height: 844 };
 const course = (lab: Lab) => lab.page.locator(".course");
@@ -23,7 +23,7 @@ test("the first visit offers the tour beside a running cluster, the next one doe
   expect(await findings(lab)).toEqual([]);
   await page.locator('[data-door="tour"]').click();
   await expect(course(lab)).toHaveAttribute("data-tour", "agree");
-  await comeTo(page, "./");
+  await loadAfresh(page, "./");
   await expect(page.locator("[data-welcome]")).toHaveCount(0);
 });
 
@@ -128,7 +128,7 @@ test("an address and saved progress of an earlier release open the step's succes
     return key;
   });
   expect(replaced).toBeTruthy();
-  await comeTo(page, "./#tour");
+  await loadAfresh(page, "./#tour");
   await expect.poll(async () => (await where(lab)).slice(0, 2)).toEqual(["elections", "again"]);
 });
 
@@ -238,7 +238,7 @@ test("the tour resumes after a finished exercise, and the lab can take over its 
   await expect(course(lab)).toHaveAttribute("data-progress", "done", { timeout: 90_000 });
   await lab.command("course-continue").click();
   await expect(course(lab)).toHaveAttribute("data-stop", "wall");
-  await comeTo(page, "./#tour");
+  await loadAfresh(page, "./#tour");
   await expect(course(lab)).toHaveAttribute("data-stop", "wall");
   await lab.command("course-take-over").click();
   await expect(course(lab)).toHaveCount(0);
@@ -351,12 +351,12 @@ test("the explanation of a word does not cover the caption", async ({ lab, page 
   const words = page.locator(".course-caption dfn");
   for (let word = 0; word < (await words.count()); word += 1) {
     await words.nth(word).focus();
-    const { told, said } = await words.nth(word).evaluate((word) => {
+    const { tooltipBottom, paragraphTop } = await words.nth(word).evaluate((word) => {
       const tooltipStyle = getComputedStyle(word, "::after");
       const block = word.closest(".course-says")?.getBoundingClientRect();
-      return { told: (block?.bottom ?? 0) - Number.parseFloat(tooltipStyle.bottom), said: word.closest("p")?.getBoundingClientRect().top ?? 0 };
+      return { tooltipBottom: (block?.bottom ?? 0) - Number.parseFloat(tooltipStyle.bottom), paragraphTop: word.closest("p")?.getBoundingClientRect().top ?? 0 };
     });
-    expect(told).toBeLessThanOrEqual(said);
+    expect(tooltipBottom).toBeLessThanOrEqual(paragraphTop);
   }
 });
 
@@ -567,7 +567,7 @@ test.describe("on a phone", () => {
 
 test("the feedback on an answer does not push the caption onto a node", async ({ lab, page }) => {
   for (const [stop, language] of [["leader/candidate", "en"], ["safety/compare", "de"], ["figure-8/overwritten", "de"], ["repair/question", "de"], ["write/commit", "de"]] as const) {
-    await comeTo(page, `./?lang=${language}#tour/${stop}`);
+    await loadAfresh(page, `./?lang=${language}#tour/${stop}`);
     await page.locator(".course-ask button").first().click();
     await lab.command("course-continue").click();
     await expect(page.locator(".course-judged")).toBeVisible();

@@ -68,7 +68,7 @@ test("cargo xtask run shows a working page, after an edit that of trunk serve, w
     await whileServing(async () => {
       await tryThePage(lab, SERVED);
       await expect(page.locator("html")).toHaveCSS("--edited", "once");
-      expect(complaints.said).toEqual([]);
+      expect(complaints.errors).toEqual([]);
       // A reload cancels requests.
       complaints.expected = true;
       await appendFile(file, edit("twice"));

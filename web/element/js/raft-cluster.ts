@@ -14,15 +14,15 @@ export interface Moment {
   error: Error;
 }
 
-const WORDS = {
+const LABELS = {
   en: { play: "Play", pause: "Pause", send: "Send a command", loading: "Loading …", cluster: "Raft cluster" },
   de: { play: "Abspielen", pause: "Anhalten", send: "Befehl senden", loading: "Lädt …", cluster: "Raft-Cluster" },
 };
 
 /** Program and picture are loaded when the element is this near to the window. */
-const NEAR = "400px";
+const PRELOAD_MARGIN = "400px";
 /** Time between two updates of the caption, in milliseconds. */
-const CAPTION = 120;
+const CAPTION_INTERVAL_MS = 120;
 
 /** The attributes that choose the run. A change of one loads the cluster again. */
 const RUN_ATTRIBUTES = ["nodes", "seed", "scene", "run", "lesson"];
@@ -98,11 +98,11 @@ export class RaftCluster extends Base {
   /** How many loads have begun. */
   #loads = 0;
   #parts?: Record<Part, HTMLElement>;
-  #watchers: { disconnect(): void }[] = [];
+  #observers: { disconnect(): void }[] = [];
   #listening?: AbortController;
-  #isSeen = false;
+  #isVisible = false;
   #request = 0;
-  #told = 0;
+  #captionUpdatedAt = 0;
 
   connectedCallback(): void {
     this.#build();
@@ -111,27 +111,27 @@ export class RaftCluster extends Base {
     const { signal } = listening;
     const near = new IntersectionObserver(
       (seen) => seen.some((entry) => entry.isIntersecting) && this.ready.catch(() => undefined),
-      { rootMargin: NEAR },
+      { rootMargin: PRELOAD_MARGIN },
     );
     const seen = new IntersectionObserver((entries) => {
-      this.#isSeen = entries.at(-1)?.isIntersecting ?? false;
+      this.#isVisible = entries.at(-1)?.isIntersecting ?? false;
       this.#run();
     });
     const size = new ResizeObserver(() => this.#measure());
     near.observe(this);
     seen.observe(this);
     size.observe(this.#parts!.stage);
-    this.#watchers = [near, seen, size];
+    this.#observers = [near, seen, size];
     document.addEventListener("visibilitychange", () => this.#run(), { signal });
     for (const query of ["(prefers-color-scheme: dark)", "(prefers-reduced-motion: reduce)"])
-      matchMedia(query).addEventListener("change", () => this.#dress(), { signal });
-    this.#dress();
+      matchMedia(query).addEventListener("change", () => this.#applyTheme(), { signal });
+    this.#applyTheme();
   }
 
   disconnectedCallback(): void {
-    for (const watcher of this.#watchers) watcher.disconnect();
+    for (const observer of this.#observers) observer.disconnect();
     this.#listening?.abort();
-    this.#isSeen = false;
+    this.#isVisible = false;
     this.#run();
   }
 
@@ -145,7 +145,7 @@ export class RaftCluster extends Base {
     if (name === "speed" && this.#cluster) this.#cluster.setSpeed(this.getAttribute("speed") ?? "1/50");
     if (!this.#parts) return;
     this.#showControls();
-    this.#dress();
+    this.#applyTheme();
   }
 
   // ---- what a page can do ----
@@ -166,9 +166,9 @@ export class RaftCluster extends Base {
     else this.setAttribute("nodes", String(count));
   }
 
-  /** Calls `hear` on each event of this kind. Returns a function that ends this. */
-  on<Kind extends keyof Moment>(kind: Kind, hear: (detail: Moment[Kind]) => void): () => void {
-    const listener = (event: Event) => hear((event as CustomEvent<Moment[Kind]>).detail);
+  /** Calls `handler` on each event of this kind. Returns a function that ends this. */
+  on<Kind extends keyof Moment>(kind: Kind, handler: (detail: Moment[Kind]) => void): () => void {
+    const listener = (event: Event) => handler((event as CustomEvent<Moment[Kind]>).detail);
     this.addEventListener(kind, listener);
     return () => this.removeEventListener(kind, listener);
   }
@@ -193,7 +193,7 @@ export class RaftCluster extends Base {
   async #do(act: (cluster: Cluster) => void): Promise<void> {
     act(await this.ready);
     this.#draw();
-    this.#tell(true);
+    this.#notify(true);
     this.#run();
   }
 
@@ -203,7 +203,7 @@ export class RaftCluster extends Base {
     return this.closest("[lang]")?.getAttribute("lang")?.startsWith("de") ? "de" : "en";
   }
 
-  #isPlayedAtOnce(): boolean {
+  #autoplays(): boolean {
     return this.getAttribute("autoplay") !== "0" && !matchMedia("(prefers-reduced-motion: reduce)").matches;
   }
 
@@ -211,7 +211,7 @@ export class RaftCluster extends Base {
     if (this.#parts) return;
     const root = this.attachShadow({ mode: "open" });
     root.adoptedStyleSheets = [styles()];
-    const words = WORDS[this.#language()];
+    const words = LABELS[this.#language()];
     const [frame, stage, foot, caption, says, why] = [
       part("raft"),
       part("stage"),
@@ -220,7 +220,7 @@ export class RaftCluster extends Base {
       part("says", "b"),
       part("why", "span"),
     ];
-    const play = button("play", this.#isPlayedAtOnce() ? words.pause : words.play, () =>
+    const play = button("play", this.#autoplays() ? words.pause : words.play, () =>
       void this.#do((cluster) => cluster.play(!cluster.state().playing)).catch(() => undefined));
     const [text, result, hints, answers, position] = [
       part("text"),
@@ -241,7 +241,7 @@ export class RaftCluster extends Base {
     frame.append(stage, foot);
     // element.css gives the colour a transition, so that this event reports each change of the page's colours.
     frame.addEventListener("transitionend", ({ target, propertyName }) => {
-      if (target === frame && propertyName === "color") this.#dress();
+      if (target === frame && propertyName === "color") this.#applyTheme();
     });
     root.append(frame);
     stage.addEventListener("click", ({ target, clientX, clientY }) => this.#press(target, clientX, clientY));
@@ -314,7 +314,7 @@ export class RaftCluster extends Base {
   }
 
   /** Takes the colours from the text around the element. */
-  #dress(): void {
+  #applyTheme(): void {
     const given = this.getAttribute("theme");
     const isDark = isLight(getComputedStyle(this).color);
     this.#parts!.frame.dataset["theme"] = given === "dark" || given === "light" ? given : isDark ? "dark" : "light";
@@ -327,7 +327,7 @@ export class RaftCluster extends Base {
     const parts = this.#parts!;
     const attempt = ++this.#loads;
     const isStale = () => attempt !== this.#loads;
-    parts.says.textContent = WORDS[this.#language()].loading;
+    parts.says.textContent = LABELS[this.#language()].loading;
     try {
       await load();
       if (isStale()) return this.ready;
@@ -367,13 +367,13 @@ export class RaftCluster extends Base {
     const isLesson = cluster.state().lesson !== undefined;
     // A lesson has its own speed, and it waits at questions and challenges.
     if (speed !== null || !isLesson) cluster.setSpeed(speed ?? "1/50");
-    if (!this.#isPlayedAtOnce()) cluster.play(false);
+    if (!this.#autoplays()) cluster.play(false);
     else if (!isLesson) cluster.play(true);
     this.#parts!.stage.replaceChildren();
     cluster.drawIn(this.#parts!.stage);
     this.#cluster = cluster;
     this.#measure();
-    this.#tell(true);
+    this.#notify(true);
     this.#run();
     this.#fire("ready", cluster.state());
   }
@@ -394,13 +394,13 @@ export class RaftCluster extends Base {
   #run(): void {
     cancelAnimationFrame(this.#request);
     this.#request = 0;
-    if (this.#cluster && this.#isSeen && !document.hidden) this.#request = requestAnimationFrame((now) => this.#frame(now));
+    if (this.#cluster && this.#isVisible && !document.hidden) this.#request = requestAnimationFrame((now) => this.#frame(now));
     else this.#cluster?.forgetFrame();
   }
 
   #frame(now: number): void {
     const more = this.#draw(now);
-    this.#tell(!more);
+    this.#notify(!more);
     this.#request = more ? requestAnimationFrame((next) => this.#frame(next)) : 0;
   }
 
@@ -409,14 +409,14 @@ export class RaftCluster extends Base {
   }
 
   /** Reports changes, and updates the caption unless it was updated shortly before. */
-  #tell(isUrgent: boolean): void {
+  #notify(isUrgent: boolean): void {
     if (!this.#cluster || !this.#parts) return;
     for (const change of this.#cluster.changes()) this.#fire(change.type, change as never);
     const now = performance.now();
-    if (!isUrgent && now - this.#told < CAPTION) return;
-    this.#told = now;
+    if (!isUrgent && now - this.#captionUpdatedAt < CAPTION_INTERVAL_MS) return;
+    this.#captionUpdatedAt = now;
     const { playing, caption, why, lesson } = this.#cluster.state();
-    const words = WORDS[this.#language()];
+    const words = LABELS[this.#language()];
     write(this.#parts.says, caption);
     write(this.#parts.why, lesson?.task ?? why);
     this.#showLesson(lesson);
