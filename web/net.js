@@ -14,7 +14,7 @@
   const NO_WEBASSEMBLY =
     "WebAssembly is switched off in this browser, for example by a lockdown mode. Allow it for this page, or open the page in another browser.";
   const FILE =
-    "This page was opened as a file, and browsers do not load programs from files. Serve its folder with any web server (for example: cargo xtask serve) and open the address of that server.";
+    "This page was opened as a file, and browsers do not load programs from files. Serve its directory with any web server (for example: cargo xtask serve) and open the address of that server.";
   const NOT_ARRIVED =
     "A part of the page did not arrive, or was changed on the way. Check the connection and reload the page. If that does not help, clear the browser's cache for this site.";
   const NO_MEMORY = "The browser has too little memory for this page. Close other tabs, then reload it.";
@@ -39,7 +39,7 @@
     [NO_WEBASSEMBLY]:
       "WebAssembly ist in diesem Browser abgeschaltet, etwa durch einen Blockierungsmodus. Erlaube es für diese Seite oder öffne sie in einem anderen Browser.",
     [FILE]:
-      "Diese Seite wurde als Datei geöffnet, und aus Dateien laden Browser keine Programme. Stelle ihren Ordner mit einem Webserver bereit (zum Beispiel mit cargo xtask serve) und öffne dessen Adresse.",
+      "Diese Seite wurde als Datei geöffnet, und aus Dateien laden Browser keine Programme. Stelle ihr Verzeichnis mit einem Webserver bereit (zum Beispiel mit cargo xtask serve) und öffne dessen Adresse.",
     [NOT_ARRIVED]:
       "Ein Teil der Seite ist nicht angekommen oder wurde unterwegs verändert. Prüfe die Verbindung und lade die Seite neu. Hilft das nicht, leere den Browser-Cache für diese Seite.",
     [NO_MEMORY]:
@@ -130,7 +130,7 @@
 
   addEventListener("raftarium:crash", (event) => fail(event.detail || {}));
 
-  // Only the page's own scripts count, and they are directly in its folder. Proxies and extensions add scripts of their own, which
+  // Only the page's own scripts count, and they are directly in its directory. Proxies and extensions add scripts of their own, which
   // the policy in index.html blocks or which fail to load.
   const here = new URL("./", location.href).href;
   const isOurs = (address) => address.startsWith(here) && !address.slice(here.length).split(/[?#]/)[0].includes("/");

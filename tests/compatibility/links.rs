@@ -23,7 +23,7 @@ fn directory() -> PathBuf {
 /// Returns the contents of a directory's files by name. Each file is a list of `key: value` lines.
 fn files(directory: &Path) -> BTreeMap<String, BTreeMap<String, String>> {
     let mut found = BTreeMap::new();
-    for entry in std::fs::read_dir(directory).expect("a folder of links") {
+    for entry in std::fs::read_dir(directory).expect("a directory of links") {
         let path = entry.expect("an entry").path();
         if path.extension().is_none_or(|extension| extension != "txt") {
             continue;

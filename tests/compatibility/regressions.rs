@@ -8,7 +8,7 @@ use std::path::Path;
 fn runs_that_exposed_fixed_bugs_violate_no_invariant() {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("regressions");
     let mut played = 0;
-    for entry in std::fs::read_dir(directory).expect("the folder of mended runs") {
+    for entry in std::fs::read_dir(directory).expect("the directory of mended runs") {
         let path = entry.expect("an entry").path();
         let name = path.display();
         let text = std::fs::read_to_string(&path).expect("readable");

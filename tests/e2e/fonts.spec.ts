@@ -4,7 +4,7 @@ import { expect, long, test } from "./lab.ts";
 
 const FONT = /\.woff2$/;
 const ROOT = new URL("../../", import.meta.url);
-/** The folders with the page's texts, as in web/fonts/make.py. */
+/** The directories with the page's texts, as in web/fonts/make.py. */
 const SOURCES = ["web/src", "web/gallery", "crates/raft-lessons/chapters", "crates/raft-lessons/challenges", "crates/raft-sim/src/story"];
 
 /** The characters beyond ASCII that people read in the page. */

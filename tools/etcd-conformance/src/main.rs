@@ -7,7 +7,7 @@ use std::process::ExitCode;
 fn main() -> ExitCode {
     let arguments: Vec<_> = std::env::args_os().skip(1).collect();
     let [path] = arguments.as_slice() else {
-        eprintln!("error: give one folder or file with test data");
+        eprintln!("error: give one directory or file with test data");
         return ExitCode::FAILURE;
     };
     match etcd_conformance::run(Path::new(path)) {

@@ -2,11 +2,11 @@
 //! program.
 //!
 //! ```text
-//! node-bench compare RAFTARIUM FOLDER [--rounds N]   print a table of latencies and writes per second
-//! node-bench builds FOLDER ROUNDS RAFTARIUM...       compare builds of our nodes, for example before and after a change
-//! node-bench fill RAFTARIUM FOLDER WRITES            make this number of writes, then restart; print memory, disk and time
-//! node-bench memory RAFTARIUM FOLDER                 write a million keys, then restart; print memory and CPU time
-//! node-bench log FOLDER                              compare only the log on disk with the crate raft-log
+//! node-bench compare RAFTARIUM DIR [--rounds N]      print a table of latencies and writes per second
+//! node-bench builds DIR ROUNDS RAFTARIUM...          compare builds of our nodes, for example before and after a change
+//! node-bench fill RAFTARIUM DIR WRITES               make this number of writes, then restart; print memory, disk and time
+//! node-bench memory RAFTARIUM DIR                    write a million keys, then restart; print memory and CPU time
+//! node-bench log DIR                                 compare only the log on disk with the crate raft-log
 //! node-bench child PROGRAM [ARGUMENT]...             run a program that ends together with this one
 //! ```
 
@@ -54,6 +54,6 @@ fn run(arguments: &[&str]) -> Result<(), Error> {
         }
         ["memory", raftarium, directory] => memory::run(Path::new(raftarium), Path::new(directory)),
         ["log", directory] => log_alone::run(Path::new(directory)),
-        _ => Err("usage: node-bench compare RAFTARIUM FOLDER [--rounds N] | builds FOLDER ROUNDS RAFTARIUM... | fill RAFTARIUM FOLDER WRITES | memory RAFTARIUM FOLDER | log FOLDER".into()),
+        _ => Err("usage: node-bench compare RAFTARIUM DIR [--rounds N] | builds DIR ROUNDS RAFTARIUM... | fill RAFTARIUM DIR WRITES | memory RAFTARIUM DIR | log DIR".into()),
     }
 }

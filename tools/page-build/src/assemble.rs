@@ -45,7 +45,7 @@ pub(crate) fn assemble(from: &Path, to: &Path, options: &Options) -> Result<()> 
     if to.exists() {
         fs::remove_dir_all(to).with_context(|| format!("cannot remove the old page in {}", to.display()))?;
     }
-    fs::create_dir_all(to).with_context(|| format!("cannot create the folder {}", to.display()))?;
+    fs::create_dir_all(to).with_context(|| format!("cannot create the directory {}", to.display()))?;
     for file in list(from)? {
         write(&to.join(name_of(&file)), read(&file)?)?;
     }

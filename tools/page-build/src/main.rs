@@ -29,9 +29,9 @@ const USAGE: &str = "usage:
       --map=FILE      the linker's map of the program, which tells where its texts begin
   page-build mark FROM PROGRAM
       write the page's program with a record of the functions that are called
-  page-build sizes FOLDER
+  page-build sizes DIR
       print the sizes of the page's files, and fail if it is too large
-  page-build publish FOLDER
+  page-build publish DIR
       add a page with the changes for users, and the checksums of all files";
 
 fn main() -> ExitCode {

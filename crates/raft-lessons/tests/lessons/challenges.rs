@@ -10,7 +10,7 @@ use std::path::Path;
 fn challenges() -> Vec<Challenge> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
     let mut files: Vec<_> = fs::read_dir(directory)
-        .expect("the folder exists")
+        .expect("the directory exists")
         .flatten()
         .map(|entry| entry.path())
         .collect();

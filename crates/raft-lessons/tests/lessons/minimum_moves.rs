@@ -11,7 +11,7 @@ type Try = Vec<(u64, Action)>;
 
 fn named(name: &str) -> Challenge {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
-    let files = fs::read_dir(directory).expect("the folder exists");
+    let files = fs::read_dir(directory).expect("the directory exists");
     let texts = files
         .flatten()
         .map(|entry| fs::read_to_string(entry.path()).expect("a challenge is text"));

@@ -65,7 +65,7 @@ fn cannot_write(path: &Path, why: String) -> Error {
 /// Checks that a file can be written, without opening it. The error says why it cannot.
 fn check(path: &Path) -> Result<(), String> {
     match fs::metadata(path) {
-        Ok(existing) if existing.is_dir() => Err("it is a folder".to_owned()),
+        Ok(existing) if existing.is_dir() => Err("it is a directory".to_owned()),
         Ok(_) => platform::may_write(path).map_err(|error| reason(&error)),
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let mut new = path.to_path_buf();
@@ -88,11 +88,11 @@ fn check_writable_directory(directory: &Path) -> Result<(), String> {
     let shown = directory.display();
     match fs::metadata(directory) {
         Ok(existing) if existing.is_dir() => {
-            platform::may_write(directory).map_err(|error| format!("folder {shown}: {}", reason(&error)))
+            platform::may_write(directory).map_err(|error| format!("directory {shown}: {}", reason(&error)))
         }
-        Ok(_) => Err(format!("{shown} is not a folder")),
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(format!("there is no folder {shown}")),
-        Err(error) => Err(format!("folder {shown}: {}", reason(&error))),
+        Ok(_) => Err(format!("{shown} is not a directory")),
+        Err(error) if error.kind() == ErrorKind::NotFound => Err(format!("there is no directory {shown}")),
+        Err(error) => Err(format!("directory {shown}: {}", reason(&error))),
     }
 }
 

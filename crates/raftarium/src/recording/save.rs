@@ -65,7 +65,7 @@ impl RunDirectory {
         match created {
             Ok(()) => Ok(directory.join(name)),
             Err(error) => Err(Error::Write {
-                to: format!("to folder {}", directory.display()),
+                to: format!("to directory {}", directory.display()),
                 why: reason(&error),
             }),
         }

@@ -62,7 +62,7 @@ fn raftarium(arguments: &str) -> Ran {
 fn new_directory(test: &str) -> PathBuf {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
     let _ = std::fs::remove_dir_all(&directory);
-    std::fs::create_dir_all(&directory).expect("a folder");
+    std::fs::create_dir_all(&directory).expect("a directory");
     directory
 }
 

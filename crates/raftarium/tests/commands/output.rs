@@ -75,7 +75,7 @@ fn output_file_keeps_its_links_and_permissions() {
         );
         assert!(file.is_file(), "{arguments}");
     }
-    let left: Vec<_> = fs::read_dir(&directory).expect("a folder").flatten().collect();
+    let left: Vec<_> = fs::read_dir(&directory).expect("a directory").flatten().collect();
     assert_eq!(left.len(), 2, "{left:?}");
 }
 
@@ -108,9 +108,9 @@ fn invalid_output_path_is_refused_before_the_run() {
         "exhaust --terms 9 --commands 9 --crashes 9".to_owned(),
     ] {
         for (out, said) in [
-            ("nowhere/x.json", "there is no folder"),
+            ("nowhere/x.json", "there is no directory"),
             ("file/x.json", "cannot write"),
-            ("", "it is a folder"),
+            ("", "it is a directory"),
         ] {
             let out = directory.join(out);
             let ran = raftarium(&format!("{arguments} --out {}", out.display()));
@@ -132,7 +132,7 @@ fn invalid_output_path_is_refused_before_the_run() {
             directory.join("file/runs").display()
         ));
         assert_eq!(ran.status, Some(2), "{arguments}");
-        assert!(ran.err.contains("is not a folder"), "{arguments}: {}", ran.err);
+        assert!(ran.err.contains("is not a directory"), "{arguments}: {}", ran.err);
     }
 }
 
@@ -197,7 +197,7 @@ fn temporary_files_of_different_users_and_searches_do_not_collide() {
     let other = file("search rollback --json --mutant vote_checks_log --nodes 5");
     assert_ne!(one, other);
     // The directory's name contains the user's id, and only this user can read it.
-    let own = fs::metadata(Path::new(&one).parent().expect("a folder")).expect("there");
+    let own = fs::metadata(Path::new(&one).parent().expect("a directory")).expect("there");
     assert_eq!(own.mode() & 0o777, 0o700);
     assert!(one.contains(&format!("raftarium-{}/", own.uid())), "{one}");
 }

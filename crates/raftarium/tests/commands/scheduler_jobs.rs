@@ -71,7 +71,7 @@ fn slurm_array_task_runs_its_shard() {
     std::fs::set_permissions(&srun, std::fs::Permissions::from_mode(0o755)).expect("made executable");
     let program = Path::new(env!("CARGO_BIN_EXE_raftarium"))
         .parent()
-        .expect("a folder");
+        .expect("a directory");
     let path = format!("{}:{}:/usr/bin:/bin", directory.display(), program.display());
     let ran: Ran = Command::new("bash")
         .arg(docs().join("array.sh"))
