@@ -75,6 +75,7 @@ mod members;
 pub mod metrics;
 #[cfg(feature = "server")]
 pub mod monitor;
+mod mutex;
 mod node;
 mod options;
 mod replica;

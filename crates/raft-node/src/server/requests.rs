@@ -1,12 +1,13 @@
 //! Requests to the store. They are retried if that is safe.
 
 use crate::kv::{KeyValue, Reply, Request, SET_QUOTA, VERSION, Votes};
+use crate::mutex::lock;
 use crate::server::Settings;
 use crate::server::turns::Turns;
 use crate::{Node, RequestError};
 use raft::Status;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -31,10 +32,6 @@ fn without_effect(error: RequestError) -> RequestError {
         RequestError::Unknown => RequestError::NoLeader,
         error => error,
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[derive(Clone)]

@@ -1,13 +1,14 @@
 //! The open connections of a transport, so that it can close them when it stops. Also records which nodes
 //! have sent messages.
 
+use crate::mutex::lock;
 use crate::transport::CONNECTIONS_MAX;
 use raft::NodeId;
 use std::collections::HashMap;
 use std::io;
 use std::net::{Shutdown, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 #[derive(Default)]
 pub(super) struct Connections {
@@ -22,10 +23,6 @@ pub(super) struct Connections {
 struct Open {
     last: u64,
     streams: HashMap<u64, TcpStream>,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// A connection that [`Connections::stop`] closes. Dropping this value removes the connection from the list.
