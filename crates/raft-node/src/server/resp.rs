@@ -260,6 +260,11 @@ pub(super) fn write_reply(reply: &Reply, version: u8, out: &mut Buffer) {
     }
 }
 
+/// Adds a missing list, which version 2 of the protocol distinguishes from a missing value.
+pub(super) fn write_null_array(version: u8, out: &mut Buffer) {
+    out.push(if version < 3 { &b"*-1\r\n"[..] } else { b"_\r\n" });
+}
+
 /// Adds pairs of keys and values, as a map if the protocol version has maps.
 pub(super) fn write_map(pairs: &[(&str, Reply)], version: u8, out: &mut Buffer) {
     let (kind, count) = if version < 3 {

@@ -10,7 +10,7 @@ use crate::server::redis::{
     Buffer, Connection, REDIS_VERSION, answer, info, time_reply, true_time, wrong_arity,
 };
 use crate::server::requests::Requests;
-use crate::server::resp::{write_line, write_map, write_reply};
+use crate::server::resp::{write_line, write_map, write_null_array, write_reply};
 use crate::server::same_password;
 use std::sync::Arc;
 use tokio::time::Instant;
@@ -243,8 +243,7 @@ impl Connection {
             Err(error) => error,
         };
         match reply {
-            // In version 2 of the protocol, this reply is a missing list, not a missing value.
-            Reply::Nothing if self.version < 3 => out.push(b"*-1\r\n"),
+            Reply::Nothing => write_null_array(self.version, out),
             reply => write_reply(&reply, self.version, out),
         }
     }

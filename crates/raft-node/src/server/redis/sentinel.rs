@@ -5,7 +5,7 @@ use crate::kv::{Reply, is_one_of, matches};
 use crate::server::Settings;
 use crate::server::redis::Buffer;
 use crate::server::requests::Requests;
-use crate::server::resp::{write_line, write_map, write_reply};
+use crate::server::resp::{write_line, write_map, write_null_array, write_reply};
 use raft::{NodeId, Status};
 use std::collections::BTreeSet;
 use std::mem::{replace, take};
@@ -59,8 +59,7 @@ async fn status_with_leader(requests: &Requests, limit: Duration) -> Option<Stat
 fn write_address(address: Option<Address<'_>>, protocol: u8, out: &mut Buffer) {
     match address {
         Some((host, port)) => write_reply(&Reply::List(vec![text(host), text(port)]), protocol, out),
-        None if protocol < 3 => write_line(b'*', "-1", out),
-        None => write_reply(&Reply::Nothing, protocol, out),
+        None => write_null_array(protocol, out),
     }
 }
 
