@@ -13,7 +13,7 @@ fn node() -> Node<Counter> {
 }
 
 fn request(server: &Server, start: &str, body: &str) -> Response {
-    let request = format!("{start} HTTP/1.0\nContent-Type: application/json\n\n{body}");
+    let request = format!("{start}\nContent-Type: application/json\n\n{body}");
     http(server.http().unwrap(), &request)
 }
 

@@ -403,7 +403,7 @@ mod http {
         let headers = format!("Authorization: Bearer {password}\nContent-Type: application/json");
         http(
             server.http().unwrap(),
-            &format!("POST {path} HTTP/1.1\n{headers}\n\n{json}"),
+            &format!("POST {path}\n{headers}\n\n{json}"),
         )
     }
 

@@ -52,7 +52,7 @@ fn replaced_leader_never_returns_stale_data() {
     wait_until(|| writer.ask("SET x new") == "+OK");
     let answer = client.ask("GET x");
     assert!(answer.starts_with("-TRYAGAIN no leader is known"), "{answer}");
-    cluster.http(old, "GET /v1/keys/x HTTP/1.1").assert_status(503);
+    cluster.http(old, "GET /v1/keys/x").assert_status(503);
     cluster.reconnect(old);
     wait_until(|| !client.ask("GET x").starts_with('-'));
     assert_eq!(client.ask_until_known("GET x"), "new");
@@ -62,7 +62,7 @@ fn replaced_leader_never_returns_stale_data() {
 fn node_without_a_leader_is_alive_but_not_ready() {
     let cluster = Servers::start(|_| {});
     let [_, cut, _] = cluster.leader_and_others();
-    let status = |path: &str| cluster.http(cut, &format!("GET {path} HTTP/1.1")).status;
+    let status = |path: &str| cluster.http(cut, &format!("GET {path}")).status;
     wait_until(|| status("/readyz") == 200);
     cluster.cut_off(cut);
     wait_until(|| status("/readyz") == 503);
@@ -77,7 +77,7 @@ fn difference_between_the_data_of_nodes_is_reported() {
     let often = |settings: &mut Settings| settings.compare_every = Duration::ZERO;
     let cluster = Servers::start_with(often, differ_at_node_3);
     let mut client = cluster.redis(0);
-    let state = |node| cluster.http(node, "GET /v1/cluster HTTP/1.1").text;
+    let state = |node| cluster.http(node, "GET /v1/cluster").text;
     // Each follower compares its data with that of the leader. A leader whose data differs hands over.
     wait_until(|| {
         let [leader, ..] = cluster.leader_and_others();
@@ -91,7 +91,7 @@ fn difference_between_the_data_of_nodes_is_reported() {
         differs.contains(r#""differs":{"entry":"#) && differs.contains(r#""node":1}"#)
     });
     assert!(state(agrees).contains(r#""differs":null"#), "{}", state(agrees));
-    let metrics = cluster.http(reports, "GET /metrics HTTP/1.1");
+    let metrics = cluster.http(reports, "GET /metrics");
     metrics.assert_contains("raft_data_differs 1\n");
     client.ask("DEL only-here");
     wait_until(|| {
@@ -110,7 +110,7 @@ fn request_with_an_id_is_sent_again_when_the_leader_is_lost() {
     // to it.
     cluster.cut_off(leader);
     client.send("ONCE 2 INCR x");
-    let put = "PUT /v1/keys/y HTTP/1.1\nIf-None-Match: *\nIdempotency-Key: 3\n\n5";
+    let put = "PUT /v1/keys/y\nIf-None-Match: *\nIdempotency-Key: 3\n\n5";
     cluster.http(third, put).assert_status(204);
     assert_eq!(client.answer(), ":2");
     assert_eq!(client.ask("MGET x y"), "2|5");

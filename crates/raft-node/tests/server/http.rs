@@ -13,13 +13,13 @@ fn watch(cluster: &Servers, node: usize, query: &str) -> Connection {
 
 /// Sets a key, and returns its version.
 fn put(cluster: &Servers, key: &str, value: &str) -> u64 {
-    let response = cluster.http(0, &format!("PUT /v1/keys/{key} HTTP/1.1\n\n{value}"));
+    let response = cluster.http(0, &format!("PUT /v1/keys/{key}\n\n{value}"));
     let tag = response.assert_status(204).header("etag");
     tag.trim_matches('"').parse().unwrap()
 }
 
 fn metric(cluster: &Servers, node: usize, name: &str) -> u64 {
-    let text = cluster.http(node, "GET /metrics HTTP/1.1").text;
+    let text = cluster.http(node, "GET /metrics").text;
     let value = text
         .lines()
         .find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
@@ -67,7 +67,7 @@ fn watch_ends_when_its_node_is_paused_or_cut_off() {
     for (node, mut watch) in watches {
         watch.until(": this node cannot follow the cluster");
         watch.rest();
-        cluster.http(node, "GET /v1/watch HTTP/1.1").assert_status(503);
+        cluster.http(node, "GET /v1/watch").assert_status(503);
     }
 }
 
@@ -140,7 +140,7 @@ fn page_of_long_keys_ends_early_and_names_the_next_one() {
     for number in 0..60 {
         client.ask(&format!("SET {number:020000} 1"));
     }
-    let page = cluster.http(0, "GET /v1/keys HTTP/1.1");
+    let page = cluster.http(0, "GET /v1/keys");
     assert!(page.text.contains(&format!("\"after\":\"{:020000}\"", 52)));
 }
 
@@ -176,7 +176,7 @@ fn conditional_requests_follow_the_http_standard() {
     ] {
         let header = header.replace('V', &put(&cluster, "x", "old").to_string());
         let request = request.replace(' ', " /v1/keys/");
-        let response = cluster.http(1, &format!("{request} HTTP/1.1\n{header}\n\nnew"));
+        let response = cluster.http(1, &format!("{request}\n{header}\n\nnew"));
         assert_eq!(response.status, expected, "{request} {header}: {}", response.text);
         let is_unchanged = cluster.redis(2).ask("MGET x missing") == "old|$-1";
         assert_eq!(is_unchanged, expected != 204, "{request} {header}");
@@ -189,7 +189,7 @@ fn idempotency_key_of_another_request_gets_422() {
     wait_until(|| cluster.nodes.iter().all(|node| node.cluster_version() >= 2));
     let send = |request: &str, value: &str| {
         cluster
-            .http(0, &format!("{request} HTTP/1.1\nIdempotency-Key: k1\n\n{value}"))
+            .http(0, &format!("{request}\nIdempotency-Key: k1\n\n{value}"))
             .status
     };
     assert_eq!(send("PUT /v1/keys/a", "1"), 204);
@@ -205,15 +205,14 @@ fn write_above_the_quota_gets_507_and_a_delete_still_works() {
     let cluster = Servers::start(|settings| settings.quota_bytes = 2_000);
     put(&cluster, "a", "1");
     wait_until(|| metric(&cluster, 0, "raft_store_quota_bytes") == 2_000);
-    let large = format!("PUT /v1/keys/b HTTP/1.1\n\n{}", "x".repeat(2_000));
+    let large = format!("PUT /v1/keys/b\n\n{}", "x".repeat(2_000));
     cluster.http(0, &large).assert_status(507);
-    cluster.http(0, "DELETE /v1/keys/a HTTP/1.1").assert_status(204);
+    cluster.http(0, "DELETE /v1/keys/a").assert_status(204);
 }
 
 #[test]
 fn metrics_can_be_scraped_by_ip_address_and_with_a_password_by_any_name() {
-    let scrape =
-        |cluster: &Servers, headers: &str| cluster.http(0, &format!("GET /metrics HTTP/1.1\n{headers}"));
+    let scrape = |cluster: &Servers, headers: &str| cluster.http(0, &format!("GET /metrics\n{headers}"));
     let open = Servers::start(|_| {});
     for (host, expected) in [
         ("10.1.2.3:8001", 200),

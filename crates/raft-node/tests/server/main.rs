@@ -189,17 +189,16 @@ fn repeated_redis_command_with_the_same_id_runs_once() {
 #[test]
 fn http_api_supports_compare_and_set() {
     let cluster = Servers::start(|_| {});
-    let send =
-        |node, method: &str, rest: &str| cluster.http(node, &format!("{method} /v1/keys/a/b HTTP/1.1{rest}"));
+    let send = |node, method: &str, rest: &str| cluster.http(node, &format!("{method} /v1/keys/a/b{rest}"));
     let set = send(0, "PUT", "\nIf-None-Match: *\n\n5");
     let tag = set.assert_status(204).header("etag");
     let got = send(1, "GET", "");
     assert_eq!((got.status, got.header("etag"), &*got.text), (200, tag, "5"));
     send(2, "PUT", "\nIf-None-Match: *\n\n6").assert_status(412);
-    let change = format!("PUT /v1/keys/a/b?ttl=100 HTTP/1.1\nIf-Match: {tag}\n\n6");
+    let change = format!("PUT /v1/keys/a/b?ttl=100\nIf-Match: {tag}\n\n6");
     cluster.http(2, &change).assert_status(204);
     send(2, "DELETE", &format!("\nIf-Match: {tag}")).assert_status(412);
-    let listed = cluster.http(0, "GET /v1/keys?prefix=a HTTP/1.1");
+    let listed = cluster.http(0, "GET /v1/keys?prefix=a");
     listed.assert_contains(r#""keys":["a/b"]"#);
     send(0, "DELETE", "").assert_status(204);
     send(1, "GET", "").assert_status(404);
@@ -209,8 +208,8 @@ fn http_api_supports_compare_and_set() {
 fn http_write_that_stores_nothing_is_an_error() {
     let cluster = Servers::start(|_| {});
     for (request, status) in [
-        ("PUT /v1/keys/x?ttl=0 HTTP/1.1\n\n5", 400),
-        ("PUT /v1/keys/x HTTP/1.1\nIf-Match: \"5000\"\n\n5", 412),
+        ("PUT /v1/keys/x?ttl=0\n\n5", 400),
+        ("PUT /v1/keys/x\nIf-Match: \"5000\"\n\n5", 412),
     ] {
         cluster.http(0, request).assert_status(status);
     }
@@ -220,7 +219,7 @@ fn http_write_that_stores_nothing_is_an_error() {
 #[test]
 fn repeated_http_request_with_the_same_idempotency_key_runs_once() {
     let cluster = Servers::start(|_| {});
-    let request = "PUT /v1/keys/x HTTP/1.1\nIf-None-Match: *\nIdempotency-Key: 7\n\n5";
+    let request = "PUT /v1/keys/x\nIf-None-Match: *\nIdempotency-Key: 7\n\n5";
     for node in 0..3 {
         cluster.http(node, request).assert_status(204);
     }
@@ -265,16 +264,15 @@ fn resumed_watch_receives_every_change_exactly_once() {
 #[test]
 fn http_requests_from_websites_are_refused() {
     let cluster = Servers::start(|_| {});
-    let get = "GET /v1/keys HTTP/1.1";
     for (header, status) in [
         ("Host: evil.example", 421),
         ("Origin: http://evil.example", 403),
         ("Accept: */*", 200),
     ] {
-        let response = cluster.http(0, &format!("{get}\n{header}"));
+        let response = cluster.http(0, &format!("GET /v1/keys\n{header}"));
         assert_eq!(response.status, status, "{header}: {}", response.text);
     }
-    let simple = "POST /v1/members HTTP/1.1\nContent-Type: text/plain\n\n{\"remove\":1}";
+    let simple = "POST /v1/members\nContent-Type: text/plain\n\n{\"remove\":1}";
     cluster.http(0, simple).assert_status(415);
 }
 
@@ -304,8 +302,10 @@ fn empty_password_counts_as_none() {
 fn password_with_a_non_ascii_character_works_in_http() {
     let cluster = Servers::start(|settings| settings.password = Some("Schlüssel".into()));
     let status = |password: &str| {
-        let request = format!("GET /v1/cluster HTTP/1.1\nAuthorization: Bearer {password}");
-        cluster.http(0, &request).status
+        // `ureq` refuses to send this header.
+        let request =
+            format!("GET /v1/cluster HTTP/1.1\nHost: localhost\nAuthorization: Bearer {password}\n\n");
+        Connection::open(cluster.http_address(0), &request).status()
     };
     assert_eq!(status("Schlüssel"), 200);
     assert_eq!(status("Schlussel"), 401);
@@ -314,14 +314,14 @@ fn password_with_a_non_ascii_character_works_in_http() {
 #[test]
 fn http_api_serves_cluster_state_metrics_and_operator_commands() {
     let cluster = Servers::start(|_| {});
-    let state = cluster.http(0, "GET /v1/cluster HTTP/1.1");
+    let state = cluster.http(0, "GET /v1/cluster");
     state.assert_contains(r#""members":[{"#);
-    assert_eq!(cluster.http(0, "GET /livez HTTP/1.1").text, "alive\n");
-    assert_eq!(cluster.http(0, "GET /readyz HTTP/1.1").text, "ready\n");
-    let metrics = cluster.http(0, "GET /metrics HTTP/1.1");
+    assert_eq!(cluster.http(0, "GET /livez").text, "alive\n");
+    assert_eq!(cluster.http(0, "GET /readyz").text, "ready\n");
+    let metrics = cluster.http(0, "GET /metrics");
     metrics.assert_contains("raft_has_leader 1\n");
     metrics.assert_contains("raft_sync_seconds_count");
-    let transfer = "POST /v1/transfer HTTP/1.1\nContent-Type: application/json\n\n{\"to\":9}";
+    let transfer = "POST /v1/transfer\nContent-Type: application/json\n\n{\"to\":9}";
     let mut statuses = [0, 1, 2].map(|node| cluster.http(node, transfer).status);
     statuses.sort_unstable();
     // The nodes of this test announce no addresses, so a follower cannot redirect the request to the leader.
@@ -342,7 +342,7 @@ fn error_for_a_value_above_the_size_limit_names_the_limit() {
     let refused = client.ask(&format!("SET x {}", "x".repeat(80 << 20)));
     assert!(refused.contains("longer than 32 MiB"), "{refused}");
 
-    let put = |value: &str| cluster.http(1, &format!("PUT /v1/keys/y HTTP/1.1\n\n{value}"));
+    let put = |value: &str| cluster.http(1, &format!("PUT /v1/keys/y\n\n{value}"));
     put(&value).assert_status(204);
     let refused = put(&"x".repeat(limit + 1));
     refused.assert_status(413).assert_contains("up to 16 MiB");

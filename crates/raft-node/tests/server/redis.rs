@@ -110,7 +110,7 @@ fn only_the_node_that_differs_from_the_majority_stops_serving() {
         });
         odd.send_all(&["SET y 1", "SET y 2", "PING"]);
         assert!((0..3).all(|_| odd.answer().contains("differs")));
-        cluster.http(2, "GET /readyz HTTP/1.1").assert_status(503);
+        cluster.http(2, "GET /readyz").assert_status(503);
         wait_until(|| cluster.leader_and_others()[0] != 2);
         wait_until(|| {
             first.ask("DEL only-here");

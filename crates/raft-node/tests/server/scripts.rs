@@ -1,15 +1,10 @@
 //! Tests `EVAL` and its siblings.
 
-use crate::support::{Client, Servers, wait_until};
+use crate::support::{Client, Servers, eventually, wait_until};
 
 /// Repeats a script that has had no effect, as a client would on a busy machine.
 fn eval(client: &mut Client, script: &str, rest: &str) -> String {
-    loop {
-        let reply = client.eval(script, rest);
-        if !reply.starts_with("-TRYAGAIN") {
-            return reply;
-        }
-    }
+    eventually(|| Some(client.eval(script, rest)).filter(|reply| !reply.starts_with("-TRYAGAIN")))
 }
 
 #[test]

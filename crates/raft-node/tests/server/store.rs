@@ -23,11 +23,9 @@ fn no_read_sees_an_expired_key() {
         assert_eq!(client.ask(read), missing, "{read}");
     }
     set(&mut client);
-    cluster.http(2, "GET /v1/keys/x HTTP/1.1").assert_status(404);
+    cluster.http(2, "GET /v1/keys/x").assert_status(404);
     set(&mut client);
-    cluster
-        .http(0, "GET /v1/keys HTTP/1.1")
-        .assert_contains(r#""keys":[]"#);
+    cluster.http(0, "GET /v1/keys").assert_contains(r#""keys":[]"#);
 }
 
 #[test]

@@ -1,35 +1,37 @@
-//! An HTTP client that sends exactly what a test writes. Lines of requests end in `\n`.
+//! HTTP clients: `ureq` for whole requests, and a raw connection for the rest. Lines of requests end in `\n`.
 
 use super::LIMIT;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
+use ureq::http::{HeaderMap, Request};
 
-/// Sends a request, with its body after an empty line. Adds the length, and a host if the request names none.
-pub(crate) fn http(address: SocketAddr, request: &str) -> Response {
-    let (head, body) = request.split_once("\n\n").unwrap_or((request, ""));
-    let mut head = format!("{head}\nConnection: close\nContent-Length: {}\n", body.len());
-    if !head.contains("Host:") {
-        head += &format!("Host: {address}\n");
+/// Sends a request on a new connection: method and path, a line for each header, an empty line, the body.
+pub(crate) fn http(address: SocketAddr, text: &str) -> Response {
+    let (head, body) = text.split_once("\n\n").unwrap_or((text, ""));
+    let mut lines = head.lines();
+    let (method, path) = lines.next().unwrap().split_once(' ').unwrap();
+    let url = format!("http://{address}{path}");
+    let mut request = Request::builder().method(method).uri(url);
+    for (name, value) in lines.map(|line| line.split_once(':').unwrap()) {
+        request = request.header(name, value.trim());
     }
-    let (mut stream, mut bytes) = (Connection::open(address, &(head + "\n")).stream, Vec::new());
-    stream.set_read_timeout(Some(LIMIT)).unwrap();
-    stream.write_all(body.as_bytes()).unwrap();
-    stream.read_to_end(&mut bytes).unwrap();
-    let end = bytes.windows(4).position(|bytes| bytes == b"\r\n\r\n").unwrap();
-    let body = bytes.split_off(end + 4);
-    let head = String::from_utf8(bytes).unwrap();
+    let config = ureq::Agent::config_builder().proxy(None).max_redirects(0);
+    let config = config.http_status_as_error(false).timeout_global(Some(LIMIT));
+    let response = config.build().new_agent().run(request.body(body).unwrap());
+    let (head, body) = response.unwrap().into_parts();
+    let body = body.into_with_config().read_to_vec().unwrap();
     Response {
-        status: head[9..12].parse().unwrap(),
+        status: head.status.as_u16(),
+        headers: head.headers,
         text: String::from_utf8_lossy(&body).into_owned(),
-        head,
         body,
     }
 }
 
 pub(crate) struct Response {
     pub(crate) status: u16,
-    head: String,
+    headers: HeaderMap,
     pub(crate) body: Vec<u8>,
     /// The body as text.
     pub(crate) text: String,
@@ -38,29 +40,24 @@ pub(crate) struct Response {
 impl Response {
     #[track_caller]
     pub(crate) fn assert_status(&self, status: u16) -> &Self {
-        assert_eq!(self.status, status, "{}{}", self.head, self.text);
+        assert_eq!(self.status, status, "{:?} {}", self.headers, self.text);
         self
     }
 
     #[track_caller]
     pub(crate) fn assert_contains(&self, part: &str) -> &Self {
-        assert!(
-            self.text.contains(part),
-            "no {part:?} in {}{}",
-            self.head,
-            self.text
-        );
+        let (status, text) = (self.status, &self.text);
+        assert!(text.contains(part), "no {part:?} in {status} {text}");
         self
     }
 
     pub(crate) fn header(&self, name: &str) -> &str {
-        let mut lines = self.head.lines();
-        let value = lines.find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
-        value.unwrap_or_else(|| panic!("no {name} in {}", self.head))
+        let value = self.headers.get(name).and_then(|value| value.to_str().ok());
+        value.unwrap_or_else(|| panic!("no {name} in {:?}", self.headers))
     }
 }
 
-/// A connection that stays open.
+/// A connection that sends exactly what a test writes, and stays open.
 pub(crate) struct Connection {
     stream: TcpStream,
     /// What has arrived, but has not been returned yet.

@@ -1,6 +1,6 @@
 //! A Redis client that returns answers as text.
 
-use super::{LIMIT, wait_until};
+use super::{LIMIT, eventually};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 
@@ -26,12 +26,8 @@ impl Client {
 
     /// Repeats a command until its outcome is known. It must be safe to repeat.
     pub(crate) fn ask_until_known(&mut self, line: &str) -> String {
-        let mut answer = String::new();
-        wait_until(|| {
-            answer = self.ask(line);
-            !answer.starts_with("-TRYAGAIN") && !answer.starts_with("-UNKNOWN")
-        });
-        answer
+        let is_known = |answer: &String| !answer.starts_with("-TRYAGAIN") && !answer.starts_with("-UNKNOWN");
+        eventually(|| Some(self.ask(line)).filter(is_known))
     }
 
     /// Sends a script with the number of its keys, these keys, and its arguments.
@@ -43,10 +39,7 @@ impl Client {
     pub(crate) fn send_words<'a>(&mut self, commands: impl IntoIterator<Item = Vec<&'a str>>) {
         let mut bytes = Vec::new();
         for words in commands {
-            bytes.extend(format!("*{}\r\n", words.len()).bytes());
-            for word in words {
-                bytes.extend(format!("${}\r\n{word}\r\n", word.len()).bytes());
-            }
+            bytes.extend(redis::Cmd::new().arg(words).get_packed_command());
         }
         self.0.write_all(&bytes).unwrap();
     }
