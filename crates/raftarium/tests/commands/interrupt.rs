@@ -2,6 +2,7 @@
 #![cfg(unix)]
 
 use super::{Ran, broken, command, new_directory, written};
+use crate::wait::within;
 use serde_json::Value;
 use std::io::Read;
 use std::process::{Child, Stdio};
@@ -33,12 +34,9 @@ fn interrupt(child: Child, signal: &str) -> Ran {
         .args(["-c", &format!("kill {signal} {}", child.id())])
         .status();
     assert!(kill.is_ok_and(|status| status.success()));
-    while child.try_wait().expect("a process").is_none() {
-        if sent.elapsed() > SOON {
-            child.kill().expect("killed");
-            break;
-        }
-        std::thread::sleep(Duration::from_millis(10));
+    let has_ended = || child.try_wait().expect("a process").is_some();
+    if !within(SOON.saturating_sub(sent.elapsed()), has_ended) {
+        child.kill().expect("killed");
     }
     drop(input);
     Ran {

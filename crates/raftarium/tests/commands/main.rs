@@ -14,6 +14,9 @@ mod scheduler_jobs;
 mod search;
 mod simulate;
 mod usage;
+#[cfg(unix)]
+#[path = "../support/wait.rs"]
+mod wait;
 
 use raft_sim::Recording;
 use raft_sim::faults::FaultRun;

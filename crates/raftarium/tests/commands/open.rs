@@ -4,6 +4,7 @@
 #[cfg(target_os = "linux")]
 use super::Ran;
 use super::{broken, command, new_directory, raftarium, written};
+use crate::wait::within;
 use raft_lessons::LessonLink;
 use raft_sim::link::Link;
 use raft_sim::{Action, NodeId, Recording, generate};
@@ -228,16 +229,12 @@ fn browser_gets_the_printed_link_of_an_own_or_another_page() {
     let directory = browser("browser", "printf '%s\\n' \"$1\" > \"$0.seen\"");
     let seen = directory.join("xdg-open.seen");
     let take_seen = || {
-        let begun = std::time::Instant::now();
-        loop {
-            let text = std::fs::read_to_string(&seen).unwrap_or_default();
-            if let Some(link) = text.strip_suffix('\n') {
-                std::fs::remove_file(&seen).expect("removed");
-                return link.to_owned();
-            }
-            assert!(begun.elapsed().as_secs() < 60, "the browser was not started");
-            std::thread::sleep(std::time::Duration::from_millis(20));
-        }
+        let text = || std::fs::read_to_string(&seen).unwrap_or_default();
+        let is_written = within(std::time::Duration::from_secs(60), || text().ends_with('\n'));
+        assert!(is_written, "the browser was not started");
+        let link = text().strip_suffix('\n').expect("a line").to_owned();
+        std::fs::remove_file(&seen).expect("removed");
+        link
     };
     let open = format!("open {}", written("opened", &generate::recording(3)).display());
 

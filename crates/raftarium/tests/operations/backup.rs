@@ -1,12 +1,10 @@
 //! Tests what `backup` and `restore` do to files, above all when they fail.
 
-use crate::{Cluster, LIMIT, Ran, assert_done, assert_refused};
+use crate::{Cluster, Ran, assert_done, assert_refused, eventually};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
 
 /// Starts `raftarium backup keys.raft`, and answers it as a node does, except for the end of the response. The
 /// store has one key, and has applied entry `index`, which must be below 128.
@@ -50,10 +48,7 @@ fn wait_for_partial_files(cluster: &Cluster, count: usize) {
 
 /// Waits until a backup ends, and checks that it has left no file.
 fn end(cluster: &Cluster, mut backup: Child) -> Ran {
-    let until = Instant::now() + LIMIT;
-    while backup.try_wait().unwrap().is_none() && Instant::now() < until {
-        sleep(Duration::from_millis(10));
-    }
+    let _ = eventually(|| backup.try_wait().unwrap().is_some());
     let _ = backup.kill();
     let ran = Ran::from(backup.wait_with_output().unwrap());
     assert_eq!(names(cluster), ["cluster.toml"], "{ran:?}");

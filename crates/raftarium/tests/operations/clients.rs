@@ -1,14 +1,13 @@
 //! Tests nodes with common clients: redis-cli, redis-benchmark, redis-py and curl. A test whose client is not
 //! installed prints that it is skipped.
 
-use crate::{Cluster, LIMIT, free_ports};
+use crate::{Cluster, eventually, free_ports};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
 use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 /// Runs a client, and returns what it prints.
 #[track_caller]
@@ -46,10 +45,7 @@ fn node_gives_the_same_answers_as_a_redis_server() {
         "no",
     ]);
     let mut server = server.stdout(Stdio::null()).spawn().unwrap();
-    let until = Instant::now() + LIMIT;
-    while TcpStream::connect(format!("127.0.0.1:{port}")).is_err() && Instant::now() < until {
-        sleep(Duration::from_millis(20));
-    }
+    let _ = eventually(|| TcpStream::connect(format!("127.0.0.1:{port}")).is_ok());
     let commands = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/operations/commands.redis");
     let answers = |port: &str| output("redis-cli", &["-p", port, "--no-raw"], Some(&commands));
     let (expected, got) = (answers(&port), answers(&cluster.ports[0][1].to_string()));

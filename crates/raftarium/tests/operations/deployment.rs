@@ -1,7 +1,7 @@
 //! Tests that the guides for operators are true: `raftarium` accepts the deployment examples in docs/nodes,
 //! and a node has the metrics of docs/monitoring.md.
 
-use crate::page;
+use crate::{agent, page};
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -178,7 +178,7 @@ fn systemd_service_can_read_and_write_the_documented_directories() {
 fn monitoring_guide_lists_exactly_the_metrics_of_a_node() {
     let directory = page::ClusterDirectory::new("metrics");
     let _cluster = page::Page::of_cluster(&directory);
-    let response = page::agent()
+    let response = agent()
         .get(format!("http://{}/metrics", directory.http[0]))
         .call();
     let text = response.unwrap().body_mut().read_to_string().unwrap();

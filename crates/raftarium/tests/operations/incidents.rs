@@ -1,7 +1,7 @@
 //! Tests saving, checking and opening incident files of real clusters. All traffic stays on 127.0.0.1.
 
-use crate::LIMIT;
-use crate::page::{ClusterDirectory, Page, agent};
+use crate::page::{ClusterDirectory, Page};
+use crate::{LIMIT, agent, eventually};
 use raft_node::kv::KeyValue;
 use raft_node::raft::{self, RuleSet};
 use raft_node::storage::Memory;
@@ -225,15 +225,11 @@ fn incident_open_serves_the_incident_and_starts_the_browser() {
         409,
         "there is no cluster"
     );
-    let until = std::time::Instant::now() + LIMIT;
-    while fs::read_to_string(directory.path.join("opened"))
-        .unwrap_or_default()
-        .trim()
-        != address
-    {
-        assert!(std::time::Instant::now() < until, "no browser was started");
-        std::thread::sleep(std::time::Duration::from_millis(20));
-    }
+    let opened = || fs::read_to_string(directory.path.join("opened")).unwrap_or_default();
+    assert!(
+        eventually(|| opened().trim() == address),
+        "no browser was started"
+    );
     let process = rustix::process::Pid::from_child(&program);
     rustix::process::kill_process(process, rustix::process::Signal::INT).unwrap();
     assert!(program.wait().unwrap().success());

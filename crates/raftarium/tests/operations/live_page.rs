@@ -1,8 +1,8 @@
 //! Tests the page that shows a real cluster: the state that it displays, its actions on nodes, and who may
 //! use it. All traffic stays on 127.0.0.1.
 
-use crate::LIMIT;
-use crate::page::{ClusterDirectory, Page, agent};
+use crate::page::{ClusterDirectory, Page};
+use crate::{agent, eventually};
 use raft_tape::{Contact, Place, Step, WatchedNode};
 #[cfg(target_os = "linux")]
 use rustix::process::{Signal, kill_process};
@@ -307,10 +307,7 @@ fn node_accepts_http_requests_only_for_ip_addresses_and_its_own_host_names() {
         let request = request.header("host", format!("{host}:{}", directory.http[0].port()));
         request.call().ok().map(|response| response.status().as_u16())
     };
-    let until = Instant::now() + LIMIT;
-    while status("127.0.0.1").is_none() && Instant::now() < until {
-        sleep(Duration::from_millis(20));
-    }
+    let _ = eventually(|| status("127.0.0.1").is_some());
     let answers = ["10.78.0.1", "10.78.0.2", "example.org"].map(status);
     node.kill().unwrap();
     node.wait().unwrap();

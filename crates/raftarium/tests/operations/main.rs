@@ -34,6 +34,8 @@ mod tapes;
 mod terminal;
 #[cfg(all(feature = "grpc", feature = "zeromq"))]
 mod transports;
+#[path = "../support/wait.rs"]
+mod wait;
 #[cfg(not(any(feature = "grpc", feature = "scripts", feature = "zeromq")))]
 mod without_features;
 
@@ -42,8 +44,7 @@ use std::io::Write;
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const LIMIT: Duration = Duration::from_secs(30);
 
@@ -111,16 +112,8 @@ impl Cluster {
     /// Writes the description of a cluster without starting its nodes. `settings` contains additional lines
     /// for the description.
     fn described(name: &str, count: usize, settings: &str) -> Self {
-        let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("operations-{name}"));
-        let _ = fs::remove_dir_all(&directory);
-        fs::create_dir_all(&directory).unwrap();
-        let ports = free_ports(count * 3);
-        let ports: Vec<[u16; 3]> = ports.chunks(3).map(|ports| ports.try_into().unwrap()).collect();
-        let mut text = format!("election_timeout_ms = 200\nheartbeat_interval_ms = 40\n{settings}");
-        for (position, ports) in ports.iter().enumerate() {
-            text += &node_section(position + 1, *ports);
-        }
-        fs::write(directory.join("cluster.toml"), text).unwrap();
+        let settings = format!("election_timeout_ms = 200\nheartbeat_interval_ms = 40\n{settings}");
+        let (directory, ports) = describe(&format!("operations-{name}"), count, &settings);
         Self {
             directory,
             running: ports.iter().map(|_| None).collect(),
@@ -300,15 +293,22 @@ impl Drop for Cluster {
 
 /// Repeats a check until it succeeds. Returns `false` if that takes longer than [`LIMIT`].
 #[must_use]
-fn eventually(mut is_met: impl FnMut() -> bool) -> bool {
-    let until = Instant::now() + LIMIT;
-    while !is_met() {
-        if Instant::now() > until {
-            return false;
-        }
-        sleep(Duration::from_millis(20));
-    }
-    true
+fn eventually(is_met: impl FnMut() -> bool) -> bool {
+    wait::within(LIMIT, is_met)
+}
+
+/// Returns a client that treats every status as an answer, and uses no proxy.
+fn agent() -> ureq::Agent {
+    let config = ureq::Agent::config_builder()
+        .http_status_as_error(false)
+        .proxy(None);
+    config.build().new_agent()
+}
+
+/// Encodes a Redis command, for tests that decide themselves when it is sent and when its answer is read.
+fn resp(line: &str) -> Vec<u8> {
+    let words: Vec<_> = line.split(' ').collect();
+    redis::Cmd::new().arg(words).get_packed_command()
 }
 
 /// Sends a command to a Redis port, once. `None` if there is no answer.
@@ -322,6 +322,17 @@ fn redis(port: u16, line: &str) -> Option<torture::Reply> {
 fn free_ports(count: usize) -> Vec<u16> {
     assert!(count <= usize::from(torture::RESERVED_PORTS));
     (torture::reserve_ports().unwrap()..).take(count).collect()
+}
+
+/// Creates a directory with a `cluster.toml`. Returns it, and the ports of each node.
+fn describe(name: &str, count: usize, settings: &str) -> (PathBuf, Vec<[u16; 3]>) {
+    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = fs::remove_dir_all(&directory);
+    fs::create_dir_all(&directory).unwrap();
+    let (ports, mut text) = (free_ports(count * 3).as_chunks().0.to_vec(), settings.to_owned());
+    text.extend((1..).zip(&ports).map(|(node, ports)| node_section(node, *ports)));
+    fs::write(directory.join("cluster.toml"), text).unwrap();
+    (directory, ports)
 }
 
 fn node_section(node: usize, [raft, redis, http]: [u16; 3]) -> String {

@@ -1,6 +1,6 @@
 //! Tests nodes with more clients than they may have open files.
 
-use crate::{Cluster, LIMIT};
+use crate::{Cluster, LIMIT, resp};
 use std::fs::File;
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -51,9 +51,7 @@ fn node_with_too_many_clients_refuses_further_ones_and_keeps_writing() {
     let mut writer = connect(redis);
     let mut idle: Vec<_> = (0..300).map(|_| connect(redis)).collect();
     // The node needs new files for its log and for a snapshot after 64 MiB.
-    let length = 1 << 20;
-    let head = format!("*3\r\n$3\r\nSET\r\n$1\r\nx\r\n${length}\r\n");
-    let set = [head.as_bytes(), &vec![b'x'; length], b"\r\n"].concat();
+    let set = resp(&format!("SET x {}", "x".repeat(1 << 20)));
     for _ in 0..100 {
         check(&cluster, &mut writer, &set, "+OK\r\n");
     }
@@ -93,6 +91,6 @@ fn node_raises_its_soft_limit_of_open_files() {
     let cluster = limited("soft-limit", "ulimit -S -n 256");
     let mut clients: Vec<_> = (0..300).map(|_| connect(cluster.ports[0][1])).collect();
     for client in &mut clients {
-        check(&cluster, client, b"*1\r\n$4\r\nPING\r\n", "+PONG\r\n");
+        check(&cluster, client, &resp("PING"), "+PONG\r\n");
     }
 }

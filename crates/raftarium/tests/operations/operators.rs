@@ -383,6 +383,7 @@ fn removed_node_cannot_connect_although_its_certificate_is_valid() {
 #[cfg(unix)]
 #[test]
 fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
+    use crate::resp;
     use rustix::process::{Pid, Signal, WaitOptions, kill_process, waitpid};
     use std::io::{Read, Write};
     use std::net::TcpStream;
@@ -400,39 +401,27 @@ fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
     cluster.make_leader(1);
     assert_eq!(cluster.run("shell set x old").out, "OK\n");
 
-    let request = |line: &str| {
-        let words = line
-            .split(' ')
-            .map(|word| format!("${}\r\n{word}\r\n", word.len()));
-        let words: Vec<_> = words.collect();
-        format!("*{}\r\n{}", words.len(), words.concat())
-    };
     let connect = || {
         let mut client = TcpStream::connect(("127.0.0.1", cluster.ports[0][1])).unwrap();
-        client.write_all(request("PING").as_bytes()).unwrap();
+        client.write_all(&resp("PING")).unwrap();
         client.read_exact(&mut [0; 7]).unwrap();
         client
     };
-    let sets = |numbers: Range<u32>| -> String {
-        numbers
-            .map(|number| request(&format!("SET key-{number} 1")))
-            .collect()
-    };
+    let set = |number| resp(&format!("SET key-{number} 1"));
+    let sets = |numbers: Range<u32>| numbers.flat_map(set).collect::<Vec<_>>();
     let (mut reader, mut writer) = (connect(), connect());
     let process = i32::try_from(cluster.running[0].as_ref().unwrap().id()).unwrap();
     let process = Pid::from_raw(process).unwrap();
     // Node 1 is paused while it handles the first writes. It reads the other requests when it resumes.
-    writer.write_all(sets(0..500).as_bytes()).unwrap();
+    writer.write_all(&sets(0..500)).unwrap();
     kill_process(process, Signal::STOP).unwrap();
     // Wait until the process is paused: its threads continue for a moment after the signal, and could still
     // answer the read.
     waitpid(Some(process), WaitOptions::UNTRACED).unwrap();
     writer
-        .write_all((sets(500..1_000) + &request("QUIT")).as_bytes())
+        .write_all(&[sets(500..1_000), resp("QUIT")].concat())
         .unwrap();
-    reader
-        .write_all((request("GET x") + &request("QUIT")).as_bytes())
-        .unwrap();
+    reader.write_all(&["GET x", "QUIT"].map(resp).concat()).unwrap();
     let written = cluster.run("shell --node 2 set x new");
     kill_process(process, Signal::CONT).unwrap();
     assert_eq!(written.out, "OK\n", "{written:?}");

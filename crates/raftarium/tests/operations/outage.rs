@@ -6,23 +6,23 @@
 //! RAFTARIUM_OUTAGE_SECONDS=600 cargo test -p raftarium --test operations outage -- --nocapture
 //! ```
 
-use crate::{Cluster, LIMIT};
+use crate::{Cluster, LIMIT, resp};
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// A client that sends the same requests again and again.
+/// A client that sends the same requests again and again. Unlike a library, it never reconnects.
 struct Client {
     stream: BufReader<TcpStream>,
-    requests: String,
+    requests: Vec<u8>,
     /// The number of requests in `requests`, which are sent before any answer is read.
     count: usize,
 }
 
 impl Client {
-    fn connect(port: u16, requests: String, count: usize) -> Self {
+    fn connect(port: u16, requests: Vec<u8>, count: usize) -> Self {
         let stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
         stream.set_read_timeout(Some(LIMIT)).unwrap();
         Self {
@@ -33,24 +33,18 @@ impl Client {
     }
 
     fn redis(port: u16, commands: &[&str]) -> Self {
-        let mut requests = String::new();
-        for command in commands {
-            requests += &format!("*{}\r\n", command.split(' ').count());
-            for word in command.split(' ') {
-                requests += &format!("${}\r\n{word}\r\n", word.len());
-            }
-        }
+        let requests = commands.iter().copied().flat_map(resp).collect();
         Self::connect(port, requests, commands.len())
     }
 
     fn http(port: u16, request: &str) -> Self {
         let request = format!("{request} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
-        Self::connect(port, request, 1)
+        Self::connect(port, request.into(), 1)
     }
 
     /// Sends the requests. Returns the first word of each Redis answer, or the HTTP status.
     fn ask(&mut self) -> io::Result<Vec<String>> {
-        self.stream.get_mut().write_all(self.requests.as_bytes())?;
+        self.stream.get_mut().write_all(&self.requests)?;
         (0..self.count).map(|_| self.answer()).collect()
     }
 

@@ -1,7 +1,7 @@
 //! A cluster on this machine and the program that serves its page, for tests. All traffic stays on 127.0.0.1.
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "some tests need Linux"))]
 
-use crate::{eventually, free_ports, node_section};
+use crate::{agent, describe, eventually};
 use raft_node::NodeId;
 use raft_tape::{Contact, Feed, FeedRequest, Place};
 use rustix::process::{Pid, Signal, kill_process};
@@ -17,14 +17,6 @@ use std::time::Duration;
 const BYTES_MAX: u64 = 1 << 30;
 /// The file name of the program in a test's directory.
 const PROGRAM: &str = "raftarium";
-
-/// Returns a client that treats every status as an answer, and uses no proxy.
-pub(crate) fn agent() -> ureq::Agent {
-    let config = ureq::Agent::config_builder()
-        .http_status_as_error(false)
-        .proxy(None);
-    config.build().new_agent()
-}
 
 /// A directory with the description of a cluster.
 pub(crate) struct ClusterDirectory {
@@ -48,21 +40,13 @@ impl ClusterDirectory {
 
     /// Describes a cluster of three nodes with these settings.
     pub(crate) fn with(name: &str, settings: &str) -> Self {
-        let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("live-{name}"));
-        let _ = fs::remove_dir_all(&path);
-        fs::create_dir_all(&path).unwrap();
+        // The page of `cluster up` prefers the port below the Redis port of node 1, which node 1 needs here.
+        let (path, ports) = describe(&format!("live-{name}"), 3, settings);
         // Keep a hard link to the program: if a build replaces the program during a long test, the test can
         // still start nodes.
         fs::hard_link(env!("CARGO_BIN_EXE_raftarium"), path.join(PROGRAM)).unwrap();
-        // The page of `cluster up` prefers the port below the Redis port of node 1, which node 1 needs here.
-        let mut text = settings.to_owned();
-        let (mut redis, mut http) = (Vec::new(), Vec::new());
-        for (node, ports) in (1..).zip(free_ports(9).as_chunks().0) {
-            text += &node_section(node, *ports);
-            redis.push(ports[1]);
-            http.push(SocketAddr::from(([127, 0, 0, 1], ports[2])));
-        }
-        fs::write(path.join("cluster.toml"), text).unwrap();
+        let clients = |ports: &[u16; 3]| (ports[1], SocketAddr::from(([127, 0, 0, 1], ports[2])));
+        let (redis, http) = ports.iter().map(clients).unzip();
         Self { path, redis, http }
     }
 

@@ -1,7 +1,6 @@
 //! Tests that the code in docs/locks.md survives the loss of the leader, with the real client libraries.
 
-use crate::Cluster;
-use crate::page::agent;
+use crate::{Cluster, agent};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::{self, File};
 use std::process::{Child, Command, Stdio};

@@ -2,10 +2,10 @@
 
 use crate::backup::{complete, partial_backup};
 use crate::mistakes::content;
-use crate::{Cluster, LIMIT, assert_done, assert_refused};
+use crate::{Cluster, LIMIT, agent, assert_done, assert_refused};
 use std::fs;
-use std::io::{BufRead, BufReader, Write};
-use std::net::TcpStream;
+use std::io::{BufRead, BufReader};
+use ureq::http::Request;
 
 /// Starts three nodes, and waits until each has applied a write.
 fn with_data(name: &str) -> Cluster {
@@ -28,13 +28,20 @@ fn lose_disk(cluster: &mut Cluster, node: usize) {
     fs::remove_dir_all(cluster.directory.join(format!("node-{node}"))).unwrap();
 }
 
-/// Sends an HTTP request without a body to node 1. Returns the first line of the response that begins with `start`.
-fn http_line(cluster: &Cluster, request: &str, header: &str, start: &str) -> String {
-    let mut stream = TcpStream::connect(("127.0.0.1", cluster.ports[0][2])).unwrap();
-    stream.set_read_timeout(Some(LIMIT)).unwrap();
-    write!(stream, "{request} HTTP/1.0\r\n{header}\r\n\r\n").unwrap();
-    let mut lines = BufReader::new(stream).lines().map(Result::unwrap);
-    lines.find(|line| line.starts_with(start)).unwrap_or_default()
+/// Sends an HTTP request without a body to node 1. Returns the status, and the lines of the body as they arrive.
+fn http(
+    cluster: &Cluster,
+    request: &str,
+    header: (&str, &str),
+) -> (u16, impl Iterator<Item = String> + use<>) {
+    let (method, path) = request.split_once(' ').unwrap();
+    let url = format!("http://127.0.0.1:{}{path}", cluster.ports[0][2]);
+    let request = Request::builder().method(method).uri(url);
+    let config = agent().configure_request(request.header(header.0, header.1).body("").unwrap());
+    let request = config.max_redirects(0).timeout_global(Some(LIMIT)).build();
+    let (head, body) = agent().run(request).unwrap().into_parts();
+    let lines = BufReader::new(body.into_reader()).lines();
+    (head.status.as_u16(), lines.map(Result::unwrap))
 }
 
 /// Follows "Everything is lost but a backup", with the addresses of the old cluster.
@@ -51,11 +58,7 @@ fn restore(cluster: &mut Cluster) {
 fn node_that_lost_its_disk_is_replaced() {
     let mut cluster = with_data("lost-disk");
     lose_disk(&mut cluster, 3);
-    // If node 3 was the leader, the others must elect a new one first.
-    cluster.wait_for("the removal", || {
-        let removed = cluster.run("members remove 3");
-        removed.status == Some(0) || removed.err.contains("node 3 is not a member")
-    });
+    cluster.remove_member(3);
     cluster.describe_joining_node();
     cluster.start_node(4);
     cluster.wait_for("node 4 to vote", || {
@@ -79,7 +82,7 @@ fn nodes_whose_directories_were_deleted_take_no_writes_and_give_a_backup() {
     let refused = cluster.run("shell set x 9");
     assert!(format!("{}{}", refused.out, refused.err).contains("takes no writes"));
     for request in ["PUT /v1/keys/x", "GET /readyz"] {
-        assert!(http_line(&cluster, request, "Content-Length: 0", "HTTP").contains("503"));
+        assert_eq!(http(&cluster, request, ("Content-Length", "0")).0, 503);
     }
     assert_done(&cluster.run("backup keys.raft"));
     (1..=3).for_each(|node| cluster.kill(node));
@@ -238,13 +241,11 @@ fn etags_and_event_ids_from_before_a_restore_match_nothing() {
     restore(&mut cluster);
     for old in [saved, lost] {
         assert!(version(&cluster).parse::<u64>().unwrap() > old.parse::<u64>().unwrap() + 1_000_000);
-        let (condition, id) = (format!("If-Match: \"{old}\""), format!("Last-Event-ID: {old}"));
-        let status = http_line(&cluster, "DELETE /v1/keys/x", &condition, "HTTP/");
-        assert!(status.contains(" 412 "), "{status}");
-        assert_eq!(
-            http_line(&cluster, "GET /v1/watch", &id, "event:"),
-            "event: missed"
-        );
+        let (status, _) = http(&cluster, "DELETE /v1/keys/x", ("If-Match", &format!("\"{old}\"")));
+        assert_eq!(status, 412);
+        let (_, mut lines) = http(&cluster, "GET /v1/watch", ("Last-Event-ID", &old));
+        let event = lines.find(|line| line.starts_with("event:"));
+        assert_eq!(event.as_deref(), Some("event: missed"));
     }
 }
 
@@ -359,7 +360,8 @@ mod clocks {
         expect(&cluster, "set brief 1 px 50", "OK");
         expect(&cluster, "exists brief", "0");
         let metric = "raft_log_ahead_seconds ";
-        let line = http_line(&cluster, "GET /metrics", "Accept: */*", metric);
+        let (_, mut lines) = http(&cluster, "GET /metrics", ("Accept", "*/*"));
+        let line = lines.find(|line| line.starts_with(metric)).unwrap();
         let days = line[metric.len()..].parse::<u64>().unwrap() / 86_400;
         assert!((364..=365).contains(&days), "{line}");
 

@@ -1,10 +1,11 @@
 //! A program that cannot be checked gets a sentence with the cause, and leaves no process behind.
 
 use super::{RAFTARIUM, Ran, check_in, command, files, new_directory};
+use crate::wait::within;
 use rustix::process::{Pid, Signal, kill_process};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const INIT_OK: &str = r#"read -r line; echo '{"src":"n1","dest":"c0","body":{"type":"init_ok"}}'"#;
 /// Ignores signals and never answers. It writes its process id, and that of its child, to `pids`.
@@ -23,11 +24,7 @@ fn pids(directory: &Path) -> Vec<String> {
 
 #[track_caller]
 fn wait_until(what: &str, condition: impl Fn() -> bool) {
-    let limit = Instant::now() + Duration::from_secs(60);
-    while !condition() {
-        assert!(Instant::now() < limit, "{what}");
-        std::thread::sleep(Duration::from_millis(20));
-    }
+    assert!(within(Duration::from_secs(60), condition), "{what}");
 }
 
 #[track_caller]
