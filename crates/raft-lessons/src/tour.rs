@@ -21,11 +21,21 @@ pub const TOUR: &[&str] = &[
 /// How many chapters of [`TOUR`] are its core. The others are extras, which can be read in any order.
 pub const CORE_CHAPTERS: usize = 8;
 
-/// The twelve chapters that the tour first had, in their order of that time.
+/// The twelve chapters of the first tour. Programs rely on their tour stops, so the files never change.
 #[deprecated(note = "use `TOUR`")]
 pub const CHAPTERS: [&str; 12] = [
-    TOUR[0], TOUR[1], TOUR[2], TOUR[3], TOUR[4], TOUR[8], TOUR[6], TOUR[9], TOUR[10], TOUR[11], TOUR[12],
-    TOUR[13],
+    include_str!("../first-tour/01-agree.txt"),
+    include_str!("../first-tour/02-leader.txt"),
+    include_str!("../first-tour/03-write.txt"),
+    include_str!("../first-tour/04-elections.txt"),
+    include_str!("../first-tour/05-partition.txt"),
+    include_str!("../first-tour/06-disk.txt"),
+    include_str!("../first-tour/07-safety.txt"),
+    include_str!("../first-tour/08-disturbance.txt"),
+    include_str!("../first-tour/09-members.txt"),
+    include_str!("../first-tour/10-snapshots.txt"),
+    include_str!("../first-tour/11-reading.txt"),
+    include_str!("../first-tour/12-clients.txt"),
 ];
 
 /// Each line has a tour stop of today, then the released ones that it stands for.

@@ -188,10 +188,15 @@ fn every_released_address_opens_a_tour_stop() {
 
 #[test]
 #[expect(deprecated, reason = "programs still use it")]
-fn deprecated_list_has_the_released_chapters_in_their_order() {
-    let released = include_str!("../released-stops.txt").lines();
-    let mut names: Vec<_> = released.filter_map(|address| address.split('/').next()).collect();
-    names.dedup();
-    let listed = raft_lessons::CHAPTERS.map(|text| Chapter::parse(text).expect("it is right").name);
-    assert_eq!(listed, names[..12]);
+fn deprecated_list_plays_the_released_tour_stops() {
+    let released = Vec::from_iter(include_str!("../released-stops.txt").lines());
+    for text in raft_lessons::CHAPTERS {
+        let chapter = Chapter::parse(text).expect("it is right");
+        let played = autoplay::play(&chapter, chapter.seed).expect("it plays");
+        assert_eq!(played.stops.len(), chapter.stops.len(), "{}", chapter.name);
+        for stop in &chapter.stops {
+            let address = format!("{}/{}", chapter.name, stop.name);
+            assert!(released.contains(&&address[..]), "{address} was not released");
+        }
+    }
 }
