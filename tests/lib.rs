@@ -1,4 +1,4 @@
-//! `Play`: a simulated cluster for tests. Its methods perform the same actions as clicks on the page.
+//! `TestCluster`: a simulated cluster for tests. Its methods perform the same actions as clicks on the page.
 
 pub mod exported;
 
@@ -14,12 +14,12 @@ pub const E: NodeId = NodeId(5);
 
 /// A simulated cluster for tests. Methods that return `self` can be chained.
 #[derive(Clone, Debug)]
-pub struct Play {
+pub struct TestCluster {
     pub cluster: Cluster,
     submitted: u64,
 }
 
-impl Play {
+impl TestCluster {
     /// Like [`Self::with`], but changes only the number of nodes.
     ///
     /// # Panics

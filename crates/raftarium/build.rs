@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Compression level of zlib, from 0 (no compression) to 10 (smallest files).
-const LEVEL: u8 = 6;
+const COMPRESSION_LEVEL: u8 = 6;
 
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=build.rs");
@@ -66,7 +66,7 @@ fn store_page() -> io::Result<()> {
         let path = compressed.join(format!("{:016x}", hash.finish()));
         if !path.exists() {
             let unfinished = path.with_extension("unfinished");
-            fs::write(&unfinished, compress_to_vec_zlib(&content, LEVEL))?;
+            fs::write(&unfinished, compress_to_vec_zlib(&content, COMPRESSION_LEVEL))?;
             fs::rename(&unfinished, &path)?;
         }
         let _ = writeln!(
@@ -86,10 +86,12 @@ fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
             "cargo::rerun-if-changed={}",
             directory.join("index.html").display()
         );
-        return in_directory(directory);
+        return files_in_directory(directory);
     }
     println!("cargo::rerun-if-changed=page.bin");
-    let files = fs::read("page.bin").ok().and_then(|archive| in_archive(&archive));
+    let files = fs::read("page.bin")
+        .ok()
+        .and_then(|archive| files_in_archive(&archive));
     let mut files = files.ok_or_else(|| {
         io::Error::other("page.bin is missing or damaged: delete it and run `cargo xtask page-archive`")
     })?;
@@ -100,7 +102,7 @@ fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
 /// Files of the published site that the page itself does not use.
 const PUBLISHED_ONLY: [&str; 2] = ["SHA256SUMS", "changes.html"];
 
-fn in_directory(directory: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
+fn files_in_directory(directory: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
     let mut files = Vec::new();
     let missing = |error| {
         io::Error::other(format!(
@@ -129,7 +131,7 @@ fn in_directory(directory: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
 
 /// Reads the output of `cargo xtask page-archive`: for each file a line with its name and its length in
 /// bytes, then its content. Returns `None` if the archive is damaged.
-fn in_archive(mut rest: &[u8]) -> Option<Vec<(String, Vec<u8>)>> {
+fn files_in_archive(mut rest: &[u8]) -> Option<Vec<(String, Vec<u8>)>> {
     let mut files = Vec::new();
     while !rest.is_empty() {
         let end = rest.iter().position(|byte| *byte == b'\n')?;

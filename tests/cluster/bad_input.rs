@@ -2,37 +2,34 @@
 
 use raft_sim::raft::{ClusterId, Envelope, Message, Round, Term};
 use raft_sim::{Action, Cluster, Fingerprint, Micros, NodeId, Recording, ReplayError, Settings};
-use raftarium_tests::{A, B, Play};
+use raftarium_tests::{A, B, TestCluster};
 
-fn refused(play: &mut Play, action: Action) -> String {
-    let before: (Fingerprint, u64) = (play.cluster.fingerprint(), play.cluster.journal().end().0);
-    let error = play.cluster.act(action).expect_err("it is refused").to_string();
-    assert_eq!(
-        (play.cluster.fingerprint(), play.cluster.journal().end().0),
-        before
-    );
+fn refused(sim: &mut TestCluster, action: Action) -> String {
+    let before: (Fingerprint, u64) = (sim.cluster.fingerprint(), sim.cluster.journal().end().0);
+    let error = sim.cluster.act(action).expect_err("it is refused").to_string();
+    assert_eq!((sim.cluster.fingerprint(), sim.cluster.journal().end().0), before);
     error
 }
 
 #[test]
 fn invalid_action_is_rejected_with_a_helpful_error() {
-    let mut play = Play::of(3, 1);
+    let mut sim = TestCluster::of(3, 1);
     let node = NodeId(9);
     assert_eq!(
-        refused(&mut play, Action::Stop { node }),
+        refused(&mut sim, Action::Stop { node }),
         "there is no node 9; nodes are numbered from 1 to 3"
     );
     assert_eq!(
-        refused(&mut play, Action::Restart { node: A }),
+        refused(&mut sim, Action::Restart { node: A }),
         "A is running, but restart needs a node that is stopped"
     );
     assert_eq!(
-        refused(&mut play, Action::Cut { from: B, to: B }),
+        refused(&mut sim, Action::Cut { from: B, to: B }),
         "B has no link to itself; name two different nodes"
     );
     let long = "set x ".to_owned() + &"9".repeat(2_000);
     let error = refused(
-        &mut play,
+        &mut sim,
         Action::Submit {
             node: A,
             command: long,
@@ -40,7 +37,7 @@ fn invalid_action_is_rejected_with_a_helpful_error() {
     );
     assert!(error.contains("1024"), "{error}");
     let error = refused(
-        &mut play,
+        &mut sim,
         Action::Submit {
             node: A,
             command: "increase x".into(),
@@ -54,7 +51,7 @@ fn invalid_action_is_rejected_with_a_helpful_error() {
 
 #[test]
 fn message_with_invalid_sender_receiver_or_cluster_is_rejected() {
-    let mut play = Play::of(3, 1);
+    let mut sim = TestCluster::of(3, 1);
     let envelope = |from, to, cluster| Envelope {
         from: NodeId(from),
         to: NodeId(to),
@@ -65,21 +62,21 @@ fn message_with_invalid_sender_receiver_or_cluster_is_rejected() {
             round: Round(1),
         },
     };
-    let before = play.cluster.fingerprint();
+    let before = sim.cluster.fingerprint();
     for (from, to, cluster, part) in [
         (7, 1, 1, "there is no node 7"),
         (1, 7, 1, "there is no node 7"),
         (2, 1, 5, "cluster 5"),
         (1, 1, 1, "node 1"),
     ] {
-        let error = play
+        let error = sim
             .cluster
             .inject(envelope(from, to, cluster))
             .expect_err("refused")
             .to_string();
         assert!(error.contains(part), "{error}");
     }
-    assert_eq!(play.cluster.fingerprint(), before);
+    assert_eq!(sim.cluster.fingerprint(), before);
 }
 
 #[test]

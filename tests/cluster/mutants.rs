@@ -10,12 +10,12 @@
 //! in `crates/raftarium-core/tests/core`.
 
 use raft_sim::{Action, DiskSettings, Micros, NodeId, Rules};
-use raftarium_tests::Play;
+use raftarium_tests::TestCluster;
 
 /// Creates a cluster of five nodes with such long timeouts that only the test starts elections. `off`
 /// switches off a rule.
-fn quiet(off: Option<fn(&mut Rules)>, seed: u64) -> Play {
-    Play::with(seed, |settings| {
+fn cluster_without_timeouts(off: Option<fn(&mut Rules)>, seed: u64) -> TestCluster {
+    TestCluster::with(seed, |settings| {
         settings.pre_vote = false;
         settings.check_quorum = false;
         settings.election_timeout_min = Micros::from_millis(60_000);
@@ -30,39 +30,39 @@ fn quiet(off: Option<fn(&mut Rules)>, seed: u64) -> Play {
 const N: [NodeId; 5] = [NodeId(1), NodeId(2), NodeId(3), NodeId(4), NodeId(5)];
 
 /// Cuts `node` and the nodes in `with` off from all others, and makes `node` their leader.
-fn lead(play: &mut Play, node: NodeId, with: &[NodeId]) {
+fn make_leader(sim: &mut TestCluster, node: NodeId, with: &[NodeId]) {
     let side: Vec<_> = [&[node], with].concat();
-    play.heal().partition(&[&side]);
-    play.time_out(node);
-    let won = play.until(400, |cluster| cluster.role(node) == Some(raft_sim::Role::Leader));
+    sim.heal().partition(&[&side]);
+    sim.time_out(node);
+    let won = sim.until(400, |cluster| cluster.role(node) == Some(raft_sim::Role::Leader));
     assert!(won, "{node:?} was not elected by {with:?}");
 }
 
 /// Cuts `node` and the nodes in `with` off from all others.
-fn only(play: &mut Play, node: NodeId, with: &[NodeId]) {
+fn isolate(sim: &mut TestCluster, node: NodeId, with: &[NodeId]) {
     let side: Vec<_> = [&[node], with].concat();
-    play.heal().partition(&[&side]);
+    sim.heal().partition(&[&side]);
 }
 
 /// §5.2: if votes are not stored, a voter that crashes between two vote requests of the same term forgets its
 /// first vote (known mistake 2).
 #[test]
 fn forgotten_vote_elects_two_leaders_in_one_term() {
-    let play_on = |off: Option<fn(&mut Rules)>| {
+    let run_scenario = |off: Option<fn(&mut Rules)>| {
         let [s1, s2, s3, s4, s5] = N;
-        let mut play = quiet(off, 1);
+        let mut sim = cluster_without_timeouts(off, 1);
         // S1 is elected in term 1 by S2 and S3, and is then isolated.
-        lead(&mut play, s1, &[s2, s3]);
-        only(&mut play, s1, &[]);
+        make_leader(&mut sim, s1, &[s2, s3]);
+        isolate(&mut sim, s1, &[]);
         // S2 crashes and restarts. In the same term, S5 requests votes from S2 and S4.
-        play.stop(s2).restart(s2);
-        play.run_for(5);
-        play.heal().partition(&[&[s5, s4, s2], &[s1], &[s3]]);
-        play.time_out(s5).run_for(300);
-        play
+        sim.stop(s2).restart(s2);
+        sim.run_for(5);
+        sim.heal().partition(&[&[s5, s4, s2], &[s1], &[s3]]);
+        sim.time_out(s5).run_for(300);
+        sim
     };
-    play_on(None).assert_no_violation();
-    let broken = play_on(Some(|rules| rules.vote_is_persisted = false)).broken();
+    run_scenario(None).assert_no_violation();
+    let broken = run_scenario(Some(|rules| rules.vote_is_persisted = false)).broken();
     assert!(broken.contains(&"Election Safety"), "{broken:?}");
 }
 
@@ -70,24 +70,24 @@ fn forgotten_vote_elects_two_leaders_in_one_term() {
 /// the entry.
 #[test]
 fn vote_that_ignores_the_log_elects_a_leader_without_committed_entries() {
-    let play_on = |off: Option<fn(&mut Rules)>| {
+    let run_scenario = |off: Option<fn(&mut Rules)>| {
         let [s1, s2, s3, s4, s5] = N;
-        let mut play = quiet(off, 1);
-        lead(&mut play, s1, &[s2, s3]);
-        only(&mut play, s1, &[s2, s3]);
-        play.submit(s1, "set 1");
-        play.run_for(400);
-        assert!(play.view(s1).status.commit.0 >= 2);
+        let mut sim = cluster_without_timeouts(off, 1);
+        make_leader(&mut sim, s1, &[s2, s3]);
+        isolate(&mut sim, s1, &[s2, s3]);
+        sim.submit(s1, "set 1");
+        sim.run_for(400);
+        assert!(sim.view(s1).status.commit.0 >= 2);
         // Stop the leader, so that S5, which does not have the committed entries, can start an election.
-        play.stop(s1);
-        play.heal().partition(&[&[s5, s4, s2, s3]]);
+        sim.stop(s1);
+        sim.heal().partition(&[&[s5, s4, s2, s3]]);
         // S5 is first a candidate in term 1, in which the others have already voted. Then it tries again in
         // term 2.
-        play.time_out(s5).run_for(200).time_out(s5).run_for(400);
-        play
+        sim.time_out(s5).run_for(200).time_out(s5).run_for(400);
+        sim
     };
-    play_on(None).assert_no_violation();
-    let broken = play_on(Some(|rules| rules.vote_checks_log = false)).broken();
+    run_scenario(None).assert_no_violation();
+    let broken = run_scenario(Some(|rules| rules.vote_checks_log = false)).broken();
     assert!(broken.contains(&"Leader Completeness"), "{broken:?}");
 }
 
@@ -95,46 +95,49 @@ fn vote_that_ignores_the_log_elects_a_leader_without_committed_entries() {
 /// (known mistake 1).
 #[test]
 fn reply_sent_before_its_write_is_on_disk_loses_committed_entries() {
-    let play_on = |off: Option<fn(&mut Rules)>, seed| {
+    let run_scenario = |off: Option<fn(&mut Rules)>, seed| {
         let [s1, s2, s3, ..] = N;
-        let mut play = quiet(off, seed);
-        lead(&mut play, s1, &[s2, s3]);
-        only(&mut play, s1, &[s2, s3]);
-        play.run_for(200);
+        let mut sim = cluster_without_timeouts(off, seed);
+        make_leader(&mut sim, s1, &[s2, s3]);
+        isolate(&mut sim, s1, &[s2, s3]);
+        sim.run_for(200);
         // Only the followers' disks become slow.
-        let set_disks = |play: &mut Play, dials| {
+        let set_disks = |sim: &mut TestCluster, settings| {
             for node in [s2, s3] {
-                play.act(Action::SetDisk { node, dials });
+                sim.act(Action::SetDisk {
+                    node,
+                    dials: settings,
+                });
             }
         };
         set_disks(
-            &mut play,
+            &mut sim,
             DiskSettings {
                 flush: Micros::from_millis(10_000),
                 jitter: Micros::ZERO,
             },
         );
-        play.submit(s1, "set 1");
-        play.run_for(300);
+        sim.submit(s1, "set 1");
+        sim.run_for(300);
         // All three nodes crash. The followers' disks may lack the entries that they confirmed.
         for node in [s1, s2, s3] {
-            play.stop(node);
+            sim.stop(node);
         }
-        set_disks(&mut play, DiskSettings::default());
+        set_disks(&mut sim, DiskSettings::default());
         for node in [s2, s3] {
-            play.restart(node);
+            sim.restart(node);
         }
-        play.heal().run_for(5);
-        play.time_out(s2).run_for(400);
-        play.time_out(s3).run_for(400);
-        play
+        sim.heal().run_for(5);
+        sim.time_out(s2).run_for(400);
+        sim.time_out(s3).run_for(400);
+        sim
     };
     let mut broken = Vec::new();
     for seed in 0..8 {
         // A crash loses a random part of the pending writes, so the committed entry is lost only with some
         // seeds.
-        play_on(None, seed).assert_no_violation();
-        broken.extend(play_on(Some(|rules| rules.replies_wait_for_disk = false), seed).broken());
+        run_scenario(None, seed).assert_no_violation();
+        broken.extend(run_scenario(Some(|rules| rules.replies_wait_for_disk = false), seed).broken());
     }
     assert!(broken.contains(&"Leader Completeness"), "{broken:?}");
 }

@@ -3,7 +3,7 @@
 use raft_sim::{Action, Recording, ReplayError, Run, Settings};
 use raftarium_tests::{A, C, at};
 
-fn eventful() -> Run {
+fn run_with_faults() -> Run {
     let mut run = Run::new(Settings::default(), 77).unwrap();
     run.advance_to(at(600));
     run.act(Action::Submit {
@@ -29,7 +29,7 @@ fn eventful() -> Run {
 
 #[test]
 fn replayed_recording_has_same_fingerprint() {
-    let run = eventful();
+    let run = run_with_faults();
     let recording = run.recording();
     let cluster = recording.replay().unwrap();
     assert_eq!(cluster.fingerprint(), run.cluster().fingerprint());
@@ -38,7 +38,7 @@ fn replayed_recording_has_same_fingerprint() {
 
 #[test]
 fn new_action_in_a_run_does_not_change_an_earlier_copy() {
-    let run = eventful();
+    let run = run_with_faults();
     let mut other = Run::open(&run.recording()).unwrap();
     other.advance_to(at(3_000));
     let mut old = other.thinned(4);
@@ -55,7 +55,7 @@ fn new_action_in_a_run_does_not_change_an_earlier_copy() {
 
 #[test]
 fn seeking_back_and_forth_does_not_change_a_run() {
-    let mut run = eventful();
+    let mut run = run_with_faults();
     let fingerprint = run.cluster().fingerprint();
     for millis in [0, 3_999, 750, 751, 2_500, 1, 600] {
         run.seek(at(millis));
@@ -91,7 +91,7 @@ fn seeking_back_restores_every_earlier_state() {
 
 #[test]
 fn recording_with_a_changed_seed_is_rejected() {
-    let mut recording = eventful().recording();
+    let mut recording = run_with_faults().recording();
     recording.seed ^= 1;
     let refused = recording.replay().map(|cluster| cluster.fingerprint());
     assert!(

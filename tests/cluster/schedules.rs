@@ -43,7 +43,7 @@ fn runner(cases: u32) -> TestRunner {
     TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32]))
 }
 
-fn play(nodes: u32, seed: u64, pre_vote: bool, steps: &[(u64, Action)]) -> Run {
+fn run_schedule(nodes: u32, seed: u64, pre_vote: bool, steps: &[(u64, Action)]) -> Run {
     let settings = Settings {
         nodes,
         pre_vote,
@@ -68,7 +68,7 @@ fn random_schedules_violate_no_invariant_and_can_be_replayed() {
     let strategy = (2..=5_u32, any::<u64>(), any::<bool>())
         .prop_flat_map(|(nodes, seed, pre_vote)| (Just((nodes, seed, pre_vote)), steps(nodes)));
     let result = runner(120).run(&strategy, |((nodes, seed, pre_vote), steps)| {
-        let run = play(nodes, seed, pre_vote, &steps);
+        let run = run_schedule(nodes, seed, pre_vote, &steps);
         prop_assert_eq!(run.cluster().violations().count(), 0);
         let recording = run.recording();
         prop_assert_eq!(recording.fingerprint, run.cluster().fingerprint());
@@ -89,7 +89,7 @@ fn seeking_back_and_forth_does_not_change_a_random_run() {
         proptest::collection::vec(0..4_000_u64, 1..5),
     );
     let result = runner(40).run(&strategy, |(seed, steps, seek_times)| {
-        let mut run = play(3, seed, true, &steps);
+        let mut run = run_schedule(3, seed, true, &steps);
         let (end, fingerprint) = (run.end(), run.cluster().fingerprint());
         for time in seek_times {
             run.seek(at(time).min(end));
@@ -108,7 +108,7 @@ fn seeking_back_and_forth_does_not_change_a_random_run() {
 fn cluster_recovers_after_all_faults_are_repaired() {
     let strategy = (any::<u64>(), steps(5));
     let result = runner(60).run(&strategy, |(seed, steps)| {
-        let mut run = play(5, seed, true, &steps);
+        let mut run = run_schedule(5, seed, true, &steps);
         let now = run.position().at.0 / 1_000;
         for node in (1..=5).map(NodeId) {
             let _ = run.act(Action::Restart { node });

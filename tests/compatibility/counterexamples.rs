@@ -18,8 +18,8 @@ fn directory() -> PathBuf {
 }
 
 /// Stored runs with the names of their rules.
-fn kills() -> Vec<(String, Recording)> {
-    let mut kills = Vec::new();
+fn counterexamples() -> Vec<(String, Recording)> {
+    let mut counterexamples = Vec::new();
     for entry in std::fs::read_dir(directory()).expect("the directory of counterexamples") {
         let path = entry.expect("an entry").path();
         if path.extension().is_none_or(|extension| extension != "json") {
@@ -37,10 +37,10 @@ fn kills() -> Vec<(String, Recording)> {
             recording = played.recording;
             std::fs::write(&path, recording.to_json() + "\n").expect("written");
         }
-        kills.push((rule, recording));
+        counterexamples.push((rule, recording));
     }
-    kills.sort_by(|(one, _), (other, _)| one.cmp(other));
-    kills
+    counterexamples.sort_by(|(one, _), (other, _)| one.cmp(other));
+    counterexamples
 }
 
 fn mutant(rule: &str) -> &'static Mutant {
@@ -50,7 +50,7 @@ fn mutant(rule: &str) -> &'static Mutant {
 #[test]
 fn stored_run_violates_expected_invariant_if_its_raft_rule_is_disabled() {
     let mut others = Vec::new();
-    for (rule, recording) in kills() {
+    for (rule, recording) in counterexamples() {
         let off: Vec<_> = mutants::off_in(&recording.settings)
             .map(|mutant| mutant.name)
             .collect();
@@ -78,7 +78,7 @@ fn stored_run_violates_expected_invariant_if_its_raft_rule_is_disabled() {
 /// them in the same order.
 #[test]
 fn every_way_to_replay_a_stored_run_gives_the_same_final_state() {
-    for (rule, recording) in kills() {
+    for (rule, recording) in counterexamples() {
         let mut player = raft_sim::Player::new(&recording).expect("a valid recording");
         while player.step().unwrap_or_else(|error| panic!("{rule}: {error}")) {}
         assert_eq!(player.agrees(), Some(true), "{rule}, step by step");
@@ -106,7 +106,7 @@ fn every_way_to_replay_a_stored_run_gives_the_same_final_state() {
 
 #[test]
 fn stored_run_violates_no_invariant_if_its_raft_rule_is_enabled() {
-    for (rule, recording) in kills() {
+    for (rule, recording) in counterexamples() {
         let on = |settings: &mut Settings| mutant(&rule).switch_on(settings);
         let mut player = Replay::of(&recording, on).expect("settings in their range");
         assert!(player.finish(Recording::EVENTS_MAX), "{rule}");
@@ -117,7 +117,7 @@ fn stored_run_violates_no_invariant_if_its_raft_rule_is_enabled() {
 
 #[test]
 fn each_raft_rule_has_stored_violation_or_reason_why_none_exists() {
-    let stored: BTreeSet<_> = kills().into_iter().map(|(rule, _)| rule).collect();
+    let stored: BTreeSet<_> = counterexamples().into_iter().map(|(rule, _)| rule).collect();
     for mutant in Mutant::ALL {
         let reasons = [stored.contains(mutant.name), mutant.equivalent.is_some()];
         let count = reasons.iter().filter(|reason| **reason).count();

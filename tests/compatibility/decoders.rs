@@ -52,40 +52,40 @@ fn decoders_never_panic_on_stored_inputs_and_their_variants() {
 #[test]
 fn each_decoder_accepts_at_least_one_stored_input() {
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap_or_default();
-    let right = |target: &str, is_right: &dyn Fn(Vec<u8>) -> bool| {
+    let assert_accepts_one = |target: &str, is_valid: &dyn Fn(Vec<u8>) -> bool| {
         let count = inputs(target)
             .into_iter()
-            .filter(|(_, input)| is_right(input.clone()))
+            .filter(|(_, input)| is_valid(input.clone()))
             .count();
         assert!(count > 0, "{target}");
     };
-    right("link", &|bytes| Link::from_fragment(&text(bytes)).is_ok());
-    right("outside", &|bytes| Saved::read(&bytes).is_ok());
-    right("outside", &|bytes| {
+    assert_accepts_one("link", &|bytes| Link::from_fragment(&text(bytes)).is_ok());
+    assert_accepts_one("outside", &|bytes| Saved::read(&bytes).is_ok());
+    assert_accepts_one("outside", &|bytes| {
         text_file::text(&bytes).is_err() && text_file::prose(&bytes).is_ok()
     });
-    right("recording_bytes", &|bytes| Recording::from_bytes(&bytes).is_ok());
-    right("recording_json", &|bytes| {
+    assert_accepts_one("recording_bytes", &|bytes| Recording::from_bytes(&bytes).is_ok());
+    assert_accepts_one("recording_json", &|bytes| {
         Recording::from_json(&text(bytes)).is_ok()
     });
-    right("recording_unpacked", &|bytes| {
+    assert_accepts_one("recording_unpacked", &|bytes| {
         targets::read_unpacked(&bytes).is_some()
     });
-    right("replay", &|bytes| targets::read_unpacked(&bytes).is_some());
-    right("settings_and_actions", &|bytes| {
+    assert_accepts_one("replay", &|bytes| targets::read_unpacked(&bytes).is_some());
+    assert_accepts_one("settings_and_actions", &|bytes| {
         serde_json::from_slice::<Settings>(&bytes).is_ok()
     });
-    right("settings_and_actions", &|bytes| {
+    assert_accepts_one("settings_and_actions", &|bytes| {
         serde_json::from_slice::<Action>(&bytes).is_ok()
     });
-    right("kv_command", &|bytes| Command::decode(&bytes).is_some());
-    right("kv_command", &|bytes| ClientRequest::parse(&text(bytes)).is_ok());
-    right("kv_snapshot", &|bytes| {
+    assert_accepts_one("kv_command", &|bytes| Command::decode(&bytes).is_some());
+    assert_accepts_one("kv_command", &|bytes| ClientRequest::parse(&text(bytes)).is_ok());
+    assert_accepts_one("kv_snapshot", &|bytes| {
         Replica::new(Some(3)).from_bytes(&bytes).is_some()
     });
-    right("sessions", &|bytes| Sessions::from_bytes(&bytes).is_ok());
-    right("sessions", &|bytes| Request::decode(&bytes).is_ok());
-    right("configuration", &|bytes| Configuration::decode(&bytes).is_ok());
+    assert_accepts_one("sessions", &|bytes| Sessions::from_bytes(&bytes).is_ok());
+    assert_accepts_one("sessions", &|bytes| Request::decode(&bytes).is_ok());
+    assert_accepts_one("configuration", &|bytes| Configuration::decode(&bytes).is_ok());
 }
 
 /// Links in the first format are published, so they must still open if a new format is added.

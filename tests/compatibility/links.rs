@@ -148,9 +148,9 @@ fn kinds_in(recording: &Recording) -> BTreeSet<String> {
         .collect()
 }
 
-/// Returns the special cases that the link covers. Each case in `SPECIALS` must be covered by a stored link
+/// Returns the special cases that the link covers. Each case in `SPECIAL_CASES` must be covered by a stored link
 /// of this version.
-fn specials(link: &Link) -> Vec<&'static str> {
+fn special_cases(link: &Link) -> Vec<&'static str> {
     let length = link.to_fragment().map_or(0, |fragment| fragment.len());
     let recording = &link.recording;
     let cluster = recording.replay().expect("a run of this core");
@@ -182,7 +182,7 @@ fn specials(link: &Link) -> Vec<&'static str> {
     found
 }
 
-const SPECIALS: [&str; 9] = [
+const SPECIAL_CASES: [&str; 9] = [
     "a short link",
     "nearly as long as links may be",
     "a rule is off",
@@ -217,10 +217,10 @@ fn stored_web_links_cover_all_actions_and_special_cases() {
         missing.is_empty(),
         "no link has {missing:?}: the first lines of this file explain how to add one"
     );
-    let specials_stored: BTreeSet<_> = ours().flat_map(specials).collect();
-    let missing: Vec<_> = SPECIALS
+    let stored_cases: BTreeSet<_> = ours().flat_map(special_cases).collect();
+    let missing: Vec<_> = SPECIAL_CASES
         .iter()
-        .filter(|special| !specials_stored.contains(*special))
+        .filter(|special| !stored_cases.contains(*special))
         .collect();
     assert!(missing.is_empty(), "no link has {missing:?}");
 }
@@ -244,7 +244,7 @@ fn unreadable_web_link_is_refused_with_a_one_sentence_error() {
     }
     for (name, lines) in foreign {
         let read = Link::from_address(&lines["link"]);
-        let Some(begins) = lines.get("says") else {
+        let Some(expected_prefix) = lines.get("says") else {
             // This link belongs to another core version. It opens, but its run may differ.
             let link = read.unwrap_or_else(|error| panic!("{name}: {error}"));
             assert!(link.recording.is_of_another_core(), "{name}");
@@ -252,7 +252,7 @@ fn unreadable_web_link_is_refused_with_a_one_sentence_error() {
             continue;
         };
         let error = read.expect_err(&name).to_string();
-        assert!(error.starts_with(begins), "{name}: {error}");
+        assert!(error.starts_with(expected_prefix), "{name}: {error}");
         assert!(
             !error.contains(". ") && !error.contains('\n') && !error.ends_with('.'),
             "{name}: {error}"
@@ -420,12 +420,12 @@ fn large() -> Recording {
 }
 
 fn new_links() -> Vec<NewLink> {
-    let killed = include_str!("../counterexamples/commit_only_own_term.json");
-    let killed = Recording::from_json(killed).expect("a kept run");
+    let counterexample = include_str!("../counterexamples/commit_only_own_term.json");
+    let counterexample = Recording::from_json(counterexample).expect("a kept run");
     // Replay the run, because an older version of the core may have recorded it.
-    let killed = killed.play().expect("a run");
-    let broken = killed.cluster.violations().next().map(|(event, _)| event);
-    let killed = killed.recording;
+    let counterexample = counterexample.play().expect("a run");
+    let broken = counterexample.cluster.violations().next().map(|(event, _)| event);
+    let counterexample = counterexample.recording;
     vec![
         (
             "small",
@@ -460,7 +460,7 @@ fn new_links() -> Vec<NewLink> {
         (
             "figure-8",
             "a rule is off, and what is committed is lost, as in figure 8",
-            killed,
+            counterexample,
             broken,
         ),
         (
@@ -492,8 +492,8 @@ fn store(name: &str, what: &str, recording: Recording, event: Option<EventId>) {
         event: Some(event),
     };
     let fragment = link.to_fragment().expect("short enough");
-    let (there, end) = (fingerprint_at_event(&link), end.fingerprint());
-    let text = format!("what: {what}\nlink: {fragment}\nthere: {there}\nend: {end}\n");
+    let (at_event, end) = (fingerprint_at_event(&link), end.fingerprint());
+    let text = format!("what: {what}\nlink: {fragment}\nthere: {at_event}\nend: {end}\n");
     std::fs::write(file, text).expect("writable");
 }
 

@@ -59,7 +59,7 @@ fn json_files(directory: &Path, found: &mut Vec<PathBuf>) {
         let path = entry.path();
         if path.is_dir() && !path.ends_with("node_modules") && !path.ends_with("target") {
             json_files(&path, found);
-        } else if path.extension().is_some_and(|ending| ending == "json") {
+        } else if path.extension().is_some_and(|extension| extension == "json") {
             found.push(path);
         }
     }
@@ -96,8 +96,11 @@ fn schema_allows_only_integers_that_javascript_represents_exactly() {
         }
         if let Some(fields) = value.as_object() {
             if value["type"] == "integer" {
-                let most = value["maximum"].as_u64();
-                assert!(most.is_some_and(|most| most < 1 << 53), "{location}: {most:?}");
+                let maximum = value["maximum"].as_u64();
+                assert!(
+                    maximum.is_some_and(|maximum| maximum < 1 << 53),
+                    "{location}: {maximum:?}"
+                );
             }
             for (name, value) in fields {
                 check(value, &format!("{location}/{name}"));

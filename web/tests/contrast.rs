@@ -55,7 +55,7 @@ const SIGNS: &[(&str, &[&str])] = &[
 ];
 
 /// Color vision deficiencies in linear RGB (Machado, Oliveira and Fernandes, 2009, severity 1).
-const VISIONS: [(&str, Matrix); 3] = [
+const VISION_DEFICIENCIES: [(&str, Matrix); 3] = [
     (
         "protanopia",
         [
@@ -152,13 +152,13 @@ fn contrast(a: [f64; 3], b: [f64; 3]) -> f64 {
     (a.max(b) + 0.05) / (a.min(b) + 0.05)
 }
 
-fn check(name: &str, theme: &Theme, pairs: &[(&str, &[&str])], least: f64) {
-    for (front, backs) in pairs {
-        for back in *backs {
-            let ratio = contrast(theme[*front], theme[*back]);
+fn check(name: &str, theme: &Theme, pairs: &[(&str, &[&str])], min_ratio: f64) {
+    for (foreground, backgrounds) in pairs {
+        for back in *backgrounds {
+            let ratio = contrast(theme[*foreground], theme[*back]);
             assert!(
-                ratio >= least,
-                "{name}: {front} on {back} has {ratio:.2}, needs {least}"
+                ratio >= min_ratio,
+                "{name}: {foreground} on {back} has {ratio:.2}, needs {min_ratio}"
             );
         }
     }
@@ -177,7 +177,7 @@ fn both_themes_have_enough_contrast() {
 fn successive_terms_differ_without_full_color_vision() {
     for (name, from) in THEMES {
         let theme = theme(from);
-        for (vision, matrix) in &VISIONS {
+        for (vision, matrix) in &VISION_DEFICIENCIES {
             for term in 1..=5 {
                 let [a, b] = [term, term % 5 + 1].map(|hue| theme[&format!("term-{hue}")]);
                 let apart = distance(a, b, matrix);

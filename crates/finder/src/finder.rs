@@ -15,7 +15,7 @@ const SHRINK_EVENTS_MAX: u64 = 3_000_000;
 
 pub struct Finder {
     goal: Goal,
-    work: Work,
+    phase: Phase,
     tried: u64,
     events: u64,
     number: u64,
@@ -26,7 +26,7 @@ pub struct Finder {
     reported: bool,
 }
 
-enum Work {
+enum Phase {
     Search(Box<Search>),
     Shrink(Box<Shrink>),
     Over(Stage),
@@ -47,7 +47,7 @@ impl Finder {
         }
         Ok(Self {
             goal,
-            work: Work::Search(Box::new(search)),
+            phase: Phase::Search(Box::new(search)),
             tried: 0,
             events: 0,
             number: 0,
@@ -59,41 +59,41 @@ impl Finder {
 
     /// Simulates about `events_max` events. Returns whether there is more to do.
     pub fn step(&mut self, events_max: u64) -> bool {
-        match &mut self.work {
-            Work::Search(search) => {
+        match &mut self.phase {
+            Phase::Search(search) => {
                 let step = search.step(events_max);
                 self.tried = search.tried();
                 self.events = search.events();
                 match step {
                     SearchProgress::Searching => {}
                     SearchProgress::Found(found) => self.start_shrinking(*found),
-                    SearchProgress::Over => self.work = Work::Over(Stage::Nothing),
+                    SearchProgress::Over => self.phase = Phase::Over(Stage::NotFound),
                 }
             }
-            Work::Shrink(shrink) => {
+            Phase::Shrink(shrink) => {
                 let step = shrink.step(events_max);
                 if let Some(event) = shrink.event() {
-                    let better = shrink.recording();
-                    if self.best.as_ref().is_none_or(|(best, _)| best != better) {
-                        self.best = Some((better.clone(), event));
+                    let smallest = shrink.recording();
+                    if self.best.as_ref().is_none_or(|(best, _)| best != smallest) {
+                        self.best = Some((smallest.clone(), event));
                         self.reported = false;
                     }
                 }
                 if step != ShrinkProgress::Shrinking {
-                    self.work = Work::Over(Stage::Done);
+                    self.phase = Phase::Over(Stage::Done);
                 }
             }
-            Work::Over(_) => {}
+            Phase::Over(_) => {}
         }
-        !matches!(self.work, Work::Over(_))
+        !matches!(self.phase, Phase::Over(_))
     }
 
     fn start_shrinking(&mut self, found: Found) {
         self.number = found.number;
         self.actions_before = found.recording.actions.len();
-        self.work = Shrink::new(found.recording.clone(), self.goal)
-            .map_or(Work::Over(Stage::Done), |shrink| {
-                Work::Shrink(Box::new(shrink.within(SHRINK_EVENTS_MAX)))
+        self.phase = Shrink::new(found.recording.clone(), self.goal)
+            .map_or(Phase::Over(Stage::Done), |shrink| {
+                Phase::Shrink(Box::new(shrink.within(SHRINK_EVENTS_MAX)))
             });
         self.best = Some((found.recording, found.event));
     }
@@ -101,15 +101,15 @@ impl Finder {
     /// Returns the progress so far. `millis` is the time since the start of the search.
     pub fn report(&mut self, millis: u32) -> Report {
         let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-        let big = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
+        let to_u32 = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
         let mut report = Report {
-            stage: match &self.work {
-                Work::Search(_) => Stage::Searching,
-                Work::Shrink(_) => Stage::Shrinking,
-                Work::Over(stage) => *stage,
+            stage: match &self.phase {
+                Phase::Search(_) => Stage::Searching,
+                Phase::Shrink(_) => Stage::Shrinking,
+                Phase::Over(stage) => *stage,
             },
-            tried: big(self.tried),
-            kilo_events: big(self.events / 1_000),
+            tried: to_u32(self.tried),
+            kilo_events: to_u32(self.events / 1_000),
             millis,
             ..Report::default()
         };
@@ -127,7 +127,7 @@ impl Finder {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::messages::after;
+    use crate::messages::next_run_number;
     use raft_sim::Invariant;
 
     fn request(goal: &str, rule: &str, first: &str) -> SearchRequest {
@@ -160,15 +160,15 @@ mod tests {
             report.actions <= report.actions_before && report.actions < 20,
             "{report:?}"
         );
-        assert!(report.tried > 0 && report.events_a_second() > 0);
+        assert!(report.tried > 0 && report.events_per_second() > 0);
         let recording = Recording::from_json(&report.recording.unwrap()).unwrap();
-        let broken: Vec<_> = recording
+        let violations: Vec<_> = recording
             .replay()
             .unwrap()
             .violations()
             .map(|(event, violation)| (event, violation.invariant()))
             .collect();
-        assert!(broken.contains(&(
+        assert!(violations.contains(&(
             EventId(report.event.parse().unwrap()),
             Invariant::LeaderCompleteness
         )));
@@ -177,7 +177,7 @@ mod tests {
     #[test]
     fn next_search_finds_a_different_run() {
         let first = run(&request("rollback", "", "0"));
-        let second = run(&request("rollback", "", &after(&first.number)));
+        let second = run(&request("rollback", "", &next_run_number(&first.number)));
         assert_ne!(first.number, second.number);
         assert_ne!(first.recording, second.recording);
     }

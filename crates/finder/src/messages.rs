@@ -26,8 +26,8 @@ pub enum Stage {
     /// The search has found a run, and shrinking has finished.
     Done,
     /// The search has tried all run numbers, and no run meets the goal.
-    Nothing,
-    /// The search failed. [`Report::fault`] has the reason.
+    NotFound,
+    /// The search failed. [`Report::error`] has the reason.
     Failed,
 }
 
@@ -52,20 +52,20 @@ pub struct Report {
     /// The event that meets the goal, in decimal digits. Empty until a run is found.
     pub event: String,
     /// The reason why the search failed.
-    pub fault: String,
+    pub error: String,
 }
 
 impl SearchRequest {
     /// Converts the request to strings, for the worker.
     #[must_use]
-    pub fn into_texts(self) -> Vec<String> {
+    pub fn into_strings(self) -> Vec<String> {
         vec![self.goal, self.rule, self.first]
     }
 
-    /// Converts the strings of [`Self::into_texts`] back. Returns `None` if they are not a request.
+    /// Converts the strings of [`Self::into_strings`] back. Returns `None` if they are not a request.
     #[must_use]
-    pub fn from_texts(texts: Vec<String>) -> Option<Self> {
-        let [goal, rule, first] = texts.try_into().ok()?;
+    pub fn from_strings(strings: Vec<String>) -> Option<Self> {
+        let [goal, rule, first] = strings.try_into().ok()?;
         Some(Self { goal, rule, first })
     }
 }
@@ -75,7 +75,7 @@ impl Stage {
         Self::Searching,
         Self::Shrinking,
         Self::Done,
-        Self::Nothing,
+        Self::NotFound,
         Self::Failed,
     ];
 }
@@ -83,10 +83,10 @@ impl Stage {
 impl Report {
     /// Creates the report of a search that failed.
     #[must_use]
-    pub fn failed(fault: impl Into<String>) -> Self {
+    pub fn failed(error: impl Into<String>) -> Self {
         Self {
             stage: Stage::Failed,
-            fault: fault.into(),
+            error: error.into(),
             ..Self::default()
         }
     }
@@ -94,7 +94,7 @@ impl Report {
     /// Converts the report to strings, for the page. A recording that has not changed becomes an empty
     /// string.
     #[must_use]
-    pub fn into_texts(self) -> Vec<String> {
+    pub fn into_strings(self) -> Vec<String> {
         vec![
             (self.stage as u8).to_string(),
             self.tried.to_string(),
@@ -105,13 +105,13 @@ impl Report {
             self.actions.to_string(),
             self.recording.unwrap_or_default(),
             self.event,
-            self.fault,
+            self.error,
         ]
     }
 
-    /// Converts the strings of [`Self::into_texts`] back. Returns `None` if they are not a report.
+    /// Converts the strings of [`Self::into_strings`] back. Returns `None` if they are not a report.
     #[must_use]
-    pub fn from_texts(texts: Vec<String>) -> Option<Self> {
+    pub fn from_strings(strings: Vec<String>) -> Option<Self> {
         let [
             stage,
             tried,
@@ -119,11 +119,11 @@ impl Report {
             millis,
             number,
             before,
-            left,
+            actions_after,
             recording,
             event,
-            fault,
-        ] = <[String; 10]>::try_from(texts).ok()?;
+            error,
+        ] = <[String; 10]>::try_from(strings).ok()?;
         let count = |text: String| text.parse::<u32>().ok();
         Some(Self {
             stage: *Stage::ALL.get(count(stage)? as usize)?,
@@ -132,16 +132,16 @@ impl Report {
             millis: count(millis)?,
             number,
             actions_before: count(before)?,
-            actions: count(left)?,
+            actions: count(actions_after)?,
             recording: (!recording.is_empty()).then_some(recording),
             event,
-            fault,
+            error,
         })
     }
 
     /// Returns the number of simulated events per second.
     #[must_use]
-    pub fn events_a_second(&self) -> u64 {
+    pub fn events_per_second(&self) -> u64 {
         u64::from(self.kilo_events) * 1_000_000 / u64::from(self.millis.max(1))
     }
 
@@ -154,7 +154,7 @@ impl Report {
 
 /// Returns the run number after `number`, to continue a search. Both are hexadecimal.
 #[must_use]
-pub fn after(number: &str) -> String {
+pub fn next_run_number(number: &str) -> String {
     let number = u64::from_str_radix(number, 16).unwrap_or(0);
     format!("{:x}", number.saturating_add(1))
 }
@@ -171,7 +171,7 @@ mod tests {
             first: "ffffffffffffffff".to_owned(),
         };
         assert_eq!(
-            SearchRequest::from_texts(request.clone().into_texts()),
+            SearchRequest::from_strings(request.clone().into_strings()),
             Some(request)
         );
         for (at, stage) in Stage::ALL.into_iter().enumerate() {
@@ -185,24 +185,24 @@ mod tests {
                 actions: 4,
                 recording: (at == 1).then(|| "{\n}".to_owned()),
                 event: "18446744073709551615".to_owned(),
-                fault: "one line\nand another".to_owned(),
+                error: "one line\nand another".to_owned(),
             };
-            assert_eq!(Report::from_texts(report.clone().into_texts()), Some(report));
+            assert_eq!(Report::from_strings(report.clone().into_strings()), Some(report));
         }
     }
 
     #[test]
     fn invalid_strings_are_not_converted_to_search_messages() {
-        let texts = |count| vec![String::from("9"); count];
+        let strings = |count| vec![String::from("9"); count];
         for count in 0..12 {
-            assert_eq!(SearchRequest::from_texts(texts(count)).is_some(), count == 3);
-            assert_eq!(Report::from_texts(texts(count)), None, "there is no stage 9");
+            assert_eq!(SearchRequest::from_strings(strings(count)).is_some(), count == 3);
+            assert_eq!(Report::from_strings(strings(count)), None, "there is no stage 9");
         }
     }
 
     #[test]
     fn run_number_stops_increasing_at_the_maximum() {
-        assert_eq!(after("1f"), "20");
-        assert_eq!(after("ffffffffffffffff"), "ffffffffffffffff");
+        assert_eq!(next_run_number("1f"), "20");
+        assert_eq!(next_run_number("ffffffffffffffff"), "ffffffffffffffff");
     }
 }

@@ -1,7 +1,7 @@
 //! Runs the parts of a check, several exams at a time.
 
 use crate::cluster_run::{self, Faults};
-use crate::exam::{Exam, Outcome, followed_by};
+use crate::exam::{Exam, Outcome, append_sentence};
 use crate::listen;
 use crate::message::Meaning;
 use crate::nodes::{Launch, Problem};
@@ -134,15 +134,17 @@ pub fn check(
         .collect();
     for job in &others {
         let name = job.rule().name;
-        if (outcomes.iter().filter_map(|outcome| outcome.simpler.as_ref()))
-            .any(|(simpler, _)| *simpler == name)
+        if (outcomes
+            .iter()
+            .filter_map(|outcome| outcome.simpler_exam.as_ref()))
+        .any(|(simpler_exam, _)| *simpler_exam == name)
         {
             verdicts.insert(name, run(job, launch, spelling, settings)?.finding.verdict);
         }
     }
     let mut findings: Vec<_> = outcomes
         .into_iter()
-        .map(|outcome| compare(outcome, &verdicts))
+        .map(|outcome| refer_to_simpler_exam(outcome, &verdicts))
         .collect();
     findings.sort_by_key(|finding| all.iter().position(|rule| rule.name == finding.rule.name));
     if !settings.hints {
@@ -164,13 +166,19 @@ pub fn check(
 }
 
 /// One bug fails many exams. Only the simplest of them explains it well, so the others point there.
-fn compare(Outcome { mut finding, simpler }: Outcome, verdicts: &BTreeMap<String, Verdict>) -> Finding {
-    let Some((name, what)) = simpler else {
+fn refer_to_simpler_exam(
+    Outcome {
+        mut finding,
+        simpler_exam,
+    }: Outcome,
+    verdicts: &BTreeMap<String, Verdict>,
+) -> Finding {
+    let Some((name, what)) = simpler_exam else {
         return finding;
     };
     match (verdicts.get(&name), finding.verdict) {
         (Some(Verdict::Broken), _) => {
-            let reason = followed_by(
+            let reason = append_sentence(
                 &what,
                 &format!("`{name}` is broken too, which can be the cause. Fix that first."),
             );
@@ -180,10 +188,10 @@ fn compare(Outcome { mut finding, simpler }: Outcome, verdicts: &BTreeMap<String
         (Some(Verdict::Passed), _) => {
             let advice =
                 format!("That step worked in `{name}`, so look at the messages that came before it here.");
-            finding.reason = followed_by(&what, &advice);
+            finding.reason = append_sentence(&what, &advice);
         }
         _ => {
-            finding.reason = followed_by(
+            finding.reason = append_sentence(
                 &what,
                 &format!("Settle `{name}` first, which is about that step."),
             );
@@ -198,15 +206,15 @@ fn needs_mapping(spelling: &Spelling) -> bool {
 }
 
 /// Says what the calm run has shown that a correct Raft cannot do without this ability.
-fn effect(ability: Ability, spelling: &Spelling) -> Option<&'static str> {
-    let appliers: BTreeSet<_> = (spelling.calm.events.iter())
+fn observed_effect(ability: Ability, spelling: &Spelling) -> Option<&'static str> {
+    let applying_nodes: BTreeSet<_> = (spelling.calm_run.events.iter())
         .filter(|event| matches!(event.meaning, Meaning::Applied(_, Some(_))))
         .map(|event| event.from)
         .collect();
     if ability < Ability::Leads && spelling.has(Ability::Leads) {
         return Some("a node became the leader");
     }
-    (ability <= Ability::Replicates && appliers.len() > 1).then_some("a follower applied a write")
+    (ability <= Ability::Replicates && applying_nodes.len() > 1).then_some("a follower applied a write")
 }
 
 fn applies(job: &Job, spelling: &Spelling) -> bool {
@@ -227,18 +235,20 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
             format!("In a calm cluster, {missing} in a way that was understood. A mapping would settle it.");
         return Finding::new(rule, Verdict::CannotTell, reason);
     }
-    if let Some(effect) = effect(ability, spelling).filter(|_| spelling.has(Ability::Adapter)) {
+    if let Some(observed_effect) =
+        observed_effect(ability, spelling).filter(|_| spelling.has(Ability::Adapter))
+    {
         let reason = format!(
-            "In a calm cluster, {effect}, but as far as the checker can see, {missing}. Giving your messages the \
+            "In a calm cluster, {observed_effect}, but as far as the checker can see, {missing}. Giving your messages the \
              fields of Figure 2, with their meaning there, would settle it."
         );
         return Finding::new(rule, Verdict::CannotTell, reason);
     }
     let hang = spelling.hang.as_deref().unwrap_or_default();
     // The lab's skeleton neither persists nor hangs, and persistence is written after elections and replication.
-    let seems_written =
+    let seems_implemented =
         spelling.has(Ability::Adapter) && (spelling.has(Ability::Persists) || !hang.is_empty());
-    match ability.first_exam().filter(|_| seems_written) {
+    match ability.first_exam().filter(|_| seems_implemented) {
         None => Finding::new(
             rule,
             Verdict::NotWrittenYet,
@@ -250,12 +260,12 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
             format!("In a calm cluster, {missing}. Fix `{first}` first."),
         ),
         Some(_) => {
-            let (events, mut seen) = (&spelling.calm.events, BTreeSet::new());
+            let (events, mut seen) = (&spelling.calm_run.events, BTreeSet::new());
             let is_new = |number: &usize| match &events[*number].meaning {
                 Meaning::Request(request) => seen.insert((Some(request.kind), None)),
                 Meaning::Reply(reply) => seen.insert((
-                    spelling.calm.asked(reply).map(|(_, request)| request.kind),
-                    Some(reply.is_yes),
+                    spelling.calm_run.asked(reply).map(|(_, request)| request.kind),
+                    Some(reply.is_success),
                 )),
                 Meaning::Write(_) => seen.insert((None, None)),
                 Meaning::Answer(asked, _) if matches!(events[*asked].meaning, Meaning::Write(_)) => {
@@ -264,7 +274,7 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
                 _ => false,
             };
             let evidence = Evidence {
-                transcript: &spelling.calm,
+                transcript: &spelling.calm_run,
                 nodes: 3,
                 shown: (0..events.len()).filter(is_new).collect(),
                 is_exam: false,
@@ -279,24 +289,24 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
 fn run(job: &Job, launch: &dyn Launch, spelling: &Spelling, settings: &Settings) -> Result<Outcome, Problem> {
     let (rule, needs) = (job.rule(), job.needs());
     let cannot_tell = |reason: &str| Ok(Finding::new(&rule, Verdict::CannotTell, reason).into());
-    let unsure = spelling
+    let uncertainty = spelling
         .doubts
         .fields(needs.contains(&Ability::Snapshots))
         .map(|fields| {
             format!("The checker is not sure where your messages have {fields}. A mapping would settle it.")
         });
-    if let (Some(unsure), true) = (
-        &unsure,
+    if let (Some(uncertainty), true) = (
+        &uncertainty,
         needs.contains(&Ability::Replicates) || matches!(job, Job::ClusterRun(_)),
     ) {
-        return cannot_tell(unsure);
+        return cannot_tell(uncertainty);
     }
     let mut missing = needs.iter().filter(|ability| !spelling.has(**ability));
     if let Some((ability, text)) = missing.find_map(|ability| Some((*ability, ability.missing()?))) {
         return Ok(without_ability(&rule, ability, text, spelling).into());
     }
     let outcome = match job {
-        Job::Exam(exam) => exam.give(launch, spelling),
+        Job::Exam(exam) => exam.run_attempts(launch, spelling),
         Job::ClusterRun(faults) => {
             cluster_run::run(launch, spelling, *faults, settings.seed).map(Outcome::from)
         }
@@ -311,9 +321,9 @@ fn run(job: &Job, launch: &dyn Launch, spelling: &Spelling, settings: &Settings)
     if let (Some(obstacle), true) = (&spelling.obstacle, finding.verdict != Verdict::Passed) {
         return cannot_tell(obstacle);
     }
-    if finding.verdict == Verdict::Broken && (unsure.is_some() || needs_mapping(spelling)) {
+    if finding.verdict == Verdict::Broken && (uncertainty.is_some() || needs_mapping(spelling)) {
         let doubt = "But some of your messages were not understood. A mapping would settle it.";
-        (finding.verdict, finding.reason) = (Verdict::CannotTell, followed_by(&finding.reason, doubt));
+        (finding.verdict, finding.reason) = (Verdict::CannotTell, append_sentence(&finding.reason, doubt));
     }
     Ok(outcome)
 }

@@ -14,23 +14,27 @@ const ENTRIES_MAX: usize = 5_000;
 const DEPTH_MAX: usize = 3;
 const SCRIPT_BYTES_MAX: u64 = 1 << 20;
 /// Programs and their settings are no state, whatever their names.
-const NO_STATE: [&str; 14] = [
+const NON_STATE_EXTENSIONS: [&str; 14] = [
     "conf", "config", "toml", "yaml", "yml", "ini", "trace", "py", "js", "ts", "rb", "sh", "go", "rs",
 ];
 
-static TEMPORARY: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+static TEMP_DIRECTORIES: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 /// Removes the temporary directories whose owners will not be dropped.
 pub(crate) fn remove_all() {
-    for path in TEMPORARY.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+    for path in TEMP_DIRECTORIES
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .iter()
+    {
         let _ = fs::remove_dir_all(path);
     }
 }
 
 /// A directory that is removed when the value is dropped.
-pub(crate) struct Temporary(tempfile::TempDir);
+pub(crate) struct TempDirectory(tempfile::TempDir);
 
-impl Temporary {
+impl TempDirectory {
     /// Takes the first free number: `go run` compiles again for each path that it has not seen.
     pub(crate) fn new() -> io::Result<Self> {
         let mut builder = tempfile::Builder::new();
@@ -41,7 +45,7 @@ impl Temporary {
             builder.clone().prefix(&name).rand_bytes(0).tempdir().ok()
         });
         let directory = numbered.map_or_else(|| builder.prefix("raftarium-check-").tempdir(), Ok)?;
-        let mut all = TEMPORARY.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = TEMP_DIRECTORIES.lock().unwrap_or_else(PoisonError::into_inner);
         all.insert(directory.path().to_owned());
         Ok(Self(directory))
     }
@@ -51,52 +55,53 @@ impl Temporary {
     }
 }
 
-impl Drop for Temporary {
+impl Drop for TempDirectory {
     fn drop(&mut self) {
-        (TEMPORARY.lock().unwrap_or_else(PoisonError::into_inner)).remove(self.path());
+        (TEMP_DIRECTORIES.lock().unwrap_or_else(PoisonError::into_inner)).remove(self.path());
     }
 }
 
 /// The working directory of a group of nodes. Drop it after their processes have ended.
 pub(crate) struct Directory {
-    own: Option<(Temporary, PathBuf)>,
+    own: Option<(TempDirectory, PathBuf)>,
 }
 
 impl Directory {
     pub(crate) fn empty() -> io::Result<Self> {
-        let temporary = Temporary::new()?;
+        let temporary = TempDirectory::new()?;
         let path = temporary.path().to_owned();
         Ok(Self {
             own: Some((temporary, path)),
         })
     }
 
-    pub(crate) fn like_current() -> io::Result<Self> {
+    pub(crate) fn mirror_current() -> io::Result<Self> {
         let root = env::current_dir()?;
-        let state = find_state(&root);
+        let state = find_state_files(&root);
         if state.is_empty() || cfg!(not(unix)) {
             return Ok(Self { own: None });
         }
-        let temporary = Temporary::new()?;
-        let inside = |path: &Path| temporary.path().join(path.strip_prefix("/").unwrap_or(path));
+        let temporary = TempDirectory::new()?;
+        let mirrored_path = |path: &Path| temporary.path().join(path.strip_prefix("/").unwrap_or(path));
         // Parents are there too, for `../bin/node` or a `go.mod` further up.
-        let real: BTreeSet<_> = state.iter().flat_map(|path| path.ancestors().skip(1)).collect();
-        for directory in real.iter().filter(|directory| directory.is_dir()) {
-            fs::create_dir_all(inside(directory))?;
+        let mirrored_directories: BTreeSet<_> =
+            state.iter().flat_map(|path| path.ancestors().skip(1)).collect();
+        for directory in mirrored_directories.iter().filter(|directory| directory.is_dir()) {
+            fs::create_dir_all(mirrored_path(directory))?;
             let entries = fs::read_dir(directory).into_iter().flatten().flatten();
             for path in entries.take(ENTRIES_MAX).map(|entry| entry.path()) {
                 let is_within = directory.starts_with(&root);
-                if real.contains(path.as_path()) || (is_within && is_state(&path)) {
+                if mirrored_directories.contains(path.as_path()) || (is_within && is_state_file(&path)) {
                     continue;
                 }
                 // A script may save next to itself, and would follow a link to find that place.
-                if !(is_within && is_script(&path) && fs::copy(&path, inside(&path)).is_ok()) {
+                if !(is_within && is_script(&path) && fs::copy(&path, mirrored_path(&path)).is_ok()) {
                     #[cfg(unix)]
-                    std::os::unix::fs::symlink(&path, inside(&path))?;
+                    std::os::unix::fs::symlink(&path, mirrored_path(&path))?;
                 }
             }
         }
-        let path = inside(&root);
+        let path = mirrored_path(&root);
         Ok(Self {
             own: Some((temporary, path)),
         })
@@ -108,7 +113,7 @@ impl Directory {
     }
 }
 
-fn find_state(root: &Path) -> Vec<PathBuf> {
+fn find_state_files(root: &Path) -> Vec<PathBuf> {
     let (mut waiting, mut left, mut state) =
         (VecDeque::from([(root.to_owned(), 1)]), ENTRIES_MAX, Vec::new());
     while let Some((directory, depth)) = waiting.pop_front() {
@@ -119,12 +124,14 @@ fn find_state(root: &Path) -> Vec<PathBuf> {
             .take(left)
         {
             left -= 1;
-            let is_of_a_tool = [".git", "target", "node_modules"]
+            let is_tool_directory = [".git", "target", "node_modules"]
                 .iter()
                 .any(|name| entry.file_name() == *name);
-            if is_state(&entry.path()) {
+            if is_state_file(&entry.path()) {
                 state.push(entry.path());
-            } else if depth < DEPTH_MAX && !is_of_a_tool && entry.file_type().is_ok_and(|kind| kind.is_dir())
+            } else if depth < DEPTH_MAX
+                && !is_tool_directory
+                && entry.file_type().is_ok_and(|kind| kind.is_dir())
             {
                 waiting.push_back((entry.path(), depth + 1));
             }
@@ -143,11 +150,13 @@ fn is_script(path: &Path) -> bool {
 }
 
 /// Whether a file or directory is named after a node, as in `state-n1.json` or `n2`.
-fn is_state(path: &Path) -> bool {
+fn is_state_file(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let mut words = name.split(|character: char| !character.is_ascii_alphanumeric());
     let is_node = |word: &str| matches!(word.as_bytes(), [b'n', b'0'..=b'5']);
-    words.clone().any(is_node) && !words.any(|word| NO_STATE.contains(&word)) && !is_executable(path)
+    words.clone().any(is_node)
+        && !words.any(|word| NON_STATE_EXTENSIONS.contains(&word))
+        && !is_executable(path)
 }
 
 #[cfg(unix)]

@@ -61,20 +61,20 @@ pub(crate) fn set(value: &mut Value, pointer: &str, new: Value) {
     }
 }
 
-/// Makes a program's output safe for a terminal, and cuts it off after `most` characters.
-pub(crate) fn printable(text: &str, most: usize) -> String {
+/// Makes a program's output safe for a terminal, and cuts it off after `max_chars` characters.
+pub(crate) fn printable(text: &str, max_chars: usize) -> String {
     let is_unsafe = |character: char| {
         character.is_control() || matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
     let mut shown = String::new();
-    for character in text.chars().take(most) {
+    for character in text.chars().take(max_chars) {
         match character {
             '\t' => shown.push_str("  "),
             _ if is_unsafe(character) => shown.extend(character.escape_default()),
             _ => shown.push(character),
         }
     }
-    if text.chars().nth(most).is_some() {
+    if text.chars().nth(max_chars).is_some() {
         shown.push('…');
     }
     shown

@@ -3,18 +3,18 @@
 //! The run has two leaders and a node that falls behind, so that terms, ids and indexes vary. It ends early where a
 //! half-written Raft does.
 
-use crate::message::{Answer, Kind, Meaning, Party, Reply, Request, VALUES};
+use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request, WRITE_VALUES};
 use crate::nodes::{Launch, Problem};
 use crate::probe;
-use crate::spelling::{Ability, Case, Dialect, Doubts, Mapping, Reader, Spelling, Writer, calibrate};
-use crate::wire::{Event, INIT_SLOW, Transcript, Wire};
+use crate::spelling::{Ability, Dialect, Doubts, Mapping, Reader, ReplyCase, Spelling, Writer, calibrate};
+use crate::wire::{Event, SLOW_INIT_THRESHOLD, Transcript, Wire};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 const NODES: usize = 3;
 /// The time limit for the first vote request.
-const SILENCE: Duration = Duration::from_secs(12);
+const FIRST_ELECTION_TIMEOUT: Duration = Duration::from_secs(12);
 /// After this many vote requests without a leader, there will be none.
 const VOTE_REQUESTS_MAX: usize = 40;
 const FLOOD_PER_SECOND: usize = 1_000;
@@ -33,7 +33,7 @@ struct Listener<'a> {
 }
 
 /// What a calm run has shown.
-struct Calm {
+struct CalmRun {
     events: Vec<Event>,
     supports: Vec<String>,
     timeout: Duration,
@@ -52,14 +52,18 @@ pub(crate) fn listen(
         mapping: mapping.clone(),
         ..Reader::default()
     };
-    let mut calm = Calm::run(launch, &reader, has_own_clients);
+    let mut calm_run = CalmRun::run(launch, &reader, has_own_clients);
     // The other dialect may help a program. A lab that seems finished gets a second chance before it is blamed.
-    let runs_again = match &calm {
-        Ok(calm) if has_own_clients => calm.health() < Calm::HEALTHY && calm.health() != Calm::SILENT,
-        Ok(calm) => calm.health() < Calm::HEALTHY && (calm.persists || calm.hang.is_some()),
+    let needs_retry = match &calm_run {
+        Ok(calm_run) if has_own_clients => {
+            calm_run.health() < CalmRun::HEALTHY && calm_run.health() != CalmRun::SILENT
+        }
+        Ok(calm_run) => {
+            calm_run.health() < CalmRun::HEALTHY && (calm_run.persists || calm_run.hang.is_some())
+        }
         Err(problem) => has_own_clients && matches!(problem, Problem::Exit(_) | Problem::Output(_)),
     };
-    if runs_again {
+    if needs_retry {
         let other = Reader {
             dialect: if has_own_clients {
                 Dialect::Maelstrom
@@ -68,39 +72,39 @@ pub(crate) fn listen(
             },
             ..reader.clone()
         };
-        match Calm::run(launch, &other, has_own_clients) {
-            Ok(better) if Some(better.health()) > calm.as_ref().ok().map(Calm::health) => {
-                (reader, calm) = (other, Ok(better));
+        match CalmRun::run(launch, &other, has_own_clients) {
+            Ok(better) if Some(better.health()) > calm_run.as_ref().ok().map(CalmRun::health) => {
+                (reader, calm_run) = (other, Ok(better));
             }
             Err(Problem::Interrupted) => return Err(Problem::Interrupted),
             _ => {}
         }
     }
-    let calm = calm?;
-    let reader = calibrate(reader, &calm.events);
-    let transcript = Transcript::reread(&calm.events, &reader);
+    let calm_run = calm_run?;
+    let reader = calibrate(reader, &calm_run.events);
+    let transcript = Transcript::reread(&calm_run.events, &reader);
     let mut spelling = Spelling {
         writer: Writer::learn(&transcript, &reader),
         doubts: Doubts::find(&transcript, &reader),
         reader,
         abilities: Vec::new(),
-        supports: calm.supports,
-        timeout: calm.timeout,
-        heartbeat: calm.heartbeat,
+        supports: calm_run.supports,
+        timeout: calm_run.timeout,
+        heartbeat: calm_run.heartbeat,
         unanswered: [Kind::Append, Kind::Heartbeat].into_iter().filter(|kind| is_unanswered(&transcript, *kind)).collect(),
-        obstacle: (calm.events.iter().find_map(Event::unknown_receiver)).map(|receiver| {
+        obstacle: (calm_run.events.iter().find_map(Event::unknown_receiver)).map(|receiver| {
             format!(
                 "Your program sends messages to {receiver:?}, which get no answer: a check has only the nodes in `init` \
                  and clients, and none of Maelstrom's services."
             )
         }),
-        hang: calm.hang,
-        calm: transcript,
+        hang: calm_run.hang,
+        calm_run: transcript,
     };
-    spelling.abilities = abilities(&spelling.calm, &spelling);
+    spelling.abilities = abilities(&spelling.calm_run, &spelling);
     spelling
         .abilities
-        .extend(calm.persists.then_some(Ability::Persists));
+        .extend(calm_run.persists.then_some(Ability::Persists));
     (spelling.abilities).push(if has_own_clients {
         Ability::OwnClients
     } else {
@@ -108,7 +112,11 @@ pub(crate) fn listen(
     });
     probe::learn_vote_refusal(launch, &mut spelling)?;
     if spelling.has(Ability::Replicates) {
-        let messages: Vec<_> = calm.events.iter().map(|event| event.body().to_string()).collect();
+        let messages: Vec<_> = calm_run
+            .events
+            .iter()
+            .map(|event| event.body().to_string())
+            .collect();
         if let Some(typo) = mapping.find_typo(&messages) {
             return Err(Problem::Usage(typo));
         }
@@ -135,7 +143,7 @@ pub(crate) fn listen(
     Ok(spelling)
 }
 
-impl Calm {
+impl CalmRun {
     const HEALTHY: (bool, bool, usize, bool) = (true, true, 2 * NODES, true);
     const SILENT: (bool, bool, usize, bool) = (true, true, 0, false);
 
@@ -146,12 +154,12 @@ impl Calm {
             leader: None,
             timeout: Duration::from_millis(100),
             heartbeat: None,
-            next_value: VALUES.start,
+            next_value: WRITE_VALUES.start,
         };
         listener.wire.client = 0;
         if reader.dialect == Dialect::Maelstrom {
             // This is the second run, so the program is compiled.
-            listener.wire.init_limit = 2 * INIT_SLOW;
+            listener.wire.init_timeout = 2 * SLOW_INIT_THRESHOLD;
         }
         let has_crashed = match listener.run() {
             // The exams show which messages make it end.
@@ -182,9 +190,9 @@ impl Calm {
         let between = || {
             self.events
                 .iter()
-                .filter(|event| matches!((event.from, event.to), (Party::Node(_), Party::Node(_))))
+                .filter(|event| matches!((event.from, event.to), (Endpoint::Node(_), Endpoint::Node(_))))
         };
-        let spoke: BTreeSet<_> = between().map(|event| event.from).collect();
+        let senders: BTreeSet<_> = between().map(|event| event.from).collect();
         let led = between().filter(|event| {
             event
                 .request()
@@ -194,7 +202,7 @@ impl Calm {
         (
             !self.has_crashed,
             !self.events.iter().any(is_stray),
-            spoke.len() + led.len(),
+            senders.len() + led.len(),
             (self.events.iter()).any(|event| matches!(event.meaning, Meaning::Answer(_, Answer::Written))),
         )
     }
@@ -219,18 +227,22 @@ impl Listener<'_> {
         let has_campaigned = early
             .iter()
             .any(|number| self.wire.event(*number).request().is_some());
-        if !has_campaigned && !self.wait(SILENCE, |event| matches!(event.to, Party::Node(_)))? {
+        if !has_campaigned
+            && !self.wait(FIRST_ELECTION_TIMEOUT, |event| {
+                matches!(event.to, Endpoint::Node(_))
+            })?
+        {
             return Ok(());
         }
         self.timeout = self.timeout.max(self.wire.now() - started);
         let mut votes = 0;
-        self.wait(SILENCE.max(self.overdue()), |event| {
+        self.wait(FIRST_ELECTION_TIMEOUT.max(self.overdue()), |event| {
             let kind = event.request().map(|request| request.kind);
-            votes += usize::from(matches!(event.to, Party::Node(_)) && event.reply().is_none());
+            votes += usize::from(matches!(event.to, Endpoint::Node(_)) && event.reply().is_none());
             kind.is_some_and(Kind::is_from_leader) || votes >= VOTE_REQUESTS_MAX
         })?;
         if self.leader.is_none() {
-            return self.expose_flood();
+            return self.detect_flood();
         }
         let replicates = self.write(1)? && self.write(1)? && self.write(WRITES - 2)?;
         if let (true, Some((_, leader))) = (replicates, self.leader) {
@@ -264,7 +276,7 @@ impl Listener<'_> {
     }
 
     /// Listens for as long as messages come in a stream, so that a loop that sends without waiting reaches its limit.
-    fn expose_flood(&mut self) -> Result<(), Problem> {
+    fn detect_flood(&mut self) -> Result<(), Problem> {
         loop {
             let before = self.wire.transcript.events.len();
             self.wait(Duration::from_secs(1), |_| false)?;
@@ -305,14 +317,14 @@ impl Listener<'_> {
 
     fn route(&mut self, number: usize) {
         let event = self.wire.event(number);
-        let (Party::Node(from), Party::Node(to)) = (event.from, event.to) else {
+        let (Endpoint::Node(from), Endpoint::Node(to)) = (event.from, event.to) else {
             return;
         };
         if let Some(request) = event.request().filter(|request| request.kind.is_from_leader()) {
             self.leader = self.leader.max(Some((request.term, from)));
         }
         if self.isolated == Some(from) || self.isolated == Some(to) {
-            return self.wire.lose(number);
+            return self.wire.drop_message(number);
         }
         self.wire.deliver(number);
     }
@@ -395,10 +407,10 @@ impl Listener<'_> {
         let Some((term, old)) = self.leader else {
             return Ok(false);
         };
-        let (started, limit) = (self.wire.now(), SILENCE.max(self.overdue()));
+        let (started, limit) = (self.wire.now(), FIRST_ELECTION_TIMEOUT.max(self.overdue()));
         self.isolated = Some(old);
         let is = |event: &Event, wanted: fn(&Request) -> bool| {
-            event.from != Party::Node(old) && event.request().is_some_and(wanted)
+            event.from != Endpoint::Node(old) && event.request().is_some_and(wanted)
         };
         if self.wait(limit, |event| is(event, |request| !request.kind.is_from_leader()))? {
             self.timeout = self.timeout.max(self.wire.now() - started);
@@ -425,7 +437,7 @@ impl Listener<'_> {
             let event = self.wire.event(number);
             let accepted = event
                 .reply()
-                .filter(|reply| event.from == Party::Node(node) && reply.is_yes != Some(false));
+                .filter(|reply| event.from == Endpoint::Node(node) && reply.is_success != Some(false));
             if accepted
                 .and_then(|reply| self.wire.transcript.asked(reply))
                 .is_some_and(|(_, request)| request.has_value(value))
@@ -437,7 +449,7 @@ impl Listener<'_> {
     }
 
     fn send_snapshot(&mut self) -> Result<(), Problem> {
-        let (Some((_, leader)), true) = (self.leader, self.wire.can("snapshot")) else {
+        let (Some((_, leader)), true) = (self.leader, self.wire.supports_feature("snapshot")) else {
             return Ok(());
         };
         let behind = (leader + 1) % NODES;
@@ -458,7 +470,7 @@ impl Listener<'_> {
     /// Returns whether a node has persisted something. It may end after its answer.
     fn ask_for_state(&mut self) -> bool {
         let node = self.leader.map_or(0, |(_, leader)| leader);
-        self.wire.can("restart")
+        self.wire.supports_feature("restart")
             && [node, (node + 1) % NODES].into_iter().any(|node| {
                 let request = self
                     .wire
@@ -484,14 +496,14 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
         replies.any(|reply| {
             transcript
                 .asked(reply)
-                .is_some_and(|(_, request)| is(request, reply.is_yes))
+                .is_some_and(|(_, request)| is(request, reply.is_success))
         })
     };
     let is_short = |request: &Request| request.kind == Kind::Append && request.commit > Some(request.end());
     let is_final = |answer: &Answer| ![Answer::UNSUPPORTED, Answer::UNAVAILABLE].contains(answer);
     let found = [
         (Ability::Campaigns, writer.has_request(Kind::Vote, true)),
-        (Ability::Votes, writer.has_reply(Kind::Vote, Case::Accepted)),
+        (Ability::Votes, writer.has_reply(Kind::Vote, ReplyCase::Accepted)),
         (Ability::Leads, sends(&|request| request.kind.is_from_leader())),
         (
             Ability::Follows,
@@ -500,7 +512,7 @@ fn abilities(transcript: &Transcript, spelling: &Spelling) -> Vec<Ability> {
         (
             Ability::Replicates,
             !writer.values().is_empty()
-                && replies(&|request, is_yes| !request.entries.is_empty() && is_yes == Some(true)),
+                && replies(&|request, is_success| !request.entries.is_empty() && is_success == Some(true)),
         ),
         (Ability::NamesLastEntry, writer.names_last_entry()),
         (

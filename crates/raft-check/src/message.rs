@@ -4,10 +4,10 @@ use serde_json::Value;
 use std::fmt;
 
 /// The values that clients write. They are distinctive, so that an entry of any shape shows which write it holds.
-pub(crate) const VALUES: std::ops::Range<i64> = 70_001..80_000;
+pub(crate) const WRITE_VALUES: std::ops::Range<i64> = 70_001..80_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Party {
+pub(crate) enum Endpoint {
     Node(usize),
     Client(u64),
     /// A service of Maelstrom, or a mistake.
@@ -106,7 +106,7 @@ pub(crate) struct Reply {
     pub(crate) term: Option<i64>,
     /// The value of the field that tells success from failure.
     pub(crate) outcome: Option<Value>,
-    pub(crate) is_yes: Option<bool>,
+    pub(crate) is_success: Option<bool>,
     /// The text of a Maelstrom error.
     pub(crate) error: Option<String>,
 }

@@ -1,15 +1,15 @@
 //! Asks fresh copies of the program what a calm run does not show, such as how it refuses.
 
-use crate::message::{Entry, Kind, Meaning, Party, Request, length, prefix, term_at};
+use crate::message::{Endpoint, Entry, Kind, Meaning, Request, length, prefix, term_at};
 use crate::nodes::{Launch, Problem};
-use crate::spelling::{Case, Sample, Spelling};
+use crate::spelling::{ReplyCase, Sample, Spelling};
 use crate::wire::{Event, Wire};
 use serde_json::Value;
 use std::time::Duration;
 
 /// The time limit for an answer. A program may ignore an append from an old term, so that one is shorter.
-const ANSWER_LIMIT: Duration = Duration::from_secs(1);
-const STALE_LIMIT: Duration = Duration::from_millis(150);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+const STALE_ANSWER_TIMEOUT: Duration = Duration::from_millis(150);
 
 struct Probe<'a> {
     wire: Wire<'a>,
@@ -23,7 +23,7 @@ struct Probe<'a> {
 }
 
 /// Returns `None` if the copy has crashed or flooded us. The exams show which messages make it do that.
-fn unless_ended<T>(result: Result<T, Problem>) -> Result<Option<T>, Problem> {
+fn none_if_crashed<T>(result: Result<T, Problem>) -> Result<Option<T>, Problem> {
     match result {
         Err(Problem::Exit(_) | Problem::Flood(_)) => Ok(None),
         other => other.map(Some),
@@ -52,13 +52,13 @@ pub(crate) fn begins_with_a_log(launch: &dyn Launch, spelling: &Spelling) -> Res
             .map(|request| request.index))
     };
     // A no-op may be there from the start.
-    Ok(unless_ended(first_request())?.flatten() > Some(1))
+    Ok(none_if_crashed(first_request())?.flatten() > Some(1))
 }
 
 /// A calm cluster may refuse no vote. If a refusal is not just another flag, it cannot be made from a grant.
 pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -> Result<(), Problem> {
     let Spelling { reader, writer, .. } = &*spelling;
-    if writer.has_reply(Kind::Vote, Case::Refused)
+    if writer.has_reply(Kind::Vote, ReplyCase::Refused)
         || reader.yes.get(&Kind::Vote).is_none_or(Value::is_boolean)
     {
         return Ok(());
@@ -84,7 +84,7 @@ pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -
                 let sample = Sample {
                     from: 0,
                     to: from,
-                    case: Case::Refused,
+                    case: ReplyCase::Refused,
                     request: request.clone(),
                     request_body: written.body,
                     term: request.term,
@@ -96,7 +96,7 @@ pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -
         }
         Ok(())
     };
-    unless_ended(ask_twice())?;
+    none_if_crashed(ask_twice())?;
     drop(wire);
     if let Some((sample, body)) = found {
         spelling.writer.add_reply(&spelling.reader, &sample, body);
@@ -123,8 +123,9 @@ pub(crate) fn ask_copy(
 ) -> Result<Reaction, Problem> {
     let mut wire = Wire::new(launch.nodes(), &spelling.reader, nodes);
     let (node, request) = (sample.from, &sample.request);
-    let is_new =
-        sample.case == Case::Accepted && !request.entries.is_empty() && request.end() == length(&sample.log);
+    let is_new = sample.case == ReplyCase::Accepted
+        && !request.entries.is_empty()
+        && request.end() == length(&sample.log);
     let log = if is_new {
         prefix(&sample.log, request.index)
     } else {
@@ -172,7 +173,7 @@ pub(crate) fn ask_copy(
                 return Ok(Reaction::Unusable);
             }
         }
-        let expected = (sample.term, sample.case == Case::Accepted);
+        let expected = (sample.term, sample.case == ReplyCase::Accepted);
         call(
             &mut wire,
             spelling,
@@ -181,7 +182,7 @@ pub(crate) fn ask_copy(
             expected,
         )
     };
-    Ok(unless_ended(ask())?.unwrap_or(Reaction::Unusable))
+    Ok(none_if_crashed(ask())?.unwrap_or(Reaction::Unusable))
 }
 
 /// Sends a request whose reply must have this term and outcome. It is sent twice, because the first may only raise the term.
@@ -190,11 +191,11 @@ fn call(
     spelling: &Spelling,
     (from, to): (usize, usize),
     body: &Value,
-    (term, is_yes): (i64, bool),
+    (term, is_success): (i64, bool),
 ) -> Result<Reaction, Problem> {
     let mut reaction = Reaction::Unusable;
     for _ in 0..2 {
-        let sent = wire.record(Party::Node(from), Party::Node(to), body, Meaning::Other);
+        let sent = wire.record(Endpoint::Node(from), Endpoint::Node(to), body, Meaning::Other);
         wire.deliver(sent);
         let is_idle = wire.event(sent).request().is_some_and(Request::is_idle);
         let is_current = (wire.event(sent).request()).is_some_and(|request| request.term == term);
@@ -202,7 +203,15 @@ fn call(
             .event(sent)
             .request()
             .is_some_and(|request| spelling.may_skip_reply(request));
-        let answer = reply_to(wire, sent, if may_skip { STALE_LIMIT } else { ANSWER_LIMIT })?;
+        let answer = reply_to(
+            wire,
+            sent,
+            if may_skip {
+                STALE_ANSWER_TIMEOUT
+            } else {
+                ANSWER_TIMEOUT
+            },
+        )?;
         let Some((event, reply)) = answer.and_then(|event| Some((event, event.reply()?))) else {
             if may_skip {
                 return Ok(Reaction::Silence);
@@ -210,7 +219,10 @@ fn call(
             continue;
         };
         if reply.error.is_none() && reply.term.is_none_or(|own| own == term) {
-            if reply.is_yes.is_none_or(|said| said == is_yes) {
+            if reply
+                .is_success
+                .is_none_or(|is_accepted| is_accepted == is_success)
+            {
                 return Ok(Reaction::Reply(event.body()));
             }
             // Some followers accept every empty append. Their leaders must cope with that.
@@ -219,7 +231,11 @@ fn call(
             }
         }
         // Some followers mark a mismatch with a term such as -1. Their leaders may rely on that.
-        if is_current && !is_yes && reply.is_yes == Some(false) && reply.term.is_some_and(|own| own <= 0) {
+        if is_current
+            && !is_success
+            && reply.is_success == Some(false)
+            && reply.term.is_some_and(|own| own <= 0)
+        {
             reaction = Reaction::Reply(event.body());
         }
     }
@@ -253,9 +269,9 @@ pub(crate) fn learn_append_replies(launch: &dyn Launch, spelling: &mut Spelling)
                 commit: 0,
                 samples: Vec::new(),
             };
-            unless_ended(probe.run())?;
+            none_if_crashed(probe.run())?;
             let is_disturbed = (probe.wire.transcript.events.iter())
-                .filter(|event| event.from == Party::Node(node))
+                .filter(|event| event.from == Endpoint::Node(node))
                 .any(|event| {
                     event
                         .request()
@@ -302,17 +318,24 @@ impl Probe<'_> {
         let commit = [0, 1, 2][self.node];
         for (from, term, log, after, upto, case) in [
             // The first append only raises the term. Some programs do no more than that.
-            (leader, term, &log, last, last + 1, Case::EmptyLog),
-            (leader, term, &log, last, last, Case::EmptyLog),
-            (leader, term, &log, first, first + more, Case::EmptyLog),
-            (leader, term, &log, 0, first, Case::Accepted),
-            (leader, term, &log, first, last, Case::Accepted),
-            (leader, term, &log, last, last, Case::Accepted),
-            (leader, term, &log, beyond, beyond, Case::TooShort),
-            (leader, term, &log, beyond, beyond + more, Case::TooShort),
-            (rival, term - 1, &other, first, first, Case::Refused),
-            (rival, term - 1, &other, first, first + 1, Case::Refused),
-            (leader, term, &other, last - back, last + more, Case::Conflict),
+            (leader, term, &log, last, last + 1, ReplyCase::EmptyLog),
+            (leader, term, &log, last, last, ReplyCase::EmptyLog),
+            (leader, term, &log, first, first + more, ReplyCase::EmptyLog),
+            (leader, term, &log, 0, first, ReplyCase::Accepted),
+            (leader, term, &log, first, last, ReplyCase::Accepted),
+            (leader, term, &log, last, last, ReplyCase::Accepted),
+            (leader, term, &log, beyond, beyond, ReplyCase::TooShort),
+            (leader, term, &log, beyond, beyond + more, ReplyCase::TooShort),
+            (rival, term - 1, &other, first, first, ReplyCase::Refused),
+            (rival, term - 1, &other, first, first + 1, ReplyCase::Refused),
+            (
+                leader,
+                term,
+                &other,
+                last - back,
+                last + more,
+                ReplyCase::Conflict,
+            ),
         ] {
             let request = Request {
                 index: after,
@@ -328,7 +351,7 @@ impl Probe<'_> {
         Ok(())
     }
 
-    fn ask(&mut self, from: usize, request: Request, case: Case) -> Result<(), Problem> {
+    fn ask(&mut self, from: usize, request: Request, case: ReplyCase) -> Result<(), Problem> {
         let Spelling { reader, writer, .. } = self.spelling;
         let id = self.wire.next_id();
         let sequence = length(&self.wire.transcript.events) * 3;
@@ -337,23 +360,27 @@ impl Probe<'_> {
         };
         written.body["msg_id"] = id.into();
         let sent = (self.wire).record(
-            Party::Node(from),
-            Party::Node(self.node),
+            Endpoint::Node(from),
+            Endpoint::Node(self.node),
             &written.body,
             Meaning::Other,
         );
         self.wire.deliver(sent);
         let is_first = self.term == 0;
         self.term = self.term.max(request.term);
-        if case == Case::Accepted {
+        if case == ReplyCase::Accepted {
             self.log.extend(&request.entries);
             self.commit = request.commit.unwrap_or(0);
         }
-        let may_skip = case == Case::Refused || self.spelling.may_skip_reply(&request);
+        let may_skip = case == ReplyCase::Refused || self.spelling.may_skip_reply(&request);
         let answer = reply_to(
             &mut self.wire,
             sent,
-            if may_skip { STALE_LIMIT } else { ANSWER_LIMIT },
+            if may_skip {
+                STALE_ANSWER_TIMEOUT
+            } else {
+                ANSWER_TIMEOUT
+            },
         )?;
         if let Some((event, reply)) = answer.and_then(|event| Some((event, event.reply()?))) {
             let sample = Sample {
@@ -367,9 +394,10 @@ impl Probe<'_> {
                 commit: self.commit,
             };
             // A wrong answer is for the exams to find. It is no sample of this case.
-            let is_right = reply.is_yes == Some(case == Case::Accepted) || sample.request.entries.is_empty();
+            let is_correct =
+                reply.is_success == Some(case == ReplyCase::Accepted) || sample.request.entries.is_empty();
             (self.samples)
-                .extend((is_right && !is_first && reply.error.is_none()).then(|| (sample, event.body())));
+                .extend((is_correct && !is_first && reply.error.is_none()).then(|| (sample, event.body())));
         }
         Ok(())
     }

@@ -20,7 +20,7 @@ const STDERR_LINE_MAX: usize = 200;
 pub(crate) const CHECK_EVERY: Duration = Duration::from_millis(20);
 
 /// The process groups that are alive.
-static GROUPS: Mutex<BTreeSet<u32>> = Mutex::new(BTreeSet::new());
+static PROCESS_GROUPS: Mutex<BTreeSet<u32>> = Mutex::new(BTreeSet::new());
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
@@ -28,7 +28,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 /// Kills all processes that checks have started, and removes their directories. Call it before exiting in the middle of a check.
 pub fn kill_all() {
-    lock(&GROUPS).iter().copied().for_each(kill_group);
+    lock(&PROCESS_GROUPS).iter().copied().for_each(kill_group);
     directory::remove_all();
 }
 
@@ -50,7 +50,7 @@ impl Group {
     pub(crate) fn spawn(command: &mut Command) -> io::Result<Self> {
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(command, 0);
-        let mut groups = lock(&GROUPS);
+        let mut groups = lock(&PROCESS_GROUPS);
         let child = command.spawn()?;
         groups.insert(child.id());
         Ok(Self(child))
@@ -60,7 +60,7 @@ impl Group {
 impl Drop for Group {
     fn drop(&mut self) {
         kill_group(self.0.id());
-        lock(&GROUPS).remove(&self.0.id());
+        lock(&PROCESS_GROUPS).remove(&self.0.id());
         let _ = (self.0.kill(), self.0.wait());
     }
 }
@@ -117,7 +117,7 @@ impl Launch for Program {
             directory: if self.is_lab {
                 Directory::empty()
             } else {
-                Directory::like_current()
+                Directory::mirror_current()
             },
         })
     }
@@ -147,7 +147,7 @@ struct Stderr {
     lines: VecDeque<String>,
     count: u64,
     /// The number of lines since a Go program has panicked. The first of those matter, not the last.
-    since_panic: usize,
+    lines_since_panic: usize,
 }
 
 /// Calls `handle` with each line, or with parts of [`LINE_MAX`] bytes, until it returns false.
@@ -237,15 +237,15 @@ impl Process {
 impl Stderr {
     fn push(&mut self, line: String) {
         if line.starts_with("panic: ") || line.starts_with("fatal error: ") {
-            self.since_panic = 1;
-        } else if self.since_panic == STDERR_LINES {
+            self.lines_since_panic = 1;
+        } else if self.lines_since_panic == STDERR_LINES {
             return;
-        } else if self.since_panic > 0 {
-            self.since_panic += 1;
+        } else if self.lines_since_panic > 0 {
+            self.lines_since_panic += 1;
         }
         self.count += 1;
         self.lines.push_back(line);
-        while self.lines.len() > STDERR_LINES + self.since_panic {
+        while self.lines.len() > STDERR_LINES + self.lines_since_panic {
             self.lines.pop_front();
         }
     }

@@ -158,7 +158,7 @@ impl Running {
                 None => self.reply(message, unavailable),
             },
             kind @ ("read" | "write" | "cas") => {
-                let is_taken = match kind {
+                let is_accepted = match kind {
                     "read" => self.core.read(now, ticket).is_ok(),
                     _ => self
                         .core
@@ -166,7 +166,7 @@ impl Running {
                         .is_ok(),
                 };
                 self.last_id += 1;
-                if is_taken {
+                if is_accepted {
                     self.waiting.insert(ticket, message.clone());
                 } else {
                     self.reply(message, unavailable);

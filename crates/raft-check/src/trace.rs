@@ -3,7 +3,7 @@
 mod logs;
 
 use crate::json::printable;
-use crate::message::{Kind, Meaning, Party, Request};
+use crate::message::{Endpoint, Kind, Meaning, Request};
 use crate::report::Finding;
 use crate::wire::{Event, Transcript};
 use raft_tape::trace::{Step, Trace};
@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const LINES_MAX: usize = 14;
 const STEPS_MAX: usize = 60;
 
-pub(crate) fn letter(node: usize) -> char {
+pub(crate) fn node_letter(node: usize) -> char {
     ['A', 'B', 'C', 'D', 'E'].get(node).copied().unwrap_or('?')
 }
 
@@ -27,9 +27,10 @@ pub(crate) fn sentence(text: &str) -> String {
         .collect()
 }
 
-/// Chooses the events of an exam up to `proof`, without repetitions and without what nobody received.
-pub(crate) fn essence(transcript: &Transcript, proof: Option<usize>) -> Vec<usize> {
-    let events = &transcript.events[..proof.map_or(transcript.events.len(), |proof| proof + 1)];
+/// Chooses the events of an exam up to `proof_event`, without repetitions and without what nobody received.
+pub(crate) fn relevant_events(transcript: &Transcript, proof_event: Option<usize>) -> Vec<usize> {
+    let events =
+        &transcript.events[..proof_event.map_or(transcript.events.len(), |proof_event| proof_event + 1)];
     let mut replies = BTreeMap::<usize, Vec<usize>>::new();
     for (number, event) in events.iter().enumerate() {
         match &event.meaning {
@@ -45,8 +46,9 @@ pub(crate) fn essence(transcript: &Transcript, proof: Option<usize>) -> Vec<usiz
     let (mut shown, mut seen) = (BTreeSet::new(), BTreeSet::new());
     for (number, event) in events.iter().enumerate() {
         let answers = replies.remove(&number).unwrap_or_default();
-        let is_proof = proof.is_some_and(|proof| proof == number || answers.contains(&proof));
-        let matters = match &event.meaning {
+        let is_proof =
+            proof_event.is_some_and(|proof_event| proof_event == number || answers.contains(&proof_event));
+        let is_relevant = match &event.meaning {
             Meaning::Request(request) => {
                 let words = answers
                     .iter()
@@ -56,15 +58,15 @@ pub(crate) fn essence(transcript: &Transcript, proof: Option<usize>) -> Vec<usiz
                 let is_refused = |answer: &usize| {
                     events[*answer]
                         .reply()
-                        .is_some_and(|reply| reply.is_yes == Some(false) || events[*answer].is_late)
+                        .is_some_and(|reply| reply.is_success == Some(false) || events[*answer].is_late)
                 };
                 let is_routine = match request.kind {
                     Kind::PreVote => true,
-                    _ if event.from != Party::Node(0) => false,
+                    _ if event.from != Endpoint::Node(0) => false,
                     Kind::Vote => {
                         answers.is_empty()
                             && events[number + 1..].iter().all(|later| {
-                                later.from == Party::Node(0)
+                                later.from == Endpoint::Node(0)
                                     && later.request().is_some_and(|later| !later.kind.is_from_leader())
                             })
                     }
@@ -72,7 +74,7 @@ pub(crate) fn essence(transcript: &Transcript, proof: Option<usize>) -> Vec<usiz
                         request.entries.is_empty()
                             && request.kind != Kind::Snapshot
                             && !answers.iter().any(is_refused)
-                            && proof.is_some()
+                            && proof_event.is_some()
                     }
                 };
                 !is_routine
@@ -98,7 +100,8 @@ pub(crate) fn essence(transcript: &Transcript, proof: Option<usize>) -> Vec<usiz
             | Meaning::TakeSnapshot => true,
             _ => false,
         };
-        if matters || is_proof && event.reply().is_none() && !matches!(event.meaning, Meaning::Answer(..)) {
+        if is_relevant || is_proof && event.reply().is_none() && !matches!(event.meaning, Meaning::Answer(..))
+        {
             shown.insert(number);
             shown.extend(
                 answers
@@ -117,7 +120,7 @@ fn describe(transcript: &Transcript, number: usize) -> String {
             let Some((_, request)) = transcript.asked(reply) else {
                 return String::new();
             };
-            let word = match (reply.is_yes, request.kind.is_from_leader()) {
+            let word = match (reply.is_success, request.kind.is_from_leader()) {
                 _ if reply.error.is_some() => "error",
                 (Some(true), true) => "success",
                 (Some(true), false) => "granted",
@@ -189,8 +192,9 @@ impl Evidence<'_> {
         let (false, &[first, last]) = (self.is_exam, &self.shown[..]) else {
             return Vec::new();
         };
-        let is_rival = |term: &i64| led(last) == Some(*term) && events[first].from != events[last].from;
-        let Some(term) = led(first).filter(is_rival) else {
+        let has_two_leaders =
+            |term: &i64| led(last) == Some(*term) && events[first].from != events[last].from;
+        let Some(term) = led(first).filter(has_two_leaders) else {
             return Vec::new();
         };
         // One request for each candidate and voter: a granted one, or else an answered one.
@@ -199,7 +203,7 @@ impl Evidence<'_> {
             let asked = event.reply().map_or(number, |reply| reply.request);
             let is_vote = |request: &Request| request.kind == Kind::Vote && request.term == term;
             if events[asked].request().is_some_and(is_vote) {
-                let rank = event.reply().map(|reply| (reply.is_yes, event.is_delivered));
+                let rank = event.reply().map(|reply| (reply.is_success, event.is_delivered));
                 let known =
                     (best.entry((events[asked].from, events[asked].to))).or_insert((rank, [asked, number]));
                 if rank > known.0 {
@@ -210,11 +214,11 @@ impl Evidence<'_> {
         best.into_values().flat_map(|(_, events)| events).collect()
     }
 
-    fn name(&self, party: Party) -> String {
-        match party {
-            Party::Node(0) if self.is_exam => "you".to_owned(),
-            Party::Node(node) => letter(node).to_string(),
-            Party::Client(1..) => "client".to_owned(),
+    fn name(&self, endpoint: Endpoint) -> String {
+        match endpoint {
+            Endpoint::Node(0) if self.is_exam => "you".to_owned(),
+            Endpoint::Node(node) => node_letter(node).to_string(),
+            Endpoint::Client(1..) => "client".to_owned(),
             _ => String::new(),
         }
     }
@@ -230,14 +234,14 @@ impl Evidence<'_> {
 
     fn text(&self, number: usize) -> String {
         let event = &self.transcript.events[number];
-        let fate = match event {
+        let delivery_note = match event {
             Event { is_late: true, .. } => " (delayed)",
             Event {
                 is_delivered: false, ..
             } if self.shown.last() != Some(&number) => " (lost)",
             _ => "",
         };
-        describe(self.transcript, number) + fate
+        describe(self.transcript, number) + delivery_note
     }
 
     /// A line for each request, with its reply if that follows at once.
@@ -253,13 +257,13 @@ impl Evidence<'_> {
             let answer = shown.next_if(|next| answered(*next) == Some(number));
             let answer =
                 answer.map(|answer| format!("{}: {}", self.name(event(answer).from), self.text(answer)));
-            let about =
+            let reply_note =
                 answered(number).map(|asked| format!(", to \"{}\"", describe(self.transcript, asked)));
             let text = format!(
                 "{:<13} {}{}",
                 self.route(event(number)),
                 self.text(number),
-                about.unwrap_or_default()
+                reply_note.unwrap_or_default()
             );
             lines.push((text, answer.unwrap_or_default()));
         }
@@ -269,7 +273,7 @@ impl Evidence<'_> {
     fn steps(&self) -> Vec<Step> {
         let shown = &self.shown[self.shown.len().saturating_sub(STEPS_MAX)..];
         let (mut rows, mut steps) = (logs::rows(self, shown).into_iter(), Vec::new());
-        let mut stderr = BTreeMap::<Party, Vec<String>>::new();
+        let mut stderr = BTreeMap::<Endpoint, Vec<String>>::new();
         for (number, event) in self
             .transcript
             .events

@@ -1,7 +1,7 @@
 //! The pipes to a group of nodes, and the record of all that went through them.
 
 use crate::json::{name, number, parts, printable};
-use crate::message::{Answer, Kind, Meaning, Party, Reply, Request};
+use crate::message::{Answer, Endpoint, Kind, Meaning, Reply, Request};
 use crate::nodes::{Nodes, Output, Problem};
 use crate::spelling::{Dialect, Read, Reader};
 use serde_json::{Value, json};
@@ -9,22 +9,22 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The time in which a program must answer `init`. `cargo run` and `go run` may compile it first.
-const INIT_LIMIT: Duration = Duration::from_secs(30);
+const INIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// If the time limit passes after this long without an answer to `init`, the missing answer is the likelier cause.
-pub(crate) const INIT_SLOW: Duration = Duration::from_secs(3);
+pub(crate) const SLOW_INIT_THRESHOLD: Duration = Duration::from_secs(3);
 /// The limits for one exam or cluster run.
 const EVENTS_MAX: usize = 30_000;
 const BYTES_MAX: usize = 32 << 20;
 /// The client that sends `init` and the other messages that control a node.
-const CHECKER: u64 = 0;
+const CONTROL_CLIENT: u64 = 0;
 /// The only key that clients use.
 const KEY: i64 = 0;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Event {
     pub(crate) at: Duration,
-    pub(crate) from: Party,
-    pub(crate) to: Party,
+    pub(crate) from: Endpoint,
+    pub(crate) to: Endpoint,
     pub(crate) meaning: Meaning,
     /// The message as it was written.
     pub(crate) line: String,
@@ -42,15 +42,15 @@ impl Event {
 
     /// Returns whether it goes from node to node, is not understood, and is no forwarded request of a client or its answer.
     pub(crate) fn is_unknown(&self) -> bool {
-        let is_of_client = |body: Value| {
+        let is_client_message = |body: Value| {
             let kind = body["type"].as_str().unwrap_or_default().trim_end_matches("_ok");
             ["read", "write", "error"].contains(&kind)
                 || parts(&body).iter().any(|(pointer, _)| name(pointer, 1) == "key")
         };
         matches!(
             (self.from, self.to, &self.meaning),
-            (Party::Node(_), Party::Node(_), Meaning::Other)
-        ) && !is_of_client(self.body())
+            (Endpoint::Node(_), Endpoint::Node(_), Meaning::Other)
+        ) && !is_client_message(self.body())
     }
 
     /// Says what is wrong with a snapshot that a node restores after it has applied this index.
@@ -68,7 +68,7 @@ impl Event {
 
     /// The `dest` of a message that has no receiver here, such as one for a service of Maelstrom.
     pub(crate) fn unknown_receiver(&self) -> Option<String> {
-        let is_unknown = matches!(self.from, Party::Node(_)) && self.to == Party::Unknown;
+        let is_unknown = matches!(self.from, Endpoint::Node(_)) && self.to == Endpoint::Unknown;
         let message: Value = serde_json::from_str(is_unknown.then_some(&self.line)?).ok()?;
         Some(printable(message["dest"].as_str()?, 40))
     }
@@ -93,9 +93,9 @@ impl Event {
 pub(crate) struct Transcript {
     pub(crate) events: Vec<Event>,
     /// Requests by sender, receiver and `msg_id`. For a client, the receiver is left out: any node may answer.
-    by_id: BTreeMap<(Party, Party, String), usize>,
+    by_id: BTreeMap<(Endpoint, Endpoint, String), usize>,
     /// The latest delivered request by sender, receiver and kind.
-    latest: BTreeMap<(Party, Party, Kind), usize>,
+    latest: BTreeMap<(Endpoint, Endpoint, Kind), usize>,
 }
 
 impl Transcript {
@@ -114,12 +114,16 @@ impl Transcript {
     fn push(&mut self, mut event: Event, body: &Value, reader: &Reader) -> usize {
         let (number, id) = (self.events.len(), body["msg_id"].to_string());
         match (event.from, event.to) {
-            (Party::Node(_), Party::Node(_)) => event.meaning = self.between_nodes(&event, body, reader),
-            (Party::Node(_), Party::Client(_)) => event.meaning = self.to_client(event.to, body, reader),
-            (Party::Client(_), _) => {
+            (Endpoint::Node(_), Endpoint::Node(_)) => {
+                event.meaning = self.parse_peer_message(&event, body, reader)
+            }
+            (Endpoint::Node(_), Endpoint::Client(_)) => {
+                event.meaning = self.parse_client_message(event.to, body, reader)
+            }
+            (Endpoint::Client(_), _) => {
                 _ = self
                     .by_id
-                    .insert((event.from, Party::Unknown, id.clone()), number);
+                    .insert((event.from, Endpoint::Unknown, id.clone()), number);
             }
             _ => {}
         }
@@ -138,7 +142,7 @@ impl Transcript {
         }
     }
 
-    fn between_nodes(&self, event: &Event, body: &Value, reader: &Reader) -> Meaning {
+    fn parse_peer_message(&self, event: &Event, body: &Value, reader: &Reader) -> Meaning {
         let kinds = match reader.read(body) {
             Read::Request(request) => return Meaning::Request(request),
             Read::Reply(kinds) => kinds,
@@ -156,7 +160,7 @@ impl Transcript {
         })
     }
 
-    fn to_client(&self, client: Party, body: &Value, reader: &Reader) -> Meaning {
+    fn parse_client_message(&self, client: Endpoint, body: &Value, reader: &Reader) -> Meaning {
         let (value, index) = (number(&body["value"]), number(&body["index"]));
         let (index, term) = (
             index.map(|index| index - reader.applied_offset),
@@ -181,7 +185,7 @@ impl Transcript {
         };
         let request = self
             .by_id
-            .get(&(client, Party::Unknown, body["in_reply_to"].to_string()));
+            .get(&(client, Endpoint::Unknown, body["in_reply_to"].to_string()));
         request.map_or(Meaning::Other, |request| Meaning::Answer(*request, answer))
     }
 
@@ -212,7 +216,7 @@ pub(crate) struct Wire<'a> {
     pub(crate) supports: Vec<String>,
     /// The number of the last client. Each request has its own, so that none looks like a retry.
     pub(crate) client: u64,
-    pub(crate) init_limit: Duration,
+    pub(crate) init_timeout: Duration,
     last_id: u64,
     lines_sent: u64,
 }
@@ -229,7 +233,7 @@ impl<'a> Wire<'a> {
             supports: Vec::new(),
             // Entries in exams come from the first clients.
             client: 100,
-            init_limit: INIT_LIMIT,
+            init_timeout: INIT_TIMEOUT,
             last_id: 0,
             lines_sent: 0,
         }
@@ -269,8 +273,8 @@ impl<'a> Wire<'a> {
         }
         let (sent, mut others) = (self.now(), Vec::new());
         while let Some(&node) = waiting.keys().next() {
-            let next = match self.next(sent + self.init_limit) {
-                Err(Problem::TimeLimit) if self.now() > sent + INIT_SLOW => None,
+            let next = match self.next(sent + self.init_timeout) {
+                Err(Problem::TimeLimit) if self.now() > sent + SLOW_INIT_THRESHOLD => None,
                 next => next?,
             };
             let Some(number) = next else {
@@ -283,7 +287,7 @@ impl<'a> Wire<'a> {
             };
             let (event, body) = (self.event(number), self.event(number).body());
             match event.from {
-                Party::Node(node) if body["type"] == "init_ok" => {
+                Endpoint::Node(node) if body["type"] == "init_ok" => {
                     waiting.remove(&node);
                     self.supports = serde_json::from_value(body["supports"].clone()).unwrap_or_default();
                 }
@@ -293,12 +297,12 @@ impl<'a> Wire<'a> {
         Ok(others)
     }
 
-    pub(crate) fn can(&self, feature: &str) -> bool {
+    pub(crate) fn supports_feature(&self, feature: &str) -> bool {
         self.supports.iter().any(|supported| supported == feature)
     }
 
     pub(crate) fn control(&mut self, node: usize, body: Value, meaning: Meaning) -> usize {
-        self.ask(CHECKER, node, body, meaning)
+        self.ask(CONTROL_CLIENT, node, body, meaning)
     }
 
     pub(crate) fn write(&mut self, node: usize, value: i64) -> usize {
@@ -319,7 +323,7 @@ impl<'a> Wire<'a> {
 
     fn ask(&mut self, client: u64, node: usize, mut body: Value, meaning: Meaning) -> usize {
         body["msg_id"] = self.next_id().into();
-        let number = self.record(Party::Client(client), Party::Node(node), &body, meaning);
+        let number = self.record(Endpoint::Client(client), Endpoint::Node(node), &body, meaning);
         self.deliver(number);
         number
     }
@@ -331,11 +335,11 @@ impl<'a> Wire<'a> {
     }
 
     /// Records a message that the checker has made. It is not delivered yet.
-    pub(crate) fn record(&mut self, from: Party, to: Party, body: &Value, meaning: Meaning) -> usize {
-        let id = |party| match party {
-            Party::Node(node) => self.reader.dialect.name(node),
-            Party::Client(client) => format!("c{client}"),
-            Party::Unknown => String::new(),
+    pub(crate) fn record(&mut self, from: Endpoint, to: Endpoint, body: &Value, meaning: Meaning) -> usize {
+        let id = |endpoint| match endpoint {
+            Endpoint::Node(node) => self.reader.dialect.name(node),
+            Endpoint::Client(client) => format!("c{client}"),
+            Endpoint::Unknown => String::new(),
         };
         let line = json!({ "src": id(from), "dest": id(to), "body": body }).to_string();
         let event = Event {
@@ -345,7 +349,7 @@ impl<'a> Wire<'a> {
         self.transcript.push(event, body, self.reader)
     }
 
-    fn new_event(&mut self, from: Party, to: Party, line: String) -> Event {
+    fn new_event(&mut self, from: Endpoint, to: Endpoint, line: String) -> Event {
         self.bytes += line.len();
         Event {
             at: self.now(),
@@ -354,13 +358,13 @@ impl<'a> Wire<'a> {
             meaning: Meaning::Other,
             line,
             stderr: Vec::new(),
-            is_delivered: matches!(to, Party::Client(_)),
+            is_delivered: matches!(to, Endpoint::Client(_)),
             is_late: false,
         }
     }
 
     pub(crate) fn deliver(&mut self, number: usize) {
-        if let Party::Node(node) = self.event(number).to {
+        if let Endpoint::Node(node) = self.event(number).to {
             self.transcript.mark_delivered(number);
             self.send(node, self.event(number).line.clone());
         }
@@ -378,10 +382,10 @@ impl<'a> Wire<'a> {
     }
 
     /// Drops a message. A program that blocks in its calls learns that this one has failed.
-    pub(crate) fn lose(&mut self, number: usize) {
+    pub(crate) fn drop_message(&mut self, number: usize) {
         let request = self.event(number).reply().map_or(number, |reply| reply.request);
         let event = self.event(request);
-        if let (Party::Node(node), true) = (event.from, self.can("lost")) {
+        if let (Endpoint::Node(node), true) = (event.from, self.supports_feature("lost")) {
             let body = json!({ "type": "lost", "in_reply_to": event.body()["msg_id"] });
             let line = json!({ "src": "c0", "dest": self.reader.dialect.name(node), "body": body });
             self.send(node, line.to_string());
@@ -429,7 +433,7 @@ impl<'a> Wire<'a> {
             return Err(Problem::Flood(self.with_stderr(node, text)));
         }
         // The pipe tells who sent it. A forwarded message may have a client as its `src`.
-        let mut event = self.new_event(Party::Node(node), self.party(to), line);
+        let mut event = self.new_event(Endpoint::Node(node), self.endpoint(to), line);
         let (mut lines, count) = self.nodes.stderr(node);
         let new = count.saturating_sub(self.stderr_lines.insert(node, count).unwrap_or(0));
         event.stderr = lines.split_off(
@@ -441,12 +445,12 @@ impl<'a> Wire<'a> {
         Ok(Some(self.transcript.push(event, &message["body"], self.reader)))
     }
 
-    fn party(&self, id: &str) -> Party {
+    fn endpoint(&self, id: &str) -> Endpoint {
         let node = (0..self.size)
             .find(|node| self.reader.dialect.name(*node) == id)
-            .map(Party::Node);
+            .map(Endpoint::Node);
         let client = id.strip_prefix('c').and_then(|number| number.parse().ok());
-        node.or(client.map(Party::Client)).unwrap_or(Party::Unknown)
+        node.or(client.map(Endpoint::Client)).unwrap_or(Endpoint::Unknown)
     }
 
     pub(crate) fn with_stderr(&self, node: usize, mut text: String) -> String {

@@ -122,7 +122,7 @@ impl NodeAction {
             Self::Tear => Action::TearWrite { node },
             Self::ShutDown => Action::ShutDown { node },
         };
-        let already = match self {
+        let is_no_op = match self {
             Self::Stop | Self::ShutDown => running == Some(Running::Stopped),
             Self::Restart => running != Some(Running::Stopped),
             Self::Pause => running == Some(Running::Paused),
@@ -135,7 +135,7 @@ impl NodeAction {
             | Self::UnstallDisk
             | Self::Tear => false,
         };
-        (!already).then_some(action)
+        (!is_no_op).then_some(action)
     }
 }
 
@@ -226,13 +226,13 @@ impl LessonAction {
                 node: find(node_ref)?,
                 by: *by,
             }],
-            Self::Timing(node_ref, least, most) => {
+            Self::Timing(node_ref, min, max) => {
                 let node = find(node_ref)?;
                 vec![Action::SetTiming {
                     node,
                     timing: Timing {
-                        election_timeout_min: *least,
-                        election_timeout_max: *most,
+                        election_timeout_min: *min,
+                        election_timeout_max: *max,
                         ..cluster.timing_of(node)
                     },
                 }]

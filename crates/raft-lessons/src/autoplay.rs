@@ -78,9 +78,9 @@ fn finish(guide: &mut Guide, run: &mut Run, checks_claims: bool) -> Result<(), F
     let fault = |what: String| Fault { line, what };
     let name = guide.stop().name.clone();
     guide.look(run);
-    let unseen = unseen(guide, run);
-    let waits = guide.stop().exercise.is_some() || guide.stop().wait.is_some();
-    if waits && guide.progress() == Progress::Done {
+    let missing_nodes = missing_nodes(guide, run);
+    let has_condition = guide.stop().exercise.is_some() || guide.stop().wait.is_some();
+    if has_condition && guide.progress() == Progress::Done {
         return Err(fault(format!(
             "stop \"{name}\" waits for something that is already true when it begins"
         )));
@@ -100,15 +100,15 @@ fn finish(guide: &mut Guide, run: &mut Run, checks_claims: bool) -> Result<(), F
     };
     check(guide, run);
     if guide.stop().exercise.is_some() {
-        guide.show(run).map_err(|stuck| fault(stuck.to_string()))?;
+        guide.show(run).map_err(|error| fault(error.to_string()))?;
     }
     let ended = guide.skip_with(run, &mut check);
     false_claim.map_or(Ok(()), Err)?;
-    ended.map_err(|stuck| fault(stuck.to_string()))?;
-    let never = self::unseen(guide, run)
+    ended.map_err(|error| fault(error.to_string()))?;
+    let always_missing = self::missing_nodes(guide, run)
         .into_iter()
-        .find(|node_ref| unseen.contains(node_ref));
-    match never {
+        .find(|node_ref| missing_nodes.contains(node_ref));
+    match always_missing {
         Some(node_ref) => Err(fault(format!(
             "stop \"{name}\" shows {node_ref}, but there is no such node"
         ))),
@@ -117,7 +117,7 @@ fn finish(guide: &mut Guide, run: &mut Run, checks_claims: bool) -> Result<(), F
 }
 
 /// Returns the nodes that a tour stop highlights, zooms to, outlines or annotates, but that do not exist now.
-fn unseen(guide: &Guide, run: &Run) -> Vec<NodeRef> {
+fn missing_nodes(guide: &Guide, run: &Run) -> Vec<NodeRef> {
     let names = guide.names();
     let stop = guide.stop();
     let all = stop.look.iter().chain(&stop.zoom).flat_map(|look| match look {

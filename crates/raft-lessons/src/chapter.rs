@@ -196,8 +196,8 @@ impl Chapter {
                 std::iter::once(&predict.question).chain(predict.answers.iter().map(|(answer, _)| answer))
             });
             let task = stop.exercise.iter().map(|exercise| &exercise.task);
-            let said = std::iter::once(&stop.caption).chain(&stop.done);
-            said.chain(predict).chain(task)
+            let stop_texts = std::iter::once(&stop.caption).chain(&stop.done);
+            stop_texts.chain(predict).chain(task)
         });
         captions.map(|caption| caption.words(language)).sum()
     }
@@ -216,7 +216,7 @@ impl Caption {
         }
     }
 
-    pub(crate) fn say(&mut self, language: Language, text: String) {
+    pub(crate) fn set_text(&mut self, language: Language, text: String) {
         match language {
             Language::English => self.english = text,
             Language::German => self.german = Some(text),

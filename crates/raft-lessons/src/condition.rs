@@ -92,8 +92,8 @@ impl Condition {
     /// `since`.
     #[must_use]
     pub fn is_met(&self, cluster: &Cluster, since: (EventId, Instant), names: &NodeNames) -> bool {
-        self.parts.iter().all(|part| part.is_so(cluster, since, names))
-            && self.node_states.iter().all(|state| state.is_so(cluster, names))
+        self.parts.iter().all(|part| part.is_met(cluster, since, names))
+            && self.node_states.iter().all(|state| state.is_met(cluster, names))
     }
 
     /// Returns the time that must pass at least.
@@ -113,18 +113,18 @@ impl Condition {
 }
 
 impl ConditionPart {
-    fn is_so(&self, cluster: &Cluster, since: (EventId, Instant), names: &NodeNames) -> bool {
+    fn is_met(&self, cluster: &Cluster, since: (EventId, Instant), names: &NodeNames) -> bool {
         let find = |node_ref: &NodeRef| names.find(node_ref, cluster).ok();
         match self {
             Self::Happened {
                 who: node_ref,
                 what,
                 times,
-            } => happened(cluster, since.0, *what, *times, node_ref, names),
+            } => has_occurred(cluster, since.0, *what, *times, node_ref, names),
             Self::Event(event) => cluster.journal().end().0 > *event,
             Self::Situation(goal) => goal.met(cluster, since.0).is_some(),
             Self::Passed(span) => cluster.now() >= since.1.plus(*span),
-            Self::Plays(node_ref, role) => find(node_ref).is_some_and(|node| plays(cluster, node, *role)),
+            Self::Plays(node_ref, role) => find(node_ref).is_some_and(|node| has_role(cluster, node, *role)),
             Self::Is(node_ref, running) => {
                 find(node_ref).and_then(|node| cluster.running(node)) == Some(*running)
             }
@@ -141,7 +141,7 @@ impl ConditionPart {
             }
             Self::Leaders(count) => {
                 nodes(cluster)
-                    .filter(|node| plays(cluster, *node, Role::Leader))
+                    .filter(|node| has_role(cluster, *node, Role::Leader))
                     .count()
                     == *count
             }
@@ -154,7 +154,7 @@ impl ConditionPart {
             }
             Self::OnDisk(node_ref) => view(cluster, find(node_ref))
                 .is_some_and(|view| view.status.durable == view.status.last.index),
-            Self::Agree => agree(cluster),
+            Self::Agree => nodes_agree(cluster),
             Self::Joint => cluster.configuration().is_joint(),
             Self::Cut(a, b) => match (find(a), find(b)) {
                 (Some(a), Some(b)) => is_cut(cluster, a, b) && is_cut(cluster, b, a),
@@ -162,18 +162,22 @@ impl ConditionPart {
             },
             Self::CutLinks(count) => cut_pairs(cluster) >= *count,
             Self::Whole => cut_pairs(cluster) == 0,
-            Self::ClientIsDone => cluster.submissions().all(|asked| asked.state.is_settled()),
-            Self::ClientWaits => cluster.submissions().any(|asked| !asked.state.is_settled()),
+            Self::ClientIsDone => cluster
+                .submissions()
+                .all(|submission| submission.state.is_settled()),
+            Self::ClientWaits => cluster
+                .submissions()
+                .any(|submission| !submission.state.is_settled()),
             Self::Broken(invariant) => cluster
                 .violations()
                 .any(|(_, violation)| violation.invariant() == *invariant),
             Self::NoneBroken => cluster.violations().next().is_none(),
-            Self::Not(part) => !part.is_so(cluster, since, names),
+            Self::Not(part) => !part.is_met(cluster, since, names),
         }
     }
 }
 
-fn happened(
+fn has_occurred(
     cluster: &Cluster,
     since: EventId,
     what: usize,
@@ -228,11 +232,11 @@ fn view(cluster: &Cluster, node: Option<NodeId>) -> Option<raft_sim::NodeView> {
     cluster.node(node?)
 }
 
-fn plays(cluster: &Cluster, node: NodeId, role: Role) -> bool {
+fn has_role(cluster: &Cluster, node: NodeId, role: Role) -> bool {
     cluster.running(node) != Some(Running::Stopped) && cluster.role(node) == Some(role)
 }
 
-fn agree(cluster: &Cluster) -> bool {
+fn nodes_agree(cluster: &Cluster) -> bool {
     let Some(leader) = view(cluster, cluster.leader()) else {
         return false;
     };

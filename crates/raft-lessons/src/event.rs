@@ -92,8 +92,8 @@ fn becomes(what: &EventKind, role: Role) -> bool {
     matches!(what, EventKind::Node(Event::RoleChanged { to, .. }) if *to == role)
 }
 
-const fn leader_reported(why: &CommitReason) -> bool {
-    matches!(why, CommitReason::LeaderSaid { .. })
+const fn leader_reported(reason: &CommitReason) -> bool {
+    matches!(reason, CommitReason::LeaderSaid { .. })
 }
 
 fn arrives(what: &EventKind, kind: MessageKind) -> bool {

@@ -32,7 +32,7 @@ struct StartedStop {
     /// The position in the run before the actions of this tour stop.
     before: Place,
     /// The position in the run after the actions of this tour stop.
-    begins: Place,
+    after_actions: Place,
     /// Only events after this point count for the condition of this tour stop.
     since: (EventId, Instant),
     /// The names that the `call` lines of the chapter have given to nodes so far.
@@ -130,7 +130,7 @@ impl Guide {
     /// Returns the names that the chapter has given to nodes so far.
     #[must_use]
     pub fn names(&self) -> NodeNames {
-        self.here()
+        self.current_stop()
             .map(|started| started.names.clone())
             .unwrap_or_default()
     }
@@ -145,7 +145,10 @@ impl Guide {
     /// Returns the state of the current tour stop.
     #[must_use]
     pub fn progress(&self) -> Progress {
-        match (self.until(), self.here().and_then(|started| started.ended)) {
+        match (
+            self.until(),
+            self.current_stop().and_then(|started| started.ended),
+        ) {
             (Some(_), None) if self.stop().exercise.is_some() => Progress::Tries,
             (Some(_), None) => Progress::Waits,
             _ => Progress::Done,
@@ -190,15 +193,15 @@ impl Guide {
     fn next_moment(&self, run: &Run) -> Option<Instant> {
         let due = self
             .until()
-            .zip(self.here())
-            .and_then(|(until, here)| due(run, until, here.since.1));
+            .zip(self.current_stop())
+            .and_then(|(until, current_stop)| due(run, until, current_stop.since.1));
         due.or_else(|| run.next_at())
     }
 
     /// Goes to the next moment at which the tour stop can end. Returns `false` if there is none.
     fn step(&self, run: &mut Run) -> bool {
-        match self.until().zip(self.here()) {
-            Some((until, here)) => step(run, until, here.since.1),
+        match self.until().zip(self.current_stop()) {
+            Some((until, current_stop)) => step(run, until, current_stop.since.1),
             None => run.step_event(),
         }
     }
@@ -206,19 +209,23 @@ impl Guide {
     /// Returns the first claim of this tour stop that is false now. Claims about its end count once it has ended.
     #[must_use]
     pub fn false_claim(&self, run: &Run) -> Option<&Claim> {
-        let (here, has_ended) = (self.here()?, self.progress() == Progress::Done);
+        let (current_stop, has_ended) = (self.current_stop()?, self.progress() == Progress::Done);
         let mut claims = self
             .stop()
             .claims()
             .iter()
             .filter(|claim| claim.is_always || has_ended);
-        claims.find(|claim| !claim.condition.is_met(run.cluster(), here.since, &here.names))
+        claims.find(|claim| {
+            !claim
+                .condition
+                .is_met(run.cluster(), current_stop.since, &current_stop.names)
+        })
     }
 
     /// Checks whether the tour stop has ended, and updates [`Guide::progress`]. Call this after each action
     /// of the person.
     pub fn look(&mut self, run: &Run) {
-        let met = match (self.until(), self.here()) {
+        let met = match (self.until(), self.current_stop()) {
             (Some(until), Some(started)) if started.ended.is_none() => {
                 until.is_met(run.cluster(), started.since, &started.names)
             }
@@ -244,7 +251,7 @@ impl Guide {
         run: &mut Run,
         visit: &mut dyn FnMut(&Self, &Run),
     ) -> Result<(), GuideError> {
-        if let Some(ended) = self.here().and_then(|started| started.ended) {
+        if let Some(ended) = self.current_stop().and_then(|started| started.ended) {
             run.go_to(ended);
             return Ok(());
         }
@@ -252,7 +259,7 @@ impl Guide {
             return Ok(());
         };
         let from = self
-            .here()
+            .current_stop()
             .map_or_else(|| run.cluster().now(), |started| started.since.1);
         let from = from.max(run.cluster().now());
         for _ in 0..EVENTS_MAX {
@@ -265,7 +272,7 @@ impl Guide {
                 break;
             }
         }
-        Err(self.waits_in_vain(&until))
+        Err(self.timeout_error(&until))
     }
 
     /// Starts the next tour stop if the current one has ended. Returns whether the next one started.
@@ -277,7 +284,7 @@ impl Guide {
             return Ok(false);
         }
         let end = self
-            .here()
+            .current_stop()
             .and_then(|started| started.ended)
             .unwrap_or_else(|| run.place());
         if let Some(started) = self.started.get_mut(self.current) {
@@ -286,8 +293,11 @@ impl Guide {
         run.go_to(end);
         self.current += 1;
         // If the next tour stop was visited before and the run has not changed since then, jump to its start.
-        if let Some((true, begins)) = self.here().map(|started| (started.before == end, started.begins)) {
-            run.go_to(begins);
+        if let Some((true, after_actions)) = self
+            .current_stop()
+            .map(|started| (started.before == end, started.after_actions))
+        {
+            run.go_to(after_actions);
             return Ok(true);
         }
         self.started.truncate(self.current);
@@ -300,28 +310,28 @@ impl Guide {
 
     /// Goes back to the start of the current tour stop, or to the start of the previous tour stop in two
     /// cases: the run is already at the start of the current one, or the current one still waits for its
-    /// condition and started at most `near` of simulated time ago. Returns whether the position changed.
-    pub fn back(&mut self, run: &mut Run, near: Micros) -> bool {
-        let Some(here) = self.here() else {
+    /// condition and started at most `grace_period` of simulated time ago. Returns whether the position changed.
+    pub fn back(&mut self, run: &mut Run, grace_period: Micros) -> bool {
+        let Some(current_stop) = self.current_stop() else {
             return false;
         };
-        let began = here.begins;
-        let runs = here.ended.is_none() && self.until().is_some();
-        let is_near = runs && run.cluster().now() <= here.since.1.plus(near);
+        let start = current_stop.after_actions;
+        let is_waiting = current_stop.ended.is_none() && self.until().is_some();
+        let just_started = is_waiting && run.cluster().now() <= current_stop.since.1.plus(grace_period);
         match self.current.checked_sub(1) {
-            None if run.place() == began => return false,
-            Some(before) if run.place() == began || is_near => self.current = before,
+            None if run.place() == start => return false,
+            Some(before) if run.place() == start || just_started => self.current = before,
             _ => {}
         }
-        let begins = self.here().map_or(began, |started| started.begins);
-        run.go_to(begins);
+        let after_actions = self.current_stop().map_or(start, |started| started.after_actions);
+        run.go_to(after_actions);
         true
     }
 
     /// Plays the previous tour stop again from its start, or this one if it is the first.
     pub fn previous(&mut self, run: &mut Run) {
         self.current = self.current.saturating_sub(1);
-        let Some(began) = self.here().map(|here| here.since.1) else {
+        let Some(began) = self.current_stop().map(|current_stop| current_stop.since.1) else {
             return;
         };
         self.again(run);
@@ -338,9 +348,9 @@ impl Guide {
     pub fn again(&mut self, run: &mut Run) {
         if let Some(started) = self.started.get_mut(self.current) {
             started.ended = None;
-            let begins = started.begins;
+            let after_actions = started.after_actions;
             self.started.truncate(self.current + 1);
-            run.go_to(begins);
+            run.go_to(after_actions);
         }
     }
 
@@ -361,7 +371,7 @@ impl Guide {
     /// no question, or has not ended.
     #[must_use]
     pub fn answer(&self, run: &Run) -> Option<usize> {
-        let started = self.here()?;
+        let started = self.current_stop()?;
         started.ended?;
         let answers = &self.stop().predict.as_ref()?.answers;
         answers
@@ -369,7 +379,7 @@ impl Guide {
             .position(|(_, condition)| condition.is_met(run.cluster(), started.since, &started.names))
     }
 
-    fn here(&self) -> Option<&StartedStop> {
+    fn current_stop(&self) -> Option<&StartedStop> {
         self.started.get(self.current)
     }
 
@@ -393,7 +403,7 @@ impl Guide {
         };
         let stop = self.stop().clone();
         self.prepare(run, stop.preparations(), &names)?;
-        let since = mark(run);
+        let since = event_and_time(run);
         for (name, node_ref) in &stop.called {
             let node = names
                 .find(node_ref, run.cluster())
@@ -403,7 +413,7 @@ impl Guide {
         self.run_actions(run, &stop.deeds, &names)?;
         self.started.push(StartedStop {
             before,
-            begins: run.place(),
+            after_actions: run.place(),
             since,
             names,
             ended: None,
@@ -418,10 +428,10 @@ impl Guide {
         preparations: &[Preparation],
         names: &NodeNames,
     ) -> Result<(), GuideError> {
-        let (mut since, limit) = (mark(run), run.cluster().now().plus(WAIT_MAX));
+        let (mut since, limit) = (event_and_time(run), run.cluster().now().plus(WAIT_MAX));
         let mut events = 0..EVENTS_MAX;
         for preparation in preparations {
-            let now = mark(run);
+            let now = event_and_time(run);
             match preparation {
                 Preparation::Act(action) => {
                     self.run_actions(run, std::slice::from_ref(action), names)?;
@@ -439,10 +449,10 @@ impl Guide {
                             || events.next().is_none()
                             || !step(run, until, since.1)
                         {
-                            return Err(self.waits_in_vain(until));
+                            return Err(self.timeout_error(until));
                         }
                     }
-                    since = mark(run);
+                    since = event_and_time(run);
                 }
             }
         }
@@ -473,7 +483,7 @@ impl Guide {
         })
     }
 
-    fn waits_in_vain(&self, until: &Condition) -> GuideError {
+    fn timeout_error(&self, until: &Condition) -> GuideError {
         GuideError::Waits {
             stop: self.stop().name.clone(),
             condition: until.to_string(),
@@ -489,7 +499,7 @@ impl Guide {
 }
 
 /// Returns the next event and the current time.
-fn mark(run: &Run) -> (EventId, Instant) {
+fn event_and_time(run: &Run) -> (EventId, Instant) {
     (run.cluster().journal().end(), run.cluster().now())
 }
 

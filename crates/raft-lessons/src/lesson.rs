@@ -158,10 +158,7 @@ mod tests {
                 .replace('„', "\u{84}")
                 .replace('“', "\u{93}")
                 .replace('–', "\u{96}");
-            let in_1252: Vec<u8> = in_1252
-                .chars()
-                .map(|letter| u8::try_from(letter).unwrap())
-                .collect();
+            let in_1252: Vec<u8> = in_1252.chars().map(|char| u8::try_from(char).unwrap()).collect();
             let (first, rest) = text.split_once(':').unwrap();
             let capital = first[..1].to_uppercase() + &first[1..];
             for saved in [
@@ -195,7 +192,7 @@ mod tests {
 
     #[test]
     fn file_without_a_lesson_or_recording_is_refused_with_a_reason() {
-        for (file, says) in [
+        for (file, expected) in [
             (
                 &b"name;votes\nA;3\n"[..],
                 "not a recording, a lesson or an incident: it begins with \"name;votes\"",
@@ -205,7 +202,7 @@ mod tests {
             (b"{\"seed\": \"chapter: 1\"}", "missing field"),
         ] {
             let error = Opened::read(file).unwrap_err().to_string();
-            assert!(error.contains(says), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
 

@@ -50,7 +50,7 @@ impl LessonLink {
         let encoded = Base64UrlUnpadded::encode_string(&compress_to_vec(self.text.as_bytes(), 9));
         let stop = self.stop.as_ref().map(|stop| format!("&stop={stop}"));
         let fragment = format!("lesson={encoded}{}", stop.unwrap_or_default());
-        within(&fragment)?;
+        check_length(&fragment)?;
         Ok(fragment)
     }
 
@@ -59,15 +59,15 @@ impl LessonLink {
     /// # Errors
     /// The link is too long or damaged.
     pub fn from_fragment(fragment: &str) -> Result<Self, LessonLinkError> {
-        within(fragment)?;
+        check_length(fragment)?;
         let (mut lesson, mut stop) = (None, None);
         for part in fragment.split('&') {
-            let once = match part.split_once('=') {
+            let is_first_use = match part.split_once('=') {
                 Some(("lesson", value)) => lesson.replace(value).is_none(),
                 Some(("stop", value)) => stop.replace(value.to_owned()).is_none(),
                 _ => false,
             };
-            if !once {
+            if !is_first_use {
                 return Err(LessonLinkError::Part);
             }
         }
@@ -80,7 +80,7 @@ impl LessonLink {
     }
 }
 
-fn within(fragment: &str) -> Result<(), LessonLinkError> {
+fn check_length(fragment: &str) -> Result<(), LessonLinkError> {
     if fragment.len() > LessonLink::LETTERS_MAX {
         return Err(LessonLinkError::TooLong {
             letters: fragment.len(),

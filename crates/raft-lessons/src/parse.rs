@@ -61,8 +61,9 @@ impl Chapter {
             .unwrap_or(lines.len());
         let mut chapter = header::read(&header::CHAPTER, &lines[..head], &mut reader.faults);
         if let Some(recording) = &chapter.recording {
-            let adds = |stamped: &&Stamped| matches!(stamped.action, Action::AddNode);
-            reader.added = u32::try_from(recording.actions.iter().filter(adds).count()).unwrap_or(u32::MAX);
+            let is_add_node = |stamped: &&Stamped| matches!(stamped.action, Action::AddNode);
+            reader.added =
+                u32::try_from(recording.actions.iter().filter(is_add_node).count()).unwrap_or(u32::MAX);
         }
         let mut rest = &lines[head..];
         while let Some((first, after)) = rest.split_first() {
@@ -83,7 +84,7 @@ impl Chapter {
             chapter.stops.push(stop);
             rest = &after[end..];
         }
-        reader.whole(&chapter, lines.last().map_or(1, |line| line.number));
+        reader.check_stop_count(&chapter, lines.last().map_or(1, |line| line.number));
         if reader.faults.is_empty() {
             Ok(chapter)
         } else {
@@ -179,8 +180,8 @@ impl Reader {
                     }
                 }
                 "note" | "draw" => {
-                    let drawn = stop.caption.extras.get_or_insert_default();
-                    if let Err(what) = board::read(line, drawn, &self.called, nodes) {
+                    let extras = stop.caption.extras.get_or_insert_default();
+                    if let Err(what) = board::read(line, extras, &self.called, nodes) {
                         self.fault(number, what);
                     }
                 }
@@ -210,7 +211,7 @@ impl Reader {
                     number,
                     format!(
                         "unknown line \"{key}\"{}",
-                        suggest::or_else(
+                        suggest::did_you_mean(
                             suggest::closest(key, STOP_KEYS),
                             &format!("a stop has {}", STOP_KEYS.join(", "))
                         )
@@ -280,7 +281,7 @@ impl Reader {
                 ),
             );
         }
-        caption.say(language, line.value.clone());
+        caption.set_text(language, line.value.clone());
         let words = caption.words(language);
         if words > Caption::WORDS_MAX {
             self.fault(
@@ -295,13 +296,13 @@ impl Reader {
             if let crate::chapter::Piece::Word { word, .. } = piece
                 && glossary::find(word).is_none()
             {
-                let meant = suggest::closest(word, glossary::GLOSSARY.iter().map(|word| word.name));
-                let otherwise = "mark only its words, or delete the brackets";
+                let suggestion = suggest::closest(word, glossary::GLOSSARY.iter().map(|word| word.name));
+                let fallback_hint = "mark only its words, or delete the brackets";
                 self.fault(
                     line.number,
                     format!(
                         "\"{word}\" is not in the glossary{}",
-                        suggest::or_else(meant, otherwise)
+                        suggest::did_you_mean(suggestion, fallback_hint)
                     ),
                 );
             }
@@ -368,9 +369,9 @@ impl Reader {
     /// ...` has only a translated text.
     fn answer(&mut self, line: &Line<'_>, answers: &mut Vec<(Caption, Option<Condition>)>, nodes: u32) {
         let fault = match (line.language, line.value.split_once('|')) {
-            (None, Some((said, condition))) => {
+            (None, Some((text, condition))) => {
                 let mut caption = Caption::default();
-                caption.say(Language::English, said.trim().to_owned());
+                caption.set_text(Language::English, text.trim().to_owned());
                 let condition = self.condition(line.number, condition.trim(), nodes);
                 answers.push((caption, condition));
                 return;
@@ -380,7 +381,7 @@ impl Reader {
             }
             (Some("de"), _) => match answers.last_mut() {
                 Some((caption, _)) if !caption.has(Language::German) => {
-                    caption.say(Language::German, line.value.clone());
+                    caption.set_text(Language::German, line.value.clone());
                     return;
                 }
                 _ => "`answer de` must follow the `answer` that it translates",
@@ -435,7 +436,7 @@ impl Reader {
     }
 
     /// Reports a fault if the chapter has no tour stop or too many.
-    fn whole(&mut self, chapter: &Chapter, last: usize) {
+    fn check_stop_count(&mut self, chapter: &Chapter, last: usize) {
         if chapter.stops.is_empty() {
             self.fault(last, "a chapter needs at least one stop: `stop: NAME`");
         }

@@ -54,8 +54,8 @@ impl Announcement {
                 return None;
             };
             match LoggedRequest::decode(bytes)?.body {
-                Body::Introduce(bytes) => Self::decode(bytes),
-                Body::Run(_) | Body::Session(_) | Body::Raise(_) => None,
+                Body::Announce(bytes) => Self::decode(bytes),
+                Body::Run(_) | Body::Session(_) | Body::RaiseVersion(_) => None,
             }
         })
     }

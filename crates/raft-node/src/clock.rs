@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 /// This part of the time since the latest entry is left out while the log is ahead of the clocks. So the log's
 /// time passes almost normally, and still returns to the time of the clocks.
-const SLOWED: u32 = 64;
+const SLOWDOWN_DIVISOR: u32 = 64;
 /// Two clocks that differ by no more than this agree.
 pub(crate) const TOLERANCE: Duration = Duration::from_secs(2);
 
@@ -24,14 +24,14 @@ pub(crate) struct LogClock {
 #[derive(Clone, Copy, Debug, Default)]
 struct State {
     /// The latest time in the log.
-    log: Option<Reading>,
+    log: Option<ClockReading>,
     /// The latest time that a majority of the clocks has reached.
-    majority: Option<Reading>,
+    majority: Option<ClockReading>,
 }
 
 /// A time since 1970, and when this node learned it.
 #[derive(Clone, Copy, Debug)]
-struct Reading {
+struct ClockReading {
     time: Duration,
     at: Instant,
 }
@@ -51,7 +51,7 @@ impl LogClock {
     /// Returns the true time, as far as the node knows it, and the time of the log. Each is zero while unknown.
     fn times(&self) -> (Duration, Duration) {
         let (state, now, own) = (*self.state(), self.host.now(), self.host.since_1970());
-        let majority = state.majority.map(|majority| majority.continued(now));
+        let majority = state.majority.map(|majority| majority.extrapolate(now));
         let true_time = majority.map(|time| {
             if time.abs_diff(own) <= TOLERANCE {
                 own
@@ -61,7 +61,10 @@ impl LogClock {
         });
         (
             true_time.unwrap_or_default(),
-            state.log.map(|log| log.slowed(now)).unwrap_or_default(),
+            state
+                .log
+                .map(|log| log.extrapolate_slowed(now))
+                .unwrap_or_default(),
         )
     }
 
@@ -94,7 +97,7 @@ impl LogClock {
     }
 
     pub(crate) fn set_majority(&self, time: Duration) {
-        self.state().majority = Some(Reading {
+        self.state().majority = Some(ClockReading {
             time,
             at: self.host.now(),
         });
@@ -104,21 +107,21 @@ impl LogClock {
     pub(crate) fn follow(&self, time_ms: u64) {
         let (time, at) = (Duration::from_millis(time_ms), self.host.now());
         let mut state = self.state();
-        if state.log.is_none_or(|log| log.slowed(at) < time) {
-            state.log = Some(Reading { time, at });
+        if state.log.is_none_or(|log| log.extrapolate_slowed(at) < time) {
+            state.log = Some(ClockReading { time, at });
         }
     }
 }
 
-impl Reading {
-    fn continued(self, now: Instant) -> Duration {
+impl ClockReading {
+    fn extrapolate(self, now: Instant) -> Duration {
         self.time.saturating_add(now.duration_since(self.at))
     }
 
     #[allow(clippy::arithmetic_side_effects, reason = "the divisor is not zero")]
-    fn slowed(self, now: Instant) -> Duration {
-        self.continued(now)
-            .saturating_sub(now.duration_since(self.at) / SLOWED)
+    fn extrapolate_slowed(self, now: Instant) -> Duration {
+        self.extrapolate(now)
+            .saturating_sub(now.duration_since(self.at) / SLOWDOWN_DIVISOR)
     }
 }
 

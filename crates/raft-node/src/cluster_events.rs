@@ -189,11 +189,11 @@ impl Reader {
         let lost = new.unreachable.difference(&old.unreachable);
         events.extend(lost.copied().map(ClusterEvent::Unreachable));
         // A removed node no longer watches its peers.
-        let back = old
+        let recovered = old
             .unreachable
             .difference(&new.unreachable)
             .filter(|node| new.members.contains(node) && !new.is_removed);
-        events.extend(back.copied().map(ClusterEvent::Reachable));
+        events.extend(recovered.copied().map(ClusterEvent::Reachable));
         if new.is_removed && !old.is_removed {
             events.push_back(ClusterEvent::Removed);
         }

@@ -12,7 +12,7 @@ pub fn describe(command: &[u8]) -> String {
         return format!("{} bytes that this version cannot read", command.len());
     };
     let what = match request.body {
-        Body::Run(bytes) => shown(bytes),
+        Body::Run(bytes) => describe_command(bytes),
         Body::Session(bytes) => match sessions::Request::decode(bytes) {
             Ok(sessions::Request::Register) => "opens a session".to_owned(),
             Ok(sessions::Request::Command {
@@ -21,19 +21,22 @@ pub fn describe(command: &[u8]) -> String {
                 command,
                 ..
             }) => {
-                format!("session {client}, command {serial}: {}", shown(command))
+                format!(
+                    "session {client}, command {serial}: {}",
+                    describe_command(command)
+                )
             }
             Ok(_) => "closes a session".to_owned(),
             Err(error) => error.to_string(),
         },
-        Body::Introduce(bytes) => match Announcement::decode(bytes) {
+        Body::Announce(bytes) => match Announcement::decode(bytes) {
             Some(announcement) if announcement.identity().is_some() => {
                 "the cluster gets its identity".to_owned()
             }
             Some(Announcement { node, member, .. }) => format!("node {node} is at {}", member.address),
             None => "a node is somewhere that this version cannot read".to_owned(),
         },
-        Body::Raise(bytes) => match bytes.try_into() {
+        Body::RaiseVersion(bytes) => match bytes.try_into() {
             Ok(version) => format!("all nodes understand version {}", u32::from_le_bytes(version)),
             Err(_) => "all nodes understand a version that this one cannot read".to_owned(),
         },
@@ -41,7 +44,7 @@ pub fn describe(command: &[u8]) -> String {
     format!("{what} (by node {})", request.node)
 }
 
-fn shown(bytes: &[u8]) -> String {
+fn describe_command(bytes: &[u8]) -> String {
     match kv::Request::decode(bytes) {
         Some(request) => request.to_string(),
         None => format!("{} bytes: {}", bytes.len(), bytes.escape_ascii()),

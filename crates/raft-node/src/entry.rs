@@ -11,8 +11,8 @@ use raft::NodeId;
 /// The first byte of an encoded request is its kind. The number of a kind is never reused.
 const RUN: u8 = 1;
 const SESSION: u8 = 2;
-const INTRODUCE: u8 = 3;
-const RAISE: u8 = 4;
+const ANNOUNCE: u8 = 3;
+const RAISE_VERSION: u8 = 4;
 
 /// The content of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,10 +22,10 @@ pub(crate) enum Body<'a> {
     /// Run a request of a session: see [`raft::sessions::Request`].
     Session(&'a [u8]),
     /// Store the details that a member announces, such as its address: see [`crate::Member`].
-    Introduce(&'a [u8]),
+    Announce(&'a [u8]),
     /// After this entry, commands of this version (4 bytes, little-endian) can be used: see
     /// [`crate::Command::version`].
-    Raise(&'a [u8]),
+    RaiseVersion(&'a [u8]),
 }
 
 /// A request in the log.
@@ -47,8 +47,8 @@ impl<'a> LoggedRequest<'a> {
         let (kind, body) = match self.body {
             Body::Run(body) => (RUN, body),
             Body::Session(body) => (SESSION, body),
-            Body::Introduce(body) => (INTRODUCE, body),
-            Body::Raise(body) => (RAISE, body),
+            Body::Announce(body) => (ANNOUNCE, body),
+            Body::RaiseVersion(body) => (RAISE_VERSION, body),
         };
         let mut bytes = Vec::with_capacity(24 + body.len());
         bytes.push(kind);
@@ -67,8 +67,8 @@ impl<'a> LoggedRequest<'a> {
         let body = match kind {
             RUN => Body::Run(bytes),
             SESSION => Body::Session(bytes),
-            INTRODUCE => Body::Introduce(bytes),
-            RAISE => Body::Raise(bytes),
+            ANNOUNCE => Body::Announce(bytes),
+            RAISE_VERSION => Body::RaiseVersion(bytes),
             _ => return None,
         };
         Some(Self {
@@ -101,7 +101,7 @@ mod tests {
         for (number, body) in [
             (0, Body::Run(b"set x 5")),
             (127, Body::Session(b"")),
-            (128, Body::Introduce(b"a")),
+            (128, Body::Announce(b"a")),
             (u64::MAX, Body::Run(&[0xff; 300])),
         ] {
             let request = LoggedRequest {

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 /// How long a removed node may still send messages, such as the outcome of a forwarded command that another
 /// node waits for.
-pub(crate) const FAREWELL: Duration = Duration::from_secs(1);
+pub(crate) const REMOVAL_GRACE_PERIOD: Duration = Duration::from_secs(1);
 
 /// The details that a member has announced to the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -64,7 +64,7 @@ impl Identity {
 /// The members that a node knows, shared between its threads and its transport.
 #[derive(Clone, Debug)]
 pub struct Members {
-    known: Arc<RwLock<Known>>,
+    known: Arc<RwLock<MembersState>>,
     pub(crate) host: Arc<dyn Host>,
 }
 
@@ -75,7 +75,7 @@ impl Default for Members {
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct MembersState {
     /// All known nodes, including those that were removed or will join.
     members: BTreeMap<NodeId, Member>,
     /// The nodes that have an announcement in the log.
@@ -102,13 +102,13 @@ struct Known {
     /// The nodes that run a version without the handshake.
     legacy: BTreeSet<NodeId>,
     /// How long it takes to connect to each node.
-    connects: BTreeMap<NodeId, Connects>,
+    connect_stats: BTreeMap<NodeId, ConnectStats>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Connects {
+pub(crate) struct ConnectStats {
     /// The duration of the last successful attempt.
-    pub(crate) took: Option<Duration>,
+    pub(crate) last_duration: Option<Duration>,
     /// The number of attempts since then that have timed out.
     pub(crate) timeouts: u32,
 }
@@ -121,11 +121,11 @@ impl Members {
     pub(crate) fn on(host: Arc<dyn Host>, members: impl IntoIterator<Item = (NodeId, Member)>) -> Self {
         let members: BTreeMap<_, _> = members.into_iter().collect();
         let address = |(node, member): (&NodeId, &Member)| (*node, member.address.clone());
-        let known = Arc::new(RwLock::new(Known {
+        let known = Arc::new(RwLock::new(MembersState {
             configured: members.iter().map(address).collect(),
             members,
             version: 1,
-            ..Known::default()
+            ..MembersState::default()
         }));
         Self { known, host }
     }
@@ -193,12 +193,12 @@ impl Members {
         known.configuration.iter().map(version).min().unwrap_or(0)
     }
 
-    pub(crate) fn connects(&self, node: NodeId) -> Connects {
-        self.known().connects.get(&node).copied().unwrap_or_default()
+    pub(crate) fn connect_stats(&self, node: NodeId) -> ConnectStats {
+        self.known().connect_stats.get(&node).copied().unwrap_or_default()
     }
 
-    pub(crate) fn set_connects(&self, node: NodeId, connects: Connects) {
-        self.known_mut().connects.insert(node, connects);
+    pub(crate) fn set_connect_stats(&self, node: NodeId, connect_stats: ConnectStats) {
+        self.known_mut().connect_stats.insert(node, connect_stats);
     }
 
     pub(crate) fn identity(&self) -> Identity {
@@ -307,7 +307,7 @@ impl Members {
         self.known_mut().committed = Some((nodes, self.host.now()));
     }
 
-    /// Returns whether a node was removed from the cluster, at least [`FAREWELL`] ago.
+    /// Returns whether a node was removed from the cluster, at least [`REMOVAL_GRACE_PERIOD`] ago.
     ///
     /// A node that is not in the configuration may also be a new member, which this node does not know yet.
     /// So only a node that has announced its disk, as every member does, counts as removed.
@@ -315,7 +315,7 @@ impl Members {
         let known = self.known();
         let was_member = known.members.get(&node).is_some_and(|member| member.disk != 0);
         let is_missing = |(nodes, since): &(Vec<NodeId>, Instant)| {
-            !nodes.contains(&node) && self.host.now().duration_since(*since) >= FAREWELL
+            !nodes.contains(&node) && self.host.now().duration_since(*since) >= REMOVAL_GRACE_PERIOD
         };
         was_member && !known.configuration.contains(&node) && known.committed.as_ref().is_some_and(is_missing)
     }
@@ -331,7 +331,7 @@ impl Members {
     }
 
     /// Notes that a node runs with this disk now.
-    pub(crate) fn meet(&self, node: NodeId, disk: u128) {
+    pub(crate) fn record_disk(&self, node: NodeId, disk: u128) {
         self.known_mut().callers.entry(node).or_insert(disk);
     }
 
@@ -355,11 +355,11 @@ impl Members {
         self.known_mut().applied = upto;
     }
 
-    fn known(&self) -> RwLockReadGuard<'_, Known> {
+    fn known(&self) -> RwLockReadGuard<'_, MembersState> {
         self.known.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn known_mut(&self) -> RwLockWriteGuard<'_, Known> {
+    fn known_mut(&self) -> RwLockWriteGuard<'_, MembersState> {
         self.known.write().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -384,11 +384,11 @@ mod tests {
 
     #[test]
     fn common_version_is_the_lowest_version_of_all_members() {
-        let of_version = |version| Member {
+        let with_version = |version| Member {
             version,
             ..Member::default()
         };
-        let members = Members::new([(NodeId(1), of_version(3)), (NodeId(2), of_version(2))]);
+        let members = Members::new([(NodeId(1), with_version(3)), (NodeId(2), with_version(2))]);
         for (configuration, version) in [(vec![1], 3), (vec![1, 2], 2), (vec![1, 2, 4], 0), (vec![], 0)] {
             members.set_configuration(configuration.iter().copied().map(NodeId).collect());
             assert_eq!(members.common_version(), version, "nodes {configuration:?}");

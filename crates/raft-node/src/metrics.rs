@@ -25,12 +25,12 @@ pub struct Histogram {
 impl Histogram {
     const BUCKETS: usize = 24;
     /// The limit of the first bucket, in microseconds.
-    const FIRST: u64 = 16;
+    const FIRST_BUCKET_MICROS: u64 = 16;
 
     /// Adds a duration.
     pub fn count(&self, duration: Duration) {
         let micros = u64::try_from(duration.as_micros()).unwrap_or(u64::MAX);
-        let bucket = (0..Self::BUCKETS - 1).find(|bucket| micros <= Self::FIRST << bucket);
+        let bucket = (0..Self::BUCKETS - 1).find(|bucket| micros <= Self::FIRST_BUCKET_MICROS << bucket);
         self.buckets[bucket.unwrap_or(Self::BUCKETS - 1)].fetch_add(1, Ordering::Relaxed);
         let add = |sum: u64| Some(sum.saturating_add(micros));
         let _ = self
@@ -44,17 +44,17 @@ impl Histogram {
     pub fn cumulative(&self) -> Vec<(f64, u64)> {
         let mut sum = 0;
         let buckets = self.buckets.iter().enumerate();
-        let reaches = |bucket| {
+        let upper_bound = |bucket| {
             if bucket == Self::BUCKETS - 1 {
                 f64::INFINITY
             } else {
-                seconds(Self::FIRST << bucket)
+                seconds(Self::FIRST_BUCKET_MICROS << bucket)
             }
         };
         buckets
             .map(|(bucket, count)| {
                 sum += count.load(Ordering::Relaxed);
-                (reaches(bucket), sum)
+                (upper_bound(bucket), sum)
             })
             .collect()
     }

@@ -16,7 +16,7 @@ use crate::cluster_events::{ClusterEvents, Subscriptions};
 use crate::engine::events::Events;
 use crate::engine::own::Own;
 use crate::engine::requests::{PendingRequest, PendingRequests};
-use crate::engine::{Event, Visit, visit};
+use crate::engine::{Event, NodeCall, node_call};
 use crate::entry::{Body, LoggedRequest};
 use crate::host::{Host, System, Worker};
 use crate::metrics::Metrics;
@@ -34,7 +34,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant as Clock};
 
 /// Time limit for a leader to transfer its leadership before it stops.
-const HAND_OVER: Duration = Duration::from_secs(2);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A handle to a running node. Clones refer to the same node. It runs until [`Node::shut_down`] or
 /// [`Node::kill`], or until all handles are dropped.
@@ -116,7 +116,7 @@ impl<M: StateMachine> Node<M> {
     /// Tells the cluster the address of a node that is about to join. Running nodes announce their own
     /// addresses.
     pub fn introduce_node(&self, node: NodeId, address: &str) -> Answer<Vec<u8>> {
-        self.request(Body::Introduce(&Announcement::address(node, address).encode()))
+        self.request(Body::Announce(&Announcement::address(node, address).encode()))
     }
 
     /// Takes a snapshot now, regardless of the log's size. The answer arrives once the disk has a snapshot with
@@ -158,7 +158,7 @@ impl<M: StateMachine> Node<M> {
         let (sender, answer) = Answer::channel();
         let request = match body {
             Body::Run(_) | Body::Session(_) => PendingRequest::Command(sender),
-            Body::Introduce(_) | Body::Raise(_) => PendingRequest::Announcement(sender),
+            Body::Announce(_) | Body::RaiseVersion(_) => PendingRequest::Announcement(sender),
         };
         match self.0.requests.add(request) {
             Ok(number) => {
@@ -191,19 +191,19 @@ impl<M: StateMachine> Node<M> {
         }
     }
 
-    fn visit<T: Send + 'static>(
+    fn node_call<T: Send + 'static>(
         &self,
-        ask: impl FnOnce(&mut RecordedNode, Instant) -> Result<T, RequestError> + Send + 'static,
+        callback: impl FnOnce(&mut RecordedNode, Instant) -> Result<T, RequestError> + Send + 'static,
     ) -> Answer<T> {
-        let (visit, answer): (Visit, _) = visit(ask);
+        let (node_call, answer): (NodeCall, _) = node_call(callback);
         // If the node has stopped, the answer reports it.
-        let _ = self.0.events.send_to_protocol_thread(Event::Visit(visit));
+        let _ = self.0.events.send_to_protocol_thread(Event::NodeCall(node_call));
         answer
     }
 
     /// Returns the role, the term, the log positions and other details of the node.
     pub fn status(&self) -> Answer<Status> {
-        self.visit(|node, _| Ok(node.status()))
+        self.node_call(|node, _| Ok(node.status()))
     }
 
     /// Returns the command version that the cluster uses: see [`Options::version`]. This version never
@@ -215,12 +215,12 @@ impl<M: StateMachine> Node<M> {
 
     /// Returns the latest changes of role and members, oldest first.
     pub fn transitions(&self) -> Answer<Vec<TransitionRecord>> {
-        self.visit(|node, _| Ok(node.transitions().cloned().collect()))
+        self.node_call(|node, _| Ok(node.transitions().cloned().collect()))
     }
 
     /// Like [`Node::transitions`], with the time since each change.
     pub fn history(&self) -> Answer<Vec<(Duration, TransitionRecord)>> {
-        self.visit(|node, now| {
+        self.node_call(|node, now| {
             let age = |record: &TransitionRecord| Duration::from_micros(now.since(record.at).as_micros());
             Ok(node
                 .transitions()
@@ -253,7 +253,7 @@ impl<M: StateMachine> Node<M> {
     /// Transfers leadership from this node, which must be the leader. The answer arrives once the transfer
     /// has started.
     pub fn transfer_leadership(&self, to: NodeId) -> Answer<()> {
-        self.visit(move |node, now| node.transfer_leadership(now, to).map_err(RequestError::Transfer))
+        self.node_call(move |node, now| node.transfer_leadership(now, to).map_err(RequestError::Transfer))
     }
 
     /// Makes the node ignore messages, timers and requests until [`Node::resume`].
@@ -272,7 +272,7 @@ impl<M: StateMachine> Node<M> {
     }
 
     fn input(&self, input: Input) -> Answer<()> {
-        self.visit(move |node, now| {
+        self.node_call(move |node, now| {
             let done = node.handle(now, input);
             done.map_err(|error| RequestError::Settings(error.to_string()))
         })
@@ -282,7 +282,7 @@ impl<M: StateMachine> Node<M> {
     pub fn reconfigure(&self, change: impl FnOnce(&mut Config) + Send + 'static) -> Answer<()> {
         let (known, allow_broken_rules) = (Arc::clone(&self.0.config), self.0.allow_broken_rules);
         let tape_bytes = self.tape().map_or(0, Tape::bytes_max);
-        self.visit(move |node, now| {
+        self.node_call(move |node, now| {
             let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
             let mut config = known.clone();
             change(&mut config);
@@ -304,7 +304,7 @@ impl<M: StateMachine> Node<M> {
         let (sender, receiver) = channel();
         let _ = self.0.watchers.send(sender);
         // Wake the protocol's thread, which sends the current state.
-        drop(self.visit(|_, _| Ok(())));
+        drop(self.node_call(|_, _| Ok(())));
         receiver
     }
 
@@ -390,13 +390,13 @@ impl<M: StateMachine> Node<M> {
     /// Shuts the node down cleanly: a leader transfers its leadership first. Returns the reason why the node
     /// ended.
     pub fn shut_down(&self) -> Ended {
-        if let Ok(status) = self.status().wait_for(HAND_OVER)
+        if let Ok(status) = self.status().wait_for(TRANSFER_TIMEOUT)
             && status.role == Role::Leader
             && let Some(next) = successor(&status)
-            && self.transfer_leadership(next).wait_for(HAND_OVER).is_ok()
+            && self.transfer_leadership(next).wait_for(TRANSFER_TIMEOUT).is_ok()
         {
             let (notices, started) = (self.watch(), Clock::now());
-            while let Ok(notice) = notices.recv_timeout(HAND_OVER.saturating_sub(started.elapsed())) {
+            while let Ok(notice) = notices.recv_timeout(TRANSFER_TIMEOUT.saturating_sub(started.elapsed())) {
                 // The successor may need this node's vote.
                 if notice.leader.is_some_and(|leader| leader != self.id()) {
                     break;

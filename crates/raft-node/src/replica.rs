@@ -6,7 +6,7 @@ mod observer;
 mod snapshot;
 
 pub(crate) use observer::Observer;
-pub(crate) use snapshot::{Restore, has_data};
+pub(crate) use snapshot::{RestoreMode, has_data};
 
 use crate::announcement::Announcement;
 use crate::clock::LogClock;
@@ -39,10 +39,10 @@ pub(crate) struct Replica<M> {
     /// The command version that the cluster uses. It never decreases.
     version: u32,
     /// The command version that this program understands.
-    pub(crate) understands: u32,
+    pub(crate) supported_version: u32,
     pub(crate) clock: LogClock,
     /// The members that have announced their addresses.
-    introduced: Vec<Announcement>,
+    announcements: Vec<Announcement>,
     pub(crate) members: Members,
     /// The last entry with a command for the state machine.
     pub(crate) last_command: Index,
@@ -65,9 +65,9 @@ impl<M: StateMachine> Replica<M> {
             founders: None,
             time_ms: 0,
             version: 1,
-            understands: u32::MAX,
+            supported_version: u32::MAX,
             clock,
-            introduced: Vec::new(),
+            announcements: Vec::new(),
             members,
             last_command: Index::ZERO,
             own,
@@ -158,8 +158,12 @@ impl<M: StateMachine> Replica<M> {
                 self.last_command = index;
                 return self.run_in_session(command(bytes), number, batch);
             }
-            Body::Introduce(bytes) => self.introduce(Announcement::decode(bytes).ok_or_else(unknown)?)?,
-            Body::Raise(bytes) => self.raise(u32::from_le_bytes(bytes.try_into().map_err(|_| unknown())?))?,
+            Body::Announce(bytes) => {
+                self.apply_announcement(Announcement::decode(bytes).ok_or_else(unknown)?)?
+            }
+            Body::RaiseVersion(bytes) => {
+                self.raise_version(u32::from_le_bytes(bytes.try_into().map_err(|_| unknown())?))?
+            }
         }
         batch.answer(number, Ok(Vec::new()));
         Ok(())
@@ -173,13 +177,13 @@ impl<M: StateMachine> Replica<M> {
     /// # Errors
     /// This program does not understand the commands of the new version. If it skipped them, its state would
     /// differ from that of the other nodes.
-    fn raise(&mut self, version: u32) -> Result<(), String> {
+    fn raise_version(&mut self, version: u32) -> Result<(), String> {
         self.version = self.version.max(version);
         self.members.set_version(self.version);
-        if self.version > self.understands {
+        if self.version > self.supported_version {
             return Err(format!(
                 "this node understands commands up to version {}, and the cluster uses version {version}: update this node",
-                self.understands
+                self.supported_version
             ));
         }
         Ok(())
@@ -187,7 +191,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// # Errors
     /// This node has lost entries that it had applied.
-    pub(crate) fn introduce(&mut self, mut new: Announcement) -> Result<(), String> {
+    pub(crate) fn apply_announcement(&mut self, mut new: Announcement) -> Result<(), String> {
         let (node, member) = (new.node, &new.member);
         if node == self.own.0 && member.applied > self.members.on_disk() {
             return Err(format!(
@@ -196,7 +200,7 @@ impl<M: StateMachine> Replica<M> {
                 member.applied
             ));
         }
-        let known = self.introduced.iter_mut().find(|known| known.node == node);
+        let known = self.announcements.iter_mut().find(|known| known.node == node);
         match (&known, new.identity()) {
             (Some(known), Some(identity)) => {
                 new = Announcement::of_identity(known.identity().unwrap_or_default().or(identity));
@@ -208,7 +212,7 @@ impl<M: StateMachine> Replica<M> {
         }
         match known {
             Some(known) => *known = new.clone(),
-            None => self.introduced.push(new.clone()),
+            None => self.announcements.push(new.clone()),
         }
         match new.identity() {
             Some(identity) => self.members.set_identity(identity),

@@ -35,7 +35,7 @@ pub fn begin_after<M: StateMachine>(
     let last = last.max(machine.applied().unwrap_or_default().next());
     // The bytes of a snapshot may differ between nodes with the same state, so they cannot be compared.
     begin(
-        Beginning {
+        StartPoint {
             last,
             time_ms: 0,
             hash: last.0,
@@ -48,7 +48,7 @@ pub fn begin_after<M: StateMachine>(
 
 /// The point at which a new cluster begins. It must be the same on all first members.
 #[derive(Clone, Copy)]
-pub(crate) struct Beginning {
+pub(crate) struct StartPoint {
     pub(crate) last: Index,
     pub(crate) time_ms: u64,
     /// Nodes with different hashes refuse each other.
@@ -56,7 +56,7 @@ pub(crate) struct Beginning {
 }
 
 pub(crate) fn begin<M: StateMachine>(
-    Beginning { last, time_ms, hash }: Beginning,
+    StartPoint { last, time_ms, hash }: StartPoint,
     options: &Options,
     storage: &impl Storage,
     machine: M,
@@ -78,7 +78,9 @@ pub(crate) fn begin<M: StateMachine>(
         cluster: 0,
         backup: hash.max(1),
     });
-    replica.introduce(identity).map_err(StorageError::Foreign)?;
+    replica
+        .apply_announcement(identity)
+        .map_err(StorageError::Foreign)?;
     let members = replica.members_changed(last, &snapshot.configuration);
     members.map_err(StartError::StateMachine)?;
     let frozen = replica.freeze();

@@ -1,6 +1,6 @@
 //! Reads the state from the storage of a stopped node, for when no majority is left.
 
-use crate::replica::{Replica, Restore};
+use crate::replica::{Replica, RestoreMode};
 use crate::{StartError, StateMachine, Storage};
 use raft::{Entries, Index, LogId};
 use std::io;
@@ -42,7 +42,7 @@ pub fn salvage<M: StateMachine>(storage: &impl Storage, machine: M) -> Result<Sa
     let mut last = LogId::ZERO;
     if let Some(mut reader) = storage.open_snapshot()? {
         replica
-            .restore(&mut reader, Restore::Offline)
+            .restore(&mut reader, RestoreMode::Offline)
             .map_err(StartError::Snapshot)?;
         last = reader.snapshot.last;
     }
@@ -69,12 +69,12 @@ pub(crate) fn for_each_batch(
     storage: &dyn Storage,
     mut next: Index,
     upto: Index,
-    mut see: impl FnMut(&Entries) -> Result<(), StartError>,
+    mut on_batch: impl FnMut(&Entries) -> Result<(), StartError>,
 ) -> Result<(), StartError> {
     while next <= upto {
         let entries = storage.load(next, upto, BATCH_BYTES)?;
         let Some(last) = entries.last() else { break };
-        see(&entries)?;
+        on_batch(&entries)?;
         next = last.index.next();
     }
     Ok(())

@@ -15,7 +15,7 @@ pub struct Session<'a, M: StateMachine> {
 }
 
 /// Pause before a request is repeated.
-const PAUSE: Duration = Duration::from_millis(20);
+const RETRY_DELAY: Duration = Duration::from_millis(20);
 
 impl<'a, M: StateMachine> Session<'a, M> {
     /// Opens a session. It expires once 1,000 other sessions have been used since its last use.
@@ -23,7 +23,7 @@ impl<'a, M: StateMachine> Session<'a, M> {
     /// # Errors
     /// No leader accepted the request within `limit`.
     pub fn open(node: &'a Node<M>, limit: Duration) -> Result<Self, RequestError> {
-        let answer = repeat(limit, || node.session_request(&Request::Register).wait_for(limit))?;
+        let answer = with_retries(limit, || node.session_request(&Request::Register).wait_for(limit))?;
         let client = answer
             .try_into()
             .map(u64::from_le_bytes)
@@ -51,19 +51,22 @@ impl<'a, M: StateMachine> Session<'a, M> {
             acknowledged: serial,
             command,
         };
-        repeat(limit, || self.node.session_request(&request).wait_for(limit))
+        with_retries(limit, || self.node.session_request(&request).wait_for(limit))
     }
 }
 
-fn repeat<T>(limit: Duration, mut ask: impl FnMut() -> Result<T, RequestError>) -> Result<T, RequestError> {
+fn with_retries<T>(
+    limit: Duration,
+    mut send: impl FnMut() -> Result<T, RequestError>,
+) -> Result<T, RequestError> {
     let started = Instant::now();
     loop {
-        match ask() {
+        match send() {
             Err(error)
                 if started.elapsed() < limit
                     && (error.is_safe_to_repeat() || error == RequestError::Unknown) =>
             {
-                std::thread::sleep(PAUSE);
+                std::thread::sleep(RETRY_DELAY);
             }
             answer => return answer,
         }

@@ -155,17 +155,17 @@ fn print_table(states: u64, directory: Option<&str>, only: Option<&str>) {
     for rule in Rules::RULES.iter().filter(|rule| wanted(rule.name)) {
         let mut rules = Rules::ALL;
         let _ = rules.set(rule.name, false);
-        let mut looked_at = 0;
+        let mut states_expanded = 0;
         let found = scopes().into_iter().find_map(|(name, scope)| {
             let report = explore(&scope, rules, states, |_| {});
-            looked_at += report.looked_at;
+            states_expanded += report.looked_at;
             report.violation.map(|trace| (name, report.looked_at, trace))
         });
         match found {
-            Some((name, looked_at, trace)) => {
+            Some((name, states_expanded, trace)) => {
                 let played = trace.play();
                 println!(
-                    "{:36} | {name} | {looked_at} | {} moves | {} | {}",
+                    "{:36} | {name} | {states_expanded} | {} moves | {} | {}",
                     rule.name,
                     trace.moves.len(),
                     trace.broken,
@@ -176,7 +176,7 @@ fn print_table(states: u64, directory: Option<&str>, only: Option<&str>) {
                     std::fs::write(&path, recording.to_json()).expect("written");
                 }
             }
-            None => println!("{:36} | not found | {looked_at}", rule.name),
+            None => println!("{:36} | not found | {states_expanded}", rule.name),
         }
     }
 }

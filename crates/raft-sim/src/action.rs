@@ -428,13 +428,15 @@ pub(crate) fn one_of_each() -> Vec<Action> {
             match serde_json::from_value::<Action>(written.clone()) {
                 Ok(action) => return action,
                 Err(error) => {
-                    let said = error.to_string();
-                    let lacks = said
+                    let error_text = error.to_string();
+                    let missing_field = error_text
                         .split('`')
                         .nth(1)
-                        .unwrap_or_else(|| panic!("{written}: {said}"));
-                    let part = parts.get(lacks).unwrap_or_else(|| panic!("{written}: {said}"));
-                    written[lacks] = part.clone();
+                        .unwrap_or_else(|| panic!("{written}: {error_text}"));
+                    let part = parts
+                        .get(missing_field)
+                        .unwrap_or_else(|| panic!("{written}: {error_text}"));
+                    written[missing_field] = part.clone();
                 }
             }
         }

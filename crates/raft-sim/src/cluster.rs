@@ -33,7 +33,7 @@ use crate::sorted::SortedMap;
 use client::Client;
 use journal::{Causes, EventKind, Journal, Record};
 use network::Network;
-use queue::{EventQueue, NOWHERE, QueueKey};
+use queue::{EventQueue, QueueKey, UNSCHEDULED};
 use raft::{Configuration, Index, Instant, LoadId, NodeId, Role};
 pub use real::tapes::Tapes;
 use server::Server;
@@ -65,7 +65,7 @@ pub struct Cluster {
     seed: u64,
     now: Instant,
     /// Number of events handled at the current instant; `events` counts all.
-    at_now: u64,
+    events_at_now: u64,
     events: u64,
     queue: EventQueue,
     sequence: u64,
@@ -79,7 +79,7 @@ pub struct Cluster {
     checker: InvariantChecker,
     violations: Vec<(EventId, Violation)>,
     /// Pending recovery deadlines, keyed by the event of the action that set them.
-    awaited: SortedMap<EventId, invariant_checks::liveness::Awaited>,
+    recovery_checks: SortedMap<EventId, invariant_checks::liveness::RecoveryCheck>,
     /// `true` once a leader has accepted a checked change although no majority of the new voters answered.
     has_accepted_unsafe_change: bool,
     fingerprint: Fingerprint,
@@ -97,7 +97,7 @@ impl Cluster {
         let mut cluster = Self {
             seed,
             now: Instant::ZERO,
-            at_now: 0,
+            events_at_now: 0,
             events: 0,
             queue: EventQueue::default(),
             sequence: 0,
@@ -112,7 +112,7 @@ impl Cluster {
             journal: Journal::new(Journal::KEPT_MAX),
             checker: InvariantChecker::new(settings.nodes, settings.client.sessions),
             violations: Vec::new(),
-            awaited: SortedMap::new(),
+            recovery_checks: SortedMap::new(),
             has_accepted_unsafe_change: false,
             fingerprint: Fingerprint::START,
             real: None,
@@ -146,15 +146,15 @@ impl Cluster {
     }
 
     /// Estimated size in bytes of a checkpoint with `records` journal records, excluding shared data.
-    pub(crate) fn weight(&self, records: u64) -> u64 {
-        let waits = self.queue.len() as u64;
-        60_000 + records * 160 + waits * 500 + u64::from(self.nodes()) * 200_000
+    pub(crate) fn checkpoint_bytes(&self, records: u64) -> u64 {
+        let queued = self.queue.len() as u64;
+        60_000 + records * 160 + queued * 500 + u64::from(self.nodes()) * 200_000
     }
 
     /// Restores the records that [`checkpoint`](Self::checkpoint) dropped. `later` is the journal of a later
     /// state of the same run.
-    pub(crate) fn recall(&mut self, later: &Journal) {
-        self.journal.recall(later);
+    pub(crate) fn restore_records(&mut self, later: &Journal) {
+        self.journal.restore_records(later);
     }
 
     /// Seed of all random numbers in the run.
@@ -178,34 +178,34 @@ impl Cluster {
             events_max -= 1;
             self.step();
         }
-        self.pass_to(until.min(self.playable()));
+        self.advance_time_to(until.min(self.playable()));
         true
     }
 
     /// Advances time to `until`. All events before that time must have been handled.
-    pub(crate) fn pass_to(&mut self, until: Instant) {
+    pub(crate) fn advance_time_to(&mut self, until: Instant) {
         if until > self.now {
             self.now = until;
-            self.at_now = 0;
+            self.events_at_now = 0;
         }
     }
 
     /// Advances time to the next event and handles only that one. Returns `false` if no event is scheduled.
     pub fn step(&mut self) -> bool {
         if self.follows_tapes() {
-            return self.step_real();
+            return self.step_replay();
         }
         let Some(((at, _), item)) = self.queue.pop() else {
             return false;
         };
-        self.pass_to(at);
-        self.at_now += 1;
+        self.advance_time_to(at);
+        self.events_at_now += 1;
         self.events += 1;
-        self.happen(item);
+        self.dispatch(item);
         true
     }
 
-    fn happen(&mut self, item: ScheduledEvent) {
+    fn dispatch(&mut self, item: ScheduledEvent) {
         match item {
             ScheduledEvent::Arrival(name) => {
                 if let Some(flight) = self.network.take(name) {
@@ -226,7 +226,7 @@ impl Cluster {
     #[must_use]
     pub fn next_event_at(&self) -> Option<Instant> {
         if self.follows_tapes() {
-            return self.next_real_at();
+            return self.next_tape_event_at();
         }
         self.queue.next_at()
     }
@@ -236,7 +236,7 @@ impl Cluster {
     pub const fn stamp(&self) -> Stamp {
         Stamp {
             at: self.now,
-            after: self.at_now,
+            after: self.events_at_now,
         }
     }
 
@@ -328,7 +328,7 @@ impl Cluster {
                 core.log().last().index,
             )
         });
-        latest.map_or_else(|| self.first_members(), |core| core.configuration().clone())
+        latest.map_or_else(|| self.initial_members(), |core| core.configuration().clone())
     }
 
     /// Number of running voters, and the number needed for a majority. In a joint configuration, both refer
@@ -381,7 +381,7 @@ impl Cluster {
     fn schedule(&mut self, at: Instant, item: ScheduledEvent) -> QueueKey {
         // During a replay, the tapes decide what happens next, so nothing is scheduled.
         if self.follows_tapes() {
-            return NOWHERE;
+            return UNSCHEDULED;
         }
         self.sequence += 1;
         let key = (at.max(self.now), self.sequence);
@@ -402,7 +402,7 @@ impl Cluster {
     }
 
     /// Checks the invariants after a node has handled an event, and updates the fingerprint.
-    fn settle(&mut self, node: NodeId, event: EventId) {
+    fn check_after_event(&mut self, node: NodeId, event: EventId) {
         let Some(server) = self.servers.get_mut(node.0 as usize - 1) else {
             return;
         };
@@ -425,22 +425,22 @@ impl Cluster {
         if cfg!(debug_assertions) && *rules == raft::Rules::ALL && *host_rules == HostRules::ALL {
             assert_eq!(core.check_invariants(), Ok(()));
         }
-        let mut broken = Vec::new();
+        let mut violations = Vec::new();
         let disk = OnDisk {
             snapshot: server.disk.saved_upto(),
         };
         let holds = invariant_checks::holds(&self.servers);
-        self.checker.observe(core, disk, holds, &mut broken);
-        for violation in broken {
-            self.broken(node, violation, event);
+        self.checker.observe(core, disk, holds, &mut violations);
+        for violation in violations {
+            self.record_violation(node, violation, event);
         }
     }
 
-    fn broken(&mut self, node: NodeId, violation: Violation, event: EventId) {
-        self.broken_by(Some(node), violation, Causes::one(event));
+    fn record_violation(&mut self, node: NodeId, violation: Violation, event: EventId) {
+        self.record_violation_with_causes(Some(node), violation, Causes::one(event));
     }
 
-    fn broken_by(&mut self, node: Option<NodeId>, violation: Violation, causes: Causes) {
+    fn record_violation_with_causes(&mut self, node: Option<NodeId>, violation: Violation, causes: Causes) {
         let id = self.record(node, EventKind::Broken(violation), causes);
         self.violations.push((id, violation));
     }

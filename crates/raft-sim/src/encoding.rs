@@ -47,12 +47,12 @@ impl Packer {
 
     /// Writes only the numbers that differ from their usual values: a bit set of their positions, then the
     /// numbers.
-    pub(crate) fn row(&mut self, slots: &[Slot<'_>], usual: &[u64]) {
+    pub(crate) fn row(&mut self, slots: &[Slot<'_>], defaults: &[u64]) {
         let differing = || {
             (0..)
                 .zip(slots)
                 .map(|(position, slot)| (position, slot.get()))
-                .filter(|(position, value)| *value != usual_at(usual, *position))
+                .filter(|(position, value)| *value != default_at(defaults, *position))
         };
         self.number(differing().fold(0, |bits, (position, _)| bits | 1 << position));
         for (_, value) in differing() {
@@ -94,22 +94,22 @@ impl<'a> Unpacker<'a> {
         u32::try_from(self.number()?).map_err(|_| PackError::Value(of))
     }
 
-    /// Reads a length. The limit `most` also bounds the memory that the caller allocates.
-    pub(crate) fn count(&mut self, of: &'static str, most: usize) -> Result<usize, PackError> {
+    /// Reads a length. The limit `max` also bounds the memory that the caller allocates.
+    pub(crate) fn count(&mut self, of: &'static str, max: usize) -> Result<usize, PackError> {
         usize::try_from(self.number()?)
             .ok()
-            .filter(|count| *count <= most)
+            .filter(|count| *count <= max)
             .ok_or(PackError::Value(of))
     }
 
-    /// Reads a list of at most `most` items.
+    /// Reads a list of at most `max` items.
     pub(crate) fn list<T>(
         &mut self,
         of: &'static str,
-        most: usize,
+        max: usize,
         mut each: impl FnMut(&mut Self) -> Result<T, PackError>,
     ) -> Result<Vec<T>, PackError> {
-        let count = self.count(of, most)?;
+        let count = self.count(of, max)?;
         let mut list = Vec::with_capacity(count);
         for _ in 0..count {
             list.push(each(self)?);
@@ -122,14 +122,14 @@ impl<'a> Unpacker<'a> {
         &mut self,
         of: &'static str,
         slots: &mut [Slot<'_>],
-        usual: &[u64],
+        defaults: &[u64],
     ) -> Result<(), PackError> {
         let mut bits = self.number()?;
         for (position, slot) in (0..).zip(slots) {
             let value = if bits & 1 == 1 {
                 self.number()?
             } else {
-                usual_at(usual, position)
+                default_at(defaults, position)
             };
             slot.set(value).ok_or(PackError::Value(of))?;
             bits >>= 1;
@@ -154,46 +154,46 @@ impl<'a> Unpacker<'a> {
     }
 }
 
-/// Returns the usual value of a slot, or 0 if `usual` is too short.
-fn usual_at(usual: &[u64], position: u32) -> u64 {
-    usual.get(position as usize).copied().unwrap_or(0)
+/// Returns the usual value of a slot, or 0 if `defaults` is too short.
+fn default_at(defaults: &[u64], position: u32) -> u64 {
+    defaults.get(position as usize).copied().unwrap_or(0)
 }
 
 /// One number of a row ([`Packer::row`]), of any supported type. A row has at most 64 slots, and new slots
 /// are only added at its end.
 #[derive(Debug)]
 pub(crate) enum Slot<'a> {
-    Long(&'a mut u64),
-    Short(&'a mut u32),
+    U64(&'a mut u64),
+    U32(&'a mut u32),
     Flag(&'a mut bool),
     Span(&'a mut Micros),
     /// An optional number, written as 0 if it is missing. The number itself is never 0.
-    MaybeLong(&'a mut Option<u64>),
+    OptionalU64(&'a mut Option<u64>),
     /// An optional duration, written as 0 if it is missing. The duration itself is never 0.
-    MaybeSpan(&'a mut Option<Micros>),
+    OptionalSpan(&'a mut Option<Micros>),
 }
 
 impl Slot<'_> {
     pub(crate) fn get(&self) -> u64 {
         match self {
-            Self::Long(value) => **value,
-            Self::Short(value) => u64::from(**value),
+            Self::U64(value) => **value,
+            Self::U32(value) => u64::from(**value),
             Self::Flag(value) => u64::from(**value),
             Self::Span(value) => value.0,
-            Self::MaybeLong(value) => value.unwrap_or(0),
-            Self::MaybeSpan(value) => value.map_or(0, |span| span.0),
+            Self::OptionalU64(value) => value.unwrap_or(0),
+            Self::OptionalSpan(value) => value.map_or(0, |span| span.0),
         }
     }
 
     pub(crate) fn set(&mut self, number: u64) -> Option<()> {
         match self {
-            Self::Long(value) => **value = number,
-            Self::Short(value) => **value = u32::try_from(number).ok()?,
+            Self::U64(value) => **value = number,
+            Self::U32(value) => **value = u32::try_from(number).ok()?,
             Self::Flag(value) if number <= 1 => **value = number == 1,
             Self::Flag(_) => return None,
             Self::Span(value) => **value = Micros(number),
-            Self::MaybeLong(value) => **value = Some(number).filter(|number| *number > 0),
-            Self::MaybeSpan(value) => **value = Some(Micros(number)).filter(|span| span.0 > 0),
+            Self::OptionalU64(value) => **value = Some(number).filter(|number| *number > 0),
+            Self::OptionalSpan(value) => **value = Some(Micros(number)).filter(|span| span.0 > 0),
         }
         Some(())
     }

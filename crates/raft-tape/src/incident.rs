@@ -11,7 +11,7 @@ const MAGIC: &[u8] = b"Raftarium incident\n";
 /// The format version of new files. Files with a later one are refused.
 const FORMAT: u32 = 1;
 /// Level of compression, from 0 to 10.
-const LEVEL: u8 = 6;
+const COMPRESSION_LEVEL: u8 = 6;
 
 /// A node whose tape could not be saved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ pub struct Incident {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Written {
+struct IncidentFile {
     core: u32,
     saved: u64,
     pieces: Vec<ByteBuf>,
@@ -59,7 +59,7 @@ impl Incident {
     /// [`Chunk::without_commands`].
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        let written = Written {
+        let written = IncidentFile {
             core: self.core,
             saved: self.saved,
             pieces: self.pieces.iter().map(|chunk| chunk.encode().into()).collect(),
@@ -69,7 +69,7 @@ impl Incident {
         bytes.extend(FORMAT.to_le_bytes());
         bytes.extend(miniz_oxide::deflate::compress_to_vec(
             &named::encode(&written),
-            LEVEL,
+            COMPRESSION_LEVEL,
         ));
         bytes
     }
@@ -109,7 +109,7 @@ impl Incident {
             TINFLStatus::HasMoreOutput => TapeError::TooLarge { bytes_max },
             _ => TapeError::unreadable("incident", &error),
         })?;
-        let Written {
+        let IncidentFile {
             core,
             saved,
             pieces,

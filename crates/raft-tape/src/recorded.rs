@@ -51,7 +51,7 @@ impl RecordedNode {
     /// returns at most `now`.
     pub fn expect_inputs(&mut self, now: Instant) {
         if let Some(writer) = &self.writer {
-            writer.expect(now);
+            writer.mark_pending(now);
         }
     }
 
@@ -72,7 +72,7 @@ impl RecordedNode {
         let done = self.node.handle(now, input);
         // A refused input changes nothing, so the replay does not need it.
         if done.is_err() {
-            writer.take_back(before);
+            writer.roll_back(before);
         }
         done
     }

@@ -21,9 +21,9 @@ const STATE_BYTES: usize = 16 << 10;
 const NONE_PENDING: u64 = u64::MAX;
 
 /// The position of [`Step::Message`] among the variants. The encoding of a step begins with this number.
-const MESSAGE: u32 = 1;
+const MESSAGE_VARIANT: u32 = 1;
 /// The position of [`Step::Propose`].
-const PROPOSE: u32 = 5;
+const PROPOSE_VARIANT: u32 = 5;
 
 /// Identifies a recorded node, and one of its runs: the time from a start until the node stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -122,7 +122,7 @@ impl Tape {
             .position(|part| part.number == place.part)
             .filter(|_| place.run == self.life.run);
         let Some(position) = known else {
-            return self.beginning(parts, 0);
+            return self.chunk_with_state(parts, 0);
         };
         let is_read = parts
             .get(position)
@@ -143,7 +143,7 @@ impl Tape {
     pub fn read_since(&self, since: Instant) -> Chunk {
         let parts = self.parts();
         let position = parts.partition_point(|part| part.at <= since).saturating_sub(1);
-        self.beginning(parts, position)
+        self.chunk_with_state(parts, position)
     }
 
     /// Returns `first`, which the caller has just read, and the chunks after it, up to about `bytes_max`
@@ -152,14 +152,14 @@ impl Tape {
     pub fn read_on(&self, first: Chunk, bytes_max: usize) -> (Vec<Chunk>, bool) {
         let (mut pieces, mut bytes, mut chunk) = (Vec::new(), 0, first);
         loop {
-            let place = chunk.next;
+            let position = chunk.next;
             bytes += chunk.bytes();
             if chunk.bytes() > 0 {
                 pieces.push(chunk);
             }
-            chunk = self.read(place);
+            chunk = self.read(position);
             // The last part may get new steps faster than a slow reader takes them, so it is read only once.
-            if (chunk.next.run, chunk.next.part) == (place.run, place.part) {
+            if (chunk.next.run, chunk.next.part) == (position.run, position.part) {
                 return (pieces, false);
             }
             if bytes + chunk.bytes() > bytes_max && !pieces.is_empty() {
@@ -168,7 +168,7 @@ impl Tape {
         }
     }
 
-    fn beginning(&self, parts: MutexGuard<'_, VecDeque<Part>>, position: usize) -> Chunk {
+    fn chunk_with_state(&self, parts: MutexGuard<'_, VecDeque<Part>>, position: usize) -> Chunk {
         let Some(part) = parts.get(position) else {
             return Chunk::empty(self.life);
         };
@@ -257,12 +257,12 @@ impl Writer {
 
     /// Writes the same as [`Step::Propose`], but does not copy the command first.
     pub(crate) fn write_proposal(&mut self, now: Instant, ticket: Ticket, command: &[u8]) {
-        self.encode(now, &(PROPOSE, ticket, serde_bytes::Bytes::new(command)));
+        self.encode(now, &(PROPOSE_VARIANT, ticket, serde_bytes::Bytes::new(command)));
     }
 
     /// Writes the same as [`Step::Message`], but does not copy the message first.
     pub(crate) fn write_message(&mut self, now: Instant, envelope: &Envelope) {
-        self.encode(now, &(MESSAGE, envelope));
+        self.encode(now, &(MESSAGE_VARIANT, envelope));
     }
 
     fn encode(&mut self, now: Instant, step: &impl Serialize) {
@@ -271,14 +271,14 @@ impl Writer {
         self.steps = append(mem::take(&mut self.steps), offset, step);
     }
 
-    /// Returns the size of the steps that are not published yet, in bytes. Pass it to [`Writer::take_back`]
+    /// Returns the size of the steps that are not published yet, in bytes. Pass it to [`Writer::roll_back`]
     /// to remove the steps that are written later.
     pub(crate) const fn mark(&self) -> usize {
         self.steps.len()
     }
 
     /// Removes the steps that were written after the call of [`Writer::mark`] that returned `mark`.
-    pub(crate) fn take_back(&mut self, mark: usize) {
+    pub(crate) fn roll_back(&mut self, mark: usize) {
         self.steps.truncate(mark);
     }
 
@@ -292,7 +292,7 @@ impl Writer {
 
     /// Called before the host takes inputs. Until the next [`Writer::publish`], the tape counts as complete
     /// only up to `now`.
-    pub(crate) fn expect(&self, now: Instant) {
+    pub(crate) fn mark_pending(&self, now: Instant) {
         self.tape.pending.store(now.0, Ordering::SeqCst);
     }
 
@@ -341,12 +341,12 @@ mod tests {
         };
         let encode = |step: &Step| append(Vec::new(), Micros(200), step);
         assert_eq!(
-            append(Vec::new(), Micros(200), &(MESSAGE, &envelope)),
+            append(Vec::new(), Micros(200), &(MESSAGE_VARIANT, &envelope)),
             encode(&Step::Message(envelope.clone()))
         );
         let command = serde_bytes::Bytes::new(b"x=5");
         assert_eq!(
-            append(Vec::new(), Micros(200), &(PROPOSE, Ticket(500), command)),
+            append(Vec::new(), Micros(200), &(PROPOSE_VARIANT, Ticket(500), command)),
             encode(&Step::Propose(Ticket(500), command.to_vec()))
         );
     }

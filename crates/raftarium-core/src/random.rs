@@ -13,18 +13,18 @@ const fn scramble(mut bits: u64) -> u64 {
 }
 
 /// The increment of SplitMix64: 2^64 divided by the golden ratio, rounded to an odd number.
-const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
+const GOLDEN_GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// Returns a random number that depends only on `seed` and `number`. The result can be the seed of another
 /// call: `mix(mix(mix(seed, purpose), node), count)` gives each purpose, node and count its own random
 /// number. For `number` = 0, 1, 2 and so on, the results are the outputs of SplitMix64 with this seed.
 #[must_use]
 pub const fn mix(seed: u64, number: u64) -> u64 {
-    scramble(seed.wrapping_add(GOLDEN.wrapping_mul(number.wrapping_add(1))))
+    scramble(seed.wrapping_add(GOLDEN_GAMMA.wrapping_mul(number.wrapping_add(1))))
 }
 
 /// Returns the `number` for which [`mix`] returns `draw`. It undoes each step in reverse order; the factors
-/// are the inverses modulo 2^64 of those in [`scramble`] and of [`GOLDEN`].
+/// are the inverses modulo 2^64 of those in [`scramble`] and of [`GOLDEN_GAMMA`].
 pub(crate) const fn unmix(seed: u64, draw: u64) -> u64 {
     let mut bits = (draw ^ (draw >> 31) ^ (draw >> 62)).wrapping_mul(0x3196_42b2_d24d_8ec3);
     bits = (bits ^ (bits >> 27) ^ (bits >> 54)).wrapping_mul(0x96de_1b17_3f11_9089);

@@ -4,7 +4,7 @@
 use clap::{Arg, Command, CommandFactory};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/commands.md");
-const UPDATE: &str = "RAFTARIUM_WRITE=1 cargo test -p raftarium --bin raftarium docs";
+const UPDATE_COMMAND: &str = "RAFTARIUM_WRITE=1 cargo test -p raftarium --bin raftarium docs";
 const WIDTH: usize = 110;
 
 fn page() -> String {
@@ -14,7 +14,7 @@ fn page() -> String {
     page += &paragraph(
         "`raftarium help COMMAND` prints the same texts. This page is generated from them. To update it:",
     );
-    page += &format!("```sh\n{UPDATE}\n```\n\n## Commands\n\n");
+    page += &format!("```sh\n{UPDATE_COMMAND}\n```\n\n## Commands\n\n");
     for command in subcommands(&root) {
         let name = command.get_name();
         let link = format!("[`{name}`](#raftarium-{name})");
@@ -161,6 +161,6 @@ fn command_reference_matches_the_help_texts() {
     }
     assert!(
         std::fs::read_to_string(FILE).unwrap_or_default() == page,
-        "docs/commands.md is out of date. Update it with: {UPDATE}"
+        "docs/commands.md is out of date. Update it with: {UPDATE_COMMAND}"
     );
 }

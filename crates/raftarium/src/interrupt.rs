@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 /// Interval between two checks for an interrupt.
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 /// Extra time after an interrupt, so that almost finished work can complete.
-const GRACE: Duration = Duration::from_millis(400);
+const GRACE_PERIOD: Duration = Duration::from_millis(400);
 
 /// A flag that is set when the command should end. Clones share it.
 #[derive(Clone, Debug, Default)]
@@ -27,9 +27,9 @@ impl Stop {
             block_hangup();
         }
         let stop = Self::default();
-        let seen = stop.clone();
+        let handler_stop = stop.clone();
         ctrlc::set_handler(move || {
-            if seen.0.swap(true, Ordering::Relaxed) {
+            if handler_stop.0.swap(true, Ordering::Relaxed) {
                 raft_check::kill_all();
                 std::process::exit(130);
             }
@@ -82,7 +82,7 @@ impl Stop {
                         .map_or_else(|panic| std::panic::resume_unwind(panic), |()| None);
                 }
             }
-            if self.is_set() && interrupted.get_or_insert_with(Instant::now).elapsed() >= GRACE {
+            if self.is_set() && interrupted.get_or_insert_with(Instant::now).elapsed() >= GRACE_PERIOD {
                 return None;
             }
         }
@@ -124,9 +124,9 @@ mod tests {
         let stop = Stop::default();
         assert_eq!(stop.wait_for(|| 7), Some(7));
         stop.0.store(true, Ordering::Relaxed);
-        let begun = Instant::now();
+        let started = Instant::now();
         let waited = stop.wait_for(|| std::thread::sleep(Duration::from_secs(60)));
-        assert!(waited.is_none() && begun.elapsed() < Duration::from_secs(30));
+        assert!(waited.is_none() && started.elapsed() < Duration::from_secs(30));
         assert_eq!(
             stop.wait_for(|| 7),
             Some(7),

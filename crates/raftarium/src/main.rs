@@ -89,7 +89,7 @@ struct Common {
         env = "RAFTARIUM_PAGE",
         value_name = "URL",
         value_parser = page::address,
-        default_value = page::LOCAL,
+        default_value = page::LOCAL_URL,
         help_heading = "Global options"
     )]
     page: String,

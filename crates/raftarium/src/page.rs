@@ -10,7 +10,7 @@ use std::time::Duration;
 /// The default port of `raftarium open`. `cargo xtask run` uses it, too.
 pub(crate) const PORT: u16 = 8080;
 /// The address of the page on [`PORT`].
-pub(crate) const LOCAL: &str = "http://127.0.0.1:8080/";
+pub(crate) const LOCAL_URL: &str = "http://127.0.0.1:8080/";
 /// Time limit for connecting to a server on this machine.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// Time limit for a server on this machine to send its front page.
@@ -30,7 +30,7 @@ pub(crate) fn browse(address: &str) -> Result<(), Error> {
 
 /// Says how to make a link work if it points to the default address, where nothing may be running.
 pub(crate) fn note_if_local(page: &str) {
-    if page == LOCAL {
+    if page == LOCAL_URL {
         note("the link works while `raftarium open` serves the page; --page chooses a published page");
     }
 }
@@ -65,7 +65,7 @@ pub(crate) fn address(text: &str) -> Result<String, String> {
         return Err("an address cannot contain spaces".to_owned());
     }
     Ok(match text {
-        "" => LOCAL.to_owned(),
+        "" => LOCAL_URL.to_owned(),
         _ if text.contains("://") => text.to_owned(),
         _ => format!("http://{text}"),
     })
@@ -126,7 +126,7 @@ mod tests {
     #[test]
     fn host_and_port_are_returned_only_for_local_page_addresses() {
         let at = |host: &str, port| Some((host.to_owned(), port));
-        assert_eq!(local(LOCAL), at("127.0.0.1", 8080));
+        assert_eq!(local(LOCAL_URL), at("127.0.0.1", 8080));
         assert_eq!(local("http://localhost/lab/#run=x:1"), at("localhost", 80));
         assert_eq!(local("https://[::1]"), at("::1", 443));
         assert_eq!(local("http://[::1]:81/?a=b"), at("::1", 81));

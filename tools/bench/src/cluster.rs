@@ -6,7 +6,7 @@ use crate::machine::Machine;
 /// The operations that workloads need from a cluster, regardless of its Raft library.
 pub(crate) trait Cluster: Sized {
     /// False if the cluster cannot run one step at a time. Workloads that need this are then skipped.
-    const STEPS: bool = true;
+    const CAN_STEP: bool = true;
     fn new(nodes: usize, seed: u64) -> Self;
     /// Advances the clocks of all nodes by one tick.
     fn tick(&mut self);
@@ -24,12 +24,12 @@ pub(crate) trait Cluster: Sized {
     fn machine(&self, node: usize) -> Machine;
     fn nodes(&self) -> usize;
     /// Runs steps until no message is in flight.
-    fn pump(&mut self) {
+    fn run_until_idle(&mut self) {
         while self.step() {}
     }
 }
 
-/// A node of a library that has no threads or timers of its own. [`Stepped`] runs such nodes step by step.
+/// A node of a library that has no threads or timers of its own. [`SteppedCluster`] runs such nodes step by step.
 pub(crate) trait Node: Sized {
     type Message;
     /// Creates node number `node` of `nodes`, counted from 0.
@@ -44,18 +44,18 @@ pub(crate) trait Node: Sized {
     fn follows(&self) -> Option<usize>;
     fn machine(&self) -> &Machine;
     /// Sends a heartbeat. Needed only for libraries whose leaders do not send a new commit index immediately.
-    fn nudge(&mut self) {}
+    fn send_heartbeat(&mut self) {}
     /// Tells the node that its link to `peer` was restored.
-    fn healed(&mut self, _peer: usize) {}
+    fn on_link_healed(&mut self, _peer: usize) {}
 }
 
 /// Messages, each with the node that sent it.
-type Mail<M> = Vec<(usize, M)>;
+type Mailbox<M> = Vec<(usize, M)>;
 
 pub(crate) struct Network<M> {
     sender: usize,
     cut: Vec<bool>,
-    next: Vec<Mail<M>>,
+    next: Vec<Mailbox<M>>,
     sent: u64,
 }
 
@@ -73,23 +73,23 @@ impl<M> Network<M> {
     }
 }
 
-pub(crate) struct Stepped<N: Node> {
+pub(crate) struct SteppedCluster<N: Node> {
     nodes: Vec<N>,
     network: Network<N::Message>,
-    arriving: Vec<Mail<N::Message>>,
+    arriving: Vec<Mailbox<N::Message>>,
     touched: Vec<bool>,
     proposed: u64,
     last_leader: usize,
 }
 
-fn mailboxes<M>(nodes: usize) -> Vec<Mail<M>> {
+fn mailboxes<M>(nodes: usize) -> Vec<Mailbox<M>> {
     (0..nodes).map(|_| Vec::new()).collect()
 }
 
 /// [`Cluster::settle`] panics if nodes still lack commands after this number of heartbeats and ticks.
 const ATTEMPTS_MAX: u32 = 100_000;
 
-impl<N: Node> Cluster for Stepped<N> {
+impl<N: Node> Cluster for SteppedCluster<N> {
     fn new(nodes: usize, seed: u64) -> Self {
         Self {
             nodes: (0..nodes).map(|node| N::new(node, nodes, seed)).collect(),
@@ -146,19 +146,19 @@ impl<N: Node> Cluster for Stepped<N> {
     }
 
     fn settle(&mut self) {
-        self.pump();
+        self.run_until_idle();
         for attempt in 0..ATTEMPTS_MAX {
-            let lacks = |(node, cut): (&N, &bool)| !cut && node.machine().count < self.proposed;
-            if !self.nodes.iter().zip(&self.network.cut).any(lacks) {
+            let is_behind = |(node, cut): (&N, &bool)| !cut && node.machine().count < self.proposed;
+            if !self.nodes.iter().zip(&self.network.cut).any(is_behind) {
                 return;
             }
             if attempt < 2 {
-                self.nodes[self.last_leader].nudge();
+                self.nodes[self.last_leader].send_heartbeat();
                 self.touched[self.last_leader] = true;
             } else {
                 self.tick();
             }
-            self.pump();
+            self.run_until_idle();
         }
         panic!("the cluster does not settle");
     }
@@ -169,8 +169,8 @@ impl<N: Node> Cluster for Stepped<N> {
             return;
         }
         for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
-            self.nodes[node].healed(peer);
-            self.nodes[peer].healed(node);
+            self.nodes[node].on_link_healed(peer);
+            self.nodes[peer].on_link_healed(node);
         }
         self.touched.fill(true);
     }

@@ -1,7 +1,7 @@
 //! The Raft libraries that the benchmark compares, and its workloads. Most workloads define how fast this
 //! project's core must be (limit) and should be (goal), compared with noraft.
 
-use crate::cluster::{Cluster, Stepped};
+use crate::cluster::{Cluster, SteppedCluster};
 use crate::measure::Sample;
 use crate::peers::{noraft, ours};
 #[cfg(feature = "all-peers")]
@@ -41,19 +41,19 @@ pub(crate) const WITHOUT_PRE_VOTE: usize = 6;
 
 #[cfg(not(feature = "all-peers"))]
 pub(crate) const CORES: [Core; 2] = [
-    Core::of::<Stepped<ours::WithoutEvents>>("ours"),
-    Core::of::<Stepped<noraft::NoRaft>>("noraft"),
+    Core::of::<SteppedCluster<ours::WithoutEvents>>("ours"),
+    Core::of::<SteppedCluster<noraft::NoRaft>>("noraft"),
 ];
 
 #[cfg(feature = "all-peers")]
 pub(crate) const CORES: [Core; 7] = [
-    Core::of::<Stepped<ours::WithoutEvents>>("ours"),
-    Core::of::<Stepped<noraft::NoRaft>>("noraft"),
-    Core::of::<Stepped<omni::Omni>>("omnipaxos"),
-    Core::of::<Stepped<raft_rs::RaftRs>>("raft-rs"),
+    Core::of::<SteppedCluster<ours::WithoutEvents>>("ours"),
+    Core::of::<SteppedCluster<noraft::NoRaft>>("noraft"),
+    Core::of::<SteppedCluster<omni::Omni>>("omnipaxos"),
+    Core::of::<SteppedCluster<raft_rs::RaftRs>>("raft-rs"),
     Core::of::<openraft::OpenRaft>("openraft"),
-    Core::of::<Stepped<ours::WithEvents>>("ours-telling"),
-    Core::of::<Stepped<ours::WithoutPreVote>>("ours-without-pre-vote"),
+    Core::of::<SteppedCluster<ours::WithEvents>>("ours-telling"),
+    Core::of::<SteppedCluster<ours::WithoutPreVote>>("ours-without-pre-vote"),
 ];
 
 /// Two bounds for the speed of this project's core in a workload. Its time divided by noraft's time must not
@@ -100,7 +100,7 @@ const fn pipelined(nodes: usize, size: usize, batches: u64) -> Work {
     Work::Pipelined { nodes, size, batches }
 }
 
-/// The workloads whose speed is measured. [`HELD`] measures memory instead.
+/// The workloads whose speed is measured. [`MEMORY_WORKLOAD`] measures memory instead.
 pub(crate) const WORKLOADS: [Entry; 12] = [
     entry(
         "lat3x16",
@@ -186,7 +186,7 @@ pub(crate) const WORKLOADS: [Entry; 12] = [
 ];
 
 /// A workload that measures memory per stored entry instead of time.
-pub(crate) const HELD: Work = Work::Held {
+pub(crate) const MEMORY_WORKLOAD: Work = Work::Memory {
     nodes: 5,
     size: 16,
     batches: 1_000,

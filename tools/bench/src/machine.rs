@@ -35,9 +35,9 @@ pub(crate) fn number(command: &mut [u8], number: u64) {
 
 /// Random number generator (splitmix64) for libraries that have none.
 #[derive(Clone)]
-pub(crate) struct Chance(pub(crate) u64);
+pub(crate) struct Rng(pub(crate) u64);
 
-impl Chance {
+impl Rng {
     fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut bits = self.0;

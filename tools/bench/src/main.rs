@@ -26,7 +26,7 @@ use libraries::{CORES, Entry, WORKLOADS};
 use std::process::ExitCode;
 
 #[global_allocator]
-static ALLOCATOR: measure::Counting = measure::Counting;
+static ALLOCATOR: measure::CountingAllocator = measure::CountingAllocator;
 
 const ROUNDS: usize = 9;
 

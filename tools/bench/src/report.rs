@@ -1,6 +1,8 @@
 //! Prints the results of all libraries as tables, with the limits and goals for this project's core.
 
-use crate::libraries::{CORES, Entry, FASTEST, HELD, OURS, WITH_EVENTS, WITHOUT_PRE_VOTE, WORKLOADS};
+use crate::libraries::{
+    CORES, Entry, FASTEST, MEMORY_WORKLOAD, OURS, WITH_EVENTS, WITHOUT_PRE_VOTE, WORKLOADS,
+};
 use crate::measure::Sample;
 use crate::workload::Work;
 
@@ -75,7 +77,7 @@ impl Score {
     }
 }
 
-fn shown(value: Option<f64>) -> String {
+fn format_value(value: Option<f64>) -> String {
     value.map_or_else(|| "-".to_owned(), |value| format!("{value:.0}"))
 }
 
@@ -126,12 +128,12 @@ pub(crate) fn times(rounds: usize, entries: &[&Entry], score: &mut Score) {
         println!(
             "| {:<34} | {:>6} | {:>6} | {:>5} | {limit:>5} | {goal:>4} | {result:<7} | {:>9} | {:>7} | {:>8} | {:>10}x |",
             entry.what,
-            shown(ours),
-            shown(fastest),
+            format_value(ours),
+            format_value(fastest),
             ratio(ours, fastest),
-            shown(time(2)),
-            shown(time(3)),
-            shown(time(4)),
+            format_value(time(2)),
+            format_value(time(3)),
+            format_value(time(4)),
             ratio(time(WITH_EVENTS), ours),
         );
     }
@@ -155,20 +157,20 @@ fn messages(core: usize) -> Option<f64> {
     Some(per_unit(sample.messages, sample.units))
 }
 
-fn held(core: usize) -> Option<f64> {
-    let sample = CORES[core].run(HELD)?;
+fn bytes_per_entry(core: usize) -> Option<f64> {
+    let sample = CORES[core].run(MEMORY_WORKLOAD)?;
     Some(per_unit(sample.held_bytes, sample.units))
 }
 
 /// Measures how long a node needs per entry to catch up if it lacks 200,000 entries, and if it lacks 50,000.
 /// Returns the first time divided by the second.
-fn growth() -> Option<f64> {
+fn catch_up_growth() -> Option<f64> {
     let time = |entries| samples(Work::CatchUp { entries, size: 16 }, &[OURS], 5)[OURS].nanoseconds();
     Some(time(200_000)? / time(50_000)?)
 }
 
 /// Prints a table of the results that hardly depend on the speed of the machine: messages, memory,
-/// allocations, and the ratio from [`growth`].
+/// allocations, and the ratio from [`catch_up_growth`].
 pub(crate) fn counts(score: &mut Score) {
     let size = |bytes: usize| u32::try_from(bytes).ok().map(f64::from);
     let rows = [
@@ -188,8 +190,8 @@ pub(crate) fn counts(score: &mut Score) {
         ),
         (
             "heap bytes per stored entry of 16 B",
-            held(OURS),
-            held(FASTEST),
+            bytes_per_entry(OURS),
+            bytes_per_entry(FASTEST),
             64.0,
             48.0,
         ),
@@ -223,7 +225,7 @@ pub(crate) fn counts(score: &mut Score) {
         ),
         (
             "catching up 200,000 / 50,000, per entry",
-            growth(),
+            catch_up_growth(),
             None,
             1.5,
             1.2,

@@ -28,7 +28,7 @@ pub(crate) enum Work {
     /// results are per entry.
     CatchUp { entries: u64, size: usize },
     /// Measures the memory that log entries need. The results are per entry on one node.
-    Held { nodes: usize, size: usize, batches: u64 },
+    Memory { nodes: usize, size: usize, batches: u64 },
 }
 
 impl Work {
@@ -62,7 +62,7 @@ impl Work {
                 entries: entries / 10,
                 size,
             },
-            Self::Held { nodes, size, batches } => Self::Held {
+            Self::Memory { nodes, size, batches } => Self::Memory {
                 nodes,
                 size,
                 batches: batches / 10,
@@ -76,12 +76,12 @@ impl Work {
             Self::OneByOne { nodes, size, commits } => Some(one_by_one::<C>(nodes, size, commits)),
             Self::Batches { nodes, size, batches } => Some(in_batches::<C>(nodes, size, batches)),
             Self::Pipelined { nodes, size, batches } => {
-                C::STEPS.then(|| pipelined::<C>(nodes, size, batches))
+                C::CAN_STEP.then(|| pipelined::<C>(nodes, size, batches))
             }
             Self::Election { nodes, seeds } => Some(elections::<C>(nodes, seeds)),
             Self::Idle { nodes, ticks } => Some(idle::<C>(nodes, ticks)),
             Self::CatchUp { entries, size } => Some(catch_up::<C>(entries, size)),
-            Self::Held { nodes, size, batches } => Some(held::<C>(nodes, size, batches)),
+            Self::Memory { nodes, size, batches } => Some(memory_use::<C>(nodes, size, batches)),
         }
     }
 }
@@ -89,7 +89,7 @@ impl Work {
 fn elected<C: Cluster>(nodes: usize, seed: u64) -> (C, usize) {
     let mut cluster = C::new(nodes, seed);
     for _ in 0..TICKS_MAX {
-        cluster.pump();
+        cluster.run_until_idle();
         if let Some(leader) = cluster.leader() {
             return (cluster, leader);
         }
@@ -171,13 +171,13 @@ fn elections<C: Cluster>(nodes: usize, seeds: u64) -> Sample {
     };
     for seed in 0..seeds {
         let mut cluster = C::new(nodes, seed);
-        cluster.pump();
+        cluster.run_until_idle();
         let before = cluster.messages();
         let ((), sample) = measured(|| {
             let mut ticks = 0;
             while cluster.leader().is_none() {
                 cluster.tick();
-                cluster.pump();
+                cluster.run_until_idle();
                 ticks += 1;
                 assert!(ticks < TICKS_MAX, "no leader after {TICKS_MAX} ticks");
             }
@@ -193,13 +193,13 @@ fn idle<C: Cluster>(nodes: usize, ticks: u64) -> Sample {
     let (mut cluster, _) = elected::<C>(nodes, 1);
     for _ in 0..100 {
         cluster.tick();
-        cluster.pump();
+        cluster.run_until_idle();
     }
     let before = cluster.messages();
     let ((), mut sample) = measured(|| {
         for _ in 0..ticks {
             cluster.tick();
-            cluster.pump();
+            cluster.run_until_idle();
         }
     });
     sample.units = ticks * nodes as u64;
@@ -221,7 +221,7 @@ fn catch_up<C: Cluster>(entries: u64, size: usize) -> Sample {
         cluster.cut(behind, false);
         let mut ticks = 0;
         loop {
-            cluster.pump();
+            cluster.run_until_idle();
             if cluster.machine(behind).count >= entries {
                 return;
             }
@@ -236,7 +236,7 @@ fn catch_up<C: Cluster>(entries: u64, size: usize) -> Sample {
     sample
 }
 
-fn held<C: Cluster>(nodes: usize, size: usize, batches: u64) -> Sample {
+fn memory_use<C: Cluster>(nodes: usize, size: usize, batches: u64) -> Sample {
     let (mut cluster, leader) = elected::<C>(nodes, 1);
     let mut command = command(size);
     let ((), mut sample) = measured(|| {

@@ -57,7 +57,7 @@ impl Members {
         };
         match changed {
             Ok(configuration) => {
-                self.keep_progress(&configuration, last_index);
+                self.update_progress(&configuration, last_index);
                 self.configuration = Some(configuration);
                 Ok(self.printed())
             }
@@ -65,7 +65,7 @@ impl Members {
         }
     }
 
-    fn keep_progress(&mut self, configuration: &Configuration, last_index: u64) {
+    fn update_progress(&mut self, configuration: &Configuration, last_index: u64) {
         let members = configuration.members();
         self.next.retain(|node, _| members.contains(node));
         for node in members {

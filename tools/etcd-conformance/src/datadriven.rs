@@ -110,14 +110,14 @@ impl Argument {
 
 /// Splits a line into words. A list in parentheses is one word.
 fn split(line: &str) -> Result<Vec<String>, SyntaxError> {
-    let (mut words, mut word, mut within) = (Vec::new(), String::new(), false);
+    let (mut words, mut word, mut in_parentheses) = (Vec::new(), String::new(), false);
     for character in line.chars() {
         match character {
-            '(' => within = true,
-            ')' => within = false,
+            '(' => in_parentheses = true,
+            ')' => in_parentheses = false,
             _ => {}
         }
-        if character.is_whitespace() && !within {
+        if character.is_whitespace() && !in_parentheses {
             if !word.is_empty() {
                 words.push(std::mem::take(&mut word));
             }
@@ -125,7 +125,7 @@ fn split(line: &str) -> Result<Vec<String>, SyntaxError> {
             word.push(character);
         }
     }
-    if within {
+    if in_parentheses {
         return Err(SyntaxError::Parenthesis);
     }
     if !word.is_empty() {
@@ -147,9 +147,9 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, (usize, SyntaxError)> {
             continue;
         }
         let mut line = first.trim().to_owned();
-        while let Some(begun) = line.strip_suffix('\\') {
+        while let Some(continued) = line.strip_suffix('\\') {
             let (_, more) = lines.next().ok_or((number, SyntaxError::Continuation))?;
-            line = format!("{} {}", begun.trim_end(), more.trim());
+            line = format!("{} {}", continued.trim_end(), more.trim());
         }
         let command = Command::parse(&line).map_err(|why| (number, why))?;
         // `subtest` only divides the file into sections, so it is skipped.

@@ -14,7 +14,7 @@ fn main() -> ExitCode {
         Ok(report) => {
             // Ignores a failure to print, because the exit code also shows the result.
             let _ = write!(std::io::stdout(), "{report}");
-            if report.is_sound() {
+            if report.is_ok() {
                 ExitCode::SUCCESS
             } else {
                 ExitCode::FAILURE

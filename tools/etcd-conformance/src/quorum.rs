@@ -62,7 +62,7 @@ pub(crate) fn run(case: &Case) -> Result<String, String> {
 
 /// Returns the result from etcd's output: the last line, without the remark that etcd adds if the set of
 /// voters is empty.
-pub(crate) fn result_printed(case: &Case) -> String {
+pub(crate) fn printed_result(case: &Case) -> String {
     let last = case.printed.last().map_or("", |line| line.trim());
     last.strip_prefix("<empty majority quorum>")
         .unwrap_or(last)

@@ -80,7 +80,7 @@ impl FileReport {
 
     /// Returns true if the whole file was read and no case failed.
     #[must_use]
-    pub fn is_sound(&self) -> bool {
+    pub fn is_ok(&self) -> bool {
         self.failed.is_empty() && self.error.is_none()
     }
 }
@@ -93,8 +93,8 @@ pub struct Report {
 
 impl Report {
     #[must_use]
-    pub fn is_sound(&self) -> bool {
-        self.files.iter().all(FileReport::is_sound)
+    pub fn is_ok(&self) -> bool {
+        self.files.iter().all(FileReport::is_ok)
     }
 
     /// Returns the numbers of cases with the results [`Verdict::Passed`], `Failed`, `Excepted` and `Silent`.
@@ -165,8 +165,8 @@ impl fmt::Display for Report {
                 f,
                 "\nScripts in which a configuration takes effect when it is applied, with their tests in raftarium-core:"
             )?;
-            for (story, test) in PORTED {
-                writeln!(f, "       {story}: etcd_membership::{test}")?;
+            for (script, test) in PORTED {
+                writeln!(f, "       {script}: etcd_membership::{test}")?;
             }
         }
         for file in &self.files {

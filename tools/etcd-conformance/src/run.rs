@@ -59,8 +59,8 @@ fn find(path: &Path, found: &mut Vec<PathBuf>) -> Result<(), ConformanceError> {
 fn read(path: &Path) -> Result<String, ConformanceError> {
     let bytes = fs::read(path).map_err(ConformanceError::read(path))?;
     String::from_utf8(bytes).map_err(|error| {
-        let good = error.utf8_error().valid_up_to();
-        let line = 1 + error.as_bytes()[..good]
+        let valid_length = error.utf8_error().valid_up_to();
+        let line = 1 + error.as_bytes()[..valid_length]
             .iter()
             .filter(|byte| **byte == b'\n')
             .count();
@@ -92,7 +92,7 @@ pub fn replay(name: PathBuf, text: &str) -> FileReport {
     let (mut script, mut last) = (Script::new(), 0);
     for case in cases {
         let verdict = match case.command.verb.as_str() {
-            "committed" | "vote" => result(&quorum::result_printed(&case), quorum::run(&case)),
+            "committed" | "vote" => result(&quorum::printed_result(&case), quorum::run(&case)),
             "simple" | "enter-joint" | "leave-joint" => {
                 let printed: Vec<_> = case.printed.iter().map(|line| line.trim_end()).collect();
                 result(&printed.join("\n"), members.run(&case))

@@ -13,7 +13,7 @@ fn quorum_and_membership_tables_match_results_of_etcd() {
     let path = data();
     for tables in ["quorum", "confchange"] {
         let report = etcd_conformance::run(&path.join(tables)).unwrap();
-        assert!(report.is_sound(), "{report}");
+        assert!(report.is_ok(), "{report}");
         let (passed, _, excepted, silent) = report.totals();
         assert!(passed > 0, "{report}");
         assert_eq!((excepted, silent), (0, 0), "{report}");
@@ -27,7 +27,7 @@ fn quorum_and_membership_tables_match_results_of_etcd() {
 fn scripts_match_etcds_results_except_for_intended_differences() {
     let path = data();
     let report = etcd_conformance::run(&path.join("testdata")).unwrap();
-    assert!(report.is_sound(), "{report}");
+    assert!(report.is_ok(), "{report}");
     let (passed, _, excepted, _) = report.totals();
     assert!(passed > 4 * excepted, "{report}");
 }
@@ -59,7 +59,7 @@ fn wrong_expectation_fails_even_in_scripts_with_intended_differences() {
             let Some(at) = text.rfind(right) else { continue };
             let changed = format!("{}{wrong}{}", &text[..at], &text[at + right.len()..]);
             let report = etcd_conformance::replay(file.clone(), &changed);
-            assert!(!report.is_sound(), "{}: {right} -> {wrong}", file.display());
+            assert!(!report.is_ok(), "{}: {right} -> {wrong}", file.display());
             tried += 1;
         }
     }

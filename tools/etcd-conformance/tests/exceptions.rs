@@ -5,7 +5,7 @@ use etcd_conformance::Exception;
 /// Replays a script. Returns the number of cases that passed, and the exceptions in order.
 fn replayed(script: &str) -> (usize, Vec<Exception>) {
     let report = etcd_conformance::replay("script.txt".into(), script);
-    assert!(report.is_sound(), "{:#?}", report.failed);
+    assert!(report.is_ok(), "{:#?}", report.failed);
     let excepted = report.excepted.iter().flat_map(|case| case.reasons.clone());
     (report.passed, excepted.collect())
 }
@@ -181,7 +181,7 @@ fn delayed_reply_to_heartbeat_of_new_term_is_an_intended_difference() {
 #[test]
 fn delayed_reply_to_heartbeat_is_still_compared() {
     let wrong = HEARTBEAT_OF_NEW_TERM.replace("MsgHeartbeatResp Term:1", "MsgHeartbeatResp Term:2");
-    assert!(!etcd_conformance::replay("script.txt".into(), &wrong).is_sound());
+    assert!(!etcd_conformance::replay("script.txt".into(), &wrong).is_ok());
 }
 
 #[test]
@@ -208,5 +208,5 @@ deliver-msgs 1
     let notice = "AppendThread->1 MsgStorageAppendResp Term:1 Log:1/7";
     assert_eq!(replayed(&script(notice)).1, []);
     let with_message = script(&format!("{notice}\n2->1 MsgAppResp Term:1 Log:0/7"));
-    assert!(!etcd_conformance::replay("script.txt".into(), &with_message).is_sound());
+    assert!(!etcd_conformance::replay("script.txt".into(), &with_message).is_ok());
 }

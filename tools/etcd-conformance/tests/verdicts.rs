@@ -44,7 +44,7 @@ fn invalid_file_is_reported_and_the_others_are_replayed() {
     fs::write(path.join("b.txt"), b"vote\n----\nVoteWon\n\n\xff\xfe\n").unwrap();
     fs::write(path.join("c.txt"), "vote\n----\nVoteWon\n").unwrap();
     let report = etcd_conformance::run(&path).unwrap();
-    assert!(!report.is_sound());
+    assert!(!report.is_ok());
     assert!(matches!(
         report.files[0].error,
         Some(ConformanceError::Syntax {
@@ -65,7 +65,7 @@ fn invalid_file_is_reported_and_the_others_are_replayed() {
 #[test]
 fn script_with_an_unknown_command_fails() {
     let report = etcd_conformance::replay("x.txt".into(), "frobnicate 1\n----\nok\n");
-    assert!(!report.is_sound());
+    assert!(!report.is_ok());
 }
 
 #[test]
@@ -129,7 +129,7 @@ raft-log 1
 #[test]
 fn each_wrong_expectation_in_a_script_fails() {
     let report = etcd_conformance::replay("script.txt".into(), SCRIPT);
-    assert!(report.is_sound(), "{report:?}");
+    assert!(report.is_ok(), "{report:?}");
     assert_eq!((report.passed, report.silent, report.excepted.len()), (5, 3, 0));
     for (right, wrong) in [
         (
@@ -163,7 +163,7 @@ fn each_wrong_expectation_in_a_script_fails() {
         let text = SCRIPT.replacen(right, wrong, 1);
         assert_ne!(text, SCRIPT, "{right}");
         let report = etcd_conformance::replay("script.txt".into(), &text);
-        assert!(!report.is_sound(), "{right} -> {wrong}");
+        assert!(!report.is_ok(), "{right} -> {wrong}");
     }
 }
 

@@ -42,9 +42,9 @@ fn crc(bytes: &[u8]) -> u32 {
 
 /// Puts the format version (1) and a valid checksum in front of `rest`.
 fn with_checksum(rest: &[u8]) -> Vec<u8> {
-    let summed: Vec<u8> = [1].iter().chain(rest).copied().collect();
+    let checksummed: Vec<u8> = [1].iter().chain(rest).copied().collect();
     let mut bytes = vec![1];
-    bytes.extend(crc(&summed).to_le_bytes());
+    bytes.extend(crc(&checksummed).to_le_bytes());
     bytes.extend(rest);
     bytes
 }
@@ -162,9 +162,9 @@ pub fn replay(bytes: &[u8]) {
 /// Fuzzes commands of the key-value store, as typed text and as log entries.
 pub fn kv_command(bytes: &[u8]) {
     if let Ok(text) = str::from_utf8(bytes)
-        && let Ok(ask) = ClientRequest::parse(text)
+        && let Ok(request) = ClientRequest::parse(text)
     {
-        assert_eq!(ClientRequest::parse(&ask.to_string()), Ok(ask));
+        assert_eq!(ClientRequest::parse(&request.to_string()), Ok(request));
     }
     if let Some(command) = Command::decode(bytes) {
         assert_eq!(command.encode(), bytes);

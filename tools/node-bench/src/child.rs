@@ -6,9 +6,9 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 /// A running process. It is killed when this value is dropped.
-pub(crate) struct Running(Child);
+pub(crate) struct ChildProcess(Child);
 
-impl Running {
+impl ChildProcess {
     /// Starts a program whose output goes to the file `log`.
     pub(crate) fn start(program: &Path, arguments: &[String], log: &Path) -> Result<Self, Error> {
         let output = File::options().create(true).append(true).open(log)?;
@@ -41,7 +41,7 @@ impl Running {
     }
 
     /// Returns the processor time so far, in units of 10 ms.
-    pub(crate) fn processor_time(&self) -> u64 {
+    pub(crate) fn cpu_time(&self) -> u64 {
         let text = fs::read_to_string(format!("/proc/{}/stat", self.0.id())).unwrap_or_default();
         // The name of the program is in parentheses and may contain spaces, so only the text after it is
         // split.
@@ -67,7 +67,7 @@ impl Running {
     }
 }
 
-impl Drop for Running {
+impl Drop for ChildProcess {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -76,7 +76,7 @@ impl Drop for Running {
 
 /// Replaces this process with a program. On Linux, the system ends the program when the parent process ends.
 #[cfg(unix)]
-pub(crate) fn become_program(program: &str, arguments: &[&str]) -> Result<(), Error> {
+pub(crate) fn exec_program(program: &str, arguments: &[&str]) -> Result<(), Error> {
     #[cfg(target_os = "linux")]
     rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL))?;
     let error = std::os::unix::process::CommandExt::exec(Command::new(program).args(arguments));
@@ -84,7 +84,7 @@ pub(crate) fn become_program(program: &str, arguments: &[&str]) -> Result<(), Er
 }
 
 #[cfg(not(unix))]
-pub(crate) fn become_program(program: &str, arguments: &[&str]) -> Result<(), Error> {
+pub(crate) fn exec_program(program: &str, arguments: &[&str]) -> Result<(), Error> {
     Command::new(program).args(arguments).status()?;
     Ok(())
 }

@@ -23,7 +23,7 @@ const VALUE: &str = match str::from_utf8(&[b'v'; VALUE_BYTES]) {
 const SCRIPT: &str =
     "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], 60) end return n";
 const SCRIPT_SHA: &str = "a8f0924ce08e3fe56440ef4d1a154707d5969816";
-const ANSWER_LIMIT: Duration = Duration::from_secs(10);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) enum Client {
     Redis(TcpStream, Buffers),
@@ -82,7 +82,7 @@ impl Client {
         stream.write_all(request.as_bytes()).await?;
         answer.clear();
         while answer.split(|byte| *byte == b'\n').count() <= keys.len() {
-            if timeout(ANSWER_LIMIT, stream.read_buf(answer)).await?? == 0 || answer.contains(&b'-') {
+            if timeout(REPLY_TIMEOUT, stream.read_buf(answer)).await?? == 0 || answer.contains(&b'-') {
                 return Err(String::from_utf8_lossy(answer).into());
             }
         }
@@ -105,7 +105,7 @@ impl Client {
                 let expected = format!("${VALUE_BYTES}\r\n{VALUE}\r\n");
                 answer.resize(expected.len() * keys.len(), 0);
                 // A missing key has a shorter answer.
-                timeout(ANSWER_LIMIT, stream.read_exact(answer)).await??;
+                timeout(REPLY_TIMEOUT, stream.read_exact(answer)).await??;
                 if answer
                     .chunks(expected.len())
                     .any(|answer| answer != expected.as_bytes())

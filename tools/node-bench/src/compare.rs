@@ -1,17 +1,17 @@
 //! Measures every system in each round, and prints a table that compares them.
 
 use crate::Error;
-use crate::child::Running;
+use crate::child::ChildProcess;
 use crate::client::VALUE_BYTES;
 use crate::system::{Kind, System};
-use crate::workload::{Action, KEYS, Measured, Workload};
+use crate::workload::{Action, KEYS, Measurement, Workload};
 use std::path::Path;
 use std::time::Duration;
 
 const CLIENTS: usize = 256;
 const WARM_UP: Duration = Duration::from_millis(500);
 /// The time for which a system is measured without interruption.
-const SLICE: Duration = Duration::from_millis(400);
+const TIME_SLICE: Duration = Duration::from_millis(400);
 const WRITES_MAX: u64 = 100_000;
 /// Reads need keys that exist, and etcd would take long to write more.
 const READ_KEYS: u64 = 10_240;
@@ -29,7 +29,7 @@ struct Load {
     action: Action,
     keys: u64,
     clients: usize,
-    together: u64,
+    pipeline_depth: u64,
     is_at_follower: bool,
 }
 
@@ -38,7 +38,7 @@ const PIPELINED: Load = Load {
     action: Action::Write,
     keys: KEYS,
     clients: 4,
-    together: 64,
+    pipeline_depth: 64,
     is_at_follower: false,
 };
 const LOADS: [Load; 5] = [
@@ -47,7 +47,7 @@ const LOADS: [Load; 5] = [
         action: Action::Read,
         keys: READ_KEYS,
         clients: CLIENTS,
-        together: 1,
+        pipeline_depth: 1,
         ..PIPELINED
     },
     Load {
@@ -62,7 +62,7 @@ const LOADS: [Load; 5] = [
         action: Action::Script,
         keys: 1,
         clients: 30,
-        together: 1,
+        pipeline_depth: 1,
         is_at_follower: true,
     },
     Load {
@@ -81,7 +81,7 @@ struct Result {
     /// Writes per second with many clients.
     rate: f64,
     /// Processor time of the servers per write with many clients, in microseconds.
-    processor: f64,
+    cpu: f64,
     /// Number of times that the servers' threads waited per write, with one client.
     waits: f64,
     /// Requests per second for each of [`LOADS`]. etcd has only the first.
@@ -125,7 +125,7 @@ pub(crate) fn builds(directory: &Path, rounds: usize, programs: &[&str]) -> std:
     row("1 client: µs for a write", &|result| result.latency * 1_000.0);
     row("1 client: waits for a write", &|result| result.waits);
     row("writes of 256 clients", &|result| result.rate);
-    row("µs of processor time for a write", &|result| result.processor);
+    row("µs of processor time for a write", &|result| result.cpu);
     for (position, load) in LOADS.iter().enumerate() {
         row(load.name, &|result| result.rates[position]);
     }
@@ -152,7 +152,7 @@ fn measure(
                     keys: READ_KEYS,
                     limit: Duration::MAX,
                     requests: READ_KEYS,
-                    together: 1,
+                    pipeline_depth: 1,
                 };
                 every_key.run(system.clients(CLIENTS).await?).await?;
             }
@@ -186,32 +186,32 @@ const fn is_floor(kind: Kind) -> bool {
     matches!(kind, Kind::Floor | Kind::ReplicatedFloor)
 }
 
-async fn load(system: &System, clients: usize, limit: Duration) -> std::result::Result<Measured, Error> {
+async fn load(system: &System, clients: usize, limit: Duration) -> std::result::Result<Measurement, Error> {
     let workload = Workload {
         limit,
         action: Action::Write,
         keys: KEYS,
         requests: WRITES_MAX,
-        together: 1,
+        pipeline_depth: 1,
     };
     workload.run(system.clients(clients).await?).await
 }
 
 async fn measure_latency(system: &System, result: &mut Result) -> std::result::Result<(), Error> {
-    let waits = total(system, Running::waits);
-    let measured = load(system, 1, SLICE).await?;
+    let waits = total(system, ChildProcess::waits);
+    let measured = load(system, 1, TIME_SLICE).await?;
     let millis = |percent| measured.latency(percent).as_secs_f64() * 1_000.0;
     (result.latency, result.latency_99) = (millis(50), millis(99));
-    result.waits = (total(system, Running::waits) - waits) / measured.requests as f64;
+    result.waits = (total(system, ChildProcess::waits) - waits) / measured.requests as f64;
     Ok(())
 }
 
 async fn measure_rate(system: &System, result: &mut Result) -> std::result::Result<(), Error> {
-    let processor = total(system, Running::processor_time);
-    let measured = load(system, CLIENTS, SLICE).await?;
+    let cpu = total(system, ChildProcess::cpu_time);
+    let measured = load(system, CLIENTS, TIME_SLICE).await?;
     result.rate = measured.per_second();
-    let processor = total(system, Running::processor_time) - processor;
-    result.processor = processor * 10_000.0 / measured.requests as f64;
+    let cpu = total(system, ChildProcess::cpu_time) - cpu;
+    result.cpu = cpu * 10_000.0 / measured.requests as f64;
     Ok(())
 }
 
@@ -229,9 +229,9 @@ async fn measure_loads(system: &System, result: &mut Result) -> std::result::Res
         let workload = Workload {
             action: load.action,
             keys: load.keys,
-            limit: SLICE,
+            limit: TIME_SLICE,
             requests: u64::from(u32::MAX),
-            together: load.together,
+            pipeline_depth: load.pipeline_depth,
         };
         *rate = workload.run(clients).await?.per_second();
     }
@@ -239,7 +239,7 @@ async fn measure_loads(system: &System, result: &mut Result) -> std::result::Res
 }
 
 /// Returns the sum of a value over all processes of a system.
-fn total(system: &System, value: fn(&Running) -> u64) -> f64 {
+fn total(system: &System, value: fn(&ChildProcess) -> u64) -> f64 {
     system.processes.iter().map(value).sum::<u64>() as f64
 }
 
@@ -283,8 +283,8 @@ fn print(rounds: &[Vec<Result>]) {
         let rate = median(&|round| round[system].rate);
         let to_etcd = median(&|round| round[system].rate / round[etcd].rate);
         let to_redis = median(&|round| round[system].rate / round[redis].rate);
-        let processor = median(&|round| round[system].processor);
-        println!(" {rate:.0}/s | {to_etcd:.2} | {to_redis:.2} | {processor:.0} µs |");
+        let cpu = median(&|round| round[system].cpu);
+        println!(" {rate:.0}/s | {to_etcd:.2} | {to_redis:.2} | {cpu:.0} µs |");
     }
     let to_floor = median(&|round| round[ours].latency / round[replicated].latency);
     println!("\nOne write takes {to_floor:.2} times as long as on three bare servers.\n");

@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 
 const CLIENTS: usize = 256;
 /// Number of writes that a client sends before it waits for the answers.
-const TOGETHER: u64 = 16;
+const PIPELINE_DEPTH: u64 = 16;
 const PARTS: u64 = 10;
 /// Time limit for each of the [`PARTS`] parts of the run.
-const LIMIT: Duration = Duration::from_secs(600);
+const PART_TIME_LIMIT: Duration = Duration::from_secs(600);
 
 pub(crate) fn run(raftarium: &Path, directory: &Path, writes: u64) -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -24,7 +24,7 @@ pub(crate) fn run(raftarium: &Path, directory: &Path, writes: u64) -> Result<(),
         println!("| writes | per second | memory of the largest node | disk of the largest node |\n|---:|---:|---:|---:|");
         let mut done = 0;
         for _ in 0..PARTS {
-            let part = Workload { action: Action::Write, keys: KEYS, limit: LIMIT, requests: writes.div_ceil(PARTS), together: TOGETHER };
+            let part = Workload { action: Action::Write, keys: KEYS, limit: PART_TIME_LIMIT, requests: writes.div_ceil(PARTS), pipeline_depth: PIPELINE_DEPTH };
             let measured = part.run(system.clients(CLIENTS).await?).await?;
             done += measured.requests;
             let (memory, disk) = (memory(&system), disk(&system)?);

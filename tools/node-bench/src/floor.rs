@@ -18,7 +18,7 @@ const OK: &[u8] = b"+OK\r\n";
 
 /// Starts a server that writes each request to a file, syncs it, and answers.
 pub(crate) fn start(directory: &Path) -> Result<SocketAddr, Error> {
-    let mut file = Synced::create(&directory.join("floor"))?;
+    let mut file = SyncedFile::create(&directory.join("floor"))?;
     serve(move |request| file.write(request))
 }
 
@@ -28,7 +28,7 @@ pub(crate) fn start_replicated(directory: &Path) -> Result<SocketAddr, Error> {
     let (sender, answers) = channel();
     let mut followers = Vec::new();
     for follower in 0..FOLLOWERS {
-        let mut file = Synced::create(&directory.join(format!("follower-{follower}")))?;
+        let mut file = SyncedFile::create(&directory.join(format!("follower-{follower}")))?;
         let stream = TcpStream::connect(serve(move |request| file.write(request))?)?;
         stream.set_nodelay(true)?;
         let (mut incoming, sender) = (stream.try_clone()?, sender.clone());
@@ -38,7 +38,7 @@ pub(crate) fn start_replicated(directory: &Path) -> Result<SocketAddr, Error> {
         });
         followers.push(stream);
     }
-    let mut file = Synced::create(&directory.join("leader"))?;
+    let mut file = SyncedFile::create(&directory.join("leader"))?;
     let (mut requests, mut answered) = (0_u64, [0; FOLLOWERS]);
     serve(move |request| {
         for follower in &mut followers {
@@ -72,9 +72,9 @@ fn serve(mut handle: impl FnMut(&[u8]) -> io::Result<()> + Send + 'static) -> Re
 }
 
 /// A file that is synced after each write.
-struct Synced(File);
+struct SyncedFile(File);
 
-impl Synced {
+impl SyncedFile {
     fn create(path: &Path) -> io::Result<Self> {
         let mut file = File::create(path)?;
         file.write_all(&vec![0; FILE_BYTES])?;

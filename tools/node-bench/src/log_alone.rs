@@ -67,12 +67,12 @@ fn measure(storage: &dyn Storage, entries: u64) -> Result<f64, Error> {
 
 /// Uses the crate `raft-log` as the storage of a node. Supports only writes, because the benchmark needs
 /// nothing else.
-struct Peer(Mutex<RaftLog<Kinds>>);
+struct Peer(Mutex<RaftLog<LogTypes>>);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Kinds;
+struct LogTypes;
 
-impl Types for Kinds {
+impl Types for LogTypes {
     type LogId = (u64, u64);
     type LogPayload = Vec<u8>;
     type Vote = (u64, u64);
@@ -96,7 +96,7 @@ impl Peer {
     }
 }
 
-fn not_needed() -> StorageError {
+fn unsupported() -> StorageError {
     StorageError::Foreign("the benchmark only writes".to_owned())
 }
 
@@ -132,18 +132,18 @@ impl Storage for Peer {
     }
 
     fn load(&self, _: Index, _: Index, _: u64) -> Result<Entries, StorageError> {
-        Err(not_needed())
+        Err(unsupported())
     }
 
     fn compact(&self, _: Index) -> Result<(), StorageError> {
-        Err(not_needed())
+        Err(unsupported())
     }
 
     fn create_snapshot(&self, _: &Snapshot, _: Origin) -> Result<Box<dyn SnapshotWriter>, StorageError> {
-        Err(not_needed())
+        Err(unsupported())
     }
 
     fn open_snapshot(&self) -> Result<Option<SnapshotReader>, StorageError> {
-        Err(not_needed())
+        Err(unsupported())
     }
 }

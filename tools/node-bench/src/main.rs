@@ -41,7 +41,7 @@ fn main() -> ExitCode {
 
 fn run(arguments: &[&str]) -> Result<(), Error> {
     match arguments {
-        ["child", program, arguments @ ..] => child::become_program(program, arguments),
+        ["child", program, arguments @ ..] => child::exec_program(program, arguments),
         ["compare", raftarium, directory] => compare::run(Path::new(raftarium), Path::new(directory), ROUNDS),
         ["compare", raftarium, directory, "--rounds", rounds] => {
             compare::run(Path::new(raftarium), Path::new(directory), rounds.parse()?)

@@ -1,7 +1,7 @@
 //! Measures the memory that a million keys need, and the CPU time of a restart with them.
 
 use crate::Error;
-use crate::child::Running;
+use crate::child::ChildProcess;
 use crate::system::{Kind, System};
 use crate::workload::{Action, Workload};
 use std::path::Path;
@@ -10,7 +10,7 @@ use tokio::time::sleep;
 
 const KEYS: u64 = 1_000_000;
 /// Time for the followers to catch up, and for the allocator to return memory.
-const SETTLE: Duration = Duration::from_secs(3);
+const SETTLE_TIME: Duration = Duration::from_secs(3);
 
 pub(crate) fn run(raftarium: &Path, directory: &Path) -> Result<(), Error> {
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -33,18 +33,18 @@ pub(crate) fn run(raftarium: &Path, directory: &Path) -> Result<(), Error> {
                 keys: KEYS,
                 limit: Duration::MAX,
                 requests: KEYS,
-                together: 50,
+                pipeline_depth: 50,
             };
             every_key.run(system.clients(4).await?).await?;
-            sleep(SETTLE).await;
+            sleep(SETTLE_TIME).await;
             let (memory, peak) = (mib(&system, "VmRSS"), mib(&system, "VmHWM"));
             system.restart().await?;
-            sleep(SETTLE).await;
+            sleep(SETTLE_TIME).await;
             let cpu_ms = 10
                 * system
                     .processes
                     .iter()
-                    .map(Running::processor_time)
+                    .map(ChildProcess::cpu_time)
                     .max()
                     .unwrap_or(0);
             println!(

@@ -1,6 +1,6 @@
 //! Starts the measured systems with an empty directory each, and connects clients to them.
 
-use crate::child::Running;
+use crate::child::ChildProcess;
 use crate::client::{Client, ask, load_script};
 use crate::{Error, floor};
 use std::fmt::Write;
@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 
 const NODES: usize = 3;
 /// Time limit for a system to accept writes after its start.
-const STARTS: Duration = Duration::from_secs(30);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 /// etcd's clients share this number of connections, as in etcd's own benchmark.
 const ETCD_CONNECTIONS: usize = 16;
 
@@ -37,7 +37,7 @@ pub(crate) struct System {
     pub(crate) kind: Kind,
     /// The addresses to which clients connect.
     addresses: Vec<SocketAddr>,
-    pub(crate) processes: Vec<Running>,
+    pub(crate) processes: Vec<ChildProcess>,
     pub(crate) directory: TempDir,
     raftarium: PathBuf,
 }
@@ -66,7 +66,7 @@ impl System {
             Kind::Redis => system.start_redis()?,
             Kind::Etcd => system.start_etcd()?,
             Kind::Raftarium | Kind::RaftariumWithoutTape => {
-                system.describe_cluster()?;
+                system.write_cluster_config()?;
                 system.start_nodes()?;
             }
         }
@@ -106,7 +106,7 @@ impl System {
         Ok(())
     }
 
-    fn describe_cluster(&self) -> Result<(), Error> {
+    fn write_cluster_config(&self) -> Result<(), Error> {
         let mut text = if self.kind == Kind::Raftarium {
             ""
         } else {
@@ -146,11 +146,12 @@ impl System {
 
     fn run(&mut self, program: &Path, arguments: &[String]) -> Result<(), Error> {
         let log = self.directory.path().join("output");
-        self.processes.push(Running::start(program, arguments, &log)?);
+        self.processes
+            .push(ChildProcess::start(program, arguments, &log)?);
         Ok(())
     }
 
-    /// Repeats a write until it succeeds. Fails after [`STARTS`].
+    /// Repeats a write until it succeeds. Fails after [`STARTUP_TIMEOUT`].
     pub(crate) async fn wait_until_ready(&self) -> Result<(), Error> {
         let started = Instant::now();
         loop {
@@ -160,7 +161,7 @@ impl System {
                 Ok(Err(error)) => error.to_string(),
                 Err(_) => "no answer".to_owned(),
             };
-            if started.elapsed() > STARTS {
+            if started.elapsed() > STARTUP_TIMEOUT {
                 let output = fs::read_to_string(self.directory.path().join("output")).unwrap_or_default();
                 return Err(format!("{:?} does not accept writes: {error}\n{output}", self.kind).into());
             }

@@ -26,17 +26,17 @@ pub(crate) struct Workload {
     /// Maximum number of requests of all clients.
     pub(crate) requests: u64,
     /// Number of requests that a client sends before it waits for the answers.
-    pub(crate) together: u64,
+    pub(crate) pipeline_depth: u64,
 }
 
-pub(crate) struct Measured {
+pub(crate) struct Measurement {
     pub(crate) requests: u64,
     pub(crate) elapsed: Duration,
     /// Sorted, shortest first.
     latencies: Vec<Duration>,
 }
 
-impl Measured {
+impl Measurement {
     pub(crate) fn per_second(&self) -> f64 {
         self.requests as f64 / self.elapsed.as_secs_f64()
     }
@@ -50,25 +50,25 @@ impl Measured {
 
 impl Workload {
     /// Runs all clients until `limit` or the number of requests is reached.
-    pub(crate) async fn run(&self, clients: Vec<Client>) -> Result<Measured, Error> {
+    pub(crate) async fn run(&self, clients: Vec<Client>) -> Result<Measurement, Error> {
         let count = clients.len() as u64;
         let started = Instant::now();
         let local = LocalSet::new();
         let tasks = clients.into_iter().zip(0_u64..).map(|(mut client, number)| {
             let Self {
                 limit,
-                together,
+                pipeline_depth,
                 action,
                 keys,
                 ..
             } = *self;
-            let requests = (self.requests / together).div_ceil(count);
+            let requests = (self.requests / pipeline_depth).div_ceil(count);
             local.spawn_local(async move {
                 let mut latencies = Vec::new();
                 for request in 0..requests {
                     // The factor 7,919 distributes the writes evenly over all keys, but not in order.
-                    let first = (request * count + number) * together;
-                    let keys: Vec<_> = (first..first + together)
+                    let first = (request * count + number) * pipeline_depth;
+                    let keys: Vec<_> = (first..first + pipeline_depth)
                         .map(|write| write * 7_919 % keys)
                         .collect();
                     let sent = Instant::now();
@@ -98,8 +98,8 @@ impl Workload {
             .await?;
         let elapsed = started.elapsed();
         latencies.sort_unstable();
-        Ok(Measured {
-            requests: latencies.len() as u64 * self.together,
+        Ok(Measurement {
+            requests: latencies.len() as u64 * self.pipeline_depth,
             elapsed,
             latencies,
         })

@@ -49,17 +49,17 @@ pub(crate) fn assemble(from: &Path, to: &Path, options: &Options) -> Result<()> 
     for file in list(from)? {
         write(&to.join(name_of(&file)), read(&file)?)?;
     }
-    in_place(to, options)
+    assemble_in_place(to, options)
 }
 
 /// Turns Trunk's output in the directory `to` into the page.
-pub(crate) fn in_place(to: &Path, options: &Options) -> Result<()> {
+pub(crate) fn assemble_in_place(to: &Path, options: &Options) -> Result<()> {
     let mut page = Program::find(to, PAGE)?;
     let mut later = Vec::new();
     if let (Some(parts), Some(map)) = (options.parts, options.map) {
         let mut parts = split::split(&page.wasm.bytes, parts, map)?.into_iter();
         page.replace(parts.next().unwrap_or_default())?;
-        for (name, bytes) in split::LATER.iter().zip(parts) {
+        for (name, bytes) in split::LATER_PARTS.iter().zip(parts) {
             let name = format!("{name}-{}.wasm", short_name(&bytes));
             later.push(File::write(to, &name, bytes)?);
         }
@@ -95,8 +95,8 @@ fn boot_script(directory: &Path, page: &Program, later: &[File], offline: bool) 
     let mut finder = Program::find(directory, FINDER)?;
     finder.name_by_digest()?;
     // Browsers may cache these files forever, so each new version needs a new name.
-    let named = |name: &str, ending: &str, text: &str| {
-        let name = format!("{name}-{}.{ending}", short_name(text.as_bytes()));
+    let named = |name: &str, extension: &str, text: &str| {
+        let name = format!("{name}-{}.{extension}", short_name(text.as_bytes()));
         File::write(directory, &name, text)
     };
     let worker = without_comments(WORKER).replace("@GLUE@", &finder.glue.address());
@@ -188,7 +188,7 @@ mod tests {
     #[test]
     fn page_built_without_offline_support_removes_its_service_worker() {
         let (from, to) = trunk_output("offline");
-        for (offline, does) in [
+        for (offline, expected) in [
             (true, "addEventListener(\"fetch\""),
             (false, "registration.unregister()"),
         ] {
@@ -198,7 +198,7 @@ mod tests {
             };
             assemble(&from, &to, &options).unwrap();
             let worker = read_text(&to.join(offline::NAME)).unwrap();
-            assert!(worker.contains(does), "{worker}");
+            assert!(worker.contains(expected), "{worker}");
         }
         fs::remove_dir_all(from.parent().unwrap()).unwrap();
     }

@@ -8,8 +8,9 @@ use anyhow::{Context, Result};
 /// Returns the path of a file in this checkout.
 pub(crate) fn source(name: &str) -> PathBuf {
     // `cargo run` sets the variable, which stays right if the checkout has moved since the build.
-    let here = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
-    Path::new(&here).join("../..").join(name)
+    let manifest_directory =
+        std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+    Path::new(&manifest_directory).join("../..").join(name)
 }
 
 pub(crate) fn read(path: &Path) -> Result<Vec<u8>> {

@@ -10,23 +10,23 @@ use crate::files::{list, name_of, read, write};
 
 /// Browsers look for a new version of the worker at the same address, so the name must never change.
 pub(crate) const NAME: &str = "offline.js";
-const KEEP: &str = include_str!("offline.js");
-const REMOVE: &str = include_str!("online.js");
+const CACHING_WORKER: &str = include_str!("offline.js");
+const UNREGISTERING_WORKER: &str = include_str!("online.js");
 
-/// Writes the service worker for the finished page in `directory`. If `keeps` is false, the worker deletes the
+/// Writes the service worker for the finished page in `directory`. If `is_offline` is false, the worker deletes the
 /// page that an earlier visit has stored, because browsers would continue to show that old page.
-pub(crate) fn write_worker(directory: &Path, keeps: bool) -> Result<()> {
-    let script = if keeps {
-        keeping(directory)?
+pub(crate) fn write_worker(directory: &Path, is_offline: bool) -> Result<()> {
+    let script = if is_offline {
+        caching_worker(directory)?
     } else {
-        without_comments(REMOVE)
+        without_comments(UNREGISTERING_WORKER)
     };
     write(&directory.join(NAME), script)
 }
 
 /// Returns the service worker that stores all files in `directory`. It stores index.html under the address of
 /// the directory.
-fn keeping(directory: &Path) -> Result<String> {
+fn caching_worker(directory: &Path) -> Result<String> {
     let mut files = String::from("{");
     for file in list(directory)? {
         let name = match name_of(&file).as_str() {
@@ -37,7 +37,7 @@ fn keeping(directory: &Path) -> Result<String> {
         files.push_str(&format!("\n  \"./{name}\": \"{}\",", integrity(&read(&file)?)));
     }
     files.push_str("\n}");
-    Ok(without_comments(KEEP)
+    Ok(without_comments(CACHING_WORKER)
         .replace("@VERSION@", &short_name(files.as_bytes()))
         .replace("@FILES@", &files))
 }

@@ -20,9 +20,9 @@ pub(crate) fn publish(directory: &Path) -> Result<()> {
 }
 
 /// Adds a line for each file below `directory`, in the format of `sha256sum`.
-fn checksums(directory: &Path, within: &str, sums: &mut String) -> Result<()> {
+fn checksums(directory: &Path, path_prefix: &str, sums: &mut String) -> Result<()> {
     for path in list(directory)? {
-        let name = format!("{within}{}", crate::files::name_of(&path));
+        let name = format!("{path_prefix}{}", crate::files::name_of(&path));
         if path.is_dir() {
             checksums(&path, &format!("{name}/"), sums)?;
         } else if name != CHECKSUMS {

@@ -29,7 +29,7 @@ const FONTS_MAX: u64 = 60 * 1024;
 
 /// Compresses with Node.js, which is already installed for wasm-opt. A compressor in Rust would take minutes
 /// in a debug build.
-const MEASURE: &str = r#"
+const MEASURE_SCRIPT: &str = r#"
 const fs = require("fs"), zlib = require("zlib");
 for (const file of process.argv.slice(1)) {
   const bytes = fs.readFileSync(file);
@@ -42,9 +42,9 @@ for (const file of process.argv.slice(1)) {
 pub(crate) fn check(directory: &Path) -> Result<()> {
     let sizes = measure(directory)?;
     println!("{}", table(&sizes));
-    let sum = |load: Load| load.of(&sizes).map(|size| size.brotli).sum::<u64>();
-    let first = sum(Load::First);
-    let watching = first + sum(Load::Fonts) + sum(Load::Watching);
+    let sum = |load: LoadStage| load.of(&sizes).map(|size| size.brotli).sum::<u64>();
+    let first = sum(LoadStage::First);
+    let watching = first + sum(LoadStage::Fonts) + sum(LoadStage::Watching);
     println!(
         "Before the cluster runs: {} KB. For a visitor who only watches: {} KB.\n",
         kib(first),
@@ -53,10 +53,10 @@ pub(crate) fn check(directory: &Path) -> Result<()> {
     for (what, size, max) in [
         ("the first load", first, FIRST_MAX),
         ("what loads without being asked for", watching, WATCHING_MAX),
-        ("the rest of the program", sum(Load::InUse), REST_MAX),
-        ("what loads on demand", sum(Load::OnDemand), ON_DEMAND_MAX),
-        ("the tour", sum(Load::Tour), TOUR_MAX),
-        ("the fonts", sum(Load::Fonts), FONTS_MAX),
+        ("the rest of the program", sum(LoadStage::InUse), REST_MAX),
+        ("what loads on demand", sum(LoadStage::OnDemand), ON_DEMAND_MAX),
+        ("the tour", sum(LoadStage::Tour), TOUR_MAX),
+        ("the fonts", sum(LoadStage::Fonts), FONTS_MAX),
     ] {
         ensure!(
             size <= max,
@@ -78,7 +78,7 @@ struct Size {
 
 /// Tells when the browser loads a file: at the first load, later, or on demand.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Load {
+enum LoadStage {
     First,
     Fonts,
     Watching,
@@ -87,7 +87,7 @@ enum Load {
     Tour,
 }
 
-impl Load {
+impl LoadStage {
     const ALL: [Self; 6] = [
         Self::First,
         Self::Fonts,
@@ -98,14 +98,14 @@ impl Load {
     ];
 
     fn of_file(name: &str) -> Self {
-        let begins = |beginnings: &[&str]| beginnings.iter().any(|beginning| name.starts_with(beginning));
-        if begins(&["watch-"]) {
+        let has_prefix = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));
+        if has_prefix(&["watch-"]) {
             Self::Watching
-        } else if begins(&["rest-", "offline.js"]) {
+        } else if has_prefix(&["rest-", "offline.js"]) {
             Self::InUse
-        } else if begins(&["worker-", "raftarium-finder-", "cards-"]) {
+        } else if has_prefix(&["worker-", "raftarium-finder-", "cards-"]) {
             Self::OnDemand
-        } else if begins(&["tour-"]) {
+        } else if has_prefix(&["tour-"]) {
             Self::Tour
         } else if name.ends_with(".woff2") {
             Self::Fonts
@@ -134,7 +134,7 @@ fn measure(directory: &Path) -> Result<Vec<Size>> {
     let mut files = list(directory)?;
     files.retain(|file| file.is_file() && name_of(file) != PREVIEW);
     let output = Command::new("node")
-        .args(["-e", MEASURE, "--"])
+        .args(["-e", MEASURE_SCRIPT, "--"])
         .args(&files)
         .output()
         .context("cannot start node, which compresses the files")?;
@@ -169,11 +169,11 @@ fn table(sizes: &[Size]) -> String {
         "{:width$} {:>10} {:>10} {:>10}\n",
         "file (KB)", "raw", "gzip", "brotli"
     );
-    let mut line = |name: &str, weights: [u64; 3]| {
-        let [raw, gzip, brotli] = weights.map(kib);
+    let mut line = |name: &str, byte_counts: [u64; 3]| {
+        let [raw, gzip, brotli] = byte_counts.map(kib);
         text.push_str(&format!("{name:width$} {raw:>10} {gzip:>10} {brotli:>10}\n"));
     };
-    for load in Load::ALL {
+    for load in LoadStage::ALL {
         for size in load.of(sizes) {
             line(&size.name, [size.raw, size.gzip, size.brotli]);
         }

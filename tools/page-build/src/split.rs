@@ -14,7 +14,7 @@ use crate::program::{PAGE, Program};
 /// The names of the parts that load after the first one. `watch` contains the other functions that the page
 /// needs while the visitor only watches. `rest` loads when the visitor uses the page. `tests/e2e/split.mjs`
 /// decides which function belongs to which part.
-pub(crate) const LATER: [&str; 2] = ["watch", "rest"];
+pub(crate) const LATER_PARTS: [&str; 2] = ["watch", "rest"];
 
 /// Writes a version of the page's program that records which functions are called. `from` is the directory with
 /// Trunk's output.

@@ -38,7 +38,7 @@ pub(crate) fn run() -> Result<()> {
         offline: is_release && !is_served,
         ..Options::default()
     };
-    assemble::in_place(&staging, &options)
+    assemble::assemble_in_place(&staging, &options)
 }
 
 /// Runs wasm-opt on each module. Trunk could do this, but its build fails if wasm-opt is too old (as Debian's

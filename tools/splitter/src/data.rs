@@ -20,11 +20,11 @@ use crate::map::{Chunk, LinkMap};
 use crate::program::{MEMORY, Program, count};
 
 /// The size of an address in bytes, and its alignment.
-const ADDRESS: usize = 4;
+const ADDRESS_BYTES: usize = 4;
 /// If a number in a function is not the start address of a constant, it also refers to the constants that
 /// begin at most this number of bytes after it. The reason is that compilers can subtract a fixed offset from
 /// an address, and add it again when the program runs.
-const NEAR: u32 = 16;
+const OFFSET_MAX: u32 = 16;
 /// In the first part, a gap of up to this many bytes between constants is filled with zeros. When compressed,
 /// the zeros are smaller than the header of another data segment.
 const SHORT_GAP: u32 = 64;
@@ -61,8 +61,8 @@ impl<'a> Memory<'a> {
 
     /// Returns the aligned numbers at these addresses.
     fn numbers(&self, addresses: &Range<u32>) -> impl Iterator<Item = u32> {
-        let start = addresses.start.next_multiple_of(count(ADDRESS));
-        let words = self.bytes[self.range(&(start..addresses.end.max(start)))].as_chunks::<ADDRESS>();
+        let start = addresses.start.next_multiple_of(count(ADDRESS_BYTES));
+        let words = self.bytes[self.range(&(start..addresses.end.max(start)))].as_chunks::<ADDRESS_BYTES>();
         words.0.iter().map(|word| u32::from_le_bytes(*word))
     }
 }
@@ -115,10 +115,17 @@ impl<'a> Data<'a> {
         let exact = map.at(number, 0);
         let is_exact = exact
             .iter()
-            .any(|chunk| chunk.is_texts || chunk.addresses.start == number);
-        let chunks = if is_exact { exact } else { map.at(number, NEAR) };
-        let range = |Chunk { addresses, is_texts }: &Chunk| {
-            if !is_texts {
+            .any(|chunk| chunk.is_strings || chunk.addresses.start == number);
+        let chunks = if is_exact {
+            exact
+        } else {
+            map.at(number, OFFSET_MAX)
+        };
+        let range = |Chunk {
+                         addresses,
+                         is_strings,
+                     }: &Chunk| {
+            if !is_strings {
                 return addresses.clone();
             }
             let start = number.max(addresses.start);
@@ -205,8 +212,8 @@ impl<'a> Data<'a> {
 /// an address contains no addresses. Mostly the number is none either, and following it would pull in whole tables.
 fn plain_bytes(map: &LinkMap, stored: u32) -> Option<Range<u32>> {
     let chunk = map.at(stored, 0).first()?;
-    let is_inside = !chunk.is_texts && chunk.addresses.start < stored;
-    (is_inside && !stored.is_multiple_of(count(ADDRESS))).then_some(stored..chunk.addresses.end)
+    let is_inside = !chunk.is_strings && chunk.addresses.start < stored;
+    (is_inside && !stored.is_multiple_of(count(ADDRESS_BYTES))).then_some(stored..chunk.addresses.end)
 }
 
 /// Returns the numbers in these functions that can be addresses: constants, and the fixed offsets of memory
@@ -225,7 +232,7 @@ fn numbers(program: &Program, functions: &[u32], map: &LinkMap) -> Result<Vec<u3
                 // Compilers can combine the address and the length of a text in one 64-bit number.
                 Operator::I64Const { value } => {
                     let bytes = value.to_le_bytes();
-                    let halves = bytes.as_chunks::<ADDRESS>().0;
+                    let halves = bytes.as_chunks::<ADDRESS_BYTES>().0;
                     numbers.extend(halves.iter().map(|half| u32::from_le_bytes(*half)));
                 }
                 Operator::I32Load { memarg }
@@ -243,10 +250,10 @@ fn numbers(program: &Program, functions: &[u32], map: &LinkMap) -> Result<Vec<u3
                 | Operator::I64Load32S { memarg }
                 | Operator::I64Load32U { memarg } => {
                     let mut address = u32::try_from(memarg.offset).unwrap_or(u32::MAX);
-                    // This address is complete, so it refers to one constant, and not to those that are [`NEAR`].
+                    // This address is complete, so it refers to one constant, and not to those within [`OFFSET_MAX`].
                     if let Some(base) = numbers.pop_if(|_| follows_constant) {
                         address = address.saturating_add(base);
-                        let constant = map.at(address, 0).iter().find(|chunk| !chunk.is_texts);
+                        let constant = map.at(address, 0).iter().find(|chunk| !chunk.is_strings);
                         address = constant.map_or(address, |chunk| chunk.addresses.start);
                     }
                     numbers.push(address);

@@ -10,7 +10,7 @@ pub(crate) struct Chunk {
     pub(crate) addresses: Range<u32>,
     /// The chunk consists of texts that end with a zero byte. If one of them equals the end of another, the
     /// linker stores only the longer one.
-    pub(crate) is_texts: bool,
+    pub(crate) is_strings: bool,
 }
 
 /// The constants of a program, sorted by address. Variables are missing, because they always stay in the first
@@ -35,13 +35,13 @@ impl LinkMap {
         Ok(Self { chunks })
     }
 
-    /// Returns the chunks that contain an address, or begin at most `near` bytes after it.
-    pub(crate) fn at(&self, address: u32, near: u32) -> &[Chunk] {
+    /// Returns the chunks that contain an address, or begin at most `max_offset` bytes after it.
+    pub(crate) fn at(&self, address: u32, max_offset: u32) -> &[Chunk] {
         let first = self
             .chunks
             .partition_point(|chunk| chunk.addresses.end <= address);
         let after = &self.chunks[first..];
-        let reach = address.saturating_add(near);
+        let reach = address.saturating_add(max_offset);
         &after[..after.partition_point(|chunk| chunk.addresses.start <= reach)]
     }
 }
@@ -53,7 +53,7 @@ fn chunk(line: &str) -> Option<Chunk> {
     let (start, _, size) = (number()?, number()?, number()?);
     (size > 0).then(|| Chunk {
         addresses: start..start.saturating_add(size),
-        is_texts: numbers.ends_with("<internal>") && section == ")",
+        is_strings: numbers.ends_with("<internal>") && section == ")",
     })
 }
 
@@ -73,9 +73,9 @@ mod tests {
     #[test]
     fn link_map_contains_constants_but_no_variables() {
         let map = LinkMap::read(MAP).unwrap();
-        let chunk = |start, end, is_texts| Chunk {
+        let chunk = |start, end, is_strings| Chunk {
             addresses: start..end,
-            is_texts,
+            is_strings,
         };
         assert_eq!(map.at(0x10_0002, 0), [chunk(0x10_0000, 0x10_0003, false)]);
         assert_eq!(map.at(0x10_0004, 8), []);

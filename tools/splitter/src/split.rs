@@ -18,10 +18,10 @@ use crate::program::{Program, TABLE, count};
 use crate::relink::{Location, Relinker, call_slot};
 
 /// Module names for imports, which boot.js also uses. For each later part, the first part imports a function
-/// from `LOADERS` that loads the later part. The name of this function is the number of the later part. Later
-/// parts import from `FIRST` what the first part exports.
-const LOADERS: &str = "parts";
-const FIRST: &str = "first";
+/// from `LOADERS_MODULE` that loads the later part. The name of this function is the number of the later part. Later
+/// parts import from `FIRST_PART_MODULE` what the first part exports.
+const LOADERS_MODULE: &str = "parts";
+const FIRST_PART_MODULE: &str = "first";
 
 struct Plan<'w, 'a> {
     program: &'w Program<'a>,
@@ -103,13 +103,13 @@ impl<'w, 'a> Plan<'w, 'a> {
                         None => {
                             imports[part].insert(called);
                         }
-                        Some(home) if home == part => {}
+                        Some(owning_part) if owning_part == part => {}
                         Some(0) => {
                             shared[part].insert(called);
                         }
-                        Some(home) if !slot_of.contains_key(&called) => {
+                        Some(owning_part) if !slot_of.contains_key(&called) => {
                             slot_of.insert(called, end);
-                            slots[home].insert(end, called);
+                            slots[owning_part].insert(end, called);
                             added.insert(end, called);
                             end += 1;
                         }
@@ -169,7 +169,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         };
         let mut module = Module::new();
 
-        let nothing = program
+        let void_type = program
             .types
             .iter()
             .position(|kind| kind.params().is_empty() && kind.results().is_empty())
@@ -182,11 +182,15 @@ impl<'w, 'a> Plan<'w, 'a> {
             relinker.parse_import(&mut section, program.imports[*import as usize])?;
         }
         for part in 1..self.parts.len() {
-            section.import(LOADERS, &part.to_string(), EntityType::Function(count(nothing)));
+            section.import(
+                LOADERS_MODULE,
+                &part.to_string(),
+                EntityType::Function(count(void_type)),
+            );
         }
         module.section(&section);
 
-        let (mut functions, mut code) = self.written(own, &mut relinker)?;
+        let (mut functions, mut code) = self.rewrite_functions(own, &mut relinker)?;
         for function in &self.stubs {
             functions.function(program.type_of(*function));
             code.function(&self.stub(*function, loaders));
@@ -199,7 +203,7 @@ impl<'w, 'a> Plan<'w, 'a> {
             if index == TABLE {
                 let more = self.added.len() as u64;
                 table.ty.initial += more;
-                table.ty.maximum = table.ty.maximum.map(|most| most + more);
+                table.ty.maximum = table.ty.maximum.map(|maximum| maximum + more);
             }
             relinker.parse_table(&mut tables, table)?;
         }
@@ -285,7 +289,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         for (function, name) in self.shared_names() {
             if shared.contains(&function) {
                 let kind = program.type_of(function);
-                section.import(FIRST, &name, EntityType::Function(kind));
+                section.import(FIRST_PART_MODULE, &name, EntityType::Function(kind));
             }
         }
         let [mut tables, mut memories, mut globals] = [Vec::new(), Vec::new(), Vec::new()];
@@ -306,11 +310,11 @@ impl<'w, 'a> Plan<'w, 'a> {
         }
         let kinds = tables.into_iter().chain(memories).chain(globals);
         for ((name, ..), kind) in self.common().into_iter().zip(kinds) {
-            section.import(FIRST, &name, kind);
+            section.import(FIRST_PART_MODULE, &name, kind);
         }
         module.section(&section);
 
-        let (functions, code) = self.written(&self.parts[part], &mut relinker)?;
+        let (functions, code) = self.rewrite_functions(&self.parts[part], &mut relinker)?;
         module.section(&functions);
         let mut elements = ElementSection::new();
         fill(&mut elements, &self.slots[part], |function| {
@@ -323,7 +327,7 @@ impl<'w, 'a> Plan<'w, 'a> {
     }
 
     /// Returns these functions, rewritten for the module that `relinker` belongs to.
-    fn written(
+    fn rewrite_functions(
         &self,
         numbers: &[u32],
         relinker: &mut Relinker,

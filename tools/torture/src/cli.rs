@@ -11,7 +11,7 @@ use torture::{FAULTS, Plan, Report, TRANSPORTS, run};
 
 /// Environment variable that `enter_namespaces` sets for the restarted program. If it is set, each node gets
 /// its own network.
-const INSIDE: &str = "TORTURE_INSIDE";
+const IN_NAMESPACE_VARIABLE: &str = "TORTURE_INSIDE";
 
 /// Hurt real Raft nodes while clients use them, and check what the clients saw.
 #[derive(Parser, Debug)]
@@ -46,7 +46,7 @@ fn list() -> String {
 
 pub(crate) fn main() -> ExitCode {
     let args = Args::parse();
-    let separate = std::env::var_os(INSIDE).is_some();
+    let separate = std::env::var_os(IN_NAMESPACE_VARIABLE).is_some();
     if !separate {
         enter_namespaces();
     }
@@ -76,10 +76,10 @@ fn enter_namespaces() {
         return;
     }
     if let Ok(program) = std::env::current_exe() {
-        let mut inside = Command::new("unshare");
-        inside.args(words).arg(program).args(std::env::args_os().skip(1));
+        let mut unshare = Command::new("unshare");
+        unshare.args(words).arg(program).args(std::env::args_os().skip(1));
         // `exec` returns only if it fails.
-        let _ = inside.env(INSIDE, "1").exec();
+        let _ = unshare.env(IN_NAMESPACE_VARIABLE, "1").exec();
     }
 }
 
@@ -152,6 +152,6 @@ fn print(report: &Report) {
     println!("\nRequests: {answered} answered, {refused} refused, {unknown} with an unknown outcome.");
     println!(
         "Histories: {} linearizable, {} not decided.",
-        report.held, report.undecided
+        report.linearizable, report.undecided
     );
 }

@@ -14,12 +14,12 @@ use std::time::Duration;
 /// Pause between two requests of a client, in microseconds. It limits the load.
 const PAUSE_US: std::ops::Range<u64> = 500..6_000;
 /// Pause after a client could not connect to a node.
-const NO_NODE: Duration = Duration::from_millis(20);
+const RECONNECT_DELAY: Duration = Duration::from_millis(20);
 /// Maximum number of times that a command with `ONCE` is sent. The nodes run it only once.
 const ATTEMPTS: u32 = 8;
 
 /// A script that loses an addition unless it is atomic.
-const ADD: &str =
+const ADD_SCRIPT: &str =
     "local sum = (redis.call('GET', KEYS[1]) or 0) + ARGV[1]; redis.call('SET', KEYS[1], sum); return sum";
 
 /// The nodes to which the clients connect.
@@ -101,7 +101,7 @@ pub(crate) struct Client {
     random: Rng,
     connection: Option<(Address, Redis)>,
     /// Number of unique values and request ids that this client has created.
-    chosen: i64,
+    unique_count: i64,
     /// The phase in which the current request began: see [`Counts::begin_phase`].
     phase: u64,
 }
@@ -113,7 +113,7 @@ impl Client {
             number,
             random: Rng::with_seed(seed ^ (u64::from(number) << 32)),
             connection: None,
-            chosen: 0,
+            unique_count: 0,
             phase: 0,
         }
     }
@@ -131,32 +131,32 @@ impl Client {
         });
         // The time limit is random. If it is long, the client also receives the late answers of a node that
         // was paused.
-        let limit = Duration::from_millis(self.random.u64(400..4_000));
+        let timeout = Duration::from_millis(self.random.u64(400..4_000));
         let connected = address.and_then(|address| {
             address.enter().ok()?;
-            let redis = Redis::connect(address.redis, limit).ok()?;
+            let redis = Redis::connect(address.redis, timeout).ok()?;
             Some((address, redis))
         });
         self.connection = connected;
         self.connection.is_some()
     }
 
-    fn unique(&mut self) -> i64 {
-        self.chosen += 1;
-        i64::from(self.number) * 1_000_000_000 + self.chosen * 1_000
+    fn unique_value(&mut self) -> i64 {
+        self.unique_count += 1;
+        i64::from(self.number) * 1_000_000_000 + self.unique_count * 1_000
     }
 
     /// Runs one random operation on a random key, such as a read or a transaction.
     fn act(&mut self) {
         self.phase = self.shared.counts.phase.load(Ordering::SeqCst);
         if !self.connect(None) {
-            return sleep(NO_NODE);
+            return sleep(RECONNECT_DELAY);
         }
         let key = self.shared.histories.key(self.random.usize(..));
         match self.random.u32(..100) {
             0..35 => drop(self.get(&key)),
             35..55 => {
-                let value = self.unique();
+                let value = self.unique_value();
                 let set = ["SET", &key, &value.to_string()];
                 self.write(
                     Command::Set {
@@ -179,7 +179,7 @@ impl Client {
             }
             64..72 => {
                 let amount = self.random.i64(1..100);
-                let add = ["EVAL", ADD, "1", &key, &amount.to_string()];
+                let add = ["EVAL", ADD_SCRIPT, "1", &key, &amount.to_string()];
                 self.write(
                     Command::Add {
                         key: key.clone(),
@@ -209,25 +209,28 @@ impl Client {
     }
 
     /// Sends a request, and records it with its outcome.
-    fn request(&mut self, ask: &ClientRequest, words: &[&str]) -> Outcome {
+    fn request(&mut self, request: &ClientRequest, words: &[&str]) -> Outcome {
         let Some((address, redis)) = &mut self.connection else {
             return Outcome::Unknown("there is no connection".to_owned());
         };
-        let call = self.shared.histories.call(self.number, address.node, ask.clone());
+        let call = self
+            .shared
+            .histories
+            .call(self.number, address.node, request.clone());
         let reply = redis.ask(words);
-        let outcome = outcome(ask, reply);
-        self.count(ask, &outcome);
+        let outcome = outcome(request, reply);
+        self.count(request, &outcome);
         self.shared.histories.end(call, outcome.clone());
         outcome
     }
 
     /// Counts an outcome. After a failed request, closes the connection, so that the next request goes to a
     /// random node.
-    fn count(&mut self, ask: &ClientRequest, outcome: &Outcome) {
+    fn count(&mut self, request: &ClientRequest, outcome: &Outcome) {
         let counts = &self.shared.counts;
         let counter = match outcome {
             Outcome::Answered(_) => {
-                if matches!(ask, ClientRequest::Command(_)) {
+                if matches!(request, ClientRequest::Command(_)) {
                     counts.written.fetch_add(1, Ordering::Relaxed);
                     if self.phase == counts.phase.load(Ordering::SeqCst) {
                         counts.written_in_phase.fetch_add(1, Ordering::SeqCst);
@@ -261,7 +264,7 @@ impl Client {
             self.connection = None;
             return;
         };
-        let new = self.unique();
+        let new = self.unique_value();
         let value = new.to_string();
         let Some((_, redis)) = &mut self.connection else {
             return;
@@ -277,27 +280,27 @@ impl Client {
     /// Adds a number to the value of a key. Repeats the request on other nodes until its outcome is known, at
     /// most [`ATTEMPTS`] times.
     fn add_once(&mut self, key: &str) {
-        let (amount, id) = (self.random.i64(1..100), self.unique().to_string());
+        let (amount, id) = (self.random.i64(1..100), self.unique_value().to_string());
         let node = self.connection.as_ref().map_or(0, |(address, _)| address.node);
-        let ask = ClientRequest::Command(Command::Add {
+        let request = ClientRequest::Command(Command::Add {
             key: key.to_owned(),
             amount,
         });
-        let call = self.shared.histories.call(self.number, node, ask.clone());
+        let call = self.shared.histories.call(self.number, node, request.clone());
         let (mut result, amount) = (
             Outcome::Refused("it was never sent".to_owned()),
             amount.to_string(),
         );
         for _ in 0..ATTEMPTS {
             if !self.connect(None) {
-                sleep(NO_NODE);
+                sleep(RECONNECT_DELAY);
                 continue;
             }
             let Some((_, redis)) = &mut self.connection else {
                 continue;
             };
-            let next = outcome(&ask, redis.ask(&["ONCE", &id, "INCRBY", key, &amount]));
-            self.count(&ask, &next);
+            let next = outcome(&request, redis.ask(&["ONCE", &id, "INCRBY", key, &amount]));
+            self.count(&request, &next);
             match next {
                 Outcome::Answered(_) | Outcome::Wrong(_) => {
                     result = next;
@@ -320,34 +323,34 @@ impl Client {
             address.node,
             format!("http://127.0.0.1:{}/v1/keys/{key}", address.http),
         );
-        let limit = Duration::from_millis(self.random.u64(400..4_000));
-        let agent = crate::cluster::agent(limit);
-        let ask = ClientRequest::Get { key: key.to_owned() };
-        let call = self.shared.histories.call(self.number, node, ask.clone());
+        let timeout = Duration::from_millis(self.random.u64(400..4_000));
+        let agent = crate::cluster::agent(timeout);
+        let request = ClientRequest::Get { key: key.to_owned() };
+        let call = self.shared.histories.call(self.number, node, request.clone());
         let answer = agent.get(&url).call().and_then(|mut response| {
             let tag = response.headers().get("ETag").and_then(|tag| tag.to_str().ok());
             let (tag, status) = (tag.map(str::to_owned), response.status().as_u16());
             Ok((status, tag, response.body_mut().read_to_string()?))
         });
         let (outcome, tag) = match answer {
-            Ok((200, tag, value)) => (outcome(&ask, Ok(Reply::Text(value))), tag),
-            Ok((404, ..)) => (outcome(&ask, Ok(Reply::Nothing)), None),
+            Ok((200, tag, value)) => (outcome(&request, Ok(Reply::Text(value))), tag),
+            Ok((404, ..)) => (outcome(&request, Ok(Reply::Nothing)), None),
             Ok((_, _, error)) => (Outcome::Refused(error), None),
             Err(error) => (Outcome::Unknown(error.to_string()), None),
         };
-        self.count(&ask, &outcome);
+        self.count(&request, &outcome);
         self.shared.histories.end(call, outcome.clone());
         let (Outcome::Answered(Answer::Value { value: old, .. }), Some(tag)) = (outcome, tag) else {
             return;
         };
-        let new = self.unique();
+        let new = self.unique_value();
         let key = key.to_owned();
-        let ask = ClientRequest::Command(Command::Cas {
+        let request = ClientRequest::Command(Command::Cas {
             key: key.clone(),
             old,
             new,
         });
-        let call = self.shared.histories.call(self.number, node, ask.clone());
+        let call = self.shared.histories.call(self.number, node, request.clone());
         let answer = agent.put(&url).header("If-Match", tag).send(new.to_string());
         let answer = answer
             .and_then(|mut response| Ok((response.status().as_u16(), response.body_mut().read_to_string()?)));
@@ -360,19 +363,19 @@ impl Client {
             Ok((_, error)) => Outcome::Wrong(error),
             Err(error) => Outcome::Unknown(error.to_string()),
         };
-        self.count(&ask, &outcome);
+        self.count(&request, &outcome);
         self.shared.histories.end(call, outcome);
     }
 }
 
-fn outcome(ask: &ClientRequest, reply: io::Result<Reply>) -> Outcome {
+fn outcome(request: &ClientRequest, reply: io::Result<Reply>) -> Outcome {
     let reply = match reply {
         Ok(Reply::Error(error)) => return failure(error),
         Ok(reply) => reply,
         Err(error) => return Outcome::Unknown(error.to_string()),
     };
     let shown = format!("{reply:?}");
-    let answer = match (ask, reply) {
+    let answer = match (request, reply) {
         (ClientRequest::Get { key }, Reply::Nothing) => Some(Answer::Missing { key: key.clone() }),
         (ClientRequest::Get { key }, Reply::Text(text)) => text.parse().ok().map(|value| {
             let key = key.clone();

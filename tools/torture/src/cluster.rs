@@ -1,7 +1,7 @@
 //! A cluster of `raftarium node` processes on this machine.
 
 use crate::host::Host;
-use crate::links::{End, Links};
+use crate::links::{Endpoint, Links};
 use crate::ports::{RESERVED_PORTS, reserve_ports};
 use crate::redis::{Redis, Reply};
 use rustix::process::{Pid, Signal, kill_process};
@@ -36,8 +36,8 @@ impl Address {
         self.host.enter()
     }
 
-    const fn end(&self) -> End<'_> {
-        End {
+    const fn end(&self) -> Endpoint<'_> {
+        Endpoint {
             node: self.node,
             host: &self.host,
             port: self.raft,
@@ -50,15 +50,15 @@ impl Address {
 pub(crate) struct Launch {
     /// A program such as `strace` that starts the node, and the arguments of this program. Empty if the node
     /// starts directly.
-    pub(crate) through: Vec<OsString>,
-    pub(crate) variables: Vec<(&'static str, OsString)>,
+    pub(crate) wrapper: Vec<OsString>,
+    pub(crate) environment: Vec<(&'static str, OsString)>,
 }
 
 struct Running {
     child: Child,
     /// Length in bytes of the file with the node's standard error when this process was started. Everything
     /// after that is from this process.
-    reported: u64,
+    stderr_offset: u64,
 }
 
 /// A cluster whose nodes can be started and killed separately. Dropping the cluster kills all of them.
@@ -160,7 +160,7 @@ impl Cluster {
     }
 
     /// Adds a node to the description, so that it can join the cluster. Returns its number.
-    pub(crate) fn describe_new_node(&mut self) -> io::Result<u32> {
+    pub(crate) fn add_node_to_config(&mut self) -> io::Result<u32> {
         self.add(1)?;
         Ok(*self.addresses.keys().next_back().unwrap_or(&1))
     }
@@ -202,7 +202,7 @@ impl Cluster {
 
     pub(crate) fn start_with(&mut self, node: u32, launch: &Launch) -> io::Result<()> {
         let words = launch
-            .through
+            .wrapper
             .iter()
             .chain([self.program.as_os_str()].map(Into::into).iter())
             .cloned()
@@ -218,27 +218,27 @@ impl Cluster {
             // end them as soon as the thread that starts them ends.
             command.arg("--with-parent");
         }
-        command.envs(launch.variables.iter().map(|(name, value)| (name, value)));
+        command.envs(launch.environment.iter().map(|(name, value)| (name, value)));
         let report = OpenOptions::new()
             .create(true)
             .append(true)
-            .open(self.report_path(node))?;
-        let reported = report.metadata()?.len();
+            .open(self.stderr_path(node))?;
+        let stderr_offset = report.metadata()?.len();
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(report);
         let child = host.within(|| command.spawn())?;
-        self.running.insert(node, Running { child, reported });
+        self.running.insert(node, Running { child, stderr_offset });
         Ok(())
     }
 
-    fn report_path(&self, node: u32) -> PathBuf {
+    fn stderr_path(&self, node: u32) -> PathBuf {
         self.directory.join(format!("node-{node}.txt"))
     }
 
     /// Returns what a node has printed to standard error since its last start.
     #[must_use]
     pub fn report(&self, node: u32) -> String {
-        let text = fs::read(self.report_path(node)).unwrap_or_default();
-        let from = self.running.get(&node).map_or(0, |running| running.reported);
+        let text = fs::read(self.stderr_path(node)).unwrap_or_default();
+        let from = self.running.get(&node).map_or(0, |running| running.stderr_offset);
         let from = usize::try_from(from).unwrap_or_default().min(text.len());
         String::from_utf8_lossy(&text[from..]).into_owned()
     }
@@ -284,9 +284,9 @@ impl Cluster {
         self.running.get_mut(&node)?.child.try_wait().ok().flatten()
     }
 
-    /// Waits until a node ends. Returns `None` if it is still running after `limit`.
-    pub(crate) fn wait_for_end(&mut self, node: u32, limit: Duration) -> Option<ExitStatus> {
-        let until = Instant::now() + limit;
+    /// Waits until a node ends. Returns `None` if it is still running after `timeout`.
+    pub(crate) fn wait_for_exit(&mut self, node: u32, timeout: Duration) -> Option<ExitStatus> {
+        let until = Instant::now() + timeout;
         loop {
             let ended = self.ended(node);
             if ended.is_some() || Instant::now() > until {
@@ -308,10 +308,10 @@ impl Cluster {
         self.ask_within(node, line, LIMIT)
     }
 
-    pub(crate) fn ask_within(&self, node: u32, line: &str, limit: Duration) -> Option<Reply> {
+    pub(crate) fn ask_within(&self, node: u32, line: &str, timeout: Duration) -> Option<Reply> {
         let address = self.address(node);
         let words: Vec<_> = line.split(' ').collect();
-        let ask = || Redis::connect(address.redis, limit)?.ask(&words);
+        let ask = || Redis::connect(address.redis, timeout)?.ask(&words);
         address.host.within(ask).ok()
     }
 
@@ -358,7 +358,7 @@ impl Cluster {
     }
 
     /// Sends an operator command, such as a membership change, to a node by HTTP. `body` is a JSON object.
-    pub(crate) fn operate(&self, node: u32, path: &str, body: &str) -> Result<(), String> {
+    pub(crate) fn post_admin_command(&self, node: u32, path: &str, body: &str) -> Result<(), String> {
         let address = self.address(node);
         let url = format!("http://127.0.0.1:{}{path}", address.http);
         let post = || {
@@ -382,10 +382,10 @@ impl Drop for Cluster {
 
 /// Creates an HTTP client that does not follow redirects, and does not treat a response with an error status
 /// as a failure.
-pub(crate) fn agent(limit: Duration) -> ureq::Agent {
+pub(crate) fn agent(timeout: Duration) -> ureq::Agent {
     let config = ureq::Agent::config_builder()
         .http_status_as_error(false)
         .max_redirects(0)
-        .timeout_global(Some(limit));
+        .timeout_global(Some(timeout));
     config.build().new_agent()
 }

@@ -34,7 +34,7 @@ pub(crate) fn content_length(path: &Path) -> io::Result<usize> {
 }
 
 /// Adds what an interrupted write could leave after the end of a log: older records or random bytes.
-pub(crate) fn tear(path: &Path, random: &mut Rng) -> io::Result<()> {
+pub(crate) fn tear_tail(path: &Path, random: &mut Rng) -> io::Result<()> {
     let (bytes, length) = (fs::read(path)?, random.usize(1..2_000));
     let end = content_length(path)?;
     let part: Vec<_> = if random.bool() {
@@ -53,14 +53,14 @@ pub(crate) fn tear(path: &Path, random: &mut Rng) -> io::Result<()> {
 }
 
 /// Inverts a byte. A second call with the same arguments repairs it.
-pub(crate) fn flip(path: &Path, offset: usize) -> io::Result<()> {
+pub(crate) fn flip_byte(path: &Path, offset: usize) -> io::Result<()> {
     let mut bytes = fs::read(path)?;
     bytes[offset] ^= 0xff;
     fs::write(path, bytes)
 }
 
 /// Overwrites some sectors in the unsynced part of a file with zeros, as if a power failure had lost them.
-pub(crate) fn lose(path: &Path, unsynced: &Range<u64>, random: &mut Rng) -> io::Result<()> {
+pub(crate) fn lose_sectors(path: &Path, unsynced: &Range<u64>, random: &mut Rng) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).open(path)?;
     let (all, mut start) = (random.bool(), unsynced.start);
     while start < unsynced.end {

@@ -7,7 +7,7 @@ mod outages;
 
 use crate::cluster::LIMIT;
 use crate::links::Cut;
-use crate::rounds::Rounds;
+use crate::rounds::Harness;
 use clocks::{boot_clock, clock, faketime};
 use disks::{
     damage, failed, full_disk, kill_at_sync, old_copy, power_cut, slow_sync, sync_error, torn_tail, wipe,
@@ -23,7 +23,7 @@ pub struct Fault {
     pub name: &'static str,
     pub help: &'static str,
     pub needs: Needs,
-    pub(crate) cause: fn(&mut Rounds<'_>) -> Result<bool, String>,
+    pub(crate) cause: fn(&mut Harness<'_>) -> Result<bool, String>,
 }
 
 /// What a machine needs, so that a fault can be caused on it.
@@ -88,57 +88,60 @@ impl Needs {
     }
 }
 
-fn kill(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let mut victims = scene.members.clone();
-    scene.random.shuffle(&mut victims);
-    victims.truncate(scene.random.usize(1..scene.members.len()));
-    if let Some(leader) = scene.cluster.leader().filter(|leader| !victims.contains(leader))
-        && scene.random.bool()
+fn kill(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let mut victims = harness.members.clone();
+    harness.random.shuffle(&mut victims);
+    victims.truncate(harness.random.usize(1..harness.members.len()));
+    if let Some(leader) = harness
+        .cluster
+        .leader()
+        .filter(|leader| !victims.contains(leader))
+        && harness.random.bool()
     {
         victims[0] = leader;
     }
-    scene.cluster.kill(&victims);
-    scene.wait(0..1_200);
+    harness.cluster.kill(&victims);
+    harness.wait(0..1_200);
     for node in victims {
-        scene.start(node)?;
+        harness.start(node)?;
     }
     Ok(true)
 }
 
-fn kill_all(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let all = scene.members.clone();
-    scene.cluster.kill(&all);
+fn kill_all(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let all = harness.members.clone();
+    harness.cluster.kill(&all);
     for node in all {
-        scene.start(node)?;
-        scene.wait(0..300);
+        harness.start(node)?;
+        harness.wait(0..300);
     }
     Ok(true)
 }
 
-fn pause(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let leader = scene.cluster.wait_for_leader()?;
-    let victim = if scene.random.u32(..4) > 0 {
+fn pause(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let leader = harness.cluster.wait_for_leader()?;
+    let victim = if harness.random.u32(..4) > 0 {
         leader
     } else {
-        scene.a_member()
+        harness.random_member()
     };
-    scene.cluster.signal(victim, Signal::STOP);
-    scene.wait(300..2_500);
+    harness.cluster.signal(victim, Signal::STOP);
+    harness.wait(300..2_500);
     // The paused node answers these reads after it resumes. If another node was elected leader during the
     // pause, the resumed node must not return outdated values.
-    let reads = scene.read_from(victim);
-    scene.wait(20..200);
-    scene.cluster.signal(victim, Signal::CONT);
+    let reads = harness.read_from(victim);
+    harness.wait(20..200);
+    harness.cluster.signal(victim, Signal::CONT);
     let _ = reads.join();
     Ok(true)
 }
 
 /// Sends an operator command to the leader, and repeats it until it succeeds.
-fn operate(scene: &mut Rounds<'_>, path: &str, body: &str) -> Result<(), String> {
+fn post_admin_command(harness: &mut Harness<'_>, path: &str, body: &str) -> Result<(), String> {
     let until = Instant::now() + LIMIT;
     loop {
-        let leader = scene.cluster.wait_for_leader()?;
-        match scene.cluster.operate(leader, path, body) {
+        let leader = harness.cluster.wait_for_leader()?;
+        match harness.cluster.post_admin_command(leader, path, body) {
             Ok(()) => return Ok(()),
             Err(error) if Instant::now() > until => return Err(format!("{body} failed: {error}")),
             Err(_) => sleep(Duration::from_millis(100)),
@@ -146,83 +149,83 @@ fn operate(scene: &mut Rounds<'_>, path: &str, body: &str) -> Result<(), String>
     }
 }
 
-fn members(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let new = scene.cluster.describe_new_node().map_err(failed)?;
-    scene.start(new)?;
-    let port = scene.cluster.address(new).raft;
-    operate(
-        scene,
+fn members(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let new = harness.cluster.add_node_to_config().map_err(failed)?;
+    harness.start(new)?;
+    let port = harness.cluster.address(new).raft;
+    post_admin_command(
+        harness,
         "/v1/members",
         &format!("{{\"add\":{new},\"address\":\"127.0.0.1:{port}\"}}"),
     )?;
-    if scene.random.u32(..3) == 0 {
-        scene.cluster.kill(&[new]);
-        scene.start(new)?;
+    if harness.random.u32(..3) == 0 {
+        harness.cluster.kill(&[new]);
+        harness.start(new)?;
     }
-    operate(scene, "/v1/members", &format!("{{\"promote\":{new}}}"))?;
-    scene.members.push(new);
-    scene.update_clients();
-    scene.wait(0..1_000);
-    let leaves = scene.a_member();
-    operate(scene, "/v1/members", &format!("{{\"remove\":{leaves}}}"))?;
-    scene.members.retain(|node| *node != leaves);
-    scene.update_clients();
-    scene.wait(0..500);
-    scene.cluster.kill(&[leaves]);
+    post_admin_command(harness, "/v1/members", &format!("{{\"promote\":{new}}}"))?;
+    harness.members.push(new);
+    harness.update_clients();
+    harness.wait(0..1_000);
+    let leaving = harness.random_member();
+    post_admin_command(harness, "/v1/members", &format!("{{\"remove\":{leaving}}}"))?;
+    harness.members.retain(|node| *node != leaving);
+    harness.update_clients();
+    harness.wait(0..500);
+    harness.cluster.kill(&[leaving]);
     Ok(true)
 }
 
 /// Selects some members, but not all. The leader is among them in most cases.
-fn some(scene: &mut Rounds<'_>) -> Vec<u32> {
-    let mut members = scene.members.clone();
-    scene.random.shuffle(&mut members);
-    if let Some(leader) = scene.cluster.leader()
-        && scene.random.u32(..3) > 0
+fn random_subset(harness: &mut Harness<'_>) -> Vec<u32> {
+    let mut members = harness.members.clone();
+    harness.random.shuffle(&mut members);
+    if let Some(leader) = harness.cluster.leader()
+        && harness.random.u32(..3) > 0
     {
         members.retain(|node| *node != leader);
         members.insert(0, leader);
     }
-    members.truncate(scene.random.usize(1..members.len()));
+    members.truncate(harness.random.usize(1..members.len()));
     members
 }
 
-fn how_to_cut(scene: &mut Rounds<'_>) -> Cut {
-    if scene.random.bool() {
+fn random_cut_kind(harness: &mut Harness<'_>) -> Cut {
+    if harness.random.bool() {
         Cut::Silent
     } else {
         Cut::Closing
     }
 }
 
-fn cut(scene: &mut Rounds<'_>, sends: bool, receives: bool) {
-    let side = some(scene);
-    let how = how_to_cut(scene);
+fn cut(harness: &mut Harness<'_>, sends: bool, receives: bool) {
+    let side = random_subset(harness);
+    let how = random_cut_kind(harness);
     for inside in &side {
-        for outside in scene.members.iter().filter(|node| !side.contains(node)) {
+        for outside in harness.members.iter().filter(|node| !side.contains(node)) {
             if sends {
-                scene.cluster.links().cut(*inside, *outside, how);
+                harness.cluster.links().cut(*inside, *outside, how);
             }
             if receives {
-                scene.cluster.links().cut(*outside, *inside, how);
+                harness.cluster.links().cut(*outside, *inside, how);
             }
         }
     }
 }
 
-fn partition(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    for _ in 0..scene.random.u32(1..4) {
-        scene.cluster.links().heal();
-        cut(scene, true, true);
-        scene.wait(200..2_500);
+fn partition(harness: &mut Harness<'_>) -> Result<bool, String> {
+    for _ in 0..harness.random.u32(1..4) {
+        harness.cluster.links().heal();
+        cut(harness, true, true);
+        harness.wait(200..2_500);
     }
-    scene.cluster.links().heal();
+    harness.cluster.links().heal();
     Ok(true)
 }
 
-fn one_way(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let sends = scene.random.bool();
-    cut(scene, sends, !sends);
-    scene.wait(300..3_000);
-    scene.cluster.links().heal();
+fn one_way(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let sends = harness.random.bool();
+    cut(harness, sends, !sends);
+    harness.wait(300..3_000);
+    harness.cluster.links().heal();
     Ok(true)
 }

@@ -79,7 +79,7 @@ pub(crate) struct Histories {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Verdicts {
     /// Number of keys with a linearizable history.
-    pub(crate) held: usize,
+    pub(crate) linearizable: usize,
     /// Number of keys whose check took too long.
     pub(crate) undecided: usize,
     /// Keys whose history is not linearizable, each with the history as text.
@@ -132,7 +132,7 @@ impl Histories {
             client,
             node,
             request,
-            text: shown(&ask),
+            text: describe_request(&ask),
         });
         known.history.called(SubmissionId(request), ask);
         Call {
@@ -152,7 +152,7 @@ impl Histories {
         let known = content.keys.entry(call.key).or_default();
         let text = match outcome {
             Outcome::Answered(answer) => {
-                let text = said(&answer);
+                let text = describe_answer(&answer);
                 known.history.returned(SubmissionId(call.request), answer);
                 text
             }
@@ -196,7 +196,7 @@ impl Histories {
         for key in std::mem::take(&mut content.used) {
             let known = &content.keys[&key];
             match check(&known.history, BUDGET) {
-                LinearizabilityOutcome::Held => verdicts.held += 1,
+                LinearizabilityOutcome::Held => verdicts.linearizable += 1,
                 LinearizabilityOutcome::Unknown => verdicts.undecided += 1,
                 LinearizabilityOutcome::Broken { request, .. } => {
                     let text = transcript(&known.lines, request.0);
@@ -240,7 +240,7 @@ pub(crate) fn excerpt(transcript: &str) -> impl Iterator<Item = &str> {
     near.map(|(_, line)| line)
 }
 
-fn shown(ask: &ClientRequest) -> String {
+fn describe_request(ask: &ClientRequest) -> String {
     match ask {
         ClientRequest::Get { .. } => "get".to_owned(),
         ClientRequest::Register => "register".to_owned(),
@@ -253,7 +253,7 @@ fn shown(ask: &ClientRequest) -> String {
     }
 }
 
-fn said(answer: &Answer) -> String {
+fn describe_answer(answer: &Answer) -> String {
     match answer {
         Answer::Value { value, .. } => value.to_string(),
         Answer::Deleted { existed, .. } => format!("deleted, existed: {existed}"),
@@ -285,7 +285,7 @@ mod tests {
         ask(&histories, "set k 2", Some(2));
         ask(&histories, "get k", Some(1));
         let verdicts = histories.judge();
-        assert_eq!((verdicts.held, verdicts.broken.len()), (0, 1));
+        assert_eq!((verdicts.linearizable, verdicts.broken.len()), (0, 1));
         assert!(
             excerpt(&verdicts.broken[0].1).any(|line| line.contains("#3    get")),
             "{}",
@@ -301,7 +301,7 @@ mod tests {
             ask(&histories, "set k 1", Some(1));
             ask(&histories, "set k 2", None);
             ask(&histories, "get k", Some(value));
-            assert_eq!(histories.judge().held, 1);
+            assert_eq!(histories.judge().linearizable, 1);
         }
     }
 

@@ -22,13 +22,13 @@ pub(crate) enum Cut {
 
 /// One end of a link: a node, its network, and the port on which it listens in this network.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct End<'a> {
+pub(crate) struct Endpoint<'a> {
     pub(crate) node: u32,
     pub(crate) host: &'a Arc<Host>,
     pub(crate) port: u16,
 }
 
-impl End<'_> {
+impl Endpoint<'_> {
     const fn address(self) -> SocketAddrV4 {
         SocketAddrV4::new(Ipv4Addr::LOCALHOST, self.port)
     }
@@ -65,19 +65,19 @@ impl Links {
 
     /// Connects two nodes. In the network of each node, this process listens on the port of the other node,
     /// and passes the data on.
-    pub(crate) fn join(&self, one: End<'_>, other: End<'_>) -> io::Result<()> {
+    pub(crate) fn join(&self, one: Endpoint<'_>, other: Endpoint<'_>) -> io::Result<()> {
         for (from, to) in [(one, other), (other, one)] {
             let listener = from.host.within(|| TcpListener::bind(to.address()))?;
             let (links, pair) = (self.clone(), (from.node, to.node));
             let (host, address) = (Arc::clone(to.host), to.address());
             thread::spawn(move || {
-                for caller in listener.incoming().flatten() {
+                for downstream in listener.incoming().flatten() {
                     let (links, host) = (links.clone(), Arc::clone(&host));
                     thread::spawn(move || {
                         if links.wait(pair.0, pair.1)
-                            && let Ok(called) = host.within(|| TcpStream::connect(address))
+                            && let Ok(upstream) = host.within(|| TcpStream::connect(address))
                         {
-                            let _ = links.connect(&caller, &called, pair);
+                            let _ = links.connect(&downstream, &upstream, pair);
                         }
                     });
                 }
@@ -93,13 +93,13 @@ impl Links {
         ] {
             let sockets = [sockets[0].try_clone()?, sockets[1].try_clone()?];
             let (links, pair, address) = (self.clone(), (from.node, to.node), to.address());
-            thread::spawn(move || links.pass_datagrams(&sockets, pair, address));
+            thread::spawn(move || links.forward_datagrams(&sockets, pair, address));
         }
         Ok(())
     }
 
     /// Passes datagrams on, but loses, duplicates or delays some of them at random, as a real network does.
-    fn pass_datagrams(&self, [from, to]: &[UdpSocket; 2], pair: (u32, u32), address: SocketAddrV4) {
+    fn forward_datagrams(&self, [from, to]: &[UdpSocket; 2], pair: (u32, u32), address: SocketAddrV4) {
         let (mut buffer, mut late) = (vec![0; 64 << 10], None);
         loop {
             let Ok(length) = from.recv(&mut buffer) else {
@@ -135,13 +135,13 @@ impl Links {
         caller.set_nodelay(true)?;
         called.set_nodelay(true)?;
         thread::scope(|scope| {
-            scope.spawn(|| self.pass_on(called, caller, (pair.1, pair.0)));
-            self.pass_on(caller, called, pair);
+            scope.spawn(|| self.forward_stream(called, caller, (pair.1, pair.0)));
+            self.forward_stream(caller, called, pair);
         });
         Ok(())
     }
 
-    fn pass_on(&self, mut from: &TcpStream, mut to: &TcpStream, pair: (u32, u32)) {
+    fn forward_stream(&self, mut from: &TcpStream, mut to: &TcpStream, pair: (u32, u32)) {
         let mut buffer = vec![0; 64 << 10];
         while let Ok(length @ 1..) = from.read(&mut buffer) {
             if !self.wait(pair.0, pair.1) || to.write_all(&buffer[..length]).is_err() {

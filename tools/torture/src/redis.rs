@@ -21,15 +21,15 @@ pub enum Reply {
 }
 
 impl Redis {
-    /// Connects to a port of this machine. `limit` is the maximum time to connect, and to wait for an answer.
+    /// Connects to a port of this machine. `timeout` is the maximum time to connect, and to wait for an answer.
     ///
     /// # Errors
     /// No program listens on the port.
-    pub fn connect(port: u16, limit: Duration) -> io::Result<Self> {
-        let stream = TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, port).into(), limit)?;
+    pub fn connect(port: u16, timeout: Duration) -> io::Result<Self> {
+        let stream = TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, port).into(), timeout)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(limit))?;
-        stream.set_write_timeout(Some(limit))?;
+        stream.set_read_timeout(Some(timeout))?;
+        stream.set_write_timeout(Some(timeout))?;
         Ok(Self(BufReader::new(stream)))
     }
 

@@ -13,7 +13,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// Number of writes that must succeed after each round of faults. If they do not, the run fails.
-const WRITES_AFTER: u64 = 50;
+const WRITES_AFTER_ROUND: u64 = 50;
 /// Maximum number of keys from earlier rounds that are read again after each round.
 const OLD_KEYS: usize = 20;
 pub const TRANSPORTS: [&str; 4] = ["tcp", "udp", "grpc", "zeromq"];
@@ -58,7 +58,7 @@ pub struct Report {
     /// Number of requests with an unknown outcome.
     pub unknown: u64,
     /// Number of checked histories that are linearizable.
-    pub held: usize,
+    pub linearizable: usize,
     /// Number of histories whose check took too long.
     pub undecided: usize,
     /// The first failure, which ended the run.
@@ -66,7 +66,7 @@ pub struct Report {
 }
 
 /// A cluster with its clients.
-pub(crate) struct Rounds<'a> {
+pub(crate) struct Harness<'a> {
     pub(crate) cluster: Cluster,
     /// The nodes that belong to the cluster.
     pub(crate) members: Vec<u32>,
@@ -77,18 +77,18 @@ pub(crate) struct Rounds<'a> {
     stop: &'a AtomicBool,
 }
 
-/// Runs rounds until the time is over, a check fails, or `stop` is set. `say` receives a line for each round.
+/// Runs rounds until the time is over, a check fails, or `stop` is set. `print` receives a line for each round.
 ///
 /// # Errors
 /// The cluster could not be started.
-pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<Report, String> {
+pub fn run(plan: &Plan, stop: &AtomicBool, print: &mut dyn FnMut(&str)) -> Result<Report, String> {
     let failed = |error: std::io::Error| format!("cannot use {}: {error}", plan.directory.display());
-    let begun = Instant::now();
+    let run_start = Instant::now();
     let mut random = Rng::with_seed(plan.seed);
     let nodes = if random.u32(..4) == 0 { 5 } else { 3 };
     let transport = TRANSPORTS[random.usize(..TRANSPORTS.len())];
     let transport = plan.transport.as_deref().unwrap_or(transport);
-    say(&format!("{nodes} nodes, {transport}"));
+    print(&format!("{nodes} nodes, {transport}"));
     let settings = format!("transport = \"{transport}\"\n");
     let mut cluster =
         Cluster::with(&plan.program, &plan.directory, nodes, &settings, plan.separate).map_err(failed)?;
@@ -97,7 +97,7 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
     }
     cluster.wait_for_leader()?;
     let load = Load::start(Nodes::default(), CLIENTS, random.u64(..));
-    let mut scene = Rounds {
+    let mut harness = Harness {
         cluster,
         members: (1..=nodes).collect(),
         reader: Client::new(load.shared.clone(), 0, random.u64(..)),
@@ -106,30 +106,30 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
         traces: 0,
         stop,
     };
-    scene.update_clients();
+    harness.update_clients();
     let mut report = Report::default();
-    while begun.elapsed() < plan.length && !stop.load(Ordering::Relaxed) && report.failure.is_none() {
+    while run_start.elapsed() < plan.length && !stop.load(Ordering::Relaxed) && report.failure.is_none() {
         // In a third of the rounds, a second fault happens before the cluster has recovered from the first
         // one.
-        let count = if scene.random.u32(..3) == 0 { 2 } else { 1 };
+        let count = if harness.random.u32(..3) == 0 { 2 } else { 1 };
         let faults: Vec<_> = (0..count)
-            .filter_map(|_| scene.random.choice(&plan.faults).copied())
+            .filter_map(|_| harness.random.choice(&plan.faults).copied())
             .collect();
-        let (started, before) = (Instant::now(), scene.counts());
-        let result = scene.round(&faults, &mut report);
+        let (started, before) = (Instant::now(), harness.counts());
+        let result = harness.round(&faults, &mut report);
         if stop.load(Ordering::Relaxed) {
             break;
         }
-        let after = scene.counts();
+        let after = harness.counts();
         let outcome = match &result {
             Ok(happened) if happened.contains(&false) => "did not happen",
             Ok(_) => "held",
             Err(_) => "FAILED",
         };
         let names: Vec<_> = faults.iter().map(|fault| fault.name).collect();
-        say(&format!(
+        print(&format!(
             "{:>8.1} s  {:<28} {outcome:<15} {} answered in {:.1} s",
-            scene.load.shared.histories.started().elapsed().as_secs_f64(),
+            harness.load.shared.histories.started().elapsed().as_secs_f64(),
             names.join(", "),
             after[0] - before[0],
             started.elapsed().as_secs_f64(),
@@ -148,14 +148,14 @@ pub fn run(plan: &Plan, stop: &AtomicBool, say: &mut dyn FnMut(&str)) -> Result<
             *count += after - before;
         }
     }
-    drop(scene);
+    drop(harness);
     if report.failure.is_none() {
         std::fs::remove_dir_all(&plan.directory).map_err(failed)?;
     }
     Ok(report)
 }
 
-impl Rounds<'_> {
+impl Harness<'_> {
     /// Numbers of answered, refused and unknown requests.
     fn counts(&self) -> [u64; 3] {
         let counts = &self.load.shared.counts;
@@ -193,7 +193,7 @@ impl Rounds<'_> {
         self.check_recovery()?;
         self.read_back();
         let verdicts = self.load.shared.histories.judge();
-        report.held += verdicts.held;
+        report.linearizable += verdicts.linearizable;
         report.undecided += verdicts.undecided;
         if verdicts.broken.is_empty() {
             return Ok(happened);
@@ -222,13 +222,13 @@ impl Rounds<'_> {
     pub(crate) fn wait_until(
         &mut self,
         what: &str,
-        limit: Duration,
+        timeout: Duration,
         mut holds: impl FnMut(&mut Self) -> bool,
     ) -> Result<(), String> {
-        let until = Instant::now() + limit;
+        let until = Instant::now() + timeout;
         while !holds(self) {
             if Instant::now() > until || self.stop.load(Ordering::Relaxed) {
-                return Err(format!("{what} within {limit:?}:\n{}", self.cluster.reports()));
+                return Err(format!("{what} within {timeout:?}:\n{}", self.cluster.reports()));
             }
             sleep(CHECK_EVERY);
         }
@@ -238,30 +238,30 @@ impl Rounds<'_> {
     /// Checks that every member runs and catches up, and that clients can write.
     fn check_recovery(&mut self) -> Result<(), String> {
         for node in self.members.clone() {
-            self.check_runs(node)?;
+            self.check_running(node)?;
         }
         let before = self.written();
-        self.wait_until("the clients could not write", LIMIT, |scene| {
-            scene.written() >= before + WRITES_AFTER
+        self.wait_until("the clients could not write", LIMIT, |harness| {
+            harness.written() >= before + WRITES_AFTER_ROUND
         })?;
-        let index = |scene: &Self, node: u32, name: &str| {
-            let text = scene.cluster.info(node, name)?;
+        let index = |harness: &Self, node: u32, name: &str| {
+            let text = harness.cluster.info(node, name)?;
             text.parse::<u64>().ok()
         };
         let leader = self.cluster.wait_for_leader()?;
         let committed = index(self, leader, "commit_index").unwrap_or_default();
         for node in self.members.clone() {
             let what = format!("node {node} did not catch up to entry {committed}");
-            self.wait_until(&what, LIMIT, |scene| {
-                index(scene, node, "applied_index").is_some_and(|applied| applied >= committed)
+            self.wait_until(&what, LIMIT, |harness| {
+                index(harness, node, "applied_index").is_some_and(|applied| applied >= committed)
             })?;
-            self.check_runs(node)?;
+            self.check_running(node)?;
         }
         Ok(())
     }
 
     /// Checks that a node has neither ended nor panicked.
-    pub(crate) fn check_runs(&mut self, node: u32) -> Result<(), String> {
+    pub(crate) fn check_running(&mut self, node: u32) -> Result<(), String> {
         let ended = self.cluster.ended(node);
         let report = self.cluster.report(node);
         if let Some(status) = ended {
@@ -301,7 +301,7 @@ impl Rounds<'_> {
         })
     }
 
-    pub(crate) fn a_member(&mut self) -> u32 {
+    pub(crate) fn random_member(&mut self) -> u32 {
         self.random.choice(&self.members).copied().unwrap_or(1)
     }
 
@@ -322,7 +322,7 @@ impl Rounds<'_> {
 
     /// Returns options that start a node under `strace`, and the common beginning of the trace files' paths.
     /// strace injects `change`, such as `fsync:error=EIO:when=2`, into the node's system calls.
-    pub(crate) fn through_strace(&mut self, change: &str) -> (Launch, PathBuf) {
+    pub(crate) fn under_strace(&mut self, change: &str) -> (Launch, PathBuf) {
         self.traces += 1;
         let trace = self.cluster.directory().join(format!("trace-{}", self.traces));
         let mut words = vec!["strace", "-D", "-ff", "-y", "-ttt", "-s", "0"];
@@ -333,9 +333,9 @@ impl Rounds<'_> {
         }
         let (calls, change) = ("trace=write,lseek,fdatasync,fsync", format!("inject={change}"));
         words.extend(["-e", calls, "-e", &change, "-o"]);
-        let mut through: Vec<_> = words.into_iter().map(Into::into).collect();
-        through.push(trace.as_os_str().to_owned());
-        let variables = Vec::new();
-        (Launch { through, variables }, trace)
+        let mut wrapper: Vec<_> = words.into_iter().map(Into::into).collect();
+        wrapper.push(trace.as_os_str().to_owned());
+        let environment = Vec::new();
+        (Launch { wrapper, environment }, trace)
     }
 }

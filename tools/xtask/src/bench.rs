@@ -92,16 +92,16 @@ pub(crate) fn check_instructions() -> Result<()> {
     println!("\n| instructions | ours | saved | noraft | ratio |\n|---|---:|---:|---:|---:|");
     let mut grown = Vec::new();
     for (workload, instructions) in &ours {
-        let was = saved.get(workload).copied().unwrap_or(0);
+        let baseline = saved.get(workload).copied().unwrap_or(0);
         let peer = peers.get(workload).copied().unwrap_or(0).max(1);
         let hundredths = instructions * 100 / peer;
         println!(
-            "| {workload} | {instructions} | {was} | {peer} | {}.{:02} |",
+            "| {workload} | {instructions} | {baseline} | {peer} | {}.{:02} |",
             hundredths / 100,
             hundredths % 100
         );
-        if is_more(*instructions, was) {
-            grown.push(format!("{workload} needs {instructions} instead of {was}"));
+        if is_regression(*instructions, baseline) {
+            grown.push(format!("{workload} needs {instructions} instead of {baseline}"));
         }
     }
     ensure!(
@@ -113,7 +113,7 @@ pub(crate) fn check_instructions() -> Result<()> {
     Ok(())
 }
 
-fn is_more(instructions: u64, saved: u64) -> bool {
+fn is_regression(instructions: u64, saved: u64) -> bool {
     instructions * 1_000 > saved * (1_000 + SLACK_PER_MILLE)
 }
 
@@ -121,20 +121,20 @@ fn read(text: &str) -> Result<Instructions> {
     let lines = text
         .lines()
         .filter(|line| !line.starts_with('#') && !line.trim().is_empty());
-    let figure = |line: &str| {
+    let parse_line = |line: &str| {
         let (workload, instructions) = line.split_once(' ')?;
         Some((workload.to_owned(), instructions.trim().parse().ok()?))
     };
     lines
         .map(|line| {
-            figure(line).with_context(|| format!("`{line}` in {SAVED} is not a workload with a number"))
+            parse_line(line).with_context(|| format!("`{line}` in {SAVED} is not a workload with a number"))
         })
         .collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{is_more, number_after, read};
+    use super::{is_regression, number_after, read};
 
     #[test]
     fn saved_instruction_counts_are_read() {
@@ -145,15 +145,15 @@ mod tests {
 
     #[test]
     fn instruction_count_may_grow_by_at_most_three_percent() {
-        assert!(!is_more(10_300, 10_000));
-        assert!(is_more(10_301, 10_000));
-        assert!(is_more(1, 0));
+        assert!(!is_regression(10_300, 10_000));
+        assert!(is_regression(10_301, 10_000));
+        assert!(is_regression(1, 0));
     }
 
     #[test]
     fn instruction_count_is_found_in_the_output_of_callgrind() {
-        let said = "units 1000\n==7== Events    : Ir\n==7== Collected : 28123456\n";
-        assert_eq!(number_after(said, "Collected : "), Some(28_123_456));
-        assert_eq!(number_after(said, "units "), Some(1_000));
+        let output = "units 1000\n==7== Events    : Ir\n==7== Collected : 28123456\n";
+        assert_eq!(number_after(output, "Collected : "), Some(28_123_456));
+        assert_eq!(number_after(output, "units "), Some(1_000));
     }
 }

@@ -41,16 +41,19 @@ fn task(name: &str, id: u32, submission: [u32; 3], shards: Option<u32>) -> std::
     bash.output()
 }
 
-fn said(output: &Output) -> String {
+fn stdout(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 #[test]
 fn slurm_array_task_runs_its_shard_on_all_its_cores() -> std::io::Result<()> {
-    let said = said(&task("whole", 5, [64, 0, 63], None)?);
-    assert!(said.contains("--shard 5/64 "), "{said}");
+    let stdout = stdout(&task("whole", 5, [64, 0, 63], None)?);
+    assert!(stdout.contains("--shard 5/64 "), "{stdout}");
     // Since Slurm 22.05, srun does not inherit --cpus-per-task from its job.
-    assert!(said.starts_with("--cpus-per-task=2 raftarium simulate"), "{said}");
+    assert!(
+        stdout.starts_with("--cpus-per-task=2 raftarium simulate"),
+        "{stdout}"
+    );
     Ok(())
 }
 
@@ -58,11 +61,11 @@ fn slurm_array_task_runs_its_shard_on_all_its_cores() -> std::io::Result<()> {
 fn resubmitted_slurm_task_runs_the_same_shard() -> std::io::Result<()> {
     // `sbatch --array=5` submits one task again. Slurm then reports 1 task instead of 64, so the user must
     // set SHARDS to 64. Without SHARDS, the script fails.
-    let again = said(&task("again", 5, [1, 5, 5], Some(64))?);
+    let again = stdout(&task("again", 5, [1, 5, 5], Some(64))?);
     assert!(again.contains("--shard 5/64 "), "{again}");
     for (id, submission) in [(5, [1, 5, 5]), (0, [1, 0, 0]), (3, [2, 3, 17])] {
         let output = task("some", id, submission, None)?;
-        assert_eq!(output.status.code(), Some(2), "{id}: {}", said(&output));
+        assert_eq!(output.status.code(), Some(2), "{id}: {}", stdout(&output));
     }
     Ok(())
 }

@@ -7,7 +7,7 @@ use anyhow::{Result, ensure};
 use crate::page::{self, page_build};
 use crate::shell::{cmd, root, sh, target};
 use crate::tools::{self, WASM};
-use crate::visit::Visit;
+use crate::visit::BrowserSession;
 use crate::{package, preview};
 
 pub(crate) fn run(address: Option<&str>) -> Result<()> {
@@ -41,7 +41,7 @@ pub(crate) fn build(address: Option<String>) -> Result<()> {
     page::install_tools()?;
     tools::npm_packages()?;
     let (built, dist) = (page::trunk_output(), root().join("dist"));
-    let visit = Visit::of(&dist, tools::system::browser()?)?;
+    let session = BrowserSession::of(&dist, tools::system::browser()?)?;
     let trunk = page::trunk("build", &built).args(["--release", "--quiet"]);
     trunk
         .envs(page::without_local_paths()?)
@@ -56,7 +56,7 @@ pub(crate) fn build(address: Option<String>) -> Result<()> {
         target().join("parts-of-functions"),
     );
     page_build("mark").args([&built, &recorder]).run()?;
-    let split = || visit.with(cmd!("node tests/e2e/split.mjs"));
+    let split = || session.with(cmd!("node tests/e2e/split.mjs"));
     split()
         .env("RAFTARIUM_MARKED", recorder)
         .env("RAFTARIUM_PARTS", &parts)

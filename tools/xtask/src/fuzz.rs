@@ -32,7 +32,7 @@ pub(crate) fn run(flags: Fuzz) -> Result<()> {
     } else {
         flags.target
     } {
-        findings.extend(feed(&directory, &target, flags.seconds.unwrap_or(60))?);
+        findings.extend(run_target(&directory, &target, flags.seconds.unwrap_or(60))?);
     }
     ensure!(
         findings.is_empty(),
@@ -61,7 +61,7 @@ fn build() -> Result<PathBuf> {
 
 /// Runs one target, and prints its statistics. Returns the file with the input that made the target fail, if
 /// there is one. An input also fails if it needs over 20 s or 1 GiB.
-fn feed(directory: &Path, target: &str, seconds: u64) -> Result<Option<String>> {
+fn run_target(directory: &Path, target: &str, seconds: u64) -> Result<Option<String>> {
     let corpus = sh().create_dir(shell::target().join("fuzz-corpus").join(target))?;
     let saved = sh().create_dir(format!("tools/fuzz/regressions/{target}"))?;
     let (program, seconds) = (directory.join(target), seconds.to_string());
@@ -75,7 +75,7 @@ fn feed(directory: &Path, target: &str, seconds: u64) -> Result<Option<String>> 
     println!(
         "| {target} | {} | {} | {} | {} |",
         statistics.executions,
-        statistics.a_second,
+        statistics.per_second,
         statistics.paths,
         finding.as_deref().unwrap_or("none")
     );
@@ -86,7 +86,7 @@ fn feed(directory: &Path, target: &str, seconds: u64) -> Result<Option<String>> 
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Statistics {
     executions: u64,
-    a_second: u64,
+    per_second: u64,
     /// Number of code locations that were reached.
     paths: u64,
     /// The file with the input that made the target fail.
@@ -107,7 +107,7 @@ impl Statistics {
         };
         Self {
             executions: number("stat::number_of_executed_units:"),
-            a_second: number("stat::average_exec_per_sec:"),
+            per_second: number("stat::average_exec_per_sec:"),
             paths: number(" cov: "),
             finding: after("Test unit written to "),
         }
@@ -125,7 +125,7 @@ mod tests {
                     stat::number_of_executed_units: 70000\nstat::average_exec_per_sec:     9000\n";
         let statistics = Statistics {
             executions: 70_000,
-            a_second: 9_000,
+            per_second: 9_000,
             paths: 412,
             finding: Some("/kept/link/crash-00".into()),
         };

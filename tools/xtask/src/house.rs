@@ -43,8 +43,8 @@ impl Source {
 
 /// Returns the source files at or below `name`.
 fn sources(name: &str) -> Vec<Source> {
-    let (_, ending) = name.rsplit_once('.').unwrap_or_default();
-    if ["rs", "css", "js", "ts", "mjs", "html"].contains(&ending) {
+    let (_, extension) = name.rsplit_once('.').unwrap_or_default();
+    if ["rs", "css", "js", "ts", "mjs", "html"].contains(&extension) {
         return vec![Source::new(name, &sh().read_file(name).unwrap())];
     }
     let paths = sh().read_dir(name).unwrap_or_default();
@@ -65,8 +65,10 @@ fn assert_clean(lint: impl Fn(&Source) -> Vec<String>) {
 }
 
 fn missing_purpose(source: &Source) -> Vec<String> {
-    let is_silent = source.is_rust() && !source.text.starts_with("//!");
-    Vec::from_iter(is_silent.then(|| source.finding(0, "begin with `//!`, and say what the file is for")))
+    let lacks_module_doc = source.is_rust() && !source.text.starts_with("//!");
+    Vec::from_iter(
+        lacks_module_doc.then(|| source.finding(0, "begin with `//!`, and say what the file is for")),
+    )
 }
 
 #[test]

@@ -26,7 +26,7 @@ pub(crate) fn check(only: &[String]) -> Result<()> {
     let mistakes = read_all(&core)?;
     check_table(&core, &mistakes)
         .context("the table of known mistakes in the core's tests/core/main.rs is wrong")?;
-    let copy = Copy::make(&core)?;
+    let copy = CoreCopy::make(&core)?;
     let chosen: Vec<_> = mistakes
         .iter()
         .filter(|mistake| only.is_empty() || only.iter().any(|word| mistake.name.starts_with(word.as_str())))
@@ -114,13 +114,13 @@ fn check_table(core: &Path, mistakes: &[Mistake]) -> Result<()> {
 }
 
 /// A copy of the core, in a workspace without the other crates.
-struct Copy {
+struct CoreCopy {
     directory: PathBuf,
     /// Prevents other runs from using the directory.
     _lock: fs::File,
 }
 
-impl Copy {
+impl CoreCopy {
     fn make(core: &Path) -> Result<Self> {
         let directory = target().join("mistakes");
         let _lock = lock(&directory)?;
@@ -128,15 +128,17 @@ impl Copy {
         sh().remove_path(&copy)?;
         copy_all(core, &copy)?;
         let text = sh().read_file("Cargo.toml")?;
-        let alone = text.lines().map(|line| {
+        let manifest_lines = text.lines().map(|line| {
             if line.starts_with("members") {
                 "members = [\"crates/raftarium-core\"]"
             } else {
                 line
             }
         });
-        let alone: Vec<_> = alone.filter(|line| !line.starts_with("exclude")).collect();
-        sh().write_file(directory.join("Cargo.toml"), alone.join("\n"))?;
+        let manifest_lines: Vec<_> = manifest_lines
+            .filter(|line| !line.starts_with("exclude"))
+            .collect();
+        sh().write_file(directory.join("Cargo.toml"), manifest_lines.join("\n"))?;
         sh().copy_file("Cargo.lock", &directory)?;
         Ok(Self { directory, _lock })
     }
@@ -163,8 +165,8 @@ impl Copy {
         })
     }
 
-    /// Builds the copy with a mistake, calls `act`, and removes the mistake.
-    fn with<T>(&self, mistake: &Mistake, act: impl FnOnce(&Built) -> Result<T>) -> Result<T> {
+    /// Builds the copy with a mistake, calls `callback`, and removes the mistake.
+    fn with<T>(&self, mistake: &Mistake, callback: impl FnOnce(&Built) -> Result<T>) -> Result<T> {
         let mut before = Vec::new();
         let made = mistake.changes.iter().try_for_each(|change| {
             let path = self.directory.join("crates/raftarium-core").join(&change.file);
@@ -173,7 +175,9 @@ impl Copy {
             before.push((path.clone(), text));
             anyhow::Ok(sh().write_file(&path, changed)?)
         });
-        let result = made.and_then(|()| self.build()).and_then(|built| act(&built));
+        let result = made
+            .and_then(|()| self.build())
+            .and_then(|built| callback(&built));
         for (path, text) in before.into_iter().rev() {
             sh().write_file(path, text)?;
         }
@@ -208,8 +212,8 @@ fn copy_all(from: &Path, to: &Path) -> Result<()> {
 fn make(mistake: &Mistake, change: &Change, text: &str) -> Result<String> {
     let lines: Vec<&str> = text.lines().collect();
     let fits = |start: &usize| {
-        let there = lines[*start..].iter().map(|line| line.trim());
-        there
+        let candidate = lines[*start..].iter().map(|line| line.trim());
+        candidate
             .take(change.old.len())
             .eq(change.old.iter().map(|line| line.trim()))
     };

@@ -5,21 +5,23 @@ use anyhow::{Result, ensure};
 
 use crate::shell::{cmd, root};
 use crate::tools::system;
-use crate::visit::Visit;
+use crate::visit::BrowserSession;
 
 /// The file name of the picture in `web` and in the published page.
 const NAME: &str = "preview.png";
 const ANIMATION: &str = "docs/page.gif";
 
 pub(crate) fn run() -> Result<()> {
-    let visit = Visit::of_published()?;
+    let session = BrowserSession::of_published()?;
     system::programs(&[("ffmpeg", "ffmpeg")])?;
-    let picture = visit.with(cmd!("node tests/e2e/preview.mjs"));
+    let picture = session.with(cmd!("node tests/e2e/preview.mjs"));
     picture
         .env("RAFTARIUM_PREVIEW", root().join("web").join(NAME))
         .run()?;
-    let film = visit.with(cmd!("node tests/e2e/animation.mjs"));
-    film.env("RAFTARIUM_ANIMATION", root().join(ANIMATION)).run()?;
+    let animation = session.with(cmd!("node tests/e2e/animation.mjs"));
+    animation
+        .env("RAFTARIUM_ANIMATION", root().join(ANIMATION))
+        .run()?;
     println!("The picture is in web/{NAME}, the animation in {ANIMATION}.");
     Ok(())
 }

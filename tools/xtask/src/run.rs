@@ -33,5 +33,5 @@ pub(crate) fn run(flags: &Run) -> Result<()> {
     println!("Building the page. It will be at http://127.0.0.1:{port}/ and reload after each edit.");
     // This leaves the published page in `dist/` alone.
     let trunk = page::trunk("serve", &shell::target().join("site")).args(["--port", &port.to_string()]);
-    shell::hand_over(trunk.args(flags.release.then_some("--release")))
+    shell::exec_command(trunk.args(flags.release.then_some("--release")))
 }

@@ -68,7 +68,7 @@ impl Site {
             .strip_prefix(&self.base)
             .and_then(decode)
             .map(|name| name + index);
-        match name.and_then(|name| Some(((self.read)(&name)?, kind_of(&name)))) {
+        match name.and_then(|name| Some(((self.read)(&name)?, content_type(&name)))) {
             Some((content, kind)) => ("200 OK", format!("Content-Type: {kind}"), content),
             None => (
                 "404 Not Found",
@@ -78,7 +78,7 @@ impl Site {
         }
     }
 
-    fn talk(&self, mut stream: &TcpStream) -> io::Result<()> {
+    fn handle_connection(&self, mut stream: &TcpStream) -> io::Result<()> {
         stream.set_read_timeout(Some(Duration::from_secs(10)))?;
         // Bytes, because a cookie of another server on this machine may not be UTF-8.
         let mut lines = BufReader::new(stream.take(64 * 1024)).split(b'\n');
@@ -105,7 +105,7 @@ impl Site {
         thread::scope(|scope| {
             for stream in listener.incoming().flatten() {
                 // Ignores errors, because browsers close some connections early.
-                scope.spawn(move || self.talk(&stream).ok());
+                scope.spawn(move || self.handle_connection(&stream).ok());
             }
         });
     }
@@ -122,7 +122,7 @@ impl Site {
 const TEXT: &str = "text/plain; charset=utf-8";
 
 /// Browsers can compile a program during its download only if its type is `application/wasm`.
-fn kind_of(name: &str) -> &'static str {
+fn content_type(name: &str) -> &'static str {
     match name.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",
         Some("js" | "mjs") => "text/javascript; charset=utf-8",
@@ -247,13 +247,13 @@ mod tests {
     #[test]
     fn invalid_percent_encoding_in_a_path_is_rejected() {
         assert_eq!(decode("a%20b").as_deref(), Some("a b"));
-        for odd in ["%", "%2", "%zz", "%ff", "%00"] {
-            assert_eq!(decode(odd), None, "{odd}");
+        for invalid in ["%", "%2", "%zz", "%ff", "%00"] {
+            assert_eq!(decode(invalid), None, "{invalid}");
         }
     }
 
     #[test]
     fn wasm_files_are_served_with_their_content_type() {
-        assert_eq!(kind_of("a_bg.wasm"), "application/wasm");
+        assert_eq!(content_type("a_bg.wasm"), "application/wasm");
     }
 }

@@ -18,11 +18,15 @@ pub(crate) use cmd;
 /// Returns the root of the checkout.
 pub(crate) fn root() -> PathBuf {
     // `cargo run` sets the variable, which stays right if the checkout has moved since the build.
-    let here = env::var_os("CARGO_MANIFEST_DIR")
+    let manifest_directory = env::var_os("CARGO_MANIFEST_DIR")
         .map(PathBuf::from)
         .filter(|path| path.ends_with("tools/xtask"))
         .unwrap_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")));
-    here.ancestors().nth(2).unwrap_or(Path::new(".")).to_path_buf()
+    manifest_directory
+        .ancestors()
+        .nth(2)
+        .unwrap_or(Path::new("."))
+        .to_path_buf()
 }
 
 /// Returns the directory for build output. Ignores Cargo's configuration files.
@@ -75,7 +79,7 @@ pub(crate) fn at_low_priority(command: &Command) -> Command {
 }
 
 /// Replaces this process with the command where the system can, so that a signal to us ends the command.
-pub(crate) fn hand_over(command: Cmd) -> Result<()> {
+pub(crate) fn exec_command(command: Cmd) -> Result<()> {
     let line = command.to_string();
     let mut command = Command::from(command);
     #[cfg(unix)]

@@ -74,9 +74,9 @@ fn run_stages(stages: &[Stage]) -> Result<()> {
     let started = Instant::now();
     for (name, work, what) in stages {
         println!("\n=== {name}: {what}");
-        let (begun, result) = (Instant::now(), work());
+        let (stage_start, result) = (Instant::now(), work());
         let verdict = if result.is_ok() { "passed" } else { "FAILED" };
-        table += &format!("{name:<13}{:>5} s  {verdict}\n", begun.elapsed().as_secs());
+        table += &format!("{name:<13}{:>5} s  {verdict}\n", stage_start.elapsed().as_secs());
         if let Err(error) = result {
             let error = format!("{error:#}");
             eprintln!("{error}");
@@ -108,7 +108,7 @@ fn names_failed_test(line: &str) -> bool {
         || (line.starts_with("test ") && line.contains(" ... FAIL"))
 }
 
-fn check_that(command: impl Into<Command>) -> Result<()> {
+fn run_checked(command: impl Into<Command>) -> Result<()> {
     output_of(command).map(drop)
 }
 
@@ -142,12 +142,12 @@ fn output_of(command: impl Into<Command>) -> Result<Vec<String>> {
 fn excerpt(output: &[String]) -> String {
     let is_error =
         |line: &String| line.contains("panicked at") || line.trim_start().to_lowercase().starts_with("error");
-    let matters = |index: &usize| {
+    let is_relevant = |index: &usize| {
         let in_error = output[index.saturating_sub(4)..=*index].iter().any(is_error);
         in_error || names_failed_test(&output[*index]) || index + 10 >= output.len()
     };
     let lines = (0..output.len())
-        .filter(matters)
+        .filter(is_relevant)
         .map(|index| output[index].chars().take(300).chain(['\n']));
     lines.flatten().collect()
 }
@@ -209,7 +209,7 @@ mod tests {
             failed.join("\n"),
             "more\n".repeat(100)
         );
-        let error = check_that(cmd!("sh -c 'echo \"$TEXT\" >&2; exit 1'").env("TEXT", text))
+        let error = run_checked(cmd!("sh -c 'echo \"$TEXT\" >&2; exit 1'").env("TEXT", text))
             .unwrap_err()
             .to_string();
         assert_eq!(

@@ -11,13 +11,13 @@ use crate::serve::Site;
 use crate::shell::{cmd, root};
 use crate::tools::{self, system};
 
-pub(crate) struct Visit {
+pub(crate) struct BrowserSession {
     directory: PathBuf,
     url: String,
     browser: PathBuf,
 }
 
-impl Visit {
+impl BrowserSession {
     /// Serves the page in `dist/`, for Chromium.
     pub(crate) fn of_published() -> Result<Self> {
         Self::of(&dist::published()?, system::browser()?)
@@ -58,11 +58,11 @@ impl Visit {
 
 /// `cargo xtask measure-page`.
 pub(crate) fn measure() -> Result<()> {
-    let visit = Visit::of_published()?;
-    let status = visit
+    let session = BrowserSession::of_published()?;
+    let status = session
         .playwright("playwright")
         .env("RAFTARIUM_PART", "measure")
         .status()?;
     ensure!(status.success(), "the page costs more than its limits allow");
-    Ok(visit.with(cmd!("node tests/e2e/page-load.mjs")).run()?)
+    Ok(session.with(cmd!("node tests/e2e/page-load.mjs")).run()?)
 }

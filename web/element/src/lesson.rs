@@ -4,7 +4,7 @@ use raft_lessons::{Caption, Guide, Lesson, LessonLink, Progress, Referee, Verdic
 use raftarium_web::features::embed::lesson::{has_ended, needs_client};
 use raftarium_web::features::tour::texts as words;
 use raftarium_web::i18n::{self, Text, language};
-use raftarium_web::lab::lesson::{OpenLesson, Where, foul};
+use raftarium_web::lab::lesson::{LessonPosition, OpenLesson, foul};
 use raftarium_web::lab::{Lab, tour};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -56,7 +56,7 @@ struct Buttons {
 
 impl LessonState {
     pub(crate) fn of(lab: &Lab) -> Option<Self> {
-        let at = lab.whereabouts()?;
+        let at = lab.lesson_position()?;
         let mut state = match lab.followed()? {
             OpenLesson::Tour { guide, .. } => Self::of_chapter(guide, &at),
             OpenLesson::Challenge { referee, .. } => Self::of_challenge(referee, at.hints),
@@ -66,15 +66,15 @@ impl LessonState {
         Some(state)
     }
 
-    fn of_chapter(guide: &Guide, at: &Where) -> Self {
+    fn of_chapter(guide: &Guide, at: &LessonPosition) -> Self {
         let (question, exercise) = (guide.stop().predict.as_ref(), guide.stop().exercise.as_ref());
         let task = question
             .map(|asked| &asked.question)
             .or(exercise.map(|exercise| &exercise.task));
-        let tries = at.progress == Progress::Tries && !at.showing;
+        let is_exercising = at.progress == Progress::Tries && !at.showing;
         let hint = exercise
             .and_then(|exercise| exercise.hint.as_ref())
-            .filter(|_| tries);
+            .filter(|_| is_exercising);
         let is_done = at.progress == Progress::Done;
         let result = match at.guessed.zip(at.answer) {
             Some((guessed, answer)) if guessed == answer => Some(words::RIGHT),
@@ -82,7 +82,7 @@ impl LessonState {
             None if at.showing => Some(words::SHOWING),
             None => exercise.filter(|_| is_done).map(|_| words::DONE),
         };
-        let next = match (is_done, tries) {
+        let next = match (is_done, is_exercising) {
             (true, _) => words::CONTINUE,
             (false, true) => words::SHOW_ME,
             (false, false) => words::SKIP,
@@ -132,12 +132,12 @@ impl LessonState {
 
 /// Presses the button `back`, `next` or `hint`.
 pub(crate) fn press(button: &str, lab: &mut Lab) {
-    let Some(at) = lab.whereabouts() else { return };
+    let Some(at) = lab.lesson_position() else { return };
     let is_challenge = matches!(lab.followed(), Some(OpenLesson::Challenge { .. }));
     match button {
         "back" if is_challenge => lab.try_again(),
         "back" => lab.go_back(),
-        "next" if at.progress == Progress::Tries && !at.showing => lab.show_how(),
+        "next" if at.progress == Progress::Tries && !at.showing => lab.show_solution(),
         "next" => _ = lab.go_on(),
         "hint" => lab.hint(),
         _ => {}
@@ -165,7 +165,7 @@ pub(crate) fn follow(link: &str, lab: &mut Lab) -> Option<Result<(), String>> {
     }
     let mut parts = fragment.split('/');
     parts.next().filter(|first| *first == "tour")?;
-    tour::keep_built_in();
+    tour::load_built_in();
     let name = parts.next();
     let position = name.map_or(Some((0, 0)), |name| tour::find(name, parts.next()));
     let found = position.and_then(|(number, stop)| Some((OpenLesson::chapter(number)?, number, stop)));

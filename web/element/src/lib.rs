@@ -18,12 +18,12 @@ use raft_sim::{
 };
 use raftarium_web::features::embed::lesson::is_hands_on;
 use raftarium_web::features::runs::start::parse_seed;
-use raftarium_web::i18n::{Language, speak};
+use raftarium_web::i18n::{Language, set_language};
 use raftarium_web::lab::clock::Speed;
-use raftarium_web::lab::{Lab, Selection, Whom};
+use raftarium_web::lab::{Lab, Recipient, Selection};
 use raftarium_web::stage::Stage;
 use raftarium_web::stage::layout::Insets;
-use raftarium_web::stage::pointer::{Target, aimed};
+use raftarium_web::stage::pointer::{Target, hit_test};
 use raftarium_web::stage::scene::{Motion, Scene};
 use raftarium_web::ui::geometry::{Point, Size};
 use serde::Serialize;
@@ -59,7 +59,7 @@ fn to_js(value: &impl Serialize) -> Result<JsValue, JsError> {
 /// Sets the language of all texts, for all clusters: `de` for German, otherwise English.
 #[wasm_bindgen(js_name = speak)]
 pub fn speak_language(language: &str) {
-    speak(if language.starts_with("de") {
+    set_language(if language.starts_with("de") {
         Language::German
     } else {
         Language::English
@@ -297,7 +297,7 @@ impl Cluster {
     pub fn send(&mut self, command: &str, to: Option<String>) -> Result<(), JsError> {
         let node = match to {
             Some(name) => self.named(&name)?,
-            None => self.lab.asked_first(Whom::Leader),
+            None => self.lab.recipient_node(Recipient::Leader),
         };
         self.act(Action::Submit {
             node,
@@ -359,15 +359,19 @@ impl Cluster {
         }
     }
 
-    /// Draws an animation frame. `millis` is the time of the frame, and `still` turns smooth motion off.
+    /// Draws an animation frame. `millis` is the time of the frame, and `reduced_motion` turns smooth motion off.
     /// Returns whether more frames are needed.
-    pub fn frame(&mut self, millis: f64, still: bool) -> bool {
-        let passed = self.last_frame.replace(millis).map_or(0.0, |last| millis - last);
-        self.lab.frame(micros(passed));
+    pub fn frame(&mut self, millis: f64, reduced_motion: bool) -> bool {
+        let elapsed = self.last_frame.replace(millis).map_or(0.0, |last| millis - last);
+        self.lab.frame(micros(elapsed));
         self.lab.follow();
         if let Some(stage) = &mut self.stage {
-            let motion = if still { Motion::Stepped } else { Motion::Smooth };
-            stage.stand_still(still);
+            let motion = if reduced_motion {
+                Motion::Stepped
+            } else {
+                Motion::Smooth
+            };
+            stage.set_reduced_motion(reduced_motion);
             stage.look(self.lab.focus());
             stage.paint(
                 self.lab.cluster(),
@@ -424,7 +428,7 @@ impl Cluster {
         if self.lab.followed().is_some() && !is_hands_on(&self.lab) {
             return Ok(());
         }
-        match Target::of(&aimed(target, Point::new(x, y))) {
+        match Target::of(&hit_test(target, Point::new(x, y))) {
             Target::Selection(Selection::Node(node)) => {
                 let name = letter(node).to_string();
                 match self.lab.cluster().running(node) {
@@ -437,7 +441,7 @@ impl Cluster {
                 self.lab.follow();
                 Ok(())
             }
-            Target::Paper | Target::Selection(_) => Ok(()),
+            Target::Background | Target::Selection(_) => Ok(()),
         }
     }
 }

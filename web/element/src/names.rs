@@ -31,6 +31,6 @@ pub(crate) fn node(name: &str) -> Result<NodeId, JsError> {
 
 /// Parses the letters of several nodes, such as `AB`.
 pub(crate) fn nodes(names: &str) -> Result<Vec<NodeId>, JsError> {
-    let letters = names.chars().filter(|letter| !matches!(letter, ' ' | ','));
-    letters.map(|letter| node(&letter.to_string())).collect()
+    let chars = names.chars().filter(|letter| !matches!(letter, ' ' | ','));
+    chars.map(|letter| node(&letter.to_string())).collect()
 }

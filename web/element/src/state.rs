@@ -272,7 +272,7 @@ mod tests {
         let mut lab = lab();
         lab.begin_challenge(Challenge::parse(documented()[1]).unwrap(), None);
         assert_eq!(texts(&lab), ["Make C the leader.", ""]);
-        lab.show_how();
+        lab.show_solution();
         let [learned, result] = texts(&lab);
         assert_eq!(learned, "The node that times out first usually wins.");
         assert!(result.starts_with("Solved."), "{result}");

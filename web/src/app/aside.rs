@@ -6,7 +6,9 @@ use crate::features::branches::state as branches;
 use crate::features::command_button::CommandButton;
 use crate::features::inspector::content::Inspector;
 use crate::features::inspector::view::{InspectorPanel, MESSAGE_COMMANDS, title};
-use crate::features::invariants::view::{InvariantsPanel, short_standing, sign, standing};
+use crate::features::invariants::view::{
+    InvariantsPanel, invariant_status, short_invariant_status, status_icon,
+};
 use crate::features::layout::Panel;
 use crate::features::legend::texts as legend_texts;
 use crate::features::legend::view::Legend;
@@ -67,7 +69,7 @@ impl App {
         }
     }
 
-    fn inspects(&self) -> bool {
+    fn has_inspector_content(&self) -> bool {
         *self.shown.inspector != Inspector::Nothing || self.lab.cause().why.is_some()
     }
 
@@ -76,7 +78,7 @@ impl App {
         match (open, &*self.shown.inspector) {
             (Panel::Inspector, _) if self.lab.cause().why.is_some() => false,
             (Panel::Invariants | Panel::Legend, _) | (Panel::Inspector, Inspector::Nothing) => true,
-            (Panel::Metrics, _) => !self.shown.facts.measured,
+            (Panel::Metrics, _) => !self.shown.facts.has_metrics,
             (Panel::Inspector, Inspector::Entry(card)) => card.rows.iter().all(|row| row.why.is_none()),
             (Panel::Inspector, Inspector::Client(list)) => list.is_empty(),
             _ => false,
@@ -137,7 +139,7 @@ impl App {
     }
 
     fn tabs(&self, ctx: &Context<Self>, open: Panel) -> Html {
-        let lists_all = open == Panel::Feed && self.shown.feed.details;
+        let lists_all_events = open == Panel::Feed && self.shown.feed.details;
         let button = |name: &'static str, is_open: bool, label: Html, onclick: Callback<MouseEvent>| {
             html! {
                 <button type="button" class="tab" data-command={name} aria-pressed={if is_open { "true" } else { "false" }} {onclick}>{ label }</button>
@@ -146,38 +148,38 @@ impl App {
         let tab = |name, to: Panel, label| {
             button(
                 name,
-                open == to && !lists_all,
+                open == to && !lists_all_events,
                 label,
                 panel(ctx).reform(move |_| side_panel::Msg::Tab(to)),
             )
         };
-        let has_more = lists_all || matches!(open, Panel::Spacetime | Panel::Metrics);
+        let has_more = lists_all_events || matches!(open, Panel::Spacetime | Panel::Metrics);
         let invariants = &self.shown.invariants;
-        let standing = html! {
+        let invariant_status = html! {
             <span class="laws-standing" data-laws-broken={invariants.broken().to_string()}>
-                { sign(invariants.broken() > 0) }
-                <span aria-hidden="true">{ short_standing(invariants) }</span>
-                <span class="unseen">{ standing(invariants) }</span>
+                { status_icon(invariants.broken() > 0) }
+                <span aria-hidden="true">{ short_invariant_status(invariants) }</span>
+                <span class="unseen">{ invariant_status(invariants) }</span>
             </span>
         };
         html! {
             <div class="tabs">
                 { tab("tab-feed", Panel::Feed, texts::STORY.into()) }
-                if open == Panel::Inspector || self.inspects() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
+                if open == Panel::Inspector || self.has_inspector_content() { { tab("tab-inspector", Panel::Inspector, self.inspector_title().into()) } }
                 { tab("tab-settings", Panel::Settings, Command::Settings.label().into()) }
                 { tab("tab-spacetime", Panel::Spacetime, if has_more { why_texts::SPACETIME } else { MORE }.into()) }
                 if has_more {
                     { tab("tab-figures", Panel::Metrics, metrics_texts::METRICS.into()) }
-                    { button("every-event", lists_all, Command::AllEvents.label().into(), self.page(ctx).on(|_| Request::Command(Command::AllEvents))) }
+                    { button("every-event", lists_all_events, Command::AllEvents.label().into(), self.page(ctx).on(|_| Request::Command(Command::AllEvents))) }
                 }
-                { tab("tab-laws", Panel::Invariants, standing) }
+                { tab("tab-laws", Panel::Invariants, invariant_status) }
             </div>
         }
     }
 
     /// Renders the buttons below the stage on a phone: those of the selected message, and one that opens the sheet.
-    pub(super) fn handy_row(&self, ctx: &Context<Self>) -> Html {
-        let (name, to, label) = match self.inspects() {
+    pub(super) fn phone_button_row(&self, ctx: &Context<Self>) -> Html {
+        let (name, to, label) = match self.has_inspector_content() {
             true => ("sheet-inspector", Panel::Inspector, self.inspector_title()),
             false => ("sheet-feed", Panel::Feed, texts::STORY.to_owned()),
         };
@@ -192,7 +194,7 @@ impl App {
                 }) }
                 <button type="button" class="button large" data-command={name} aria-expanded={if self.layout.shows(to) { "true" } else { "false" }}
                         onclick={panel(ctx).reform(move |_| side_panel::Msg::Sheet(to))}>
-                    if self.shown.invariants.broken() > 0 { { sign(true) } }
+                    if self.shown.invariants.broken() > 0 { { status_icon(true) } }
                     { label }
                 </button>
             </div>

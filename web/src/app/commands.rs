@@ -9,7 +9,7 @@ use crate::features::metrics::state as metrics;
 use crate::features::present::state as present;
 use crate::features::request::{Reply, Request};
 use crate::features::settings::state as settings;
-use crate::features::share::moments::{self, Remark};
+use crate::features::share::moments::{self, Annotation};
 use crate::features::timeline::state as timeline;
 use crate::features::tour::state as tour;
 use crate::features::tour::view::Press;
@@ -92,7 +92,7 @@ impl App {
             Command::Preset(_)
             | Command::SpreadTimers
             | Command::AlignTimers
-            | Command::UsualTimers
+            | Command::DefaultTimers
             | Command::WhatIf(_) => return settings::command(command, lab),
             Command::Scene(scene) => return controls.scenes.play(scene, lab, runs, stage),
             Command::Write => controls.form.focus(),
@@ -102,15 +102,15 @@ impl App {
             Command::Reset => {
                 lab.reset();
                 runs.after_new_run(lab);
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Command::PreviousBranch => {
                 controls.scenes.go_back(lab);
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Command::UndoDelete => {
                 lab.undo_delete();
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Command::Compare => lab.toggle_compare(),
             Command::FirstDifference => lab.seek_first_difference(),
@@ -125,7 +125,7 @@ impl App {
                 .sharing
                 .export
                 .command(command, lab, stage, self.preferences.motion),
-            Command::KeepMoment => return moments::update(Remark::Keep, lab),
+            Command::KeepMoment => return moments::update(Annotation::Keep, lab),
             Command::SaveMetrics => return metrics::download(lab).into(),
             Command::Open => self.sharing.import.choose_file(),
             Command::Invariants => layout.toggle(Panel::Invariants),
@@ -156,7 +156,7 @@ impl App {
             }
             Command::Language => return Request::Language(Language::English).into(),
             Command::Slides => return present::toggle(lab, layout),
-            Command::TakeVersion => menu::take_version(),
+            Command::UpdatePage => menu::update_page(),
             Command::Lab => return self.press(Press::Lab),
             Command::Tour => return self.press(Press::Chapters),
             Command::Glossary => return self.press(Press::Glossary(None)),
@@ -168,7 +168,7 @@ impl App {
             }
             Command::WhyStep(direction) => {
                 if let Some(to) = lab.why_step(direction) {
-                    return self.handle(Msg::Why(why::Msg::Walk(to)));
+                    return self.handle(Msg::Why(why::Msg::GoToStep(to)));
                 }
             }
             Command::Escape => return self.escape(),
@@ -200,7 +200,7 @@ impl App {
             return present::toggle(&mut self.lab, &mut self.layout);
         }
         if self.lab.cause().why.is_some() && self.layout.shows(Panel::Inspector) {
-            return self.handle(Msg::Why(why::Msg::Answered));
+            return self.handle(Msg::Why(why::Msg::Close));
         }
         self.dismiss();
         self.lab.pick(None, false);

@@ -1,7 +1,7 @@
 //! Renders the open dialog.
 
 use crate::app::{App, Msg};
-use crate::features::actions::sides::proposed;
+use crate::features::actions::sides::proposed_side;
 use crate::features::challenges::state as challenges;
 use crate::features::layout::Overlay;
 use crate::features::members::state as members;
@@ -17,12 +17,12 @@ use crate::features::share::moments;
 use crate::features::share::texts as share_texts;
 use crate::features::share::view::share;
 use crate::features::tour::glossary::glossary;
-use crate::features::tour::lesson::faults_view;
+use crate::features::tour::lesson::errors_view;
 use crate::features::tour::recap::recap;
 use crate::features::trace::view::TracePage;
 use crate::i18n;
 use crate::lab::command::search::Choice;
-use crate::ui::dialogs::{LinkShown, Partition};
+use crate::ui::dialogs::{CopyDialog, Partition};
 use crate::ui::widgets::Switch;
 use raft_sim::Observed;
 use yew::prelude::*;
@@ -52,16 +52,16 @@ impl App {
                 share(
                     self.shown.facts,
                     &branch,
-                    moments::remarks_view(page, &self.sharing.export.onremark()),
+                    moments::annotations_view(page, &self.sharing.export.onannotation()),
                     onclose,
                     &onchoose,
                 )
             }
             Overlay::Link(address) => html! {
-                <LinkShown text={address.clone()} title={i18n::LINK_TITLE} field={i18n::LINK_FIELD} {onclose} />
+                <CopyDialog text={address.clone()} title={i18n::LINK_TITLE} field={i18n::LINK_FIELD} {onclose} />
             },
             Overlay::Embed(code) => html! {
-                <LinkShown text={code.clone()} title={share_texts::EMBED_TITLE} field={share_texts::EMBED_FIELD} {onclose} />
+                <CopyDialog text={code.clone()} title={share_texts::EMBED_TITLE} field={share_texts::EMBED_FIELD} {onclose} />
             },
             Overlay::Menu => html! {
                 <Menu compact={self.layout.compact} seed={self.shown.seed} facts={self.shown.facts} {onclose}
@@ -79,14 +79,14 @@ impl App {
             },
             Overlay::Partition => {
                 let cluster = self.lab.cluster();
-                let group = proposed(&cluster.node_ids().collect::<Vec<_>>(), cluster.leader());
+                let group = proposed_side(&cluster.node_ids().collect::<Vec<_>>(), cluster.leader());
                 html! { <Partition nodes={self.shown.facts.nodes} {group} {onclose} onapply={page.on(Request::Partition)} /> }
             }
             Overlay::Scenes => scenes::dialog(page),
             Overlay::Members => members::dialog(page, &link.callback(Msg::Members)),
             Overlay::Branches => self.controls.comparison.dialog(page),
             Overlay::Recent => self.runs.autosave.view(page),
-            Overlay::Faults(faults) => faults_view(faults, onclose),
+            Overlay::LessonErrors(faults) => errors_view(faults, onclose),
             Overlay::Chapters => self.lessons.tour.chapters_view(page),
             Overlay::Recap => recap(&self.lessons.tour.onpress(), onclose),
             Overlay::Glossary(word) => glossary(*word, &self.lessons.tour.onpress(), onclose),

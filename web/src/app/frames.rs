@@ -7,7 +7,7 @@
 use crate::app::App;
 use crate::browser::frames::Frames;
 use crate::browser::{self, crash};
-use crate::features::timeline::view::Head;
+use crate::features::timeline::view::Playhead;
 use crate::lab::focus::Focus;
 use crate::stage::scene::{Motion, Scene};
 use yew::Callback;
@@ -24,7 +24,7 @@ pub(super) struct FrameLoop {
     /// `false` while the browser tab is hidden.
     pub(super) visible: bool,
     /// The timeline's cursor and the clock, which move without a render.
-    pub(super) head: Head,
+    pub(super) head: Playhead,
     last_frame: Option<f64>,
     last_panels: f64,
     last_clock: f64,
@@ -33,14 +33,14 @@ pub(super) struct FrameLoop {
 impl FrameLoop {
     pub(super) fn new(onframe: Callback<f64>) -> Self {
         let requests = Frames::new(move |millis| {
-            if !crash::is_dead() {
+            if !crash::has_panicked() {
                 onframe.emit(millis);
             }
         });
         Self {
             requests,
             visible: browser::is_visible(),
-            head: Head::default(),
+            head: Playhead::default(),
             last_frame: None,
             last_panels: 0.0,
             last_clock: 0.0,
@@ -50,19 +50,19 @@ impl FrameLoop {
 
 impl App {
     pub(super) fn frame(&mut self, millis: f64) -> bool {
-        let passed = self
+        let elapsed = self
             .frames
             .last_frame
             .replace(millis)
             .map_or(0.0, |last| millis - last);
-        let played = self.lab.playing();
+        let was_playing = self.lab.playing();
         if !self.layout.is_covered() {
             #[allow(
                 clippy::cast_possible_truncation,
                 clippy::cast_sign_loss,
                 reason = "the clock clamps it"
             )]
-            let micros = (passed.max(0.0) * 1_000.0) as u64;
+            let micros = (elapsed.max(0.0) * 1_000.0) as u64;
             let loading = self.runs.is_loading();
             self.runs.opening.advance(&mut self.lab, loading, micros);
         }
@@ -73,48 +73,49 @@ impl App {
         self.paint(updates_clock);
         self.sharing
             .export
-            .film(millis, &self.lab, &self.stage, self.preferences.motion);
+            .record_frame(millis, &self.lab, &self.stage, self.preferences.motion);
         if !self.lab.playing() || self.layout.is_covered() {
             self.run_frames();
         }
         // `true` if the run was paused during this frame, for example by a lesson. The address and the panels
         // are then updated immediately, because there may be no later frame.
-        let held = played && !self.lab.playing();
+        let held = was_playing && !self.lab.playing();
         if held {
             self.runs.save_progress(&self.lab);
         }
         // Elections and commits must appear on the stage and in the caption in the same frame.
-        let moment = self.stage.take_moment();
+        let moment = self.stage.take_pulse();
         if !held && !moment && millis - self.frames.last_panels < PANELS_MILLIS {
             return false;
         }
         self.frames.last_panels = millis;
         let changed = self.refresh();
         if !changed {
-            self.frames.head.say(self.lab.now(), self.lab.end());
+            self.frames.head.update_aria(self.lab.now(), self.lab.end());
         }
         changed
     }
 
     /// Requests frames while something moves and the page is visible.
     pub(super) fn run_frames(&mut self) {
-        let seen = self.embed.as_ref().is_none_or(|embedded| embedded.seen);
-        let passes = self.lab.playing() && !self.layout.is_covered();
-        let runs = (passes || self.stage.moves()) && self.frames.visible && seen;
+        let in_view = self.embed.as_ref().is_none_or(|embedded| embedded.in_view);
+        let is_time_passing = self.lab.playing() && !self.layout.is_covered();
+        let runs = (is_time_passing || self.stage.moves()) && self.frames.visible && in_view;
         if !runs {
             self.frames.last_frame = None;
         }
         self.frames.requests.run(runs);
         if let Some(clip) = &mut self.sharing.export.clip {
-            clip.run(runs && passes);
+            clip.run(runs && is_time_passing);
         }
     }
 
     /// Paints the stage and the timeline's cursor, and the displayed time if `updates_clock` is set.
     pub(super) fn paint(&mut self, updates_clock: bool) {
         let scene = Scene::of(&self.lab, self.preferences.motion);
-        self.stage.stand_still(self.preferences.motion == Motion::Stepped);
-        self.stage.look(if self.layout.prints {
+        self.stage
+            .set_reduced_motion(self.preferences.motion == Motion::Stepped);
+        self.stage.look(if self.layout.is_printing {
             Focus::default()
         } else {
             self.lab.focus()

@@ -13,7 +13,7 @@ use crate::features::tour::view::Press;
 use crate::lab::Selection;
 use crate::lab::command::{CHORD, Command, Facts, node_of_digit};
 use crate::stage::pointer::Target;
-use crate::ui::keys::{PRESSES, SLIDES, WRITES, target, within};
+use crate::ui::keys::{ARROW_KEY_CONTROLS, PRESSABLE_CONTROLS, TEXT_INPUTS, target, within};
 use raft_sim::NodeId;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
@@ -36,7 +36,7 @@ impl App {
     /// Returns whether the page uses a key, so that the browser must not act on it. The listener has to ask
     /// this at once: on a busy page, yew delivers the message only after the event has ended.
     #[inline(never)]
-    pub(super) fn takes_key(&self, event: &KeyboardEvent) -> bool {
+    pub(super) fn handles_key(&self, event: &KeyboardEvent) -> bool {
         self.action(event).is_some()
     }
 
@@ -81,7 +81,7 @@ impl App {
             if !browser::has_dialog() {
                 return Request::CancelOverlay.into();
             }
-        } else if let Some(field) = target(event).filter(|_| within(event, WRITES)) {
+        } else if let Some(field) = target(event).filter(|_| within(event, TEXT_INPUTS)) {
             let _ = field.unchecked_ref::<HtmlElement>().blur();
         }
         Reply::NOTHING
@@ -129,7 +129,7 @@ impl App {
         if let Some(action) = self.stage_key(event, key) {
             return Some(action);
         }
-        if within(event, WRITES) || presses_control(event, key) {
+        if within(event, TEXT_INPUTS) || presses_control(event, key) {
             return None;
         }
         let has_panel = self.embed.as_ref().is_some_and(|embedded| embedded.controls);
@@ -137,11 +137,11 @@ impl App {
         (press.map(Action::Press))
             .or_else(|| self.shortcut(key, embed::allows))
             // Keep the host page from scrolling.
-            .or_else(|| embed::scrolls(key).then_some(Action::Swallow))
+            .or_else(|| embed::is_scroll_key(key).then_some(Action::Swallow))
     }
 
     fn slides_key(&self, event: &KeyboardEvent, key: &str) -> Option<Action> {
-        if within(event, WRITES) || presses_control(event, key) {
+        if within(event, TEXT_INPUTS) || presses_control(event, key) {
             return None;
         }
         tour::key(key, &self.lab)
@@ -150,7 +150,7 @@ impl App {
     }
 
     fn page_key(&self, event: &KeyboardEvent, key: &str) -> Option<Action> {
-        if within(event, WRITES) {
+        if within(event, TEXT_INPUTS) {
             return None;
         }
         if within(event, "[data-spacetime]") && spacetime::KEYS.contains(&key) {
@@ -167,7 +167,7 @@ impl App {
             key,
             "ArrowLeft" | "ArrowRight" | "ArrowUp" | "ArrowDown" | "Home" | "End"
         );
-        if (moves && within(event, SLIDES)) || presses_control(event, key) {
+        if (moves && within(event, ARROW_KEY_CONTROLS)) || presses_control(event, key) {
             return None;
         }
         let node = || node_of_digit(key, self.lab.facts().nodes).filter(|_| single_keys);
@@ -182,7 +182,7 @@ impl App {
         let element = target(event)?;
         let what = Target::of(&element);
         match key {
-            _ if what == Target::Paper => None,
+            _ if what == Target::Background => None,
             // The element is already selected, so the space bar pauses the run as usual.
             " " if self.lab.selection().map(Target::Selection) == Some(what) => None,
             "Enter" if event.shift_key() => Some(Action::More(what)),
@@ -195,5 +195,5 @@ impl App {
 
 /// Returns `true` if the focused control treats the key as a click.
 fn presses_control(event: &KeyboardEvent, key: &str) -> bool {
-    matches!(key, " " | "Enter") && within(event, PRESSES)
+    matches!(key, " " | "Enter") && within(event, PRESSABLE_CONTROLS)
 }

@@ -28,28 +28,32 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
         if event.default_prevented() || event.is_composing() {
             return;
         }
-        if app.get_component().is_some_and(|app| app.takes_key(&event)) {
+        if app.get_component().is_some_and(|app| app.handles_key(&event)) {
             event.prevent_default();
         }
         app.send_message(Msg::Key(event));
     };
     let on = |target: &web_sys::EventTarget, kind, msg: fn() -> Msg| {
-        let heard = link.callback(move |_: Event| msg());
-        Listener::new(target, kind, move |event| heard.emit(event))
+        let callback = link.callback(move |_: Event| msg());
+        Listener::new(target, kind, move |event| callback.emit(event))
     };
     let mut others = blur::listen();
     others.extend([
         on(&window, "resize", || Msg::Window(WindowEvent::Resized)),
         on(&window, "hashchange", || Msg::Request(Request::FollowAddress)),
         on(&window, VERSION_EVENT, || Msg::Menu(menu::Msg::NewVersion)),
-        on(&window, "beforeprint", || Msg::Window(WindowEvent::Prints(true))),
-        on(&window, "afterprint", || Msg::Window(WindowEvent::Prints(false))),
+        on(&window, "beforeprint", || {
+            Msg::Window(WindowEvent::Printing(true))
+        }),
+        on(&window, "afterprint", || {
+            Msg::Window(WindowEvent::Printing(false))
+        }),
     ]);
     let app = link.clone();
     others.push(Listener::new(&window, "pagehide", move |_| {
         // A message would be too late: on a busy page, yew delivers it only after the page has ended.
-        if let Some(app) = app.get_component().filter(|_| !crash::is_dead()) {
-            saved_runs::set_trial(false);
+        if let Some(app) = app.get_component().filter(|_| !crash::has_panicked()) {
+            saved_runs::set_crash_mark(false);
             app.runs.save_before_leaving(&app.lab);
         }
     }));

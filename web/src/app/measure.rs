@@ -55,12 +55,12 @@ impl App {
     pub(super) fn has_corner_panel(&self) -> bool {
         let is_alone = self.embed.is_none() && !self.controls.comparison.is_open();
         let hides_panel = self.layout.compact || self.layout.slides || self.is_newcomer();
-        is_alone && !hides_panel && !self.layout.prints && !tour::in_chapter(&self.lab)
+        is_alone && !hides_panel && !self.layout.is_printing && !tour::in_chapter(&self.lab)
     }
 
     /// Returns how far the line about a disabled rule and a link's note reach into a stage whose upper edge is
     /// at `top`. A card keeps the line's space in every step, so that the nodes stay in place when it changes.
-    fn below_notes(&self, top: f64) -> f64 {
+    fn notes_height(&self, top: f64) -> f64 {
         let reserved = match self.lab.card() {
             Some(_) => CARD_LINE[usize::from(self.layout.compact)],
             None => 0.0,
@@ -79,7 +79,7 @@ impl App {
             return false;
         };
         self.framing = self.framing();
-        if self.layout.prints {
+        if self.layout.is_printing {
             return paper::measure_paper(&mut self.stage);
         }
         let bounds = host.get_bounding_client_rect();
@@ -120,12 +120,12 @@ impl App {
             }
         };
         let insets = Insets {
-            top: insets.top.max(self.below_notes(bounds.top())),
+            top: insets.top.max(self.notes_height(bounds.top())),
             ..insets
         };
         // Limit the height. If the page's stylesheet is missing, the element is as high as the drawing inside
         // it, and the drawing would grow with each measurement.
-        let height = bounds.height().min(browser::stage_height_most());
+        let height = bounds.height().min(browser::max_stage_height());
         self.controls.comparison.measure(insets);
         let mut frame = Frame {
             has_form: self.has_form_on_stage(),
@@ -144,6 +144,6 @@ impl App {
             }
         }
         self.stage
-            .resize_around(Size::new(bounds.width(), height), insets, frame)
+            .resize_with_frame(Size::new(bounds.width(), height), insets, frame)
     }
 }

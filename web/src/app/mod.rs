@@ -89,7 +89,7 @@ pub enum WindowEvent {
     /// The system's preferences for motion, colours or printing changed.
     Preferences,
     /// Printing starts (`true`) or has ended (`false`).
-    Prints(bool),
+    Printing(bool),
 }
 
 pub struct App {
@@ -191,7 +191,7 @@ impl Component for App {
     }
 
     fn update(&mut self, _: &Context<Self>, msg: Msg) -> bool {
-        if crash::is_dead() {
+        if crash::has_panicked() {
             return false;
         }
         if let Msg::Frame(millis) = msg {
@@ -204,10 +204,10 @@ impl Component for App {
         if self.section() != section && self.layout.shows(Panel::Settings) {
             self.layout.close_panel();
         }
-        self.controls.comparison.seek_on(&self.lab);
+        self.controls.comparison.schedule_search_step(&self.lab);
         if self.live.watches() {
             let visibility = self.visibility();
-            self.live.tend(&mut self.lab, visibility);
+            self.live.flush_and_poll(&mut self.lab, visibility);
         }
         self.run_frames();
         if render {
@@ -257,14 +257,14 @@ impl Component for App {
             ctx.link().send_message(Msg::Window(WindowEvent::Measured));
         }
         self.paint(true);
-        self.frames.head.say(self.lab.now(), self.lab.end());
+        self.frames.head.update_aria(self.lab.now(), self.lab.end());
         if self.layout.shows(Panel::Spacetime) {
             self.panels.diagram.fit(&self.lab);
         }
         browser::set_title(&header::title(self.section()));
         self.panels.why.highlight(&self.lab);
         self.panels.why.focus_answer();
-        crate::ui::widgets::let_go_of_disabled();
+        crate::ui::widgets::blur_disabled_control();
     }
 }
 
@@ -277,7 +277,7 @@ impl App {
     const fn is_interactive(&self) -> bool {
         self.embed.is_none()
             && !self.layout.slides
-            && !self.layout.prints
+            && !self.layout.is_printing
             && !self.controls.comparison.is_open()
     }
 

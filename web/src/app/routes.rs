@@ -5,7 +5,7 @@ use crate::browser::address;
 use crate::features::layout::Overlay;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::start::shown;
-use crate::features::tour::state::{self as tour, Then};
+use crate::features::tour::state::{self as tour, PendingAction};
 use crate::features::tour::view::Press;
 use crate::i18n;
 use raft_lessons::LessonLink;
@@ -21,10 +21,11 @@ impl App {
         self.lab.play(false);
         self.runs.starting = true;
         let fragment = address::fragment();
-        if tour::address_needs_chapters(&fragment) && self.lessons.tour.awaits_chapters(Then::Begin) {
+        if tour::address_needs_chapters(&fragment) && self.lessons.tour.awaits_chapters(PendingAction::Begin)
+        {
             return;
         }
-        address::arriving(|| {
+        address::without_history_entry(|| {
             self.open_address(&fragment);
             if self.runs.starting && !self.runs.is_loading() {
                 self.runs.restore_last(&mut self.lab);
@@ -33,8 +34,8 @@ impl App {
                 self.runs.keep_current(&mut self.lab);
             }
         });
-        if self.runs.opening.opens() && self.runs.is_ready() && self.lab.followed().is_none() {
-            self.lab.pass_the_silence();
+        if self.runs.opening.is_intro() && self.runs.is_ready() && self.lab.followed().is_none() {
+            self.lab.skip_initial_wait();
         }
     }
 
@@ -44,12 +45,13 @@ impl App {
             return;
         }
         let fragment = address::fragment();
-        if tour::address_needs_chapters(&fragment) && self.lessons.tour.awaits_chapters(Then::Follow) {
+        if tour::address_needs_chapters(&fragment) && self.lessons.tour.awaits_chapters(PendingAction::Follow)
+        {
             return;
         }
         // Close the open dialog, because it belongs to the previous address.
         self.layout.overlay = None;
-        address::arriving(|| match fragment.as_str() {
+        address::without_history_entry(|| match fragment.as_str() {
             "" => self.go_home(),
             link if link.contains("run=") => {
                 self.go_home();
@@ -64,7 +66,7 @@ impl App {
 
     fn go_home(&mut self) {
         self.runs.go_home(&mut self.lab);
-        self.layout.uncover();
+        self.layout.reveal_stage();
     }
 
     fn open_address(&mut self, fragment: &str) {
@@ -75,7 +77,7 @@ impl App {
             match LessonLink::from_fragment(fragment) {
                 Ok(link) => Request::OpenLesson(link).into(),
                 Err(error) => {
-                    self.lab.complain(error.to_string());
+                    self.lab.show_error(error.to_string());
                     Reply::RENDER
                 }
             }
@@ -94,7 +96,7 @@ impl App {
             reply
         } else {
             address::set_fragment(None);
-            self.lab.complain(i18n::unknown_page(&shown(fragment)));
+            self.lab.show_error(i18n::unknown_page(&shown(fragment)));
             Reply::RENDER
         };
         self.apply(reply);

@@ -17,7 +17,7 @@ use crate::features::timeline::content::{TimelineView, timeline_of};
 use crate::lab::Notice;
 use crate::lab::clock::Speed;
 use crate::lab::command::Facts;
-use crate::lab::lesson::Where;
+use crate::lab::lesson::LessonPosition;
 use crate::lab::story::caption::Caption;
 use crate::lab::story::feed::FeedView;
 use std::rc::Rc;
@@ -44,24 +44,24 @@ pub(crate) struct Shown {
     /// Length of the clip that is being recorded, in seconds.
     pub(crate) clip: Option<u64>,
     pub(crate) last: Option<Submission>,
-    pub(crate) lesson: Option<Where>,
+    pub(crate) lesson: Option<LessonPosition>,
     pub(crate) live: Option<LiveView>,
     pub(crate) speed: Speed,
     pub(crate) seed: u64,
     /// Latest sentence of the narration for screen readers.
-    pub(crate) spoken: String,
-    pub(crate) times: Times,
+    pub(crate) narration: String,
+    pub(crate) times: UpdateTimes,
 }
 
 /// Times at which the caption and the table last changed, in milliseconds. Any two values compare as equal,
 /// so that a new time alone never causes a redraw.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Times {
+pub(crate) struct UpdateTimes {
     caption: f64,
     table: f64,
 }
 
-impl PartialEq for Times {
+impl PartialEq for UpdateTimes {
     fn eq(&self, _: &Self) -> bool {
         true
     }
@@ -118,7 +118,7 @@ impl App {
             facts: Facts {
                 new_version: self.panels.menu.new_version,
                 slides: self.layout.slides,
-                clips: self.sharing.export.clips,
+                can_record_clips: self.sharing.export.can_record_clips,
                 ..self.lab.facts()
             },
             notice: self.lab.notice().cloned(),
@@ -130,11 +130,11 @@ impl App {
                 .as_ref()
                 .map(crate::features::share::clip::Clip::seconds),
             last: submissions(self.lab.cluster()).into_iter().next(),
-            lesson: self.lab.whereabouts(),
+            lesson: self.lab.lesson_position(),
             live: self.live.view_data(&self.lab),
             speed: self.lab.speed(),
             seed: self.lab.cluster().seed(),
-            spoken: old.spoken.clone(),
+            narration: old.narration.clone(),
             times: old.times.clone(),
         };
         let read = old.caption.says.is_empty() || now - old.times.caption >= CAPTION_MILLIS;
@@ -156,13 +156,13 @@ impl App {
                 shown.caption = old.caption.clone();
             }
         }
-        if self.preferences.narrates
-            && let Some(said) = self
+        if self.preferences.narration_on
+            && let Some(sentence) = self
                 .panels
                 .narrator
-                .hear(self.lab.story(), &self.lab.caption(), now)
+                .narrate(self.lab.story(), &self.lab.caption(), now)
         {
-            shown.spoken = said;
+            shown.narration = sentence;
         }
         let changed = shown != self.shown;
         self.shown = shown;

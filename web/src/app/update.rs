@@ -110,16 +110,16 @@ impl App {
                 self.preferences.motion = preferences::motion();
                 self.print(browser::matches("print"));
             }
-            WindowEvent::Prints(prints) => self.print(prints),
+            WindowEvent::Printing(is_printing) => self.print(is_printing),
         }
         true
     }
 
     /// Prepares the page for printing, or restores it afterwards.
-    fn print(&mut self, prints: bool) {
-        if std::mem::replace(&mut self.layout.prints, prints) != prints {
+    fn print(&mut self, is_printing: bool) {
+        if std::mem::replace(&mut self.layout.is_printing, is_printing) != is_printing {
             // The printed page shows the whole stage, without animation.
-            self.stage.stand_still(true);
+            self.stage.set_reduced_motion(true);
             self.stage.look(Focus::default());
             self.measure();
         }
@@ -154,13 +154,13 @@ impl App {
             }
             Request::Act(actions) => {
                 lab.act_all(actions);
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Request::Partition(group) => {
                 lab.partition(&group, pointer::wall_around(&self.stage, &group));
-                return Reply::from(Request::CloseOverlay).and(Request::Acted);
+                return Reply::from(Request::CloseOverlay).and(Request::RunChanged);
             }
-            Request::Acted => {
+            Request::RunChanged => {
                 runs.opening.after_action(lab);
                 runs.unlink(lab);
                 gallery::forget_card(lab, layout.overlay.as_ref());
@@ -179,7 +179,7 @@ impl App {
             Request::Show(panel) => layout.show(panel),
             Request::Open(overlay) => layout.overlay = Some(overlay),
             Request::CloseOverlay => layout.overlay = None,
-            Request::Uncover => layout.uncover(),
+            Request::RevealStage => layout.reveal_stage(),
             Request::CancelOverlay => self.cancel_overlay(),
             Request::OpenRun(recording, event) => {
                 layout.overlay = None;
@@ -218,6 +218,6 @@ impl App {
         locale::choose(language);
         self.stage = Stage::new();
         self.listeners.stage_size = None;
-        self.lab.say_anew();
+        self.lab.discard_texts();
     }
 }

@@ -6,10 +6,10 @@ use crate::features::branches::state as branches;
 use crate::features::command_button::CommandButton;
 use crate::features::embed::lesson as embed_lesson;
 use crate::features::embed::state::{self as embed, Embedded};
-use crate::features::gallery::view::broken_line;
+use crate::features::gallery::view::violation_line;
 use crate::features::invariants::view::rule_off;
 use crate::features::layout::{Overlay, Panel};
-use crate::features::live::view::{LiveView, Strip};
+use crate::features::live::view::{LiveBanner, LiveView};
 use crate::features::menu::header::Header;
 use crate::features::menu::texts as menu_texts;
 use crate::features::opening::view as opening;
@@ -69,7 +69,7 @@ impl App {
             <div class="app" key={language() as usize} data-playing={flag(self.lab.playing())} data-compact={flag(self.layout.compact)}
                  data-size={self.lab.cluster().nodes().to_string()}
                  data-corner-panel={self.has_corner_panel().then_some("true")} data-wide={wide.then_some("true")} data-tour={tour::in_chapter(&self.lab).then_some("true")}
-                 data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.acts_now().then_some("true")}
+                 data-real={self.shown.live.as_ref().map(LiveView::name)} data-acts={self.controls_real_cluster().then_some("true")}
                  data-newcomer={self.is_newcomer().then_some("true")} data-tries={tour::in_exercise(&self.lab).then_some("true")} data-slides={self.layout.slides.then_some("true")}>
                 if !self.layout.slides {
                 <a class="skip" href="#stage" onclick={skip}>{ menu_texts::SKIP_TO_STAGE }</a>
@@ -90,7 +90,7 @@ impl App {
                         if let Some(seconds) = self.shown.clip { { clip_view(page, seconds) } }
                         <div role="status">if let Some(hint) = self.scene_hint() { { scenes::hint(page, hint) } }</div>
                         if tour::has_form(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
-                        { self.handy_row(ctx) }
+                        { self.phone_button_row(ctx) }
                     </div>
                 }
                 if !tour::in_chapter(&self.lab) && !self.layout.slides { <Transport view={self.shown.timeline.clone()} head={self.frames.head.clone()} speed={self.shown.speed}
@@ -98,10 +98,10 @@ impl App {
                            onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(|event| Request::Ask(Question::Event(event)))}
                            onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)}
                            onspeed={time.reform(timeline::Msg::Speed)} lanes={self.controls.comparison.lanes_view(page, &self.shown.lanes)} /> }
-                if self.layout.prints { { paper::view(&self.lab, self.rules_off(None)) } }
+                if self.layout.is_printing { { paper::view(&self.lab, self.rules_off(None)) } }
                 { self.overlay_view(ctx) }
                 { self.sharing.import.view() }
-                <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.spoken }</p>
+                <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.narration }</p>
             </div>
         }
     }
@@ -138,25 +138,25 @@ impl App {
                         // One of the scenes splits the network.
                         if !scenes && !self.layout.compact && live.is_none_or(|live| live.acts) { { tool(Command::Partition, Icon::Wall) } }
                         if self.shown.facts.cut { { tool(Command::HealAll, Icon::Heal) } }
-                        { tool(Command::Legend, Icon::Signs) }
+                        { tool(Command::Legend, Icon::Legend) }
                     </div>
                 </div>
                 }
-                if let Some(line) = broken_line(&self.lab, &self.shown.invariants) { { line } }
+                if let Some(line) = violation_line(&self.lab, &self.shown.invariants) { { line } }
                 else if !self.shown.invariants.off.is_empty() { { self.rules_off(self.onenable(ctx).as_ref()) } }
-                if !self.lab.note().is_empty() { { moments::note_view(page, &self.sharing.export.onremark()) } }
+                if !self.lab.note().is_empty() { { moments::note_view(page, &self.sharing.export.onannotation()) } }
                 <div class="panes" data-compare={self.controls.comparison.is_open().then_some("true")} inert={present::is_inert(page)}>
                     <div class="pane" data-side="current">
                         if self.lab.compared().is_some() { { self.controls.comparison.pane_head(page, Side::Current) } }
                         { self.controls.pointer.view(&self.stage) }
                     </div>
-                    if self.controls.comparison.is_open() { { self.controls.comparison.beside_view(page) } }
+                    if self.controls.comparison.is_open() { { self.controls.comparison.second_stage_view(page) } }
                 </div>
                 if self.is_interactive() && !self.preferences.table { { self.controls.popovers.view(page, &self.stage) } }
                 if self.preferences.table { { self.table_view(ctx) } }
                 <div class="stage-foot">
                     if self.lab.compared().is_some() { { branches::difference_view(page) } }
-                    if let Some(led) = self.led_view(ctx) { { led } } else if self.layout.slides { { embed::plain_caption(&self.shown.caption) } } else if !newcomer {
+                    if let Some(led) = self.lesson_view(ctx) { { led } } else if self.layout.slides { { embed::plain_caption(&self.shown.caption) } } else if !newcomer {
                     <div class="caption" data-caption="">
                         <p class="caption-says">{ &caption.says }</p>
                         <p class="caption-why">
@@ -178,7 +178,7 @@ impl App {
     }
 
     /// Returns `true` if the user's actions are applied to a real cluster, not to a simulation.
-    fn acts_now(&self) -> bool {
+    fn controls_real_cluster(&self) -> bool {
         let live = self.shown.live.as_ref();
         live.is_some_and(|live| live.acts && live.moment == Moment::Present)
     }
@@ -187,15 +187,15 @@ impl App {
     fn strip(&self, ctx: &Context<Self>, view: &LiveView) -> Html {
         let link = ctx.link();
         html! {
-            <Strip view={view.clone()} facts={self.shown.facts} compact={self.layout.compact}
+            <LiveBanner view={view.clone()} facts={self.shown.facts} compact={self.layout.compact}
                    oncommand={self.page(ctx).on(Request::Command)} onlive={link.callback(Msg::Live)} />
         }
     }
 
     /// Renders the text of a chapter, a challenge or a gallery card below the stage.
-    fn led_view(&self, ctx: &Context<Self>) -> Option<Html> {
+    fn lesson_view(&self, ctx: &Context<Self>) -> Option<Html> {
         let page = &self.page(ctx);
-        if !self.lab.visits() {
+        if !self.lab.is_in_lesson() {
             return None;
         }
         self.lessons
@@ -214,7 +214,7 @@ impl App {
     /// in a presentation, and for lessons and gallery cards, whose runs need the disabled rule.
     pub(super) fn onenable(&self, ctx: &Context<Self>) -> Option<Callback<MouseEvent>> {
         let off = self.shown.invariants.off.clone();
-        if off.is_empty() || self.layout.slides || self.lab.visits() {
+        if off.is_empty() || self.layout.slides || self.lab.is_in_lesson() {
             return None;
         }
         let mut settings = self.lab.cluster().settings().clone();
@@ -242,7 +242,7 @@ impl App {
         let hint = self.scene_hint().filter(|_| !self.layout.compact);
         html! {
             <div class="notices" role="status">
-                if self.shown.notice.is_some() { { self.said_view(ctx) } } else if let Some(hint) = hint { { scenes::hint(&self.page(ctx), hint) } }
+                if self.shown.notice.is_some() { { self.current_notice_view(ctx) } } else if let Some(hint) = hint { { scenes::hint(&self.page(ctx), hint) } }
             </div>
         }
     }
@@ -254,12 +254,12 @@ impl App {
 
     /// Renders the current notice.
     #[inline(never)]
-    fn said_view(&self, ctx: &Context<Self>) -> Html {
+    fn current_notice_view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         html! {
             <>
                 if let Some(notice) = &self.shown.notice {
-                    <div class={classes!("notice", notice.mistake.then_some("mistake"))} data-notice="">
+                    <div class={classes!("notice", notice.is_error.then_some("mistake"))} data-notice="">
                         <p>{ &notice.text }</p>
                         if notice.offers.is_some() && self.embed.is_none() {
                             <span class="notice-deeds">
@@ -280,7 +280,7 @@ impl App {
     pub(super) fn embedded_view(&self, ctx: &Context<Self>, embedded: &Embedded) -> Html {
         let page = &self.page(ctx);
         let controls = embedded.controls;
-        let lesson = self.led_view(ctx).filter(|_| controls);
+        let lesson = self.lesson_view(ctx).filter(|_| controls);
         let hands_on = controls && embed_lesson::is_hands_on(&self.lab);
         let has_bar = controls && !tour::in_chapter(&self.lab);
         html! {
@@ -288,7 +288,7 @@ impl App {
                  data-playing={if self.lab.playing() { "true" } else { "false" }}
                  data-ended={embed_lesson::has_ended(&self.lab).then_some("true")}>
                 { self.rules_off(None) }
-                { moments::note_view(page, &self.sharing.export.onremark()) }
+                { moments::note_view(page, &self.sharing.export.onannotation()) }
                 // Without buttons, the stage itself must be focusable to receive key presses.
                 <main class="stage" id="stage" tabindex={(!controls).then_some("0")} aria-label={i18n::STAGE} data-view="ring">
                     <div inert={!hands_on}>{ self.controls.pointer.view(&self.stage) }</div>
@@ -298,13 +298,13 @@ impl App {
                 </main>
                 if controls && embed_lesson::needs_client(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                 if let Some(lesson) = lesson {
-                    <div class="embed-lesson">{ lesson }if !has_bar { { embedded.way_out() } }</div>
+                    <div class="embed-lesson">{ lesson }if !has_bar { { embedded.full_page_link() } }</div>
                 } else if controls { { embed::plain_caption(&self.shown.caption) } }
                 if has_bar {
                     { embedded.bar(page, &self.shown.timeline, &self.frames.head, &ctx.link().callback(Msg::Timeline)) }
                 }
-                if matches!(self.layout.overlay, Some(Overlay::Faults(_))) { { self.overlay_view(ctx) } }
-                <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.spoken }</p>
+                if matches!(self.layout.overlay, Some(Overlay::LessonErrors(_))) { { self.overlay_view(ctx) } }
+                <p class="unseen" aria-live="polite" data-spoken="">{ &self.shown.narration }</p>
             </div>
         }
     }

@@ -36,7 +36,7 @@ struct Work {
 fn send_report(report: Report) {
     ON_REPORT.with(|callback| {
         if let Some(callback) = &*callback.borrow() {
-            let texts: Array = report.into_texts().into_iter().map(JsValue::from).collect();
+            let texts: Array = report.into_strings().into_iter().map(JsValue::from).collect();
             let _ = callback.call1(&JsValue::NULL, &texts);
         }
     });
@@ -48,7 +48,7 @@ fn send_report(report: Report) {
 pub fn search_begin(order: Vec<String>, on_report: Function) {
     ON_REPORT.with(|callback| *callback.borrow_mut() = Some(on_report));
     std::panic::set_hook(Box::new(|panic| send_report(Report::failed(panic.to_string()))));
-    let order = SearchRequest::from_texts(order).ok_or_else(|| "not an order".to_owned());
+    let order = SearchRequest::from_strings(order).ok_or_else(|| "not an order".to_owned());
     match order.and_then(|order| Finder::new(&order)) {
         Ok(finder) => {
             let (began, reported) = (Date::now(), Date::now());

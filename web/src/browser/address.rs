@@ -18,14 +18,14 @@ pub fn page() -> String {
 }
 
 thread_local! {
-    /// `true` during a call of [`arriving`]. Changes of the address then replace the current entry of the
+    /// `true` during a call of [`without_history_entry`]. Changes of the address then replace the current entry of the
     /// browser's history.
     static ARRIVES: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Runs `show`, which displays the content that the address names. Until `show` returns, changes of the
 /// address add no entry to the browser's history.
-pub fn arriving<T>(show: impl FnOnce() -> T) -> T {
+pub fn without_history_entry<T>(show: impl FnOnce() -> T) -> T {
     ARRIVES.set(true);
     let shown = show();
     ARRIVES.set(false);
@@ -33,7 +33,7 @@ pub fn arriving<T>(show: impl FnOnce() -> T) -> T {
 }
 
 /// Changes the fragment; `None` removes it. If the new fragment names another part of the page, this adds an
-/// entry to the browser's history, except during a call of [`arriving`].
+/// entry to the browser's history, except during a call of [`without_history_entry`].
 pub fn set_fragment(fragment: Option<&str>) {
     let (from, to) = (self::fragment(), fragment.unwrap_or_default());
     if from == to {
@@ -46,7 +46,7 @@ pub fn set_fragment(fragment: Option<&str>) {
         address.push_str(to);
     }
     if let Ok(history) = window().history() {
-        let _ = if is_step(&from, to) && !ARRIVES.get() {
+        let _ = if adds_history_entry(&from, to) && !ARRIVES.get() {
             history.push_state_with_url(&JsValue::NULL, "", Some(&address))
         } else {
             history.replace_state_with_url(&JsValue::NULL, "", Some(&address))
@@ -56,7 +56,7 @@ pub fn set_fragment(fragment: Option<&str>) {
 
 /// Returns `true` if the fragments name different parts of the page. Each step of a chapter or a card and
 /// each challenge is a part, and so is the lab. A link to a run belongs to the lab.
-fn is_step(from: &str, to: &str) -> bool {
+fn adds_history_entry(from: &str, to: &str) -> bool {
     let is_lab = |fragment: &str| fragment.is_empty() || fragment.contains("run=");
     from != to && !(is_lab(from) && is_lab(to))
 }
@@ -71,7 +71,7 @@ pub fn clear() {
 
 #[cfg(test)]
 mod tests {
-    use super::is_step;
+    use super::adds_history_entry;
 
     #[test]
     fn browser_history_entry_is_added_only_when_page_section_changes() {
@@ -84,7 +84,7 @@ mod tests {
             ("run=AAAA", "", false),
             ("gallery", "gallery", false),
         ] {
-            assert_eq!(is_step(from, to), step, "{from} to {to}");
+            assert_eq!(adds_history_entry(from, to), step, "{from} to {to}");
         }
     }
 }

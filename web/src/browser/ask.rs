@@ -10,43 +10,45 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{RequestInit, Response};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum AskError {
+pub enum RequestError {
     /// The program did not answer, or its answer could not be read.
     Unreachable,
     /// The program has been restarted, so it does not accept the token of this page.
-    OldToken,
+    StaleToken,
     /// The program refused the request for this reason.
     Refused(String),
 }
 
 /// Returns the events that the page does not have yet, as an encoded [`raft_tape::Feed`]. `request` contains,
 /// for each node, the position up to which the page has read its events.
-pub async fn feed(token: &str, request: &FeedRequest) -> Result<Vec<u8>, AskError> {
+pub async fn feed(token: &str, request: &FeedRequest) -> Result<Vec<u8>, RequestError> {
     let response = post("live/feed", token, request).await?;
-    let bytes = response.array_buffer().map_err(|_| AskError::Unreachable)?;
-    let bytes = JsFuture::from(bytes).await.map_err(|_| AskError::Unreachable)?;
+    let bytes = response.array_buffer().map_err(|_| RequestError::Unreachable)?;
+    let bytes = JsFuture::from(bytes)
+        .await
+        .map_err(|_| RequestError::Unreachable)?;
     Ok(Uint8Array::new(&bytes).to_vec())
 }
 
 /// Performs an action on the real nodes. If it is a client's command, returns the cluster's answer.
-pub async fn act(token: &str, order: &impl Serialize) -> Result<Option<String>, AskError> {
+pub async fn act(token: &str, order: &impl Serialize) -> Result<Option<String>, RequestError> {
     let response = post("live/act", token, order).await?;
     Ok(text(&response, "answer").await)
 }
 
-async fn post(path: &str, token: &str, content: &impl Serialize) -> Result<Response, AskError> {
-    let request = request(token, content).ok_or(AskError::Unreachable)?;
+async fn post(path: &str, token: &str, content: &impl Serialize) -> Result<Response, RequestError> {
+    let request = request(token, content).ok_or(RequestError::Unreachable)?;
     let response = JsFuture::from(window().fetch_with_str_and_init(path, &request));
     let response: Response = response
         .await
-        .map_err(|_| AskError::Unreachable)?
+        .map_err(|_| RequestError::Unreachable)?
         .unchecked_into();
     match response.status() {
         200 => Ok(response),
-        401 => Err(AskError::OldToken),
+        401 => Err(RequestError::StaleToken),
         _ => {
             let why = text(&response, "error").await;
-            Err(why.map_or(AskError::Unreachable, AskError::Refused))
+            Err(why.map_or(RequestError::Unreachable, RequestError::Refused))
         }
     }
 }

@@ -30,7 +30,7 @@ pub fn keep(recording: Option<Recording>) {
 }
 
 /// Returns `true` if the program has panicked. Its state is then unreliable.
-pub fn is_dead() -> bool {
+pub fn has_panicked() -> bool {
     DEAD.with(Cell::get)
 }
 
@@ -49,13 +49,13 @@ pub fn watch() {
         });
         // Prevent the next visit from restoring this run automatically, because the run might crash the page
         // again.
-        crate::browser::saved_runs::set_trial(true);
+        crate::browser::saved_runs::set_crash_mark(true);
         report(&panic.to_string(), recording.as_deref());
     }));
 }
 
 fn report(panic: &str, recording: Option<&str>) {
-    let says = match recording {
+    let message = match recording {
         Some(_) => i18n::CRASH_TEXT,
         None => i18n::live::CRASH_TEXT,
     };
@@ -63,7 +63,7 @@ fn report(panic: &str, recording: Option<&str>) {
     let whole = format!("{panic}\n\n{}", recording.unwrap_or_default());
     let parts = [
         ("title", Some(i18n::CRASH_TITLE.now())),
-        ("text", Some(says.now())),
+        ("text", Some(message.now())),
         ("report", Some(whole.as_str())),
         ("recording", recording),
     ];

@@ -36,7 +36,7 @@ pub fn save(name: &str, blob: &Blob) -> Option<()> {
     link.set_attribute("download", name).ok()?;
     link.unchecked_ref::<HtmlElement>().click();
     // Free the file's memory after a minute, because the browser has started the download by then.
-    crate::browser::later(60_000, move || {
+    crate::browser::set_timeout(60_000, move || {
         let _ = Url::revoke_object_url(&address);
     });
     Some(())

@@ -15,7 +15,7 @@ type Draw = Closure<dyn FnMut(f64)>;
 
 struct Inner {
     runs: Cell<bool>,
-    asked: Cell<Option<i32>>,
+    request_id: Cell<Option<i32>>,
     callback: RefCell<Option<Draw>>,
 }
 
@@ -24,17 +24,17 @@ impl Frames {
     pub fn new(draw: impl Fn(f64) + 'static) -> Self {
         let inner = Rc::new(Inner {
             runs: Cell::new(false),
-            asked: Cell::new(None),
+            request_id: Cell::new(None),
             callback: RefCell::new(None),
         });
         let weak = Rc::downgrade(&inner);
         let callback = Closure::new(move |millis: f64| {
             let Some(inner) = weak.upgrade() else { return };
-            inner.asked.set(None);
+            inner.request_id.set(None);
             if inner.runs.get() {
                 // Request the next frame before calling `draw`, so that `draw` can cancel it by stopping the
                 // loop.
-                inner.ask();
+                inner.request_frame();
                 draw(millis);
             }
         });
@@ -45,20 +45,20 @@ impl Frames {
     pub fn run(&self, runs: bool) {
         self.inner.runs.set(runs);
         if runs {
-            self.inner.ask();
-        } else if let Some(asked) = self.inner.asked.take() {
-            let _ = window().cancel_animation_frame(asked);
+            self.inner.request_frame();
+        } else if let Some(request_id) = self.inner.request_id.take() {
+            let _ = window().cancel_animation_frame(request_id);
         }
     }
 }
 
 impl Inner {
-    fn ask(&self) {
-        if self.asked.get().is_some() {
+    fn request_frame(&self) {
+        if self.request_id.get().is_some() {
             return;
         }
         if let Some(callback) = &*self.callback.borrow() {
-            self.asked.set(
+            self.request_id.set(
                 window()
                     .request_animation_frame(callback.as_ref().unchecked_ref())
                     .ok(),

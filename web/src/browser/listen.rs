@@ -17,24 +17,29 @@ impl<E: FromWasmAbi + 'static> Listener<E>
 where
     E: Sized,
 {
-    pub fn new(target: &EventTarget, kind: &'static str, heard: impl FnMut(E) + 'static) -> Self {
-        Self::with(target, kind, heard, false)
+    pub fn new(target: &EventTarget, kind: &'static str, handler: impl FnMut(E) + 'static) -> Self {
+        Self::with(target, kind, handler, false)
     }
 
     /// Like `new`, but handles events in the capture phase, before the elements inside the target.
-    pub fn first(target: &EventTarget, kind: &'static str, heard: impl FnMut(E) + 'static) -> Self {
-        Self::with(target, kind, heard, true)
+    pub fn first(target: &EventTarget, kind: &'static str, handler: impl FnMut(E) + 'static) -> Self {
+        Self::with(target, kind, handler, true)
     }
 
-    fn with(target: &EventTarget, kind: &'static str, heard: impl FnMut(E) + 'static, first: bool) -> Self {
-        let callback = Closure::new(heard);
+    fn with(
+        target: &EventTarget,
+        kind: &'static str,
+        handler: impl FnMut(E) + 'static,
+        capture: bool,
+    ) -> Self {
+        let callback = Closure::new(handler);
         let function = callback.as_ref().unchecked_ref();
-        let _ = target.add_event_listener_with_callback_and_bool(kind, function, first);
+        let _ = target.add_event_listener_with_callback_and_bool(kind, function, capture);
         Self {
             target: target.clone(),
             kind,
             callback,
-            first,
+            first: capture,
         }
     }
 }

@@ -2,7 +2,7 @@
 //! is drawn, from the address, the saved choice or the browser's preference.
 
 use crate::browser::{storage, window};
-use crate::i18n::{Language, speak};
+use crate::i18n::{Language, set_language};
 
 const fn name(language: Language) -> &'static str {
     match language {
@@ -17,18 +17,18 @@ pub fn begin() {
         .document()
         .and_then(|document| document.document_element());
     if root.and_then(|root| root.get_attribute("lang")).as_deref() == Some(name(Language::German)) {
-        say(Language::German);
+        apply_language(Language::German);
     }
 }
 
 /// Switches the language and saves the choice.
 pub fn choose(language: Language) {
     storage::save_language(name(language));
-    say(language);
+    apply_language(language);
 }
 
-fn say(language: Language) {
-    speak(language);
+fn apply_language(language: Language) {
+    set_language(language);
     let Some(document) = window().document() else {
         return;
     };

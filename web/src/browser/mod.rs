@@ -45,7 +45,7 @@ pub fn has_dialog() -> bool {
 }
 
 /// Returns `true` if the user prefers reduced motion.
-pub fn wants_stillness() -> bool {
+pub fn prefers_reduced_motion() -> bool {
     matches("(prefers-reduced-motion: reduce)")
 }
 
@@ -74,11 +74,11 @@ pub fn window_height() -> f64 {
 }
 
 /// The most that a stage on a phone can need, in pixels. In a lower window, the page scrolls (narrow.css).
-const STAGE_LEAST: f64 = 900.0;
+const PHONE_STAGE_HEIGHT: f64 = 900.0;
 
-/// Returns the maximum height of the stage, in pixels: the window's height, but at least `STAGE_LEAST`.
-pub fn stage_height_most() -> f64 {
-    window_height().max(STAGE_LEAST)
+/// Returns the maximum height of the stage, in pixels: the window's height, but at least `PHONE_STAGE_HEIGHT`.
+pub fn max_stage_height() -> f64 {
+    window_height().max(PHONE_STAGE_HEIGHT)
 }
 
 /// Returns a random seed, or `None` if the browser has no source of random numbers.
@@ -93,11 +93,11 @@ pub fn now() -> f64 {
         .map_or(0.0, |performance| performance.now())
 }
 
-/// Runs `act` after this number of milliseconds. Even if `millis` is 0, the browser can draw the page before
-/// it calls `act`.
-pub fn later(millis: i32, act: impl FnOnce() + 'static) {
-    let act = Closure::once_into_js(act);
-    let _ = window().set_timeout_with_callback_and_timeout_and_arguments_0(act.unchecked_ref(), millis);
+/// Runs `callback` after this number of milliseconds. Even if `millis` is 0, the browser can draw the page before
+/// it calls `callback`.
+pub fn set_timeout(millis: i32, callback: impl FnOnce() + 'static) {
+    let callback = Closure::once_into_js(callback);
+    let _ = window().set_timeout_with_callback_and_timeout_and_arguments_0(callback.unchecked_ref(), millis);
 }
 
 /// Requests a resource from boot.js by name. Only boot.js knows the file names of this build.

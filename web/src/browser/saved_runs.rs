@@ -9,7 +9,7 @@ const RUN: &str = "raftarium.run";
 const RECENT: &str = "raftarium.recent";
 /// Storage key of the crash mark. The mark is set after a crash. It is also set while the page opens a saved
 /// run, because that run might crash the page.
-const TRIAL: &str = "raftarium.trial";
+const CRASH_MARK: &str = "raftarium.trial";
 
 /// Returns the run from the last visit.
 pub fn run() -> Option<String> {
@@ -30,17 +30,17 @@ pub fn save_recent(text: &str) {
 }
 
 /// Sets or clears the crash mark. If it is set, the next visit does not restore the saved run automatically.
-pub fn set_trial(on: bool) {
-    storage::write(TRIAL, on.then_some("1"));
+pub fn set_crash_mark(on: bool) {
+    storage::write(CRASH_MARK, on.then_some("1"));
 }
 
 /// Returns `true` if the crash mark is set, and clears it.
-pub fn take_trial() -> bool {
-    let tried = storage::read(TRIAL).is_some();
-    if tried {
-        set_trial(false);
+pub fn take_crash_mark() -> bool {
+    let is_set = storage::read(CRASH_MARK).is_some();
+    if is_set {
+        set_crash_mark(false);
     }
-    tried
+    is_set
 }
 
 pub fn is_reload() -> bool {
@@ -66,7 +66,7 @@ pub fn clock() -> u64 {
 /// Formats the local date and time for a language, such as `en`. `millis` is a time in milliseconds since
 /// 1970.
 #[allow(clippy::cast_precision_loss, reason = "a number of milliseconds")]
-pub fn written(millis: u64, language: &str) -> String {
+pub fn format_date(millis: u64, language: &str) -> String {
     let date = js_sys::Date::new(&wasm_bindgen::JsValue::from_f64(millis as f64));
     date.to_locale_string(language, &wasm_bindgen::JsValue::UNDEFINED)
         .into()

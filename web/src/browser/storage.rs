@@ -15,16 +15,16 @@ const VIEW: &str = "raftarium.view";
 const REOPEN: &str = "raftarium.reopen";
 
 thread_local! {
-    static SHUT: Cell<bool> = const { Cell::new(false) };
+    static DISABLED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Disables storage for this visit, because an embedded page neither reads nor writes it.
-pub fn shut() {
-    SHUT.with(|shut| shut.set(true));
+pub fn disable() {
+    DISABLED.with(|flag| flag.set(true));
 }
 
 fn local() -> Option<Storage> {
-    if SHUT.with(Cell::get) {
+    if DISABLED.with(Cell::get) {
         return None;
     }
     window().local_storage().ok().flatten()

@@ -15,35 +15,35 @@ use web_sys::{Event, MessageEvent};
 /// A worker with a running search. Dropping it stops the search.
 pub struct Worker {
     inner: web_sys::Worker,
-    _heard: [Listener<Event>; 2],
+    _listeners: [Listener<Event>; 2],
 }
 
 impl Worker {
-    /// Starts a worker and sends it a request. `heard` is called with every report.
+    /// Starts a worker and sends it a request. `report_handler` is called with every report.
     ///
     /// # Errors
     /// Returns a message for the user if the worker could not be started.
     pub async fn start(
         order: SearchRequest,
-        heard: impl Fn(Report) + Clone + 'static,
+        report_handler: impl Fn(Report) + Clone + 'static,
     ) -> Result<Self, String> {
-        let inner = ask_for_one().await.ok_or(i18n::NO_WORKER)?;
-        let on_report = heard.clone();
+        let inner = request_worker().await.ok_or(i18n::NO_WORKER)?;
+        let on_report = report_handler.clone();
         let report = Listener::new(&inner, "message", move |event: Event| {
             let data = event.unchecked_ref::<MessageEvent>().data();
             let texts = data.dyn_ref::<Array>().map(|texts| texts.iter());
             let texts = texts.into_iter().flatten().filter_map(|text| text.as_string());
-            let report = Report::from_texts(texts.collect());
+            let report = Report::from_strings(texts.collect());
             on_report(report.unwrap_or_else(|| Report::failed(i18n::WORKER_STOPPED)));
         });
         let fault = Listener::new(&inner, "error", move |_: Event| {
-            heard(Report::failed(i18n::WORKER_STOPPED));
+            report_handler(Report::failed(i18n::WORKER_STOPPED));
         });
         let worker = Self {
             inner,
-            _heard: [report, fault],
+            _listeners: [report, fault],
         };
-        let order: Array = order.into_texts().into_iter().map(JsValue::from).collect();
+        let order: Array = order.into_strings().into_iter().map(JsValue::from).collect();
         worker.inner.post_message(&order).map_err(|_| i18n::NO_WORKER)?;
         Ok(worker)
     }
@@ -55,6 +55,6 @@ impl Drop for Worker {
     }
 }
 
-async fn ask_for_one() -> Option<web_sys::Worker> {
+async fn request_worker() -> Option<web_sys::Worker> {
     asked("worker").await?.dyn_into().ok()
 }

@@ -15,7 +15,7 @@ pub struct CommandButtonProps {
     pub icon: Option<Icon>,
     /// `true` to show only the icon.
     #[prop_or_default]
-    pub bare: bool,
+    pub icon_only: bool,
     /// Replaces the command's own label.
     #[prop_or_default]
     pub label: Option<AttrValue>,
@@ -49,9 +49,9 @@ pub fn CommandButton(props: &CommandButtonProps) -> Html {
     html! {
         <button type="button" class={classes!("button", props.class.clone())} data-command={command.name()}
                 disabled={!command.possible(&props.facts)} aria-disabled={refused} {onclick} {title}
-                aria-label={props.bare.then(|| label.clone())}>
+                aria-label={props.icon_only.then(|| label.clone())}>
             { for props.icon.map(Icon::html) }
-            if !props.bare { <span>{ label }</span> }
+            if !props.icon_only { <span>{ label }</span> }
         </button>
     }
 }

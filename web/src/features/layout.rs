@@ -8,12 +8,12 @@ use std::rc::Rc;
 const COMPACT_BELOW: f64 = 760.0;
 /// Windows with less than this width and this height, in pixels, also get the phone layout, because they are
 /// probably phones in landscape orientation.
-const COMPACT_ON_ITS_SIDE: (f64, f64) = (960.0, 480.0);
+const COMPACT_LANDSCAPE_BELOW: (f64, f64) = (960.0, 480.0);
 
 /// Returns `true` if the window gets the phone layout.
 pub fn is_compact() -> bool {
     let (width, height) = (browser::window_width(), browser::window_height());
-    width < COMPACT_BELOW || (width < COMPACT_ON_ITS_SIDE.0 && height < COMPACT_ON_ITS_SIDE.1)
+    width < COMPACT_BELOW || (width < COMPACT_LANDSCAPE_BELOW.0 && height < COMPACT_LANDSCAPE_BELOW.1)
 }
 
 /// Returns `true` on a phone in landscape orientation, where the caption is beside the stage.
@@ -54,7 +54,7 @@ pub enum Overlay {
     Branches,
     Recent,
     /// The errors in a lesson that could not be opened.
-    Faults(Vec<String>),
+    LessonErrors(Vec<String>),
     Chapters,
     /// The summary that ends the tour.
     Recap,
@@ -88,7 +88,7 @@ pub struct Layout {
     /// `true` if only the stage and its caption are shown, as in a presentation.
     pub slides: bool,
     /// `true` while the page is laid out for printing.
-    pub prints: bool,
+    pub is_printing: bool,
     pub overlay: Option<Overlay>,
     pub tab: Panel,
     pub sheet: Option<Panel>,
@@ -99,7 +99,7 @@ impl Layout {
         Self {
             compact,
             slides: false,
-            prints: false,
+            is_printing: false,
             overlay: None,
             tab: Panel::Feed,
             sheet: None,
@@ -137,7 +137,7 @@ impl Layout {
     }
 
     /// Closes the dialog and the sheet.
-    pub fn uncover(&mut self) {
+    pub fn reveal_stage(&mut self) {
         self.overlay = None;
         self.sheet = None;
     }

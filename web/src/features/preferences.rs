@@ -21,7 +21,7 @@ pub struct Preferences {
     /// `true` if the cluster is shown as a table.
     pub table: bool,
     /// `true` if events are announced to screen readers.
-    pub narrates: bool,
+    pub narration_on: bool,
 }
 
 impl Preferences {
@@ -31,7 +31,7 @@ impl Preferences {
             motion: motion(),
             single_keys: storage::single_keys(),
             table: storage::table_view(),
-            narrates: storage::narration(),
+            narration_on: storage::narration(),
         }
     }
 
@@ -50,7 +50,7 @@ impl Preferences {
                 storage::save_table_view(on);
             }
             Msg::Narrate(on) => {
-                self.narrates = on;
+                self.narration_on = on;
                 storage::save_narration(on);
             }
         }
@@ -59,7 +59,7 @@ impl Preferences {
 
 /// Returns the motion that the system asks for.
 pub fn motion() -> Motion {
-    if browser::wants_stillness() {
+    if browser::prefers_reduced_motion() {
         Motion::Stepped
     } else {
         Motion::Smooth

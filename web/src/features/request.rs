@@ -20,7 +20,7 @@ pub enum Request {
     /// Cut all links between these nodes and the others.
     Partition(Vec<NodeId>),
     /// The user has changed the run: save it, and take its link out of the address.
-    Acted,
+    RunChanged,
     /// Show the controls that are hidden from first-time visitors.
     ShowAll,
     Play(bool),
@@ -38,7 +38,7 @@ pub enum Request {
     Open(Overlay),
     CloseOverlay,
     /// Close the dialog and the sheet, so that nothing hides the stage.
-    Uncover,
+    RevealStage,
     /// The user has closed the dialog. If it has an address of its own, return to the previous one.
     CancelOverlay,
     /// Replace the run with a recording, at this event.

@@ -37,12 +37,12 @@ pub const ONE_FILE: Text = Text::new(
     "Zieh immer nur eine Datei auf die Seite.",
 );
 
-pub fn file_too_large(bytes: u64, most: u64) -> String {
+pub fn file_too_large(bytes: u64, max: u64) -> String {
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
-    let (has, most) = (mebibytes(bytes), mebibytes(most));
+    let (size, max) = (mebibytes(bytes), mebibytes(max));
     say!(
-        "This file is {has} MiB; the limit is {most} MiB.",
-        "Diese Datei ist {has} MiB groß; erlaubt sind höchstens {most} MiB."
+        "This file is {size} MiB; the limit is {max} MiB.",
+        "Diese Datei ist {size} MiB groß; erlaubt sind höchstens {max} MiB."
     )
 }
 
@@ -55,10 +55,10 @@ pub const LINK_HELP: Text = Text::new(
 );
 pub const LINK_FIELD: Text = Text::same("Link");
 
-pub fn link_too_long(most_kib: usize) -> String {
+pub fn link_too_long(max_kib: usize) -> String {
     say!(
-        "This run is too long for a link of {most_kib} KiB. Save it as a file instead.",
-        "Dieser Lauf ist zu lang für einen Link von {most_kib} KiB. Sichere ihn stattdessen als Datei."
+        "This run is too long for a link of {max_kib} KiB. Save it as a file instead.",
+        "Dieser Lauf ist zu lang für einen Link von {max_kib} KiB. Sichere ihn stattdessen als Datei."
     )
 }
 
@@ -76,7 +76,7 @@ pub fn invariants_broken(count: usize) -> String {
     }
 }
 
-pub fn so_many_broken(count: usize) -> String {
+pub fn broken_count(count: usize) -> String {
     say!("{count} broken", "{count} verletzt")
 }
 
@@ -119,12 +119,12 @@ pub fn broken_by(event: &str) -> String {
     say!("when {event}", "Auslöser: {sentence}")
 }
 
-pub fn rule_off(says: &str, section: &str) -> String {
+pub fn rule_off(description: &str, section: &str) -> String {
     let section = crate::i18n::section(section);
     // German writes a sentence after a colon with a capital letter.
-    let sentence = with_capital(says);
+    let sentence = with_capital(description);
     say!(
-        "This rule is off: {says} ({section}).",
+        "This rule is off: {description} ({section}).",
         "Diese Regel ist aus: {sentence} ({section})."
     )
 }
@@ -169,28 +169,28 @@ pub const WORKER_STOPPED: Text = Text::new(
     "Die Suche ist auf einen Fehler im Programm gestoßen und läuft nicht mehr. Suche noch einmal oder wähle ein anderes Ziel.",
 );
 
-pub fn find_progress(tried: u32, kilo_events: u32, a_second: u64) -> String {
-    let runs = if tried == 1 {
+pub fn find_progress(runs_tried: u32, kilo_events: u32, per_second: u64) -> String {
+    let runs = if runs_tried == 1 {
         Text::new("1 run", "1 Lauf").now().to_owned()
     } else {
-        let tried = grouped(u64::from(tried));
-        say!("{tried} runs", "{tried} Läufe")
+        let runs_tried = grouped(u64::from(runs_tried));
+        say!("{runs_tried} runs", "{runs_tried} Läufe")
     };
     // After fewer than 1,000 events, the speed is not meaningful.
     if kilo_events == 0 {
         return runs;
     }
     let events = grouped(u64::from(kilo_events) * 1_000);
-    let a_second = grouped(a_second);
+    let per_second = grouped(per_second);
     say!(
-        "{runs}, {events} events, {a_second} events per second",
-        "{runs}, {events} Ereignisse, {a_second} Ereignisse pro Sekunde"
+        "{runs}, {events} events, {per_second} events per second",
+        "{runs}, {events} Ereignisse, {per_second} Ereignisse pro Sekunde"
     )
 }
 
-pub fn found(number: &str, before: u32, now: u32, shrinks: bool) -> String {
+pub fn found(number: &str, before: u32, now: u32, is_shrinking: bool) -> String {
     const SHORTER: Text = Text::new(", still removing more", ", es wird noch gekürzt");
-    let still = if shrinks { SHORTER.now() } else { "" };
+    let still = if is_shrinking { SHORTER.now() } else { "" };
     let before = grouped(u64::from(before));
     match now {
         0 => say!(

@@ -10,18 +10,18 @@ use yew::AttrValue;
 use yew::html::IntoPropValue;
 use yew::virtual_dom::VNode;
 
-static SPOKEN: AtomicU8 = AtomicU8::new(0);
+static CURRENT_LANGUAGE: AtomicU8 = AtomicU8::new(0);
 
 pub fn language() -> Language {
-    match SPOKEN.load(Ordering::Relaxed) {
+    match CURRENT_LANGUAGE.load(Ordering::Relaxed) {
         0 => Language::English,
         _ => Language::German,
     }
 }
 
 /// Changes the current language.
-pub fn speak(language: Language) {
-    SPOKEN.store(language as u8, Ordering::Relaxed);
+pub fn set_language(language: Language) {
+    CURRENT_LANGUAGE.store(language as u8, Ordering::Relaxed);
 }
 
 /// A text in English and German.

@@ -10,7 +10,7 @@ mod simulator;
 mod stage;
 
 pub use crate::i18n::instrument::*;
-pub use crate::i18n::language::{Language, Text, language, speak};
+pub use crate::i18n::language::{Language, Text, language, set_language};
 pub use crate::i18n::members::*;
 pub use crate::i18n::panels::*;
 pub use crate::i18n::simulator::*;
@@ -58,10 +58,10 @@ pub const CAPTION_START_WHY: Text = Text::new(
     "The first node whose election timer runs out starts an election",
     "Der erste Knoten, dessen Wahl-Timer abläuft, startet eine Wahl",
 );
-pub fn leads_on(leader: raft_sim::Letter) -> String {
+pub fn still_leader(leader: raft_sim::Letter) -> String {
     say!("{leader} is still the leader.", "{leader} ist weiterhin Leader.")
 }
-pub const LEADS_ON_WHY: Text = Text::new(
+pub const STILL_LEADER_WHY: Text = Text::new(
     "Its heartbeats keep resetting the election timers of the others",
     "Seine Heartbeats setzen die Wahl-Timer der anderen immer wieder zurück",
 );
@@ -102,10 +102,10 @@ pub fn no_majority_reached(reach: u32, group: &str, needed: u32) -> String {
 
 // ---- addresses ----
 
-pub fn address_too_long(most: usize) -> String {
+pub fn address_too_long(max: usize) -> String {
     say!(
-        "The part of this address after \u{201c}?\u{201d} is longer than {most} bytes, so it was ignored.",
-        "Der Teil dieser Adresse nach dem \u{201e}?\u{201c} ist länger als {most} Byte und wurde deshalb ignoriert."
+        "The part of this address after \u{201c}?\u{201d} is longer than {max} bytes, so it was ignored.",
+        "Der Teil dieser Adresse nach dem \u{201e}?\u{201c} ist länger als {max} Byte und wurde deshalb ignoriert."
     )
 }
 
@@ -123,10 +123,10 @@ pub fn bad_seed(value: &str) -> String {
     )
 }
 
-pub fn bad_nodes(value: &str, most: u32) -> String {
+pub fn bad_nodes(value: &str, max: u32) -> String {
     say!(
-        "The number of nodes in the address must be from 1 to {most}, not \u{201c}{value}\u{201d}.",
-        "Die Knotenzahl in der Adresse muss zwischen 1 und {most} liegen; \u{201e}{value}\u{201c} ist nicht möglich."
+        "The number of nodes in the address must be from 1 to {max}, not \u{201c}{value}\u{201d}.",
+        "Die Knotenzahl in der Adresse muss zwischen 1 und {max} liegen; \u{201e}{value}\u{201c} ist nicht möglich."
     )
 }
 
@@ -204,7 +204,7 @@ pub fn solved(moves: u32, par: u32) -> String {
     }
 }
 
-pub fn proves(title: &str, moves: u32, par: u32) -> String {
+pub fn solves_challenge(title: &str, moves: u32, par: u32) -> String {
     let solved = solved(moves, par);
     say!(
         "This run solves the challenge \u{201c}{title}\u{201d}. {solved}",

@@ -6,7 +6,7 @@ use raft_sim::{Action, Letter};
 
 // ---- logs ----
 
-pub const BLANK: Text = Text::new("start", "Start");
+pub const NO_OP: Text = Text::new("start", "Start");
 
 pub const APPLIED: Text = Text::new("applied", "angewendet");
 pub const COMMITTED: Text = Text::new("committed", "committet");
@@ -34,7 +34,7 @@ pub const EARLIER: Text = Text::new("Show earlier", "Früheres zeigen");
 
 pub const GO_THERE: Text = Text::new("Go to this moment", "Zu diesem Zeitpunkt gehen");
 
-pub fn committed_unheard(node: Letter, commit: u64) -> String {
+pub fn committed_unknown_to_node(node: Letter, commit: u64) -> String {
     say!(
         "committed, but {node} does not know yet: its commit index is {commit}",
         "committet, aber {node} weiß es noch nicht: Der Commit-Index von {node} ist {commit}"

@@ -19,7 +19,7 @@ pub fn invariant_name(invariant: Invariant) -> &'static str {
     story::invariant_name(invariant, language())
 }
 
-pub fn invariant_says(invariant: Invariant) -> &'static str {
+pub fn invariant_description(invariant: Invariant) -> &'static str {
     story::invariant_says(invariant, language())
 }
 
@@ -30,11 +30,11 @@ pub fn goal(goal: Goal) -> &'static str {
     }
 }
 
-pub fn rule_says(rule: &Mutant) -> &'static str {
+pub fn rule_description(rule: &Mutant) -> &'static str {
     rule.says_in(language())
 }
 
-pub fn complaint(error: &dyn Localized) -> String {
+pub fn error_text(error: &dyn Localized) -> String {
     error.told(language())
 }
 
@@ -43,7 +43,7 @@ pub fn section(section: &str) -> String {
     story::section(section, language())
 }
 
-pub fn carried(text: &EntryText) -> String {
+pub fn entry_text(text: &EntryText) -> String {
     story::entry_text(text, language())
 }
 
@@ -51,7 +51,7 @@ pub fn carried(text: &EntryText) -> String {
 pub fn content(entry: &EntryView) -> String {
     match &entry.store {
         Some(store) => story::store_entry(store, language()),
-        None => carried(&entry.text),
+        None => entry_text(&entry.text),
     }
 }
 

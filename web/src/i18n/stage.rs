@@ -47,11 +47,11 @@ pub fn follows(leader: Letter) -> String {
 }
 
 /// Returns the label of a node for screen readers.
-pub fn node_label(name: Letter, standing: &str, term: u64, value: Option<i64>) -> String {
+pub fn node_label(name: Letter, status: &str, term: u64, value: Option<i64>) -> String {
     let value = value.map_or_else(String::new, |value| say!(", value {value}", ", Wert {value}"));
     say!(
-        "Node {name}, {standing}, term {term}{value}",
-        "Knoten {name}, {standing}, Term {term}{value}"
+        "Node {name}, {status}, term {term}{value}",
+        "Knoten {name}, {status}, Term {term}{value}"
     )
 }
 
@@ -221,7 +221,7 @@ pub fn forwarded(node: Letter, to: Letter) -> String {
     )
 }
 
-pub fn sent_away(node: Letter, hint: Option<Letter>) -> String {
+pub fn redirected(node: Letter, hint: Option<Letter>) -> String {
     match hint {
         Some(hint) => say!(
             "{node} is not the leader and points to {hint}",
@@ -272,7 +272,7 @@ pub fn was_not_there(key: &str) -> String {
     say!("{key} did not exist", "{key} gab es nicht")
 }
 
-pub fn unequal(key: &str, value: i64) -> String {
+pub fn value_mismatch(key: &str, value: i64) -> String {
     say!(
         "not the expected value, {key} is still {value}",
         "nicht der erwartete Wert, {key} ist weiterhin {value}"

@@ -18,7 +18,7 @@ impl Lab {
             return false;
         }
         if self.controls_real_cluster() {
-            return self.act_for_real(&action);
+            return self.act_on_real_nodes(&action);
         }
         let at = self.run.position();
         let before = self.before_acting();
@@ -27,13 +27,13 @@ impl Lab {
             Ok(event) => {
                 self.feed.credit_user(self.run.cluster().journal().get(event));
                 self.notice = None;
-                self.grow(before, at);
+                self.fork(before, at);
                 self.playing |= starts;
-                self.lesson_looks();
+                self.check_lesson_progress();
                 true
             }
             Err(error) => {
-                self.complain(i18n::complaint(&error));
+                self.show_error(i18n::error_text(&error));
                 false
             }
         }
@@ -64,19 +64,19 @@ impl Lab {
     pub fn partition(&mut self, group: &[NodeId], line: Option<Line>) {
         let others = self.others(group);
         if group.is_empty() || others.is_empty() {
-            self.complain(i18n::NO_SIDES);
+            self.show_error(i18n::NO_SIDES);
             return;
         }
         if self.act(Action::Partition {
             groups: vec![group.to_owned(), others],
         }) {
-            self.stand_wall(group, line);
+            self.show_wall(group, line);
         }
     }
 
     /// Shows the wall `line` until a link between `group` and the other nodes is restored. Without a line,
     /// shows no wall.
-    pub fn stand_wall(&mut self, group: &[NodeId], line: Option<Line>) {
+    pub fn show_wall(&mut self, group: &[NodeId], line: Option<Line>) {
         let others = self.others(group);
         let pairs = group
             .iter()

@@ -4,7 +4,7 @@ use crate::lab::Lab;
 use raft_sim::{NodeId, Observed, Role, Running};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Whom {
+pub enum Recipient {
     Leader,
     /// The first running node that is not the leader.
     Follower,
@@ -12,17 +12,17 @@ pub enum Whom {
 }
 
 impl Lab {
-    /// Returns the node that `whom` describes. If there is none, for example because the cluster has no
+    /// Returns the node that `recipient` describes. If there is none, for example because the cluster has no
     /// leader, returns the default node ([`Lab::client_choice`]).
-    pub fn asked_first(&self, whom: Whom) -> NodeId {
+    pub fn recipient_node(&self, recipient: Recipient) -> NodeId {
         let cluster = self.cluster();
         let follows = |node: &NodeId| {
             cluster.running(*node) == Some(Running::Running) && cluster.role(*node) != Some(Role::Leader)
         };
-        let named = match whom {
-            Whom::Leader => cluster.leader(),
-            Whom::Follower => cluster.node_ids().find(follows),
-            Whom::Node(node) => Some(node),
+        let named = match recipient {
+            Recipient::Leader => cluster.leader(),
+            Recipient::Follower => cluster.node_ids().find(follows),
+            Recipient::Node(node) => Some(node),
         };
         named.unwrap_or_else(|| self.client_choice())
     }
@@ -37,11 +37,15 @@ mod tests {
     #[test]
     fn client_asks_the_node_that_the_user_chose() {
         let mut lab = Lab::new(Settings::plain(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
-        assert_eq!(lab.asked_first(Whom::Leader), NodeId(1), "nobody leads yet");
+        assert_eq!(
+            lab.recipient_node(Recipient::Leader),
+            NodeId(1),
+            "nobody leads yet"
+        );
         lab.run.advance_within(Instant(1_000_000), 100_000);
         let leader = lab.cluster().leader().unwrap();
-        assert_eq!(lab.asked_first(Whom::Leader), leader);
-        assert_ne!(lab.asked_first(Whom::Follower), leader);
-        assert_eq!(lab.asked_first(Whom::Node(NodeId(4))), NodeId(4));
+        assert_eq!(lab.recipient_node(Recipient::Leader), leader);
+        assert_ne!(lab.recipient_node(Recipient::Follower), leader);
+        assert_eq!(lab.recipient_node(Recipient::Node(NodeId(4))), NodeId(4));
     }
 }

@@ -6,7 +6,7 @@
 use crate::lab::Lab;
 use crate::lab::branches::{Branch, BranchId, Branches, Kind};
 use crate::lab::clock::Speed;
-use crate::lab::home::Own;
+use crate::lab::home::UserState;
 use raft_sim::{EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
 
 /// Name and version of the format.
@@ -41,7 +41,7 @@ pub struct SavedRun {
 pub struct SavedBranch {
     pub kind: Kind,
     /// Name chosen by the user.
-    pub given: Option<String>,
+    pub custom_name: Option<String>,
     /// Index of the parent branch, and the point where this branch split off.
     pub parent: Option<(usize, Stamp)>,
     pub recording: Recording,
@@ -63,18 +63,18 @@ impl Lab {
     /// opened. Returns `None` if the user had not used the lab before that, if the current branch is too
     /// long, or if it comes from a real cluster.
     pub fn to_saved(&self, begun: u64, address: &str) -> Option<String> {
-        let here = || Own {
+        let here = || UserState {
             current: self.branches.current(),
             branches: self.branches.stored().map(|branch| branch.id).collect(),
             speed: self.speed(),
             playing: self.playing,
         };
-        let Own {
+        let UserState {
             current,
             branches,
             speed,
             playing,
-        } = match self.home.as_ref().filter(|_| self.visits()) {
+        } = match self.home.as_ref().filter(|_| self.is_in_lesson()) {
             Some(home) => home.own()?,
             None => here(),
         };
@@ -127,7 +127,7 @@ impl Lab {
                 || "-".to_owned(),
                 |(parent, at)| format!("{parent}:{}:{}", at.at.0, at.after),
             );
-            let name = branch.given.as_deref().unwrap_or_default();
+            let name = branch.custom_name.as_deref().unwrap_or_default();
             text.push_str(&format!("\n{kind}{number} {parent} {encoded} {name}"));
         }
         Some(text)
@@ -152,16 +152,16 @@ impl Lab {
             } else {
                 Run::open(&branch.recording).ok()
             };
-            let fine = at == current || run.is_some();
-            positions.push(u32::try_from(restored.len()).ok().filter(|_| fine));
-            if !fine {
+            let is_valid = at == current || run.is_some();
+            positions.push(u32::try_from(restored.len()).ok().filter(|_| is_valid));
+            if !is_valid {
                 continue;
             }
             let parent = branch.parent.and_then(|(parent, at)| {
                 let position = *positions.get(parent)?;
                 Some((BranchId(position?), at))
             });
-            restored.push((branch.kind, branch.given, parent, run));
+            restored.push((branch.kind, branch.custom_name, parent, run));
         }
         self.branches = Branches::restore(restored);
         self.playing = saved.playing;
@@ -229,10 +229,10 @@ fn branch(line: &str) -> Option<SavedBranch> {
         }
     };
     let recording = Recording::from_letters(parts.next()?).ok()?;
-    let given = parts.next().filter(|name| !name.is_empty()).map(str::to_owned);
+    let custom_name = parts.next().filter(|name| !name.is_empty()).map(str::to_owned);
     Some(SavedBranch {
         kind,
-        given,
+        custom_name,
         parent,
         recording,
     })
@@ -381,7 +381,7 @@ mod tests {
         let mut back = Lab::new(Settings::plain(), 1, Speed::default()).unwrap();
         back.begin_chapter(OpenLesson::chapter(0).unwrap(), Some(0), 0);
         back.restore(saved, run);
-        assert!(!back.visits());
+        assert!(!back.is_in_lesson());
         let (seed, fingerprint) = (back.cluster().seed(), back.cluster().fingerprint());
         back.go_home();
         assert_eq!(

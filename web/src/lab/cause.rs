@@ -14,11 +14,11 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Maximum number of log entries highlighted for one event.
-const LIT_MAX: usize = 64;
+const HIGHLIGHTED_MAX: usize = 64;
 
 /// An element under the pointer or with the keyboard focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Pointed {
+pub enum Hovered {
     /// A line of the feed, a dot of the diagram, or a step of an explanation.
     Event(EventId),
     /// A message on the stage or in the diagram.
@@ -29,7 +29,7 @@ pub enum Pointed {
 
 /// Elements that are highlighted in all views.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Lit {
+pub struct Highlights {
     pub events: BTreeSet<EventId>,
     pub nodes: BTreeSet<NodeId>,
     pub messages: BTreeSet<MessageId>,
@@ -50,17 +50,17 @@ pub struct Picked {
 #[derive(Debug, Default)]
 pub struct Cause {
     /// The visible part of the space-time diagram.
-    pub look: Look,
-    pointed: Option<Pointed>,
-    lit: Lit,
+    pub look: DiagramViewport,
+    hovered: Option<Hovered>,
+    highlights: Highlights,
     picked: Option<Picked>,
     /// The explanation on the page, if one is open.
     pub why: Option<Rc<Why>>,
 }
 
 impl Cause {
-    pub const fn lit(&self) -> &Lit {
-        &self.lit
+    pub const fn highlights(&self) -> &Highlights {
+        &self.highlights
     }
 
     pub const fn picked(&self) -> Option<&Picked> {
@@ -69,16 +69,16 @@ impl Cause {
 
     /// Highlights this element and everything related to it, or nothing for `None`. Returns `true` if the
     /// highlights change.
-    pub fn point(&mut self, pointed: Option<Pointed>, journal: &Journal) -> bool {
-        if self.pointed == pointed {
+    pub fn point(&mut self, hovered: Option<Hovered>, journal: &Journal) -> bool {
+        if self.hovered == hovered {
             return false;
         }
-        self.pointed = pointed;
-        let lit = pointed
-            .map(|pointed| Lit::of(pointed, journal))
+        self.hovered = hovered;
+        let highlights = hovered
+            .map(|hovered| Highlights::of(hovered, journal))
             .unwrap_or_default();
-        let changes = self.lit != lit;
-        self.lit = lit;
+        let changes = self.highlights != highlights;
+        self.highlights = highlights;
         changes
     }
 
@@ -113,23 +113,23 @@ impl Cause {
     }
 }
 
-impl Lit {
+impl Highlights {
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 
     /// Returns everything that is highlighted together with an element.
-    pub fn of(pointed: Pointed, journal: &Journal) -> Self {
-        let mut lit = Self::default();
-        match pointed {
-            Pointed::Event(event) => lit.event(event, journal),
-            Pointed::Message(name) => lit.message(name, journal),
-            Pointed::Node(node) => {
-                lit.nodes.insert(node);
+    pub fn of(hovered: Hovered, journal: &Journal) -> Self {
+        let mut highlights = Self::default();
+        match hovered {
+            Hovered::Event(event) => highlights.event(event, journal),
+            Hovered::Message(name) => highlights.message(name, journal),
+            Hovered::Node(node) => {
+                highlights.nodes.insert(node);
             }
-            Pointed::Entry(node, index) => lit.entry(node, index, journal),
+            Hovered::Entry(node, index) => highlights.entry(node, index, journal),
         }
-        lit
+        highlights
     }
 
     /// Highlights the event, its node, its entries, and its message or the message that caused it.
@@ -137,12 +137,16 @@ impl Lit {
         self.events.insert(event);
         let Some(record) = journal.get(event) else { return };
         self.nodes.extend(record.node);
-        let brought = record
+        let cause_records = record
             .causes
             .as_slice()
             .iter()
             .filter_map(|cause| journal.get(*cause));
-        for what in [record].into_iter().chain(brought).map(|record| &record.what) {
+        for what in [record]
+            .into_iter()
+            .chain(cause_records)
+            .map(|record| &record.what)
+        {
             if let EventKind::Sent(packet)
             | EventKind::Delivered(packet)
             | EventKind::Waits(packet)
@@ -163,7 +167,9 @@ impl Lit {
             EventKind::Applied { first, upto } => (*first, *upto),
             _ => return,
         };
-        let entries = (first.0..=last.0).take(LIT_MAX).map(|index| (node, Index(index)));
+        let entries = (first.0..=last.0)
+            .take(HIGHLIGHTED_MAX)
+            .map(|index| (node, Index(index)));
         self.entries.extend(entries);
     }
 
@@ -208,14 +214,14 @@ impl Lit {
 
 /// The scroll position and the scale of the space-time diagram.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Look {
+pub struct DiagramViewport {
     /// The time at the lower edge. If it is `None`, the diagram follows the current time.
     pub until: Option<raft_sim::Instant>,
     /// Pixels per millisecond.
     pub scale: f64,
 }
 
-impl Default for Look {
+impl Default for DiagramViewport {
     fn default() -> Self {
         // At this scale, the line of a message that takes about 20 ms is long enough to see.
         Self {

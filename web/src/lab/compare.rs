@@ -4,12 +4,12 @@
 use crate::lab::branches::BranchId;
 use crate::lab::story::feed::Feed;
 use crate::lab::texts;
-use crate::lab::walk::{Difference, Walk, Walked};
+use crate::lab::walk::{Difference, DifferenceSearch, SearchProgress};
 use crate::lab::{EVENTS_MAX, Lab};
 use raft_sim::{Cluster, EventId, Run};
 
 /// Number of journal records that one step of the search for the first difference compares.
-const WALK_SLICE: u64 = 5_000;
+const SEARCH_SLICE: u64 = 5_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Side {
@@ -27,21 +27,21 @@ pub struct Compare {
     /// The branch that the panels show.
     pub side: Side,
     /// The first difference. In its `sides`, the current branch comes first.
-    pub first: First,
+    pub first: FirstDifference,
     pub(crate) feed: Feed,
 }
 
 /// Progress of the search for the first difference.
 #[derive(Debug)]
-pub enum First {
-    /// The search is running. `None` only while `seek_difference` compares the next records.
-    Sought(Option<Box<Walk>>),
+pub enum FirstDifference {
+    /// The search is running. `None` only while `advance_difference_search` compares the next records.
+    Searching(Option<Box<DifferenceSearch>>),
     /// The search has found no difference.
     None,
     Found(Box<Difference>),
 }
 
-impl First {
+impl FirstDifference {
     pub fn found(&self) -> Option<&Difference> {
         match self {
             Self::Found(difference) => Some(difference),
@@ -88,11 +88,11 @@ impl Lab {
         self.compare = Some(Compare {
             other,
             side: Side::Current,
-            first: First::None,
+            first: FirstDifference::None,
             feed: Feed::description(self.feed_details),
         });
-        self.keep_pace();
-        self.compare_anew();
+        self.sync_compared_run();
+        self.restart_comparison();
     }
 
     /// Compares with the branch that was shown before, or ends the comparison.
@@ -109,7 +109,7 @@ impl Lab {
         let Some(compare) = self.compare.take() else {
             return false;
         };
-        self.branches.thin(compare.other);
+        self.branches.thin_checkpoints(compare.other);
         true
     }
 
@@ -120,7 +120,7 @@ impl Lab {
     }
 
     /// Restarts the search for the first difference after an action has changed a run.
-    pub(crate) fn compare_anew(&mut self) {
+    pub(crate) fn restart_comparison(&mut self) {
         let Some(compare) = &mut self.compare else { return };
         let Some(other) = self
             .branches
@@ -129,33 +129,33 @@ impl Lab {
         else {
             return;
         };
-        let walk = Walk::new(&self.run, other);
-        compare.first = First::Sought(Some(Box::new(walk)));
-        self.seek_difference();
+        let walk = DifferenceSearch::new(&self.run, other);
+        compare.first = FirstDifference::Searching(Some(Box::new(walk)));
+        self.advance_difference_search();
     }
 
     /// Continues the search for the first difference. Returns `true` if there is more to compare.
-    pub fn seek_difference(&mut self) -> bool {
+    pub fn advance_difference_search(&mut self) -> bool {
         let Some(compare) = &mut self.compare else {
             return false;
         };
-        let First::Sought(walk) = &mut compare.first else {
+        let FirstDifference::Searching(walk) = &mut compare.first else {
             return false;
         };
         let Some(walk) = walk.take() else { return false };
-        compare.first = match walk.step(WALK_SLICE) {
-            Walked::NotYet(walk) => First::Sought(Some(walk)),
-            Walked::Alike => First::None,
-            Walked::Parts(difference) => First::Found(difference),
+        compare.first = match walk.step(SEARCH_SLICE) {
+            SearchProgress::NotYet(walk) => FirstDifference::Searching(Some(walk)),
+            SearchProgress::Identical => FirstDifference::None,
+            SearchProgress::Differs(difference) => FirstDifference::Found(difference),
         };
-        let more = matches!(compare.first, First::Sought(_));
-        self.keep_pace();
+        let more = matches!(compare.first, FirstDifference::Searching(_));
+        self.sync_compared_run();
         more
     }
 
-    pub fn seeks_difference(&self) -> bool {
+    pub fn is_searching_difference(&self) -> bool {
         let first = self.compare.as_ref().map(|compare| &compare.first);
-        matches!(first, Some(First::Sought(_)))
+        matches!(first, Some(FirstDifference::Searching(_)))
     }
 
     /// Jumps to the first difference and pauses.
@@ -175,7 +175,7 @@ impl Lab {
     }
 
     /// Moves the other branch to the current instant.
-    pub(crate) fn keep_pace(&mut self) {
+    pub(crate) fn sync_compared_run(&mut self) {
         let now = self.now();
         let Some(compare) = &mut self.compare else { return };
         let Some(run) = self.branches.run_mut(compare.other) else {
@@ -189,7 +189,7 @@ impl Lab {
             run.advance_within(now, EVENTS_MAX);
         }
         if let Some(difference) = compare.first.found() {
-            stand_alike(&self.run, run, difference);
+            sync_to_same_event(&self.run, run, difference);
         }
         compare.feed.follow(run.cluster());
     }
@@ -198,7 +198,7 @@ impl Lab {
 /// Moves the other run to the same event as the current run. The same time is not enough, because many events
 /// can happen at one instant. Does nothing after the time of the first difference, because later events do
 /// not correspond.
-fn stand_alike(here: &Run, beside: &mut Run, difference: &Difference) {
+fn sync_to_same_event(here: &Run, beside: &mut Run, difference: &Difference) {
     let Some((side, record)) = difference.first_side() else {
         return;
     };

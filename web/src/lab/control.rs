@@ -5,7 +5,7 @@ use crate::lab::branches::BranchId;
 use crate::lab::clock::Speed;
 use crate::lab::command::Command;
 use crate::lab::presets::Preset;
-use crate::lab::scenes::{Cast, Scene, Staged};
+use crate::lab::scenes::{PreparedScene, Scene, SceneNodes};
 use crate::lab::texts;
 use raft_sim::Replay;
 use raft_sim::{
@@ -15,22 +15,22 @@ use raft_sim::{
 /// Maximum number of events in a run that is replayed under other rules.
 const EVENTS_MAX: u64 = 1_000_000;
 /// A scene starts at this speed or slower, so that the user can follow it.
-const WATCHED: Speed = Speed::new(1, 50);
+const SCENE_SPEED_MAX: Speed = Speed::new(1, 50);
 
 /// A scene that is shown as a branch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Showing {
+pub struct ShownScene {
     pub scene: Scene,
     run: BranchId,
     /// Number of actions that belong to the scene. The run has more if the user has acted in it.
     actions: usize,
     /// The state to return to, or `None` if nothing had happened in the previous run.
-    pub back: Option<Back>,
+    pub back: Option<ReturnPoint>,
 }
 
 /// The state to return to after a scene.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Back {
+pub struct ReturnPoint {
     run: BranchId,
     at: Instant,
     playing: bool,
@@ -115,9 +115,12 @@ impl Lab {
         [shortest, longest].map(Option::unwrap_or_default)
     }
 
-    pub fn set_disks(&mut self, dials: DiskSettings) {
+    pub fn set_disks(&mut self, disk_settings: DiskSettings) {
         let nodes: Vec<NodeId> = self.cluster().node_ids().collect();
-        self.act_all(nodes.into_iter().map(|node| Action::SetDisk { node, dials }));
+        self.act_all(nodes.into_iter().map(|node| Action::SetDisk {
+            node,
+            dials: disk_settings,
+        }));
     }
 
     /// Stalls all disks, or lets them all continue.
@@ -203,13 +206,15 @@ impl Lab {
     }
 
     /// Restores the timeouts from the settings of the run.
-    pub fn usual_timers(&mut self) {
+    pub fn restore_default_timers(&mut self) {
         let timing = self.cluster().settings().timing();
         let nodes = self.cluster().node_ids();
-        let odd = nodes.filter(|node| self.cluster().timing_of(*node) != timing);
-        let actions: Vec<_> = odd.map(|node| Action::SetTiming { node, timing }).collect();
+        let customised = nodes.filter(|node| self.cluster().timing_of(*node) != timing);
+        let actions: Vec<_> = customised
+            .map(|node| Action::SetTiming { node, timing })
+            .collect();
         if self.do_all(actions) {
-            self.notify_also(texts::timers_usual(), None);
+            self.notify_also(texts::timers_restored(), None);
         }
     }
 
@@ -234,12 +239,16 @@ impl Lab {
     /// Plays a scene in its own branch and keeps the previous run. If the previous run is a scene in which
     /// the user did nothing, its branch is deleted. Returns the scene and the roles of its nodes, or `None`
     /// if the scene cannot be played.
-    pub fn play_scene(&mut self, scene: Scene, shown: Option<Showing>) -> Option<(Showing, Cast)> {
-        let Staged { run, cast } = scene.stage().ok()?;
+    pub fn play_scene(
+        &mut self,
+        scene: Scene,
+        shown: Option<ShownScene>,
+    ) -> Option<(ShownScene, SceneNodes)> {
+        let PreparedScene { run, cast } = scene.stage().ok()?;
         let shown = shown.filter(|shown| self.is_untouched(shown));
         let back = match &shown {
             Some(shown) => shown.back,
-            None => Some(Back {
+            None => Some(ReturnPoint {
                 run: self.branches.current(),
                 at: self.now(),
                 playing: self.playing,
@@ -247,21 +256,21 @@ impl Lab {
             }),
         };
         let actions = run.actions().len();
-        let kept = self.plant(run);
+        let is_old_run_saved = self.start_root_branch(run);
         if let Some(shown) = shown {
             self.drop_scene(shown.run);
         }
         let run = self.branches.current();
         self.branches.rename(run, Command::Scene(scene).label().now());
-        if WATCHED.slower_than(self.speed()) {
-            self.set_speed(WATCHED);
+        if SCENE_SPEED_MAX.slower_than(self.speed()) {
+            self.set_speed(SCENE_SPEED_MAX);
         }
         self.playing = true;
         self.follow();
-        let back = back.filter(|_| kept);
+        let back = back.filter(|_| is_old_run_saved);
         self.dismiss();
         Some((
-            Showing {
+            ShownScene {
                 scene,
                 run,
                 actions,
@@ -274,13 +283,13 @@ impl Lab {
     /// Advances the run to this simulated time, even while playback is paused.
     pub fn advance_to(&mut self, to: Instant) {
         self.run.advance_to(to);
-        self.keep_pace();
-        self.lesson_looks();
+        self.sync_compared_run();
+        self.check_lesson_progress();
     }
 
     /// Advances a new run to 90 % of the shortest election timeout, because nothing happens before the first
     /// election timer expires.
-    pub fn pass_the_silence(&mut self) {
+    pub fn skip_initial_wait(&mut self) {
         if self.run.end() == Instant::ZERO && !self.has_acted() {
             let shortest = self.cluster().settings().timing().election_timeout_min;
             self.run.advance_to(Instant(shortest.0 / 10 * 9));
@@ -288,18 +297,18 @@ impl Lab {
     }
 
     /// Returns `true` if the branch of the scene is the current one.
-    pub fn shows(&self, shown: &Showing) -> bool {
+    pub fn shows(&self, shown: &ShownScene) -> bool {
         self.branches.current() == shown.run
     }
 
     /// Returns `true` if the scene is shown and the user has not acted in it.
-    fn is_untouched(&self, shown: &Showing) -> bool {
+    fn is_untouched(&self, shown: &ShownScene) -> bool {
         self.shows(shown) && self.run.actions().len() == shown.actions
     }
 
     /// Returns to the run before the scene, in its previous state. Returns `false` if that run was not kept
     /// or has been deleted.
-    pub fn leave_scene(&mut self, shown: &Showing) -> bool {
+    pub fn leave_scene(&mut self, shown: &ShownScene) -> bool {
         let Some(back) = shown.back.filter(|back| self.branches.get(back.run).is_some()) else {
             return false;
         };
@@ -326,19 +335,19 @@ impl Lab {
     pub fn what_if(&mut self, rule: Rule) {
         let mut settings = self.cluster().settings().clone();
         rule.flip(&mut settings);
-        self.play_under(settings);
+        self.replay_with(settings);
         self.playing = false;
     }
 
     /// Replays the run with other settings, up to the current instant. Actions that are impossible with these
     /// settings are omitted.
-    pub fn play_under(&mut self, settings: Settings) {
+    pub fn replay_with(&mut self, settings: Settings) {
         let (here, playing) = (self.now(), self.playing);
         let recording = self.recording();
         let (before, after) = (recording.settings.clone(), settings.clone());
         let played = match play_again(&recording, |played| *played = settings) {
             Ok(played) => played,
-            Err(error) => return self.complain(&error),
+            Err(error) => return self.show_error(&error),
         };
         let left_out = recording.actions.len() - played.actions.len();
         let switched: Vec<(Rule, bool)> = Rule::ALL
@@ -347,25 +356,25 @@ impl Lab {
             .map(|rule| (rule, rule.is_on(&after)))
             .collect();
         let summary = texts::played_again(&switched, left_out);
-        let is_it = |run: &Run| {
+        let is_same_run = |run: &Run| {
             let cluster = (run.cluster().settings(), run.cluster().seed());
             cluster == (&played.settings, played.seed) && run.actions() == played.actions && run.end() >= here
         };
-        let there = self
+        let existing = self
             .branches
             .others()
-            .find(|branch| branch.run().is_some_and(is_it));
+            .find(|branch| branch.run().is_some_and(is_same_run));
         // If a branch already contains this run, show that branch. This happens when the user toggles a rule
         // back.
-        if let Some(id) = there.map(|branch| branch.id) {
+        if let Some(id) = existing.map(|branch| branch.id) {
             self.switch(id);
         } else {
             match Run::open(&played) {
                 Ok(mut run) => {
                     run.seek(here.min(run.end()));
-                    self.take_up(run, false);
+                    self.show_opened_run(run, false);
                 }
-                Err(error) => return self.complain(crate::i18n::complaint(&error)),
+                Err(error) => return self.show_error(crate::i18n::error_text(&error)),
             }
         }
         self.playing = playing;
@@ -391,7 +400,7 @@ pub(crate) fn play_again(
     recording: &Recording,
     change: impl FnOnce(&mut Settings),
 ) -> Result<Recording, String> {
-    let mut player = Replay::of(recording, change).map_err(|error| crate::i18n::complaint(&error))?;
+    let mut player = Replay::of(recording, change).map_err(|error| crate::i18n::error_text(&error))?;
     if player.finish(EVENTS_MAX) {
         Ok(player.recording())
     } else {

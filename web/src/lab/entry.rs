@@ -11,7 +11,7 @@ use raft_sim::{
 
 /// The maximum number of voters that are shown by name. Larger configurations show only the number of
 /// voters.
-const LETTERS_MAX: usize = 5;
+const NAMED_VOTERS_MAX: usize = 5;
 /// The maximum length of the text of an entry that only real nodes write, in characters.
 const NAME_MAX: usize = 16;
 /// The number of entries to search for the previous configuration.
@@ -20,7 +20,7 @@ const LOOK_BACK: u64 = 32;
 /// An entry in short notation, such as `x=5`. The no-op entry at the beginning of a term is "start".
 pub fn short(text: &EntryText) -> String {
     match text {
-        EntryText::Blank => i18n::BLANK.into(),
+        EntryText::Blank => i18n::NO_OP.into(),
         EntryText::Command(command) => command_text(command),
         EntryText::Bytes(bytes) => format!("{bytes} B"),
         EntryText::Register => texts::SESSION_SHORT.to_owned(),
@@ -79,14 +79,14 @@ fn configuration(members: &Configuration, known: &[NodeId]) -> String {
     let (old, new) = (members.outgoing(), members.voters());
     let mut learners = members.learners().to_vec();
     learners.retain(|learner| !known.contains(learner));
-    if old.len().max(new.len()) > LETTERS_MAX && members.is_joint() {
+    if old.len().max(new.len()) > NAMED_VOTERS_MAX && members.is_joint() {
         format!("{}\u{2192}{}", old.len(), count(new))
     } else if members.is_joint() {
         format!("{}\u{2192}{}", who(old), who(new))
     } else if learners.is_empty() {
         who(new)
     } else {
-        texts::learn(&who(&learners), learners.len())
+        texts::adds_learners(&who(&learners), learners.len())
     }
 }
 
@@ -109,7 +109,7 @@ pub fn content(entry: &EntryView) -> String {
 
 /// The names of nodes, such as `ABD` or `#1,2,4`, or their number if there are many.
 fn who(nodes: &[NodeId]) -> String {
-    if nodes.len() > LETTERS_MAX {
+    if nodes.len() > NAMED_VOTERS_MAX {
         return count(nodes);
     }
     let names: String = nodes.iter().map(|node| node_name(*node).to_string()).collect();
@@ -132,7 +132,7 @@ pub fn command_text(command: &Command) -> String {
 
 /// Returns true if a leader has committed an entry but this node does not know that. For example, a restarted
 /// node has lost its commit index.
-pub const fn is_elsewhere(entry: &EntryView) -> bool {
+pub const fn is_committed_elsewhere(entry: &EntryView) -> bool {
     entry.committed_by_leader && !entry.committed
 }
 
@@ -141,8 +141,10 @@ pub fn state(entry: &EntryView, node: &NodeView) -> String {
     match (entry.applied, entry.committed, entry.durable) {
         (true, ..) => i18n::APPLIED.to_owned(),
         (false, true, _) => i18n::COMMITTED.to_owned(),
-        _ if is_elsewhere(entry) && stopped => i18n::committed_while_stopped(node_name(node.id)),
-        _ if is_elsewhere(entry) => i18n::committed_unheard(node_name(node.id), node.status.commit.0),
+        _ if is_committed_elsewhere(entry) && stopped => i18n::committed_while_stopped(node_name(node.id)),
+        _ if is_committed_elsewhere(entry) => {
+            i18n::committed_unknown_to_node(node_name(node.id), node.status.commit.0)
+        }
         (false, false, true) => i18n::STORED.to_owned(),
         (false, false, false) => i18n::UNFLUSHED.to_owned(),
     }

@@ -32,7 +32,7 @@ pub struct Focus {
     /// Show the serial number that each command has in its session.
     pub sessions: bool,
     /// Show the consistency check of every append, not only of those that repair a log.
-    pub compares: bool,
+    pub shows_every_check: bool,
     /// Show the leader's `nextIndex` and `matchIndex` for each follower.
     pub progress: bool,
     /// Show only `nextIndex`.
@@ -92,7 +92,7 @@ impl Focus {
 
     /// Returns `true` if the step of the tour names no elements to focus on. The whole stage is then in
     /// focus.
-    pub const fn rests(&self) -> bool {
+    pub const fn is_unrestricted(&self) -> bool {
         let none = self.nodes.is_empty() && self.links.is_empty() && self.messages.is_empty();
         none && !(self.timers || self.client || self.logs)
     }
@@ -106,32 +106,36 @@ impl Focus {
     }
 
     /// Returns `true` if the node is inside an outline.
-    pub fn circles(&self, node: NodeId) -> bool {
+    pub fn is_outlined(&self, node: NodeId) -> bool {
         self.loops.iter().any(|group| group.members.contains(&node))
     }
 
     /// Returns `true` if the step focuses on the link between two nodes, in either direction.
-    fn means_link(&self, a: NodeId, b: NodeId) -> bool {
+    fn names_link(&self, a: NodeId, b: NodeId) -> bool {
         self.links.contains(&(a, b)) || self.links.contains(&(b, a))
     }
 
-    pub fn sees_node(&self, node: NodeId) -> bool {
+    pub fn includes_node(&self, node: NodeId) -> bool {
         let linked = self.links.iter().any(|(a, b)| [*a, *b].contains(&node));
-        self.rests() || self.timers || self.names(node) || self.circles(node) || linked
+        self.is_unrestricted() || self.timers || self.names(node) || self.is_outlined(node) || linked
     }
 
-    pub fn sees_link(&self, a: NodeId, b: NodeId) -> bool {
-        self.rests() || self.means_link(a, b) || !self.messages.is_empty() || self.names(a) || self.names(b)
+    pub fn includes_link(&self, a: NodeId, b: NodeId) -> bool {
+        self.is_unrestricted()
+            || self.names_link(a, b)
+            || !self.messages.is_empty()
+            || self.names(a)
+            || self.names(b)
     }
 
-    pub fn sees_message(&self, name: MessageId, kind: PacketKind) -> bool {
+    pub fn includes_message(&self, name: MessageId, kind: PacketKind) -> bool {
         let ends = [name.from, name.to];
         let of_family = |family: &Option<Family>| family.is_none_or(|family| family.holds(kind));
         let on_link = match ends {
-            [Endpoint::Node(a), Endpoint::Node(b)] => self.means_link(a, b),
+            [Endpoint::Node(a), Endpoint::Node(b)] => self.names_link(a, b),
             _ => false,
         };
-        self.rests()
+        self.is_unrestricted()
             || on_link
             || self.messages.iter().any(of_family)
             || ends.iter().any(|end| match end {
@@ -140,8 +144,8 @@ impl Focus {
             })
     }
 
-    pub const fn sees_client(&self) -> bool {
-        self.client || self.rests()
+    pub const fn includes_client(&self) -> bool {
+        self.client || self.is_unrestricted()
     }
 }
 
@@ -181,18 +185,18 @@ impl Lab {
         focus.disks = draws(Detail::Disks);
         focus.votes = draws(Detail::Votes);
         focus.sessions = draws(Detail::Sessions);
-        focus.compares = draws(Detail::Checks);
+        focus.shows_every_check = draws(Detail::Checks);
         focus.progress = draws(Detail::Progress);
         focus.next_index = draws(Detail::NextIndex);
         focus.values = draws(Detail::Values);
         focus.hidden = stop.hidden().to_vec();
-        let mut said = guide
+        let mut caption_text = guide
             .chapter()
             .stops
             .iter()
             .flat_map(|stop| [stop.says(false), stop.says(true)]);
         focus.names_bookkeeping = !focus.hidden.is_empty()
-            || said.any(|caption| {
+            || caption_text.any(|caption| {
                 let text = caption.written(Language::English);
                 BOOKKEEPING_NAMES.iter().any(|name| text.contains(name))
             });
@@ -248,44 +252,52 @@ mod tests {
     #[test]
     fn lesson_step_without_a_focus_dims_nothing_on_the_stage() {
         let focus = at("").focus();
-        assert!(focus.rests() && focus.sees_client() && focus.near.is_empty());
-        assert!(focus.sees_node(NodeId(3)) && focus.sees_link(NodeId(1), NodeId(2)));
-        assert!(focus.sees_message(message(1, 2), VOTE));
+        assert!(focus.is_unrestricted() && focus.includes_client() && focus.near.is_empty());
+        assert!(focus.includes_node(NodeId(3)) && focus.includes_link(NodeId(1), NodeId(2)));
+        assert!(focus.includes_message(message(1, 2), VOTE));
     }
 
     #[test]
     fn leader_named_by_a_lesson_is_in_focus_once_it_is_elected() {
         let mut lab = at("look: leader\n");
-        assert!(lab.focus().rests(), "nobody leads yet, so nothing steps back");
+        assert!(
+            lab.focus().is_unrestricted(),
+            "nobody leads yet, so nothing steps back"
+        );
         lab.go_on();
         let leader = lab.cluster().leader().expect("somebody is elected");
         let focus = lab.focus();
         for node in lab.cluster().node_ids() {
-            assert_eq!(focus.sees_node(node), node == leader);
-            let mine = message(leader.0, node.0);
-            assert!(node == leader || focus.sees_message(mine, HEARTBEAT) && focus.sees_link(leader, node));
+            assert_eq!(focus.includes_node(node), node == leader);
+            let leader_message = message(leader.0, node.0);
+            assert!(
+                node == leader
+                    || focus.includes_message(leader_message, HEARTBEAT) && focus.includes_link(leader, node)
+            );
         }
-        assert!(!focus.sees_client());
+        assert!(!focus.includes_client());
     }
 
     #[test]
     fn only_messages_of_the_named_kind_are_in_focus() {
         let focus = at("look: votes logs\n").focus();
-        assert!(focus.sees_message(message(1, 2), VOTE) && !focus.sees_message(message(1, 2), HEARTBEAT));
-        assert!(focus.sees_link(NodeId(1), NodeId(2)) && !focus.sees_node(NodeId(1)));
+        assert!(
+            focus.includes_message(message(1, 2), VOTE) && !focus.includes_message(message(1, 2), HEARTBEAT)
+        );
+        assert!(focus.includes_link(NodeId(1), NodeId(2)) && !focus.includes_node(NodeId(1)));
         assert!(
             at("look: messages\n")
                 .focus()
-                .sees_message(message(1, 2), HEARTBEAT)
+                .includes_message(message(1, 2), HEARTBEAT)
         );
     }
 
     #[test]
     fn link_is_in_focus_with_its_nodes_and_messages() {
         let focus = at("look: link B A\n").focus();
-        assert!(focus.sees_link(NodeId(1), NodeId(2)) && !focus.sees_link(NodeId(1), NodeId(3)));
-        assert!(focus.sees_node(NodeId(2)) && !focus.sees_node(NodeId(3)));
-        assert!(focus.sees_message(message(1, 2), VOTE) && !focus.sees_message(message(1, 3), VOTE));
+        assert!(focus.includes_link(NodeId(1), NodeId(2)) && !focus.includes_link(NodeId(1), NodeId(3)));
+        assert!(focus.includes_node(NodeId(2)) && !focus.includes_node(NodeId(3)));
+        assert!(focus.includes_message(message(1, 2), VOTE) && !focus.includes_message(message(1, 3), VOTE));
     }
 
     #[test]
@@ -300,14 +312,25 @@ mod tests {
         let leader = lab.cluster().leader().expect("one is elected");
         assert_eq!(focus.loops[0].text, "two that decide");
         assert_eq!(focus.loops[0].members[0], leader);
-        assert!(focus.loops[0].members.iter().all(|node| focus.sees_node(*node)));
+        assert!(
+            focus.loops[0]
+                .members
+                .iter()
+                .all(|node| focus.includes_node(*node))
+        );
     }
 
     #[test]
     fn details_are_drawn_at_once_and_notes_when_the_step_has_ended() {
         let mut lab = at("note: its first entry | 1 | B\ndraw: votes checks\n");
         let focus = lab.focus();
-        assert!(focus.votes && focus.compares && !focus.disks && !focus.sessions && focus.notes.is_empty());
+        assert!(
+            focus.votes
+                && focus.shows_every_check
+                && !focus.disks
+                && !focus.sessions
+                && focus.notes.is_empty()
+        );
         lab.go_on();
         let note = Note {
             text: "its first entry".to_owned(),
@@ -320,7 +343,7 @@ mod tests {
 
     /// Returns the nodes and the client that a caption names although they are out of focus. Captions name
     /// nodes by letter or by role.
-    fn overlooked(lab: &Lab, caption: &str) -> Vec<String> {
+    fn named_out_of_focus(lab: &Lab, caption: &str) -> Vec<String> {
         let (focus, cluster) = (lab.focus(), lab.cluster());
         let caption = caption.replace("no leader", "nobody");
         let words: Vec<&str> = caption
@@ -328,7 +351,7 @@ mod tests {
             .filter(|word| !word.is_empty())
             .collect();
         let named = |name: &str| words.iter().any(|word| word.trim_end_matches('s') == name);
-        let mut overlooked = Vec::new();
+        let mut named_out_of_focus = Vec::new();
         let mut look = |name: String, nodes: Vec<NodeId>| {
             // Stopped nodes are always dimmed.
             let stopped = |node: &NodeId| cluster.running(*node) == Some(Running::Stopped);
@@ -337,9 +360,9 @@ mod tests {
                 && !nodes.is_empty()
                 && !cluster
                     .node_ids()
-                    .any(|node| seen(&node) && focus.sees_node(node))
+                    .any(|node| seen(&node) && focus.includes_node(node))
             {
-                overlooked.push(name);
+                named_out_of_focus.push(name);
             }
         };
         let runs = |node: &NodeId| cluster.running(*node) == Some(Running::Running);
@@ -362,15 +385,17 @@ mod tests {
         );
         // At the beginning of a sentence, "A" can be the article instead of the node.
         let within = |at: usize| caption[..at].ends_with(|before: char| before.is_alphanumeric());
-        let of_a = caption.match_indices(" A ").any(|(at, _)| within(at));
-        let candidates = cluster.node_ids().filter(|node| of_a || *node != NodeId(1));
+        let names_node_a = caption.match_indices(" A ").any(|(at, _)| within(at));
+        let candidates = cluster
+            .node_ids()
+            .filter(|node| names_node_a || *node != NodeId(1));
         for node in candidates.filter(runs) {
             look(letter(node).to_string(), vec![node]);
         }
-        if named("client") && !focus.sees_client() {
-            overlooked.push("client".to_owned());
+        if named("client") && !focus.includes_client() {
+            named_out_of_focus.push("client".to_owned());
         }
-        overlooked
+        named_out_of_focus
     }
 
     #[test]
@@ -386,11 +411,11 @@ mod tests {
             while let Some(OpenLesson::Tour { guide, .. }) = lab.followed() {
                 let (stop, progress) = (guide.stop().clone(), guide.progress());
                 let caption = stop.says(progress == Progress::Done).plain(Language::English);
-                for name in overlooked(&lab, &caption) {
+                for name in named_out_of_focus(&lab, &caption) {
                     wrong.push(format!("{number} {} {progress:?}: {name}: {caption}", stop.name));
                 }
                 if progress == Progress::Tries {
-                    lab.show_how();
+                    lab.show_solution();
                     for _ in 0..10_000 {
                         lab.frame(100_000);
                     }
@@ -407,6 +432,6 @@ mod tests {
     fn lesson_step_can_zoom_to_a_client_that_is_not_in_focus() {
         let focus = at("look: timers\nzoom: B client\n").focus();
         assert_eq!(focus.near, [Endpoint::Node(NodeId(2)), Endpoint::Client]);
-        assert!(focus.sees_node(NodeId(1)) && !focus.sees_client());
+        assert!(focus.includes_node(NodeId(1)) && !focus.includes_client());
     }
 }

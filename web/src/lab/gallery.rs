@@ -6,7 +6,7 @@
 mod card;
 mod script;
 
-pub use card::{Card, Off};
+pub use card::{Card, DisabledRule};
 
 use crate::lab::Lab;
 use crate::lab::focus::Note;
@@ -61,7 +61,7 @@ impl Lab {
                 self.run.advance_to(self.run.end());
                 self.run.go_to(position);
             }
-            Err(error) => self.complain(error),
+            Err(error) => self.show_error(error),
         }
     }
 
@@ -86,7 +86,7 @@ impl Lab {
         };
         run.advance_to(run.end());
         self.leave_lesson();
-        let branch = self.branches.stand_beside(run, texts::SOUND.now());
+        let branch = self.branches.add_for_comparison(run, texts::CORRECT_RAFT.now());
         self.compare_with(branch);
     }
 

@@ -9,7 +9,7 @@ use raft_sim::{Instant, Run};
 /// State of the lab before a chapter, a challenge or a gallery card was opened.
 #[derive(Debug)]
 pub(crate) struct Home {
-    run: Left,
+    run: PreviousRun,
     /// The lab's own branches. All others belong to chapters, challenges and gallery cards.
     branches: Vec<BranchId>,
     speed: Speed,
@@ -17,7 +17,7 @@ pub(crate) struct Home {
 }
 
 #[derive(Debug)]
-enum Left {
+enum PreviousRun {
     /// The run is kept as a branch.
     Branch(BranchId),
     /// The run is not a branch, because the user had not used it yet. It is kept here.
@@ -25,7 +25,7 @@ enum Left {
 }
 
 /// Part of the lab that is saved for the next visit while a chapter, a challenge or a gallery card is open.
-pub(crate) struct Own {
+pub(crate) struct UserState {
     pub(crate) current: BranchId,
     pub(crate) branches: Vec<BranchId>,
     pub(crate) speed: Speed,
@@ -35,15 +35,15 @@ pub(crate) struct Own {
 impl Home {
     /// Returns the part of the lab to save for the next visit, or `None` if the user had not used the lab's
     /// run.
-    pub(crate) fn own(&self) -> Option<Own> {
+    pub(crate) fn own(&self) -> Option<UserState> {
         match self.run {
-            Left::Branch(current) => Some(Own {
+            PreviousRun::Branch(current) => Some(UserState {
                 current,
                 branches: self.branches.clone(),
                 speed: self.speed,
                 playing: self.playing,
             }),
-            Left::Run(_) => None,
+            PreviousRun::Run(_) => None,
         }
     }
 
@@ -54,7 +54,7 @@ impl Home {
 
 impl Lab {
     /// Returns `true` if a chapter, a challenge or a gallery card is open.
-    pub const fn visits(&self) -> bool {
+    pub const fn is_in_lesson(&self) -> bool {
         self.lesson.is_some()
     }
 
@@ -66,7 +66,9 @@ impl Lab {
         let stays = before.is_none();
         Home {
             branches: ids.filter(|id| stays || *id != current).collect(),
-            run: before.map_or(Left::Branch(current), |run| Left::Run(Box::new(run))),
+            run: before.map_or(PreviousRun::Branch(current), |run| {
+                PreviousRun::Run(Box::new(run))
+            }),
             speed: self.speed(),
             playing: self.playing,
         }
@@ -75,21 +77,21 @@ impl Lab {
     /// Closes the chapter, the challenge or the gallery card, and returns to the lab's own run in its
     /// previous state.
     pub fn go_home(&mut self) {
-        if !self.visits() {
+        if !self.is_in_lesson() {
             return;
         }
         self.stop_comparing();
         (self.lesson, self.card) = (None, None);
         let Some(home) = self.home.take() else {
-            self.branches.bring_back();
+            self.branches.restore_set_aside();
             return;
         };
         self.branches.keep_only(&home.branches);
-        self.branches.bring_back();
+        self.branches.restore_set_aside();
         let run = match home.run {
-            Left::Branch(id) => self.branches.go_back_to(id),
-            Left::Run(run) => {
-                self.branches.begin_anew();
+            PreviousRun::Branch(id) => self.branches.go_back_to(id),
+            PreviousRun::Run(run) => {
+                self.branches.reset_current();
                 Some(*run)
             }
         };
@@ -103,7 +105,7 @@ impl Lab {
         // If the page was opened with a chapter or a challenge, the lab's own run has not started yet.
         if self.run.end() == Instant::ZERO {
             self.playing = true;
-            self.pass_the_silence();
+            self.skip_initial_wait();
         }
         self.follow();
     }
@@ -119,7 +121,7 @@ mod tests {
         Lab::new(settings, 7, Speed::default()).unwrap()
     }
 
-    fn visit(lab: &mut Lab, chapter: usize) {
+    fn open_chapter(lab: &mut Lab, chapter: usize) {
         lab.begin_chapter(OpenLesson::chapter(chapter).unwrap(), Some(chapter), 0);
     }
 
@@ -129,14 +131,17 @@ mod tests {
         lab.run.advance_to(Instant(1_000_000));
         lab.act(Action::Stop { node: NodeId(2) });
         lab.seek(Instant(600_000));
-        let (now, mine, speed) = (lab.now(), lab.recording(), lab.speed());
-        visit(&mut lab, 0);
+        let (now, own_recording, speed) = (lab.now(), lab.recording(), lab.speed());
+        open_chapter(&mut lab, 0);
         assert_eq!(lab.cluster().nodes(), 1);
-        visit(&mut lab, 1);
+        open_chapter(&mut lab, 1);
         lab.begin_challenge(OpenLesson::challenge(3).unwrap(), Some(3));
         lab.go_home();
-        assert_eq!((lab.now(), lab.recording(), lab.speed()), (now, mine, speed));
-        assert!(!lab.visits());
+        assert_eq!(
+            (lab.now(), lab.recording(), lab.speed()),
+            (now, own_recording, speed)
+        );
+        assert!(!lab.is_in_lesson());
         assert_eq!(lab.branches().stored().count(), 1, "courses leave no branches");
     }
 
@@ -147,7 +152,7 @@ mod tests {
             ..Settings::plain()
         };
         let mut lab = lab(settings.clone());
-        visit(&mut lab, 0);
+        open_chapter(&mut lab, 0);
         lab.go_home();
         assert_eq!(lab.cluster().settings(), &settings);
         assert!(lab.playing());
@@ -158,7 +163,7 @@ mod tests {
     #[test]
     fn run_of_a_closed_chapter_stays_in_the_lab() {
         let mut lab = lab(Settings::plain());
-        visit(&mut lab, 0);
+        open_chapter(&mut lab, 0);
         lab.leave_lesson();
         lab.go_home();
         assert_eq!(lab.cluster().nodes(), 1);

@@ -124,8 +124,8 @@ pub struct Intro {
     /// The newest invitation. Earlier ones keep their buttons.
     offered: Option<Invitation>,
     /// Time of the last invitation, action of the visitor, or moment without a leader.
-    calm_since: Instant,
-    /// Number of the visitor's actions at `calm_since`.
+    idle_since: Instant,
+    /// Number of the visitor's actions at `idle_since`.
     seen_actions: usize,
 }
 
@@ -188,20 +188,20 @@ impl Intro {
             Some(step) if self.offered.is_none() => !matches!(step, Step::Committed | Step::TookOver(_)),
             _ => lab.cluster().leader().is_none(),
         };
-        if is_busy || actions != self.seen_actions || now < self.calm_since {
-            (self.calm_since, self.seen_actions) = (now, actions);
+        if is_busy || actions != self.seen_actions || now < self.idle_since {
+            (self.idle_since, self.seen_actions) = (now, actions);
         }
-        let calm = now.since(self.calm_since);
+        let idle_time = now.since(self.idle_since);
         let is_time = match self.offered {
-            None => calm >= AFTER_COMMIT,
-            Some(last) if !self.has_accepted(last, lab) => calm >= AFTER_IGNORED,
-            _ => calm >= AFTER_ACCEPTED,
+            None => idle_time >= AFTER_COMMIT,
+            Some(last) if !self.has_accepted(last, lab) => idle_time >= AFTER_IGNORED,
+            _ => idle_time >= AFTER_ACCEPTED,
         };
         let next = Invitation::ALL
             .into_iter()
             .find(|next| Some(*next) > self.offered);
         if is_time && next.is_some() {
-            (self.offered, self.calm_since) = (next, now);
+            (self.offered, self.idle_since) = (next, now);
         }
     }
 

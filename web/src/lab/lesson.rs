@@ -55,7 +55,7 @@ pub enum OpenLesson {
 
 /// The state of the open chapter or challenge, as the page shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Where {
+pub struct LessonPosition {
     /// Index of the current step of the chapter.
     pub stop: usize,
     pub progress: Progress,
@@ -123,7 +123,7 @@ impl Lab {
         match walked {
             Ok((guide, run)) => {
                 self.selection = None;
-                self.set_out(run, &title);
+                self.begin_lesson_run(run, &title);
                 self.notice = None;
                 self.lesson = Some(OpenLesson::Tour {
                     guide: Box::new(guide),
@@ -134,7 +134,7 @@ impl Lab {
                 });
                 self.at_stop(slowness);
             }
-            Err(error) => self.complain(error),
+            Err(error) => self.show_error(error),
         }
     }
 
@@ -143,17 +143,17 @@ impl Lab {
         match Referee::open(challenge) {
             Ok((referee, run)) => {
                 self.selection = None;
-                self.set_out(run, &title);
+                self.begin_lesson_run(run, &title);
                 self.notice = None;
                 self.lesson = Some(OpenLesson::Challenge {
                     referee: Box::new(referee),
                     number,
                     hints: 0,
                 });
-                self.pace(slowness);
+                self.set_slowness(slowness);
                 self.playing = false;
             }
-            Err(error) => self.complain(error.to_string()),
+            Err(error) => self.show_error(error.to_string()),
         }
     }
 
@@ -162,12 +162,12 @@ impl Lab {
     pub fn leave_lesson(&mut self) {
         (self.card, self.home) = (None, None);
         if self.lesson.take().is_some() {
-            self.branches.bring_back();
+            self.branches.restore_set_aside();
         }
     }
 
     /// Returns the state of the open chapter or challenge.
-    pub fn whereabouts(&self) -> Option<Where> {
+    pub fn lesson_position(&self) -> Option<LessonPosition> {
         Some(match self.lesson.as_ref()? {
             OpenLesson::Tour {
                 guide,
@@ -175,7 +175,7 @@ impl Lab {
                 hinted,
                 shown,
                 ..
-            } => Where {
+            } => LessonPosition {
                 stop: guide.current(),
                 progress: guide.progress(),
                 answer: guide.answer(&self.run),
@@ -186,7 +186,7 @@ impl Lab {
                 hints: 0,
                 focus: self.focus(),
             },
-            OpenLesson::Challenge { referee, hints, .. } => Where {
+            OpenLesson::Challenge { referee, hints, .. } => LessonPosition {
                 stop: 0,
                 progress: Progress::Tries,
                 answer: None,
@@ -267,7 +267,7 @@ impl Lab {
 
     /// Checks whether an action or a jump in time has completed the step of the chapter or decided the
     /// challenge. Pauses the run if the challenge is decided.
-    pub(crate) fn lesson_looks(&mut self) {
+    pub(crate) fn check_lesson_progress(&mut self) {
         let decided = match &mut self.lesson {
             Some(OpenLesson::Tour { guide, shown, .. }) => {
                 *shown = false;
@@ -294,7 +294,7 @@ impl Lab {
             return false;
         };
         let left = guide.current();
-        let went = match guide.progress() {
+        let result = match guide.progress() {
             Progress::Tries if !std::mem::take(shown) => return false,
             Progress::Tries | Progress::Waits => guide.skip(&mut self.run).map(|()| false),
             Progress::Done if guide.is_last() => return true,
@@ -303,9 +303,9 @@ impl Lab {
                 guide.next(&mut self.run)
             }
         };
-        match went {
+        match result {
             Ok(next) => self.after_move(next),
-            Err(stuck) => self.complain(stuck.to_string()),
+            Err(stuck) => self.show_error(stuck.to_string()),
         }
         self.switch_card_run(left);
         false
@@ -345,7 +345,7 @@ impl Lab {
                     self.run.forget_ahead();
                 }
                 referee.look(&self.run);
-                self.grow(before, self.run.position());
+                self.fork(before, self.run.position());
             }
             None => return,
         }
@@ -356,7 +356,7 @@ impl Lab {
     }
 
     /// Performs the exercise or solves the challenge, to show the user how.
-    pub fn show_how(&mut self) {
+    pub fn show_solution(&mut self) {
         let shown = match &mut self.lesson {
             Some(OpenLesson::Tour { guide, .. }) => {
                 guide.show(&mut self.run).map_err(|stuck| stuck.to_string())
@@ -370,9 +370,9 @@ impl Lab {
         let plays = shown.is_ok();
         match shown {
             Ok(()) => self.after_move(false),
-            Err(error) => self.complain(error),
+            Err(error) => self.show_error(error),
         }
-        self.lesson_looks();
+        self.check_lesson_progress();
         self.playing = false;
         if let Some(OpenLesson::Tour { shown, .. }) = &mut self.lesson {
             (*shown, self.playing) = (plays, true);
@@ -402,7 +402,7 @@ impl Lab {
 
     /// Finds the challenge with the settings and the seed of a recording, and checks whether the recording
     /// solves it. Returns the index of the challenge and the verdict.
-    pub fn judged(recording: &Recording) -> Option<(usize, Verdict)> {
+    pub fn judge_recording(recording: &Recording) -> Option<(usize, Verdict)> {
         (0..CHALLENGES.len()).find_map(|number| {
             let challenge = OpenLesson::challenge(number)?;
             if challenge.settings != recording.settings || challenge.seed != recording.seed {
@@ -428,27 +428,27 @@ impl Lab {
             let asks = guide.stop().predict.is_some() && guessed.is_none();
             let slowness = guide.stop().slowness.unwrap_or(slowness);
             self.playing = waits && !asks || guide.progress() == Progress::Tries;
-            self.pace(slowness);
+            self.set_slowness(slowness);
             self.selection = None;
         }
     }
 
-    fn pace(&mut self, slowness: u32) {
+    fn set_slowness(&mut self, slowness: u32) {
         if let Ok(speed) = Speed::parse(&format!("1/{slowness}")) {
             self.clock.speed = speed;
         }
     }
 
-    /// Updates the views after a jump in time. If the jump led to the beginning of a step (`another`), also
+    /// Updates the views after a jump in time. If the jump led to the beginning of a step (`is_new_step`), also
     /// sets the speed for that step.
-    fn after_move(&mut self, another: bool) {
+    fn after_move(&mut self, is_new_step: bool) {
         self.feed.follow(self.run.cluster());
-        self.keep_pace();
+        self.sync_compared_run();
         let slowness = match &self.lesson {
             Some(OpenLesson::Tour { guide, .. }) => guide.chapter().slowness,
             _ => 50,
         };
-        if another {
+        if is_new_step {
             self.at_stop(slowness);
         }
     }
@@ -457,7 +457,7 @@ impl Lab {
 pub const fn foul(foul: Foul) -> Text {
     match foul {
         Foul::NotAllowed(_) => texts::NOT_ALLOWED,
-        Foul::Never(_) => texts::NEVER,
+        Foul::Never(_) => texts::MUST_NOT_HAPPEN,
     }
 }
 

@@ -2,7 +2,7 @@
 //! running cluster in real time, or those in an incident file.
 //!
 //! The user's first action in such a replay starts a simulated branch. If the user has chosen to act on the
-//! real nodes, the action becomes an [`Errand`] instead, which the page sends to them.
+//! real nodes, the action becomes an [`RealAction`] instead, which the page sends to them.
 
 mod incident;
 mod news;
@@ -10,15 +10,15 @@ mod orders;
 #[cfg(test)]
 mod tests;
 
-pub use crate::lab::live::orders::Errand;
+pub use crate::lab::live::orders::RealAction;
 
 use crate::lab::Lab;
 use crate::lab::branches::{BranchId, Branches};
 use crate::lab::clock::{Clock, Speed};
 use crate::lab::command::{Allowed, Command, RealFacts};
 use crate::lab::live::incident::OpenedIncident;
-use crate::lab::live::news::News;
 pub(crate) use crate::lab::live::news::Reason;
+use crate::lab::live::news::Reports;
 use crate::lab::texts;
 use crate::ui::format::set_clock_origin;
 use raft_sim::{Action, Instant, Micros, NodeId, Recording, Run, Running};
@@ -27,16 +27,16 @@ use raft_tape::{Feed, FeedRequest, TapeError};
 /// The speed at which a running cluster is replayed.
 const REAL_TIME: Speed = Speed::new(1, 1);
 /// The maximum speed at which a simulation that continues a replay starts, so that the user can follow it.
-const WHAT_IF: Speed = Speed::new(1, 10);
+const WHAT_IF_SPEED: Speed = Speed::new(1, 10);
 /// The replay of a running cluster stays this far behind the latest report of the nodes. Without this buffer,
 /// it would have to wait for each report.
 const BUFFER: Micros = Micros::from_millis(300);
 /// If the replay is further behind than this, it plays faster.
-const HURRIES_AFTER: Micros = Micros::from_millis(700);
+const SPEED_UP_LAG: Micros = Micros::from_millis(700);
 /// If the replay is further behind than this, it jumps ahead.
-const JUMPS_AFTER: Micros = Micros::from_millis(2_000);
+const JUMP_LAG: Micros = Micros::from_millis(2_000);
 /// If the replay is further behind than this, the page can wait before it requests the next report.
-const NEAR: Micros = Micros::from_millis(5_000);
+const FETCH_LAG_MAX: Micros = Micros::from_millis(5_000);
 
 /// The running cluster that the page watches, the opened incidents, and the replay that is being prepared.
 #[derive(Debug, Default)]
@@ -52,14 +52,14 @@ struct Live {
     /// The branch that replays the real nodes.
     branch: BranchId,
     /// The reports of the nodes so far. `None` if the next report must start a new run.
-    news: Option<News>,
+    news: Option<Reports>,
     /// The latest request for a report. `None` if the answer will start a new run.
     asked: Option<FeedRequest>,
     /// `true` while the replay follows the running cluster in real time.
     follows: bool,
     /// `true` if the user's actions apply to the real nodes.
     controls_real_cluster: bool,
-    errands: Vec<Errand>,
+    pending_actions: Vec<RealAction>,
     /// How far the replay is behind the running cluster, in seconds.
     seconds_ago: u64,
     /// `true` while the timeline shows the whole run. Once the run is longer than a minute, the timeline
@@ -77,7 +77,7 @@ struct Preparing {
 #[derive(Debug)]
 enum Prepared {
     /// The replay of a running cluster, which is played up to this time.
-    Live(News, Instant),
+    Live(Reports, Instant),
     /// The replay of an incident, which is played to its end.
     Incident(OpenedIncident),
 }
@@ -103,7 +103,7 @@ pub enum Moment {
 
 impl Live {
     fn is_full(&self) -> bool {
-        self.news.as_ref().is_some_and(News::is_full)
+        self.news.as_ref().is_some_and(Reports::is_full)
     }
 
     /// Returns `true` if a new run may replace the shown one. This is not allowed while the user is looking
@@ -126,7 +126,7 @@ impl Preparing {
 impl Real {
     /// Returns the reports to which the next one can be added: first those of the run that is being prepared,
     /// then those of the shown run.
-    fn news(&mut self) -> impl Iterator<Item = &mut News> {
+    fn news(&mut self) -> impl Iterator<Item = &mut Reports> {
         let prepared = match self.preparing.as_deref_mut().map(|preparing| &mut preparing.of) {
             Some(Prepared::Live(news, _)) => Some(news),
             Some(Prepared::Incident(_)) | None => None,
@@ -147,7 +147,7 @@ impl Lab {
             asked: None,
             follows: true,
             controls_real_cluster: false,
-            errands: Vec::new(),
+            pending_actions: Vec::new(),
             seconds_ago: 0,
             is_wide: true,
         }));
@@ -160,8 +160,8 @@ impl Lab {
 
     /// Returns the request for the next report. If the run has too many events to continue, the next report
     /// starts a new run. In that case, returns `None` while the user is looking at the past.
-    pub fn ask_for_news(&mut self) -> Option<FeedRequest> {
-        let is_prepared = self.prepares();
+    pub fn next_feed_request(&mut self) -> Option<FeedRequest> {
+        let is_prepared = self.is_preparing();
         let live = self.real.live.as_ref()?;
         let is_full = live.is_full() && !is_prepared;
         if is_full && !live.follows {
@@ -181,7 +181,7 @@ impl Lab {
 
     /// Adds a report of the running cluster to its run. The first report starts a new run, which
     /// [`Lab::prepare`] plays and then shows.
-    pub fn take_news(&mut self, feed: &Feed) -> Result<(), TapeError> {
+    pub fn take_report(&mut self, feed: &Feed) -> Result<(), TapeError> {
         let Some(live) = &mut self.real.live else {
             return Ok(());
         };
@@ -195,11 +195,11 @@ impl Lab {
         if !live.may_begin() {
             return Ok(());
         }
-        self.prepare_live(News::begin(feed)?);
+        self.prepare_live(Reports::begin(feed)?);
         Ok(())
     }
 
-    fn prepare_live(&mut self, news: News) {
+    fn prepare_live(&mut self, news: Reports) {
         let run = news.run();
         let until = run.cluster().playable();
         let until = Instant(until.0.saturating_sub(BUFFER.0));
@@ -211,7 +211,7 @@ impl Lab {
     /// a while. In the new run, these steps are at the time when they happened. Does nothing while the user
     /// looks at the past or has simulated branches, because the new run would replace them.
     fn order_late_steps(&mut self) {
-        if self.prepares() || self.branches.all().len() > 1 {
+        if self.is_preparing() || self.branches.all().len() > 1 {
             return;
         }
         let live = self.real.live.as_ref().filter(|live| live.follows);
@@ -222,7 +222,7 @@ impl Lab {
     }
 
     /// Returns `true` while a replay is being prepared in the background.
-    pub const fn prepares(&self) -> bool {
+    pub const fn is_preparing(&self) -> bool {
         self.real.preparing.is_some()
     }
 
@@ -251,7 +251,7 @@ impl Lab {
     }
 
     /// Shows a new run that replays the real cluster live.
-    fn show_live(&mut self, run: Run, news: News) {
+    fn show_live(&mut self, run: Run, news: Reports) {
         let had_branches = self.branches.all().len() > 1;
         let notice = self.notice.take();
         self.stop_comparing();
@@ -317,16 +317,16 @@ impl Lab {
     }
 
     /// Returns `true` if the page should request the next report soon.
-    pub fn needs_news(&self) -> bool {
+    pub fn needs_report(&self) -> bool {
         let Some(live) = &self.real.live else { return false };
-        let near = self.cluster().playable().since(self.now()) < NEAR;
-        live.news.is_none() || self.prepares() || (self.playing && near && self.cluster().follows_tapes())
+        let near = self.cluster().playable().since(self.now()) < FETCH_LAG_MAX;
+        live.news.is_none() || self.is_preparing() || (self.playing && near && self.cluster().follows_tapes())
     }
 
     /// Returns the time up to which a frame plays the run of a real cluster. This is `to`, unless the replay
     /// must catch up or an incident ends earlier.
     #[inline(never)]
-    pub(in crate::lab) fn real_pace(&mut self, to: Instant) -> Instant {
+    pub(in crate::lab) fn real_playback_target(&mut self, to: Instant) -> Instant {
         if !self.cluster().follows_tapes() {
             return to;
         }
@@ -349,9 +349,9 @@ impl Lab {
         if fast {
             self.clock = Clock::at(REAL_TIME);
         }
-        if behind > JUMPS_AFTER {
+        if behind > JUMP_LAG {
             Instant(playable.0 - BUFFER.0)
-        } else if behind > HURRIES_AFTER {
+        } else if behind > SPEED_UP_LAG {
             to.plus(Micros(to.since(now).0 / 4))
         } else {
             to
@@ -383,10 +383,10 @@ impl Lab {
     }
 
     /// Makes all texts use the node numbers and clock times of a real cluster's terminal while its run is shown.
-    pub(super) fn follow_naming(&mut self) {
+    pub(super) fn update_naming(&mut self) {
         let watched = self.real.live.as_ref().and_then(|live| live.news.as_ref());
         let origin = watched
-            .map(News::origin)
+            .map(Reports::origin)
             .or_else(|| Some(self.incident()?.origin));
         let origin = origin.filter(|_| self.cluster().is_real());
         if set_clock_origin(origin) {
@@ -419,7 +419,7 @@ impl Lab {
 
     /// Returns the recording of the run. `None` if the run began with a real cluster, because such a
     /// recording cannot be replayed without the tapes.
-    pub fn useful_recording(&self) -> Option<Recording> {
+    pub fn replayable_recording(&self) -> Option<Recording> {
         (!self.cluster().is_real()).then(|| self.recording())
     }
 
@@ -458,15 +458,15 @@ impl Lab {
     /// Called when the user's action turns a replay into a simulation. Slows the simulation down, so that the
     /// user can follow it, and shows a notice.
     pub(in crate::lab) fn begin_what_if(&mut self) {
-        if WHAT_IF.slower_than(self.speed()) {
-            self.clock = Clock::at(WHAT_IF);
+        if WHAT_IF_SPEED.slower_than(self.speed()) {
+            self.clock = Clock::at(WHAT_IF_SPEED);
         }
         self.leave_present();
-        let (says, back) = match self.is_live() {
+        let (message, back) = match self.is_live() {
             true => (texts::WHAT_IF_BEGINS, Command::GoLive),
             false => (texts::INCIDENT_WHAT_IF, Command::PreviousBranch),
         };
-        self.notify(says, Some(back));
+        self.notify(message, Some(back));
         if let Some(notice) = &mut self.notice {
             notice.also = Some(Command::Compare);
         }
@@ -483,7 +483,7 @@ impl Lab {
     }
 
     /// Chooses whether the user's actions apply to the real nodes (`true`) or start a simulation (`false`).
-    pub fn set_acting(&mut self, controls_real_cluster: bool) {
+    pub fn set_controls_real_cluster(&mut self, controls_real_cluster: bool) {
         if controls_real_cluster && !self.follows_present() {
             self.return_to_present();
         }
@@ -496,7 +496,7 @@ impl Lab {
     /// Returns whether a node is running, paused or stopped. A real node that does not answer counts as
     /// paused, so that the user can resume it.
     #[inline(never)]
-    pub(in crate::lab) fn running_for_real(&self, node: NodeId) -> Option<Running> {
+    pub(in crate::lab) fn real_node_status(&self, node: NodeId) -> Option<Running> {
         match self.absence(node) {
             Some((Reason::Silent, _)) => Some(Running::Paused),
             _ => self.cluster().running(node),
@@ -505,25 +505,25 @@ impl Lab {
 
     /// Requests an action on the real nodes. If it is impossible, shows the reason and returns `false`.
     #[inline(never)]
-    pub(in crate::lab) fn act_for_real(&mut self, action: &Action) -> bool {
+    pub(in crate::lab) fn act_on_real_nodes(&mut self, action: &Action) -> bool {
         if !self.follows_present() {
             self.notify(texts::ONLY_AT_PRESENT, Some(Command::GoLive));
             return false;
         }
-        let Some(errand) = Errand::of(action, self.cluster()) else {
+        let Some(real_action) = RealAction::of(action, self.cluster()) else {
             self.notify(texts::NOT_ON_REAL_NODES, None);
             return false;
         };
         self.notice = None;
         if let Some(live) = &mut self.real.live {
-            live.errands.push(errand);
+            live.pending_actions.push(real_action);
         }
         true
     }
 
     /// Returns the actions that the page must send to the real nodes, and removes them from the list.
-    pub fn take_errands(&mut self) -> Vec<Errand> {
+    pub fn take_pending_actions(&mut self) -> Vec<RealAction> {
         let live = self.real.live.as_mut();
-        live.map_or_else(Vec::new, |live| std::mem::take(&mut live.errands))
+        live.map_or_else(Vec::new, |live| std::mem::take(&mut live.pending_actions))
     }
 }

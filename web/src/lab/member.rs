@@ -19,7 +19,7 @@ impl Lab {
         let leading = leader.map(raft_sim::raft::Node::status);
         MemberFacts {
             selected: node.map(|node| Membership::within(&configuration, node)),
-            led: leader.is_some(),
+            has_leader: leader.is_some(),
             followed: followed(cluster),
             joint: configuration.is_joint(),
             pending: leading
@@ -51,7 +51,7 @@ impl Lab {
             Some(node) => {
                 self.act(Action::ChangeMembers { node, change });
             }
-            None => self.complain_of_no_leader(),
+            None => self.show_no_leader_error(),
         }
     }
 
@@ -66,13 +66,13 @@ impl Lab {
             Some(node) => {
                 self.act(Action::Transfer { node, to });
             }
-            None => self.complain_of_no_leader(),
+            None => self.show_no_leader_error(),
         }
     }
 
-    fn complain_of_no_leader(&mut self) {
+    fn show_no_leader_error(&mut self) {
         let times_out = self.allowed().refusal(&[Kind::TimeOut]).is_none();
-        self.complain(texts::no_leader_to_ask(followed(self.cluster()), times_out));
+        self.show_error(texts::no_leader_to_ask(followed(self.cluster()), times_out));
     }
 }
 
@@ -84,8 +84,8 @@ pub(crate) fn followed(cluster: &Cluster) -> Option<Followed> {
         return None;
     }
     let runs = |node: &NodeId| cluster.running(*node) == Some(Running::Running);
-    let whom = |node: NodeId| Observed::node(cluster, node)?.status.leader;
-    let all = || cluster.node_ids().filter(runs).filter_map(whom);
+    let leader_of = |node: NodeId| Observed::node(cluster, node)?.status.leader;
+    let all = || cluster.node_ids().filter(runs).filter_map(leader_of);
     let count = |leader: NodeId| all().filter(|other| *other == leader).count();
     let node = all().max_by_key(|leader| count(*leader))?;
     Some(Followed {
@@ -97,23 +97,23 @@ pub(crate) fn followed(cluster: &Cluster) -> Option<Followed> {
 
 /// Returns the change that gives the nodes in `wanted` their new membership. Nodes that already have it are
 /// left out.
-pub fn change(from: &Configuration, wanted: &[(NodeId, Membership)], manner: JointManner) -> Change {
+pub fn change(from: &Configuration, wanted: &[(NodeId, Membership)], joint_mode: JointMode) -> Change {
     let differ = |wanted: &&(NodeId, Membership)| Membership::within(from, wanted.0) != wanted.1;
     let steps = wanted
         .iter()
         .filter(differ)
         .map(|(node, to)| step(*node, *to))
         .collect();
-    let transition = match manner {
-        JointManner::WhereNeeded => Transition::Auto,
-        JointManner::Manual => Transition::Joint { auto_leave: false },
+    let transition = match joint_mode {
+        JointMode::WhereNeeded => Transition::Auto,
+        JointMode::Manual => Transition::Joint { auto_leave: false },
     };
     Change::Steps { steps, transition }
 }
 
 /// When a membership change uses a joint configuration (§6).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum JointManner {
+pub enum JointMode {
     /// Only if several voters change. The leader then leaves the joint configuration automatically.
     #[default]
     WhereNeeded,
@@ -137,7 +137,7 @@ mod tests {
     use crate::lab::command::Command;
     use raft_sim::{Instant, Settings};
 
-    fn led() -> Lab {
+    fn with_leader() -> Lab {
         let mut lab = Lab::new(Settings::plain(), raft_sim::OPENING_SEED, Speed::default()).unwrap();
         lab.run.advance_within(Instant(1_000_000), 100_000);
         lab
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn new_node_can_become_learner_then_voter_and_be_removed() {
-        let mut lab = led();
+        let mut lab = with_leader();
         let node = NodeId(6);
         assert!(lab.act(Action::AddNode));
         lab.select(Some(Selection::Node(node)));
@@ -172,7 +172,7 @@ mod tests {
             (NodeId(2), Membership::Outside),
             (NodeId(4), Membership::Learner),
         ];
-        let made = change(&from, &wanted, JointManner::WhereNeeded);
+        let made = change(&from, &wanted, JointMode::WhereNeeded);
         assert_eq!(
             made.steps(),
             [Step::Remove(NodeId(2)), Step::AddLearner(NodeId(4))]
@@ -183,12 +183,12 @@ mod tests {
     fn leadership_transfer_without_a_leader_shows_an_error() {
         let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
         lab.hand_over(NodeId(2));
-        assert!(lab.notice().is_some_and(|notice| notice.mistake));
+        assert!(lab.notice().is_some_and(|notice| notice.is_error));
     }
 
     #[test]
     fn error_names_a_stopped_leader_that_others_still_follow() {
-        let mut lab = led();
+        let mut lab = with_leader();
         let leader = lab.cluster().leader().unwrap();
         assert_eq!(lab.facts().member.followed, None);
         lab.act(Action::Stop { node: leader });
@@ -199,10 +199,10 @@ mod tests {
         );
         lab.hand_over(NodeId(2));
         let name = raft_sim::letter(leader);
-        let said = lab.notice().unwrap().text.clone();
+        let text = lab.notice().unwrap().text.clone();
         assert!(
-            said.starts_with(&format!("Leader {name} is stopped; 4 nodes")),
-            "{said}"
+            text.starts_with(&format!("Leader {name} is stopped; 4 nodes")),
+            "{text}"
         );
         lab.run.advance_within(Instant(3_000_000), 100_000);
         assert_eq!(lab.facts().member.followed, None, "another one leads");

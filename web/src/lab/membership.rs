@@ -25,11 +25,11 @@ pub fn authority<'a>(nodes: impl IntoIterator<Item = &'a NodeView>) -> Option<&'
 }
 
 impl Membership {
-    /// The membership of `node` in the configuration that `knows` uses. If `knows` is `None`, every node
+    /// The membership of `node` in the configuration that `authority_node` uses. If `authority_node` is `None`, every node
     /// counts as a voter.
-    pub fn of(knows: Option<&NodeView>, node: NodeId) -> Self {
-        knows.map_or(Self::Voter, |knows| {
-            Self::within(&knows.status.configuration, node)
+    pub fn of(authority_node: Option<&NodeView>, node: NodeId) -> Self {
+        authority_node.map_or(Self::Voter, |authority_node| {
+            Self::within(&authority_node.status.configuration, node)
         })
     }
 

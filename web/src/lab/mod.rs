@@ -40,12 +40,12 @@ mod violation;
 pub mod walk;
 pub mod why;
 
-pub use crate::lab::asking::Whom;
-pub use crate::lab::member::{JointManner, change};
+pub use crate::lab::asking::Recipient;
+pub use crate::lab::member::{JointMode, change};
 pub use crate::lab::violation::{BrokenRow, Invariants, last_broken};
 
 use crate::lab::branches::Branches;
-use crate::lab::cause::{Cause, Look, Pointed};
+use crate::lab::cause::{Cause, DiagramViewport, Hovered};
 use crate::lab::clock::{Clock, Speed};
 use crate::lab::command::{Command, Facts};
 use crate::lab::compare::{Compare, Side};
@@ -87,7 +87,7 @@ pub struct Notice {
     /// A second command that the notice offers as a button.
     pub also: Option<Command>,
     /// `true` if the notice reports an error.
-    pub mistake: bool,
+    pub is_error: bool,
 }
 
 /// A wall that the user drew to split the network. `line` is in fractions of the stage's width and height.
@@ -113,13 +113,13 @@ pub struct Lab {
     notice: Option<Notice>,
     feed: Feed,
     feed_details: bool,
-    feed_most: usize,
+    feed_limit: usize,
     wall: Option<Wall>,
     /// The part of the run that the timeline has shown since the last call of [`Self::follow`].
     shown: Span,
     /// True if `shown` is less than the whole run.
     zoomed: bool,
-    part: time::Part,
+    part: time::VisibleSpan,
     invariants: Invariants,
     cause: Cause,
     remarks: moments::Remarks,
@@ -146,11 +146,11 @@ impl Lab {
             notice: None,
             feed: Feed::default(),
             feed_details: false,
-            feed_most: FEED_LINES,
+            feed_limit: FEED_LINES,
             wall: None,
             shown: Span::default(),
             zoomed: false,
-            part: time::Part::default(),
+            part: time::VisibleSpan::default(),
             invariants: Invariants::default(),
             cause: Cause::default(),
             remarks: moments::Remarks::default(),
@@ -234,7 +234,7 @@ impl Lab {
             playing: self.playing,
             zoomed: self.zoomed,
             node: node.and_then(|node| match self.controls_real_cluster() {
-                true => self.running_for_real(node),
+                true => self.real_node_status(node),
                 false => self.cluster().running(node),
             }),
             leads: node.is_some_and(|node| self.cluster().role(node) == Some(Role::Leader)),
@@ -245,19 +245,19 @@ impl Lab {
             cut: self.cluster().links().any(|link| link.cut),
             nodes: self.cluster().nodes(),
             branched: self.branches.all().len() > 1,
-            undeletes: self.branches.can_undo(),
-            compares: self.compare.is_some(),
+            can_undo_delete: self.branches.can_undo(),
+            is_comparing: self.compare.is_some(),
             step_before: self.why_step(Direction::Back).is_some(),
             step_after: self.why_step(Direction::Forth).is_some(),
             slowest: self.speed().stop() == 0,
             fastest: self.speed().stop() == Speed::LAST_STOP,
             new_version: false,
-            clips: false,
+            can_record_clips: false,
             allowed: self.allowed(),
             lost: self.has_lost(),
             real: self.real_facts(),
             slides: false,
-            measured: self
+            has_metrics: self
                 .viewed()
                 .journal()
                 .samples()
@@ -282,9 +282,9 @@ impl Lab {
 
     /// Updates the feed, the timeline and the other views of the run. Must be called before they are read.
     pub fn follow(&mut self) {
-        self.follow_naming();
+        self.update_naming();
         self.feed.follow(self.run.cluster());
-        self.keep_pace();
+        self.sync_compared_run();
         if self.is_live() {
             self.follow_live();
         }
@@ -310,7 +310,7 @@ impl Lab {
             Some(compare) if compare.side == Side::Other => &compare.feed,
             _ => &self.feed,
         };
-        feed.view(self.feed_details, self.feed_most)
+        feed.view(self.feed_details, self.feed_limit)
     }
 
     /// Returns the invariants that the run violates.
@@ -337,13 +337,13 @@ impl Lab {
             let span = self.clock.advance(wall_micros);
             let to = self.now().plus(span);
             let to = match self.cluster().is_real() {
-                true => self.real_pace(to),
+                true => self.real_playback_target(to),
                 false => to,
             };
             if !self.follow_lesson(to) {
                 self.run.advance_within(to, EVENTS_MAX);
             }
-            self.keep_pace();
+            self.sync_compared_run();
         }
     }
 
@@ -363,14 +363,14 @@ impl Lab {
         self.leave_present();
         self.run.seek(to.min(self.end()));
         self.feed.follow(self.run.cluster());
-        self.keep_pace();
-        self.lesson_looks();
+        self.sync_compared_run();
+        self.check_lesson_progress();
     }
 
     /// Jumps to just after an event and pauses. Shows an error if the run has no such event.
     pub fn seek_event(&mut self, event: EventId) {
         if !self.go_to_event(event) {
-            self.complain(texts::NO_SUCH_EVENT);
+            self.show_error(texts::NO_SUCH_EVENT);
         }
     }
 
@@ -380,8 +380,8 @@ impl Lab {
         self.playing = false;
         let found = self.run.seek_event(event);
         self.feed.follow(self.run.cluster());
-        self.keep_pace();
-        self.lesson_looks();
+        self.sync_compared_run();
+        self.check_lesson_progress();
         found
     }
 
@@ -389,8 +389,8 @@ impl Lab {
     pub fn step(&mut self) {
         self.playing = false;
         self.run.step_event();
-        self.keep_pace();
-        self.lesson_looks();
+        self.sync_compared_run();
+        self.check_lesson_progress();
     }
 
     /// Goes back by one event and pauses.
@@ -398,8 +398,8 @@ impl Lab {
         self.playing = false;
         self.run.step_back();
         self.feed.follow(self.run.cluster());
-        self.keep_pace();
-        self.lesson_looks();
+        self.sync_compared_run();
+        self.check_lesson_progress();
     }
 
     // ---- the user's choices ----
@@ -416,8 +416,8 @@ impl Lab {
 
     /// Highlights this element and everything related to it, or nothing for `None`. Returns `true` if the
     /// highlights change.
-    pub fn point(&mut self, pointed: Option<Pointed>) -> bool {
-        self.cause.point(pointed, self.run.cluster().journal())
+    pub fn point(&mut self, hovered: Option<Hovered>) -> bool {
+        self.cause.point(hovered, self.run.cluster().journal())
     }
 
     /// Picks an event, with its causes or its effects. `None` clears the picked event.
@@ -481,7 +481,7 @@ impl Lab {
         self.cause.why = None;
     }
 
-    pub fn look(&mut self, look: Look) {
+    pub fn look(&mut self, look: DiagramViewport) {
         self.cause.look = look;
     }
 
@@ -496,17 +496,17 @@ impl Lab {
         if let Some(compare) = &mut self.compare {
             compare.feed = Feed::description(details);
         }
-        self.feed_most = FEED_LINES;
+        self.feed_limit = FEED_LINES;
     }
 
     /// Shows older lines of the feed.
     pub fn show_earlier(&mut self) {
-        self.feed_most += FEED_LINES;
+        self.feed_limit += FEED_LINES;
     }
 
     /// Discards the notice and all stored texts after a change of language. [`Self::follow`] then writes the
     /// texts again.
-    pub fn say_anew(&mut self) {
+    pub fn discard_texts(&mut self) {
         self.feed.clear();
         self.invariants = Invariants::default();
         self.notice = None;

@@ -78,7 +78,7 @@ impl Lab {
     }
 
     /// Changes the text of a moment; an empty text removes the moment.
-    pub fn say_at_moment(&mut self, number: usize, says: &str) {
+    pub fn set_moment_text(&mut self, number: usize, says: &str) {
         let says = short(says);
         if says.is_empty() {
             if number < self.remarks.moments.len() {
@@ -141,8 +141,8 @@ mod tests {
             assert!(lab.keep_moment());
             assert!(!lab.keep_moment(), "it is kept already");
         }
-        lab.say_at_moment(1, " The leader\nstops. ");
-        lab.say_at_moment(2, "");
+        lab.set_moment_text(1, " The leader\nstops. ");
+        lab.set_moment_text(2, "");
         assert_eq!(lab.moments().len(), 2);
         let text = lab.moments_as_lesson("Kept", "A kept run.").unwrap();
         let chapter = autoplay::check(&text).unwrap();

@@ -9,17 +9,17 @@ impl Lab {
             text: text.into(),
             offers,
             also: None,
-            mistake: false,
+            is_error: false,
         });
     }
 
     /// Shows an error.
-    pub fn complain(&mut self, text: impl AsRef<str>) {
+    pub fn show_error(&mut self, text: impl AsRef<str>) {
         self.notice = Some(Notice {
             text: act::sentence(text.as_ref()),
             offers: None,
             also: None,
-            mistake: true,
+            is_error: true,
         });
     }
 

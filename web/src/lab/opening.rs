@@ -93,14 +93,14 @@ impl Opening {
     /// Plays at most `events_max` events, and returns the progress.
     pub fn step(mut self: Box<Self>, events_max: u64) -> Result<Opened, OpenError> {
         let is_over = match &mut self.player {
-            Some(player) => play_aside(player, events_max)?,
+            Some(player) => play_steps(player, events_max)?,
             None => self.play(events_max),
         };
         if !is_over {
             self.handled = self.handled.saturating_add(events_max);
             if self.handled > Self::EVENTS_MAX {
-                let most = Self::EVENTS_MAX;
-                return Err(ReplayError::TooLong { most }.into());
+                let max = Self::EVENTS_MAX;
+                return Err(ReplayError::TooLong { most: max }.into());
             }
             return Ok(Opened::NotYet(self));
         }
@@ -173,7 +173,7 @@ impl Opening {
 }
 
 /// Plays at most `steps_max` steps of `player`. Returns `true` if there are no more steps.
-fn play_aside(player: &mut Player<'_>, steps_max: u64) -> Result<bool, ReplayError> {
+fn play_steps(player: &mut Player<'_>, steps_max: u64) -> Result<bool, ReplayError> {
     for _ in 0..steps_max {
         if !player.step()? {
             return Ok(true);

@@ -43,7 +43,7 @@ pub enum Scene {
 
 /// The nodes that a scene is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Cast {
+pub enum SceneNodes {
     StopLeader {
         leader: NodeId,
     },
@@ -51,7 +51,7 @@ pub enum Cast {
     SplitNetwork {
         leader: NodeId,
         /// The leader's side of the partition.
-        few: Vec<NodeId>,
+        minority: Vec<NodeId>,
     },
     /// Two nodes are leaders, each in its own term.
     TwoLeaders {
@@ -60,7 +60,7 @@ pub enum Cast {
         /// The leader that the majority elects.
         new: NodeId,
         /// The old leader's side of the partition.
-        few: Vec<NodeId>,
+        minority: Vec<NodeId>,
     },
     SplitVote {
         candidates: [NodeId; 2],
@@ -80,11 +80,11 @@ pub enum Cast {
 
 /// A scene that is ready to play.
 #[derive(Clone, Debug)]
-pub struct Staged {
+pub struct PreparedScene {
     /// The run, at an instant shortly before its first interesting event. The later actions of the scene are
     /// already recorded, and are repeated when the run continues.
     pub run: Run,
-    pub cast: Cast,
+    pub cast: SceneNodes,
 }
 
 /// Error: the run does not reach the situation that the scene shows, because its seed does not fit this
@@ -104,7 +104,7 @@ impl Scene {
     ];
 
     /// Prepares the run of a scene. Fails if the run does not reach the situation that the scene shows.
-    pub fn stage(self) -> Result<Staged, Failed> {
+    pub fn stage(self) -> Result<PreparedScene, Failed> {
         let settings = Settings {
             check_quorum: self != Self::TwoLeaders,
             ..Settings::plain()
@@ -128,12 +128,12 @@ impl Scene {
         }?;
         let mut run = script.run;
         run.seek(Instant(from.0.saturating_sub(LEAD_IN.0)));
-        Ok(Staged { run, cast })
+        Ok(PreparedScene { run, cast })
     }
 }
 
 /// Time of the first interesting event, and the nodes that the scene is about.
-type Played = Result<(Instant, Cast), Failed>;
+type Played = Result<(Instant, SceneNodes), Failed>;
 
 struct Script {
     run: Run,
@@ -196,30 +196,30 @@ impl Script {
         self.wait(BEFORE_HEARTBEAT);
         let from = self.cluster().now();
         self.act(Action::Stop { node: leader })?;
-        Ok((from, Cast::StopLeader { leader }))
+        Ok((from, SceneNodes::StopLeader { leader }))
     }
 
     /// Splits the network so that the leader can reach only one follower. Returns the two groups of nodes,
     /// the leader's group first.
     fn part(&mut self, leader: NodeId) -> Result<[Vec<NodeId>; 2], Failed> {
         let beside = self.cluster().node_ids().find(|node| *node != leader);
-        let few: Vec<_> = beside.into_iter().chain([leader]).collect();
-        let many: Vec<_> = self
+        let minority: Vec<_> = beside.into_iter().chain([leader]).collect();
+        let majority: Vec<_> = self
             .cluster()
             .node_ids()
-            .filter(|node| !few.contains(node))
+            .filter(|node| !minority.contains(node))
             .collect();
         self.act(Action::Partition {
-            groups: vec![few.clone(), many.clone()],
+            groups: vec![minority.clone(), majority.clone()],
         })?;
-        Ok([few, many])
+        Ok([minority, majority])
     }
 
-    /// Submits a command to the old leader, which cannot commit it. Waits until one of the nodes in `many` is
+    /// Submits a command to the old leader, which cannot commit it. Waits until one of the nodes in `majority` is
     /// leader, and submits a command to this new leader. Returns the new leader.
-    fn ask_both_sides(&mut self, old: NodeId, many: &[NodeId]) -> Result<NodeId, Failed> {
+    fn ask_both_sides(&mut self, old: NodeId, majority: &[NodeId]) -> Result<NodeId, Failed> {
         self.submit(old, "set x 1")?;
-        let new = self.until(|cluster| many.iter().copied().find(|node| leads(cluster, *node)))?;
+        let new = self.until(|cluster| majority.iter().copied().find(|node| leads(cluster, *node)))?;
         self.submit(new, "set x 2")?;
         Ok(new)
     }
@@ -228,22 +228,22 @@ impl Script {
         self.commit(leader, FIRST_COMMAND)?;
         self.wait(LEAD_IN);
         let from = self.cluster().now();
-        let [few, many] = self.part(leader)?;
-        self.ask_both_sides(leader, &many)?;
-        Ok((from, Cast::SplitNetwork { leader, few }))
+        let [minority, majority] = self.part(leader)?;
+        self.ask_both_sides(leader, &majority)?;
+        Ok((from, SceneNodes::SplitNetwork { leader, minority }))
     }
 
     fn two_leaders(&mut self, old: NodeId) -> Played {
         self.commit(old, FIRST_COMMAND)?;
-        let [few, many] = self.part(old)?;
+        let [minority, majority] = self.part(old)?;
         let mut ahead = Self {
             run: self.run.clone(),
         };
-        ahead.until(|cluster| many.iter().find(|node| campaigns(cluster, **node)).copied())?;
+        ahead.until(|cluster| majority.iter().find(|node| campaigns(cluster, **node)).copied())?;
         let from = ahead.cluster().now();
-        let new = self.ask_both_sides(old, &many)?;
+        let new = self.ask_both_sides(old, &majority)?;
         leads(self.cluster(), old)
-            .then_some((from, Cast::TwoLeaders { old, new, few }))
+            .then_some((from, SceneNodes::TwoLeaders { old, new, minority }))
             .ok_or(Failed)
     }
 
@@ -256,7 +256,7 @@ impl Script {
         ahead.until(|cluster| running(cluster).find(|node| campaigns(cluster, *node)))?;
         let from = ahead.cluster().now();
         let candidates = ahead.until(split)?;
-        Ok((from, Cast::SplitVote { candidates }))
+        Ok((from, SceneNodes::SplitVote { candidates }))
     }
 
     fn uneven_logs(&mut self, old: NodeId) -> Played {
@@ -291,7 +291,7 @@ impl Script {
         self.wait(LEAD_IN);
         let from = self.cluster().now();
         self.act(Action::MendAll)?;
-        let cast = Cast::UnevenLogs {
+        let cast = SceneNodes::UnevenLogs {
             leader,
             short,
             long: old,
@@ -301,18 +301,18 @@ impl Script {
 
     fn lose_messages(&mut self, leader: NodeId) -> Played {
         self.commit(leader, FIRST_COMMAND)?;
-        let dials = LinkSettings {
+        let link_settings = LinkSettings {
             loss_per_million: LOST_OF_TEN * 100_000,
             ..Settings::plain().link
         };
-        self.act(Action::SetAllLinks { dials })?;
+        self.act(Action::SetAllLinks { dials: link_settings })?;
         self.wait(LEAD_IN);
         let from = self.cluster().now();
         for command in ["add x 2", "add x 1"] {
             self.submit(leader, command)?;
             self.wait(Micros::from_millis(40));
         }
-        Ok((from, Cast::LoseMessages { leader }))
+        Ok((from, SceneNodes::LoseMessages { leader }))
     }
 }
 
@@ -367,8 +367,8 @@ mod tests {
         scene: Scene,
         millis: u64,
         mut seen: impl FnMut(&Cluster) -> Option<T>,
-    ) -> (Cast, Run, Vec<T>) {
-        let Staged { mut run, cast } = scene.stage().unwrap();
+    ) -> (SceneNodes, Run, Vec<T>) {
+        let PreparedScene { mut run, cast } = scene.stage().unwrap();
         let end = run.cluster().now().plus(Micros::from_millis(millis));
         let mut found = Vec::new();
         while run.cluster().now() < end && run.step_event() {
@@ -384,7 +384,7 @@ mod tests {
     #[test]
     fn run_replayed_from_a_scene_link_has_the_same_fingerprint() {
         for scene in Scene::ALL {
-            let Staged { run, .. } = scene.stage().unwrap();
+            let PreparedScene { run, .. } = scene.stage().unwrap();
             let recording = run.recording();
             let link = raft_sim::link::Link {
                 recording,
@@ -399,7 +399,7 @@ mod tests {
     #[test]
     fn scene_begins_shortly_before_its_first_interesting_event() {
         for scene in Scene::ALL {
-            let Staged { mut run, .. } = scene.stage().unwrap();
+            let PreparedScene { mut run, .. } = scene.stage().unwrap();
             let from = run.cluster().now();
             let before = run.place().actions;
             let campaigns = |cluster: &Cluster| running(cluster).any(|node| campaigns(cluster, node));
@@ -421,7 +421,7 @@ mod tests {
     #[test]
     fn committed_value_is_kept_when_the_leader_stops() {
         let (cast, run, leaders) = play(Scene::StopLeader, 500, Cluster::leader);
-        let Cast::StopLeader { leader } = cast else {
+        let SceneNodes::StopLeader { leader } = cast else {
             panic!("{cast:?}");
         };
         let new = run.cluster().leader().unwrap();
@@ -435,12 +435,12 @@ mod tests {
     #[test]
     fn only_the_larger_side_of_a_split_network_commits() {
         let (cast, run, _) = play(Scene::SplitNetwork, 600, Cluster::leader);
-        let Cast::SplitNetwork { leader, few } = cast else {
+        let SceneNodes::SplitNetwork { leader, minority } = cast else {
             panic!("{cast:?}");
         };
-        assert!(few.contains(&leader) && few.len() == 2);
+        assert!(minority.contains(&leader) && minority.len() == 2);
         for node in run.cluster().node_ids() {
-            let expected = if few.contains(&node) { 5 } else { 2 };
+            let expected = if minority.contains(&node) { 5 } else { 2 };
             assert_eq!(value(run.cluster(), node), Some(expected), "{node:?}");
         }
     }
@@ -448,7 +448,7 @@ mod tests {
     #[test]
     fn two_nodes_are_leaders_at_the_same_time_without_check_quorum() {
         let (cast, run, _) = play(Scene::TwoLeaders, 400, Cluster::leader);
-        let Cast::TwoLeaders { old, new, .. } = cast else {
+        let SceneNodes::TwoLeaders { old, new, .. } = cast else {
             panic!("{cast:?}");
         };
         assert!(!run.cluster().settings().check_quorum);
@@ -460,7 +460,7 @@ mod tests {
     #[test]
     fn split_vote_is_followed_by_an_election_with_a_winner() {
         let (cast, run, splits) = play(Scene::SplitVote, 500, split);
-        let Cast::SplitVote { candidates } = cast else {
+        let SceneNodes::SplitVote { candidates } = cast else {
             panic!("{cast:?}");
         };
         assert!(splits.contains(&candidates));
@@ -469,8 +469,8 @@ mod tests {
 
     #[test]
     fn uneven_logs_are_repaired_once_all_links_are_restored() {
-        let Staged { run, cast } = Scene::UnevenLogs.stage().unwrap();
-        let Cast::UnevenLogs { leader, short, long } = cast else {
+        let PreparedScene { run, cast } = Scene::UnevenLogs.stage().unwrap();
+        let SceneNodes::UnevenLogs { leader, short, long } = cast else {
             panic!("{cast:?}");
         };
         let status = |node| run.cluster().node(node).unwrap().status;

@@ -62,13 +62,13 @@ pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<S
     );
     let now = cluster.now();
     // Messages that wait for a paused node have already arrived, so they are not in flight.
-    let travels = |kind| {
+    let is_in_flight = |kind| {
         let mut messages = cluster.messages();
         messages.any(|message| message.kind == kind && message.arrives >= now)
     };
     match submission.state {
-        SubmissionState::Travelling if travels(request) => return None,
-        SubmissionState::Answering if travels(answer) => return None,
+        SubmissionState::Travelling if is_in_flight(request) => return None,
+        SubmissionState::Answering if is_in_flight(answer) => return None,
         SubmissionState::Answering => return lost(cluster, answer).map(Silence::AnswerLost),
         SubmissionState::Travelling
         | SubmissionState::Waiting { .. }
@@ -112,7 +112,7 @@ mod tests {
     use crate::lab::why::{Question, Why};
     use raft_sim::{Action, Index, Instant, Micros, Settings};
 
-    fn led() -> (Cluster, NodeId) {
+    fn with_leader() -> (Cluster, NodeId) {
         let mut cluster = Cluster::new(Settings::plain(), 7).unwrap();
         cluster.run_until(Instant(1_000_000));
         let leader = cluster.leader().unwrap();
@@ -135,7 +135,7 @@ mod tests {
 
     #[test]
     fn request_to_stopped_node_shows_reason_and_time_of_retry() {
-        let (mut cluster, leader) = led();
+        let (mut cluster, leader) = with_leader();
         cluster.act(Action::Stop { node: leader }).unwrap();
         ask(&mut cluster, leader);
         let name = node_name(leader);
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn waiting_command_shows_that_its_leader_has_stopped() {
-        let (mut cluster, leader) = led();
+        let (mut cluster, leader) = with_leader();
         ask(&mut cluster, leader);
         pass(&mut cluster, 30);
         assert!(
@@ -177,7 +177,7 @@ mod tests {
 
     #[test]
     fn missing_answer_is_explained_by_dropped_request_or_paused_node() {
-        let (mut cluster, leader) = led();
+        let (mut cluster, leader) = with_leader();
         ask(&mut cluster, leader);
         let mut messages = cluster.messages();
         let name = messages
@@ -204,7 +204,7 @@ mod tests {
     /// A leader may commit an entry that only its followers have on disk (dissertation §10.2.1).
     #[test]
     fn command_committed_without_the_leaders_disk_waits_for_that_disk() {
-        let (mut cluster, leader) = led();
+        let (mut cluster, leader) = with_leader();
         cluster.act(Action::StallDisk { node: leader }).unwrap();
         ask(&mut cluster, leader);
         pass(&mut cluster, 100);

@@ -72,7 +72,7 @@ fn partition_wall_disappears_when_one_of_its_links_is_restored() {
 fn partition_wall_with_all_nodes_on_one_side_is_refused() {
     let mut lab = lab();
     lab.partition(&[], None);
-    assert!(lab.notice().is_some_and(|notice| notice.mistake));
+    assert!(lab.notice().is_some_and(|notice| notice.is_error));
     assert!(!lab.facts().cut);
 }
 
@@ -105,7 +105,7 @@ fn refused_action_shows_an_error_and_changes_nothing() {
     assert!(!lab.act(Action::Submit { node: A, command }));
     assert!(
         lab.notice()
-            .is_some_and(|notice| notice.mistake && notice.text.ends_with('.'))
+            .is_some_and(|notice| notice.is_error && notice.text.ends_with('.'))
     );
     lab.begin(
         Settings {
@@ -140,7 +140,7 @@ fn opened_run_is_paused_and_the_old_one_can_be_restored() {
     lab.act(Action::Stop { node: A });
     lab.follow();
     let before = lab.cluster().fingerprint();
-    lab.take_up(opened(&other, 40), false);
+    lab.show_opened_run(opened(&other, 40), false);
     lab.follow();
     assert!(!lab.playing());
     assert!(lab.event().unwrap() >= EventId(40));
@@ -158,7 +158,7 @@ fn opened_run_is_paused_and_the_old_one_can_be_restored() {
 #[test]
 fn opened_run_replaces_an_idle_run_without_keeping_a_branch() {
     let mut lab = lab();
-    lab.take_up(opened(&after_a_second(), 40), true);
+    lab.show_opened_run(opened(&after_a_second(), 40), true);
     assert!(!lab.facts().branched);
     assert_eq!(lab.notice().unwrap().text, i18n::OPENED_OF_ANOTHER_CORE.now());
 }

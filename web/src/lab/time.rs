@@ -31,9 +31,9 @@ pub enum Zoom {
 
 /// The visible part of the run, or `None` for the whole run.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Part(Option<Span>);
+pub(crate) struct VisibleSpan(Option<Span>);
 
-impl Part {
+impl VisibleSpan {
     /// Returns the visible part of a run that ends at `end`. While the run plays, the part moves so that
     /// `now` stays visible.
     pub(crate) fn shown(&mut self, now: Instant, end: Instant, runs: bool) -> Span {
@@ -82,7 +82,7 @@ impl Lab {
         if self.run.jump(to, direction) {
             self.feed.follow(self.run.cluster());
         } else {
-            self.notify(texts::none_there(to, direction), None);
+            self.notify(texts::no_jump_target(to, direction), None);
         }
     }
 
@@ -92,7 +92,7 @@ impl Lab {
         if self.run.jump_to_any(&STOPS, direction) {
             self.dismiss();
             self.feed.follow(self.run.cluster());
-            self.keep_pace();
+            self.sync_compared_run();
         } else {
             self.notify(texts::no_stop(direction), None);
         }
@@ -133,7 +133,7 @@ impl Lab {
     }
 
     pub fn zoom_out(&mut self) {
-        self.part = Part::default();
+        self.part = VisibleSpan::default();
     }
 }
 
@@ -148,7 +148,7 @@ mod tests {
     fn timeline_reaches_the_end_of_a_run_that_ends_at_the_last_instant() {
         // A recording can end at any time if all its nodes are stopped.
         let end = Instant(u64::MAX);
-        let mut part = Part::default();
+        let mut part = VisibleSpan::default();
         assert_eq!(part.shown(end, end, false).to, end);
         let (position, times) = (1.0, 0.3);
         for zoom in [Zoom::About { position, times }, Zoom::Pan(1.0), Zoom::At(1.0)] {
@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn zoom_keeps_the_instant_under_the_pointer_in_place() {
-        let mut part = Part::default();
+        let mut part = VisibleSpan::default();
         part.zoom(
             Zoom::About {
                 position: 0.25,
@@ -191,7 +191,7 @@ mod tests {
 
     #[test]
     fn visible_part_of_the_timeline_stays_within_the_run() {
-        let mut part = Part::default();
+        let mut part = VisibleSpan::default();
         part.zoom(
             Zoom::About {
                 position: 0.5,
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn visible_part_of_the_timeline_moves_only_while_the_run_plays() {
-        let mut part = Part::default();
+        let mut part = VisibleSpan::default();
         part.zoom(
             Zoom::About {
                 position: 0.0,

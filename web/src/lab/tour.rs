@@ -4,7 +4,7 @@ use raft_lessons::{CORE_CHAPTERS, Chapter, TOUR, tour_successor};
 use std::cell::OnceCell;
 
 /// Separator between the chapters in the file.
-const BETWEEN: char = '\u{c}';
+const CHAPTER_SEPARATOR: char = '\u{c}';
 
 thread_local! {
     static TEXTS: OnceCell<Vec<String>> = const { OnceCell::new() };
@@ -13,19 +13,19 @@ thread_local! {
 /// Stores the chapters from the file. Returns `false` if the file has the wrong number of chapters, because
 /// it belongs to another version of the page, or if chapters are already stored.
 pub fn keep(file: &str) -> bool {
-    let texts: Vec<_> = file.split(BETWEEN).map(str::to_owned).collect();
+    let texts: Vec<_> = file.split(CHAPTER_SEPARATOR).map(str::to_owned).collect();
     texts.len() == TOUR.len() && TEXTS.with(|stored| stored.set(texts).is_ok())
 }
 
 /// Stores the chapters without fetching them. A program that calls this contains their texts.
-pub fn keep_built_in() {
-    if !is_here() {
-        keep(&TOUR.join(&BETWEEN.to_string()));
+pub fn load_built_in() {
+    if !is_loaded() {
+        keep(&TOUR.join(&CHAPTER_SEPARATOR.to_string()));
     }
 }
 
 /// Returns `true` if the chapters have been fetched.
-pub fn is_here() -> bool {
+pub fn is_loaded() -> bool {
     TEXTS.with(|texts| texts.get().is_some())
 }
 
@@ -34,7 +34,7 @@ pub fn is_here() -> bool {
 pub(crate) fn text<T>(number: usize, read: impl FnOnce(&str) -> Option<T>) -> Option<T> {
     // Native tests cannot fetch the file, so they use the chapters that are part of the program.
     #[cfg(not(target_arch = "wasm32"))]
-    keep_built_in();
+    load_built_in();
     TEXTS.with(|texts| read(texts.get()?.get(number)?))
 }
 

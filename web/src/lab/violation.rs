@@ -13,17 +13,17 @@ const VIOLATIONS_MAX: usize = 256;
 /// invariant is also violated: they cause the other violation, and the user should see this effect.
 pub fn last_broken(run: &Run) -> Option<&Violation> {
     let (all, next) = (&run.timeline().broken, run.cluster().journal().end());
-    let goes_back = |violation: &Violation| violation.invariant() == Invariant::NothingGoesBack;
-    let only_back = all
+    let is_regression = |violation: &Violation| violation.invariant() == Invariant::NothingGoesBack;
+    let only_regressions = all
         .iter()
         .take(VIOLATIONS_MAX)
-        .all(|(.., violation)| goes_back(violation));
+        .all(|(.., violation)| is_regression(violation));
     let by_now = &all[..all.partition_point(|(_, event, _)| *event < next)];
     let mut description = by_now
         .iter()
         .rev()
         .take(VIOLATIONS_MAX)
-        .filter(|(.., violation)| only_back || !goes_back(violation));
+        .filter(|(.., violation)| only_regressions || !is_regression(violation));
     let (at, _, last) = description.next()?;
     // If several violations happened at the same instant, take the first.
     let at_once = description.take_while(|(other, ..)| other == at).last();
@@ -53,14 +53,14 @@ pub struct Invariants {
     /// One row per violated invariant, ordered by first violation.
     broken: Vec<(Invariant, BrokenRow)>,
     /// The number of violations processed so far.
-    looked: usize,
+    processed: usize,
 }
 
 impl Invariants {
     /// Adds new violations. If a known violation has disappeared, the user went back and changed the run
     /// before it, so all rows are created again.
     pub fn follow(&mut self, timeline: &Timeline, cluster: &Cluster) {
-        let gone = self.looked > timeline.broken.len()
+        let gone = self.processed > timeline.broken.len()
             || self.broken.iter().any(|(_, row)| {
                 timeline
                     .broken
@@ -70,7 +70,7 @@ impl Invariants {
         if gone {
             *self = Self::default();
         }
-        for (at, event, violation) in timeline.broken.iter().skip(self.looked) {
+        for (at, event, violation) in timeline.broken.iter().skip(self.processed) {
             let invariant = violation.invariant();
             match self.broken.iter_mut().find(|(other, _)| *other == invariant) {
                 Some((_, row)) => row.times += 1,
@@ -87,7 +87,7 @@ impl Invariants {
                 )),
             }
         }
-        self.looked = timeline.broken.len();
+        self.processed = timeline.broken.len();
         for (_, row) in self.broken.iter_mut().filter(|(_, row)| row.by.is_none()) {
             let Some(record) = cluster.journal().get(row.event) else {
                 continue;

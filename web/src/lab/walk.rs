@@ -1,12 +1,12 @@
 //! Search for the first difference between two runs. It compares their journals record by record. The runs
 //! can be two branches, or a run in which a rule of Raft is switched off and the same run with correct Raft.
 
-use crate::lab::branches::parting;
+use crate::lab::branches::divergence;
 use raft_sim::{EventId, Instant, Record, Recording, ReplayError, Run, Stamp};
 
 /// A search in progress. All records before `next` are equal in both runs.
 #[derive(Debug)]
-pub struct Walk {
+pub struct DifferenceSearch {
     sides: [Run; 2],
     next: EventId,
     until: Instant,
@@ -14,13 +14,13 @@ pub struct Walk {
 
 /// Progress of a search.
 #[derive(Debug)]
-pub enum Walked {
+pub enum SearchProgress {
     /// There are more records to compare.
-    NotYet(Box<Walk>),
+    NotYet(Box<DifferenceSearch>),
     /// No difference was found. A shorter run is continued up to the end of the longer one for the
     /// comparison.
-    Alike,
-    Parts(Box<Difference>),
+    Identical,
+    Differs(Box<Difference>),
 }
 
 /// First difference: the next record of each run after their common part.
@@ -45,13 +45,13 @@ impl Difference {
     }
 }
 
-impl Walk {
+impl DifferenceSearch {
     /// Starts comparing two runs, which may have different settings and seeds. Skips the part that is known
     /// to be equal.
     pub fn new(first: &Run, second: &Run) -> Self {
         let until = first.end().max(second.end());
-        let shared = match parting(first, second) {
-            Some(parting) => parting.at,
+        let shared = match divergence(first, second) {
+            Some(divergence) => divergence.at,
             None if first.cluster().settings() == second.cluster().settings()
                 && first.cluster().seed() == second.cluster().seed() =>
             {
@@ -79,20 +79,20 @@ impl Walk {
     }
 
     /// Compares up to `records_max` records of each run.
-    pub fn step(mut self, records_max: u64) -> Walked {
+    pub fn step(mut self, records_max: u64) -> SearchProgress {
         for _ in 0..records_max {
             let (next, until) = (self.next, self.until);
             let [first, second] = self.sides.each_mut().map(|run| record(run, next, until));
             match (&first, &second) {
-                (None, None) => return Walked::Alike,
+                (None, None) => return SearchProgress::Identical,
                 (Some(a), Some(b)) if same(a, b) => self.next = EventId(next.0 + 1),
                 _ => {
                     let sides = [first, second];
-                    return Walked::Parts(Box::new(Difference { sides }));
+                    return SearchProgress::Differs(Box::new(Difference { sides }));
                 }
             }
         }
-        Walked::NotYet(Box::new(self))
+        SearchProgress::NotYet(Box::new(self))
     }
 }
 
@@ -129,12 +129,12 @@ mod tests {
         run
     }
 
-    fn walk(mut walk: Walk, slice: u64) -> Option<Difference> {
+    fn walk(mut walk: DifferenceSearch, slice: u64) -> Option<Difference> {
         loop {
             walk = match walk.step(slice) {
-                Walked::NotYet(walk) => *walk,
-                Walked::Alike => return None,
-                Walked::Parts(difference) => return Some(*difference),
+                SearchProgress::NotYet(walk) => *walk,
+                SearchProgress::Identical => return None,
+                SearchProgress::Differs(difference) => return Some(*difference),
             };
         }
     }
@@ -148,7 +148,7 @@ mod tests {
         new.act(STOP).unwrap();
         new.advance_to(Instant(1_500_000));
         for slice in [1, 50, u64::MAX] {
-            let difference = walk(Walk::new(&new, &old), slice).unwrap();
+            let difference = walk(DifferenceSearch::new(&new, &old), slice).unwrap();
             let [first, second] = &difference.sides;
             let (first, second) = (first.as_ref().unwrap(), second.as_ref().unwrap());
             assert_eq!((first.at, &first.what), (at.at, &EventKind::Acted(STOP)));
@@ -167,8 +167,8 @@ mod tests {
         let mut new = old.clone();
         new.seek(Instant(700_000));
         new.act(STOP).unwrap();
-        let recorded = Walk::of(&new.recording(), &old.recording()).unwrap();
-        assert_eq!(walk(recorded, 10), walk(Walk::new(&new, &old), 10));
+        let recorded = DifferenceSearch::of(&new.recording(), &old.recording()).unwrap();
+        assert_eq!(walk(recorded, 10), walk(DifferenceSearch::new(&new, &old), 10));
     }
 
     #[test]
@@ -177,7 +177,7 @@ mod tests {
         let mut new = old.clone();
         new.seek(Instant(700_000));
         new.act(Action::MendAll).unwrap();
-        let difference = walk(Walk::new(&old, &new), 10).unwrap();
+        let difference = walk(DifferenceSearch::new(&old, &new), 10).unwrap();
         assert_eq!(difference.first_side().unwrap().0, 1);
     }
 
@@ -186,18 +186,18 @@ mod tests {
         let old = run(7);
         let mut longer = old.clone();
         longer.advance_to(Instant(3_000_000));
-        assert_eq!(walk(Walk::new(&old, &longer), 1_000), None);
-        assert_eq!(walk(Walk::new(&old, &old), 1_000), None);
+        assert_eq!(walk(DifferenceSearch::new(&old, &longer), 1_000), None);
+        assert_eq!(walk(DifferenceSearch::new(&old, &old), 1_000), None);
     }
 
     #[test]
     fn disabled_rule_without_effect_causes_no_difference_but_a_new_seed_does() {
-        let difference = walk(Walk::new(&run(7), &run(8)), 1_000).unwrap();
+        let difference = walk(DifferenceSearch::new(&run(7), &run(8)), 1_000).unwrap();
         assert!(difference.sides.iter().all(Option::is_some));
         let mut mutant = run(7).recording();
         mutant.settings.rules.vote_checks_log = false;
         // In the first election, all logs are equally long, so disabling the rule has no effect.
-        let walked = walk(Walk::of(&run(7).recording(), &mutant).unwrap(), 1_000);
+        let walked = walk(DifferenceSearch::of(&run(7).recording(), &mutant).unwrap(), 1_000);
         assert_eq!(walked, None);
     }
 }

@@ -7,7 +7,7 @@ mod tests;
 
 use crate::i18n::{self, Text};
 use crate::lab::cause::past;
-use crate::lab::entry::{is_elsewhere, state};
+use crate::lab::entry::{is_committed_elsewhere, state};
 use crate::lab::member::followed;
 use crate::lab::silence::{lag, silent};
 use crate::lab::texts;
@@ -136,12 +136,12 @@ impl Why {
         let mut numbers = missing(cluster, question);
         let found = match question {
             Question::Event(event) => journal.get(event),
-            question => made(cluster, question),
+            question => last_change(cluster, question),
         };
         let Some(record) = found else {
             let forgotten = journal.start() > EventId(0);
             let text = if forgotten {
-                texts::FORGOTTEN
+                texts::TOO_LONG_AGO
             } else {
                 texts::FROM_THE_START
             };
@@ -170,8 +170,10 @@ impl Why {
 /// Returns the rule that explains an event. For a violated invariant, returns the text of that invariant.
 fn rule(what: &EventKind, question: Question) -> &'static str {
     match what {
-        EventKind::Stopped { .. } | EventKind::Started { .. } if forgets(question) => texts::VOLATILE.now(),
-        EventKind::Broken(violation) => i18n::invariant_says(violation.invariant()),
+        EventKind::Stopped { .. } | EventKind::Started { .. } if is_volatile(question) => {
+            texts::COMMIT_INDEX_IS_VOLATILE.now()
+        }
+        EventKind::Broken(violation) => i18n::invariant_description(violation.invariant()),
         EventKind::Node(Event::RoleChanged {
             to: Role::Follower,
             why,
@@ -182,7 +184,7 @@ fn rule(what: &EventKind, question: Question) -> &'static str {
 }
 
 /// Returns `true` if the question is about a value that is lost when a node stops.
-const fn forgets(question: Question) -> bool {
+const fn is_volatile(question: Question) -> bool {
     matches!(question, Question::Commit(_) | Question::Applied(_))
 }
 
@@ -190,7 +192,7 @@ const fn forgets(question: Question) -> bool {
 /// section.
 const fn section(what: &EventKind, question: Question) -> Option<&'static str> {
     Some(match what {
-        EventKind::Stopped { .. } | EventKind::Started { .. } if forgets(question) => "figure 2",
+        EventKind::Stopped { .. } | EventKind::Started { .. } if is_volatile(question) => "figure 2",
         EventKind::TimerFired => "§5.2",
         EventKind::Flushed { .. } => "figure 2",
         EventKind::Applied { .. } => "§5.3",
@@ -273,7 +275,7 @@ fn campaigns<'a>(mut records: impl Iterator<Item = &'a Record>, timer: EventId) 
 }
 
 /// Returns the latest event that changed what `question` asks about, such as a node's term.
-fn made(cluster: &Cluster, question: Question) -> Option<&Record> {
+fn last_change(cluster: &Cluster, question: Question) -> Option<&Record> {
     let journal = cluster.journal();
     let last = |node: NodeId, sets: &dyn Fn(&Record) -> bool| {
         journal
@@ -447,32 +449,32 @@ fn concerns(what: &EventKind, of: SubmissionId) -> bool {
 
 /// Returns what is still missing for a commit, for a client's answer or for the election of a leader.
 fn missing(cluster: &Cluster, question: Question) -> Vec<String> {
-    let mut said = Vec::new();
+    let mut sentences = Vec::new();
     match question {
         Question::Entry(node, index) => {
             if let Some(entry) = cluster.entry(node, index).filter(|entry| !entry.committed) {
-                said.extend(uncommitted(cluster, node, &entry));
+                sentences.extend(uncommitted(cluster, node, &entry));
             }
         }
         Question::Answer(of) => {
             let asked = cluster.submissions().find(|submission| submission.id == of);
             let silent = asked.as_ref().and_then(|asked| silent(cluster, asked));
-            said.extend(silent.map(|silent| with_capital(&silent)));
+            sentences.extend(silent.map(|silent| with_capital(&silent)));
             if let Some(SubmissionView {
                 node,
                 state: SubmissionState::Waiting { entry },
                 ..
             }) = asked
             {
-                let there = cluster.entry(node, entry.index);
+                let log_entry = cluster.entry(node, entry.index);
                 if let Some(lag) = lag(cluster, node, *entry) {
-                    said.push(with_capital(&texts::entry_lags(
+                    sentences.push(with_capital(&texts::entry_lags(
                         entry.index.0,
                         node_name(node),
                         lag,
                     )));
-                } else if let Some(there) = there.filter(|there| there.id == *entry) {
-                    said.extend(uncommitted(cluster, node, &there));
+                } else if let Some(log_entry) = log_entry.filter(|log_entry| log_entry.id == *entry) {
+                    sentences.extend(uncommitted(cluster, node, &log_entry));
                 }
             }
         }
@@ -486,7 +488,7 @@ fn missing(cluster: &Cluster, question: Question) -> Vec<String> {
                 let status = &view.status;
                 let runs = view.running == Running::Running;
                 if runs && matches!(status.role, Role::Candidate | Role::PreCandidate) {
-                    said.extend(deciding(&status.configuration).map(|voters| {
+                    sentences.extend(voter_sets(&status.configuration).map(|voters| {
                         let count = |yes: bool| {
                             let answers = status.votes.iter();
                             answers
@@ -498,17 +500,17 @@ fn missing(cluster: &Cluster, question: Question) -> Vec<String> {
                     }));
                 }
             }
-            if said.is_empty() {
-                said.push(texts::NOBODY_CAMPAIGNS.now().to_owned());
+            if sentences.is_empty() {
+                sentences.push(texts::NOBODY_CAMPAIGNS.now().to_owned());
             }
         }
         _ => {}
     }
-    said
+    sentences
 }
 
 /// Returns the groups of voters that each need a majority: two in a joint configuration (§6).
-fn deciding(configuration: &Configuration) -> impl Iterator<Item = &[NodeId]> {
+fn voter_sets(configuration: &Configuration) -> impl Iterator<Item = &[NodeId]> {
     let sets = [configuration.voters(), configuration.outgoing()];
     sets.into_iter().filter(|voters| !voters.is_empty())
 }
@@ -525,7 +527,7 @@ fn uncommitted(cluster: &Cluster, node: NodeId, entry: &EntryView) -> Vec<String
             .leader()
             .and_then(|leader| Observed::node(cluster, leader))
     });
-    if is_elsewhere(entry)
+    if is_committed_elsewhere(entry)
         && let Some(view) = Observed::node(cluster, node)
     {
         return vec![with_capital(&state(entry, &view)) + "."];
@@ -549,7 +551,7 @@ fn uncommitted(cluster: &Cluster, node: NodeId, entry: &EntryView) -> Vec<String
         let mut others = status.progress.iter();
         others.any(|progress| progress.peer == **voter && progress.matched >= index)
     };
-    let counted = deciding(&status.configuration).map(|voters| {
+    let counted = voter_sets(&status.configuration).map(|voters| {
         // List the leader first.
         let (own, others): (Vec<&NodeId>, Vec<&NodeId>) = voters
             .iter()
@@ -563,9 +565,9 @@ fn uncommitted(cluster: &Cluster, node: NodeId, entry: &EntryView) -> Vec<String
         let needed = majority(voters.len());
         texts::held_by(node_name(leader.id), &holders.join(", "), holders.len(), needed)
     });
-    let mut said: Vec<_> = counted.collect();
+    let mut sentences: Vec<_> = counted.collect();
     if term != status.term.0 {
-        said.push(texts::of_older_term(term, status.term.0));
+        sentences.push(texts::of_older_term(term, status.term.0));
     }
-    said
+    sentences
 }

@@ -16,8 +16,8 @@ use crate::lab::Selection;
 use crate::lab::focus::{Focus, Note};
 use crate::stage::board::columns::Column;
 use crate::stage::board::grid::Grid;
-use crate::stage::board::row::RowArt;
-use crate::stage::board::table::{Cell, Reader, Status, Table};
+use crate::stage::board::row::RowSvg;
+use crate::stage::board::table::{Cell, Status, Table, Viewport};
 use crate::stage::hues;
 use crate::stage::scene::Scene;
 use crate::stage::svg::{Drawn, add, clear, set, set_flag};
@@ -35,12 +35,12 @@ const PROGRESS_LINE: f64 = 10.0;
 /// The part of its column that an entry has while the one that it has replaced stands beside it.
 const REPLACEMENT_SHARE: f64 = 0.6;
 
-pub(crate) struct BoardArt {
+pub(crate) struct BoardSvg {
     group: Element,
     headings: Element,
     row_layer: Element,
     remarks: Element,
-    rows: BTreeMap<NodeId, RowArt>,
+    rows: BTreeMap<NodeId, RowSvg>,
     table: Table,
     notes: Vec<Note>,
     grid: Grid,
@@ -58,7 +58,7 @@ struct Geometry<'a> {
     table: &'a Table,
 }
 
-impl BoardArt {
+impl BoardSvg {
     pub(crate) fn new(svg: &Element) -> Self {
         let group = add(svg, "g", "board");
         set(&group, "role", "group");
@@ -87,7 +87,7 @@ impl BoardArt {
     fn cells(&self) -> impl Iterator<Item = &Element> {
         self.rows
             .values()
-            .flat_map(RowArt::cells)
+            .flat_map(RowSvg::cells)
             .map(|(element, _)| element)
     }
 
@@ -153,17 +153,17 @@ impl BoardArt {
             Some(Selection::Entry(node, index)) => Some((node, index.0)),
             _ => None,
         };
-        let is_read = selected.is_some() || self.group.matches(":hover").unwrap_or(false);
-        let reader = Reader {
+        let is_being_read = selected.is_some() || self.group.matches(":hover").unwrap_or(false);
+        let viewport = Viewport {
             slots: grid.slots,
             selected: selected.map(|(_, index)| index),
             node: match selection {
                 Some(Selection::Node(node)) => Some(node),
                 _ => None,
             },
-            held: is_read.then(|| self.table.first()),
+            held: is_being_read.then(|| self.table.first()),
         };
-        let table = Table::of(cluster, scene, focus, reader);
+        let table = Table::of(cluster, scene, focus, viewport);
         if table != self.table || grid != self.grid || focus.notes != self.notes {
             self.draw(&table, grid, &focus.notes);
             (self.table, self.grid, self.notes) = (table, grid, focus.notes.clone());
@@ -191,16 +191,16 @@ impl BoardArt {
             remarks::headings(&self.headings, &geometry);
         }
         let is_gone = |node: &NodeId| table.rows.iter().all(|row| row.head.node != *node);
-        for (_, art) in self.rows.extract_if(.., |node, _| is_gone(node)) {
-            art.group.remove();
+        for (_, shapes) in self.rows.extract_if(.., |node, _| is_gone(node)) {
+            shapes.group.remove();
         }
         for row in &table.rows {
             let node = row.head.node;
-            let art = self
+            let shapes = self
                 .rows
                 .entry(node)
-                .or_insert_with(|| RowArt::new(&self.row_layer, node));
-            art.paint(row, &geometry, moved);
+                .or_insert_with(|| RowSvg::new(&self.row_layer, node));
+            shapes.paint(row, &geometry, moved);
         }
         clear(&self.remarks);
         remarks::remarks(&self.remarks, &geometry, notes);
@@ -285,7 +285,7 @@ impl Geometry<'_> {
         let whole = self.cell(node, cell.index)?;
         let split = whole.left + whole.width() * REPLACEMENT_SHARE;
         let inset = whole.height() * 0.18;
-        Some(match (cell.shares, cell.status) {
+        Some(match (cell.shares_column, cell.status) {
             (false, _) => whole,
             (true, Status::Lost) => {
                 Rect::new(split + 2.0, whole.top + inset, whole.right, whole.bottom - inset)

@@ -43,8 +43,8 @@ impl View {
             wanted = Rect::new(centre - half, wanted.top, centre + half, wanted.bottom);
         }
         let area = layout.areas.network;
-        let (width, high, foot) = (area.right, area.top, area.bottom);
-        let fits = (width / wanted.width()).min((foot - high) / wanted.height());
+        let (width, high, bottom) = (area.right, area.top, area.bottom);
+        let fits = (width / wanted.width()).min((bottom - high) / wanted.height());
         let scale = fits.min(SCALE_MAX);
         if scale < SCALE_MIN {
             return Self::WHOLE;
@@ -52,10 +52,10 @@ impl View {
         let middle = |from: f64, to: f64| f64::midpoint(from, to);
         let spare = 1.0 - 1.0 / scale;
         let left = middle(wanted.left, wanted.right) - width / 2.0 / scale;
-        let top = middle(wanted.top, wanted.bottom) - middle(high, foot) / scale;
+        let top = middle(wanted.top, wanted.bottom) - middle(high, bottom) / scale;
         Self {
             left: left.clamp(0.0, width * spare),
-            top: top.clamp(high * spare, (foot * spare).max(high * spare)),
+            top: top.clamp(high * spare, (bottom * spare).max(high * spare)),
             scale,
         }
     }
@@ -140,7 +140,7 @@ impl Camera {
     }
 
     /// Continues the move. Returns true if the view has changed.
-    pub(crate) fn go_on(&mut self, now: f64) -> bool {
+    pub(crate) fn animate(&mut self, now: f64) -> bool {
         let Some(since) = self.since else { return false };
         let part = ((now - since) / MOVE_MILLIS).clamp(0.0, 1.0);
         // Cubic easing at both ends.
@@ -236,14 +236,14 @@ mod tests {
         let mut camera = Camera::new();
         camera.go(to, Some(1_000.0));
         let mut at = |now| {
-            assert!(camera.go_on(now));
+            assert!(camera.animate(now));
             camera.shown().left
         };
         assert!(at(1_050.0) < 1.0);
         assert!((at(1_250.0) - 50.0).abs() < 1e-9);
         assert!(at(1_450.0) > 99.0);
         assert!((at(1_500.0) - 100.0).abs() < 1e-9);
-        assert!(!camera.moves() && !camera.go_on(1_600.0));
+        assert!(!camera.moves() && !camera.animate(1_600.0));
         camera.go(View::WHOLE, None);
         assert!(!camera.moves());
         assert_eq!(camera.shown(), View::WHOLE);

@@ -2,7 +2,7 @@
 //! the node that has it.
 
 use crate::i18n;
-use crate::stage::layout::{Layout, Says};
+use crate::stage::layout::{LabelDetail, Layout};
 use crate::stage::scene::{ClientMark, ClientState};
 use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number, set_rect};
 use crate::ui::format::shortened;
@@ -12,7 +12,7 @@ use web_sys::Element;
 /// The maximum length of the command below the client, in characters.
 const CHARS_MAX: usize = 13;
 
-pub(crate) struct ClientArt {
+pub(crate) struct ClientSvg {
     group: Element,
     line: Element,
     /// The centre of the node at which the line ends.
@@ -26,7 +26,7 @@ pub(crate) struct ClientArt {
     selected: Drawn<bool>,
 }
 
-impl ClientArt {
+impl ClientSvg {
     pub(crate) fn new(lines: &Element, layer: &Element, labels: &Element) -> Self {
         let group = add(layer, "g", "client");
         set(&group, "data-client", "");
@@ -52,9 +52,9 @@ impl ClientArt {
     }
 
     /// Dims the client while the tour focuses on something else.
-    pub(crate) fn step_back(&self, far: bool) {
+    pub(crate) fn set_dimmed(&self, is_dimmed: bool) {
         for group in [&self.group, &self.label_group] {
-            set_flag(group, "data-far", far);
+            set_flag(group, "data-far", is_dimmed);
         }
     }
 
@@ -78,7 +78,7 @@ impl ClientArt {
         set(
             &self.command,
             "display",
-            if layout.says == Says::All {
+            if layout.label_detail == LabelDetail::All {
                 "inline"
             } else {
                 "none"
@@ -129,7 +129,8 @@ impl ClientArt {
             "aria-label",
             &i18n::client_label(&mark.command, mark.open),
         );
-        let said = mark.answer.as_ref().unwrap_or(&mark.short);
-        self.command.set_text_content(Some(&shortened(said, CHARS_MAX)));
+        let label_text = mark.answer.as_ref().unwrap_or(&mark.short);
+        self.command
+            .set_text_content(Some(&shortened(label_text, CHARS_MAX)));
     }
 }

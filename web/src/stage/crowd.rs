@@ -12,14 +12,14 @@ use web_sys::Element;
 
 /// The appearance of a message: its shape, four flags, its opacity step, and its term's colour. The flags are true
 /// if the message is a reply, is a refusal, is lost, and is dimmed by the tour.
-type Look = (Shape, [bool; 4], u32, u64);
+type Appearance = (Shape, [bool; 4], u32, u64);
 
 /// If there are more paths than this, unused ones are removed.
-const LOOKS_MAX: usize = 48;
+const APPEARANCES_MAX: usize = 48;
 
-pub(crate) struct Crowd {
+pub(crate) struct MessageBatches {
     layer: Element,
-    looks: Vec<(Look, Outline)>,
+    looks: Vec<(Appearance, Outline)>,
 }
 
 /// The shared path of all messages with the same appearance.
@@ -30,7 +30,7 @@ struct Outline {
     shown: bool,
 }
 
-impl Crowd {
+impl MessageBatches {
     pub(crate) fn new(layer: &Element) -> Self {
         let layer = add(layer, "g", "crowd");
         // Hide the crowd from screen readers. They can read the individual messages while time is paused.
@@ -49,15 +49,15 @@ impl Crowd {
     }
 
     /// Adds a message at a point on the stage. `scale` is below 1 on a small stage.
-    pub(crate) fn add(&mut self, mark: &MessageMark, at: Point, scale: f64, far: bool) {
-        let looks = [mark.reply, mark.refusal, mark.lost.is_some(), far];
-        let look = (mark.shape, looks, strength(mark), mark.hue);
+    pub(crate) fn add(&mut self, mark: &MessageMark, at: Point, scale: f64, is_dimmed: bool) {
+        let looks = [mark.reply, mark.refusal, mark.lost.is_some(), is_dimmed];
+        let look = (mark.shape, looks, opacity(mark), mark.hue);
         let known = self.looks.iter().position(|(known, _)| *known == look);
-        let at_look = known.unwrap_or_else(|| {
+        let outline_index = known.unwrap_or_else(|| {
             self.looks.push((look, Outline::new(&self.layer, look, scale)));
             self.looks.len() - 1
         });
-        let text = &mut self.looks[at_look].1.text;
+        let text = &mut self.looks[outline_index].1.text;
         text.push('M');
         push_number(text, at.x / scale);
         text.push(' ');
@@ -67,7 +67,7 @@ impl Crowd {
 
     /// Draws the messages that were added since [`Self::begin`].
     pub(crate) fn show(&mut self) {
-        let many = self.looks.len() > LOOKS_MAX;
+        let many = self.looks.len() > APPEARANCES_MAX;
         self.looks.retain_mut(|(_, outline)| {
             let empty = outline.text.is_empty();
             if !empty || outline.shown {
@@ -90,11 +90,11 @@ impl Crowd {
 }
 
 impl Outline {
-    fn new(layer: &Element, (shape, looks, strength, hue): Look, scale: f64) -> Self {
+    fn new(layer: &Element, (shape, looks, opacity, hue): Appearance, scale: f64) -> Self {
         let group = add(layer, "g", &class_of(shape, looks));
         set(&group, "data-hue", &hue.to_string());
-        if strength < STRONGEST {
-            set_number(&group, "opacity", f64::from(strength) / f64::from(STRONGEST));
+        if opacity < OPACITY_STEPS {
+            set_number(&group, "opacity", f64::from(opacity) / f64::from(OPACITY_STEPS));
         }
         let mut text = String::from("scale(");
         push_decimal(&mut text, scale, 2);
@@ -121,15 +121,15 @@ pub(crate) fn class_of(shape: Shape, looks: [bool; 4]) -> String {
 }
 
 /// Opacity is rounded to steps, from 0 (invisible) to this value (opaque).
-pub(crate) const STRONGEST: u32 = 20;
+pub(crate) const OPACITY_STEPS: u32 = 20;
 
-/// The opacity of a message, from 0 to [`STRONGEST`].
-pub(crate) fn strength(mark: &MessageMark) -> u32 {
+/// The opacity of a message, from 0 to [`OPACITY_STEPS`].
+pub(crate) fn opacity(mark: &MessageMark) -> u32 {
     #[allow(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         reason = "from 0 to 20"
     )]
-    let steps = (mark.strength * f64::from(STRONGEST)).ceil() as u32;
+    let steps = (mark.opacity * f64::from(OPACITY_STEPS)).ceil() as u32;
     steps
 }

@@ -11,13 +11,13 @@ use web_sys::Element;
 const CHAR_WIDTH: f64 = 0.55;
 const FONT_MIN: f64 = 8.5;
 
-pub(crate) struct IslandArt {
+pub(crate) struct IslandSvg {
     grounds: Element,
     titles: Element,
     drawn: Drawn<(Vec<IslandMark>, Vec<Island>)>,
 }
 
-impl IslandArt {
+impl IslandSvg {
     /// Adds the backgrounds to `layer`, which is below everything else, and the titles to `labels`, which is
     /// above the links.
     pub(crate) fn new(layer: &Element, labels: &Element) -> Self {

@@ -16,7 +16,7 @@ pub use island::{Island, Walls};
 pub(crate) use plan::crown_scale;
 use plan::{MANY, Plan};
 use raft_sim::NodeId;
-pub use wall::ASIDE;
+pub use wall::TEXT_OFFSET;
 
 /// A narrower network uses shorter texts and a smaller font.
 const COMPACT_BELOW: f64 = 440.0;
@@ -58,7 +58,7 @@ pub struct Layout {
     pub rim: f64,
     /// The font size of the labels.
     pub font: f64,
-    pub says: Says,
+    pub label_detail: LabelDetail,
     /// The nodes, sorted by id.
     pub nodes: Vec<Position>,
     pub client: Position,
@@ -71,7 +71,7 @@ pub struct Layout {
 
 /// The level of detail of a node's label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Says {
+pub enum LabelDetail {
     /// The term and the most important fact about the node.
     All,
     /// Only the term, such as "t2".
@@ -132,18 +132,22 @@ impl Layout {
         let largest = (network.width().min(network.height() * 1.3) * 0.07)
             .round()
             .clamp(22.0, 44.0);
-        let plan = |says, radius, stacked| Plan {
+        let plan = |label_detail, radius, stacked| Plan {
             count,
             compact,
-            says,
+            label_detail,
             radius,
             stacked,
         };
-        let styles = [(Says::All, 15.0), (Says::Term, 11.0), (Says::Nothing, 7.0)];
-        let split = island::may_be(groups).then_some(groups);
+        let styles = [
+            (LabelDetail::All, 15.0),
+            (LabelDetail::Term, 11.0),
+            (LabelDetail::Nothing, 7.0),
+        ];
+        let split = island::can_draw(groups).then_some(groups);
         for groups in split.into_iter().chain([&[][..]]) {
-            for (says, smallest) in styles {
-                let smallest = if says == Says::All && count >= MANY {
+            for (label_detail, smallest) in styles {
+                let smallest = if label_detail == LabelDetail::All && count >= MANY {
                     19.0
                 } else {
                     smallest
@@ -153,7 +157,7 @@ impl Layout {
                     // Later attempts stack the islands, or move the ring further below the client.
                     let attempt = |number: u8| {
                         let below = if groups.is_empty() { number } else { 2 };
-                        Self::of(plan(says, radius, number > 0), size, areas, groups, below)
+                        Self::of(plan(label_detail, radius, number > 0), size, areas, groups, below)
                     };
                     let mut attempts = (0..3).map(attempt);
                     if let Some(layout) = attempts.find(|layout| layout.fault().is_none()) {
@@ -163,7 +167,7 @@ impl Layout {
             }
         }
         // The stage is too small for any style. Use the smallest nodes, even if they overlap.
-        Self::of(plan(Says::Nothing, 7.0, false), size, areas, &[], 0)
+        Self::of(plan(LabelDetail::Nothing, 7.0, false), size, areas, &[], 0)
     }
 
     /// The layout of a stage without islands and without a side panel.
@@ -207,9 +211,9 @@ impl Layout {
         let form = has_form.then(|| {
             Rect::new(GAP, 0.0, GAP + FORM.width, FORM.height).moved(Point::new(body.right, body.top))
         });
-        let words = match (has_form, plan.says) {
+        let words = match (has_form, plan.label_detail) {
             (true, _) => Size::new(120.0, 46.0),
-            (false, Says::All) => Size::new(font * 7.0, font + 2.0),
+            (false, LabelDetail::All) => Size::new(font * 7.0, font + 2.0),
             (false, _) => Size::default(),
         };
         let label =
@@ -236,7 +240,7 @@ impl Layout {
             radius: plan.radius,
             rim: plan.rim(),
             font,
-            says: plan.says,
+            label_detail: plan.label_detail,
             nodes,
             client: Position {
                 centre: body.centre(),
@@ -343,15 +347,15 @@ impl Layout {
             }
             let others = || self.nodes.iter().filter(|other| !std::ptr::eq(*other, position));
             // The link between two nodes must be long enough to click.
-            let least = 2.0 * self.rim
-                + self
-                    .radius
-                    .max(if self.nodes.len() < MANY && self.says == Says::All {
+            let min_distance = 2.0 * self.rim
+                + self.radius.max(
+                    if self.nodes.len() < MANY && self.label_detail == LabelDetail::All {
                         30.0
                     } else {
                         14.0
-                    });
-            if others().any(|other| position.centre.distance(other.centre) < least) {
+                    },
+                );
+            if others().any(|other| position.centre.distance(other.centre) < min_distance) {
                 return Some("two nodes are too near");
             }
             for rect in others()

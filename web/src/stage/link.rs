@@ -9,7 +9,7 @@ use crate::ui::geometry::Point;
 use raft_sim::{letter, node_name};
 use web_sys::Element;
 
-pub(crate) struct LinkArt {
+pub(crate) struct LinkSvg {
     group: Element,
     line: Element,
     broken: Element,
@@ -23,7 +23,7 @@ pub(crate) struct LinkArt {
     span: (Point, Point),
 }
 
-impl LinkArt {
+impl LinkSvg {
     pub(crate) fn new(mark: &LinkMark, links: &Element) -> Self {
         let group = add(links, "g", "link");
         set(&group, "data-link", &mark.name());
@@ -74,7 +74,7 @@ impl LinkArt {
         self.span = layout.span(a, beyond, b, beyond);
         set_line(&self.line, self.span.0, self.span.1);
         set_line(&self.hit, self.span.0, self.span.1);
-        // With its bounding box, this tells `pointer::aimed` where the line is on the screen.
+        // With its bounding box, this tells `pointer::hit_test` where the line is on the screen.
         set_flag(&self.line, "data-falls", (b.x - a.x) * (b.y - a.y) > 0.0);
         self.cut.forget();
     }
@@ -97,8 +97,8 @@ impl LinkArt {
             Cut::BToA => (format!("{b}-{a}"), from, middle),
         };
         set(&self.group, "data-cut", &name);
-        let (forth, back) = (mark.cuts_from(mark.a), mark.cuts_from(mark.b));
-        let label = i18n::link_label(node_name(mark.a), node_name(mark.b), forth, back);
+        let (forward, back) = (mark.cuts_from(mark.a), mark.cuts_from(mark.b));
+        let label = i18n::link_label(node_name(mark.a), node_name(mark.b), forward, back);
         set(&self.group, "aria-label", &label);
         set_line(&self.broken, begins, ends);
         let arrow = match mark.cut {

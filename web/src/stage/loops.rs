@@ -12,15 +12,15 @@ use raft_sim::NodeId;
 use web_sys::Element;
 
 /// The distance of the first outline from the rims of the discs.
-const BEYOND: f64 = 5.0;
+const OUTLINE_OFFSET: f64 = 5.0;
 /// The distance from one outline to the next, so that both are visible around a node that they share.
-const APART: f64 = 6.0;
+const OUTLINE_SPACING: f64 = 6.0;
 /// Free space between an outline and the nodes and labels outside it.
 const GAP: f64 = 5.0;
 /// The minimum distance between the link of two nodes and the outline around them.
 const HALF_WIDTH_MIN: f64 = 2.0;
 
-pub(crate) struct LoopArt {
+pub(crate) struct LoopSvg {
     outlines: Element,
     labels: Element,
     /// The layer with all labels of the stage. If there are loops, the nodes' labels move outwards.
@@ -30,7 +30,7 @@ pub(crate) struct LoopArt {
     moved: bool,
 }
 
-impl LoopArt {
+impl LoopSvg {
     /// Adds the outlines to `layer`, which is below the links and nodes, and their labels to `labels`, which
     /// also contains the nodes' labels.
     pub(crate) fn new(layer: &Element, labels: &Element) -> Self {
@@ -62,9 +62,9 @@ impl LoopArt {
         self.moved = false;
         if !same {
             self.drawn = loops.to_vec();
-            self.renew();
+            self.create_elements();
         }
-        let beyond = (0_u8..).map(|at| BEYOND + f64::from(at) * APART);
+        let beyond = (0_u8..).map(|at| OUTLINE_OFFSET + f64::from(at) * OUTLINE_SPACING);
         let outlines: Vec<Vec<Point>> = loops
             .iter()
             .zip(beyond)
@@ -84,7 +84,7 @@ impl LoopArt {
     }
 
     /// Creates an outline and a label for each loop.
-    fn renew(&self) {
+    fn create_elements(&self) {
         for layer in [&self.outlines, &self.labels] {
             clear(layer);
         }
@@ -117,7 +117,7 @@ fn outline_of(members: &[NodeId], layout: &Layout, beyond: f64) -> Vec<Point> {
     // The minimum distance by which the outline lies outside the links between its outermost nodes. It is
     // negative for three or more nodes: the outline may then cut off a strip along a link, because the
     // remaining area is large enough.
-    let least = if inside.len() == 2 {
+    let min_distance = if inside.len() == 2 {
         HALF_WIDTH_MIN
     } else {
         -layout.rim / 2.0
@@ -136,7 +136,7 @@ fn outline_of(members: &[NodeId], layout: &Layout, beyond: f64) -> Vec<Point> {
             .iter()
             .filter_map(|other| free(other, layout.rim + GAP, layout.rim + GAP));
         let near = near.chain(labels.iter().filter_map(|point| free(point, GAP, 0.0)));
-        near.fold(radius, f64::min).max(least)
+        near.fold(radius, f64::min).max(min_distance)
     })
 }
 
@@ -190,7 +190,7 @@ mod tests {
                 .iter()
                 .flat_map(|layout| groups(count).map(move |group| (layout, group)))
             {
-                let outline = outline_of(&group, layout, BEYOND + APART);
+                let outline = outline_of(&group, layout, OUTLINE_OFFSET + OUTLINE_SPACING);
                 for (node, position) in (1..).map(NodeId).zip(&layout.nodes) {
                     let inside = holds(&outline, position.centre);
                     assert_eq!(inside, group.contains(&node), "{node:?} of {count}, {group:?}");
@@ -204,7 +204,7 @@ mod tests {
         for count in [3, 4, 5] {
             for layout in &stages(count as usize) {
                 for group in groups(count) {
-                    let outline = outline_of(&group, layout, BEYOND + APART);
+                    let outline = outline_of(&group, layout, OUTLINE_OFFSET + OUTLINE_SPACING);
                     let next = outline.iter().cycle().skip(1);
                     // A label below a node lies between the nodes. Outlines pass behind it.
                     let is_below = |label: &Rect| {

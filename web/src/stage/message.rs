@@ -1,15 +1,15 @@
 //! Draws messages. A request is an envelope with a direction that says what it carries. A reply is a tick or
 //! a cross, a heartbeat is a dot, and lost messages fade.
 //!
-//! Elements are reused. If there are too many messages, or if they are too fast to be clicked, [`Crowd`]
+//! Elements are reused. If there are too many messages, or if they are too fast to be clicked, [`MessageBatches`]
 //! draws them in batches, without a separate element for each message.
 
 use crate::i18n;
 use crate::lab::focus::Focus;
-use crate::stage::crowd::{Crowd, STRONGEST, class_of, strength};
+use crate::stage::crowd::{MessageBatches, OPACITY_STEPS, class_of, opacity};
 use crate::stage::layout::Layout;
 use crate::stage::layout::count_as_f64;
-use crate::stage::scene::{Cargo, MessageMark, Scene, Shape, hue};
+use crate::stage::scene::{MessageMark, Payload, Scene, Shape, hue};
 use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
@@ -26,19 +26,19 @@ const TRAVEL_MIN: f64 = 0.3;
 const ARROW: f64 = 8.0;
 /// The font size of an envelope, and half its height.
 const FONT: f64 = 12.0;
-const HALF_HIGH: f64 = 10.0;
+const HALF_HEIGHT: f64 = 10.0;
 /// The maximum number of unused elements that are kept for reuse.
 const SPARE_MAX: usize = 300;
 
 pub(crate) struct Messages {
     layer: Element,
-    crowd: Crowd,
+    crowd: MessageBatches,
     /// The scale of the messages in the crowd, or `None` while no crowd is drawn.
     crowded: Option<f64>,
     /// The last value of the `data-crowd` attribute, which is the number of messages in the crowd.
     counted: Drawn<usize>,
-    drawn: BTreeMap<MessageId, MessageArt>,
-    spare: Vec<MessageArt>,
+    drawn: BTreeMap<MessageId, MessageSvg>,
+    spare: Vec<MessageSvg>,
     round: u64,
     text: String,
     /// The ring around the selected message.
@@ -53,7 +53,7 @@ pub(crate) struct Messages {
 /// What the label of a message depends on. Its name is not enough: in another run, another message has that name.
 type Described = (MessageId, PacketKind, bool, u64, Option<LossReason>);
 
-struct MessageArt {
+struct MessageSvg {
     group: Element,
     arrow: Element,
     path: Element,
@@ -64,10 +64,10 @@ struct MessageArt {
     after: Element,
     /// How far that text reaches beyond each side of the envelope.
     overhang: f64,
-    cargo: Option<(Cargo, Option<LogId>)>,
+    payload: Option<(Payload, Option<LogId>)>,
     at: Drawn<(i64, i64)>,
-    strength: Drawn<u32>,
-    said: Drawn<Described>,
+    opacity: Drawn<u32>,
+    description: Drawn<Described>,
     round: u64,
 }
 
@@ -77,7 +77,7 @@ impl Messages {
         set(&halo, "r", "13");
         set(&halo, "display", "none");
         Self {
-            crowd: Crowd::new(&layer),
+            crowd: MessageBatches::new(&layer),
             crowded: None,
             counted: Drawn::nothing(),
             layer,
@@ -94,14 +94,14 @@ impl Messages {
 
     /// The elements of all messages outside the crowd, sorted by message name.
     pub(crate) fn elements(&self) -> impl Iterator<Item = &Element> {
-        self.drawn.values().map(|art| &art.group)
+        self.drawn.values().map(|shapes| &shapes.group)
     }
 
     pub(crate) fn element(&self, name: MessageId) -> Option<&Element> {
-        self.drawn.get(&name).map(|art| &art.group)
+        self.drawn.get(&name).map(|shapes| &shapes.group)
     }
 
-    /// Draws the messages of a scene and removes all others. If `hurry` is true, the crowd draws all messages
+    /// Draws the messages of a scene and removes all others. If `is_batched` is true, the crowd draws all messages
     /// except the selected one.
     pub(crate) fn paint(
         &mut self,
@@ -109,7 +109,7 @@ impl Messages {
         layout: &Layout,
         focus: &Focus,
         (selected, compared): (Option<MessageId>, Option<(MessageId, LogId)>),
-        hurry: bool,
+        is_batched: bool,
     ) {
         let marks = &scene.messages;
         let busy = marks
@@ -120,42 +120,42 @@ impl Messages {
         }
         self.round += 1;
         let mut haloed = false;
-        let crowded = hurry.then_some(scale(layout));
+        let crowded = is_batched.then_some(scale(layout));
         if crowded.is_some() && self.crowded != crowded {
             self.crowd.forget();
         }
         self.crowd.begin();
         for mark in marks.iter().filter(|mark| !is_hidden(mark, focus)) {
-            let cargo = scene.cargo_of(mark.name);
-            if focus.hides(Sign::NoOps) && cargo.is_some_and(|cargo| cargo.text == i18n::BLANK.now()) {
+            let payload = scene.payload_of(mark.name);
+            if focus.hides(Sign::NoOps) && payload.is_some_and(|payload| payload.text == i18n::NO_OP.now()) {
                 continue;
             }
-            let Some(at) = position(mark, cargo, layout) else {
+            let Some(at) = position(mark, payload, layout) else {
                 continue;
             };
-            let far = !focus.sees_message(mark.name, mark.kind);
+            let is_dimmed = !focus.includes_message(mark.name, mark.kind);
             if selected == Some(mark.name) {
                 haloed = true;
                 move_to(&self.halo, at, &mut self.text);
             } else if let Some(scale) = crowded {
-                self.crowd.add(mark, at, scale, far);
+                self.crowd.add(mark, at, scale, is_dimmed);
                 continue;
             }
             if !self.drawn.contains_key(&mark.name) {
-                let art = self.spare.pop().unwrap_or_else(|| MessageArt::new(&self.layer));
-                art.name(mark, &mut self.text);
-                self.drawn.insert(mark.name, art);
+                let shapes = self.spare.pop().unwrap_or_else(|| MessageSvg::new(&self.layer));
+                shapes.name(mark, &mut self.text);
+                self.drawn.insert(mark.name, shapes);
             }
-            if let Some(art) = self.drawn.get_mut(&mark.name) {
-                art.round = self.round;
+            if let Some(shapes) = self.drawn.get_mut(&mark.name) {
+                shapes.round = self.round;
                 let previous = compared
                     .filter(|(name, _)| {
-                        *name == mark.name && (focus.compares || !focus.hides(Sign::Comparisons))
+                        *name == mark.name && (focus.shows_every_check || !focus.hides(Sign::Comparisons))
                     })
                     .map(|(_, previous)| previous);
-                art.carry(mark, cargo.map(|cargo| (cargo, previous)), layout);
-                art.slide_after(mark, layout);
-                art.paint(mark, at, layout.compact, far, &mut self.text);
+                shapes.update_envelope(mark, payload.map(|payload| (payload, previous)), layout);
+                shapes.shift_text(mark, layout);
+                shapes.paint(mark, at, layout.compact, is_dimmed, &mut self.text);
             }
         }
         if crowded.is_some() || self.crowded.is_some() {
@@ -167,23 +167,23 @@ impl Messages {
         }
         self.crowded = crowded;
         let round = self.round;
-        for (_, mut art) in self.drawn.extract_if(.., |_, art| art.round != round) {
+        for (_, mut shapes) in self.drawn.extract_if(.., |_, shapes| shapes.round != round) {
             if self.spare.len() < SPARE_MAX {
-                art.retire();
-                self.spare.push(art);
+                shapes.retire();
+                self.spare.push(shapes);
             } else {
-                art.group.remove();
+                shapes.group.remove();
             }
         }
         if self.halo_shown.changes_to(haloed) {
             set(&self.halo, "display", if haloed { "inline" } else { "none" });
         }
-        self.place_stop(selected.filter(|_| haloed));
+        self.update_tab_stop(selected.filter(|_| haloed));
     }
 
     /// Makes one message reachable with the Tab key: the selected one. If none is selected, keeps the
     /// previous one, or takes the first.
-    fn place_stop(&mut self, selected: Option<MessageId>) {
+    fn update_tab_stop(&mut self, selected: Option<MessageId>) {
         let previous = self.stop.filter(|name| self.drawn.contains_key(name));
         let stop = selected
             .or(previous)
@@ -192,8 +192,8 @@ impl Messages {
             return;
         }
         for (name, index) in [(self.stop, "-1"), (stop, "0")] {
-            if let Some(art) = name.and_then(|name| self.drawn.get(&name)) {
-                set(&art.group, "tabindex", index);
+            if let Some(shapes) = name.and_then(|name| self.drawn.get(&name)) {
+                set(&shapes.group, "tabindex", index);
             }
         }
         self.stop = stop;
@@ -201,14 +201,14 @@ impl Messages {
 }
 
 /// Draws a single message at the origin, for the legend.
-pub(crate) fn sample(layer: &Element, mark: &MessageMark, cargo: Option<&Cargo>) {
-    let mut art = MessageArt::new(layer);
-    art.carry(mark, cargo.map(|cargo| (cargo, None)), &Layout::sample(1.0));
-    art.paint(mark, Point::default(), false, false, &mut String::new());
-    art.title.remove();
+pub(crate) fn sample(layer: &Element, mark: &MessageMark, payload: Option<&Payload>) {
+    let mut shapes = MessageSvg::new(layer);
+    shapes.update_envelope(mark, payload.map(|payload| (payload, None)), &Layout::sample(1.0));
+    shapes.paint(mark, Point::default(), false, false, &mut String::new());
+    shapes.title.remove();
 }
 
-impl MessageArt {
+impl MessageSvg {
     fn new(layer: &Element) -> Self {
         let group = add(layer, "g", "message");
         set(&group, "role", "button");
@@ -222,7 +222,7 @@ impl MessageArt {
         set_number(&text, "y", FONT * 0.36);
         set_number(&text, "font-size", FONT);
         let after = add(&group, "text", "after");
-        set_number(&after, "y", -HALF_HIGH - 6.0);
+        set_number(&after, "y", -HALF_HEIGHT - 6.0);
         set_number(&after, "font-size", FONT);
         Self {
             group,
@@ -232,11 +232,11 @@ impl MessageArt {
             title,
             after,
             overhang: 0.0,
-            cargo: None,
+            payload: None,
             look: Drawn::nothing(),
             at: Drawn::nothing(),
-            strength: Drawn::nothing(),
-            said: Drawn::nothing(),
+            opacity: Drawn::nothing(),
+            description: Drawn::nothing(),
             round: 0,
         }
     }
@@ -258,42 +258,53 @@ impl MessageArt {
     }
 
     /// Updates the envelope with its arrowhead.
-    fn carry(&mut self, mark: &MessageMark, cargo: Option<(&Cargo, Option<LogId>)>, layout: &Layout) {
+    fn update_envelope(
+        &mut self,
+        mark: &MessageMark,
+        payload: Option<(&Payload, Option<LogId>)>,
+        layout: &Layout,
+    ) {
         let known = self.at.last().is_some() && self.look.last().is_some();
-        if known && self.cargo.as_ref().map(|(cargo, previous)| (cargo, *previous)) == cargo {
+        if known
+            && self
+                .payload
+                .as_ref()
+                .map(|(payload, previous)| (payload, *previous))
+                == payload
+        {
             return;
         }
-        self.cargo = cargo.map(|(cargo, previous)| (cargo.clone(), previous));
+        self.payload = payload.map(|(payload, previous)| (payload.clone(), previous));
         self.look.forget();
-        let corners = match (way(mark, layout), cargo) {
-            (Some([begins, ends]), Some((cargo, _))) => arrowhead(begins, ends, width(cargo)),
+        let corners = match (way(mark, layout), payload) {
+            (Some([begins, ends]), Some((payload, _))) => arrowhead(begins, ends, width(payload)),
             _ => Vec::new(),
         };
         set(&self.arrow, "d", &crate::stage::outline::path(&corners));
-        match cargo {
-            Some((cargo, _)) => set(&self.group, "data-cargo", cargo.kind.name()),
+        match payload {
+            Some((payload, _)) => set(&self.group, "data-cargo", payload.kind.name()),
             None => set_flag(&self.group, "data-cargo", false),
         }
         self.text
-            .set_text_content(cargo.map(|(cargo, _)| cargo.text.as_str()));
-        let previous = cargo.and_then(|(_, previous)| previous);
+            .set_text_content(payload.map(|(payload, _)| payload.text.as_str()));
+        let previous = payload.and_then(|(_, previous)| previous);
         let after = previous.map(|previous| texts::after(previous.index.0, previous.term.0));
         self.after.set_text_content(after.as_deref());
-        self.overhang = after.zip(cargo).map_or(0.0, |(after, (cargo, _))| {
-            (count_as_f64(after.chars().count()) * FONT * 0.5 - width(cargo)) / 2.0
+        self.overhang = after.zip(payload).map_or(0.0, |(after, (payload, _))| {
+            (count_as_f64(after.chars().count()) * FONT * 0.5 - width(payload)) / 2.0
         });
         set(&self.after, "x", "0");
         // An envelope covers the signs that it meets. Moving a focused element would take its focus.
         if self.group.matches(":focus") == Ok(false)
             && let Some(layer) = self.group.parent_element()
         {
-            let before = layer.first_child().filter(|_| cargo.is_none());
+            let before = layer.first_child().filter(|_| payload.is_none());
             let _ = layer.insert_before(&self.group, before.as_ref());
         }
     }
 
     /// Shifts the text above the envelope away from the nearer disc, which would cover it.
-    fn slide_after(&self, mark: &MessageMark, layout: &Layout) {
+    fn shift_text(&self, mark: &MessageMark, layout: &Layout) {
         if self.overhang > 0.0
             && let Some([begins, ends]) = way(mark, layout)
         {
@@ -310,19 +321,19 @@ impl MessageArt {
         self.at.forget();
     }
 
-    fn paint(&mut self, mark: &MessageMark, at: Point, compact: bool, far: bool, text: &mut String) {
-        let looks = [mark.reply, mark.refusal, mark.lost.is_some(), far];
+    fn paint(&mut self, mark: &MessageMark, at: Point, compact: bool, is_dimmed: bool, text: &mut String) {
+        let looks = [mark.reply, mark.refusal, mark.lost.is_some(), is_dimmed];
         if self.look.changes_to((mark.shape, looks, mark.hue)) {
             let class = class_of(mark.shape, looks);
             set(&self.group, "class", &class);
-            let cargo = self.cargo.as_ref().map(|(cargo, _)| cargo);
+            let payload = self.payload.as_ref().map(|(payload, _)| payload);
             set(
                 &self.group,
                 "data-hue",
-                &cargo.map_or(mark.hue, |cargo| hue(cargo.term)).to_string(),
+                &payload.map_or(mark.hue, |payload| hue(payload.term)).to_string(),
             );
-            match cargo {
-                Some(cargo) => set(&self.path, "d", &body(width(cargo))),
+            match payload {
+                Some(payload) => set(&self.path, "d", &body(width(payload))),
                 None => set(&self.path, "d", sign(mark.shape, mark.reply, mark.refusal)),
             }
         }
@@ -337,18 +348,23 @@ impl MessageArt {
                 set(&self.group, "transform", text);
             }
         }
-        let strength = strength(mark);
-        if self.strength.changes_to(strength) {
-            set_number(&self.group, "opacity", f64::from(strength) / f64::from(STRONGEST));
+        let opacity = opacity(mark);
+        if self.opacity.changes_to(opacity) {
+            set_number(
+                &self.group,
+                "opacity",
+                f64::from(opacity) / f64::from(OPACITY_STEPS),
+            );
         }
         let described = (mark.name, mark.kind, mark.refusal, mark.entries, mark.lost);
-        if self.said.changes_to(described) {
-            let said = i18n::message(mark.kind, mark.name, mark.refusal, mark.entries);
-            let said = mark
-                .lost
-                .map_or_else(|| said.clone(), |why| i18n::lost_message(&said, why));
-            set(&self.group, "aria-label", &said);
-            self.title.set_text_content(Some(&said));
+        if self.description.changes_to(described) {
+            let description = i18n::message(mark.kind, mark.name, mark.refusal, mark.entries);
+            let description = mark.lost.map_or_else(
+                || description.clone(),
+                |why| i18n::lost_message(&description, why),
+            );
+            set(&self.group, "aria-label", &description);
+            self.title.set_text_content(Some(&description));
         }
     }
 }
@@ -374,14 +390,14 @@ fn direction(from: Point, to: Point) -> Point {
 }
 
 /// The width of an envelope.
-fn width(cargo: &Cargo) -> f64 {
-    count_as_f64(cargo.text.chars().count()) * FONT * 0.6 + 12.0
+fn width(payload: &Payload) -> f64 {
+    count_as_f64(payload.text.chars().count()) * FONT * 0.6 + 12.0
 }
 
 /// The corners of the arrowhead in front of an envelope at the origin.
 fn arrowhead(from: Point, to: Point, width: f64) -> Vec<Point> {
     let Point { x, y } = direction(from, to);
-    let edge = (width / 2.0 / x.abs().max(0.01)).min(HALF_HIGH / y.abs().max(0.01)) + 3.0;
+    let edge = (width / 2.0 / x.abs().max(0.01)).min(HALF_HEIGHT / y.abs().max(0.01)) + 3.0;
     let corner = |along: f64, across: f64| Point::new(x * along - y * across, y * along + x * across);
     vec![corner(edge, 5.0), corner(edge + ARROW, 0.0), corner(edge, -5.0)]
 }
@@ -407,31 +423,31 @@ fn towards_wall(mark: &MessageMark, layout: &Layout) -> Option<Point> {
         return None;
     }
     let [begins, ends] = way(mark, layout)?;
-    let part = (mark.along / MessageMark::AT_CUT).min(1.0);
+    let part = (mark.along / MessageMark::CUT_FRACTION).min(1.0);
     Some(begins.towards(layout.stops_at_wall(begins, ends)?, part))
 }
 
 /// How far a message reaches behind and ahead of its centre, when it travels in this direction.
-fn extent(mark: &MessageMark, cargo: Option<&Cargo>, Point { x, y }: Point) -> [f64; 2] {
-    match (cargo, mark.shape) {
-        (Some(cargo), _) => {
-            let half = width(cargo) / 2.0 * x.abs() + HALF_HIGH * y.abs();
+fn extent(mark: &MessageMark, payload: Option<&Payload>, Point { x, y }: Point) -> [f64; 2] {
+    match (payload, mark.shape) {
+        (Some(payload), _) => {
+            let half = width(payload) / 2.0 * x.abs() + HALF_HEIGHT * y.abs();
             [half, half + ARROW]
         }
         (None, Shape::Heartbeat | Shape::Commit) => [5.5; 2],
-        (None, _) => [HALF_HIGH; 2],
+        (None, _) => [HALF_HEIGHT; 2],
     }
 }
 
 /// The position of a message. It starts and ends outside the discs, so that it can be read all the way.
-fn position(mark: &MessageMark, cargo: Option<&Cargo>, layout: &Layout) -> Option<Point> {
+fn position(mark: &MessageMark, payload: Option<&Payload>, layout: &Layout) -> Option<Point> {
     if mark.lost == Some(LossReason::Cut)
         && let Some(at) = towards_wall(mark, layout)
     {
         return Some(at);
     }
     let [begins, ends] = way(mark, layout)?;
-    let [behind, ahead] = extent(mark, cargo, direction(begins, ends));
+    let [behind, ahead] = extent(mark, payload, direction(begins, ends));
     let room = begins.distance(ends) * (1.0 - TRAVEL_MIN);
     let fit = scale(layout).min(room / (behind + ahead));
     let first = begins.step_towards(ends, behind * fit);
@@ -527,7 +543,7 @@ mod tests {
     }
 
     use crate::stage::layout::{Insets, Position};
-    use crate::stage::scene::CargoKind;
+    use crate::stage::scene::PayloadKind;
     use crate::ui::geometry::{Rect, Size};
     use raft_sim::{MessageKind, NodeId, PacketKind};
 
@@ -538,7 +554,7 @@ mod tests {
             reply: false,
             refusal: false,
             along,
-            strength: 1.0,
+            opacity: 1.0,
             lost: None,
             entries: 0,
             kind: PacketKind::Raft(MessageKind::AppendEntries),
@@ -549,12 +565,17 @@ mod tests {
     #[test]
     fn envelope_is_outside_the_discs_at_both_ends_of_every_link() {
         let layout = Layout::plain(5, Size::new(1_200.0, 600.0), Insets::default());
-        let cargo = Cargo {
+        let payload = Payload {
             text: "x=5".to_owned(),
-            kind: CargoKind::Uncommitted,
+            kind: PayloadKind::Uncommitted,
             term: 1,
         };
-        let body = Rect::new(-width(&cargo) / 2.0, -HALF_HIGH, width(&cargo) / 2.0, HALF_HIGH);
+        let body = Rect::new(
+            -width(&payload) / 2.0,
+            -HALF_HEIGHT,
+            width(&payload) / 2.0,
+            HALF_HEIGHT,
+        );
         for (from, to) in (1..=5).flat_map(|from| (1..=5).map(move |to| (from, to))) {
             let name = MessageId::new(NodeId(from), NodeId(to), 1);
             let at = |along| {
@@ -563,7 +584,7 @@ mod tests {
                         name,
                         ..mark(1, along)
                     },
-                    Some(&cargo),
+                    Some(&payload),
                     &layout,
                 )
                 .unwrap()

@@ -25,19 +25,19 @@ mod wall;
 use crate::i18n;
 use crate::lab::focus::Focus;
 use crate::lab::{Selection, Wall};
-use crate::stage::board::BoardArt;
+use crate::stage::board::BoardSvg;
 use crate::stage::camera::{Camera, View};
-use crate::stage::client::ClientArt;
-use crate::stage::island::IslandArt;
+use crate::stage::client::ClientSvg;
+use crate::stage::island::IslandSvg;
 use crate::stage::layout::{Areas, Frame, Insets, Layout};
-use crate::stage::link::LinkArt;
-use crate::stage::loops::LoopArt;
+use crate::stage::link::LinkSvg;
+use crate::stage::loops::LoopSvg;
 use crate::stage::message::Messages;
-use crate::stage::node::NodeArt;
-use crate::stage::quorum::QuorumArt;
+use crate::stage::node::NodeSvg;
+use crate::stage::quorum::QuorumSvg;
 use crate::stage::scene::{Fact, NodeMark, Pace, Scene};
 use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
-use crate::stage::wall::WallArt;
+use crate::stage::wall::WallSvg;
 use crate::ui::geometry::{Line, Point, Rect, Size};
 use raft_lessons::Sign;
 use raft_sim::{Cluster, MessageId, NodeId, Role, Running};
@@ -46,10 +46,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
 /// With this many nodes or more, idle links recede.
-const CROWDED_FROM: usize = 7;
+const CROWDED_NODE_COUNT: usize = 7;
 
 /// With more messages than this, moving messages are drawn in batches (see `crowd.rs`).
-const CROWD_FROM: usize = 40;
+const BATCH_THRESHOLD: usize = 40;
 
 /// The duration of a move of the nodes to new positions.
 const MOVE_MILLIS: f64 = 500.0;
@@ -58,17 +58,17 @@ pub struct Stage {
     svg: Element,
     /// A nested `svg` element, so that the camera moves only the network.
     network: Element,
-    board: BoardArt,
+    board: BoardSvg,
     layers: Layers,
-    nodes: BTreeMap<NodeId, NodeArt>,
-    links: BTreeMap<(NodeId, NodeId), LinkArt>,
+    nodes: BTreeMap<NodeId, NodeSvg>,
+    links: BTreeMap<(NodeId, NodeId), LinkSvg>,
     messages: Messages,
-    client: ClientArt,
-    wall: WallArt,
-    quorums: QuorumArt,
-    loops: LoopArt,
-    islands: IslandArt,
-    /// True if the stage has shown an election or a commit since the last call of `take_moment`.
+    client: ClientSvg,
+    wall: WallSvg,
+    quorums: QuorumSvg,
+    loops: LoopSvg,
+    islands: IslandSvg,
+    /// True if the stage has shown an election or a commit since the last call of `take_pulse`.
     moment: bool,
     /// The groups of a split network, as node indices from 0.
     split: Vec<Vec<usize>>,
@@ -82,7 +82,7 @@ pub struct Stage {
     still: bool,
     insets: Insets,
     /// In stage pixels.
-    frame_around: Frame,
+    page_frame: Frame,
     scale: f64,
     frame: u32,
     /// The wall that the user is dragging, and the names of the nodes on its left and on its right on the
@@ -124,13 +124,13 @@ impl Stage {
         ]
         .map(|class| add(&network, "g", class));
         set(&labels, "aria-hidden", "true");
-        let client = ClientArt::new(&loops, &nodes, &labels);
-        let quorums = QuorumArt::new(&quorums, &labels);
-        let loops = LoopArt::new(&loops, &labels);
-        let islands = IslandArt::new(&walls, &labels);
-        let wall = WallArt::new(&walls, &labels);
+        let client = ClientSvg::new(&loops, &nodes, &labels);
+        let quorums = QuorumSvg::new(&quorums, &labels);
+        let loops = LoopSvg::new(&loops, &labels);
+        let islands = IslandSvg::new(&walls, &labels);
+        let wall = WallSvg::new(&walls, &labels);
         Self {
-            board: BoardArt::new(&svg),
+            board: BoardSvg::new(&svg),
             network,
             svg,
             layers: Layers { links, nodes, labels },
@@ -150,7 +150,7 @@ impl Stage {
             drawn_focus: Drawn::nothing(),
             still: false,
             layout: Layout::new(1, Size::default(), Areas::default(), &[]),
-            frame_around: Frame::default(),
+            page_frame: Frame::default(),
             insets: Insets::default(),
             scale: 1.0,
             frame: 0,
@@ -186,12 +186,12 @@ impl Stage {
 
     /// Sets the size of a stage without a side panel.
     pub fn resize(&mut self, size: Size, insets: Insets) -> bool {
-        self.resize_around(size, insets, Frame::default())
+        self.resize_with_frame(size, insets, Frame::default())
     }
 
     /// Sets the size of the stage and of what the page puts on it, in page pixels. Returns true if anything
     /// changed.
-    pub fn resize_around(&mut self, size: Size, insets: Insets, frame: Frame) -> bool {
+    pub fn resize_with_frame(&mut self, size: Size, insets: Insets, frame: Frame) -> bool {
         let scale = frame.zoom.unwrap_or_else(|| layout::scale(size));
         let of = |length: f64| length / scale;
         let (size, insets) = (
@@ -203,10 +203,10 @@ impl Stage {
         );
         let panel = Size::new(of(frame.panel.width), of(frame.panel.height));
         let frame = Frame { panel, ..frame };
-        if (self.layout.size, self.insets, self.frame_around, self.scale) == (size, insets, frame, scale) {
+        if (self.layout.size, self.insets, self.page_frame, self.scale) == (size, insets, frame, scale) {
             return false;
         }
-        (self.scale, self.insets, self.frame_around) = (scale, insets, frame);
+        (self.scale, self.insets, self.page_frame) = (scale, insets, frame);
         self.arrange(self.nodes.len(), size);
         true
     }
@@ -238,9 +238,13 @@ impl Stage {
         set(
             &self.svg,
             "data-crowded",
-            if count >= CROWDED_FROM { "true" } else { "false" },
+            if count >= CROWDED_NODE_COUNT {
+                "true"
+            } else {
+                "false"
+            },
         );
-        self.see();
+        self.apply_camera();
         self.place();
         self.client.place(&self.layout);
         self.wall.forget();
@@ -249,7 +253,7 @@ impl Stage {
     /// Computes the layout for `count` nodes. The groups of a split network are in the order of their mean
     /// positions on the ring: from left to right if the stage is wide, otherwise from top to bottom.
     fn arranged(&self, count: usize, size: Size) -> Layout {
-        let mut areas = Areas::new(count, size, self.insets, self.frame_around);
+        let mut areas = Areas::new(count, size, self.insets, self.page_frame);
         if self.focus.hides(Sign::Logs) {
             areas = areas.without_board(size);
         }
@@ -274,7 +278,7 @@ impl Stage {
     }
 
     /// Applies the camera's view to the network.
-    fn see(&self) {
+    fn apply_camera(&self) {
         let (view, area) = (self.camera.shown(), self.layout.areas.network);
         let (from, to) = (
             view.stage(Point::new(area.left, area.top)),
@@ -289,14 +293,14 @@ impl Stage {
         if !self.drawn_focus.changes_to(focus.clone()) {
             return;
         }
-        for (node, art) in &self.nodes {
-            art.step_back(!focus.sees_node(*node), focus.circles(*node));
+        for (node, shapes) in &self.nodes {
+            shapes.set_dimmed(!focus.includes_node(*node), focus.is_outlined(*node));
         }
-        for ((a, b), art) in &self.links {
-            set_flag(art.element(), "data-far", !focus.sees_link(*a, *b));
+        for ((a, b), shapes) in &self.links {
+            set_flag(shapes.element(), "data-far", !focus.includes_link(*a, *b));
         }
         self.board.forget();
-        self.client.step_back(!focus.sees_client());
+        self.client.set_dimmed(!focus.includes_client());
         let hidden: Vec<_> = focus.hidden.iter().map(|sign| sign.name()).collect();
         set(&self.svg, "data-hides", &hidden.join(" "));
         let has_board_changed = self.focus.hides(Sign::Logs) != focus.hides(Sign::Logs);
@@ -307,11 +311,11 @@ impl Stage {
         let to = View::near(&self.layout, &self.focus.near);
         let now = (!self.still).then(browser_now);
         self.camera.go(to, now);
-        self.see();
+        self.apply_camera();
     }
 
     /// Turns animations off (`true`) or on.
-    pub const fn stand_still(&mut self, still: bool) {
+    pub const fn set_reduced_motion(&mut self, still: bool) {
         self.still = still;
     }
 
@@ -322,13 +326,13 @@ impl Stage {
     }
 
     /// Updates the animated positions of the camera and the nodes for the current time.
-    fn go_on(&mut self) {
+    fn animate(&mut self) {
         if !self.moves() {
             return;
         }
         let now = browser_now();
-        if self.camera.go_on(now) {
-            self.see();
+        if self.camera.animate(now) {
+            self.apply_camera();
         }
         let Some(moving) = &self.moving else { return };
         let part = ((now - moving.since) / MOVE_MILLIS).clamp(0.0, 1.0);
@@ -343,15 +347,15 @@ impl Stage {
     /// Moves nodes and links to their positions in the layout.
     fn place(&mut self) {
         let layout = &self.layout;
-        for (art, position) in self.nodes.values_mut().zip(&layout.nodes) {
-            art.place(layout, position);
+        for (shapes, position) in self.nodes.values_mut().zip(&layout.nodes) {
+            shapes.place(layout, position);
         }
-        for ((a, b), art) in &mut self.links {
+        for ((a, b), shapes) in &mut self.links {
             if let (Some(a), Some(b)) = (
                 layout.position(*a).map(|position| position.centre),
                 layout.position(*b).map(|position| position.centre),
             ) {
-                art.place(layout, a, b);
+                shapes.place(layout, a, b);
             }
         }
         self.quorums.forget();
@@ -360,7 +364,7 @@ impl Stage {
 
     /// Returns true if the stage has shown an election or a commit since the last call. The stage shows these
     /// events only at [`Pace::Slow`].
-    pub const fn take_moment(&mut self) -> bool {
+    pub const fn take_pulse(&mut self) -> bool {
         std::mem::replace(&mut self.moment, false)
     }
 
@@ -374,16 +378,16 @@ impl Stage {
     ) {
         let pace = scene.pace;
         self.populate(scene);
-        self.go_on();
+        self.animate();
         self.frame = self.frame.wrapping_add(1);
-        let hurry = pace == Pace::Fast || pace == Pace::Slow && scene.messages.len() > CROWD_FROM;
+        let is_batched = pace == Pace::Fast || pace == Pace::Slow && scene.messages.len() > BATCH_THRESHOLD;
         // While time passes, draw the timer arcs only in every second frame. This saves work, and the arcs
         // still look smooth.
         let arcs = pace == Pace::Held || self.frame.is_multiple_of(2);
         // The board comes first, because it may give a new term another colour.
         (self.board).paint((cluster, scene, &self.focus), self.layout.areas.board, selection);
         for mark in &scene.nodes {
-            if let Some(art) = self.nodes.get_mut(&mark.id) {
+            if let Some(shapes) = self.nodes.get_mut(&mark.id) {
                 // A lesson about votes shows them even after the election.
                 let vote = mark.vote.filter(|_| {
                     self.focus.votes && mark.fact == Fact::Nothing && mark.running == Running::Running
@@ -392,14 +396,14 @@ impl Stage {
                     fact: Fact::Voted(vote),
                     ..mark.clone()
                 });
-                art.follow(&self.focus, cluster, mark);
-                self.moment |= art.paint(
+                shapes.follow(&self.focus, cluster, mark);
+                self.moment |= shapes.paint(
                     voted.as_ref().unwrap_or(mark),
                     selection == Some(Selection::Node(mark.id)),
                     pace == Pace::Slow,
                 );
                 if arcs {
-                    art.paint_timer(mark.timer);
+                    shapes.paint_timer(mark.timer);
                 }
             }
         }
@@ -408,9 +412,9 @@ impl Stage {
             scene.nodes.iter().any(|mark| mark.id == id && sends(mark))
         };
         for mark in &scene.links {
-            if let Some(art) = self.links.get_mut(&(mark.a, mark.b)) {
-                art.paint(mark, selection == Some(Selection::Link(mark.a, mark.b)));
-                art.set_usage(
+            if let Some(shapes) = self.links.get_mut(&(mark.a, mark.b)) {
+                shapes.paint(mark, selection == Some(Selection::Link(mark.a, mark.b)));
+                shapes.set_usage(
                     sends(mark.a) || sends(mark.b),
                     self.layout.is_apart(mark.a, mark.b),
                 );
@@ -429,7 +433,7 @@ impl Stage {
             &self.layout,
             &self.focus,
             (selected, self.board.compared()),
-            hurry,
+            is_batched,
         );
         self.client
             .paint(&scene.client, selection == Some(Selection::Client), &self.layout);
@@ -439,14 +443,14 @@ impl Stage {
     fn paint_wall(&mut self, wall: Option<&Wall>) {
         let Size { width, height } = self.layout.size;
         let whole = |point: Point| Point::new(point.x * width, point.y * height);
-        let standing = wall.filter(|_| self.layout.islands.is_empty()).map(|wall| Line {
+        let wall_line = wall.filter(|_| self.layout.islands.is_empty()).map(|wall| Line {
             a: whole(wall.line.a),
             b: whole(wall.line.b),
         });
         match &self.dragged {
             Some((line, sides)) => self.wall.paint(Some(*line), sides, &self.layout),
-            None if standing.is_none() && !self.wall.is_shown() => {}
-            None => self.wall.paint(standing, &Default::default(), &self.layout),
+            None if wall_line.is_none() && !self.wall.is_shown() => {}
+            None => self.wall.paint(wall_line, &Default::default(), &self.layout),
         }
     }
 
@@ -463,24 +467,24 @@ impl Stage {
         self.split = split;
         let before = (!self.nodes.is_empty() && !self.still).then(|| self.layout.clone());
         let Layers { links, nodes, labels } = &self.layers;
-        let there = |node: &NodeId| scene.nodes.iter().any(|mark| mark.id == *node);
+        let is_in_scene = |node: &NodeId| scene.nodes.iter().any(|mark| mark.id == *node);
         self.nodes
-            .extract_if(.., |node, _| !there(node))
-            .for_each(|(_, art)| art.remove());
-        self.links.values().for_each(LinkArt::remove);
+            .extract_if(.., |node, _| !is_in_scene(node))
+            .for_each(|(_, shapes)| shapes.remove());
+        self.links.values().for_each(LinkSvg::remove);
         for mark in &scene.nodes {
             self.nodes
                 .entry(mark.id)
-                .or_insert_with(|| NodeArt::new(mark, nodes, labels));
+                .or_insert_with(|| NodeSvg::new(mark, nodes, labels));
         }
         self.links = scene
             .links
             .iter()
-            .map(|mark| ((mark.a, mark.b), LinkArt::new(mark, links)))
+            .map(|mark| ((mark.a, mark.b), LinkSvg::new(mark, links)))
             .collect();
         // The Tab key reaches one node and one link. From there, the arrow keys move the focus to the others.
-        let first_node = self.nodes.values().next().map(NodeArt::element);
-        let first_link = self.links.values().next().map(LinkArt::element);
+        let first_node = self.nodes.values().next().map(NodeSvg::element);
+        let first_link = self.links.values().next().map(LinkSvg::element);
         for first in [first_node, first_link].into_iter().flatten() {
             set(first, "tabindex", "0");
         }
@@ -548,8 +552,8 @@ impl Stage {
             "ArrowLeft" | "ArrowUp" => false,
             _ => return None,
         };
-        let nodes: Vec<&Element> = self.nodes.values().map(NodeArt::element).collect();
-        let links: Vec<&Element> = self.links.values().map(LinkArt::element).collect();
+        let nodes: Vec<&Element> = self.nodes.values().map(NodeSvg::element).collect();
+        let links: Vec<&Element> = self.links.values().map(LinkSvg::element).collect();
         let messages: Vec<&Element> = self.messages.elements().collect();
         [nodes, links, messages].into_iter().find_map(|group| {
             let (at, count) = (group.iter().position(|element| *element == from)?, group.len());
@@ -565,11 +569,15 @@ impl Stage {
 
     /// Focuses a node and makes it the one that Tab returns to.
     pub fn focus_node(&self, node: NodeId) {
-        if let Some(art) = self.nodes.get(&node) {
-            for (other, art) in &self.nodes {
-                set(art.element(), "tabindex", if *other == node { "0" } else { "-1" });
+        if let Some(shapes) = self.nodes.get(&node) {
+            for (other, shapes) in &self.nodes {
+                set(
+                    shapes.element(),
+                    "tabindex",
+                    if *other == node { "0" } else { "-1" },
+                );
             }
-            focus(art.element());
+            focus(shapes.element());
         }
     }
 }

@@ -3,7 +3,7 @@
 use crate::i18n;
 use crate::lab::focus::Focus;
 use crate::stage::board::signs::dots;
-use crate::stage::layout::{Layout, Position, Says, count_as_f64, crown_scale};
+use crate::stage::layout::{LabelDetail, Layout, Position, count_as_f64, crown_scale};
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
 use crate::stage::svg::{
     Drawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
@@ -14,7 +14,7 @@ use raft_lessons::Sign;
 use raft_sim::{Cluster, Letter, Observed, Role, Running, letter, node_name};
 use web_sys::Element;
 
-pub(crate) struct NodeArt {
+pub(crate) struct NodeSvg {
     group: Element,
     timer: Element,
     name: Element,
@@ -27,7 +27,7 @@ pub(crate) struct NodeArt {
     shown_name: Drawn<Option<Letter>>,
     fact_text: Element,
     /// The level of detail of the label.
-    says: Says,
+    label_detail: LabelDetail,
     /// Whether a lesson hides the roles, the votes and the terms.
     hides: [bool; 3],
     /// The latest value, such as `x=5`, which a lesson can show below the name.
@@ -40,8 +40,8 @@ pub(crate) struct NodeArt {
     label_group: Element,
     moment: Element,
     size: Drawn<(u64, u64)>,
-    standing: Drawn<(Role, Running, Membership)>,
-    spoken: Drawn<(Role, Running, Membership, u64, Option<i64>, bool)>,
+    status: Drawn<(Role, Running, Membership)>,
+    aria_label: Drawn<(Role, Running, Membership, u64, Option<i64>, bool)>,
     arc: Drawn<u32>,
     ticks: Drawn<bool>,
     pips: Drawn<Option<Votes>>,
@@ -54,7 +54,7 @@ pub(crate) struct NodeArt {
     radius: f64,
 }
 
-impl NodeArt {
+impl NodeSvg {
     pub(crate) fn new(mark: &NodeMark, nodes: &Element, labels: &Element) -> Self {
         let group = add(nodes, "g", "node");
         let name = letter(mark.id).to_string();
@@ -114,7 +114,7 @@ impl NodeArt {
             name: name_text,
             shown_name: Drawn::default(),
             fact_text,
-            says: Says::All,
+            label_detail: LabelDetail::All,
             hides: [false; 3],
             value,
             shown_value: Drawn::nothing(),
@@ -123,8 +123,8 @@ impl NodeArt {
             label_group,
             moment,
             size: Drawn::nothing(),
-            standing: Drawn::nothing(),
-            spoken: Drawn::nothing(),
+            status: Drawn::nothing(),
+            aria_label: Drawn::nothing(),
             arc: Drawn::nothing(),
             ticks: Drawn::nothing(),
             pips: Drawn::nothing(),
@@ -142,10 +142,10 @@ impl NodeArt {
     }
 
     /// Dims the node while the tour focuses on something else, and hides its label inside an outline.
-    pub(crate) fn step_back(&self, far: bool, is_outlined: bool) {
+    pub(crate) fn set_dimmed(&self, is_dimmed: bool, is_outlined: bool) {
         set_flag(&self.label_group, "data-outlined", is_outlined);
         for group in [&self.group, &self.label_group] {
-            set_flag(group, "data-far", far);
+            set_flag(group, "data-far", is_dimmed);
         }
     }
 
@@ -181,7 +181,7 @@ impl NodeArt {
         set(&self.fact_text, "text-anchor", position.side.anchor());
         self.label = Some((*position, layout.font));
         set_number(&self.fact_text, "font-size", layout.font);
-        self.says = layout.says;
+        self.label_detail = layout.label_detail;
         self.fact.forget();
     }
 
@@ -229,22 +229,20 @@ impl NodeArt {
         })
     }
 
-    /// Draws the state of the node. `lively` is true if simulated time passes slowly enough to see an
+    /// Draws the state of the node. `can_pulse` is true if simulated time passes slowly enough to see an
     /// election or a commit. Returns true if it showed an election or a commit.
-    pub(crate) fn paint(&mut self, mark: &NodeMark, selected: bool, lively: bool) -> bool {
+    pub(crate) fn paint(&mut self, mark: &NodeMark, selected: bool, can_pulse: bool) -> bool {
         if self.shown_name.changes_to(Some(node_name(mark.id))) {
             self.name.set_text_content(Some(&node_name(mark.id).to_string()));
         }
         let leads = mark.role == Role::Leader && mark.running == Running::Running;
         let before = self.before.replace((leads, mark.commit));
-        let happens = before.is_some_and(|(led, commit)| leads && (!led || commit < mark.commit));
-        if happens && lively {
-            self.show_moment();
+        let is_key_event =
+            before.is_some_and(|(was_leader, commit)| leads && (!was_leader || commit < mark.commit));
+        if is_key_event && can_pulse {
+            self.show_pulse();
         }
-        if self
-            .standing
-            .changes_to((mark.role, mark.running, mark.membership))
-        {
+        if self.status.changes_to((mark.role, mark.running, mark.membership)) {
             set(&self.group, "data-member", mark.membership.name());
             set(&self.label_group, "data-member", mark.membership.name());
             set(&self.group, "data-role", role_name(mark.role));
@@ -253,7 +251,7 @@ impl NodeArt {
             set(&self.label_group, "data-role", role_name(mark.role));
         }
         let is_absent = matches!(mark.fact, Fact::Silent(_) | Fact::NoTape);
-        if self.spoken.changes_to((
+        if self.aria_label.changes_to((
             mark.role,
             mark.running,
             mark.membership,
@@ -263,7 +261,7 @@ impl NodeArt {
         )) {
             set_flag(&self.group, "data-absent", is_absent);
             set_flag(&self.label_group, "data-absent", is_absent);
-            let mut standing = match mark.running {
+            let mut status = match mark.running {
                 Running::Stopped => i18n::STOPPED.to_owned(),
                 Running::Paused => i18n::paused(i18n::role(mark.role)),
                 Running::Running => i18n::role(mark.role).to_owned(),
@@ -274,15 +272,15 @@ impl NodeArt {
                 Membership::Outside => Some(i18n::OUTSIDE),
             };
             if let Some(member) = member {
-                standing.push_str(", ");
-                standing.push_str(&member);
+                status.push_str(", ");
+                status.push_str(&member);
             }
             if is_absent {
-                standing.push_str(", ");
-                standing.push_str(&i18n::live::DOES_NOT_ANSWER);
+                status.push_str(", ");
+                status.push_str(&i18n::live::DOES_NOT_ANSWER);
             }
-            let spoken = i18n::node_label(node_name(mark.id), &standing, mark.term, mark.value);
-            set(&self.group, "aria-label", &spoken);
+            let aria_label = i18n::node_label(node_name(mark.id), &status, mark.term, mark.value);
+            set(&self.group, "aria-label", &aria_label);
         }
         if self.selected.changes_to(selected) {
             set_flag(&self.group, "data-selected", selected);
@@ -305,15 +303,17 @@ impl NodeArt {
             set(&self.label_group, "data-hue", &hue);
         }
         if self.fact.changes_to((mark.fact, mark.term)) {
-            let said = match self.says {
-                Says::All => (self.short_label(mark)).unwrap_or_else(|| fact_text(mark.fact, mark.term)),
-                Says::Term if mark.term > 0 && !self.hides[2] => texts::short_term(mark.term),
-                Says::Term | Says::Nothing => String::new(),
+            let label_text = match self.label_detail {
+                LabelDetail::All => {
+                    (self.short_label(mark)).unwrap_or_else(|| fact_text(mark.fact, mark.term))
+                }
+                LabelDetail::Term if mark.term > 0 && !self.hides[2] => texts::short_term(mark.term),
+                LabelDetail::Term | LabelDetail::Nothing => String::new(),
             };
-            self.write_label(&said);
+            self.write_label(&label_text);
             self.paint_ballot(mark.fact);
         }
-        happens && lively
+        is_key_event && can_pulse
     }
 
     fn write_label(&self, text: &str) {
@@ -361,7 +361,7 @@ impl NodeArt {
     }
 
     /// Shows a ring that expands once, after the node was elected or committed an entry.
-    fn show_moment(&mut self) {
+    fn show_pulse(&mut self) {
         let ring = make("circle", "moment on");
         set_number(&ring, "r", self.radius + 8.0);
         let _ = self.moment.replace_with_with_node_1(&ring);
@@ -376,7 +376,7 @@ impl NodeArt {
             clippy::cast_sign_loss,
             reason = "from 0 to 1000"
         )]
-        let left = timer.map_or(0, |passed| ((1.0 - passed) * 1_000.0).round() as u32);
+        let left = timer.map_or(0, |elapsed| ((1.0 - elapsed) * 1_000.0).round() as u32);
         let visible = if timer.is_some() { left + 1 } else { 0 };
         if !self.arc.changes_to(visible) {
             return;
@@ -433,8 +433,8 @@ fn fact_text(fact: Fact, term: u64) -> String {
         Fact::PreVotes(_) => texts::with_term(&texts::PRE_VOTING, term),
         Fact::Voted(candidate) => texts::voted(term, node_name(candidate)),
         Fact::HandsOver(to) => i18n::hands_over(node_name(to)),
-        Fact::Receives(percent) => i18n::receives(percent),
-        Fact::Learns => texts::with_term(&i18n::LEARNER, term),
+        Fact::ReceivingSnapshot(percent) => i18n::receives(percent),
+        Fact::Learner => texts::with_term(&i18n::LEARNER, term),
         Fact::Outside => i18n::OUTSIDE.into(),
         Fact::Suspended => i18n::SUSPENDED.into(),
         Fact::Halted => i18n::HALTED.into(),

@@ -41,9 +41,9 @@ pub(crate) fn around(centres: &[Point], radius: f64, room: impl Fn(Point, Point)
     };
     let before = sides.iter().cycle().skip(sides.len().saturating_sub(1));
     for (side, before) in sides.iter().zip(before) {
-        arc(&mut corners, side.from, before.lands, side.leaves, true);
-        if let Some(neck) = &side.neck {
-            neck.add(&mut corners, side);
+        arc(&mut corners, side.from, before.end, side.leaves, true);
+        if let Some(narrowing) = &side.narrowing {
+            narrowing.add(&mut corners, side);
         }
     }
     corners
@@ -56,13 +56,13 @@ struct Side {
     /// The point where the side leaves the first disc, relative to the disc's centre.
     leaves: Point,
     /// The point where the side reaches the second disc, relative to the disc's centre.
-    lands: Point,
-    neck: Option<Neck>,
+    end: Point,
+    narrowing: Option<Narrowing>,
 }
 
 /// Two bends that bring a side closer to the line between the centres. They curve in the opposite direction
 /// to the discs.
-struct Neck {
+struct Narrowing {
     /// The centre of the first bend, relative to the centre of the first disc.
     first: Point,
     /// The centre of the second bend, relative to the centre of the second disc.
@@ -84,8 +84,8 @@ impl Side {
                 from,
                 to,
                 leaves,
-                lands: leaves,
-                neck: None,
+                end: leaves,
+                narrowing: None,
             };
         }
         // Both bends must fit between the discs.
@@ -98,8 +98,8 @@ impl Side {
             from,
             to,
             leaves: at(along * part, out * part),
-            lands: at(-along * part, out * part),
-            neck: Some(Neck {
+            end: at(-along * part, out * part),
+            narrowing: Some(Narrowing {
                 first: at(along, out),
                 last: at(-along, out),
                 meets: at(0.0, -bend),
@@ -108,12 +108,12 @@ impl Side {
     }
 }
 
-impl Neck {
+impl Narrowing {
     fn add(&self, corners: &mut Vec<Point>, side: &Side) {
         let leaves = minus(side.leaves, self.first);
-        let lands = minus(side.lands, self.last);
+        let end = minus(side.end, self.last);
         arc(corners, plus(side.from, self.first), leaves, self.meets, false);
-        arc(corners, plus(side.to, self.last), self.meets, lands, false);
+        arc(corners, plus(side.to, self.last), self.meets, end, false);
     }
 }
 

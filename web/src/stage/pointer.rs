@@ -10,7 +10,7 @@ use web_sys::Element;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
     /// The empty background of the stage.
-    Paper,
+    Background,
     /// A node, a message, a log entry or the client.
     Selection(Selection),
     /// A link. A click cuts or heals both directions.
@@ -25,37 +25,37 @@ impl Target {
             found.get_attribute(name)
         };
         if let Some(name) = named("data-node") {
-            return node(&name).map_or(Self::Paper, |node| Self::Selection(Selection::Node(node)));
+            return node(&name).map_or(Self::Background, |node| Self::Selection(Selection::Node(node)));
         }
         if let Some(name) = named("data-message") {
-            return message(&name).map_or(Self::Paper, |name| Self::Selection(Selection::Message(name)));
+            return message(&name).map_or(Self::Background, |name| Self::Selection(Selection::Message(name)));
         }
         if let Some(name) = named("data-link") {
-            return pair(&name).map_or(Self::Paper, |(a, b)| Self::Link(a, b));
+            return pair(&name).map_or(Self::Background, |(a, b)| Self::Link(a, b));
         }
         if let Some((name, index)) = named("data-log").zip(named("data-index")) {
             let entry = node(&name).zip(index.parse().ok());
-            return entry.map_or(Self::Paper, |(node, index)| {
+            return entry.map_or(Self::Background, |(node, index)| {
                 Self::Selection(Selection::Entry(node, Index(index)))
             });
         }
         if named("data-client").is_some() {
             return Self::Selection(Selection::Client);
         }
-        Self::Paper
+        Self::Background
     }
 }
 
 /// The element that a pointer over `element` means. `at` is in the window's pixels. The hit areas of links are
 /// wide and overlap, so the nearest visible line wins.
-pub fn aimed(element: &Element, at: Point) -> Element {
+pub fn hit_test(element: &Element, at: Point) -> Element {
     /// A screen reader clicks an element without pointing at it.
-    const POINTED_WITHIN: f64 = 40.0;
+    const HIT_DISTANCE_MAX: f64 = 40.0;
     let mut nearest = element.clone();
     let Ok(Some(link)) = element.closest("[data-link]") else {
         return nearest;
     };
-    let Some(mut least) = distance(&link, at).filter(|own| *own < POINTED_WITHIN) else {
+    let Some(mut min_distance) = distance(&link, at).filter(|own| *own < HIT_DISTANCE_MAX) else {
         return nearest;
     };
     let mut next = link
@@ -63,8 +63,8 @@ pub fn aimed(element: &Element, at: Point) -> Element {
         .and_then(|links| links.first_element_child());
     while let Some(other) = next {
         next = other.next_element_sibling();
-        if let Some(distance) = distance(&other, at).filter(|distance| *distance < least - 0.1) {
-            (least, nearest) = (distance, other);
+        if let Some(distance) = distance(&other, at).filter(|distance| *distance < min_distance - 0.1) {
+            (min_distance, nearest) = (distance, other);
         }
     }
     nearest

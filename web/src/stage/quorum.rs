@@ -14,17 +14,17 @@ use web_sys::Element;
 /// the second distance is negative, the outline is on the inner side of these lines.
 const ROOM: [(f64, f64); 2] = [(9.0, -3.5), (13.0, 3.5)];
 
-pub(crate) struct QuorumArt {
+pub(crate) struct QuorumSvg {
     outlines: Element,
     paths: [Element; 2],
     legend: Element,
-    paper: Element,
+    background: Element,
     samples: [Element; 2],
     lines: [Element; 3],
     joint: Drawn<Option<Joint>>,
 }
 
-impl QuorumArt {
+impl QuorumSvg {
     pub(crate) fn new(layer: &Element, labels: &Element) -> Self {
         let outlines = add(layer, "g", "quorums");
         let legend = add(labels, "g", "quorum-legend");
@@ -33,7 +33,7 @@ impl QuorumArt {
             set(&path, "data-quorum", set_name);
             path
         });
-        let paper = add(&legend, "rect", "quorum-paper");
+        let background = add(&legend, "rect", "quorum-paper");
         let samples = ["old", "new"].map(|set_name| {
             let sample = add(&legend, "path", "quorum");
             set(&sample, "data-sample", set_name);
@@ -41,17 +41,17 @@ impl QuorumArt {
         });
         let lines = [0; 3].map(|_| add(&legend, "text", "quorum-line"));
         set(&lines[0], "text-anchor", "middle");
-        let art = Self {
+        let shapes = Self {
             outlines,
             paths,
             legend,
-            paper,
+            background,
             samples,
             lines,
             joint: Drawn::nothing(),
         };
-        art.show(false);
-        art
+        shapes.show(false);
+        shapes
     }
 
     fn show(&self, shown: bool) {
@@ -69,7 +69,7 @@ impl QuorumArt {
             ("height", 58.0),
             ("rx", 8.0),
         ] {
-            set_number(&self.paper, name, value * scale);
+            set_number(&self.background, name, value * scale);
         }
         for (at, line) in self.lines.iter().enumerate() {
             let (x, y) = [(0.0, -12.0), (-30.0, 5.0), (-30.0, 21.0)][at];
@@ -112,7 +112,7 @@ impl QuorumArt {
             set(path, "d", &outline(&centres, layout.radius + beyond, beside));
         }
         let compact = layout.compact;
-        let said = |name: &str, quorum: &Quorum| match joint.entry {
+        let describe = |name: &str, quorum: &Quorum| match joint.entry {
             Some(_) => {
                 let enough = quorum.have >= quorum.needed;
                 i18n::quorum_has(name, quorum.have, quorum.voters.len(), enough, compact)
@@ -121,8 +121,8 @@ impl QuorumArt {
         };
         let texts = [
             i18n::joint_entry(joint.entry, compact),
-            said(&i18n::OLD, &joint.old),
-            said(&i18n::NEW, &joint.new),
+            describe(&i18n::OLD, &joint.old),
+            describe(&i18n::NEW, &joint.new),
         ];
         self.arrange(if compact { 0.92 } else { 1.0 });
         for (line, text) in self.lines.iter().zip(texts) {

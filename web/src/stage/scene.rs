@@ -13,7 +13,7 @@ pub use crate::lab::links::{Cut, LinkMark, links};
 pub use crate::lab::membership::{Membership, authority};
 pub use crate::stage::hues::hue;
 pub(crate) use cargo::asked_for;
-pub use cargo::{Cargo, CargoKind};
+pub use cargo::{Payload, PayloadKind};
 pub use islands::IslandMark;
 pub use members::{Counted, Joint, Quorum};
 pub use of_lab::Pace;
@@ -37,7 +37,7 @@ pub struct Scene {
     /// The groups of a split network.
     pub islands: Vec<IslandMark>,
     /// What the messages in flight carry. Empty while they move too fast to be read.
-    pub cargo: Vec<(MessageId, Cargo)>,
+    pub cargo: Vec<(MessageId, Payload)>,
     /// The index of the entry that violates an invariant.
     pub broken_entry: Option<u64>,
     /// The simulated time for which an event stays visible.
@@ -47,7 +47,7 @@ pub struct Scene {
 
 /// Display options of a scene.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Manner {
+pub struct DisplayOptions {
     pub motion: Motion,
     /// The simulated time for which a lost message stays visible.
     pub fade: Micros,
@@ -112,9 +112,9 @@ pub enum Fact {
     /// The node is transferring its leadership to the given node.
     HandsOver(NodeId),
     /// The node has received this percentage of a snapshot.
-    Receives(u8),
+    ReceivingSnapshot(u8),
     /// The node is a learner: it receives the log but does not vote.
-    Learns,
+    Learner,
     /// The node is not a member of the cluster.
     Outside,
     /// The node's Raft instance ignores messages, timers and requests until it is resumed.
@@ -136,7 +136,7 @@ pub struct MessageMark {
     /// The fraction of the way that the message has travelled, from 0 to 1.
     pub along: f64,
     /// The opacity, which falls from 1 to 0 after the message is lost.
-    pub strength: f64,
+    pub opacity: f64,
     pub lost: Option<LossReason>,
     /// The number of entries that the message carries.
     pub entries: u64,
@@ -145,7 +145,7 @@ pub struct MessageMark {
     pub hue: u64,
 }
 
-/// The shape that is drawn for a message, unless it shows its [`Cargo`].
+/// The shape that is drawn for a message, unless it shows its [`Payload`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Shape {
     /// An append with entries, or the reply to an append: a dot.
@@ -198,30 +198,32 @@ pub enum ClientState {
 
 impl Scene {
     /// The contents of the stage for the current instant of `observed`.
-    pub fn at(observed: &impl Observed, manner: Manner) -> Self {
-        Self::with_islands(observed, manner, &[])
+    pub fn at(observed: &impl Observed, options: DisplayOptions) -> Self {
+        Self::with_islands(observed, options, &[])
     }
 
     /// The same for a network that is split into `groups`. A membership change does not reach the other
     /// islands, so each island is shown with the members that it knows of.
-    fn with_islands(observed: &impl Observed, manner: Manner, groups: &[Vec<NodeId>]) -> Self {
+    fn with_islands(observed: &impl Observed, options: DisplayOptions, groups: &[Vec<NodeId>]) -> Self {
         let now = observed.now();
         let nodes: Vec<NodeView> = observed
             .node_ids()
             .filter_map(|node| observed.node(node))
             .collect();
-        let knows = authority(&nodes);
-        let knows_in = |group: &Vec<NodeId>| {
+        let authority_node = authority(&nodes);
+        let authority_in = |group: &Vec<NodeId>| {
             let here = authority(nodes.iter().filter(|node| group.contains(&node.id)));
             // A node that has just been created knows of no members.
             here.filter(|node| !node.status.configuration.voters().is_empty())
-                .or(knows)
+                .or(authority_node)
         };
         let mark = |node: &NodeView| {
             let group = groups.iter().find(|group| group.contains(&node.id));
             // A leader acts on its own configuration, even if a newer leader has removed it.
             let leads = node.running == Running::Running && node.status.role == Role::Leader;
-            let view = leads.then_some(node).or_else(|| group.map_or(knows, knows_in));
+            let view = leads
+                .then_some(node)
+                .or_else(|| group.map_or(authority_node, authority_in));
             let membership = Membership::of(view, node.id);
             let received = observed.snapshots().find(|snapshot| snapshot.to == node.id);
             let received = received.map(|snapshot| percent(snapshot.confirmed, snapshot.bytes));
@@ -229,25 +231,25 @@ impl Scene {
         };
         let travelling = observed
             .messages()
-            .map(|message| MessageMark::travelling(&message, now, manner));
+            .map(|message| MessageMark::travelling(&message, now, options));
         let lost = observed
             .lost_messages()
-            .filter_map(|message| MessageMark::lost(&message, now, manner));
+            .filter_map(|message| MessageMark::lost(&message, now, options));
         Self {
             nodes: nodes.iter().map(mark).collect(),
-            joint: knows.and_then(Joint::of),
+            joint: authority_node.and_then(Joint::of),
             islands: (groups.iter())
-                .map(|group| IslandMark::of(group, &nodes, knows_in(group)))
+                .map(|group| IslandMark::of(group, &nodes, authority_in(group)))
                 .collect(),
             links: links(observed.links()),
             messages: lost.chain(travelling).collect(),
             client: ClientMark::of(observed.submissions()),
-            fade: manner.fade,
+            fade: options.fade,
             ..Self::default()
         }
     }
 
-    pub(crate) fn cargo_of(&self, message: MessageId) -> Option<&Cargo> {
+    pub(crate) fn payload_of(&self, message: MessageId) -> Option<&Payload> {
         let found = self.cargo.iter().find(|(carrier, _)| *carrier == message);
         found.map(|(_, cargo)| cargo)
     }
@@ -298,8 +300,8 @@ impl Fact {
             (Running::Running, Role::PreCandidate, Some(votes)) => Self::PreVotes(votes),
             (Running::Running, _, Some(votes)) => Self::Votes(votes),
             (Running::Running, ..) => match (received, membership) {
-                (Some(percent), _) => Self::Receives(percent),
-                (None, Membership::Learner) => Self::Learns,
+                (Some(percent), _) => Self::ReceivingSnapshot(percent),
+                (None, Membership::Learner) => Self::Learner,
                 (None, Membership::Outside) => Self::Outside,
                 (None, Membership::Voter) => {
                     let vote = status
@@ -314,14 +316,14 @@ impl Fact {
 
 impl MessageMark {
     /// The part of its way after which a message meets a cut.
-    pub(crate) const AT_CUT: f64 = 0.35;
+    pub(crate) const CUT_FRACTION: f64 = 0.35;
 
-    fn travelling(message: &MessageView, now: Instant, manner: Manner) -> Self {
+    fn travelling(message: &MessageView, now: Instant, options: DisplayOptions) -> Self {
         let along = fraction(
             now.since(message.sent).0,
             message.arrives.since(message.sent).0.max(1),
         );
-        let along = match manner.motion {
+        let along = match options.motion {
             Motion::Smooth => along,
             Motion::Stepped if along < 0.5 => 0.0,
             Motion::Stepped => 1.0,
@@ -329,9 +331,9 @@ impl MessageMark {
         Self::of(message, along, 1.0)
     }
 
-    fn lost(message: &MessageView, now: Instant, manner: Manner) -> Option<Self> {
+    fn lost(message: &MessageView, now: Instant, options: DisplayOptions) -> Option<Self> {
         let (at, why) = message.lost?;
-        let gone = fraction(now.since(at).0, manner.fade.0.max(1));
+        let gone = fraction(now.since(at).0, options.fade.0.max(1));
         if gone >= 1.0 {
             return None;
         }
@@ -340,15 +342,15 @@ impl MessageMark {
             message.arrives.since(message.sent).0.max(1),
         );
         // A cut link loses a message as it is sent. It is shown on its way to the cut.
-        let along = match (why, manner.motion) {
-            (LossReason::Cut, Motion::Smooth) => along.max((gone * 1.5).min(Self::AT_CUT)),
-            (LossReason::Cut, Motion::Stepped) => along.max(Self::AT_CUT),
+        let along = match (why, options.motion) {
+            (LossReason::Cut, Motion::Smooth) => along.max((gone * 1.5).min(Self::CUT_FRACTION)),
+            (LossReason::Cut, Motion::Stepped) => along.max(Self::CUT_FRACTION),
             _ => along,
         };
         Some(Self::of(message, along, 1.0 - gone))
     }
 
-    fn of(message: &MessageView, along: f64, strength: f64) -> Self {
+    fn of(message: &MessageView, along: f64, opacity: f64) -> Self {
         let (mut shape, reply) = shape_of(message.kind);
         if shape == Shape::Append && !reply && message.entries == 0 {
             shape = Shape::Commit;
@@ -359,7 +361,7 @@ impl MessageMark {
             reply,
             refusal: message.refusal,
             along,
-            strength,
+            opacity,
             lost: message.lost.map(|(_, why)| why),
             entries: message.entries,
             kind: message.kind,

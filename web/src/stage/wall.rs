@@ -1,7 +1,7 @@
 //! Draws the wall: the line across the stage with which the user splits the network. While the user drags it,
 //! the names of the nodes on each side are shown, too.
 
-use crate::stage::layout::{ASIDE, Layout};
+use crate::stage::layout::{Layout, TEXT_OFFSET};
 use crate::stage::svg::{Drawn, add, set, set_flag, set_line, set_number};
 use crate::ui::geometry::Line;
 use web_sys::Element;
@@ -9,7 +9,7 @@ use web_sys::Element;
 /// The names of the nodes on the left and on the right of a wall, as seen on the screen.
 pub(crate) type Sides = [String; 2];
 
-pub(crate) struct WallArt {
+pub(crate) struct WallSvg {
     groups: [Element; 2],
     line: Element,
     sides: [Element; 2],
@@ -19,7 +19,7 @@ pub(crate) struct WallArt {
     is_shown: bool,
 }
 
-impl WallArt {
+impl WallSvg {
     /// Adds the wall to `layer`, which is below everything else, and the names of the nodes to `labels`,
     /// which is above the links.
     pub(crate) fn new(layer: &Element, labels: &Element) -> Self {
@@ -56,7 +56,7 @@ impl WallArt {
         set_line(&self.line, from, to);
         let chars = sides.each_ref().map(|text| text.chars().count());
         let at = layout.beside_wall(from, to, chars);
-        for ((element, text), aside) in self.sides.iter().zip(sides).zip([-ASIDE, ASIDE]) {
+        for ((element, text), aside) in self.sides.iter().zip(sides).zip([-TEXT_OFFSET, TEXT_OFFSET]) {
             set_number(element, "x", at.x + aside);
             set_number(element, "y", at.y + 4.0);
             element.set_text_content(Some(text));

@@ -10,7 +10,7 @@ use web_sys::{Element, Event, HtmlElement};
 
 /// Elements that keep the focus after a click, because they handle keys themselves: text fields, cells of the
 /// log, and everything in a dialog.
-const KEEPS: &str =
+const KEEPS_FOCUS: &str =
     "input:not([type=range]):not([type=checkbox]):not([type=radio]), textarea, dialog, [role=gridcell]";
 
 pub fn listen() -> Vec<Listener<Event>> {
@@ -23,23 +23,23 @@ pub fn listen() -> Vec<Listener<Event>> {
     };
     // Runs before the click takes effect. Otherwise, a dialog that the click opens would return the focus to
     // the clicked control when it closes.
-    let let_go = |kind| {
+    let blur_on = |kind| {
         let pointer = Rc::clone(&pointer);
         Listener::first(&window(), kind, move |event: Event| {
             if pointer.get() {
-                let_go_of(&event);
+                blur_control(&event);
             }
         })
     };
     vec![
         set("pointerdown", true),
         set("keydown", false),
-        let_go("click"),
-        let_go("change"),
+        blur_on("click"),
+        blur_on("change"),
     ]
 }
 
-fn let_go_of(event: &Event) {
+fn blur_control(event: &Event) {
     let target = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok());
@@ -48,12 +48,12 @@ fn let_go_of(event: &Event) {
         target.is_some_and(|target| target.closest(selector).ok().flatten().is_some())
     };
     // A click opens the list of a `<select>` element, and losing the focus would close the list.
-    if matches(KEEPS) || event.type_() == "click" && matches("select") {
+    if matches(KEEPS_FOCUS) || event.type_() == "click" && matches("select") {
         return;
     }
     let focused = window().document().and_then(|document| document.active_element());
     if let Some(focused) = focused
-        && focused.closest(KEEPS).ok().flatten().is_none()
+        && focused.closest(KEEPS_FOCUS).ok().flatten().is_none()
     {
         // The focused element may be an SVG element, which has `blur` too.
         let _ = focused.unchecked_ref::<HtmlElement>().blur();

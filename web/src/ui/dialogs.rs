@@ -50,14 +50,14 @@ pub fn Dialog(props: &DialogProps) -> Html {
     let cancelled = use_mut_ref(|| false);
     let oncancel = {
         let cancelled = cancelled.clone();
-        at_itself(&props.onclose, move || {
+        close_on_self_event(&props.onclose, move || {
             *cancelled.borrow_mut() = true;
             true
         })
     };
-    let onclose = at_itself(&props.onclose, move || !cancelled.replace(false));
+    let onclose = close_on_self_event(&props.onclose, move || !cancelled.replace(false));
     // The target of a click on the backdrop is the dialog element itself.
-    let onclick = at_itself(&props.onclose, || true);
+    let onclick = close_on_self_event(&props.onclose, || true);
     let title = format!("{}-title", props.name);
     html! {
         <dialog ref={dialog} class="dialog" data-dialog={props.name} aria-labelledby={title.clone()} {onclose} {oncancel} {onclick}>
@@ -76,7 +76,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
 /// Returns a handler that closes the dialog if the event's target is the dialog itself and `counts` returns
 /// `true`. Events of elements inside the dialog must be ignored: a file input, for example, has its own
 /// `cancel` event.
-fn at_itself<E: AsRef<Event> + 'static>(
+fn close_on_self_event<E: AsRef<Event> + 'static>(
     close: &Callback<()>,
     counts: impl Fn() -> bool + 'static,
 ) -> Callback<E> {
@@ -90,7 +90,7 @@ fn at_itself<E: AsRef<Event> + 'static>(
 }
 
 #[derive(Properties, PartialEq)]
-pub struct LinkShownProps {
+pub struct CopyDialogProps {
     /// The text to copy: a link or a line of HTML.
     pub text: String,
     pub title: AttrValue,
@@ -101,7 +101,7 @@ pub struct LinkShownProps {
 
 /// Dialog with a selected text that the user can copy by hand.
 #[component]
-pub fn LinkShown(props: &LinkShownProps) -> Html {
+pub fn CopyDialog(props: &CopyDialogProps) -> Html {
     let field = use_node_ref();
     {
         let field = field.clone();

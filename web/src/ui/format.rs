@@ -60,12 +60,12 @@ pub fn span(span: Micros) -> String {
     }
 }
 
-/// Shortens a text to at most `most` characters, ending in an ellipsis.
-pub fn shortened(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
+/// Shortens a text to at most `max_chars` characters, ending in an ellipsis.
+pub fn shortened(text: &str, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
         return text.to_owned();
     }
-    let start = text.chars().take(most.saturating_sub(1));
+    let start = text.chars().take(max_chars.saturating_sub(1));
     start.chain(['\u{2026}']).collect()
 }
 

@@ -20,15 +20,15 @@ pub enum Icon {
     Cross,
     Share,
     /// Magnifying glass for the search.
-    Glass,
+    Search,
     /// Opens the menu.
     More,
     /// Opens an embedded run on its own page.
-    Out,
+    OpenExternal,
     /// Restarts a lost challenge.
-    Again,
+    Retry,
     /// Opens the legend.
-    Signs,
+    Legend,
 }
 
 impl Icon {
@@ -48,23 +48,23 @@ impl Icon {
             Self::Cross => "M4.5 4.5l7 7M11.5 4.5l-7 7M8 1.5a6.5 6.5 0 1 0 .01 0",
             Self::Share => "M8 10V1.8M4.8 5L8 1.8L11.2 5M4.5 7.5h-1.5v6.5h10v-6.5h-1.5",
             Self::More => "M2 4h12M2 8h12M2 12h12",
-            Self::Out => "M6.5 3.5h-4v10h10v-4M9 2.5h4.5V7M13.5 2.5l-6.5 6.5",
-            Self::Again => "M13.2 8a5.2 5.2 0 1 1 -1.6 -3.7M12.4 1.2v3.6h-3.6",
-            Self::Signs => "M1.5 5a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0M11 7l3.5 3.5L11 14L7.5 10.5z",
-            Self::Glass => "M2.5 7a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0M10.3 10.3l4 4",
+            Self::OpenExternal => "M6.5 3.5h-4v10h10v-4M9 2.5h4.5V7M13.5 2.5l-6.5 6.5",
+            Self::Retry => "M13.2 8a5.2 5.2 0 1 1 -1.6 -3.7M12.4 1.2v3.6h-3.6",
+            Self::Legend => "M1.5 5a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0M11 7l3.5 3.5L11 14L7.5 10.5z",
+            Self::Search => "M2.5 7a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0M10.3 10.3l4 4",
             Self::Heal => "M2 8h12M2 8l2.5 -2.5M2 8l2.5 2.5M14 8l-2.5 -2.5M14 8l-2.5 2.5",
         }
     }
 
     /// Returns `true` if the icon consists of lines instead of filled shapes.
-    const fn lined(self) -> bool {
+    const fn is_stroked(self) -> bool {
         !matches!(self, Self::Play | Self::Pause | Self::Step | Self::StepBack)
     }
 
     /// Renders the icon as SVG. Screen readers skip it, because its button has a label.
     pub fn html(self) -> Html {
         html! {
-            <svg class={classes!("icon", self.lined().then_some("lined"))} width="16" height="16"
+            <svg class={classes!("icon", self.is_stroked().then_some("lined"))} width="16" height="16"
                  viewBox="0 0 16 16" aria-hidden="true">
                 <path d={self.path()} />
             </svg>

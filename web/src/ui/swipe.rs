@@ -8,7 +8,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 /// The minimum length of a swipe, in pixels.
-const SHORTEST: f64 = 48.0;
+const DISTANCE_MIN: f64 = 48.0;
 
 /// Detects swipes. Stores the point where a finger touched the screen, until the finger is lifted.
 #[derive(Clone, Debug, Default)]
@@ -16,9 +16,9 @@ pub struct Swipe(Rc<Cell<Option<Point>>>);
 
 /// Returns `true` for a swipe to the left (forward, as when turning a page), `false` for a swipe to the
 /// right, and `None` if the movement is not a swipe.
-fn forth(from: Point, to: Point) -> Option<bool> {
+fn is_forward(from: Point, to: Point) -> Option<bool> {
     let (x, y) = (to.x - from.x, to.y - from.y);
-    (x.abs() >= SHORTEST && x.abs() >= 2.0 * y.abs()).then_some(x < 0.0)
+    (x.abs() >= DISTANCE_MIN && x.abs() >= 2.0 * y.abs()).then_some(x < 0.0)
 }
 
 impl Swipe {
@@ -42,8 +42,8 @@ impl Swipe {
                 down.set((finger && !taken).then(|| point(&event)));
             }),
             Callback::from(move |event: PointerEvent| {
-                if let Some(forth) = up.take().and_then(|from| forth(from, point(&event))) {
-                    onswipe.emit(forth);
+                if let Some(is_forward) = up.take().and_then(|from| is_forward(from, point(&event))) {
+                    onswipe.emit(is_forward);
                 }
             }),
             Callback::from(move |_: PointerEvent| lost.set(None)),
@@ -58,7 +58,7 @@ mod tests {
     #[test]
     fn swipe_must_be_long_and_horizontal() {
         let from = Point::new(200.0, 600.0);
-        let to = |x, y| forth(from, Point::new(x, y));
+        let to = |x, y| is_forward(from, Point::new(x, y));
         assert_eq!(to(120.0, 610.0), Some(true));
         assert_eq!(to(280.0, 570.0), Some(false));
         assert_eq!(to(170.0, 600.0), None, "short");

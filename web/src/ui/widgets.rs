@@ -41,8 +41,8 @@ pub struct SliderProps {
     pub unit: &'static str,
     pub value: u32,
     #[prop_or_default]
-    pub least: u32,
-    pub most: u32,
+    pub min: u32,
+    pub max: u32,
     /// Called when the slider is released.
     pub onchange: Callback<u32>,
 }
@@ -63,7 +63,7 @@ pub fn Slider(props: &SliderProps) -> Html {
         <label class="dial">
             <span class="dial-label">{ &props.label }</span>
             <output class="dial-value">{ text.clone() }</output>
-            <input type="range" min={props.least.to_string()} max={props.most.to_string()} value={draft.shown}
+            <input type="range" min={props.min.to_string()} max={props.max.to_string()} value={draft.shown}
                    data-command={props.name} aria-label={props.label.clone()} aria-valuetext={text} oninput={draft.oninput}
                    onchange={draft.commit.reform(|_: Event| ())} onpointerup={release.clone()} onpointercancel={release} />
         </label>
@@ -180,7 +180,7 @@ pub fn focused_among(root: &Element, selector: &str) -> (Vec<Element>, Option<us
 
 /// Removes the focus from a disabled control. In Firefox, such a control would otherwise receive all keys,
 /// and shortcuts would fail. The next Tab continues from the same place.
-pub fn let_go_of_disabled() {
+pub fn blur_disabled_control() {
     let focused = web_sys::window()
         .and_then(|window| window.document())
         .and_then(|document| document.active_element());

@@ -106,7 +106,7 @@ impl Page {
         self.one(selector)
             .dispatch_event(&event.expect("an event"))
             .expect("dispatched");
-        rest(50).await;
+        sleep(50).await;
     }
 
     fn value(&self, selector: &str, attribute: &str) -> String {
@@ -115,7 +115,7 @@ impl Page {
 
     /// Waits until an attribute has the expected value, because the browser draws some time after a click.
     /// Fails when the attempts run out.
-    async fn becomes(&self, selector: &str, attribute: &str, expected: &str) {
+    async fn wait_for_attribute(&self, selector: &str, attribute: &str, expected: &str) {
         let what = format!("{attribute}={expected} at {selector}");
         until(&what, || self.value(selector, attribute) == expected).await;
     }
@@ -139,12 +139,12 @@ async fn until(what: &str, condition: impl Fn() -> bool) {
         if condition() {
             return;
         }
-        rest(50).await;
+        sleep(50).await;
     }
     panic!("waited in vain for {what}");
 }
 
-async fn rest(millis: i32) {
+async fn sleep(millis: i32) {
     let wait = Promise::new(&mut |done, _| {
         let window = web_sys::window().expect("a window");
         window
@@ -160,7 +160,8 @@ async fn five_nodes_and_their_ten_links_are_drawn() {
     assert_eq!(page.all("[data-node]"), 5);
     assert_eq!(page.all("[data-link]"), 10);
     assert_eq!(page.all(".board [data-log]"), 5);
-    page.becomes("[data-node=A]", "data-state", "running").await;
+    page.wait_for_attribute("[data-node=A]", "data-state", "running")
+        .await;
 }
 
 #[wasm_bindgen_test]
@@ -179,7 +180,7 @@ async fn another_node_is_elected_when_the_leader_is_stopped() {
     let first = page.leader().await;
     let node = format!("[data-node={first}]");
     page.click(&node).await;
-    page.becomes(&node, "data-state", "stopped").await;
+    page.wait_for_attribute(&node, "data-state", "stopped").await;
     assert_ne!(page.leader().await, first);
 }
 
@@ -194,10 +195,10 @@ async fn command_reaches_a_follower_only_after_its_cut_link_heals() {
     };
     let link = format!("[data-link='A-{}']", follower.max(&leader));
     page.click(&link).await;
-    page.becomes(&link, "data-cut", "both").await;
+    page.wait_for_attribute(&link, "data-cut", "both").await;
     page.submit("set x 57").await;
     until("the commit", || page.has_committed(other, "57")).await;
-    rest(500).await;
+    sleep(500).await;
     assert!(!page.has_committed(follower, "57"));
     page.click("[data-command=mend-all]").await;
     until("the follower to catch up", || page.has_committed(follower, "57")).await;
@@ -207,29 +208,31 @@ async fn command_reaches_a_follower_only_after_its_cut_link_heals() {
 async fn click_cuts_a_link_and_second_click_restores_it() {
     let page = Page::open().await;
     let link = "[data-link='A-B']";
-    page.becomes(link, "data-cut", "none").await;
+    page.wait_for_attribute(link, "data-cut", "none").await;
     page.click(link).await;
-    page.becomes(link, "data-cut", "both").await;
+    page.wait_for_attribute(link, "data-cut", "both").await;
     page.click(link).await;
-    page.becomes(link, "data-cut", "none").await;
+    page.wait_for_attribute(link, "data-cut", "none").await;
 }
 
 #[wasm_bindgen_test]
 async fn click_stops_a_node_and_second_click_starts_it() {
     let page = Page::open().await;
     page.click("[data-node=C]").await;
-    page.becomes("[data-node=C]", "data-state", "stopped").await;
+    page.wait_for_attribute("[data-node=C]", "data-state", "stopped")
+        .await;
     page.click("[data-node=C]").await;
-    page.becomes("[data-node=C]", "data-state", "running").await;
+    page.wait_for_attribute("[data-node=C]", "data-state", "running")
+        .await;
 }
 
 #[wasm_bindgen_test]
 async fn clock_stops_while_the_run_is_paused() {
     let page = Page::open().await;
     page.click("[data-command=play]").await;
-    page.becomes(".app", "data-playing", "false").await;
+    page.wait_for_attribute(".app", "data-playing", "false").await;
     let clock = page.text("[data-clock]");
-    rest(200).await;
+    sleep(200).await;
     assert_eq!(page.text("[data-clock]"), clock);
     page.click("[data-command=play]").await;
     until("the clock to run", || page.text("[data-clock]") != clock).await;
@@ -242,13 +245,13 @@ async fn stopped_frame_loop_draws_nothing() {
         let drawn = Rc::clone(&drawn);
         Frames::new(move |_| drawn.set(drawn.get() + 1))
     };
-    rest(60).await;
+    sleep(60).await;
     assert_eq!(drawn.get(), 0, "before it is started");
     frames.run(true);
     until("a frame", || drawn.get() > 0).await;
     frames.run(false);
     let before = drawn.get();
-    rest(200).await;
+    sleep(200).await;
     assert_eq!(drawn.get(), before, "after it is stopped");
 }
 
@@ -257,7 +260,7 @@ async fn focus_stays_on_a_node_while_the_run_plays() {
     let page = Page::open().await;
     let node = page.one("[data-node=B]");
     node.unchecked_ref::<HtmlElement>().focus().expect("focused");
-    rest(400).await;
+    sleep(400).await;
     let focused = web_sys::window()
         .and_then(|window| window.document())
         .and_then(|document| document.active_element());

@@ -1,7 +1,7 @@
 //! The core and the simulator, compiled to WebAssembly.
 
 use raft_sim::{Action, SubmissionState, generate};
-use raftarium_tests::Play;
+use raftarium_tests::TestCluster;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// crates/raft-sim/tests/replay.rs compares native runs with the same file.
@@ -20,7 +20,7 @@ fn runs_have_the_same_fingerprints_as_in_the_native_build() {
 
 #[wasm_bindgen_test]
 fn committed_entry_survives_a_stopped_leader() {
-    let mut play = Play::of(5, 1);
+    let mut play = TestCluster::of(5, 1);
     let first = play.elect();
     let write = play.submit(first, "set x 5");
     play.run_for(300);
@@ -35,7 +35,7 @@ fn committed_entry_survives_a_stopped_leader() {
 
 #[wasm_bindgen_test]
 fn follower_behind_a_cut_link_catches_up_when_the_link_heals() {
-    let mut play = Play::of(3, 1);
+    let mut play = TestCluster::of(3, 1);
     let leader = play.elect();
     let follower = play.all_but(&[leader])[0];
     play.act(Action::CutBoth {

@@ -9,7 +9,7 @@ use crate::wire::Transcript;
 use std::collections::BTreeMap;
 
 /// Maelstrom's codes for errors after which a request may still take effect.
-const INDEFINITE: [i64; 2] = [0, 13];
+const INDEFINITE_ERROR_CODES: [i64; 2] = [0, 13];
 
 /// The events of a request and of its answer. Their numbers are in the order of time.
 type Operation = (usize, usize);
@@ -62,7 +62,7 @@ pub(super) fn check(transcript: &Transcript) -> Option<Violation> {
         ) {
             (Meaning::Write(value), Some((end, Answer::Written))) => _ = writes.insert(*value, (start, end)),
             (Meaning::Write(value), Some((end, Answer::Error(code))))
-                if !INDEFINITE.contains(code) && *code < 1_000 =>
+                if !INDEFINITE_ERROR_CODES.contains(code) && *code < 1_000 =>
             {
                 failed.insert(*value, (start, end));
             }
@@ -86,7 +86,7 @@ pub(super) fn check(transcript: &Transcript) -> Option<Violation> {
         }
         groups.entry(value).or_default().add(read);
     }
-    let shown = |value: &Option<i64>| value.map_or("no value".to_owned(), |value| value.to_string());
+    let format_value = |value: &Option<i64>| value.map_or("no value".to_owned(), |value| value.to_string());
     for (older, old) in &groups {
         for (newer, new) in groups.iter().filter(|(newer, _)| *newer > older) {
             let forwards = if older.is_none() {
@@ -97,8 +97,8 @@ pub(super) fn check(transcript: &Transcript) -> Option<Violation> {
             if let (Some(forwards), Some(backwards)) = (forwards, new.precedes(old)) {
                 let reason = format!(
                     "The answers put x={} both before and after x={}.",
-                    shown(older),
-                    shown(newer)
+                    format_value(older),
+                    format_value(newer)
                 );
                 return Some(violation(reason, &[forwards, backwards.into()].concat()));
             }

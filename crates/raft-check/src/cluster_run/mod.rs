@@ -5,9 +5,9 @@ mod recovery;
 mod restarts;
 mod rules;
 
-use crate::cluster_run::restarts::Life;
+use crate::cluster_run::restarts::Incarnation;
 use crate::cluster_run::rules::Rules;
-use crate::message::{Meaning, Party, VALUES};
+use crate::message::{Endpoint, Meaning, WRITE_VALUES};
 use crate::nodes::{Launch, Problem};
 use crate::report::{Finding, Rule, Topic, Verdict};
 use crate::spelling::{Ability, Spelling};
@@ -87,14 +87,14 @@ struct Violation {
 }
 
 /// Why a run ends early.
-enum End {
+enum Abort {
     Violation(Box<Violation>),
     /// The cluster has not recovered. A busy machine can cause that once.
     Stuck(Box<Violation>),
     Problem(Problem),
 }
 
-impl From<Problem> for End {
+impl From<Problem> for Abort {
     fn from(problem: Problem) -> Self {
         Self::Problem(problem)
     }
@@ -117,7 +117,7 @@ struct Run<'a> {
     /// Messages on their way, by time of arrival.
     delayed: BTreeSet<(Duration, usize)>,
     faults: Faults,
-    lives: [Life; NODES],
+    incarnations: [Incarnation; NODES],
     /// The value of the latest write.
     value: i64,
 }
@@ -161,18 +161,20 @@ fn run_once(
         fault: Fault::None,
         delayed: BTreeSet::new(),
         faults,
-        lives: Default::default(),
-        value: VALUES.start + 1_000,
+        incarnations: Default::default(),
+        value: WRITE_VALUES.start + 1_000,
     };
     let end = run.run().err();
     let events = &run.wire.transcript.events;
     let (violation, is_stuck) = match end {
-        Some(End::Violation(violation)) => (Some(*violation), false),
-        Some(End::Stuck(stuck)) => linearizable::check(&run.wire.transcript)
-            .map_or((Some(*stuck), true), |wrong| (Some(wrong), false)),
+        Some(Abort::Violation(violation)) => (Some(*violation), false),
+        Some(Abort::Stuck(stuck)) => linearizable::check(&run.wire.transcript)
+            .map_or((Some(*stuck), true), |nonlinearizable| {
+                (Some(nonlinearizable), false)
+            }),
         // The messages so far still count.
-        None | Some(End::Problem(Problem::Flood(_))) => (linearizable::check(&run.wire.transcript), false),
-        Some(End::Problem(Problem::Exit(text))) => {
+        None | Some(Abort::Problem(Problem::Flood(_))) => (linearizable::check(&run.wire.transcript), false),
+        Some(Abort::Problem(Problem::Exit(text))) => {
             let crash = Violation {
                 title: "A node must survive delayed and lost messages",
                 section: "§5.1",
@@ -183,7 +185,7 @@ fn run_once(
             };
             (Some(crash), false)
         }
-        Some(End::Problem(problem)) => return Err(problem),
+        Some(Abort::Problem(problem)) => return Err(problem),
     };
     let Some(violation) = violation else {
         let (verdict, reason) = match run.rules.leader {
@@ -223,7 +225,7 @@ fn run_once(
 }
 
 impl Run<'_> {
-    fn run(&mut self) -> Result<(), End> {
+    fn run(&mut self) -> Result<(), Abort> {
         for number in self.wire.start_all()? {
             self.route(number);
         }
@@ -237,7 +239,7 @@ impl Run<'_> {
             let now = self.wire.now();
             if now >= next_fault {
                 self.change_fault();
-                self.crash_some();
+                self.crash_random_nodes();
                 next_fault = now + timeout * self.random.u32(10..30) / 10;
             }
             if now >= next_request {
@@ -252,7 +254,7 @@ impl Run<'_> {
     }
 
     /// Handles at most one message of a node, and delivers those that are due.
-    fn step(&mut self, until: Duration) -> Result<(), End> {
+    fn step(&mut self, until: Duration) -> Result<(), Abort> {
         let arrival = self.delayed.first().map_or(until, |(at, _)| *at);
         let mut sent = VecDeque::from_iter(self.wire.next(arrival.min(until))?);
         while let Some(number) = sent.pop_front() {
@@ -261,7 +263,7 @@ impl Run<'_> {
                 continue;
             }
             (self.rules.check(&self.wire.transcript, number))
-                .map_err(|violation| End::Violation(Box::new(violation)))?;
+                .map_err(|violation| Abort::Violation(Box::new(violation)))?;
             self.route(number);
         }
         let now = self.wire.now();
@@ -301,34 +303,36 @@ impl Run<'_> {
     }
 
     fn change_fault(&mut self) {
-        let any = self.random.usize(..NODES);
+        let random_node = self.random.usize(..NODES);
         self.fault = match self.random.u32(..6) {
             0 => Fault::None,
             1 | 2 => Fault::BadNetwork,
-            3 => Fault::Isolated(any),
-            _ => Fault::Isolated(self.rules.leader.unwrap_or(any)),
+            3 => Fault::Isolated(random_node),
+            _ => Fault::Isolated(self.rules.leader.unwrap_or(random_node)),
         };
     }
 
     fn route(&mut self, number: usize) {
         let event = self.wire.event(number);
-        let (Party::Node(from), Party::Node(to)) = (event.from, event.to) else {
+        let (Endpoint::Node(from), Endpoint::Node(to)) = (event.from, event.to) else {
             return;
         };
-        let longest = match (self.fault, self.random.u32(..10)) {
-            (Fault::Isolated(node), _) if node == from || node == to => return self.wire.lose(number),
-            (Fault::BadNetwork, 0) => return self.wire.lose(number),
+        let max_delay = match (self.fault, self.random.u32(..10)) {
+            (Fault::Isolated(node), _) if node == from || node == to => {
+                return self.wire.drop_message(number);
+            }
+            (Fault::BadNetwork, 0) => return self.wire.drop_message(number),
             (Fault::BadNetwork, 1) => 2 * self.spelling.timeout,
             (Fault::BadNetwork, _) | (_, 0) => 2 * self.spelling.heartbeat,
             _ => return self.deliver(number),
         };
         self.delayed
-            .insert((self.wire.now() + longest * self.random.u32(..100) / 100, number));
+            .insert((self.wire.now() + max_delay * self.random.u32(..100) / 100, number));
     }
 
     fn deliver(&mut self, number: usize) {
-        if self.is_cut_by_crash(number) {
-            return self.wire.lose(number);
+        if self.is_lost_in_crash(number) {
+            return self.wire.drop_message(number);
         }
         self.rules.deliver(&self.wire.transcript, number);
         self.wire.deliver(number);

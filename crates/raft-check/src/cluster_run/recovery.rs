@@ -2,14 +2,14 @@
 //!
 //! A correct leader may repair a log by one entry for each heartbeat, so the limit is on the time without progress.
 
-use crate::cluster_run::{End, Fault, NODES, Run, Violation};
-use crate::message::{Answer, Kind, Meaning, Party};
-use crate::trace::letter;
+use crate::cluster_run::{Abort, Fault, NODES, Run, Violation};
+use crate::message::{Answer, Endpoint, Kind, Meaning};
+use crate::trace::node_letter;
 use crate::wire::Event;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Run<'_> {
-    pub(super) fn recover(&mut self) -> Result<(), End> {
+    pub(super) fn recover(&mut self) -> Result<(), Abort> {
         self.fault = Fault::None;
         let (first, limit) = (self.wire.transcript.events.len(), 2 * self.spelling.overdue());
         let ends = self
@@ -34,7 +34,7 @@ impl Run<'_> {
             }
             self.step(next_write)?;
             for event in &self.wire.transcript.events[checked..] {
-                let news = match &event.meaning {
+                let progress_key = match &event.meaning {
                     Meaning::Answer(asked, Answer::Written) => {
                         confirmed = confirmed.or(writes.get(asked).copied());
                         None
@@ -50,25 +50,25 @@ impl Run<'_> {
                     }
                     _ => None,
                 };
-                if news.is_some_and(|news| seen.insert(news)) {
+                if progress_key.is_some_and(|progress_key| seen.insert(progress_key)) {
                     progress = event.at;
                 }
             }
             checked = self.wire.transcript.events.len();
-            if confirmed.is_some_and(|value| self.rules.lacks(value).is_none()) {
+            if confirmed.is_some_and(|value| self.rules.node_missing_write(value).is_none()) {
                 return Ok(());
             }
         }
-        let behind = confirmed.and_then(|value| self.rules.lacks(value));
+        let behind = confirmed.and_then(|value| self.rules.node_missing_write(value));
         let what = behind.map_or("no write was confirmed".to_owned(), |node| {
-            format!("{}'s service did not get the last write", letter(node))
+            format!("{}'s service did not get the last write", node_letter(node))
         });
         let is_shown = |event: &Event| {
             (event.request().is_some() || event.reply().is_some())
-                && behind.is_none_or(|node| [event.from, event.to].contains(&Party::Node(node)))
+                && behind.is_none_or(|node| [event.from, event.to].contains(&Endpoint::Node(node)))
         };
         let events = &self.wire.transcript.events;
-        Err(End::Stuck(Box::new(Violation {
+        Err(Abort::Stuck(Box::new(Violation {
             title: "A cluster agrees again when the faults have ended",
             section: "§5.5",
             card: None,

@@ -1,8 +1,8 @@
 //! The properties of Figure 3, as far as messages show them.
 
 use crate::cluster_run::{NODES, Violation};
-use crate::message::{Entry, Kind, Meaning, Party, Request};
-use crate::trace::letter;
+use crate::message::{Endpoint, Entry, Kind, Meaning, Request};
+use crate::trace::node_letter;
 use crate::wire::Transcript;
 use std::collections::BTreeMap;
 
@@ -13,9 +13,9 @@ pub(super) struct Rules {
     pub(super) leader: Option<usize>,
     leaders: BTreeMap<i64, (usize, usize)>,
     /// The candidate and the two events of each vote, by voter and term.
-    votes: BTreeMap<(usize, i64), (Party, [usize; 2])>,
+    votes: BTreeMap<(usize, i64), (Endpoint, [usize; 2])>,
     /// The highest term that has been delivered to each node.
-    heard: [i64; NODES],
+    highest_term_seen: [i64; NODES],
     /// The term before each entry, and its value, by index and term.
     entries: BTreeMap<(i64, i64), (i64, Option<i64>, usize)>,
     /// The term of the entry that the leader of a term has at an index, by that term and index.
@@ -23,7 +23,7 @@ pub(super) struct Rules {
     /// The last index that each node has confirmed in a term.
     confirmed: BTreeMap<i64, [i64; NODES]>,
     /// The highest index that the confirmations allow a leader to commit.
-    allowed: i64,
+    max_allowed_commit: i64,
     /// For each index that a leader has announced as committed: its term, that leader's term, and two events.
     committed: BTreeMap<i64, (i64, i64, [usize; 2])>,
     applied: BTreeMap<i64, (Option<i64>, usize)>,
@@ -39,7 +39,7 @@ pub(super) struct Rules {
     delivered: Vec<usize>,
 }
 
-type Checked = Result<(), Violation>;
+type CheckResult = Result<(), Violation>;
 
 fn violation(title: &'static str, section: &'static str, reason: String, events: &[usize]) -> Violation {
     Violation {
@@ -53,7 +53,7 @@ fn violation(title: &'static str, section: &'static str, reason: String, events:
 }
 
 impl Violation {
-    fn at(self, index: i64, card: Option<&'static str>) -> Checked {
+    fn at(self, index: i64, card: Option<&'static str>) -> CheckResult {
         Err(Self {
             index: Some(index),
             card,
@@ -72,13 +72,13 @@ impl Rules {
 
     pub(super) fn deliver(&mut self, transcript: &Transcript, number: usize) {
         let event = &transcript.events[number];
-        let Party::Node(to) = event.to else { return };
+        let Endpoint::Node(to) = event.to else { return };
         let term = match &event.meaning {
             Meaning::Request(request) if request.kind != Kind::PreVote => Some(request.term),
             Meaning::Reply(reply) => reply.term,
             _ => None,
         };
-        self.heard[to] = self.heard[to].max(term.unwrap_or(0));
+        self.highest_term_seen[to] = self.highest_term_seen[to].max(term.unwrap_or(0));
         self.delivered.extend(event.request().map(|_| number));
     }
 
@@ -91,7 +91,7 @@ impl Rules {
     }
 
     /// Returns a node that has not applied this write, although another one has.
-    pub(super) fn lacks(&self, value: i64) -> Option<usize> {
+    pub(super) fn node_missing_write(&self, value: i64) -> Option<usize> {
         let (index, _) = self
             .applied
             .iter()
@@ -100,16 +100,16 @@ impl Rules {
     }
 
     /// Checks a message that a node has just sent.
-    pub(super) fn check(&mut self, transcript: &Transcript, number: usize) -> Checked {
+    pub(super) fn check(&mut self, transcript: &Transcript, number: usize) -> CheckResult {
         let event = &transcript.events[number];
-        let Party::Node(from) = event.from else {
+        let Endpoint::Node(from) = event.from else {
             return Ok(());
         };
         match &event.meaning {
             Meaning::Request(request) if request.kind.is_from_leader() => {
                 self.check_leader(from, request.term, number)?;
                 // A deposed leader may still send what it had prepared, from a log that has changed since.
-                if self.heard[from] <= request.term {
+                if self.highest_term_seen[from] <= request.term {
                     self.check_entries(from, request, number)?;
                 }
                 self.check_commit(transcript, from, request, number)
@@ -119,10 +119,10 @@ impl Rules {
                 let Some((asked, request)) = transcript.asked(reply).filter(|_| reply.is_paired) else {
                     return Ok(());
                 };
-                if reply.is_yes != Some(false) {
+                if reply.is_success != Some(false) {
                     self.confirm(from, request);
                 }
-                if request.kind == Kind::Vote && reply.is_yes == Some(true) {
+                if request.kind == Kind::Vote && reply.is_success == Some(true) {
                     self.check_vote(from, asked.from, request.term, [reply.request, number])?;
                 }
                 Ok(())
@@ -138,7 +138,7 @@ impl Rules {
                     violation(
                         title,
                         "§7",
-                        format!("{}'s Raft {text}.", letter(from)),
+                        format!("{}'s Raft {text}.", node_letter(from)),
                         &[before, number],
                     )
                     .at(*index, None)
@@ -148,7 +148,7 @@ impl Rules {
         }
     }
 
-    fn check_leader(&mut self, node: usize, term: i64, number: usize) -> Checked {
+    fn check_leader(&mut self, node: usize, term: i64, number: usize) -> CheckResult {
         let (first, event) = *self.leaders.entry(term).or_insert((node, number));
         self.leader = self.leaders.last_key_value().map(|(_, (leader, _))| *leader);
         if first == node {
@@ -157,8 +157,8 @@ impl Rules {
         let reason = format!(
             "{} and {} both acted as the leader of term {term}. Either both were elected, or a deposed leader has sent \
              this with its new term.",
-            letter(first),
-            letter(node)
+            node_letter(first),
+            node_letter(node)
         );
         Err(Violation {
             card: Some("double-vote"),
@@ -171,12 +171,18 @@ impl Rules {
         })
     }
 
-    fn check_vote(&mut self, voter: usize, candidate: Party, term: i64, events: [usize; 2]) -> Checked {
+    fn check_vote(
+        &mut self,
+        voter: usize,
+        candidate: Endpoint,
+        term: i64,
+        events: [usize; 2],
+    ) -> CheckResult {
         let (first, earlier) = *self.votes.entry((voter, term)).or_insert((candidate, events));
         if first == candidate {
             return Ok(());
         }
-        let reason = format!("{} voted for two candidates in term {term}.", letter(voter));
+        let reason = format!("{} voted for two candidates in term {term}.", node_letter(voter));
         Err(Violation {
             card: Some("double-vote"),
             ..violation(
@@ -188,9 +194,9 @@ impl Rules {
         })
     }
 
-    fn check_entries(&mut self, leader: usize, request: &Request, number: usize) -> Checked {
+    fn check_entries(&mut self, leader: usize, request: &Request, number: usize) -> CheckResult {
         let (name, mut before) = (
-            letter(leader),
+            node_letter(leader),
             if request.index == 0 { 0 } else { request.log_term },
         );
         for (index, Entry { term, value }) in request.numbered() {
@@ -262,7 +268,7 @@ impl Rules {
         } else {
             0
         };
-        self.allowed = self.allowed.max(sorted[1]).max(by_majority);
+        self.max_allowed_commit = self.max_allowed_commit.max(sorted[1]).max(by_majority);
     }
 
     fn check_commit(
@@ -271,23 +277,23 @@ impl Rules {
         leader: usize,
         request: &Request,
         number: usize,
-    ) -> Checked {
+    ) -> CheckResult {
         let commit = request.commit.unwrap_or(0);
         if self.has_unpaired_replies {
             for event in std::mem::take(&mut self.delivered)
                 .into_iter()
                 .map(|number| &transcript.events[number])
             {
-                if let (Party::Node(to), Some(request)) = (event.to, event.request()) {
+                if let (Endpoint::Node(to), Some(request)) = (event.to, event.request()) {
                     self.confirm(to, request);
                 }
             }
         }
-        if commit > self.allowed {
+        if commit > self.max_allowed_commit {
             let reason = format!(
                 "{} announced commit index {commit}. No follower had confirmed an entry of its leader's own term beyond {}.",
-                letter(leader),
-                self.allowed
+                node_letter(leader),
+                self.max_allowed_commit
             );
             let sent = self
                 .logs
@@ -296,7 +302,7 @@ impl Rules {
             let title = "A leader commits only its own term's entries, once a majority has them";
             return violation(title, "§5.4.2", reason, &[sent, number]).at(commit, Some("figure-8"));
         }
-        if self.heard[leader] <= request.term {
+        if self.highest_term_seen[leader] <= request.term {
             for ((_, index), (term, event)) in self.logs.range((request.term, 0)..=(request.term, commit)) {
                 self.committed
                     .entry(*index)
@@ -306,18 +312,19 @@ impl Rules {
         Ok(())
     }
 
-    fn check_applied(&mut self, node: usize, index: i64, value: Option<i64>, number: usize) -> Checked {
+    fn check_applied(&mut self, node: usize, index: i64, value: Option<i64>, number: usize) -> CheckResult {
         // Until 2021, the lab's services skipped what a snapshot had covered.
         if index <= self.restored[node] {
             return Ok(());
         }
-        let may_jump = std::mem::take(&mut self.has_restarted[node]) && self.last_applied[node].is_none();
+        let may_skip_ahead =
+            std::mem::take(&mut self.has_restarted[node]) && self.last_applied[node].is_none();
         let (previous, event) = self.last_applied[node]
             .replace((index, number))
             .unwrap_or((0, number));
         let skips_first = self.may_skip_first && (previous, index) == (0, 2);
-        if index != previous + 1 && !may_jump && !skips_first {
-            let reason = format!("{} applied index {index} after {previous}.", letter(node));
+        if index != previous + 1 && !may_skip_ahead && !skips_first {
+            let reason = format!("{} applied index {index} after {previous}.", node_letter(node));
             return violation(
                 "A node applies each entry once, in log order",
                 "§5.3",

@@ -3,25 +3,25 @@
 use crate::exam::commits::Commits;
 use crate::exam::copies::Copies;
 use crate::exam::peer::Peer;
-use crate::exam::script::{Line, Manner, Send, Step};
+use crate::exam::script::{Behaviour, Line, Send, Step};
 use crate::json::printable;
-use crate::message::{Entry, Kind, Meaning, Party, Request, VALUES, prefix};
+use crate::message::{Endpoint, Entry, Kind, Meaning, Request, WRITE_VALUES, prefix};
 use crate::nodes::{Launch, Problem};
 use crate::probe::Reaction;
-use crate::spelling::{Ability, Case, Sample, Spelling, Written};
+use crate::spelling::{Ability, EncodedMessage, ReplyCase, Sample, Spelling};
 use crate::wire::{Event, Wire};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-pub(super) const YOU: usize = 0;
-const REPLY: &str = "a follower's reply";
+pub(super) const TESTED_NODE: usize = 0;
+const FOLLOWER_REPLY: &str = "a follower's reply";
 
 /// Why an attempt ends before its script does.
-pub(super) enum Stop {
+pub(super) enum StopReason {
     Passed,
     /// The node's timer has fired at the wrong moment.
-    Disturbed(String),
+    TimerInterfered(String),
     Unclear(String),
     /// The node has sent something that breaks the rule.
     Wrong(String),
@@ -30,7 +30,7 @@ pub(super) enum Stop {
     Problem(Problem),
 }
 
-impl From<Problem> for Stop {
+impl From<Problem> for StopReason {
     fn from(problem: Problem) -> Self {
         Self::Problem(problem)
     }
@@ -58,7 +58,7 @@ pub(super) struct Attempt<'a> {
     pub(super) asked: usize,
     pub(super) guessed: BTreeSet<String>,
     /// The event that breaks the rule, if it is not the last one.
-    pub(super) proof: Option<usize>,
+    pub(super) proof_event: Option<usize>,
     /// The line of the script that runs.
     pub(super) line: usize,
     /// The latest leader, and a heartbeat that says nothing new.
@@ -91,10 +91,10 @@ impl<'a> Attempt<'a> {
             values: BTreeMap::new(),
             leaders_log: Vec::new(),
             grants_pre_votes: false,
-            written: VALUES.start + 99,
+            written: WRITE_VALUES.start + 99,
             asked: 0,
             guessed: BTreeSet::new(),
-            proof: None,
+            proof_event: None,
             line: 0,
             keep_alive: None,
             copies,
@@ -104,10 +104,10 @@ impl<'a> Attempt<'a> {
         }
     }
 
-    pub(super) fn run(&mut self, script: &[Line]) -> Result<(), Stop> {
-        self.wire.start(YOU)?;
+    pub(super) fn run(&mut self, script: &[Line]) -> Result<(), StopReason> {
+        self.wire.start(TESTED_NODE)?;
         if script.first().is_some_and(|line| line.step == Step::LateInit) {
-            self.pass(3 * self.spelling.timeout)?;
+            self.let_time_pass(3 * self.spelling.timeout)?;
         }
         self.init(&Value::Null)?;
         for (number, line) in script.iter().enumerate() {
@@ -117,8 +117,8 @@ impl<'a> Attempt<'a> {
         Ok(())
     }
 
-    pub(super) fn init(&mut self, state: &Value) -> Result<(), Stop> {
-        for number in self.wire.init(&[YOU], state)? {
+    pub(super) fn init(&mut self, state: &Value) -> Result<(), StopReason> {
+        for number in self.wire.init(&[TESTED_NODE], state)? {
             self.observe(number)?;
         }
         Ok(())
@@ -126,28 +126,32 @@ impl<'a> Attempt<'a> {
 
     /// Returns the real term for a term of the script. A new one is above all that the node has used.
     pub(super) fn term(&mut self, term: i64) -> i64 {
-        let (top, real) = self.top_term();
-        if term > top {
-            let next = real.max(self.own_term) + 1;
-            self.terms
-                .extend([(top + 1, next), (term, next + term - top - 1)]);
+        let (last_script_term, real_term) = self.last_term_mapping();
+        if term > last_script_term {
+            let next = real_term.max(self.own_term) + 1;
+            self.terms.extend([
+                (last_script_term + 1, next),
+                (term, next + term - last_script_term - 1),
+            ]);
         }
-        let (known, real) = self
+        let (known, real_term) = self
             .terms
             .range(..=term)
             .next_back()
-            .map_or((0, 0), |(known, real)| (*known, *real));
-        real + term - known
+            .map_or((0, 0), |(known, real_term)| (*known, *real_term));
+        real_term + term - known
     }
 
-    pub(super) fn top_term(&self) -> (i64, i64) {
+    pub(super) fn last_term_mapping(&self) -> (i64, i64) {
         self.terms
             .last_key_value()
-            .map_or((0, 0), |(top, real)| (*top, *real))
+            .map_or((0, 0), |(last_script_term, real_term)| {
+                (*last_script_term, *real_term)
+            })
     }
 
-    pub(super) fn bind_term(&mut self, term: i64, real: i64) {
-        self.terms.insert(term, real);
+    pub(super) fn bind_term(&mut self, term: i64, real_term: i64) {
+        self.terms.insert(term, real_term);
     }
 
     /// Returns a log with entries of these terms of the script. Different entries have different values.
@@ -174,7 +178,7 @@ impl<'a> Attempt<'a> {
         &mut self,
         limit: Duration,
         mut is_awaited: impl FnMut(&Self, &Event) -> bool,
-    ) -> Result<Option<usize>, Stop> {
+    ) -> Result<Option<usize>, StopReason> {
         let (until, pauses) = (self.wire.now() + limit, self.pauses.len());
         while let Some(number) = self
             .wire
@@ -192,20 +196,20 @@ impl<'a> Attempt<'a> {
         &mut self,
         limit: Duration,
         is_awaited: impl Fn(&Request) -> bool,
-    ) -> Result<Option<Request>, Stop> {
+    ) -> Result<Option<Request>, StopReason> {
         let number = self.wait(limit, |_, event| event.request().is_some_and(&is_awaited))?;
-        self.proof = number;
+        self.proof_event = number;
         Ok(number.and_then(|number| self.wire.event(number).request().cloned()))
     }
 
-    pub(super) fn pass(&mut self, time: Duration) -> Result<(), Stop> {
+    pub(super) fn let_time_pass(&mut self, time: Duration) -> Result<(), StopReason> {
         self.wait(time, |_, _| false).map(drop)
     }
 
     fn observe(&mut self, number: usize) -> Result<(), Problem> {
         self.commits.check(&self.wire.transcript, number);
         let event = self.wire.event(number);
-        let (Party::Node(to @ 1..), Some(request)) = (event.to, event.request().cloned()) else {
+        let (Endpoint::Node(to @ 1..), Some(request)) = (event.to, event.request().cloned()) else {
             if event.is_unknown() {
                 self.unanswered = Some(printable(
                     event.body()["type"].as_str().unwrap_or("a message"),
@@ -220,20 +224,23 @@ impl<'a> Attempt<'a> {
             self.own_term = self.own_term.max(request.term);
         }
         let peer = &mut self.peers[to];
-        let is_welcome = self.grants_pre_votes && request.kind == Kind::PreVote;
-        let Some(case) = peer.handle(&request).or(is_welcome.then_some(Case::Accepted)) else {
-            self.wire.lose(number);
+        let grants_pre_vote = self.grants_pre_votes && request.kind == Kind::PreVote;
+        let Some(case) = peer
+            .handle(&request)
+            .or(grants_pre_vote.then_some(ReplyCase::Accepted))
+        else {
+            self.wire.drop_message(number);
             return Ok(());
         };
         self.wire.transcript.mark_delivered(number);
-        let count = if request.kind == Kind::Vote && peer.votes == Some(Manner::VotesTwice) {
+        let count = if request.kind == Kind::Vote && peer.votes == Some(Behaviour::VotesTwice) {
             2
         } else {
             1
         };
         let sample = Sample {
             from: to,
-            to: YOU,
+            to: TESTED_NODE,
             case,
             request,
             request_body,
@@ -249,9 +256,9 @@ impl<'a> Attempt<'a> {
     }
 
     /// Returns a peer's reply, or `None` if the program would send none.
-    fn reply(&mut self, sample: &Sample) -> Result<Option<Written>, Problem> {
+    fn reply(&mut self, sample: &Sample) -> Result<Option<EncodedMessage>, Problem> {
         let (spelling, request) = (self.spelling, &sample.request);
-        let is_plain = sample.case == Case::Accepted && !spelling.may_skip_reply(request);
+        let is_plain = sample.case == ReplyCase::Accepted && !spelling.may_skip_reply(request);
         let mut written = spelling.writer.reply(&spelling.reader, sample);
         let is_about_log =
             matches!(request.kind, Kind::Append | Kind::Heartbeat) && spelling.has(Ability::Replicates);
@@ -265,25 +272,25 @@ impl<'a> Attempt<'a> {
                 return Ok(written);
             };
             let before = self.wire.now();
-            let reaction = copies.react(self.launch, spelling, self.peers.len(), sample)?;
+            let reaction = copies.reaction_to(self.launch, spelling, self.peers.len(), sample)?;
             self.pauses.push(self.wire.now() - before);
             match reaction {
                 Reaction::Reply(body) => {
-                    written = Some(Written {
+                    written = Some(EncodedMessage {
                         body,
                         guessed: Vec::new(),
                         has_hints: true,
                     });
                 }
                 // A leader of an old term must hear of the new one.
-                Reaction::Silence if sample.case != Case::Refused => return Ok(None),
+                Reaction::Silence if sample.case != ReplyCase::Refused => return Ok(None),
                 Reaction::Silence => {}
                 Reaction::Unusable if written.as_ref().is_some_and(|written| !written.has_hints) => {}
-                Reaction::Unusable => _ = self.guessed.insert(REPLY.to_owned()),
+                Reaction::Unusable => _ = self.guessed.insert(FOLLOWER_REPLY.to_owned()),
             }
         }
         if written.is_none() {
-            self.guessed.insert(REPLY.to_owned());
+            self.guessed.insert(FOLLOWER_REPLY.to_owned());
         }
         Ok(written)
     }
@@ -291,14 +298,14 @@ impl<'a> Attempt<'a> {
     /// Sends a peer's reply to the request with the event `number`.
     pub(super) fn answer(&mut self, number: usize, sample: &Sample, is_late: bool) -> Result<(), Problem> {
         let Some(mut written) = self.reply(sample)? else {
-            self.wire.lose(number);
+            self.wire.drop_message(number);
             return Ok(());
         };
         if !written.body["msg_id"].is_null() {
             written.body["msg_id"] = self.wire.next_id().into();
         }
         let request = &sample.request;
-        if sample.case == Case::Accepted && request.kind == Kind::Append {
+        if sample.case == ReplyCase::Accepted && request.kind == Kind::Append {
             (self.commits).confirm(
                 sample.from,
                 request.term,
@@ -314,9 +321,14 @@ impl<'a> Attempt<'a> {
         Ok(())
     }
 
-    pub(super) fn send(&mut self, from: usize, written: Written, is_late: bool) -> usize {
+    pub(super) fn send(&mut self, from: usize, written: EncodedMessage, is_late: bool) -> usize {
         self.guessed.extend(written.guessed);
-        let number = (self.wire).record(Party::Node(from), Party::Node(YOU), &written.body, Meaning::Other);
+        let number = (self.wire).record(
+            Endpoint::Node(from),
+            Endpoint::Node(TESTED_NODE),
+            &written.body,
+            Meaning::Other,
+        );
         self.wire.transcript.events[number].is_late = is_late;
         self.wire.deliver(number);
         number

@@ -106,9 +106,9 @@ impl Commits {
                 );
                 let skips_first = self.may_skip_first && index == 2 && (previous == 0 || after.contains(&0));
                 self.last_applied = index;
-                let due =
+                let expected =
                     (self.position.take()).and_then(|position| self.values.range(position + 1..).next());
-                let due = due.map(|(_, value)| *value);
+                let expected = expected.map(|(_, value)| *value);
                 self.position = value.and_then(|value| self.index_of(value));
                 match value {
                     Some(value) if self.position.is_none() => Some(format!(
@@ -117,8 +117,8 @@ impl Commits {
                     _ if !is_next && !skips_first && index != previous + 1 => {
                         Some(format!("You applied index {index} after {previous}."))
                     }
-                    Some(value) => (due.filter(|due| *due != value)).map(|due| {
-                        format!("You applied x={value} at index {index}, but that entry is x={due}.")
+                    Some(value) => (expected.filter(|expected| *expected != value)).map(|expected| {
+                        format!("You applied x={value} at index {index}, but that entry is x={expected}.")
                     }),
                     None => None,
                 }

@@ -14,14 +14,14 @@ const COPIES_MAX: usize = 60;
 pub(super) struct Copies(Vec<(Sample, Reaction)>);
 
 impl Copies {
-    pub(super) fn react(
+    pub(super) fn reaction_to(
         &mut self,
         launch: &dyn Launch,
         spelling: &Spelling,
         nodes: usize,
         sample: &Sample,
     ) -> Result<Reaction, Problem> {
-        let Some((known, reaction)) = self.0.iter().find(|(known, _)| is_alike(known, sample)) else {
+        let Some((known, reaction)) = self.0.iter().find(|(known, _)| is_equivalent(known, sample)) else {
             if self.0.len() == COPIES_MAX {
                 return Ok(Reaction::Unusable);
             }
@@ -50,7 +50,7 @@ impl Copies {
     }
 }
 
-fn is_alike(a: &Sample, b: &Sample) -> bool {
+fn is_equivalent(a: &Sample, b: &Sample) -> bool {
     let facts = |sample: &Sample| {
         let terms = |entries: &[Entry]| entries.iter().map(|entry| entry.term).collect::<Vec<_>>();
         let request = &sample.request;

@@ -1,19 +1,21 @@
 //! Checks what the lab's `GetState` and `Start` return.
 
 use crate::exam::attempt::Attempt;
-use crate::exam::steps::{Done, GRACE, wrong};
+use crate::exam::steps::{GRACE_PERIOD, StepResult, wrong};
 use crate::json::number;
 use crate::message::Meaning;
 use serde_json::json;
 
 impl Attempt<'_> {
-    pub(super) fn get_state(&mut self, must_lead: bool) -> Done {
+    pub(super) fn get_state(&mut self, must_lead: bool) -> StepResult {
         let known = self.own_term.max(self.sent_term);
         let state = self.control(&json!({ "type": "get_state" }), Meaning::GetState)?;
         let (term, is_leader) = (number(&state["term"]).unwrap_or(0), state["is_leader"] == true);
         if term > known {
             // The vote requests of a new election may still be on their way.
-            self.wait(self.spelling.watch(), |attempt, _| attempt.own_term >= term)?;
+            self.wait(self.spelling.observation_time(), |attempt, _| {
+                attempt.own_term >= term
+            })?;
         }
         if !(known..=known.max(self.own_term)).contains(&term) {
             return wrong(format!(
@@ -27,8 +29,8 @@ impl Attempt<'_> {
         }
     }
 
-    pub(super) fn check_start(&mut self, must_lead: bool) -> Done {
-        self.pass(GRACE)?;
+    pub(super) fn check_start(&mut self, must_lead: bool) -> StepResult {
+        self.let_time_pass(GRACE_PERIOD)?;
         let (events, written) = (&self.wire.transcript.events, self.written);
         let started = events
             .iter()
@@ -49,7 +51,7 @@ impl Attempt<'_> {
             .filter_map(|event| event.request())
             .flat_map(|request| &request.entries);
         let entry = entries.find(|entry| entry.value == Some(written));
-        self.proof = started
+        self.proof_event = started
             .map(|(number, ..)| number)
             .max(applied.map(|(number, _)| number));
         match (started, applied, entry) {

@@ -9,7 +9,7 @@ mod peer;
 mod script;
 mod steps;
 
-use crate::exam::attempt::{Attempt, Stop};
+use crate::exam::attempt::{Attempt, StopReason};
 use crate::exam::copies::Copies;
 use crate::exam::script::{Line, Step};
 use crate::message::Kind;
@@ -21,8 +21,8 @@ use serde::Deserialize;
 
 const ATTEMPTS_MAX: usize = 7;
 /// How often a wrong message must be seen, and how often an overdue one must be missed.
-const WRONG_MIN: usize = 2;
-const OVERDUE_MIN: usize = 3;
+const WRONG_ATTEMPTS_MIN: usize = 2;
+const OVERDUE_ATTEMPTS_MIN: usize = 3;
 
 const FILES: [&str; 6] = [
     include_str!("../../exams/elections.toml"),
@@ -58,14 +58,14 @@ pub(crate) struct Exam {
 pub(crate) struct Outcome {
     pub(crate) finding: Finding,
     /// A simpler exam that may fail for the same reason, and what the node has done in this one.
-    pub(crate) simpler: Option<(String, String)>,
+    pub(crate) simpler_exam: Option<(String, String)>,
 }
 
 impl From<Finding> for Outcome {
     fn from(finding: Finding) -> Self {
         Self {
             finding,
-            simpler: None,
+            simpler_exam: None,
         }
     }
 }
@@ -103,30 +103,33 @@ impl Exam {
     }
 
     /// Gives the exam until its result is clear. Timing may disturb an attempt, and a failure must repeat to count.
-    pub(crate) fn give(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
-        let (mut wrong, mut overdue, mut unclear) = (0, 0, 0);
+    pub(crate) fn run_attempts(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
+        let (mut wrong, mut overdue_count, mut unclear) = (0, 0, 0);
         let (mut doubt, mut copies) = (String::new(), Copies::default());
         for number in 1..=ATTEMPTS_MAX {
             let copies = (number > 1 || self.real_replies).then_some(&mut copies);
             let mut attempt = Attempt::new(launch, spelling, self.nodes, copies);
-            let stop = attempt.run(&self.script).err().unwrap_or(Stop::Passed);
+            let stop = attempt.run(&self.script).err().unwrap_or(StopReason::Passed);
             let line = &self.script[attempt.line];
             // A node that does not campaign has said nothing about its log.
-            let is_judged = line.is_judged && !(line.step.shows_log() && matches!(stop, Stop::Overdue(_)));
+            let is_judged =
+                line.is_judged && !(line.step.reveals_log_end() && matches!(stop, StopReason::Overdue(_)));
             let was_slow = attempt.pauses.iter().any(|pause| *pause > spelling.timeout / 2);
             match stop {
-                Stop::Passed if wrong == 0 => return Ok(Finding::new(&self.rule, Verdict::Passed, "").into()),
-                Stop::Passed => {}
-                Stop::Problem(Problem::Flood(text)) | Stop::Unclear(text) => {
+                StopReason::Passed if wrong == 0 => {
+                    return Ok(Finding::new(&self.rule, Verdict::Passed, "").into());
+                }
+                StopReason::Passed => {}
+                StopReason::Problem(Problem::Flood(text)) | StopReason::Unclear(text) => {
                     (doubt, unclear) = (trace::sentence(&text), unclear + 1);
                     if unclear == 2 {
                         break;
                     }
                 }
-                Stop::Problem(problem) if !matches!(problem, Problem::Exit(_)) => return Err(problem),
+                StopReason::Problem(problem) if !matches!(problem, Problem::Exit(_)) => return Err(problem),
                 // The checker may have caused that with a reply that the program would never send.
                 _ if attempt.has_inferred_hints => {}
-                Stop::Disturbed(text) => {
+                StopReason::TimerInterfered(text) => {
                     let advice = if self.follows_restart(attempt.line) {
                         "After a restart, wait for a whole election timeout before you campaign."
                     } else {
@@ -136,36 +139,36 @@ impl Exam {
                         "{text}. No attempt of {ATTEMPTS_MAX} got further. {advice} If the machine is busy, use `--jobs 1`."
                     );
                 }
-                Stop::Overdue(text) if was_slow => {
+                StopReason::Overdue(text) if was_slow => {
                     doubt = format!(
                         "{text} But it had to wait for copies of your program that were slow to start. Use `--jobs 1`."
                     );
                 }
-                Stop::Wrong(text) | Stop::Overdue(text) if !is_judged => {
+                StopReason::Wrong(text) | StopReason::Overdue(text) if !is_judged => {
                     (doubt, unclear) = (format!("The exam did not get to its point. {text}"), unclear + 1);
                     if unclear == 2 {
-                        return Ok(self.blocked(&attempt, &doubt));
+                        return Ok(self.blocked_outcome(&attempt, &doubt));
                     }
                 }
-                Stop::Overdue(text) => {
-                    overdue += 1;
+                StopReason::Overdue(text) => {
+                    overdue_count += 1;
                     doubt = format!(
-                        "{text} That happened in only {overdue} of {ATTEMPTS_MAX} attempts. Run this exam again."
+                        "{text} That happened in only {overdue_count} of {ATTEMPTS_MAX} attempts. Run this exam again."
                     );
-                    if overdue == OVERDUE_MIN {
-                        return Ok(self.overdue(&attempt, text));
+                    if overdue_count == OVERDUE_ATTEMPTS_MIN {
+                        return Ok(self.overdue_outcome(&attempt, text));
                     }
                 }
-                Stop::Wrong(text) => {
+                StopReason::Wrong(text) => {
                     wrong += 1;
-                    if wrong == WRONG_MIN {
-                        return Ok(self.broken(&attempt, text));
+                    if wrong == WRONG_ATTEMPTS_MIN {
+                        return Ok(self.broken_outcome(&attempt, text));
                     }
                 }
-                Stop::Problem(problem) => {
+                StopReason::Problem(problem) => {
                     wrong += 1;
-                    if wrong == WRONG_MIN {
-                        return Ok(self.crashed(&attempt, trace::sentence(&problem.to_string())));
+                    if wrong == WRONG_ATTEMPTS_MIN {
+                        return Ok(self.crashed_outcome(&attempt, trace::sentence(&problem.to_string())));
                     }
                 }
             }
@@ -185,10 +188,10 @@ impl Exam {
     }
 
     /// A step before the point of the exam has failed.
-    fn blocked(&self, attempt: &Attempt<'_>, what: &str) -> Outcome {
+    fn blocked_outcome(&self, attempt: &Attempt<'_>, what: &str) -> Outcome {
         let is_lead = |line: &Line| matches!(line.step, Step::Lead(_));
         let (before, line) = (&self.script[..attempt.line], &self.script[attempt.line]);
-        let simpler = match before.last().map(|line| &line.step) {
+        let simpler_exam = match before.last().map(|line| &line.step) {
             _ if is_lead(line) && before.iter().any(is_lead) => Some("second-win"),
             Some(Step::Send(_, send)) if send.kind == Kind::Snapshot && send.is_late => Some("late-snapshot"),
             _ => line.step.basic_exam(),
@@ -197,15 +200,15 @@ impl Exam {
         finding.trace = None;
         Outcome {
             finding,
-            simpler: simpler
+            simpler_exam: simpler_exam
                 .filter(|name| *name != self.rule.name)
                 .map(|name| (name.to_owned(), what.to_owned())),
         }
     }
 
-    fn overdue(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+    fn overdue_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
         let Some(kind) = &attempt.unanswered else {
-            return self.broken(attempt, what);
+            return self.broken_outcome(attempt, what);
         };
         let reason = format!(
             "{what} But you sent `{kind}`, which is not in Figure 2, so the checker's peers gave no answer."
@@ -214,9 +217,9 @@ impl Exam {
             .into()
     }
 
-    fn crashed(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+    fn crashed_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
         if self.script[0].step == Step::LateInit {
-            return self.broken(attempt, what);
+            return self.broken_outcome(attempt, what);
         }
         let rule = Rule {
             title: "A node must not crash".to_owned(),
@@ -228,32 +231,33 @@ impl Exam {
             Verdict::Broken,
             format!("A correct cluster can send these messages. {what}"),
         );
-        self.unless_guessed(attempt, finding, &what).into()
+        self.downgrade_if_guessed(attempt, finding, &what).into()
     }
 
-    fn broken(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
+    fn broken_outcome(&self, attempt: &Attempt<'_>, what: String) -> Outcome {
         let line = &self.script[attempt.line];
         let finding = Finding {
             hint: Some(line.hint.as_ref().unwrap_or(&self.hint).clone()),
             ..Finding::new(
                 &self.rule,
                 Verdict::Broken,
-                followed_by(&what, line.why.as_ref().unwrap_or(&self.why)),
+                append_sentence(&what, line.why.as_ref().unwrap_or(&self.why)),
             )
         };
-        let finding = self.unless_guessed(attempt, finding, &what);
-        let simpler = self
+        let finding = self.downgrade_if_guessed(attempt, finding, &what);
+        let simpler_exam = self
             .after
             .as_deref()
-            .or(line.step.basic_exam().filter(|_| line.step.shows_log()));
-        let simpler = simpler.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
+            .or(line.step.basic_exam().filter(|_| line.step.reveals_log_end()));
+        let simpler_exam =
+            simpler_exam.filter(|name| *name != self.rule.name && finding.verdict == Verdict::Broken);
         Outcome {
-            simpler: simpler.map(|name| (name.to_owned(), what)),
+            simpler_exam: simpler_exam.map(|name| (name.to_owned(), what)),
             finding,
         }
     }
 
-    fn unless_guessed(&self, attempt: &Attempt<'_>, mut finding: Finding, what: &str) -> Finding {
+    fn downgrade_if_guessed(&self, attempt: &Attempt<'_>, mut finding: Finding, what: &str) -> Finding {
         let (fields, others): (Vec<_>, Vec<_>) = attempt
             .guessed
             .iter()
@@ -271,7 +275,7 @@ impl Exam {
             ),
             _ => return self.with_evidence(attempt, finding),
         };
-        (finding.verdict, finding.reason) = (Verdict::CannotTell, followed_by(what, &doubt));
+        (finding.verdict, finding.reason) = (Verdict::CannotTell, append_sentence(what, &doubt));
         self.with_evidence(attempt, finding)
     }
 
@@ -279,7 +283,7 @@ impl Exam {
         let evidence = Evidence {
             transcript: &attempt.wire.transcript,
             nodes: self.nodes,
-            shown: trace::essence(&attempt.wire.transcript, attempt.proof),
+            shown: trace::relevant_events(&attempt.wire.transcript, attempt.proof_event),
             is_exam: true,
             index: None,
         };
@@ -288,7 +292,7 @@ impl Exam {
 }
 
 /// Adds a sentence to a text that may end with lines from standard error.
-pub(crate) fn followed_by(text: &str, sentence: &str) -> String {
+pub(crate) fn append_sentence(text: &str, sentence: &str) -> String {
     let gap = if text.contains('\n') { "\n  " } else { " " };
     format!("{text}{gap}{sentence}")
 }

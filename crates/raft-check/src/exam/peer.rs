@@ -1,8 +1,8 @@
 //! A peer that the checker plays: a follower as Figure 2 describes it.
 
-use crate::exam::script::Manner;
+use crate::exam::script::Behaviour;
 use crate::message::{Entry, Kind, Request, prefix, term_at};
-use crate::spelling::{Case, Sample};
+use crate::spelling::{ReplyCase, Sample};
 
 #[derive(Default)]
 pub(super) struct Peer {
@@ -10,8 +10,8 @@ pub(super) struct Peer {
     pub(super) log: Vec<Entry>,
     pub(super) commit: i64,
     /// How it treats vote requests, and how it treats a leader's. `None` loses them.
-    pub(super) votes: Option<Manner>,
-    pub(super) follows: Option<Manner>,
+    pub(super) votes: Option<Behaviour>,
+    pub(super) follows: Option<Behaviour>,
     /// Appends that would make its log longer are lost.
     limit: Option<i64>,
     /// Replies that are delayed, with the events that they answer.
@@ -19,48 +19,50 @@ pub(super) struct Peer {
 }
 
 impl Peer {
-    pub(super) fn behave(&mut self, manner: Manner) {
-        match manner {
-            Manner::Silent => (self.votes, self.follows) = (None, None),
-            Manner::Votes | Manner::VotesTwice | Manner::RefusesVotes | Manner::HoldsVotes => {
-                self.votes = Some(manner);
+    pub(super) fn set_behaviour(&mut self, behaviour: Behaviour) {
+        match behaviour {
+            Behaviour::Silent => (self.votes, self.follows) = (None, None),
+            Behaviour::Votes | Behaviour::VotesTwice | Behaviour::RefusesVotes | Behaviour::HoldsVotes => {
+                self.votes = Some(behaviour);
             }
-            Manner::Follows | Manner::HoldsConfirmations | Manner::HoldsReplies => {
-                (self.votes, self.follows, self.limit) = (Some(Manner::Votes), Some(manner), None);
+            Behaviour::Follows | Behaviour::HoldsConfirmations | Behaviour::HoldsReplies => {
+                (self.votes, self.follows, self.limit) = (Some(Behaviour::Votes), Some(behaviour), None);
             }
-            Manner::LosesBeyond(index) => self.limit = Some(index),
+            Behaviour::DropsEntriesAfter(index) => self.limit = Some(index),
         }
     }
 
     /// Returns `None` if the request is lost.
-    pub(super) fn handle(&mut self, request: &Request) -> Option<Case> {
+    pub(super) fn handle(&mut self, request: &Request) -> Option<ReplyCase> {
         if request.kind == Kind::PreVote {
             return self.votes.map(|_| {
                 if request.term < self.term {
-                    Case::Refused
+                    ReplyCase::Refused
                 } else {
-                    Case::Accepted
+                    ReplyCase::Accepted
                 }
             });
         }
-        let manner = if request.kind == Kind::Vote {
+        let behaviour = if request.kind == Kind::Vote {
             self.votes
         } else {
             self.follows
         }?;
         if request.term < self.term {
-            return Some(Case::Refused);
+            return Some(ReplyCase::Refused);
         }
         self.term = request.term;
         Some(match (request.kind, term_at(&self.log, request.index)) {
-            (Kind::Vote, _) if manner == Manner::RefusesVotes => Case::Refused,
-            (Kind::Append, None) if self.log.is_empty() => Case::EmptyLog,
-            (Kind::Append, None) => Case::TooShort,
-            (Kind::Append, Some(term)) if request.index > 0 && term != request.log_term => Case::Conflict,
+            (Kind::Vote, _) if behaviour == Behaviour::RefusesVotes => ReplyCase::Refused,
+            (Kind::Append, None) if self.log.is_empty() => ReplyCase::EmptyLog,
+            (Kind::Append, None) => ReplyCase::TooShort,
+            (Kind::Append, Some(term)) if request.index > 0 && term != request.log_term => {
+                ReplyCase::Conflict
+            }
             (Kind::Append, _) if self.limit.is_some_and(|limit| request.end() > limit) => return None,
             (Kind::Append, _) => {
                 self.append(request);
-                Case::Accepted
+                ReplyCase::Accepted
             }
             (Kind::Snapshot, term) => {
                 if term != Some(request.log_term) {
@@ -70,9 +72,9 @@ impl Peer {
                     };
                     self.log = vec![unknown; usize::try_from(request.index.min(1_000)).unwrap_or(0)];
                 }
-                Case::Accepted
+                ReplyCase::Accepted
             }
-            _ => Case::Accepted,
+            _ => ReplyCase::Accepted,
         })
     }
 
@@ -86,13 +88,13 @@ impl Peer {
         self.commit = self.commit.max(request.commit.unwrap_or(0).min(request.end()));
     }
 
-    pub(super) fn holds(&self, kind: Kind, case: Case) -> bool {
+    pub(super) fn holds(&self, kind: Kind, case: ReplyCase) -> bool {
         match kind {
             Kind::PreVote => false,
-            Kind::Vote => self.votes == Some(Manner::HoldsVotes),
+            Kind::Vote => self.votes == Some(Behaviour::HoldsVotes),
             _ => {
-                self.follows == Some(Manner::HoldsReplies)
-                    || (self.follows == Some(Manner::HoldsConfirmations) && case == Case::Accepted)
+                self.follows == Some(Behaviour::HoldsReplies)
+                    || (self.follows == Some(Behaviour::HoldsConfirmations) && case == ReplyCase::Accepted)
             }
         }
     }

@@ -46,7 +46,7 @@ impl Send {
 
 /// How a peer treats the node's requests from now on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Manner {
+pub(super) enum Behaviour {
     Silent,
     Votes,
     VotesTwice,
@@ -55,7 +55,7 @@ pub(super) enum Manner {
     Follows,
     HoldsConfirmations,
     HoldsReplies,
-    LosesBeyond(i64),
+    DropsEntriesAfter(i64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,11 +66,11 @@ pub(super) enum Step {
         log: Option<Vec<i64>>,
     },
     Send(usize, Send),
-    Behave(Vec<usize>, Manner),
+    SetBehaviour(Vec<usize>, Behaviour),
     /// Delivers the replies that a peer holds; if true, only those to requests of earlier terms.
     Release(usize, bool),
     /// Waits until a peer holds this many replies to appends, or has seen nothing more for a while.
-    Holding(usize, usize),
+    WaitUntilHeld(usize, usize),
     Campaign {
         term: i64,
         /// The index of the last entry, and perhaps its term.
@@ -87,7 +87,7 @@ pub(super) enum Step {
     SendHeartbeats,
     StopLeading,
     Write,
-    WriteUnseen,
+    WriteAtFollower,
     Confirm,
     CatchUp(usize),
     CommitNothingElse,
@@ -101,7 +101,7 @@ pub(super) enum Step {
     GetState(bool),
     /// Whether `Start` must have accepted the latest write.
     Start(bool),
-    KeepWrite,
+    CampaignWithWrite,
     Wait,
     WaitBriefly,
     WaitForLease,
@@ -113,10 +113,10 @@ pub(super) enum Step {
 
 impl Step {
     /// Returns whether the step waits for an election only to see where the log ends.
-    pub(super) const fn shows_log(&self) -> bool {
+    pub(super) const fn reveals_log_end(&self) -> bool {
         matches!(
             self,
-            Self::Campaign { last: Some(_), .. } | Self::LastTerm(_) | Self::KeepWrite
+            Self::Campaign { last: Some(_), .. } | Self::LastTerm(_) | Self::CampaignWithWrite
         )
     }
 
@@ -131,7 +131,7 @@ impl Step {
                 _ => "append",
             },
             Self::Campaign { last: None, .. } => "new-term",
-            Self::Campaign { .. } | Self::LastTerm(_) | Self::KeepWrite => "append",
+            Self::Campaign { .. } | Self::LastTerm(_) | Self::CampaignWithWrite => "append",
             Self::Lead(_) => "majority-wins",
             Self::Confirm => "majority-commits",
             Self::Apply(_) => "follower-applies",
@@ -150,14 +150,16 @@ impl Step {
             }
             Self::Send(_, send) if send.kind == Kind::Vote => vec![Campaigns, Votes],
             Self::Send(_, send) if send.kind == Kind::Snapshot => vec![Snapshots],
-            Self::Send(..) | Self::Behave(_, Manner::Follows) => vec![Campaigns, Votes, Leads, Follows],
+            Self::Send(..) | Self::SetBehaviour(_, Behaviour::Follows) => {
+                vec![Campaigns, Votes, Leads, Follows]
+            }
             Self::Lead(_) | Self::NotLead(_) => vec![Campaigns, Votes, Leads],
             Self::Campaign { last: None, .. } => vec![Campaigns],
-            Self::Campaign { .. } | Self::KeepWrite => vec![Campaigns, NamesLastEntry],
+            Self::Campaign { .. } | Self::CampaignWithWrite => vec![Campaigns, NamesLastEntry],
             Self::GetState(_) => vec![Adapter, ReportsState],
             Self::Start(_) => vec![Adapter],
             Self::SnapshotEvery(_) => vec![Adapter, Snapshots],
-            Self::Write | Self::WriteUnseen => vec![Replicates],
+            Self::Write | Self::WriteAtFollower => vec![Replicates],
             Self::Apply(_)
             | Self::Confirm
             | Self::CommitNothingElse
@@ -223,7 +225,7 @@ fn step(words: &[&str]) -> Option<Step> {
         ["Start", "returned", is_leader] => Step::Start(is_leader.parse().ok()?),
         ["you", "answer", "with", "a", "value"] => Step::AnswerWithValue,
         ["you", "take", "a", "snapshot", "every", count] => Step::SnapshotEvery(number(count)?),
-        ["you", "campaign", "with", "the", "write"] => Step::KeepWrite,
+        ["you", "campaign", "with", "the", "write"] => Step::CampaignWithWrite,
         ["you", "follow", from] => Step::StayFollower(peer(from)?),
         ["you", "lead", "in", "term", term] => Step::Lead(number(term)?),
         ["you", "do", "not", "lead"] => Step::NotLead(None),
@@ -239,13 +241,13 @@ fn step(words: &[&str]) -> Option<Step> {
         ["you", "restart"] => Step::Restart,
         ["you", "take", "a", "snapshot"] => Step::TakeSnapshot,
         ["write"] => Step::Write,
-        ["write", "at", "a", "follower"] => Step::WriteUnseen,
+        ["write", "at", "a", "follower"] => Step::WriteAtFollower,
         ["read"] => Step::Read,
         ["wait"] => Step::Wait,
         ["wait", "briefly"] => Step::WaitBriefly,
         ["wait", "until", "a", "lease", "ends"] => Step::WaitForLease,
         ["wait", "before", "init"] => Step::LateInit,
-        ["wait", "until", from, "holds", count] => Step::Holding(peer(from)?, count.parse().ok()?),
+        ["wait", "until", from, "holds", count] => Step::WaitUntilHeld(peer(from)?, count.parse().ok()?),
         [from, "catches", "up"] => Step::CatchUp(peer(from)?),
         [from, "releases"] => Step::Release(peer(from)?, false),
         [from, "releases", "old", "replies"] => Step::Release(peer(from)?, true),
@@ -262,23 +264,23 @@ fn step(words: &[&str]) -> Option<Step> {
         [from, "sends", ref rest @ ..] => Step::Send(peer(from)?, send(rest)?),
         _ => {
             let peers: Vec<_> = words.iter().map_while(|word| peer(word)).collect();
-            let manner = manner(&words[peers.len()..])?;
-            Step::Behave(peers, manner)
+            let behaviour = behaviour(&words[peers.len()..])?;
+            Step::SetBehaviour(peers, behaviour)
         }
     })
 }
 
-fn manner(words: &[&str]) -> Option<Manner> {
+fn behaviour(words: &[&str]) -> Option<Behaviour> {
     Some(match *words {
-        ["silent"] => Manner::Silent,
-        ["votes"] => Manner::Votes,
-        ["votes", "twice"] => Manner::VotesTwice,
-        ["refuses", "votes"] => Manner::RefusesVotes,
-        ["holds", "votes"] => Manner::HoldsVotes,
-        ["follows"] => Manner::Follows,
-        ["holds", "confirmations"] => Manner::HoldsConfirmations,
-        ["holds", "replies"] => Manner::HoldsReplies,
-        ["loses", "entries", "after", index] => Manner::LosesBeyond(index.parse().ok()?),
+        ["silent"] => Behaviour::Silent,
+        ["votes"] => Behaviour::Votes,
+        ["votes", "twice"] => Behaviour::VotesTwice,
+        ["refuses", "votes"] => Behaviour::RefusesVotes,
+        ["holds", "votes"] => Behaviour::HoldsVotes,
+        ["follows"] => Behaviour::Follows,
+        ["holds", "confirmations"] => Behaviour::HoldsConfirmations,
+        ["holds", "replies"] => Behaviour::HoldsReplies,
+        ["loses", "entries", "after", index] => Behaviour::DropsEntriesAfter(index.parse().ok()?),
         _ => return None,
     })
 }

@@ -4,7 +4,7 @@
 
 mod needed;
 
-use crate::directory::Temporary;
+use crate::directory::TempDirectory;
 use crate::json::printable;
 use crate::nodes::{Launch, Nodes, Problem};
 use crate::program::{CHECK_EVERY, Group, Limits, Program};
@@ -39,7 +39,7 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 
 pub struct Lab {
     program: Program,
-    _directory: Temporary,
+    _directory: TempDirectory,
 }
 
 impl Launch for Lab {
@@ -64,7 +64,7 @@ impl Lab {
             ))
         })?;
         let layout = Layout::of(package).map_err(failed)?;
-        let directory = Temporary::new().map_err(failed)?;
+        let directory = TempDirectory::new().map_err(failed)?;
         write_overlay(&layout, directory.path()).map_err(failed)?;
         let binary = directory.path().join("node");
         compile(&layout, directory.path(), &binary, &limits)?;

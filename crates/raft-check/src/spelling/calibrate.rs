@@ -17,7 +17,7 @@ pub(crate) fn calibrate(mut reader: Reader, events: &[Event]) -> Reader {
     reader.term_position =
         (reader.mapping.term_position()).or_else(|| term_positions(&reader, events).first().copied());
     let events = &Transcript::reread(events, &reader).events;
-    learn_origins(&mut reader, events);
+    learn_index_bases(&mut reader, events);
     learn_outcomes(&mut reader, events);
     reader
 }
@@ -33,31 +33,31 @@ pub(super) fn term_positions(reader: &Reader, events: &[Event]) -> Vec<isize> {
         );
     }
     // Positions from the start and from the end may mean the same items.
-    let mut fitting = BTreeMap::new();
+    let mut matching_positions = BTreeMap::new();
     for position in (0..POSITIONS_MAX).chain(-POSITIONS_MAX..0) {
         let reader = Reader {
             term_position: Some(position),
             ..reader.clone()
         };
-        let term = |(item, sent_in): &(Value, i64)| {
+        let term = |(item, request_term): &(Value, i64)| {
             let pointer = entries::term_pointer(item, &reader)?;
-            let term = number(item.pointer(&pointer)?).filter(|term| term <= sent_in)?;
-            Some((pointer, term == *sent_in))
+            let term = number(item.pointer(&pointer)?).filter(|term| term <= request_term)?;
+            Some((pointer, term == *request_term))
         };
         if let Some(terms) = lists.iter().map(term).collect::<Option<Vec<_>>>()
             // A leader may be deposed before it has sent an entry.
             && 4 * terms.iter().filter(|(_, is_equal)| *is_equal).count() > 3 * terms.len()
         {
-            fitting.entry(terms).or_insert(position);
+            matching_positions.entry(terms).or_insert(position);
         }
     }
     let count = |terms: &[(String, bool)]| terms.iter().filter(|(_, is_equal)| *is_equal).count();
-    let best = fitting.keys().map(|terms| count(terms)).max();
-    fitting.retain(|terms, _| Some(count(terms)) == best);
-    fitting.into_values().collect()
+    let best = matching_positions.keys().map(|terms| count(terms)).max();
+    matching_positions.retain(|terms, _| Some(count(terms)) == best);
+    matching_positions.into_values().collect()
 }
 
-fn learn_origins(reader: &mut Reader, events: &[Event]) {
+fn learn_index_bases(reader: &mut Reader, events: &[Event]) {
     let of_kind = |kind| {
         events
             .iter()
@@ -146,7 +146,7 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
             let outcome = reply.outcome.as_ref().unwrap_or(&Value::Null);
             let has_won = led.contains(&(asked.from, request.term));
             let knew_term = answered.contains(&(event.from, request.term));
-            let sureness = match request.kind {
+            let confidence = match request.kind {
                 Kind::Vote | Kind::PreVote => {
                     u8::from(has_won && !campaigned.contains(&(event.from, request.term)))
                 }
@@ -155,22 +155,27 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
                 Kind::Append => 1 + u8::from(request.index == 0 && knew_term),
                 Kind::Heartbeat | Kind::Snapshot => 0,
             };
-            grants.extend((request.kind == Kind::Vote && sureness > 0).then_some(event));
+            grants.extend((request.kind == Kind::Vote && confidence > 0).then_some(event));
             answered.insert((event.from, request.term));
             outcomes
                 .entry(request.kind)
                 .or_default()
-                .entry(sureness)
+                .entry(confidence)
                 .or_default()
                 .push(outcome);
         }
     }
     for (kind, mut all) in outcomes {
-        let all = all.pop_last().map(|(_, surest)| surest).unwrap_or_default();
+        let all = all
+            .pop_last()
+            .map(|(_, most_confident)| most_confident)
+            .unwrap_or_default();
         let count = |value: &&&Value| all.iter().filter(|other| other == value).count();
         // The first of equally frequent ones: the first request of a run has no reason to fail.
-        let most = all.iter().rev().max_by_key(count);
-        reader.yes.extend(most.map(|value| (kind, (*value).clone())));
+        let most_frequent = all.iter().rev().max_by_key(count);
+        reader
+            .yes
+            .extend(most_frequent.map(|value| (kind, (*value).clone())));
     }
     reader.voted_for = find_voted_for(reader, &grants);
 
@@ -179,6 +184,6 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
         (transcript.asked(reply))
             .is_some_and(|(_, request)| request.is_idle() && reply.term <= Some(request.term))
     });
-    let (refused, others): (Vec<_>, Vec<_>) = idle.partition(|reply| reply.is_yes == Some(false));
+    let (refused, others): (Vec<_>, Vec<_>) = idle.partition(|reply| reply.is_success == Some(false));
     reader.idle_replies_have_no_outcome = refused.len() > 2 * others.len();
 }

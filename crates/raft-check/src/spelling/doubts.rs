@@ -25,7 +25,7 @@ pub(crate) struct Doubts {
 }
 
 /// A request of the calm run.
-struct Seen<'a> {
+struct ObservedRequest<'a> {
     request: &'a Request,
     body: Value,
     pointers: Pointers,
@@ -40,7 +40,7 @@ impl Doubts {
         let seen = transcript.events.iter().filter_map(|event| {
             let (request, body) = (event.request()?, event.body());
             let pointers = reader.pointers(&body, request.kind);
-            Some(Seen {
+            Some(ObservedRequest {
                 request,
                 body,
                 pointers,
@@ -65,7 +65,7 @@ impl Doubts {
                 Field::LastIncludedTerm,
             ),
         ] {
-            doubts.check_entry_named(&samples, [index, term], &log, reader);
+            doubts.check_entry_reference(&samples, [index, term], &log, reader);
         }
         doubts.check_commit(&seen, &log, reader);
         doubts.messages.dedup_by(|a, b| a["type"] == b["type"]);
@@ -88,14 +88,14 @@ impl Doubts {
         mapping.draft(&self.messages, &self.fields)
     }
 
-    fn add(&mut self, field: Field, pointer: Option<&str>, samples: &[&Seen<'_>]) {
+    fn add(&mut self, field: Field, pointer: Option<&str>, samples: &[&ObservedRequest<'_>]) {
         let key = pointer.and_then(|pointer| pointer.rsplit('/').next());
         self.fields.insert(field, key.map(|key| printable(key, 40)));
         self.messages.extend(samples.last().map(|seen| seen.body.clone()));
     }
 
     /// No entry was understood. A leader's list with a client's write shows that there are some all the same.
-    fn check_unread_entries(&mut self, seen: &[Seen<'_>]) {
+    fn check_unread_entries(&mut self, seen: &[ObservedRequest<'_>]) {
         let found = seen
             .iter()
             .filter(|seen| seen.request.kind.is_from_leader())
@@ -112,7 +112,12 @@ impl Doubts {
     }
 
     /// A new entry has the term of its leader.
-    fn check_entry_terms(&mut self, appends: &[&Seen<'_>], transcript: &Transcript, reader: &Reader) {
+    fn check_entry_terms(
+        &mut self,
+        appends: &[&ObservedRequest<'_>],
+        transcript: &Transcript,
+        reader: &Reader,
+    ) {
         let item = entries::of(&appends[0].body, reader).pop().unwrap_or_default();
         if item.is_array() {
             let positions = term_positions(reader, &transcript.events);
@@ -127,7 +132,7 @@ impl Doubts {
         }
         let pointer = entries::term_pointer(&item, reader).unwrap_or_default();
         let mut is_own_term = BTreeMap::new();
-        for Seen { request, .. } in appends {
+        for ObservedRequest { request, .. } in appends {
             for entry in &request.entries {
                 is_own_term
                     .entry(entry.value)
@@ -143,10 +148,10 @@ impl Doubts {
     }
 
     /// A write has one index in its leader's log, and an index has one write. Returns each entry's index and term.
-    fn check_indexes(&mut self, appends: &[&Seen<'_>], reader: &Reader) -> BTreeSet<(i64, i64)> {
+    fn check_indexes(&mut self, appends: &[&ObservedRequest<'_>], reader: &Reader) -> BTreeSet<(i64, i64)> {
         let (mut indexes, mut values, mut log) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
         let mut is_consistent = true;
-        for Seen { request, .. } in appends {
+        for ObservedRequest { request, .. } in appends {
             for (index, entry) in request.numbered().filter(|(_, entry)| entry.value.is_some()) {
                 log.insert((index, entry.term));
                 is_consistent &= *indexes.entry((entry.term, entry.value)).or_insert(index) == index
@@ -159,7 +164,10 @@ impl Doubts {
         {
             self.add(
                 Field::PrevLogIndex,
-                spare(appends, true).first().or(Some(pointer)).map(String::as_str),
+                candidate_fields(appends, true)
+                    .first()
+                    .or(Some(pointer))
+                    .map(String::as_str),
                 appends,
             );
         }
@@ -167,9 +175,9 @@ impl Doubts {
     }
 
     /// These requests name an entry by its index and its term.
-    fn check_entry_named(
+    fn check_entry_reference(
         &mut self,
-        samples: &[&Seen<'_>],
+        samples: &[&ObservedRequest<'_>],
         fields: [Field; 2],
         log: &BTreeSet<(i64, i64)>,
         reader: &Reader,
@@ -178,7 +186,7 @@ impl Doubts {
             samples.iter().find_map(|seen| seen.pointers.index.as_ref()),
             samples.iter().find_map(|seen| seen.pointers.log_term.as_ref()),
         ];
-        let is_wrong = |Seen { request, .. }: &&Seen<'_>| {
+        let is_wrong = |ObservedRequest { request, .. }: &&ObservedRequest<'_>| {
             let mut terms = log
                 .range((request.index, i64::MIN)..=(request.index, i64::MAX))
                 .peekable();
@@ -195,11 +203,12 @@ impl Doubts {
                 }
                 // Vote requests without any such field are not written yet.
                 None if !samples.is_empty()
-                    && (samples[0].request.kind != Kind::Vote || !unclaimed(samples).is_empty()) =>
+                    && (samples[0].request.kind != Kind::Vote
+                        || !unrecognised_fields(samples).is_empty()) =>
                 {
                     self.add(
                         field,
-                        spare(samples, is_index).first().map(String::as_str),
+                        candidate_fields(samples, is_index).first().map(String::as_str),
                         samples,
                     );
                 }
@@ -209,8 +218,9 @@ impl Doubts {
     }
 
     /// The commit index stays within the log.
-    fn check_commit(&mut self, seen: &[Seen<'_>], log: &BTreeSet<(i64, i64)>, reader: &Reader) {
-        let is_append = |seen: &&Seen<'_>| matches!(seen.request.kind, Kind::Append | Kind::Heartbeat);
+    fn check_commit(&mut self, seen: &[ObservedRequest<'_>], log: &BTreeSet<(i64, i64)>, reader: &Reader) {
+        let is_append =
+            |seen: &&ObservedRequest<'_>| matches!(seen.request.kind, Kind::Append | Kind::Heartbeat);
         let samples: Vec<_> = seen.iter().filter(is_append).collect();
         let last = samples
             .iter()
@@ -231,7 +241,10 @@ impl Doubts {
                     .flatten()
                     .any(|key| name(key, 1) == name(pointer, 1))
             };
-            if let Some(pointer) = spare(&samples, true).iter().find(|pointer| !is_taken(pointer)) {
+            if let Some(pointer) = candidate_fields(&samples, true)
+                .iter()
+                .find(|pointer| !is_taken(pointer))
+            {
                 self.add(Field::LeaderCommit, Some(pointer), &samples);
             }
         }
@@ -239,9 +252,9 @@ impl Doubts {
 }
 
 /// Returns the values of each field that varies, and that is neither known nor a node's id.
-fn unclaimed(samples: &[&Seen<'_>]) -> BTreeMap<String, Vec<Value>> {
+fn unrecognised_fields(samples: &[&ObservedRequest<'_>]) -> BTreeMap<String, Vec<Value>> {
     let mut fields = BTreeMap::<_, Vec<_>>::new();
-    for Seen { body, pointers, .. } in samples {
+    for ObservedRequest { body, pointers, .. } in samples {
         for (pointer, value) in parts(body) {
             let is_id = ["id", "leader", "candidate", "from", "src", "sender", "type"]
                 .iter()
@@ -257,11 +270,11 @@ fn unclaimed(samples: &[&Seen<'_>]) -> BTreeMap<String, Vec<Value>> {
 }
 
 /// Returns the unclaimed fields that look like indexes, or like terms. The likeliest to name an entry comes first.
-fn spare(samples: &[&Seen<'_>], is_index: bool) -> Vec<String> {
+fn candidate_fields(samples: &[&ObservedRequest<'_>], is_index: bool) -> Vec<String> {
     let term = samples.iter().map(|seen| seen.request.term).max().unwrap_or(0);
-    let looks_right = |(_, values): &(String, Vec<Value>)| {
-        let most = values.iter().filter_map(number).max();
-        most.is_some_and(|most| most < INDEX_MAX && (most > term) == is_index)
+    let is_plausible = |(_, values): &(String, Vec<Value>)| {
+        let max_value = values.iter().filter_map(number).max();
+        max_value.is_some_and(|max_value| max_value < INDEX_MAX && (max_value > term) == is_index)
     };
     // The previous index follows from the first entry. The commit index does not.
     let conflicts = |pointer: &String| {
@@ -278,9 +291,9 @@ fn spare(samples: &[&Seen<'_>], is_index: bool) -> Vec<String> {
             !name(pointer, 1).contains("pre"),
         )
     };
-    let mut found: Vec<_> = unclaimed(samples)
+    let mut found: Vec<_> = unrecognised_fields(samples)
         .into_iter()
-        .filter(looks_right)
+        .filter(is_plausible)
         .map(|(pointer, _)| pointer)
         .collect();
     found.sort_by_cached_key(conflicts);
@@ -292,7 +305,7 @@ fn unknown(transcript: &Transcript) -> Vec<Value> {
     let is_unknown = |event: &&Event| {
         let is_unclear = event.reply().is_some_and(|reply| {
             reply.error.is_none()
-                && reply.is_yes.is_none()
+                && reply.is_success.is_none()
                 && transcript
                     .asked(reply)
                     .is_some_and(|(_, request)| request.kind == Kind::Vote || !request.entries.is_empty())

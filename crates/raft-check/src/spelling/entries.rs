@@ -1,7 +1,7 @@
 //! Reads and writes the entries of an append: a list of objects, or an object with a list for each of their fields.
 
 use crate::json::{number, parts};
-use crate::message::{Entry, VALUES};
+use crate::message::{Entry, WRITE_VALUES};
 use crate::spelling::names::Field;
 use crate::spelling::reader::Reader;
 use serde_json::{Map, Value};
@@ -89,23 +89,23 @@ pub(super) fn has_write(value: &Value) -> bool {
 
 /// Looks for the values of clients: as numbers, in strings, and in arrays of bytes.
 fn collect_values(value: &Value, found: &mut BTreeSet<i64>) {
-    let mut in_text = |text: &str| {
+    let mut collect_from_text = |text: &str| {
         let numbers = text
             .split(|character: char| !character.is_ascii_digit())
             .filter(|digits| digits.len() == 5);
         found.extend(
             numbers
                 .filter_map(|digits| digits.parse::<i64>().ok())
-                .filter(|number| VALUES.contains(number)),
+                .filter(|number| WRITE_VALUES.contains(number)),
         );
     };
     match value {
-        Value::String(text) => in_text(text),
+        Value::String(text) => collect_from_text(text),
         Value::Array(items) => match serde_json::from_value::<Vec<u8>>(value.clone()) {
-            Ok(bytes) => in_text(&String::from_utf8_lossy(&bytes)),
+            Ok(bytes) => collect_from_text(&String::from_utf8_lossy(&bytes)),
             Err(_) => items.iter().for_each(|item| collect_values(item, found)),
         },
         Value::Object(members) => members.values().for_each(|member| collect_values(member, found)),
-        _ => found.extend(number(value).filter(|number| VALUES.contains(number))),
+        _ => found.extend(number(value).filter(|number| WRITE_VALUES.contains(number))),
     }
 }

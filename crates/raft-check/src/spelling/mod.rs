@@ -12,7 +12,7 @@ pub(crate) use calibrate::calibrate;
 pub(crate) use doubts::Doubts;
 pub use names::Mapping;
 pub(crate) use reader::{Dialect, Read, Reader};
-pub(crate) use writer::{Case, Sample, Writer, Written};
+pub(crate) use writer::{EncodedMessage, ReplyCase, Sample, Writer};
 
 use crate::message::{Kind, Request};
 use crate::wire::{Event, Transcript};
@@ -103,7 +103,7 @@ pub(crate) struct Spelling {
     /// A sentence about a node that has stopped answering in the calm run.
     pub(crate) hang: Option<String>,
     /// The run from which all this was learned.
-    pub(crate) calm: Transcript,
+    pub(crate) calm_run: Transcript,
 }
 
 impl Spelling {
@@ -122,7 +122,7 @@ impl Spelling {
     /// A program whose entry 1 was a no-op in the calm run need not apply that entry, whatever an exam puts there.
     pub(crate) fn begins_with_no_op(&self) -> bool {
         let mut entries = self
-            .calm
+            .calm_run
             .events
             .iter()
             .filter_map(Event::request)
@@ -138,7 +138,7 @@ impl Spelling {
     }
 
     /// The time in which a leader shows what it has concluded.
-    pub(crate) fn watch(&self) -> Duration {
+    pub(crate) fn observation_time(&self) -> Duration {
         (5 * self.heartbeat / 2).max(Duration::from_millis(250))
     }
 }

@@ -24,7 +24,7 @@ pub(crate) enum Field {
     LastIncludedTerm,
 }
 
-const FIGURE_2: [Field; 10] = [
+const FIGURE_2_FIELDS: [Field; 10] = [
     Field::Term,
     Field::LastLogIndex,
     Field::LastLogTerm,
@@ -54,16 +54,16 @@ pub struct Mapping {
     fields: BTreeMap<Field, String>,
     /// Every message asks about the same few pointers, and comparing names is slow.
     #[serde(skip)]
-    known: Arc<Mutex<Known>>,
+    known: Arc<Mutex<MatchCache>>,
 }
 
-type Known = BTreeMap<String, Vec<(Shape, Matches)>>;
+type MatchCache = BTreeMap<String, Vec<(ValueType, Matches)>>;
 
 /// The limit for `known`, because a program may use data as keys.
-const KNOWN_MAX: usize = 2_000;
+const CACHE_SIZE_MAX: usize = 2_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Shape {
+enum ValueType {
     Number,
     Flag,
     Text,
@@ -71,7 +71,7 @@ enum Shape {
     Other,
 }
 
-impl Shape {
+impl ValueType {
     fn of(value: &Value) -> Self {
         match value {
             Value::Bool(_) => Self::Flag,
@@ -86,7 +86,7 @@ impl Shape {
 /// For each field that a part can be, its rank among other parts. The lowest is the field.
 type Matches = BTreeMap<Field, (usize, bool)>;
 
-const TERMS: &[&str] = &[
+const TERM_NAMES: &[&str] = &[
     "term",
     "currentterm",
     "cterm",
@@ -107,12 +107,12 @@ const TERMS: &[&str] = &[
     "termnumber",
     "termnum",
 ];
-const GRANTED: &[&str] = &["grant", "voted", "votegiven", "votefor", "agree"];
-const SUCCESS: &[&str] = &["succ", "sucess", "accept"];
+const GRANTED_NAMES: &[&str] = &["grant", "voted", "votegiven", "votefor", "agree"];
+const SUCCESS_NAMES: &[&str] = &["succ", "sucess", "accept"];
 /// Flags that are true for a refusal.
-const NEGATIVE: &[&str] = &["reject", "refuse", "denied", "deny", "fail", "conflict"];
+const REFUSAL_NAMES: &[&str] = &["reject", "refuse", "denied", "deny", "fail", "conflict"];
 /// Names of fields that can hold one of several outcomes.
-const OUTCOMES: &[&str] = &[
+const OUTCOME_NAMES: &[&str] = &[
     "err", "error", "status", "state", "result", "code", "ok", "vote", "outcome",
 ];
 
@@ -139,7 +139,7 @@ impl Mapping {
             Field::EntryTerm => self.name(field).map_or("term".to_owned(), String::clone),
             _ => field.to_string(),
         };
-        let mut fields: BTreeMap<_, _> = FIGURE_2.map(|field| (field, usual(field))).into();
+        let mut fields: BTreeMap<_, _> = FIGURE_2_FIELDS.map(|field| (field, usual(field))).into();
         fields.extend(self.fields.clone());
         fields.extend((guesses.iter()).filter_map(|(field, name)| Some((*field, name.clone()?))));
         (fields.iter()).fold(draft, |draft, (field, name)| {
@@ -157,10 +157,10 @@ impl Mapping {
         let words = messages.iter().flat_map(|message| message.split('"'));
         let mut known: BTreeSet<_> = words.map(|word| name(word, 1)).collect();
         // These are left over from a draft.
-        known.extend(FIGURE_2.map(|field| name(&field.to_string(), 1)));
+        known.extend(FIGURE_2_FIELDS.map(|field| name(&field.to_string(), 1)));
         let is_typo = |(field, mapped): &(&Field, &String)| {
             let is_position = **field == Field::EntryTerm && self.term_position().is_some();
-            FIGURE_2.contains(field) && !is_position && !known.contains(&name(mapped, 1))
+            FIGURE_2_FIELDS.contains(field) && !is_position && !known.contains(&name(mapped, 1))
         };
         let (field, mapped) = self.fields.iter().find(is_typo)?;
         Some(format!(
@@ -174,12 +174,12 @@ impl Mapping {
 
     /// Returns whether this part has the field's name in Figure 2 or in the mapping, and not only a similar one.
     pub(super) fn is_named(&self, pointer: &str, field: Field) -> bool {
-        let spelled_out = |key: &str| name(key, 1).replace("idx", "index");
+        let normalised = |key: &str| name(key, 1).replace("idx", "index");
         let usual = match field {
             Field::EntryTerm => Field::Term.to_string(),
             _ => field.to_string(),
         };
-        ([&usual].into_iter().chain(self.name(field))).any(|known| spelled_out(known) == spelled_out(pointer))
+        ([&usual].into_iter().chain(self.name(field))).any(|known| normalised(known) == normalised(pointer))
     }
 
     fn name(&self, field: Field) -> Option<&String> {
@@ -200,22 +200,25 @@ impl Mapping {
     pub(crate) fn find<'a, 'b>(&self, parts: &'b [Part<'a>], field: Field) -> Option<&'b Part<'a>> {
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let ranked = parts.iter().filter_map(|part @ (pointer, value)| {
-            let shape = Shape::of(value);
-            let mut shapes = known.get(pointer).into_iter().flatten();
-            if let Some((_, matches)) = shapes.find(|(known, _)| *known == shape) {
+            let value_type = ValueType::of(value);
+            let mut value_types = known.get(pointer).into_iter().flatten();
+            if let Some((_, matches)) = value_types.find(|(known, _)| *known == value_type) {
                 return Some((*matches.get(&field)?, part));
             }
-            let matches = self.matches(pointer, shape);
+            let matches = self.matches(pointer, value_type);
             let rank = matches.get(&field).copied();
-            if known.len() < KNOWN_MAX {
-                known.entry(pointer.clone()).or_default().push((shape, matches));
+            if known.len() < CACHE_SIZE_MAX {
+                known
+                    .entry(pointer.clone())
+                    .or_default()
+                    .push((value_type, matches));
             }
             Some((rank?, part))
         });
         ranked.min_by_key(|(rank, _)| *rank).map(|(_, part)| part)
     }
 
-    fn matches(&self, pointer: &str, shape: Shape) -> Matches {
+    fn matches(&self, pointer: &str, value_type: ValueType) -> Matches {
         let names = [1, 2, 3].map(|keys| name(pointer, keys));
         let rank = |field: Field| {
             if self.name(field).is_some_and(|mapped| name(mapped, 1) == names[0]) {
@@ -223,11 +226,11 @@ impl Mapping {
             }
             // Of `Term` and `CurTerm`, or of `LastIncludedLogIndex` and `LastIncludedCommandIndex`, the first is meant.
             let is_plain = names[0] == "term" || (field.is_index() && names[0].contains("log"));
-            (!self.ignores(pointer) && names.iter().any(|name| field.matches(name, shape)))
+            (!self.ignores(pointer) && names.iter().any(|name| field.matches(name, value_type)))
                 .then(|| (pointer.matches('/').count(), !is_plain))
         };
         let others = [Field::PreVote, Field::LastIncludedIndex, Field::LastIncludedTerm];
-        (FIGURE_2.into_iter().chain(others))
+        (FIGURE_2_FIELDS.into_iter().chain(others))
             .filter_map(|field| Some((field, rank(field)?)))
             .collect()
     }
@@ -249,7 +252,7 @@ impl Mapping {
         let mut flags = parts.iter().filter(is_flag);
         let only_flag = flags.next().filter(|_| flags.next().is_none());
         (fields.iter().find_map(|field| self.find(parts, *field)))
-            .or_else(|| named(OUTCOMES).filter(|(pointer, _)| !name(pointer, 1).contains("prevote")))
+            .or_else(|| named(OUTCOME_NAMES).filter(|(pointer, _)| !name(pointer, 1).contains("prevote")))
             .or(only_flag)
     }
 }
@@ -257,7 +260,7 @@ impl Mapping {
 /// Returns whether a flag with this name is true for a refusal.
 pub(super) fn is_negative(pointer: &str) -> bool {
     let name = name(pointer, 1);
-    NEGATIVE.iter().any(|word| name.contains(word))
+    REFUSAL_NAMES.iter().any(|word| name.contains(word))
 }
 
 impl Field {
@@ -268,10 +271,10 @@ impl Field {
         )
     }
 
-    fn matches(self, name: &str, shape: Shape) -> bool {
+    fn matches(self, name: &str, value_type: ValueType) -> bool {
         let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
-        let (is_number, is_flag) = (shape == Shape::Number, shape == Shape::Flag);
-        let is_scalar = is_number || shape == Shape::Text;
+        let (is_number, is_flag) = (value_type == ValueType::Number, value_type == ValueType::Flag);
+        let is_scalar = is_number || value_type == ValueType::Text;
         let is_index = is_number
             && ["index", "idx", "length", "len", "logid"]
                 .iter()
@@ -284,7 +287,7 @@ impl Field {
                 && !has(&["appl", "commit"]);
         let is_previous = name.starts_with("pre") || has(&["prevlog", "pervlog"]);
         match self {
-            Self::Term => is_number && TERMS.contains(&name),
+            Self::Term => is_number && TERM_NAMES.contains(&name),
             Self::EntryTerm => is_number && (name == "t" || has(&["term"])),
             Self::LastLogIndex => is_last && is_index,
             Self::LastLogTerm => is_last && is_term,
@@ -294,14 +297,15 @@ impl Field {
             Self::LastIncludedTerm => is_snapshot && is_term,
             Self::LeaderCommit => is_number && !is_term && has(&["commit"]),
             Self::Entries => {
-                shape == Shape::List
+                value_type == ValueType::List
                     && (has(&["entrie", "entrys"])
                         || ["entry", "log", "logs", "logentry", "suffix"].contains(&name))
             }
             Self::PreVote => is_flag && (has(&["prevote"]) || name == "pre"),
-            Self::VoteGranted => is_flag && has(GRANTED) || is_scalar && name.ends_with("granted"),
+            Self::VoteGranted => is_flag && has(GRANTED_NAMES) || is_scalar && name.ends_with("granted"),
             Self::Success => {
-                is_flag && has(SUCCESS) || is_scalar && ["success", "issuccess", "succeeded"].contains(&name)
+                is_flag && has(SUCCESS_NAMES)
+                    || is_scalar && ["success", "issuccess", "succeeded"].contains(&name)
             }
         }
     }

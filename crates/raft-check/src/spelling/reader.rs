@@ -1,7 +1,7 @@
 //! Finds the meaning of a message between two nodes.
 
 use crate::json::{Part, is_within, name, number, parts, printable};
-use crate::message::{Kind, Party, Reply, Request};
+use crate::message::{Endpoint, Kind, Reply, Request};
 use crate::spelling::entries;
 use crate::spelling::names::{Field, Mapping, is_negative};
 use crate::spelling::template::Id;
@@ -41,14 +41,14 @@ impl Dialect {
 
 /// The numbers with which a program says "no entry".
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Origin {
+pub(crate) struct IndexBase {
     /// The index for an empty log, and the number that is added to all other indexes.
     pub(crate) empty: i64,
     pub(crate) offset: i64,
     pub(crate) term: i64,
 }
 
-impl Origin {
+impl IndexBase {
     fn read(self, index: i64) -> i64 {
         if index == self.empty {
             0
@@ -77,9 +77,9 @@ pub(crate) struct Reader {
     pub(crate) applied_offset: i64,
     /// Replies to messages without entries say "refused" whatever the receiver has done.
     pub(crate) idle_replies_have_no_outcome: bool,
-    pub(crate) last: Origin,
-    pub(crate) previous: Origin,
-    pub(crate) commit: Origin,
+    pub(crate) last: IndexBase,
+    pub(crate) previous: IndexBase,
+    pub(crate) commit: IndexBase,
     /// Appends without entries say nothing about the log.
     pub(crate) empty_is_heartbeat: bool,
     /// The outcome of a successful reply to each kind. Null if it has none.
@@ -141,7 +141,7 @@ impl Reader {
         let (label, has) = (label(body, &parts), |field| {
             self.mapping.find(&parts, field).is_some()
         });
-        let says = |words: &[&str]| words.iter().any(|word| label.contains(word));
+        let label_contains = |words: &[&str]| words.iter().any(|word| label.contains(word));
         let has_part = |word: &str| parts.iter().any(|(pointer, _)| name(pointer, 1).contains(word));
         // A client's request that a follower forwards.
         if parts.iter().any(|(pointer, _)| name(pointer, 1) == "key") {
@@ -155,10 +155,10 @@ impl Reader {
             || (!body["in_reply_to"].is_null() && !is_append)
         {
             return Read::Reply(match () {
-                () if says(&["prevote"]) => &[Kind::PreVote],
-                () if says(&["vote"]) || has(Field::VoteGranted) => VOTES,
-                () if says(&["heartbeat"]) => &[Kind::Heartbeat],
-                () if says(&["append", "snap"]) || has(Field::Success) => FROM_LEADER,
+                () if label_contains(&["prevote"]) => &[Kind::PreVote],
+                () if label_contains(&["vote"]) || has(Field::VoteGranted) => VOTES,
+                () if label_contains(&["heartbeat"]) => &[Kind::Heartbeat],
+                () if label_contains(&["append", "snap"]) || has(Field::Success) => FROM_LEADER,
                 () => &[],
             });
         }
@@ -168,13 +168,15 @@ impl Reader {
             .is_some_and(|(_, flag)| **flag == true);
         let kind = match () {
             () if !has(Field::Term) => return Read::Other,
-            () if says(&["snap"]) || (has(Field::LastIncludedIndex) && !is_append && !says(&["vote"])) => {
+            () if label_contains(&["snap"])
+                || (has(Field::LastIncludedIndex) && !is_append && !label_contains(&["vote"])) =>
+            {
                 Kind::Snapshot
             }
-            () if says(&["prevote"]) || is_pre_vote => Kind::PreVote,
-            () if says(&["vote"]) || has_part("candidate") => Kind::Vote,
+            () if label_contains(&["prevote"]) || is_pre_vote => Kind::PreVote,
+            () if label_contains(&["vote"]) || has_part("candidate") => Kind::Vote,
             () if is_append => Kind::Append,
-            () if says(&["heartbeat", "append", "ping"]) || has_part("leader") => Kind::Heartbeat,
+            () if label_contains(&["heartbeat", "append", "ping"]) || has_part("leader") => Kind::Heartbeat,
             () if has(Field::LastLogIndex) && has(Field::LastLogTerm) => Kind::Vote,
             () => return Read::Other,
         };
@@ -209,7 +211,7 @@ impl Reader {
         }
     }
 
-    pub(super) const fn origin(&self, kind: Kind) -> Origin {
+    pub(super) const fn index_base(&self, kind: Kind) -> IndexBase {
         if kind.is_from_leader() {
             self.previous
         } else {
@@ -230,22 +232,22 @@ impl Reader {
             request.kind = Kind::Heartbeat;
         } else if kind != Kind::Heartbeat {
             // Go leaves out a field that is 0 if it has the tag `omitempty`.
-            request.index = self.origin(kind).read(value(&pointers.index).unwrap_or(0));
+            request.index = self.index_base(kind).read(value(&pointers.index).unwrap_or(0));
             request.log_term = value(&pointers.log_term).unwrap_or(0);
         }
         Some(request)
     }
 
-    pub(super) fn names_node(&self, body: &Value, (pointer, id): &(String, Id), node: Party) -> bool {
+    pub(super) fn names_node(&self, body: &Value, (pointer, id): &(String, Id), node: Endpoint) -> bool {
         // Go may leave out a field that is 0.
         let named = body.pointer(pointer).cloned().unwrap_or_else(|| 0.into());
-        matches!(node, Party::Node(node) if named == id.of(node, self.dialect))
+        matches!(node, Endpoint::Node(node) if named == id.of(node, self.dialect))
     }
 
     pub(crate) fn reply(
         &self,
         body: &Value,
-        to: Party,
+        to: Endpoint,
         asked: &Request,
         request: usize,
         is_paired: bool,
@@ -257,7 +259,7 @@ impl Reader {
         let outcome = outcome.filter(|_| error.is_none());
         let yes = self.yes.get(&kind).filter(|yes| !yes.is_null());
         let term = (self.mapping.find(&parts, Field::Term)).and_then(|(_, term)| number(term));
-        let is_yes = match outcome {
+        let is_success = match outcome {
             _ if error.is_some() || asked.is_idle() && self.idle_replies_have_no_outcome => None,
             _ if kind == Kind::Vote && self.voted_for.is_some() => (self.voted_for.as_ref()).map(|choice| {
                 term.is_none_or(|term| term == asked.term) && self.names_node(body, choice, to)
@@ -272,7 +274,7 @@ impl Reader {
             is_paired,
             term,
             outcome: outcome.map(|(_, value)| (*value).clone()),
-            is_yes,
+            is_success,
             error,
         }
     }

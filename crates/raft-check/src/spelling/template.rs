@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 /// Programs count from -1, 0 or 1, and some send the next index instead of the last.
 const OFFSET_MAX: i64 = 2;
 /// A constant from this size on is hardly a flag or a starting value.
-const LARGE: i64 = 3;
+const LARGE_CONSTANT_MIN: i64 = 3;
 const ID_WORDS: &[&str] = &[
     "id",
     "from",
@@ -65,7 +65,7 @@ impl Id {
 enum Source {
     Sender(Id),
     Receiver(Id),
-    Fact { which: usize, offset: i64 },
+    Fact { fact_index: usize, offset: i64 },
     Echo(String),
 }
 
@@ -74,7 +74,9 @@ impl Source {
         match self {
             Self::Sender(form) => form.of(facts.from, facts.dialect),
             Self::Receiver(form) => form.of(facts.to, facts.dialect),
-            Self::Fact { which, offset } => facts.numbers.get(*which).map(|fact| fact + offset).into(),
+            Self::Fact { fact_index, offset } => {
+                facts.numbers.get(*fact_index).map(|fact| fact + offset).into()
+            }
             Self::Echo(pointer) => facts.request.pointer(pointer).cloned().unwrap_or_default(),
         }
     }
@@ -129,7 +131,7 @@ impl Template {
                 Some(Source::Fact { .. }) if !is_constant => template.fields.push((pointer, sources)),
                 Some(source) => template.fields.push((pointer, vec![source.clone()])),
                 None if is_constant
-                    && (number(value).is_none_or(|value| value.abs() < LARGE)
+                    && (number(value).is_none_or(|value| value.abs() < LARGE_CONSTANT_MIN)
                         || samples.iter().any(|(_, facts)| facts.numbers != first.numbers)) => {}
                 None => template.unexplained.push(pointer),
             }
@@ -163,7 +165,7 @@ impl Template {
 
     /// Returns whether a field may depend on the sender's log.
     pub(super) fn has_hints(&self) -> bool {
-        let is_hint = |source: &Source| matches!(source, Source::Fact { which: 2.., .. });
+        let is_hint = |source: &Source| matches!(source, Source::Fact { fact_index: 2.., .. });
         !self.unexplained.is_empty() || self.fields.iter().any(|(_, sources)| sources.iter().any(is_hint))
     }
 }
@@ -186,7 +188,7 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
     let ids = ids.map(|id| Id::ALL.map(id)).concat();
     let mut sources = if is_id { ids.clone() } else { Vec::new() };
 
-    let is_large = number(value).is_some_and(|value| value >= LARGE);
+    let is_large = number(value).is_some_and(|value| value >= LARGE_CONSTANT_MIN);
     sources.extend(
         facts
             .request
@@ -194,9 +196,9 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
             .map(|_| Source::Echo(pointer.to_owned())),
     );
     if let Some(value) = number(value) {
-        let fact = |(which, fact): (usize, &i64)| (which, value - fact);
-        let is_likely = |(which, offset): &(usize, i64)| {
-            let is_term = word.contains("term") && *which == 0 && *offset == 0;
+        let fact = |(fact_index, fact): (usize, &i64)| (fact_index, value - fact);
+        let is_likely = |(fact_index, offset): &(usize, i64)| {
+            let is_term = word.contains("term") && *fact_index == 0 && *offset == 0;
             match base_if_constant {
                 None => offset.abs() <= OFFSET_MAX,
                 Some(base) => is_term || (is_large && [0, base].contains(offset)),
@@ -213,7 +215,7 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
         sources.extend(
             found
                 .into_iter()
-                .map(|(which, offset)| Source::Fact { which, offset }),
+                .map(|(fact_index, offset)| Source::Fact { fact_index, offset }),
         );
     }
     if !is_constant {

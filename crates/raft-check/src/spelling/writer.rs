@@ -1,7 +1,7 @@
 //! Writes messages as the program under test would, from samples of its own.
 
 use crate::json::{self, name, number, parts};
-use crate::message::{Entry, Kind, Party, Request, length, prefix, term_at};
+use crate::message::{Endpoint, Entry, Kind, Request, length, prefix, term_at};
 use crate::spelling::entries;
 use crate::spelling::names::{Field, is_negative};
 use crate::spelling::reader::{Dialect, Pointers, Reader};
@@ -15,7 +15,7 @@ const SAMPLES_MAX: usize = 60;
 
 /// Why a node answers a request as it does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Case {
+pub(crate) enum ReplyCase {
     Accepted,
     /// The receiver's log ends before the previous entry.
     TooShort,
@@ -32,7 +32,7 @@ pub(crate) enum Case {
 pub(crate) struct Sample {
     pub(crate) from: usize,
     pub(crate) to: usize,
-    pub(crate) case: Case,
+    pub(crate) case: ReplyCase,
     pub(crate) request: Request,
     pub(crate) request_body: Value,
     /// The receiver's state after it has handled the request.
@@ -42,7 +42,7 @@ pub(crate) struct Sample {
 }
 
 impl Sample {
-    fn key(&self) -> (Kind, Case, bool) {
+    fn key(&self) -> (Kind, ReplyCase, bool) {
         (self.request.kind, self.case, self.request.entries.is_empty())
     }
 
@@ -83,14 +83,14 @@ impl Sample {
 }
 
 /// A message, and the names of its fields whose values are guessed.
-pub(crate) struct Written {
+pub(crate) struct EncodedMessage {
     pub(crate) body: Value,
     pub(crate) guessed: Vec<String>,
     /// It has fields that may depend on the sender's log, such as a conflict index.
     pub(crate) has_hints: bool,
 }
 
-struct Form {
+struct RequestFormat {
     template: Template,
     pointers: Pointers,
     /// Numbers that the receiver only sends back, such as a sequence number.
@@ -101,8 +101,8 @@ struct Form {
 #[derive(Default)]
 pub(crate) struct Writer {
     /// By kind, and whether they have no entries.
-    requests: BTreeMap<(Kind, bool), Form>,
-    replies: BTreeMap<(Kind, Case, bool), Vec<(Value, Facts)>>,
+    requests: BTreeMap<(Kind, bool), RequestFormat>,
+    replies: BTreeMap<(Kind, ReplyCase, bool), Vec<(Value, Facts)>>,
     /// Real entries by their values. An exam changes only their terms and indexes, so the program can apply them.
     entries: BTreeMap<i64, Value>,
     entry: Option<Template>,
@@ -145,7 +145,7 @@ fn entry_facts(term: i64, index: i64, writes: i64) -> Facts {
 }
 
 /// Keeps samples from the whole run, because its leaders and terms differ.
-fn thinned<T>(samples: Vec<T>) -> Vec<T> {
+fn downsample<T>(samples: Vec<T>) -> Vec<T> {
     let step = samples.len().div_ceil(SAMPLES_MAX).max(1);
     samples.into_iter().step_by(step).collect()
 }
@@ -157,7 +157,7 @@ impl Writer {
         let mut requests = BTreeMap::<_, Vec<_>>::new();
         let mut log = BTreeMap::new();
         for event in &transcript.events {
-            let (Party::Node(from), Party::Node(to)) = (event.from, event.to) else {
+            let (Endpoint::Node(from), Endpoint::Node(to)) = (event.from, event.to) else {
                 continue;
             };
             if let Some(request) = event.request() {
@@ -179,11 +179,16 @@ impl Writer {
                     .filter(|(_, request)| request.kind != Kind::Append)
             {
                 let is_stale = reply.term > Some(request.term);
-                let is_refused = is_stale || (!request.kind.is_from_leader() && reply.is_yes != Some(true));
+                let is_refused =
+                    is_stale || (!request.kind.is_from_leader() && reply.is_success != Some(true));
                 let sample = Sample {
                     from,
                     to,
-                    case: if is_refused { Case::Refused } else { Case::Accepted },
+                    case: if is_refused {
+                        ReplyCase::Refused
+                    } else {
+                        ReplyCase::Accepted
+                    },
                     request: request.clone(),
                     request_body: asked.body(),
                     term: reply.term.filter(|_| is_stale).unwrap_or(request.term),
@@ -194,7 +199,7 @@ impl Writer {
             }
         }
         for (key, samples) in requests {
-            let form = Form::fit(key.0, samples, transcript, reader);
+            let form = RequestFormat::fit(key.0, samples, transcript, reader);
             writer.requests.extend(form.map(|form| (key, form)));
         }
         writer.learn_entries(log, reader.previous.offset);
@@ -248,10 +253,11 @@ impl Writer {
     }
 
     pub(crate) fn has_accepted_entries(&self) -> bool {
-        self.replies.contains_key(&(Kind::Append, Case::Accepted, false))
+        self.replies
+            .contains_key(&(Kind::Append, ReplyCase::Accepted, false))
     }
 
-    pub(crate) fn has_reply(&self, kind: Kind, wanted: Case) -> bool {
+    pub(crate) fn has_reply(&self, kind: Kind, wanted: ReplyCase) -> bool {
         self.replies
             .keys()
             .any(|(known, case, _)| (*known, *case) == (kind, wanted))
@@ -283,12 +289,12 @@ impl Writer {
         request: &Request,
         (from, to): (usize, usize),
         sequence: i64,
-    ) -> Option<Written> {
+    ) -> Option<EncodedMessage> {
         let (kind, is_empty) = (request.kind, request.entries.is_empty());
         let form = (self.requests.get(&(kind, is_empty))).or_else(|| self.requests.get(&(kind, false)))?;
         let facts = request_facts(request, from, to, reader.dialect);
         let mut body = form.template.fill(&facts);
-        let origin = reader.origin(kind);
+        let index_base = reader.index_base(kind);
         let Pointers {
             term,
             index,
@@ -298,11 +304,11 @@ impl Writer {
         } = &form.pointers;
         for (pointer, value) in [
             (term, request.term),
-            (index, origin.write(request.index)),
+            (index, index_base.write(request.index)),
             (
                 log_term,
                 if request.index == 0 {
-                    origin.term
+                    index_base.term
                 } else {
                     request.log_term
                 },
@@ -330,7 +336,7 @@ impl Writer {
         if needs_index && (index.is_none() || log_term.is_none()) {
             guessed.push("the index and term of a log entry".to_owned());
         }
-        Some(Written {
+        Some(EncodedMessage {
             body,
             guessed,
             has_hints: false,
@@ -348,12 +354,12 @@ impl Writer {
         Some(item)
     }
 
-    pub(crate) fn reply(&self, reader: &Reader, sample: &Sample) -> Option<Written> {
+    pub(crate) fn reply(&self, reader: &Reader, sample: &Sample) -> Option<EncodedMessage> {
         let (kind, case, is_empty) = sample.key();
         let is_vote = !kind.is_from_leader();
-        let nearest = [case, Case::TooShort, Case::Accepted]
+        let nearest = [case, ReplyCase::TooShort, ReplyCase::Accepted]
             .into_iter()
-            .filter(|near| case != Case::Accepted || *near == case);
+            .filter(|near| case != ReplyCase::Accepted || *near == case);
         let mut keys = nearest.flat_map(|case| [(kind, case, is_empty), (kind, case, !is_empty)]);
         let (key, samples) = keys.find_map(|key| self.replies.get_key_value(&key))?;
         let parts = parts(&samples.first()?.0);
@@ -376,7 +382,7 @@ impl Writer {
         if let Some(pointer) = term {
             // The grant of a pre-vote has the term of the candidate, or the one before.
             let behind = samples[0].1.numbers[1] - body.pointer(pointer).and_then(number).unwrap_or(0);
-            let term = if kind == Kind::PreVote && case == Case::Accepted {
+            let term = if kind == Kind::PreVote && case == ReplyCase::Accepted {
                 sample.request.term - behind.clamp(0, 1)
             } else {
                 sample.term
@@ -384,7 +390,7 @@ impl Writer {
             json::set(&mut body, pointer, term.into());
         }
         if let Some((pointer, id)) = voted_for {
-            let choice = if case == Case::Accepted {
+            let choice = if case == ReplyCase::Accepted {
                 sample.to
             } else {
                 sample.from
@@ -392,13 +398,13 @@ impl Writer {
             json::set(&mut body, pointer, id.of(choice, reader.dialect));
         }
         // Some followers accept every empty append. Their leaders must cope with that.
-        let keeps_outcome = key.1 == case && (is_empty && !is_vote || case == Case::Accepted);
+        let keeps_outcome = key.1 == case && (is_empty && !is_vote || case == ReplyCase::Accepted);
         match outcome {
             Some((pointer, Value::Bool(_))) if !keeps_outcome => {
                 json::set(
                     &mut body,
                     pointer,
-                    ((case == Case::Accepted) != is_negative(pointer)).into(),
+                    ((case == ReplyCase::Accepted) != is_negative(pointer)).into(),
                 );
             }
             Some((pointer, value)) if !keeps_outcome && reader.yes.get(&kind) == Some(value) => {
@@ -406,13 +412,18 @@ impl Writer {
             }
             _ => {}
         }
-        if key.1 != case && matches!(case, Case::TooShort | Case::EmptyLog | Case::Conflict) {
+        if key.1 != case
+            && matches!(
+                case,
+                ReplyCase::TooShort | ReplyCase::EmptyLog | ReplyCase::Conflict
+            )
+        {
             guessed.push("a refusal".to_owned());
         }
         if !body["in_reply_to"].is_null() {
             body["in_reply_to"] = sample.request_body["msg_id"].clone();
         }
-        Some(Written {
+        Some(EncodedMessage {
             body,
             guessed,
             has_hints: template.has_hints(),
@@ -422,18 +433,18 @@ impl Writer {
     /// Returns whether a reply to an append has the same flags as those that have accepted entries. If not, it may be
     /// a refusal in another field.
     pub(crate) fn looks_accepted(&self, body: &Value) -> bool {
-        let accepted = self.replies.get(&(Kind::Append, Case::Accepted, false));
+        let accepted = self.replies.get(&(Kind::Append, ReplyCase::Accepted, false));
         let is_flag = |(pointer, value): &json::Part<'_>| {
             value.is_boolean()
                 || (value.is_string()
                     && !name(pointer, 1).ends_with("id")
                     && value.as_str().is_some_and(|text| !text.starts_with('n')))
         };
-        let is_like = |(sample, _): &(Value, Facts)| {
+        let has_same_flags = |(sample, _): &(Value, Facts)| {
             (parts(sample).into_iter().filter(is_flag))
                 .all(|(pointer, value)| body.pointer(&pointer) == Some(value))
         };
-        accepted.is_none_or(|samples| samples.iter().any(is_like))
+        accepted.is_none_or(|samples| samples.iter().any(has_same_flags))
     }
 }
 
@@ -450,14 +461,14 @@ fn guesses(template: &Template, facts: &Facts, reader: &Reader) -> Vec<String> {
     unexplained.map(key).collect()
 }
 
-impl Form {
+impl RequestFormat {
     fn fit(
         kind: Kind,
         samples: Vec<(Value, Facts)>,
         transcript: &Transcript,
         reader: &Reader,
     ) -> Option<Self> {
-        let (count, mut samples) = (samples.len(), thinned(samples));
+        let (count, mut samples) = (samples.len(), downsample(samples));
         // Go may leave out fields that are 0, so the sample with the most fields comes first.
         samples.sort_by_key(|(body, _)| std::cmp::Reverse(parts(body).len()));
         let pointers = reader.pointers(&samples.first()?.0, kind);

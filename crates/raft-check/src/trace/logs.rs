@@ -1,6 +1,6 @@
 //! Works out what the messages of a run prove about each node's log.
 
-use crate::message::{Entry, Kind, Meaning, Party, Reply, Request};
+use crate::message::{Endpoint, Entry, Kind, Meaning, Reply, Request};
 use crate::wire::{Event, Transcript};
 use raft_tape::trace::{Cell, Row};
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,17 +27,17 @@ pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<R
     let longest = all.map(Log::last).max().unwrap_or(0);
     let first = (evidence.index.map_or(longest, |index| longest.min(index + 2)) - COLUMNS + 1).max(1);
     let rows = |(number, logs): &(usize, Vec<Log>)| {
-        let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.doubted);
+        let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.uncertain);
         logs.iter().zip(&run.logs).map(row).collect()
     };
     steps.iter().map(rows).collect()
 }
 
 #[derive(Clone, Copy)]
-struct Known {
+struct KnownEntry {
     entry: Entry,
     /// The latest event that shows the node to have it.
-    proof: usize,
+    proof_event: usize,
 }
 
 /// What messages have proved about a node.
@@ -50,11 +50,11 @@ struct Log {
     commit: i64,
     /// Entries up to here may be in a snapshot.
     commit_max: i64,
-    entries: BTreeMap<i64, Known>,
+    entries: BTreeMap<i64, KnownEntry>,
     /// Entries that the node had confirmed, and has just been seen to lack.
     lost: BTreeMap<i64, Entry>,
     /// The index and the last proof of each entry that may have gone at any time after that proof.
-    doubted: BTreeSet<(i64, usize)>,
+    uncertain: BTreeSet<(i64, usize)>,
     /// The event at which an exam has last set this peer's log.
     set_at: usize,
 }
@@ -65,7 +65,7 @@ impl Log {
         indexes.copied().max().unwrap_or(0)
     }
 
-    const fn enter(&mut self, term: i64) {
+    const fn advance_term(&mut self, term: i64) {
         if term > self.term {
             (self.term, self.leads) = (term, false);
         }
@@ -84,40 +84,40 @@ impl Log {
         request.index == 0 || self.term_at(request.index) == Some(request.log_term)
     }
 
-    fn doubt(&mut self, is_doubtful: impl Fn(i64, &Known) -> bool) {
-        let doubted = (self.entries).extract_if(.., |index, known| is_doubtful(*index, known));
-        (self.doubted).extend(doubted.map(|(index, known)| (index, known.proof)));
+    fn mark_uncertain(&mut self, is_uncertain: impl Fn(i64, &KnownEntry) -> bool) {
+        let uncertain = (self.entries).extract_if(.., |index, known| is_uncertain(*index, known));
+        (self.uncertain).extend(uncertain.map(|(index, known)| (index, known.proof_event)));
     }
 
     /// Notes that the entries from `first` are gone. So may be all that have not been seen since these were.
-    fn lose_from(&mut self, first: i64) {
-        let Some((_, &Known { proof, .. })) = self.entries.range(first..).next() else {
+    fn mark_lost_from(&mut self, first: i64) {
+        let Some((_, &KnownEntry { proof_event, .. })) = self.entries.range(first..).next() else {
             return;
         };
         let lost = self.entries.range(first..);
         self.lost.extend(lost.map(|(index, known)| (*index, known.entry)));
-        self.doubt(|index, known| index >= first || known.proof <= proof);
+        self.mark_uncertain(|index, known| index >= first || known.proof_event <= proof_event);
     }
 
     /// Notes that the node has an entry. One of another term is replaced, and nothing is known of those after it.
-    fn store(&mut self, index: i64, mut entry: Entry, proof: usize) {
+    fn store(&mut self, index: i64, mut entry: Entry, proof_event: usize) {
         match self.entries.get(&index) {
             _ if index < 1 || entry.term < 1 => return,
             Some(known) if known.entry.term == entry.term => entry.value = entry.value.or(known.entry.value),
             Some(_) => drop(self.entries.split_off(&index)),
             None => {}
         }
-        self.entries.insert(index, Known { entry, proof });
+        self.entries.insert(index, KnownEntry { entry, proof_event });
         self.lost.remove(&index);
     }
 
     /// Notes that the node still has a known entry, and so all before it (§5.3).
-    fn renew(&mut self, index: i64, proof: usize) {
-        (self.entries.range_mut(..=index)).for_each(|(_, known)| known.proof = proof);
+    fn refresh_proof(&mut self, index: i64, proof_event: usize) {
+        (self.entries.range_mut(..=index)).for_each(|(_, known)| known.proof_event = proof_event);
     }
 
     /// Learns from a request that the node has sent.
-    fn sends(&mut self, request: &Request, number: usize) {
+    fn on_request_sent(&mut self, request: &Request, number: usize) {
         let is_outdated =
             request.term < self.term || (request.kind == Kind::Vote && request.term <= self.led_term);
         if is_outdated || request.kind == Kind::PreVote {
@@ -129,7 +129,7 @@ impl Log {
         }
         self.commit(request.commit.unwrap_or(0));
         if self.matches(request) {
-            self.renew(request.index, number);
+            self.refresh_proof(request.index, number);
         }
         let previous = Entry {
             term: request.log_term,
@@ -138,33 +138,33 @@ impl Log {
         let named = [(request.index, previous)].into_iter().chain(request.numbered());
         for (index, entry) in named.filter(|(index, entry)| *index > 0 && entry.term > 0) {
             if self.term_at(index).is_some_and(|term| term != entry.term) {
-                self.lose_from(index);
+                self.mark_lost_from(index);
             }
             // Terms never fall along a log.
             let before = self.entries.range(..index).next_back();
             if before.is_some_and(|(_, known)| known.entry.term > entry.term) {
-                self.doubt(|before, _| before < index);
+                self.mark_uncertain(|before, _| before < index);
             }
             self.store(index, entry, number);
         }
         if request.kind == Kind::Vote {
-            self.lose_from(request.index + 1);
+            self.mark_lost_from(request.index + 1);
         }
     }
 
     /// Learns from a success. It proves nothing about an unknown previous entry: the node may not have compared it.
-    fn appends(&mut self, request: &Request, number: usize) {
+    fn on_append_accepted(&mut self, request: &Request, number: usize) {
         if self.matches(request) {
-            self.renew(request.index, number);
+            self.refresh_proof(request.index, number);
             self.commit(request.commit.unwrap_or(0).min(request.end()));
         }
         (request.numbered()).for_each(|(index, entry)| self.store(index, entry, number));
     }
 
     /// Learns that the node has taken a snapshot from the leader with the log `leader`.
-    fn installs(&mut self, request: &Request, leader: &Self, number: usize) {
+    fn on_snapshot_installed(&mut self, request: &Request, leader: &Self, number: usize) {
         if self.matches(request) {
-            self.renew(request.index, number);
+            self.refresh_proof(request.index, number);
         } else if request.index > self.commit_max {
             self.entries.clear();
             if leader.matches(request) {
@@ -174,12 +174,13 @@ impl Log {
         }
     }
 
-    /// The row after the event `number`. `doubted` is from the end of the run.
-    fn row(&self, first: i64, number: usize, doubted: &BTreeSet<(i64, usize)>) -> Row {
+    /// The row after the event `number`. `uncertain` is from the end of the run.
+    fn row(&self, first: i64, number: usize, uncertain: &BTreeSet<(i64, usize)>) -> Row {
         let unsigned = |number: i64| u32::try_from(number).unwrap_or(0);
         let cell = |index| {
-            let is_proved =
-                |known: &&Known| known.proof == number || !doubted.contains(&(index, known.proof));
+            let is_proved = |known: &&KnownEntry| {
+                known.proof_event == number || !uncertain.contains(&(index, known.proof_event))
+            };
             let known = self.entries.get(&index).filter(is_proved);
             let entry = known.map(|known| &known.entry).or(self.lost.get(&index));
             Cell {
@@ -213,7 +214,7 @@ impl Run<'_> {
     fn learn(&mut self, number: usize) {
         let events = &self.transcript.events;
         let event = &events[number];
-        let ((Party::Node(node), _) | (_, Party::Node(node))) = (event.from, event.to) else {
+        let ((Endpoint::Node(node), _) | (_, Endpoint::Node(node))) = (event.from, event.to) else {
             return;
         };
         let log = &mut self.logs[node];
@@ -236,25 +237,28 @@ impl Run<'_> {
                 log.commit(*index);
             }
             Meaning::Restored(index) => {
-                let brings = |event: &&Event| {
-                    let is_it = |request: &Request| request.kind == Kind::Snapshot && request.index == *index;
-                    event.to == Party::Node(node) && event.is_delivered && event.request().is_some_and(is_it)
+                let delivers_snapshot = |event: &&Event| {
+                    let is_this_snapshot =
+                        |request: &Request| request.kind == Kind::Snapshot && request.index == *index;
+                    event.to == Endpoint::Node(node)
+                        && event.is_delivered
+                        && event.request().is_some_and(is_this_snapshot)
                 };
-                if let Some(asked) = events[..number].iter().rfind(brings) {
+                if let Some(asked) = events[..number].iter().rfind(delivers_snapshot) {
                     self.install(node, asked, number);
                 }
                 self.logs[node].commit(*index);
             }
-            Meaning::Request(request) => log.sends(request, number),
+            Meaning::Request(request) => log.on_request_sent(request, number),
             Meaning::Reply(reply) => self.learn_reply(node, reply, number),
             _ => {}
         }
     }
 
     fn install(&mut self, node: usize, asked: &Event, number: usize) {
-        if let (Party::Node(leader), Some(request)) = (asked.from, asked.request()) {
+        if let (Endpoint::Node(leader), Some(request)) = (asked.from, asked.request()) {
             let leader = self.logs[leader].clone();
-            self.logs[node].installs(request, &leader, number);
+            self.logs[node].on_snapshot_installed(request, &leader, number);
         }
     }
 
@@ -264,25 +268,25 @@ impl Run<'_> {
             return;
         };
         let log = &mut self.logs[node];
-        log.enter(reply.term.unwrap_or(0));
+        log.advance_term(reply.term.unwrap_or(0));
         // In a cluster run, several requests are on their way at once.
         let is_paired = reply.is_paired || self.is_exam;
         if !is_paired || reply.error.is_some() || request.term < log.term || reply.request < log.set_at {
             return;
         }
-        match (request.kind, reply.is_yes) {
-            (Kind::Vote, Some(true)) => log.enter(request.term),
+        match (request.kind, reply.is_success) {
+            (Kind::Vote, Some(true)) => log.advance_term(request.term),
             (Kind::Append | Kind::Snapshot | Kind::Heartbeat, Some(true) | None) => {
                 (log.term, log.leads, log.led_term) = (request.term, false, request.term);
                 match request.kind {
-                    Kind::Append => log.appends(request, number),
+                    Kind::Append => log.on_append_accepted(request, number),
                     Kind::Snapshot => self.install(node, asked, number),
                     _ => {}
                 }
             }
             (Kind::Append, _) if self.denies_previous(node, request, reply, number) => {
                 let log = &mut self.logs[node];
-                log.lose_from(request.index);
+                log.mark_lost_from(request.index);
                 // A refusal may have other causes, unless the verdict rests on it.
                 if number != self.last {
                     log.lost.clear();
@@ -296,12 +300,12 @@ impl Run<'_> {
     fn denies_previous(&self, node: usize, request: &Request, reply: &Reply, number: usize) -> bool {
         let log = &self.logs[node];
         let known = log.entries.get(&request.index).filter(|_| log.matches(request));
-        let since = known.and_then(|known| self.transcript.events.get(known.proof..reply.request));
+        let since = known.and_then(|known| self.transcript.events.get(known.proof_event..reply.request));
         let may_delete = |event: &Event| match &event.meaning {
             Meaning::Request(other) => other != request && other.kind.is_from_leader(),
             other => matches!(other, Meaning::Restart | Meaning::TakeSnapshot),
         };
-        let mut received = (since.into_iter().flatten()).filter(|event| event.to == Party::Node(node));
+        let mut received = (since.into_iter().flatten()).filter(|event| event.to == Endpoint::Node(node));
         // Programs also refuse all heartbeats, the first append of a term, or one that begins in their snapshot.
         (number == self.last || !request.entries.is_empty())
             && reply.term.is_none_or(|term| term == request.term)

@@ -88,7 +88,7 @@ fn each_rule_that_is_switched_off_fails_the_exam_that_names_it() {
                 Some(finding) if finding.verdict == Verdict::Broken => {
                     let trace = finding.trace.as_ref().unwrap();
                     assert!(trace.is_valid());
-                    pictures::assert_true(trace);
+                    pictures::assert_consistent(trace);
                 }
                 _ => missed.push(format!("{rule} in {}: {:?}", exam.name, failures(&report))),
             }

@@ -35,7 +35,7 @@ fn sender(step: &Step) -> Option<usize> {
 }
 
 /// Returns what is wrong with a node's row in a step.
-fn flaw(trace: &Trace, step: &Step, node: usize) -> Option<&'static str> {
+fn inconsistency(trace: &Trace, step: &Step, node: usize) -> Option<&'static str> {
     let (row, is_sender) = (&step.rows[node], sender(step) == Some(node));
     let entries: Vec<_> = intact(row).collect();
     let has_lost = row.cells.iter().any(|cell| cell.is_lost);
@@ -44,7 +44,7 @@ fn flaw(trace: &Trace, step: &Step, node: usize) -> Option<&'static str> {
     let drawn_end = entries.last().map_or("is empty".to_owned(), |(index, term)| {
         format!("ends at {index} (term {term})")
     });
-    let flaws = [
+    let inconsistencies = [
         (
             !entries.is_sorted_by_key(|(_, term)| *term),
             "the terms of its log fall",
@@ -66,16 +66,18 @@ fn flaw(trace: &Trace, step: &Step, node: usize) -> Option<&'static str> {
             "its log does not end where it says",
         ),
     ];
-    flaws.into_iter().find_map(|(is_so, flaw)| is_so.then_some(flaw))
+    inconsistencies
+        .into_iter()
+        .find_map(|(applies, inconsistency)| applies.then_some(inconsistency))
 }
 
 #[track_caller]
-pub(crate) fn assert_true(trace: &Trace) {
+pub(crate) fn assert_consistent(trace: &Trace) {
     for step in &trace.steps {
         for node in 0..step.rows.len() {
-            if let Some(flaw) = flaw(trace, step, node) {
+            if let Some(inconsistency) = inconsistency(trace, step, node) {
                 panic!(
-                    "{}, {:?}: node {node}: {flaw}: {:?}",
+                    "{}, {:?}: node {node}: {inconsistency}: {:?}",
                     trace.exam,
                     step.text,
                     logs(step)
@@ -132,5 +134,5 @@ fn two_leaders_are_shown_with_the_votes_of_their_term() {
     assert!(count(&format!("{term}: vote for me?")) >= 2, "{trace:#?}");
     let leads = |row: &&Row| row.leads && format!("term {}", row.term) == term;
     assert_eq!(last.rows.iter().filter(leads).count(), 2);
-    assert_true(&trace);
+    assert_consistent(&trace);
 }

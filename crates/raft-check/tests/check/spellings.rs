@@ -5,9 +5,13 @@ use crate::{assert_passed, failures, report, without};
 use raft_check::{Mapping, Settings, Topic, Verdict, check};
 use serde_json::{Value, json};
 
-fn rename(body: &mut Value, outwards: bool, names: &[(&str, &str)]) -> bool {
+fn rename(body: &mut Value, is_outgoing: bool, names: &[(&str, &str)]) -> bool {
     for (ours, theirs) in names {
-        let (from, to) = if outwards { (ours, theirs) } else { (theirs, ours) };
+        let (from, to) = if is_outgoing {
+            (ours, theirs)
+        } else {
+            (theirs, ours)
+        };
         if let Some(value) = body.as_object_mut().unwrap().remove(*from) {
             body[*to] = value;
         }
@@ -24,7 +28,7 @@ fn shift(body: &mut Value, by: i64) -> bool {
     true
 }
 
-fn like_go(body: &mut Value, outwards: bool) -> bool {
+fn go_style_names(body: &mut Value, is_outgoing: bool) -> bool {
     let names = [
         ("term", "Term"),
         ("prev_log_index", "PreLogIdx"),
@@ -32,18 +36,18 @@ fn like_go(body: &mut Value, outwards: bool) -> bool {
         ("vote_granted", "Voted"),
         ("entries", "Logs"),
     ];
-    rename(body, outwards, &names)
+    rename(body, is_outgoing, &names)
 }
 
-fn without_ids(body: &mut Value, outwards: bool) -> bool {
+fn without_ids(body: &mut Value, is_outgoing: bool) -> bool {
     body.as_object_mut()
         .unwrap()
-        .retain(|name, _| !outwards || !["in_reply_to", "msg_id"].contains(&&**name));
+        .retain(|name, _| !is_outgoing || !["in_reply_to", "msg_id"].contains(&&**name));
     true
 }
 
-fn outcome_as_enum(body: &mut Value, outwards: bool) -> bool {
-    if outwards && let Some(success) = body.as_object_mut().unwrap().remove("success") {
+fn outcome_as_enum(body: &mut Value, is_outgoing: bool) -> bool {
+    if is_outgoing && let Some(success) = body.as_object_mut().unwrap().remove("success") {
         body["err"] = if success == true { 1 } else { 2 }.into();
     } else if !body["err"].is_null() {
         body["success"] = (body["err"] == 1).into();
@@ -51,8 +55,8 @@ fn outcome_as_enum(body: &mut Value, outwards: bool) -> bool {
     true
 }
 
-fn entries_as_columns(body: &mut Value, outwards: bool) -> bool {
-    if let (true, Some(entries)) = (outwards, body["entries"].as_array()) {
+fn entries_as_columns(body: &mut Value, is_outgoing: bool) -> bool {
+    if let (true, Some(entries)) = (is_outgoing, body["entries"].as_array()) {
         let column = |name: &str| entries.iter().map(|entry| entry[name].clone()).collect::<Value>();
         body["entries"] = json!({ "terms": column("term"), "ops": column("op") });
     } else if let Some(terms) = body["entries"]["terms"].as_array() {
@@ -95,13 +99,13 @@ fn assert_understood(translator: Translator) {
 
 #[test]
 fn other_names_are_understood() {
-    assert_understood(like_go);
+    assert_understood(go_style_names);
 }
 
 #[test]
 fn logs_that_count_from_0_or_2_are_understood() {
-    assert_understood(|body, outwards| shift(body, if outwards { -1 } else { 1 }));
-    assert_understood(|body, outwards| shift(body, if outwards { 1 } else { -1 }));
+    assert_understood(|body, is_outgoing| shift(body, if is_outgoing { -1 } else { 1 }));
+    assert_understood(|body, is_outgoing| shift(body, if is_outgoing { 1 } else { -1 }));
 }
 
 #[test]
@@ -111,13 +115,15 @@ fn replies_that_do_not_name_their_requests_are_understood() {
 
 #[test]
 fn enum_for_success_and_entries_in_columns_are_understood() {
-    assert_understood(|body, outwards| outcome_as_enum(body, outwards) && entries_as_columns(body, outwards));
+    assert_understood(|body, is_outgoing| {
+        outcome_as_enum(body, is_outgoing) && entries_as_columns(body, is_outgoing)
+    });
 }
 
 #[test]
 fn unknown_names_get_a_draft_and_work_with_a_mapping() {
     let core = Core {
-        translator: |body, outwards| rename(body, outwards, &[("term", "epoch")]),
+        translator: |body, is_outgoing| rename(body, is_outgoing, &[("term", "epoch")]),
         ..Core::default()
     };
     let report = report(&core, &[]);
@@ -135,8 +141,8 @@ fn unknown_names_get_a_draft_and_work_with_a_mapping() {
 
 #[test]
 fn field_that_cannot_be_explained_turns_an_alarm_into_cannot_tell() {
-    let with_checksum = |body: &mut Value, outwards: bool| {
-        if outwards && body["type"] == "append_entries" {
+    let with_checksum = |body: &mut Value, is_outgoing: bool| {
+        if is_outgoing && body["type"] == "append_entries" {
             body["checksum"] = body.to_string().bytes().map(u64::from).sum::<u64>().into();
         }
         true

@@ -32,7 +32,7 @@ impl Default for Core {
     }
 }
 
-struct Virtual<'a> {
+struct VirtualNodes<'a> {
     core: &'a Core,
     now: Duration,
     nodes: BTreeMap<usize, Node>,
@@ -41,7 +41,7 @@ struct Virtual<'a> {
 
 impl Launch for Core {
     fn nodes(&self) -> Box<dyn Nodes + '_> {
-        Box::new(Virtual {
+        Box::new(VirtualNodes {
             core: self,
             now: Duration::ZERO,
             nodes: BTreeMap::new(),
@@ -50,12 +50,12 @@ impl Launch for Core {
     }
 }
 
-impl Virtual<'_> {
-    fn translate(&self, line: &str, outwards: bool) -> Option<String> {
+impl VirtualNodes<'_> {
+    fn translate(&self, line: &str, is_outgoing: bool) -> Option<String> {
         let mut message: Value = serde_json::from_str(line).unwrap();
         let is_node = |field: &str| message[field].as_str().is_some_and(|id| id.starts_with('n'));
         let is_between_nodes = is_node("src") && is_node("dest");
-        (!is_between_nodes || (self.core.translator)(&mut message["body"], outwards))
+        (!is_between_nodes || (self.core.translator)(&mut message["body"], is_outgoing))
             .then(|| message.to_string())
     }
 
@@ -70,7 +70,7 @@ impl Virtual<'_> {
     }
 }
 
-impl Nodes for Virtual<'_> {
+impl Nodes for VirtualNodes<'_> {
     fn now(&self) -> Duration {
         self.now
     }

@@ -4,7 +4,7 @@
 pub(crate) enum Bug {
     VotesTwice,
     CountsVotesTwice,
-    YieldingClearsVote,
+    SteppingDownClearsVote,
     WinningClearsVote,
     RefusedVoteResetsTimer,
     SilentAfterSecondWin,
@@ -31,7 +31,7 @@ pub(crate) enum Bug {
 pub(crate) const BUGS: [(Bug, &str); 23] = [
     (Bug::VotesTwice, "one-vote"),
     (Bug::CountsVotesTwice, "repeated-vote"),
-    (Bug::YieldingClearsVote, "candidate-vote-kept"),
+    (Bug::SteppingDownClearsVote, "candidate-vote-kept"),
     (Bug::WinningClearsVote, "leader-vote"),
     (Bug::RefusedVoteResetsTimer, "refused-vote-timer"),
     (Bug::SilentAfterSecondWin, "second-win"),

@@ -72,8 +72,8 @@ fn print(label: &str, style: Style, result: &Result<Report, Problem>) {
         .filter(|finding| finding.verdict != Verdict::Passed)
         .collect();
     failed.sort_by_key(|finding| (finding.verdict != Verdict::Broken, &finding.reason));
-    for alike in failed.chunk_by(|first, second| first.reason == second.reason) {
-        let (finding, more) = (alike[0], alike.len() - 1);
+    for same_reason in failed.chunk_by(|first, second| first.reason == second.reason) {
+        let (finding, more) = (same_reason[0], same_reason.len() - 1);
         println!(
             "  {} (+{more}): {:?}: {}",
             finding.rule.name, finding.verdict, finding.reason
@@ -120,7 +120,7 @@ impl Totals {
 
 #[test]
 fn no_correct_style_is_broken_and_nine_of_ten_pass() {
-    let (seeds, mut totals, mut unasked) = (seeds(0..10), Totals::default(), Vec::new());
+    let (seeds, mut totals, mut without_draft) = (seeds(0..10), Totals::default(), Vec::new());
     for seed in seeds.clone() {
         let style = Style::draw(seed);
         let result = run(style, seed, &[]);
@@ -129,7 +129,7 @@ fn no_correct_style_is_broken_and_nine_of_ten_pass() {
             print(&format!("seed {seed}"), style, &result);
         }
         if style.odd_name.is_some() && !asks_for_mapping(style, seed) {
-            unasked.push(seed);
+            without_draft.push(seed);
         }
     }
     totals.print("correct styles");
@@ -137,7 +137,10 @@ fn no_correct_style_is_broken_and_nine_of_ten_pass() {
         (totals.count(Grade::Broken), totals.count(Grade::Problem)),
         (0, 0)
     );
-    assert!(unasked.is_empty(), "no mapping was asked for: {unasked:?}");
+    assert!(
+        without_draft.is_empty(),
+        "no mapping was asked for: {without_draft:?}"
+    );
     assert!(10 * totals.count(Grade::Passed) >= 9 * seeds.count());
 }
 

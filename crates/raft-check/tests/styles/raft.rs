@@ -186,9 +186,9 @@ impl Raft {
             } if self.role == Role::Candidate && theirs == term => {
                 self.count_vote(from);
             }
-            Message::AppendEntriesReply(reply) => self.track(from, sent, reply),
+            Message::AppendEntriesReply(reply) => self.update_progress(from, sent, reply),
             Message::InstallSnapshotReply { term, match_index } => {
-                self.track(
+                self.update_progress(
                     from,
                     sent,
                     AppendReply {
@@ -327,7 +327,7 @@ impl Raft {
     // The follower
 
     fn follow(&mut self, leader: usize) {
-        if self.role == Role::Candidate && self.has(Bug::YieldingClearsVote) {
+        if self.role == Role::Candidate && self.has(Bug::SteppingDownClearsVote) {
             self.state.voted_for = None;
         }
         (self.role, self.leader, self.leader_heard_at) = (Role::Follower, Some(leader), self.now);
@@ -476,7 +476,7 @@ impl Raft {
     }
 
     /// Updates a follower's progress from its reply.
-    fn track(&mut self, peer: usize, sent: Option<(i64, i64)>, reply: AppendReply) {
+    fn update_progress(&mut self, peer: usize, sent: Option<(i64, i64)>, reply: AppendReply) {
         if self.role != Role::Leader || ![self.state.term, -1].contains(&reply.term) {
             return;
         }
@@ -495,7 +495,7 @@ impl Raft {
         let next = match self.style.hint {
             _ if reply.success => {
                 self.matched[peer] = self.matched[peer].max(end.min(self.last()));
-                self.count_copies();
+                self.advance_commit();
                 before
             }
             Hint::None => before.min(previous),
@@ -518,7 +518,7 @@ impl Raft {
         }
     }
 
-    fn count_copies(&mut self) {
+    fn advance_commit(&mut self) {
         let mut matched = self.matched.clone();
         matched[self.me] = self.last();
         matched.sort_unstable();

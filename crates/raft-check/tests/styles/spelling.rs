@@ -162,10 +162,10 @@ impl Spelling {
 
     /// `earlier` has the fields that come before this one.
     fn read_field(&self, field: &str, value: &Value, earlier: &Value) -> Option<Value> {
-        let is_meant = |plain: &Value| self.write_field(field, plain) == *value;
+        let encodes_to_value = |plain: &Value| self.write_field(field, plain) == *value;
         match field {
-            "candidate_id" | "leader_id" => (0..self.node_ids.len()).map(Value::from).find(is_meant),
-            "vote_granted" | "success" => [true, false].map(Value::from).into_iter().find(is_meant),
+            "candidate_id" | "leader_id" => (0..self.node_ids.len()).map(Value::from).find(encodes_to_value),
+            "vote_granted" | "success" => [true, false].map(Value::from).into_iter().find(encodes_to_value),
             "data" if !self.style.data_as_object => serde_json::from_str(value.as_str()?).ok(),
             "entries" if value.is_null() => Some(json!([])),
             "entries" => (value.as_array()?.iter())

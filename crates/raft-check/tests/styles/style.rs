@@ -213,11 +213,11 @@ impl Style {
             data_as_object: one_in(rng, 2),
             ..Self::default()
         };
-        style.made_correct()
+        style.resolve_conflicts()
     }
 
     /// Changes the choices that would be wrong next to the others.
-    fn made_correct(mut self) -> Self {
+    fn resolve_conflicts(mut self) -> Self {
         if self.names == Names::Kleppmann {
             // His messages have lengths instead of indexes.
             (self.counts_from_zero, self.match_index) = (false, true);
@@ -228,12 +228,12 @@ impl Style {
         self.omits_in_reply_to &= self.heartbeat_reply != HeartbeatReply::AlwaysFalse;
         // Without the request, only the reply can say what it confirms.
         self.match_index |= self.omits_in_reply_to;
-        let can_move_on = match self.in_snapshot {
+        let can_make_progress = match self.in_snapshot {
             InSnapshot::Trim => true,
             InSnapshot::Refuse => matches!(self.hint, Hint::Conflict | Hint::AfterCommit),
             InSnapshot::ConfirmCommitted => self.match_index,
         };
-        if !can_move_on {
+        if !can_make_progress {
             self.in_snapshot = InSnapshot::Trim;
         }
         self

@@ -54,14 +54,14 @@ pub enum JudgeError {
 #[derive(Clone, Debug)]
 pub struct Referee {
     challenge: Challenge,
-    opened: Opened,
+    start: StartingPoint,
     /// The verdict of the last check.
     verdict: Verdict,
 }
 
 /// The point from which the player can act.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Opened {
+struct StartingPoint {
     place: Place,
     since: (EventId, Instant),
     /// The actions before this point.
@@ -101,7 +101,7 @@ impl Referee {
                 run.act(action)?;
             }
         }
-        let opened = Opened {
+        let start = StartingPoint {
             place: run.place(),
             since: (run.cluster().journal().end(), run.cluster().now()),
             actions: run
@@ -113,7 +113,7 @@ impl Referee {
         };
         let referee = Self {
             challenge,
-            opened,
+            start,
             verdict: Verdict::Open,
         };
         Ok((referee, run))
@@ -134,7 +134,7 @@ impl Referee {
     /// Returns the point from which the player can act.
     #[must_use]
     pub const fn begins(&self) -> Place {
-        self.opened.place
+        self.start.place
     }
 
     /// Returns whether the challenge allows players to take this kind of action.
@@ -150,7 +150,7 @@ impl Referee {
         let done = actions
             .iter()
             .take(run.place().actions)
-            .skip(self.opened.actions.len());
+            .skip(self.start.actions.len());
         done.map(|stamped| self.challenge.cost(&stamped.action)).sum()
     }
 
@@ -172,18 +172,18 @@ impl Referee {
     /// gone back in time, the verdict is that of the earlier position.
     pub fn look(&mut self, run: &Run) -> Verdict {
         let names = NodeNames::default();
-        let met = |condition: &Condition| condition.is_met(run.cluster(), self.opened.since, &names);
+        let met = |condition: &Condition| condition.is_met(run.cluster(), self.start.since, &names);
         let actions = &run.timeline().actions;
         let mut done = actions
             .iter()
             .take(run.place().actions)
             .enumerate()
-            .skip(self.opened.actions.len());
-        let wrong = done.find(|(_, stamped)| !self.allows(&stamped.action));
+            .skip(self.start.actions.len());
+        let forbidden = done.find(|(_, stamped)| !self.allows(&stamped.action));
         let last = EventId(run.cluster().journal().end().0.saturating_sub(1));
-        self.verdict = if run.place() < self.opened.place {
+        self.verdict = if run.place() < self.start.place {
             Verdict::Open
-        } else if let Some((number, _)) = wrong {
+        } else if let Some((number, _)) = forbidden {
             Verdict::Foul(Foul::NotAllowed(number))
         } else if self.challenge.never.as_ref().is_some_and(met) {
             Verdict::Foul(Foul::Never(last))
@@ -203,7 +203,7 @@ impl Referee {
     /// # Errors
     /// A condition of the solution never becomes true, or one of its actions is impossible.
     pub fn solve(&mut self, run: &mut Run) -> Result<Verdict, Unplayable> {
-        run.go_to(self.opened.place);
+        run.go_to(self.start.place);
         let steps: Vec<(Option<Condition>, LessonAction)> = self.challenge.solution.clone();
         for (wait, step) in steps {
             if let Some(wait) = wait {
@@ -222,27 +222,27 @@ impl Referee {
     /// # Errors
     /// The recording is not a run of this challenge, or cannot be replayed.
     pub fn judge(challenge: &Challenge, recording: &Recording) -> Result<Verdict, JudgeError> {
-        let other = || JudgeError::OtherBeginning(challenge.name.clone());
-        let (referee, _) = Self::open(challenge.clone()).map_err(|_| other())?;
+        let mismatch = || JudgeError::OtherBeginning(challenge.name.clone());
+        let (referee, _) = Self::open(challenge.clone()).map_err(|_| mismatch())?;
         if recording.settings != challenge.settings || recording.seed != challenge.seed {
-            return Err(other());
+            return Err(mismatch());
         }
         // The end time stored in a recording can be wrong, so judge the new recording that the replay
         // creates.
         let Played { recording, .. } = recording.play()?;
-        let same = recording.actions.len() >= referee.opened.actions.len()
+        let same = recording.actions.len() >= referee.start.actions.len()
             && recording
                 .actions
                 .iter()
-                .zip(&referee.opened.actions)
+                .zip(&referee.start.actions)
                 .all(|(stamped, action)| stamped.action == *action);
         if !same {
-            return Err(other());
+            return Err(mismatch());
         }
         let mut run = Run::open(&recording)?;
-        run.go_to(referee.opened.place);
-        if run.place() != referee.opened.place {
-            return Err(other());
+        run.go_to(referee.start.place);
+        if run.place() != referee.start.place {
+            return Err(mismatch());
         }
         let mut referee = referee;
         Ok(referee.advance(&mut run, recording.end.at))

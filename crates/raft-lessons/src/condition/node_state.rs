@@ -34,7 +34,7 @@ pub(crate) enum Property {
 
 impl NodeState {
     /// A condition on a node that does not exist is false, also with `not`.
-    pub(crate) fn is_so(&self, cluster: &Cluster, names: &NodeNames) -> bool {
+    pub(crate) fn is_met(&self, cluster: &Cluster, names: &NodeNames) -> bool {
         self.holds(cluster, names) == Some(!self.is_negated)
     }
 

@@ -8,7 +8,7 @@ use raft_sim::{LinkSettings, MessageKind, Micros};
 
 /// The first words of all actions that are not in [`NodeAction::WRITTEN`]. The error for an unknown action
 /// uses them to suggest a correction.
-const STARTS: [&str; 16] = [
+const FIRST_WORDS: [&str; 16] = [
     "submit",
     "cut",
     "mend",
@@ -48,14 +48,14 @@ fn one(words: &mut Words<'_>) -> Result<LessonAction, String> {
         };
     }
     if words.take("cut") {
-        let (from, one_way, to) = way(words)?;
+        let (from, one_way, to) = link_ends(words)?;
         return Ok(LessonAction::Cut(from, to, !one_way));
     }
     if words.take("mend all") {
         return Ok(LessonAction::MendAll);
     }
     if words.take("mend") {
-        let (from, one_way, to) = way(words)?;
+        let (from, one_way, to) = link_ends(words)?;
         return Ok(LessonAction::Mend(from, to, !one_way));
     }
     if words.take("partition") {
@@ -81,11 +81,11 @@ fn one(words: &mut Words<'_>) -> Result<LessonAction, String> {
         return Ok(LessonAction::Links(None, link_settings(words)?));
     }
     if words.take("link") {
-        let (from, _, to) = way(words)?;
+        let (from, _, to) = link_ends(words)?;
         return Ok(LessonAction::Links(Some((from, to)), link_settings(words)?));
     }
     if words.take("disk") {
-        return Ok(LessonAction::Disk(words.node_ref()?, words.span()?));
+        return Ok(LessonAction::Disk(words.node_ref()?, words.duration()?));
     }
     if words.take("clock") {
         let node_ref = words.node_ref()?;
@@ -101,13 +101,13 @@ fn one(words: &mut Words<'_>) -> Result<LessonAction, String> {
         };
     }
     if words.take("jump the clock of") {
-        return Ok(LessonAction::Jump(words.node_ref()?, words.span()?));
+        return Ok(LessonAction::Jump(words.node_ref()?, words.duration()?));
     }
     if words.take("timeouts") {
         return Ok(LessonAction::Timing(
             words.node_ref()?,
-            words.span()?,
-            words.span()?,
+            words.duration()?,
+            words.duration()?,
         ));
     }
     if words.take("drop") {
@@ -127,17 +127,17 @@ fn one(words: &mut Words<'_>) -> Result<LessonAction, String> {
     }
     let rest = words.rest();
     let simple = NodeAction::WRITTEN.iter().map(|(written, _)| *written);
-    let meant = suggest::corrected(&rest, simple.chain(STARTS));
+    let suggestion = suggest::corrected(&rest, simple.chain(FIRST_WORDS));
     let examples = "examples are `stop A`, `cut A B` and `submit A set x 5`";
     Err(format!(
         "unknown action \"{rest}\"{}",
-        suggest::or_else(meant, examples)
+        suggest::did_you_mean(suggestion, examples)
     ))
 }
 
 /// Parses a link: `A B` means both directions, `A to B` only the direction from A to B. The returned `bool`
 /// is `true` for `A to B`.
-fn way(words: &mut Words<'_>) -> Result<(crate::NodeRef, bool, crate::NodeRef), String> {
+fn link_ends(words: &mut Words<'_>) -> Result<(crate::NodeRef, bool, crate::NodeRef), String> {
     let from = words.node_ref()?;
     let one_way = words.take("to");
     Ok((from, one_way, words.node_ref()?))
@@ -176,18 +176,18 @@ fn members(words: &mut Words<'_>) -> Result<LessonAction, String> {
 /// (duplicated messages).
 fn link_settings(words: &mut Words<'_>) -> Result<LinkSettings, String> {
     let mut settings = LinkSettings {
-        latency: words.span()?,
+        latency: words.duration()?,
         jitter: Micros::ZERO,
         loss_per_million: 0,
         duplicate_per_million: 0,
     };
     loop {
         if words.take("loss") {
-            settings.loss_per_million = words.share()?;
+            settings.loss_per_million = words.percentage()?;
         } else if words.take("twice") {
-            settings.duplicate_per_million = words.share()?;
+            settings.duplicate_per_million = words.percentage()?;
         } else if words.take("jitter") {
-            settings.jitter = words.span()?;
+            settings.jitter = words.duration()?;
         } else {
             break;
         }

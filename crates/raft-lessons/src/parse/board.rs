@@ -26,7 +26,7 @@ pub(super) fn read(line: &Line<'_>, board: &mut Extras, called: &[String], nodes
             Some(last) if line.value.is_empty() || last.text.has(Language::German) => {
                 return Err("a note has one German text: `note de: zwei Kopien`".into());
             }
-            Some(last) => last.text.say(Language::German, line.value.clone()),
+            Some(last) => last.text.set_text(Language::German, line.value.clone()),
             None => return Err("`note de` must follow the `note` that it translates".into()),
         },
         (_, Some(other)) => return Err(unknown_language(line.key, other)),
@@ -38,11 +38,14 @@ fn detail(word: &str) -> Result<Detail, String> {
     let known = Detail::WRITTEN.iter().find(|(written, _)| *written == word);
     known.map(|(_, detail)| *detail).ok_or_else(|| {
         let names = Detail::WRITTEN.map(|(written, _)| written);
-        let (meant, otherwise) = (
+        let (suggestion, fallback_hint) = (
             suggest::closest(word, names),
             format!("write {}", names.join(", ")),
         );
-        format!("cannot draw \"{word}\"{}", suggest::or_else(meant, &otherwise))
+        format!(
+            "cannot draw \"{word}\"{}",
+            suggest::did_you_mean(suggestion, &fallback_hint)
+        )
     })
 }
 

@@ -111,11 +111,11 @@ impl Draft {
                     let kind = Kind::WRITTEN.into_iter().find(|(written, _)| *written == word);
                     let (_, kind) = kind.ok_or_else(|| {
                         let kinds = Kind::WRITTEN.map(|(written, _)| written);
-                        let otherwise = format!("write {}", kinds.join(", "));
-                        let meant = suggest::closest(word, kinds);
+                        let fallback_hint = format!("write {}", kinds.join(", "));
+                        let suggestion = suggest::closest(word, kinds);
                         format!(
                             "unknown kind of move \"{word}\"{}",
-                            suggest::or_else(meant, &otherwise)
+                            suggest::did_you_mean(suggestion, &fallback_hint)
                         )
                     })?;
                     self.allowed.push(kind);
@@ -127,20 +127,20 @@ impl Draft {
             "hint" => match line.language {
                 None => self.hints.push(Caption::english(text)),
                 Some("de") => match self.hints.last_mut() {
-                    Some(hint) => hint.say(raft_sim::story::Language::German, text.to_owned()),
+                    Some(hint) => hint.set_text(raft_sim::story::Language::German, text.to_owned()),
                     None => return Err("`hint de` must follow the `hint` that it translates".into()),
                 },
                 Some(other) => return Err(header::unknown_language(line.key, other)),
             },
             key => {
-                let otherwise = format!(
+                let fallback_hint = format!(
                     "a challenge has title, nodes, seed, speed, cluster, {}",
                     KEYS.join(", ")
                 );
-                let meant = suggest::closest(key, KEYS);
+                let suggestion = suggest::closest(key, KEYS);
                 return Err(format!(
                     "unknown line \"{key}\"{}",
-                    suggest::or_else(meant, &otherwise)
+                    suggest::did_you_mean(suggestion, &fallback_hint)
                 ));
             }
         }

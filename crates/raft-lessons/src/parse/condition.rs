@@ -10,7 +10,7 @@ use raft_sim::{Invariant, Role, Running};
 
 /// The first words of the conditions about the whole cluster. The error for an unknown condition uses them to
 /// suggest a correction.
-const OF_ALL: [&str; 15] = [
+const CLUSTER_CONDITIONS: [&str; 15] = [
     "one leader",
     "no leader",
     "two leaders",
@@ -29,7 +29,7 @@ const OF_ALL: [&str; 15] = [
 ];
 
 /// The first words after the node in conditions about one node, such as `leads` in `B leads`.
-const OF_A_NODE: [&str; 14] = [
+const NODE_CONDITIONS: [&str; 14] = [
     "leads",
     "has committed",
     "holds",
@@ -95,7 +95,7 @@ fn read_part(text: &str, called: &[String], nodes: u32) -> Result<ConditionPart,
     let part = state(words)?;
     let part = match part {
         Some(part) => part,
-        None => of_a_node(words, text, called)?,
+        None => node_condition(words, text, called)?,
     };
     words.end()?;
     Ok(part)
@@ -116,7 +116,7 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
     } else if words.take("term") {
         ConditionPart::TermAtLeast(words.number().ok_or("`term` needs a number: `term 3`")?)
     } else if words.take("passed") {
-        ConditionPart::Passed(words.span()?)
+        ConditionPart::Passed(words.duration()?)
     } else if words.take("event") {
         ConditionPart::Event(words.number().ok_or("`event` needs a number: `event 120`")?)
     } else if words.take("client waits") {
@@ -154,13 +154,16 @@ fn state(words: &mut Words<'_>) -> Result<Option<ConditionPart>, String> {
 /// Returns the error message for an unknown invariant.
 fn unknown_invariant(name: &str) -> String {
     let invariants = Invariant::ALL.map(|invariant| Goal::Law(invariant).to_string());
-    let meant = suggest::closest(name, invariants.iter().map(String::as_str));
+    let suggestion = suggest::closest(name, invariants.iter().map(String::as_str));
     let all = format!("the laws are {}", invariants.join(", "));
-    format!("unknown law \"{name}\"{}", suggest::or_else(meant, &all))
+    format!(
+        "unknown law \"{name}\"{}",
+        suggest::did_you_mean(suggestion, &all)
+    )
 }
 
 /// Parses a condition about the state of a node, such as `B leads`, or about an event, such as `is elected`.
-fn of_a_node(words: &mut Words<'_>, text: &str, called: &[String]) -> Result<ConditionPart, String> {
+fn node_condition(words: &mut Words<'_>, text: &str, called: &[String]) -> Result<ConditionPart, String> {
     let node_ref = words.optional_node_ref()?;
     if let Some(node_ref) = &node_ref {
         let node_ref = || node_ref.clone();
@@ -221,30 +224,36 @@ fn of_a_node(words: &mut Words<'_>, text: &str, called: &[String]) -> Result<Con
             what,
             times,
         }),
-        None => Err(unknown(text, node_ref.as_ref(), &rest, called)),
+        None => Err(unknown_condition(text, node_ref.as_ref(), &rest, called)),
     }
 }
 
 /// Returns the error message for an unknown condition.
-fn unknown(text: &str, node_ref: Option<&NodeRef>, rest: &str, called: &[String]) -> String {
+fn unknown_condition(text: &str, node_ref: Option<&NodeRef>, rest: &str, called: &[String]) -> String {
     let events = || EVENTS.iter().map(|event| event.written);
     if let Some((first, rest)) = text.split_once(' ')
         && node_ref.is_none()
-        && OF_A_NODE.into_iter().chain(events()).any(|known| known == rest)
+        && NODE_CONDITIONS
+            .into_iter()
+            .chain(events())
+            .any(|known| known == rest)
     {
         return unknown_node(first, called);
     }
-    if node_ref.is_none() && OF_A_NODE.into_iter().any(|start| text.starts_with(start)) {
+    if node_ref.is_none() && NODE_CONDITIONS.into_iter().any(|start| text.starts_with(start)) {
         return format!("\"{text}\" needs a node: `B {text}`");
     }
-    let meant = match node_ref {
-        Some(node_ref) => suggest::corrected(rest, events().chain(OF_A_NODE).chain(node_state::STARTS))
-            .map(|meant| format!("{node_ref} {meant}")),
-        None => suggest::corrected(rest, events().chain(OF_ALL)),
+    let suggestion = match node_ref {
+        Some(node_ref) => suggest::corrected(
+            rest,
+            events().chain(NODE_CONDITIONS).chain(node_state::FIRST_WORDS),
+        )
+        .map(|suggestion| format!("{node_ref} {suggestion}")),
+        None => suggest::corrected(rest, events().chain(CLUSTER_CONDITIONS)),
     };
     let examples = "examples are `B is elected`, `client is answered` and `all agree`";
     format!(
         "unknown condition \"{text}\"{}",
-        suggest::or_else(meant, examples)
+        suggest::did_you_mean(suggestion, examples)
     )
 }

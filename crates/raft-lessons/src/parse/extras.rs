@@ -56,11 +56,11 @@ fn signs(text: &str) -> Result<Vec<Sign>, String> {
         let before = signs.len();
         signs.extend(named.map(|(_, sign)| *sign));
         if signs.len() == before {
-            let otherwise = format!("write all, {}", names.join(", "));
-            let meant = suggest::closest(word, names);
+            let fallback_hint = format!("write all, {}", names.join(", "));
+            let suggestion = suggest::closest(word, names);
             return Err(format!(
                 "unknown sign \"{word}\"{}",
-                suggest::or_else(meant, &otherwise)
+                suggest::did_you_mean(suggestion, &fallback_hint)
             ));
         }
     }

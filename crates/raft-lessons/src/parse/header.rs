@@ -160,11 +160,11 @@ fn take(format: &Format, line: &Line<'_>, chapter: &mut Chapter) -> Result<(), S
             }
         }
         key => {
-            let otherwise = format!("before the first stop, write {}", KEYS.join(", "));
-            let meant = suggest::closest(key, KEYS);
+            let fallback_hint = format!("before the first stop, write {}", KEYS.join(", "));
+            let suggestion = suggest::closest(key, KEYS);
             return Err(format!(
                 "unknown line \"{key}\"{}",
-                suggest::or_else(meant, &otherwise)
+                suggest::did_you_mean(suggestion, &fallback_hint)
             ));
         }
     }
@@ -182,16 +182,19 @@ pub(super) fn text(caption: &mut Caption, line: &Line<'_>) -> Result<(), String>
     if line.value.is_empty() {
         return Err(format!("`{}:` has no text", line.key));
     }
-    caption.say(language, line.value.clone());
+    caption.set_text(language, line.value.clone());
     Ok(())
 }
 
 fn cluster(text: &str, settings: &mut Settings) -> Result<(), String> {
     let mut words = Words::new(text, &[], settings.nodes);
     let wrong = || {
-        let meant = suggest::corrected(text, SETTINGS).filter(|meant| meant != text);
+        let suggestion = suggest::corrected(text, SETTINGS).filter(|suggestion| suggestion != text);
         let examples = "examples are `pre-vote on`, `latency 20ms` and `retry never`";
-        format!("unknown setting \"{text}\"{}", suggest::or_else(meant, examples))
+        format!(
+            "unknown setting \"{text}\"{}",
+            suggest::did_you_mean(suggestion, examples)
+        )
     };
     let switch = |words: &mut Words<'_>| match (words.take("on"), words.take("off")) {
         (true, _) => Ok(true),
@@ -210,18 +213,18 @@ fn cluster(text: &str, settings: &mut Settings) -> Result<(), String> {
     } else if words.take("sessions") {
         settings.client.sessions = switch(&mut words)?;
     } else if words.take("latency") {
-        settings.link.latency = words.span()?;
+        settings.link.latency = words.duration()?;
         settings.link.jitter = settings.link.jitter.min(settings.link.latency);
     } else if words.take("jitter") {
-        settings.link.jitter = words.span()?;
+        settings.link.jitter = words.duration()?;
     } else if words.take("flush") {
-        settings.disk.flush = words.span()?;
+        settings.disk.flush = words.duration()?;
         settings.disk.jitter = Micros::ZERO;
     } else if words.take("timeouts") {
-        settings.election_timeout_min = words.span()?;
-        settings.election_timeout_max = words.span()?;
+        settings.election_timeout_min = words.duration()?;
+        settings.election_timeout_max = words.duration()?;
     } else if words.take("heartbeat") {
-        settings.heartbeat_interval = words.span()?;
+        settings.heartbeat_interval = words.duration()?;
     } else if words.take("snapshot every") {
         settings.snapshots.every = Some(words.number().ok_or_else(wrong)?);
     } else if words.take("keep") {
@@ -229,9 +232,9 @@ fn cluster(text: &str, settings: &mut Settings) -> Result<(), String> {
     } else if words.take("retry never") {
         settings.client.retry_after = None;
     } else if words.take("retry") {
-        settings.client.retry_after = Some(words.span()?);
+        settings.client.retry_after = Some(words.duration()?);
     } else if words.take("drift") {
-        settings.reads.clock_drift_max = words.span()?;
+        settings.reads.clock_drift_max = words.duration()?;
     } else if words.take("cache") {
         settings.limits.entry_cache_bytes = words.number().ok_or_else(wrong)?;
     } else if words.take("single appends") {
@@ -247,9 +250,12 @@ fn cluster(text: &str, settings: &mut Settings) -> Result<(), String> {
 }
 
 fn unknown_rule(name: &str) -> String {
-    let meant = suggest::closest(name, Mutant::ALL.iter().map(|rule| rule.name));
-    let otherwise = "`raftarium mutants --list` lists the rules";
-    format!("unknown rule \"{name}\"{}", suggest::or_else(meant, otherwise))
+    let suggestion = suggest::closest(name, Mutant::ALL.iter().map(|rule| rule.name));
+    let fallback_hint = "`raftarium mutants --list` lists the rules";
+    format!(
+        "unknown rule \"{name}\"{}",
+        suggest::did_you_mean(suggestion, fallback_hint)
+    )
 }
 
 /// Returns the error message for an unknown language, as in `say fr: ...`.

@@ -59,7 +59,7 @@ pub(super) fn lines<'a>(text: &'a str, faults: &mut Vec<Fault>) -> Vec<Line<'a>>
 
 /// The keys of chapters and challenges, and the languages that can follow them. The first two keys tell the
 /// two types of file apart.
-const KNOWN: &[&str] = &[
+const KEYWORDS: &[&str] = &[
     "chapter",
     "challenge",
     "title",
@@ -107,7 +107,7 @@ const KNOWN: &[&str] = &[
 pub(crate) fn first_key(text: &str) -> Option<&'static str> {
     text.lines().find_map(|line| {
         let (key, _) = line.trim_start_matches('\u{feff}').split_once(':')?;
-        let mut kinds = KNOWN.iter().take(2);
+        let mut kinds = KEYWORDS.iter().take(2);
         kinds.find(|kind| kind.eq_ignore_ascii_case(key.trim())).copied()
     })
 }
@@ -115,7 +115,7 @@ pub(crate) fn first_key(text: &str) -> Option<&'static str> {
 /// Converts a known word to lower case, because some editors and phones capitalise the first word of a line.
 fn known(word: &str) -> &str {
     let same = |known: &&&str| known.eq_ignore_ascii_case(word);
-    KNOWN.iter().find(same).copied().unwrap_or(word)
+    KEYWORDS.iter().find(same).copied().unwrap_or(word)
 }
 
 fn shortened(line: &str) -> String {

@@ -37,9 +37,9 @@ pub(super) fn read(words: &mut Words<'_>) -> Result<Vec<Look>, String> {
             target
         } else {
             let word = words.next();
-            let meant = suggest::closest(word, WORDS);
-            let otherwise = "write nodes, `link A B`, `client`, `logs`, `timers`, `messages`, `votes`, `appends`, `heartbeats` or `snapshots`";
-            return Err(format!("cannot look at \"{word}\"{}", suggest::or_else(meant, otherwise)));
+            let suggestion = suggest::closest(word, WORDS);
+            let fallback_hint = "write nodes, `link A B`, `client`, `logs`, `timers`, `messages`, `votes`, `appends`, `heartbeats` or `snapshots`";
+            return Err(format!("cannot look at \"{word}\"{}", suggest::did_you_mean(suggestion, fallback_hint)));
         });
     }
     Ok(looks)

@@ -26,7 +26,7 @@ pub(super) fn read(
             Some(last) if line.value.is_empty() || last.text.has(Language::German) => {
                 return Err("a loop has one German text: `loop de: eine Mehrheit`".into());
             }
-            Some(last) => last.text.say(Language::German, line.value.clone()),
+            Some(last) => last.text.set_text(Language::German, line.value.clone()),
             None => return Err("`loop de` must follow the `loop` that it translates".into()),
         },
         Some(other) => return Err(unknown_language(line.key, other)),

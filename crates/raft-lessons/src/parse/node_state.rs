@@ -5,7 +5,7 @@ use crate::condition::node_state::{NodeState, Property};
 use raft_sim::kv::Command;
 
 /// The first words after the node, for suggestions.
-pub(super) const STARTS: [&str; 8] = [
+pub(super) const FIRST_WORDS: [&str; 8] = [
     "is in term",
     "voted for",
     "has term",

@@ -43,10 +43,10 @@ pub(super) fn corrected<'a>(typed: &str, starts: impl IntoIterator<Item = &'a st
     best.map(|(_, corrected)| corrected)
 }
 
-/// Returns the end of an error message: "Did you mean ...?", or `otherwise` if there is no suggestion.
-pub(super) fn or_else(suggestion: Option<impl std::fmt::Display>, otherwise: &str) -> String {
+/// Returns the end of an error message: "Did you mean ...?", or `fallback_hint` if there is no suggestion.
+pub(super) fn did_you_mean(suggestion: Option<impl std::fmt::Display>, fallback_hint: &str) -> String {
     suggestion.map_or_else(
-        || format!(": {otherwise}"),
+        || format!(": {fallback_hint}"),
         |meant| format!(". Did you mean `{meant}`?"),
     )
 }

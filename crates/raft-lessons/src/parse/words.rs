@@ -21,17 +21,17 @@ impl<'a> Words<'a> {
         }
     }
 
-    fn left(&self) -> &[&'a str] {
+    fn remaining(&self) -> &[&'a str] {
         self.words.get(self.at..).unwrap_or_default()
     }
 
     pub(super) fn is_done(&self) -> bool {
-        self.left().is_empty()
+        self.remaining().is_empty()
     }
 
     /// Reads all remaining words, and returns them as one text.
     pub(super) fn rest(&mut self) -> String {
-        let rest = self.left().join(" ");
+        let rest = self.remaining().join(" ");
         self.at = self.words.len();
         rest
     }
@@ -39,8 +39,10 @@ impl<'a> Words<'a> {
     /// If these words come next, skips them and returns `true`.
     pub(super) fn take(&mut self, written: &str) -> bool {
         let count = written.split(' ').count();
-        let fits =
-            self.left().len() >= count && written.split(' ').eq(self.left().iter().copied().take(count));
+        let fits = self.remaining().len() >= count
+            && written
+                .split(' ')
+                .eq(self.remaining().iter().copied().take(count));
         if fits {
             self.at += count;
         }
@@ -49,9 +51,9 @@ impl<'a> Words<'a> {
 
     /// Reads a node reference, such as `B` or `follower 2`.
     pub(super) fn node_ref(&mut self) -> Result<NodeRef, String> {
-        match NodeRef::read(self.left(), self.called) {
+        match NodeRef::read(self.remaining(), self.called) {
             Some((node_ref, rest)) => {
-                let taken = self.left().len() - rest.len();
+                let taken = self.remaining().len() - rest.len();
                 self.at += taken;
                 if let NodeRef::Node(node) = &node_ref
                     && node.0 > self.nodes
@@ -69,7 +71,7 @@ impl<'a> Words<'a> {
 
     /// Reads a node reference. Returns `None` if the next word is something else.
     pub(super) fn optional_node_ref(&mut self) -> Result<Option<NodeRef>, String> {
-        if NodeRef::read(self.left(), self.called).is_some() {
+        if NodeRef::read(self.remaining(), self.called).is_some() {
             self.node_ref().map(Some)
         } else {
             Ok(None)
@@ -78,18 +80,18 @@ impl<'a> Words<'a> {
 
     /// Returns the next word without skipping it, or an empty string at the end.
     pub(super) fn next(&self) -> &'a str {
-        self.left().first().copied().unwrap_or_default()
+        self.remaining().first().copied().unwrap_or_default()
     }
 
     /// Reads a number. Returns `None` if the next word is something else.
     pub(super) fn number(&mut self) -> Option<u64> {
-        let number = self.left().first()?.parse().ok()?;
+        let number = self.remaining().first()?.parse().ok()?;
         self.at += 1;
         Some(number)
     }
 
     /// Reads a duration in whole milliseconds or seconds: `20ms`, `2s`.
-    pub(super) fn span(&mut self) -> Result<Micros, String> {
+    pub(super) fn duration(&mut self) -> Result<Micros, String> {
         let word = self.next();
         let read = |number: &str, unit: u64| number.parse::<u64>().ok()?.checked_mul(unit);
         let millis = match word.strip_suffix("ms") {
@@ -108,7 +110,7 @@ impl<'a> Words<'a> {
     }
 
     /// Reads a percentage such as `10%`, and returns it in millionths.
-    pub(super) fn share(&mut self) -> Result<u32, String> {
+    pub(super) fn percentage(&mut self) -> Result<u32, String> {
         let word = self.next();
         match word
             .strip_suffix('%')
@@ -143,6 +145,9 @@ pub(super) fn unknown_node(word: &str, called: &[String]) -> String {
     let known = ["leader", "follower"]
         .into_iter()
         .chain(called.iter().map(String::as_str));
-    let meant = suggest::closest(word, known);
-    format!("unknown node \"{word}\"{}", suggest::or_else(meant, NODES))
+    let suggestion = suggest::closest(word, known);
+    format!(
+        "unknown node \"{word}\"{}",
+        suggest::did_you_mean(suggestion, NODES)
+    )
 }

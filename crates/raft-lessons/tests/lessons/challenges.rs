@@ -100,8 +100,8 @@ fn cuts(nodes: u32) -> Vec<Action> {
 /// Tries every combination of `count` cuts, made at the start of the challenge. Returns the first combination
 /// that solves it.
 fn solved_by_cuts(name: &str, count: usize) -> Option<Vec<Action>> {
-    let (referee, begun) = Referee::open(named(name)).expect("the challenge starts");
-    let cuts = cuts(begun.cluster().nodes());
+    let (referee, initial_run) = Referee::open(named(name)).expect("the challenge starts");
+    let cuts = cuts(initial_run.cluster().nodes());
     let choices = cuts.len().pow(u32::try_from(count).expect("a few"));
     (0..choices).find_map(|choice| {
         let chosen: Vec<_> = (0..count)
@@ -112,7 +112,7 @@ fn solved_by_cuts(name: &str, count: usize) -> Option<Vec<Action>> {
         if chosen.windows(2).any(|pair| pair[0] >= pair[1]) {
             return None;
         }
-        let (mut referee, mut run) = (referee.clone(), begun.clone());
+        let (mut referee, mut run) = (referee.clone(), initial_run.clone());
         let actions: Vec<_> = chosen.iter().map(|position| cuts[*position].clone()).collect();
         for action in &actions {
             run.act(action.clone()).expect("a link can be cut");

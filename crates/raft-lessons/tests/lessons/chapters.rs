@@ -63,18 +63,18 @@ fn every_chapter_takes_less_than_eight_minutes() {
     for (name, chapter) in chapters() {
         let played = autoplay::play(&chapter, chapter.seed).expect("played with other seeds too");
         let mut from = 0;
-        let mut moving = 0;
+        let mut animation_time = 0;
         for (stop, at) in chapter.stops.iter().zip(&played.stops) {
-            moving += (at.0 - from) * u64::from(stop.slowness.unwrap_or(chapter.slowness));
+            animation_time += (at.0 - from) * u64::from(stop.slowness.unwrap_or(chapter.slowness));
             from = at.0;
         }
         let words = chapter.words(Language::English);
-        let (reading, moving) = (words as u64 * 400 / 1_000, moving / 1_000_000);
+        let (reading, animation_time) = (words as u64 * 400 / 1_000, animation_time / 1_000_000);
         println!(
-            "{name}: {} stops, {words} words, {reading} s to read, {moving} s to watch",
+            "{name}: {} stops, {words} words, {reading} s to read, {animation_time} s to watch",
             chapter.stops.len()
         );
-        assert!(reading.max(moving) < 8 * 60, "{name} is long");
+        assert!(reading.max(animation_time) < 8 * 60, "{name} is long");
     }
 }
 

@@ -2,11 +2,11 @@
 
 use raft_lessons::{Challenge, Chapter, autoplay};
 
-const WRONG: &str = include_str!("../wrong.txt");
+const INVALID_LESSON: &str = include_str!("../wrong.txt");
 
 #[test]
 fn all_errors_in_a_lesson_are_reported_with_their_line_numbers() {
-    let faults = Chapter::parse(WRONG).expect_err("it is wrong");
+    let faults = Chapter::parse(INVALID_LESSON).expect_err("it is wrong");
     let report = faults.to_string();
     let expected = [
         "line 1: \"Wrong Name\" cannot name a chapter: use lowercase letters, digits and `-`",

@@ -7,7 +7,7 @@ use std::fs;
 use std::path::Path;
 
 /// An attempt to solve a challenge: its actions, each with its time in milliseconds after the start.
-type Try = Vec<(u64, Action)>;
+type Attempt = Vec<(u64, Action)>;
 
 fn named(name: &str) -> Challenge {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("challenges");
@@ -24,14 +24,14 @@ fn named(name: &str) -> Challenge {
 
 /// Returns the first try that solves the challenge. After the last action of a try, the cluster runs for
 /// `within` more milliseconds. A try with a refused action does not count.
-fn solved(name: &str, mut tries: impl Iterator<Item = Try>, within: u64) -> Option<Try> {
-    let (referee, begun) = Referee::open(named(name)).expect("the challenge starts");
-    let begins = begun.cluster().now();
-    let at = |millis: u64| begins.plus(Micros::from_millis(millis));
-    tries.find(|tried| {
-        let (mut referee, mut run) = (referee.clone(), begun.clone());
+fn solved(name: &str, mut attempts: impl Iterator<Item = Attempt>, within: u64) -> Option<Attempt> {
+    let (referee, initial_run) = Referee::open(named(name)).expect("the challenge starts");
+    let start_time = initial_run.cluster().now();
+    let at = |millis: u64| start_time.plus(Micros::from_millis(millis));
+    attempts.find(|attempt| {
+        let (mut referee, mut run) = (referee.clone(), initial_run.clone());
         let mut last = 0;
-        let done = tried.iter().all(|(when, action)| {
+        let done = attempt.iter().all(|(when, action)| {
             last = *when;
             referee.advance(&mut run, at(last));
             run.act(action.clone()).is_ok()
@@ -49,9 +49,9 @@ fn nodes(count: u32) -> impl Iterator<Item = NodeId> + Clone {
 
 fn time_outs(
     count: u32,
-    moments: impl Iterator<Item = u64> + Clone,
+    times: impl Iterator<Item = u64> + Clone,
 ) -> impl Iterator<Item = (u64, Action)> + Clone {
-    let each = move |node| moments.clone().map(move |when| (when, Action::TimeOut { node }));
+    let each = move |node| times.clone().map(move |when| (when, Action::TimeOut { node }));
     nodes(count).flat_map(each)
 }
 
@@ -60,7 +60,10 @@ fn time_outs(
 #[test]
 fn challenge_to_split_the_vote_needs_at_least_two_timeouts() {
     let one = || time_outs(4, (0..50).step_by(5));
-    assert_eq!(solved("split-vote", one().map(|tried| vec![tried]), 1_000), None);
+    assert_eq!(
+        solved("split-vote", one().map(|attempt| vec![attempt]), 1_000),
+        None
+    );
     let mut two = one().flat_map(|first| {
         let then = time_outs(4, (first.0..first.0 + 60).step_by(5));
         then.map(move |second| vec![first.clone(), second])
@@ -75,8 +78,8 @@ fn challenge_to_lose_a_command_needs_a_command_and_a_timeout() {
         node,
         command: "set x 1".to_owned(),
     };
-    let moments = || (0..50).step_by(5);
-    let asked = nodes(5).flat_map(|node| moments().map(move |when| vec![(when, submit(node))]));
+    let times = || (0..50).step_by(5);
+    let asked = nodes(5).flat_map(|node| times().map(move |when| vec![(when, submit(node))]));
     assert_eq!(solved("never-done", asked, 1_000), None);
     let mut late =
         nodes(5).flat_map(|node| time_outs(5, 0..40).map(move |late| vec![(0, submit(node)), late]));
@@ -84,14 +87,14 @@ fn challenge_to_lose_a_command_needs_a_command_and_a_timeout() {
 }
 
 /// Returns the three ways to cut the link between two nodes: from `a` to `b`, from `b` to `a`, or both.
-fn ways(a: NodeId, b: NodeId) -> [Action; 3] {
+fn link_cuts(a: NodeId, b: NodeId) -> [Action; 3] {
     let cut = |from, to| Action::Cut { from, to };
     [cut(a, b), cut(b, a), Action::CutBoth { a, b }]
 }
 
 fn cuts(count: u32) -> impl Iterator<Item = Action> {
     let pairs = nodes(count).flat_map(move |a| nodes(count).filter(move |b| a < *b).map(move |b| (a, b)));
-    pairs.flat_map(|(a, b)| ways(a, b))
+    pairs.flat_map(|(a, b)| link_cuts(a, b))
 }
 
 /// The leader has links to four other nodes, and all of them must be cut. A leader that still reaches two
@@ -99,27 +102,28 @@ fn cuts(count: u32) -> impl Iterator<Item = Action> {
 /// but the challenge needs two leaders.
 #[test]
 fn challenge_to_delay_a_read_needs_a_cut_in_every_link_of_the_leader() {
-    let (_, begun) = Referee::open(named("waiting-read")).expect("the challenge starts");
-    let leader = begun.cluster().leader().expect("there is a leader");
+    let (_, initial_run) = Referee::open(named("waiting-read")).expect("the challenge starts");
+    let leader = initial_run.cluster().leader().expect("there is a leader");
     let links: Vec<[Action; 3]> = nodes(5)
         .filter(|node| *node != leader)
-        .map(|node| ways(leader, node))
+        .map(|node| link_cuts(leader, node))
         .collect();
     // `choice` has two bits for each link: one of the three ways to cut it, or no cut.
-    let cut = |choice: usize| -> Try {
-        let way = |(position, link): (usize, &[Action; 3])| link.get(choice >> (2 * position) & 3).cloned();
+    let cut = |choice: usize| -> Attempt {
+        let chosen_cut =
+            |(position, link): (usize, &[Action; 3])| link.get(choice >> (2 * position) & 3).cloned();
         links
             .iter()
             .enumerate()
-            .filter_map(way)
+            .filter_map(chosen_cut)
             .map(|cut| (0, cut))
             .collect()
     };
-    let all: Vec<Try> = (0..256).map(cut).collect();
-    let fewer = all.iter().filter(|tried| tried.len() < 4).cloned();
+    let all: Vec<Attempt> = (0..256).map(cut).collect();
+    let fewer = all.iter().filter(|attempt| attempt.len() < 4).cloned();
     assert_eq!(solved("waiting-read", fewer, 1_500), None);
-    let whole = all.iter().filter(|tried| tried.len() == 4).cloned();
-    assert!(solved("waiting-read", whole, 1_500).is_some());
+    let four_cuts = all.iter().filter(|attempt| attempt.len() == 4).cloned();
+    assert!(solved("waiting-read", four_cuts, 1_500).is_some());
 }
 
 /// Every solution takes a snapshot and compacts the log, and healing links costs no move. So a solution with
@@ -148,8 +152,8 @@ fn challenge_to_send_a_snapshot_needs_at_least_four_moves() {
     assert_eq!(solved("by-snapshot", three, 1_500), None);
     let mut four = cuts(3).flat_map(|cut| {
         nodes(3).map(move |node| {
-            let begun = [(0, cut.clone()), (0, submit(node))];
-            begun.into_iter().chain(end(node, 150)).collect()
+            let opening = [(0, cut.clone()), (0, submit(node))];
+            opening.into_iter().chain(end(node, 150)).collect()
         })
     });
     assert!(solved("by-snapshot", &mut four, 1_500).is_some());

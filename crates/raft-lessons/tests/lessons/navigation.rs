@@ -4,7 +4,7 @@
 use raft_lessons::{Chapter, Guide, Progress};
 use raft_sim::{Action, Instant, Micros, Observed, Run};
 
-fn begun() -> (Guide, Run) {
+fn started_lesson() -> (Guide, Run) {
     let chapter = Chapter::parse(include_str!("../../first-tour/02-leader.txt")).expect("it is right");
     let (mut guide, mut run) = Guide::new(chapter, None).expect("its settings are valid");
     guide.begin(&mut run).expect("it begins");
@@ -23,7 +23,7 @@ fn wait(guide: &mut Guide, run: &mut Run, step: Micros) {
 
 /// Plays the chapter up to the start of a tour stop.
 fn walk_to(name: &str, step: Micros) -> (Guide, Run) {
-    let (mut guide, mut run) = begun();
+    let (mut guide, mut run) = started_lesson();
     while guide.stop().name != name {
         wait(&mut guide, &mut run, step);
         assert!(guide.next(&mut run).expect("it goes on"));
@@ -84,7 +84,7 @@ fn going_back_restarts_a_tour_stop_unless_it_has_just_begun() {
 
 #[test]
 fn going_back_at_the_start_of_a_lesson_does_nothing() {
-    let (mut guide, mut run) = begun();
+    let (mut guide, mut run) = started_lesson();
     assert!(!guide.back(&mut run, Micros::ZERO));
     assert_eq!(guide.current(), 0);
 }

@@ -19,7 +19,7 @@ impl Backpressure {
         *taken = taken.saturating_add(bytes);
     }
 
-    pub(super) fn try_take(&self, bytes: usize) -> bool {
+    pub(super) fn try_acquire(&self, bytes: usize) -> bool {
         let mut taken = self.0.0.lock().unwrap_or_else(PoisonError::into_inner);
         let has_room = *taken <= BYTES_MAX;
         if has_room {
@@ -28,7 +28,7 @@ impl Backpressure {
         has_room
     }
 
-    pub(crate) fn give_back(&self, bytes: usize) {
+    pub(crate) fn release(&self, bytes: usize) {
         let (taken, freed) = &*self.0;
         let mut taken = taken.lock().unwrap_or_else(PoisonError::into_inner);
         let was_full = *taken > BYTES_MAX;

@@ -35,7 +35,7 @@ use std::sync::mpsc::{Receiver, TryRecvError};
 use std::time::{Duration, Instant as Clock};
 
 /// Maximum number of events to handle before processing their outputs. A larger batch would only add latency.
-const BATCH: usize = 1_024;
+const BATCH_EVENTS_MAX: usize = 1_024;
 
 pub(crate) struct Core {
     pub(crate) node: RecordedNode,
@@ -61,7 +61,7 @@ pub(crate) struct Core {
     pub(crate) status_log: StatusLog,
     pub(crate) founding: Founding,
     /// The log had this entry at the start, and so had a durable state machine.
-    pub(crate) in_database: Option<Index>,
+    pub(crate) unconfirmed_in_database: Option<Index>,
     /// This node's data differs from that of the majority, so no other node may get it.
     pub(crate) data_differs: bool,
     /// The term in which each open command was forwarded to the leader.
@@ -102,11 +102,11 @@ impl Core {
         let has_round_ended = self.peers.run_round(self.node.configuration());
         if has_round_ended {
             self.snapshots.end_pause();
-            self.give_to_disk(DiskTask::Check);
+            self.queue_disk_task(DiskTask::Check);
             self.status_log.round_ended(&self.node, &self.peers, &self.clock);
         }
         let mut handled = 0;
-        while handled < BATCH {
+        while handled < BATCH_EVENTS_MAX {
             // A halted node refuses every input, so the remaining events are not handled.
             if self.node.halted().is_some() {
                 break;
@@ -136,7 +136,7 @@ impl Core {
             self.propose_first_version();
         }
         while let Some((output, _causes)) = self.node.poll_output() {
-            self.carry_out(output);
+            self.dispatch_output(output);
         }
         self.send_outbox();
         let has_changed = self.report_changes();
@@ -146,13 +146,13 @@ impl Core {
             other => Ended::Halted(other.to_string()),
         });
         self.ended = self.failed.take().or(halted);
-        if handled == BATCH {
+        if handled == BATCH_EVENTS_MAX {
             // More events may be waiting, and their senders have already tried to wake the protocol's thread.
             self.events.wake();
         }
     }
 
-    fn give_to_disk(&mut self, task: DiskTask) {
+    fn queue_disk_task(&mut self, task: DiskTask) {
         self.has_disk_tasks = true;
         self.disk_tasks.queue(task);
     }
@@ -204,12 +204,12 @@ impl Core {
     /// Proposes the next batch of client requests. Returns `false` if there is none.
     fn propose_batch(&mut self) -> bool {
         // Only a leader collects requests. Other nodes forward them at once, and a paused node refuses them.
-        let collects = self.node.role() == Role::Leader && !self.node.is_paused();
+        let is_batching = self.node.role() == Role::Leader && !self.node.is_paused();
         let batch = self
             .batches
-            .next(collects.then(|| (self.node.commit_index(), self.node.log().last().index)));
+            .next(is_batching.then(|| (self.node.commit_index(), self.node.log().last().index)));
         // The time of a request is unknown to a node that has only just started.
-        let time_ms = (collects && !batch.is_empty()).then(|| self.clock.now_ms());
+        let time_ms = (is_batching && !batch.is_empty()).then(|| self.clock.now_ms());
         for (ticket, command) in &batch {
             if self.membership.is_removed {
                 self.fail(*ticket, RequestError::NotAMember);
@@ -234,7 +234,7 @@ impl Core {
     fn receive(&mut self, mut envelope: Envelope) {
         if is_hello(&envelope) {
             match self.peers.handle_hello(&envelope, self.node.configuration()) {
-                Ok(Some(node)) => self.add_step(node),
+                Ok(Some(node)) => self.propose_add_step(node),
                 Ok(None) => {}
                 Err(halt) => self.halt(halt),
             }
@@ -284,7 +284,7 @@ impl Core {
     fn handle(&mut self, event: Event) {
         match event {
             Event::Message(envelope, bytes) => {
-                self.backpressure.give_back(bytes);
+                self.backpressure.release(bytes);
                 self.receive(envelope);
             }
             Event::Unreachable(peer) => self.input(Input::Unreachable { peer }),
@@ -305,9 +305,9 @@ impl Core {
                 self.node.cut(self.now(), to, cut);
                 let _ = sender.send(Ok(()));
             }
-            Event::Visit(visit) => {
+            Event::NodeCall(node_call) => {
                 let now = self.now();
-                visit(&mut self.node, now);
+                node_call(&mut self.node, now);
             }
             Event::Persisted(upto) => self.input(Input::Persisted { upto }),
             Event::Loaded(id, entries) => self.input(Input::EntriesLoaded { id, entries }),
@@ -353,7 +353,7 @@ impl Core {
     }
 
     /// Passes an output to the thread that handles it.
-    fn carry_out(&mut self, output: Output) {
+    fn dispatch_output(&mut self, output: Output) {
         match output {
             Output::Persist(write) => self.persist(write),
             Output::Send(envelope) if self.cut.contains(&envelope.to) => {}
@@ -371,7 +371,7 @@ impl Core {
                 // The snapshot may contain a forwarded command, which the log then cannot show.
                 self.forwarded.clear();
                 // The snapshot is on the disk, so the entries that it contains are not needed.
-                self.give_to_disk(DiskTask::Compact(snapshot.last.index));
+                self.queue_disk_task(DiskTask::Compact(snapshot.last.index));
                 self.machine.send(MachineTask::Install(*snapshot));
             }
             Output::Apply(entries) => self.machine.send(MachineTask::Apply(entries)),
@@ -382,7 +382,7 @@ impl Core {
                 upto,
                 bytes_max,
             } => {
-                self.give_to_disk(DiskTask::Load(id, from, upto, bytes_max));
+                self.queue_disk_task(DiskTask::Load(id, from, upto, bytes_max));
             }
             Output::Event(_) => {}
             other => unreachable!("this version does not know the output {other:?}"),
@@ -394,11 +394,11 @@ impl Core {
     fn persist(&mut self, write: Write) {
         if write.snapshot.is_some() && self.failed.is_none() {
             // The snapshot replaces the database.
-            self.in_database = None;
+            self.unconfirmed_in_database = None;
         }
         if let Some(first) = write
             .truncate_from
-            .filter(|first| self.in_database >= Some(*first))
+            .filter(|first| self.unconfirmed_in_database >= Some(*first))
         {
             self.failed = Some(Ended::StateMachine(format!(
                 "its database has entry {first}, which was never committed. `salvage` does that, so it needs a copy of the \
@@ -406,8 +406,8 @@ impl Core {
             )));
             self.input(Input::Stop);
         }
-        if self.in_database.is_none() || !matches!(self.failed, Some(Ended::StateMachine(_))) {
-            self.give_to_disk(DiskTask::Write(write));
+        if self.unconfirmed_in_database.is_none() || !matches!(self.failed, Some(Ended::StateMachine(_))) {
+            self.queue_disk_task(DiskTask::Write(write));
         }
     }
 
@@ -432,7 +432,7 @@ impl Core {
             && term < self.node.term()
             && matches!(outcome, Outcome::Unknown)
         {
-            return self.machine.send(MachineTask::Doubt(ticket, term));
+            return self.machine.send(MachineTask::InDoubt(ticket, term));
         }
         let error = match outcome {
             Outcome::Readable(_) => return self.machine.send(MachineTask::Read(ticket)),
@@ -480,7 +480,7 @@ impl Core {
         let upto = self.snapshots.deletable(&self.node, previous, upto);
         self.input(Input::Compact { upto });
         // After a restart, the disk may still have entries that the protocol's log does not have.
-        self.give_to_disk(DiskTask::Compact(upto));
+        self.queue_disk_task(DiskTask::Compact(upto));
     }
 
     fn report_changes(&mut self) -> bool {

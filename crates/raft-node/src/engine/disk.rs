@@ -147,7 +147,7 @@ impl Writer {
         let failed = done.is_err();
         let event = done.unwrap_or_else(|error| Some(Event::DiskFailed(error)));
         let has_next = self.has_next();
-        let heard = event.is_none_or(|event| {
+        let is_delivered = event.is_none_or(|event| {
             // If another task is waiting, leave the event to the protocol's own thread, so that the disk can
             // continue with the task at once.
             let sent = if has_next {
@@ -158,7 +158,7 @@ impl Writer {
             };
             sent.is_ok()
         });
-        self.has_ended = failed || !heard;
+        self.has_ended = failed || !is_delivered;
         true
     }
 

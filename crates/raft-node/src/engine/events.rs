@@ -46,15 +46,15 @@ impl Events {
 
     /// Adds a client's request to the next batch, and has the protocol run if that batch is due.
     ///
-    /// If `is_only` is true, no other request is open. It is then faster to run the protocol on this thread.
+    /// If `is_only_request` is true, no other request is open. It is then faster to run the protocol on this thread.
     /// Several requests are faster if the protocol's thread handles them together.
     pub(crate) fn propose_in_batch(
         &self,
         proposal: Proposal,
-        is_only: bool,
+        is_only_request: bool,
     ) -> Result<(), SendError<Proposal>> {
         if self.proposals.add(proposal)? {
-            if is_only {
+            if is_only_request {
                 self.protocol.run_once(Disk::wake);
             } else {
                 self.protocol.wake();

@@ -40,7 +40,7 @@ impl Inbox {
     /// Passes a message to the node. Blocks while too many messages are unhandled, which slows down the
     /// sender.
     pub fn message(&self, envelope: Envelope) {
-        self.message_and(envelope, Disk::wake);
+        self.handle_with_backpressure(envelope, Disk::wake);
     }
 
     /// Like [`Inbox::message`], for async code: instead of blocking, it returns the message. Try again a
@@ -48,7 +48,7 @@ impl Inbox {
     #[must_use = "a returned message was not delivered"]
     pub fn try_message(&self, envelope: Envelope) -> Option<Envelope> {
         let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
-        if !self.backpressure.try_take(bytes) {
+        if !self.backpressure.try_acquire(bytes) {
             return Some(envelope);
         }
         self.handle(envelope, bytes, Disk::wake);
@@ -58,10 +58,10 @@ impl Inbox {
     /// Like [`Inbox::message`], but writes the entries in the message on this thread, if no other thread uses
     /// the disk.
     pub(crate) fn message_with_entries(&self, envelope: Envelope) {
-        self.message_and(envelope, Disk::work);
+        self.handle_with_backpressure(envelope, Disk::work);
     }
 
-    fn message_and(&self, envelope: Envelope, write: fn(&Disk)) {
+    fn handle_with_backpressure(&self, envelope: Envelope, write: fn(&Disk)) {
         let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
         self.backpressure.take(bytes);
         self.handle(envelope, bytes, write);
@@ -72,7 +72,7 @@ impl Inbox {
             .events
             .handle_on_this_thread_then(Event::Message(envelope, bytes), write);
         if handled.is_err() {
-            self.backpressure.give_back(bytes);
+            self.backpressure.release(bytes);
         }
     }
 

@@ -5,7 +5,7 @@ use crate::engine::requests::{PendingRequest, PendingRequests};
 use crate::engine::{Event, MachineTask, catch_panic};
 use crate::host::Next;
 use crate::metrics::Metrics;
-use crate::replica::{Replica, Restore};
+use crate::replica::{Replica, RestoreMode};
 use crate::storage::Storage;
 use crate::{RequestError, StateMachine};
 use raft::{Entries, Index, Snapshot, Term, Ticket};
@@ -24,7 +24,7 @@ pub(crate) struct Machine<M> {
     pub(crate) bytes: u64,
     /// Set when the node has ended and no client waits for an answer. The remaining entries are then left for
     /// the next start.
-    pub(crate) gives_up: Arc<AtomicBool>,
+    pub(crate) should_stop: Arc<AtomicBool>,
     /// The last entry that was applied.
     pub(crate) upto: Index,
     /// The last entry that a durable state machine had at the start, until it is known to be committed.
@@ -32,7 +32,7 @@ pub(crate) struct Machine<M> {
     pub(crate) unconfirmed: Option<Index>,
     /// The term of that entry, if the node has applied one since its start.
     pub(crate) term: Term,
-    pub(crate) doubts: Vec<(Ticket, Term)>,
+    pub(crate) in_doubt: Vec<(Ticket, Term)>,
     pub(crate) metrics: Arc<Metrics>,
 }
 
@@ -57,16 +57,16 @@ impl<M: StateMachine> Machine<M> {
             MachineTask::Apply(entries) => {
                 self.upto = self.apply(&entries)?;
                 self.unconfirmed.take_if(|index| *index <= self.upto);
-                self.resolve_doubts();
+                self.resolve_in_doubt();
             }
-            MachineTask::Doubt(ticket, term) => {
-                self.doubts.push((ticket, term));
-                self.resolve_doubts();
+            MachineTask::InDoubt(ticket, term) => {
+                self.in_doubt.push((ticket, term));
+                self.resolve_in_doubt();
                 return Ok(Next::Now);
             }
             MachineTask::Install(snapshot) => {
                 self.install(&snapshot)?;
-                for (ticket, _) in std::mem::take(&mut self.doubts) {
+                for (ticket, _) in std::mem::take(&mut self.in_doubt) {
                     self.fail(ticket, RequestError::Unknown);
                 }
                 self.upto = snapshot.last.index;
@@ -122,9 +122,9 @@ impl<M: StateMachine> Machine<M> {
     }
 
     /// No entry follows one of a later term. So a command that is unanswered by then is not in the log.
-    fn resolve_doubts(&mut self) {
+    fn resolve_in_doubt(&mut self) {
         let lost: Vec<_> = self
-            .doubts
+            .in_doubt
             .extract_if(.., |(_, term)| *term < self.term)
             .collect();
         for (ticket, _) in lost {
@@ -136,7 +136,7 @@ impl<M: StateMachine> Machine<M> {
         let mut upto = self.upto;
         let wanted = entries
             .iter()
-            .take_while(|_| !self.gives_up.load(Ordering::Relaxed));
+            .take_while(|_| !self.should_stop.load(Ordering::Relaxed));
         let wanted = wanted.inspect(|entry| (upto, self.term) = (entry.id.index, entry.id.term));
         self.replica.apply(wanted, &mut |(number, answer)| {
             if let Some(PendingRequest::Command(sender) | PendingRequest::Announcement(sender)) =
@@ -162,12 +162,12 @@ impl<M: StateMachine> Machine<M> {
         };
         self.bytes = 0;
         let is_unconfirmed = self.unconfirmed.take().is_some();
-        let how = if is_unconfirmed {
-            Restore::Replacing
+        let mode = if is_unconfirmed {
+            RestoreMode::Replacing
         } else {
-            Restore::IfBehind
+            RestoreMode::IfBehind
         };
-        let restored = self.replica.restore(&mut reader, how(&*self.storage));
+        let restored = self.replica.restore(&mut reader, mode(&*self.storage));
         let restored = restored.map_err(|error| error.to_string())?;
         if is_unconfirmed {
             // The log that could refute the old data is gone.

@@ -13,7 +13,7 @@
 //! | machine | applies commands, answers clients | [`MachineTask`] | [`machine::Machine::run`] |
 //!
 //! One step of the protocol is [`core::Core::turn`]: it handles the waiting events, proposes the commands
-//! that [`proposals`] has batched, and fires a timeout that is due. [`core::Core::carry_out`] then passes each
+//! that [`proposals`] has batched, and fires a timeout that is due. [`core::Core::dispatch_output`] then passes each
 //! output of Raft to the disk, the machine or the transport. They report back with events, the transport
 //! through its [`inbox`].
 //!
@@ -103,7 +103,7 @@ pub(crate) enum Event {
     /// Stop (`true`) or resume sending messages to the node with this id.
     Cut(NodeId, bool, crate::answer::Sender<()>),
     /// A function that inspects or controls the node.
-    Visit(Visit),
+    NodeCall(NodeCall),
     /// All writes up to this one are on disk.
     Persisted(WriteId),
     Loaded(LoadId, Entries),
@@ -160,7 +160,7 @@ pub(crate) enum MachineTask {
     /// Report to a client that its request failed.
     Fail(Ticket, RequestError),
     /// A command was forwarded to the leader of this term, which has ended without an answer.
-    Doubt(Ticket, Term),
+    InDoubt(Ticket, Term),
 }
 
 /// Runs code that the user of this crate has written. If it panics, returns the text of the panic. The caller
@@ -181,15 +181,15 @@ pub(crate) fn catch_storage_panic<T>(
 }
 
 /// A function that runs on the protocol's thread.
-pub(crate) type Visit = Box<dyn FnOnce(&mut RecordedNode, Instant) + Send>;
+pub(crate) type NodeCall = Box<dyn FnOnce(&mut RecordedNode, Instant) + Send>;
 
-/// Wraps `ask` in a function for the protocol's thread. The returned [`Answer`] receives the result of `ask`.
-pub(crate) fn visit<T: Send + 'static>(
-    ask: impl FnOnce(&mut RecordedNode, Instant) -> Result<T, RequestError> + Send + 'static,
-) -> (Visit, Answer<T>) {
+/// Wraps `callback` in a function for the protocol's thread. The returned [`Answer`] receives the result of `callback`.
+pub(crate) fn node_call<T: Send + 'static>(
+    callback: impl FnOnce(&mut RecordedNode, Instant) -> Result<T, RequestError> + Send + 'static,
+) -> (NodeCall, Answer<T>) {
     let (sender, answer) = Answer::channel();
-    let visit = move |node: &mut RecordedNode, now| {
-        let _ = sender.send(ask(node, now));
+    let node_call = move |node: &mut RecordedNode, now| {
+        let _ = sender.send(callback(node, now));
     };
-    (Box::new(visit), answer)
+    (Box::new(node_call), answer)
 }

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SendError, Sender, channel};
 
 /// With fewer uncommitted entries, requests never wait: a few clients are answered faster without batches.
-const FEW: u64 = 16;
+const BATCHING_THRESHOLD: u64 = 16;
 
 /// A client's request, encoded for the log.
 pub(crate) type Proposal = (Ticket, Vec<u8>);
@@ -81,7 +81,7 @@ impl Batches {
 }
 
 const fn is_due(waiting: u64, uncommitted: u64) -> bool {
-    uncommitted < FEW || waiting * 2 >= uncommitted
+    uncommitted < BATCHING_THRESHOLD || waiting * 2 >= uncommitted
 }
 
 #[cfg(test)]

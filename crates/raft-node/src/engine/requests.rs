@@ -29,30 +29,30 @@ impl<M> PendingRequest<M> {
 
 /// The open requests, by ticket number.
 pub(crate) struct PendingRequests<M> {
-    open: Mutex<Open<M>>,
-    most: usize,
+    open: Mutex<OpenRequests<M>>,
+    capacity: usize,
 }
 
-struct Open<M> {
+struct OpenRequests<M> {
     last: u64,
     requests: HashMap<u64, PendingRequest<M>>,
     stopped: bool,
 }
 
 impl<M> PendingRequests<M> {
-    pub(crate) fn new(most: usize) -> Self {
-        let open = Open {
+    pub(crate) fn new(capacity: usize) -> Self {
+        let open = OpenRequests {
             last: 0,
             requests: HashMap::new(),
             stopped: false,
         };
         Self {
             open: Mutex::new(open),
-            most,
+            capacity,
         }
     }
 
-    fn open(&self) -> MutexGuard<'_, Open<M>> {
+    fn open(&self) -> MutexGuard<'_, OpenRequests<M>> {
         self.open.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -63,7 +63,7 @@ impl<M> PendingRequests<M> {
         if open.stopped {
             return Err((request, RequestError::Stopped));
         }
-        if waiting >= self.most {
+        if waiting >= self.capacity {
             return Err((request, RequestError::Busy { waiting }));
         }
         open.last += 1;

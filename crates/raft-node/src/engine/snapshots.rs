@@ -16,10 +16,10 @@ use std::time::{Duration, Instant};
 
 /// The log keeps the entries after a sent snapshot until this number of later snapshots has been saved. Without
 /// a limit, a receiver that hangs would fill the disk.
-const SAVED_MEANWHILE_MAX: u32 = 16;
+const LATER_SNAPSHOTS_MAX: u32 = 16;
 /// The pause after a failed copy of a database. It doubles with each further failure.
-const PAUSE: Duration = Duration::from_secs(1);
-const PAUSE_MAX: Duration = Duration::from_secs(16);
+const BACKOFF: Duration = Duration::from_secs(1);
+const BACKOFF_MAX: Duration = Duration::from_secs(16);
 
 pub(crate) struct Snapshots {
     host: Arc<dyn Host>,
@@ -47,7 +47,7 @@ struct Sending {
     upto: Index,
     has_arrived: bool,
     /// The number of snapshots that this node has saved since the transfer began.
-    saved_meanwhile: u32,
+    later_snapshots: u32,
 }
 
 impl Snapshots {
@@ -68,7 +68,7 @@ impl Snapshots {
             has_data: false,
             waiting: Vec::new(),
             paused_until: None,
-            next_pause: PAUSE,
+            next_pause: BACKOFF,
             sending: BTreeMap::new(),
             requests: Vec::new(),
         }
@@ -81,7 +81,7 @@ impl Snapshots {
             let sending = Sending {
                 upto: snapshot.last.index,
                 has_arrived: false,
-                saved_meanwhile: 0,
+                later_snapshots: 0,
             };
             self.sending.insert(envelope.to, sending);
         }
@@ -174,7 +174,7 @@ impl Snapshots {
     pub(crate) fn saved(&mut self, upto: Index) {
         self.saving = None;
         if self.has_data {
-            self.next_pause = PAUSE;
+            self.next_pause = BACKOFF;
         }
         for (_, request) in self.requests.extract_if(.., |(wanted, _)| *wanted <= upto) {
             let _ = request.send(Ok(()));
@@ -194,7 +194,7 @@ impl Snapshots {
         );
         (self.saving, self.has_data) = (None, false);
         self.paused_until = Some(after(self.host.now(), pause));
-        self.next_pause = pause.saturating_mul(2).min(PAUSE_MAX);
+        self.next_pause = pause.saturating_mul(2).min(BACKOFF_MAX);
     }
 
     /// Fails the waiting transfers once the pause is over. The protocol starts them again if they are still needed.
@@ -219,7 +219,7 @@ impl Snapshots {
         }
         let progress = node.status().progress;
         self.sending.retain(|node, sending| {
-            sending.saved_meanwhile += 1;
+            sending.later_snapshots += 1;
             if sending.has_arrived {
                 // No progress for this peer: we stepped down, or it was removed.
                 let Some(peer) = progress.iter().find(|peer| peer.peer == *node) else {
@@ -228,7 +228,7 @@ impl Snapshots {
                 sending.upto = sending.upto.max(peer.matched);
             }
             let has_caught_up = sending.has_arrived && sending.upto >= upto;
-            !has_caught_up && sending.saved_meanwhile <= SAVED_MEANWHILE_MAX
+            !has_caught_up && sending.later_snapshots <= LATER_SNAPSHOTS_MAX
         });
         self.sending
             .values()

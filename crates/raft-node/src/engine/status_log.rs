@@ -63,12 +63,12 @@ impl StatusLog {
         let error = clock.own_error_seconds();
         if has_changed(&mut self.is_clock_wrong, error.unsigned_abs() >= CLOCK_ERROR_MIN) {
             if self.is_clock_wrong {
-                let (seconds, way) = (
+                let (seconds, direction) = (
                     error.unsigned_abs(),
                     if error > 0 { "ahead of" } else { "behind" },
                 );
                 log::warn!(
-                    "this machine's clock is {seconds} s {way} the majority's, and is ignored: set it right"
+                    "this machine's clock is {seconds} s {direction} the majority's, and is ignored: set it right"
                 );
             } else {
                 log::info!("this machine's clock agrees with the majority's");

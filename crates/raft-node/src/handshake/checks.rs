@@ -18,7 +18,7 @@ pub(crate) struct Caller {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Objection {
+pub(super) enum Rejection {
     /// The peer is wrong.
     Refuse(String),
     /// This node is wrong.
@@ -54,7 +54,7 @@ pub(crate) fn check_member(node: NodeId, members: &Members) -> Result<(), String
 pub(crate) fn check_caller(caller: Caller, members: &Members) -> Result<(), String> {
     check_against_log(caller, members)?;
     check_admission(caller, members)?;
-    members.meet(caller.node, caller.disk);
+    members.record_disk(caller.node, caller.disk);
     Ok(())
 }
 
@@ -104,32 +104,37 @@ fn other_disk(node: NodeId) -> String {
 ///
 /// The order matters. A peer that this node's log shows to be wrong has no say, so a stale node cannot stop a
 /// healthy one. But a single survivor stops a majority of wiped nodes, whose logs know nothing about it.
-pub(super) fn judge(caller: Caller, hello: &Hello, own: Own, members: &Members) -> Result<(), Objection> {
+pub(super) fn check_hello(
+    caller: Caller,
+    hello: &Hello,
+    own: Own,
+    members: &Members,
+) -> Result<(), Rejection> {
     let theirs = Identity {
         cluster: hello.cluster,
         backup: hello.backup,
     };
-    check_against_log(caller, members).map_err(Objection::Refuse)?;
+    check_against_log(caller, members).map_err(Rejection::Refuse)?;
     check_own_disk(caller.node, hello, own, members)?;
     check_identity(caller.node, theirs, own, members)?;
     if own.version < hello.cluster_version {
-        return Err(Objection::Halt(Halt::OldVersion(format!(
+        return Err(Rejection::Halt(Halt::OldVersion(format!(
             "it understands commands up to version {}, and the cluster uses version {}: update this node",
             own.version, hello.cluster_version
         ))));
     }
-    check_admission(caller, members).map_err(Objection::Refuse)
+    check_admission(caller, members).map_err(Rejection::Refuse)
 }
 
 /// Checks this node against what the peer's log says about it.
-fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> Result<(), Objection> {
+fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> Result<(), Rejection> {
     let Some(expected) = hello.yours else {
         return Ok(());
     };
     let (node, identity) = (own.node, members.identity());
     if expected.id() == own.disk {
         if own.run < expected.run || members.on_disk().0 < expected.has_entry {
-            return Err(Objection::Halt(Halt::WrongData(format!(
+            return Err(Rejection::Halt(Halt::WrongData(format!(
                 "it runs with an old copy of its disk, as the log of node {peer} shows: remove node {node} from the cluster, \
                  and add it under another number"
             ))));
@@ -142,25 +147,25 @@ fn check_own_disk(peer: NodeId, hello: &Hello, own: Own, members: &Members) -> R
         return Ok(());
     }
     if identity.backup != 0 && identity.cluster == 0 {
-        return Err(Objection::Refuse(format!(
+        return Err(Rejection::Refuse(format!(
             "node {peer} has its data from before the restore of node {node}. If the other nodes still serve, keep them: \
              remove node {node}, and add an empty node under another number. Only to replace the whole cluster, restore \
              the same backup on all first members"
         )));
     }
     if identity.backup != 0 && identity.cluster != hello.cluster {
-        return Err(Objection::Refuse(format!(
+        return Err(Rejection::Refuse(format!(
             "node {peer} has its data from before the restore: stop it, and restore this cluster's backup on that node only"
         )));
     }
-    Err(Objection::Halt(Halt::WrongData(format!(
+    Err(Rejection::Halt(Halt::WrongData(format!(
         "node {peer} knows node {node} with another disk, so this one lacks the cluster's data and could vote twice. Check \
          the path of the data directory. If the data is lost and a majority has its disks, remove node {node} from the cluster, and add it \
          under another number. Without a majority, start a new cluster from a backup or from a surviving disk"
     ))))
 }
 
-fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -> Result<(), Objection> {
+fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -> Result<(), Rejection> {
     let ours = members.identity();
     // An empty node may join a restored cluster that has had a majority. Before that, the empty nodes could be one.
     let may_join = |restored: Identity, other: Identity| restored.cluster != 0 && other.cluster == 0;
@@ -170,7 +175,7 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
     );
     let refusal = match (ours.backup, theirs.backup) {
         (0, 1..) if !may_join(theirs, ours) && members.is_member(node) => {
-            return Err(Objection::Halt(Halt::WrongData(format!(
+            return Err(Rejection::Halt(Halt::WrongData(format!(
                 "node {peer} began with a backup, and this node did not: {advice}"
             ))));
         }
@@ -181,7 +186,7 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
             format!("node {node} began with a backup, and node {peer} did not: {advice}")
         }
         (1.., 1..) if ours.backup != theirs.backup && may_join(theirs, ours) => {
-            return Err(Objection::Halt(Halt::WrongData(format!(
+            return Err(Rejection::Halt(Halt::WrongData(format!(
                 "it began with another backup than a majority, which includes node {peer}: {advice}"
             ))));
         }
@@ -194,5 +199,5 @@ fn check_identity(peer: NodeId, theirs: Identity, own: Own, members: &Members) -
         ),
         _ => return Ok(()),
     };
-    Err(Objection::Refuse(refusal))
+    Err(Rejection::Refuse(refusal))
 }

@@ -79,7 +79,7 @@ impl DiskState {
         u128::from(self.id_high) << 64 | u128::from(self.id_low)
     }
 
-    pub(super) fn is_start(self, disk: u128, run: u64) -> bool {
+    pub(super) fn is_same_run(self, disk: u128, run: u64) -> bool {
         (self.id(), self.run) == (disk, run)
     }
 }

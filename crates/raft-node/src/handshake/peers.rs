@@ -3,7 +3,7 @@
 use crate::Members;
 use crate::clock::LogClock;
 use crate::engine::own::Own;
-use crate::handshake::checks::{Caller, Halt, Objection, judge, refused_by};
+use crate::handshake::checks::{Caller, Halt, Rejection, check_hello, refused_by};
 use crate::handshake::hello::{DiskState, Hello};
 use crate::host::{Host, after};
 use raft::{Configuration, Envelope, NodeId};
@@ -12,21 +12,21 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Interval between two hellos to each member.
-const ROUND: Duration = Duration::from_secs(1);
+const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// Shortest interval between two hellos to a node for which messages are waiting.
-const RETRY: Duration = Duration::from_millis(20);
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 /// A peer never counts as lost after fewer rounds without a message, because its hellos may just miss one round.
-const LOST_AFTER_MIN: u32 = 2;
+const LOST_AFTER_ROUNDS_MIN: u32 = 2;
 /// A peer that sends messages but no hello in this many rounds runs a version without the handshake.
-const LEGACY_AFTER: u32 = 10;
+const LEGACY_AFTER_ROUNDS: u32 = 10;
 /// How long the reading of a peer's clock counts.
-const READING_LASTS: Duration = Duration::from_secs(10);
+const CLOCK_READING_TTL: Duration = Duration::from_secs(10);
 /// The number of messages that wait for a peer's hello. Raft repeats the ones that are dropped.
 const HELD_MAX: usize = 8;
 /// The number of peers that are remembered. Senders beyond it are ignored.
 const PEERS_MAX: usize = 1_000;
 /// Longer refusals are cut off, in characters.
-const REFUSAL_MAX: usize = 500;
+const REFUSAL_LENGTH_MAX: usize = 500;
 
 pub(crate) struct Peers {
     own: Own,
@@ -47,14 +47,14 @@ struct Peer {
     is_open: bool,
     /// The start of the peer that this node has accepted.
     accepted: Option<DiskState>,
-    has_said_hello: bool,
+    hello_received: bool,
     /// The command version in the last hello that this node has accepted.
     version: Option<u32>,
     held: VecDeque<Envelope>,
     hello_sent: Option<Instant>,
     /// The peer's wall clock, and when it was read.
-    reading: Option<(Duration, Instant)>,
-    is_heard: bool,
+    clock_reading: Option<(Duration, Instant)>,
+    has_recent_message: bool,
     silent_rounds: u32,
     rounds_without_hello: u32,
     /// Its latest hello says that this node was removed.
@@ -71,9 +71,11 @@ impl Peers {
         host: Arc<dyn Host>,
         lost_after: Duration,
     ) -> Self {
-        let rounds = lost_after.as_millis().div_ceil(ROUND.as_millis());
+        let rounds = lost_after.as_millis().div_ceil(ROUND_INTERVAL.as_millis());
         Self {
-            lost_after: u32::try_from(rounds).unwrap_or(u32::MAX).max(LOST_AFTER_MIN),
+            lost_after: u32::try_from(rounds)
+                .unwrap_or(u32::MAX)
+                .max(LOST_AFTER_ROUNDS_MIN),
             own,
             members,
             clock,
@@ -100,15 +102,15 @@ impl Peers {
         }
         let (now, is_legacy) = (self.host.now(), self.members.is_legacy(node));
         let Some(peer) = self.peer(node) else { return false };
-        if !peer.has_said_hello && (is_legacy || peer.rounds_without_hello >= LEGACY_AFTER) {
+        if !peer.hello_received && (is_legacy || peer.rounds_without_hello >= LEGACY_AFTER_ROUNDS) {
             self.open(node);
             return true;
         }
         if peer
             .hello_sent
-            .is_none_or(|hello_sent| now.duration_since(hello_sent) >= RETRY)
+            .is_none_or(|hello_sent| now.duration_since(hello_sent) >= RETRY_INTERVAL)
         {
-            self.say_hello(node, None);
+            self.queue_hello(node, None);
         }
         false
     }
@@ -116,7 +118,7 @@ impl Peers {
     /// Returns whether a message from this node may be handled.
     pub(crate) fn admits(&mut self, from: NodeId) -> bool {
         let is_open = self.peer(from).is_some_and(|peer| {
-            peer.is_heard = true;
+            peer.has_recent_message = true;
             peer.is_open
         });
         is_open || self.is_open(from)
@@ -166,7 +168,7 @@ impl Peers {
         };
         let is_accepted = peer
             .accepted
-            .is_some_and(|start| start.is_start(hello.own.id(), hello.own.run));
+            .is_some_and(|start| start.is_same_run(hello.own.id(), hello.own.run));
         let caller = Caller {
             node: from,
             disk: hello.own.id(),
@@ -179,25 +181,26 @@ impl Peers {
             },
             version: hello.version,
         };
-        let verdict = judge(caller, &hello, own, &self.members);
+        let verdict = check_hello(caller, &hello, own, &self.members);
         let Some(peer) = self.peers.get_mut(&from) else {
             return Ok(None);
         };
-        peer.has_said_hello = true;
+        peer.hello_received = true;
         peer.reports_removal = hello.is_removed && verdict.is_ok();
         let refusal = match verdict {
-            Err(Objection::Halt(reason)) => return Err(reason),
-            Err(Objection::Refuse(refusal)) => {
+            Err(Rejection::Halt(reason)) => return Err(reason),
+            Err(Rejection::Refuse(refusal)) => {
                 // Another start of the peer holds its messages back by itself, so it need not shut out this one.
                 if is_accepted || peer.accepted.is_none() {
-                    (peer.is_open, peer.accepted, peer.reading) = (false, None, None);
+                    (peer.is_open, peer.accepted, peer.clock_reading) = (false, None, None);
                 }
                 self.warn(from, format!("refuses node {from}: {refusal}"));
                 Some(refusal)
             }
             Ok(()) => {
-                (peer.accepted, peer.is_heard, peer.version) = (Some(hello.own), true, Some(hello.version));
-                peer.reading = Some((Duration::from_millis(hello.time_ms), now));
+                (peer.accepted, peer.has_recent_message, peer.version) =
+                    (Some(hello.own), true, Some(hello.version));
+                peer.clock_reading = Some((Duration::from_millis(hello.time_ms), now));
                 self.members.set_configured_address(from, &hello.address);
                 self.compare_clocks(configuration);
                 None
@@ -206,18 +209,18 @@ impl Peers {
         let is_mutual = refusal.is_none()
             && hello
                 .accepted
-                .is_some_and(|start| start.is_start(own.disk, own.run));
+                .is_some_and(|start| start.is_same_run(own.disk, own.run));
         let opened = self.outbox.len();
         if is_mutual {
             // Only an answer shows that the hello is recent. Any other may come from a disk that is long gone.
-            self.members.meet(from, caller.disk);
+            self.members.record_disk(from, caller.disk);
             self.open(from);
         } else if !hello.refusal.is_empty() {
             let text: String = hello
                 .refusal
                 .chars()
                 .filter(|c| !c.is_control())
-                .take(REFUSAL_MAX)
+                .take(REFUSAL_LENGTH_MAX)
                 .collect();
             self.warn(from, refused_by(from, &text));
         }
@@ -225,7 +228,7 @@ impl Peers {
         if hello.wants_answer
             || (hello.refusal.is_empty() && refusal.is_some() && self.members.is_removed(from))
         {
-            self.say_hello(from, refusal);
+            self.queue_hello(from, refusal);
             // The peer drops messages that arrive before the hello.
             self.outbox[opened..].rotate_right(1);
         }
@@ -244,7 +247,7 @@ impl Peers {
     /// Returns whether the peers say that this node was removed. A leader that is heard knows best.
     pub(crate) fn report_removal(&self, leader: Option<NodeId>) -> bool {
         match leader.and_then(|leader| self.peers.get(&leader)) {
-            Some(leader) if leader.silent_rounds < LOST_AFTER_MIN => leader.reports_removal,
+            Some(leader) if leader.silent_rounds < LOST_AFTER_ROUNDS_MIN => leader.reports_removal,
             _ => leader != Some(self.own.node) && self.peers.values().any(|peer| peer.reports_removal),
         }
     }
@@ -269,7 +272,7 @@ impl Peers {
         }
     }
 
-    fn say_hello(&mut self, to: NodeId, refusal: Option<String>) {
+    fn queue_hello(&mut self, to: NodeId, refusal: Option<String>) {
         let (own, now) = (self.own, self.host.now());
         let Some(peer) = self.peer(to) else { return };
         peer.hello_sent = Some(now);
@@ -288,13 +291,13 @@ impl Peers {
         if now < self.next_round {
             return false;
         }
-        self.next_round = after(now, ROUND);
+        self.next_round = after(now, ROUND_INTERVAL);
         for (node, peer) in &mut self.peers {
             peer.end_round(*node, configuration.is_member(*node), self.lost_after);
         }
         for node in configuration.members() {
             if node != self.own.node {
-                self.say_hello(node, None);
+                self.queue_hello(node, None);
             }
         }
         self.compare_clocks(configuration);
@@ -303,7 +306,7 @@ impl Peers {
 
     /// Returns the voters with which no messages pass.
     pub(crate) fn missing(&self, configuration: &Configuration) -> Vec<NodeId> {
-        let is_there = |node: &NodeId| {
+        let is_in_contact = |node: &NodeId| {
             *node == self.own.node
                 || self
                     .peers
@@ -313,7 +316,7 @@ impl Peers {
         configuration
             .all_voters()
             .into_iter()
-            .filter(|node| !is_there(node))
+            .filter(|node| !is_in_contact(node))
             .collect()
     }
 
@@ -328,13 +331,13 @@ impl Peers {
             let peer = self.peers.get(node);
             // Earlier versions do not report their clocks, so they are taken to agree.
             let is_legacy = peer
-                .is_some_and(|peer| !peer.has_said_hello && (peer.is_open || self.members.is_legacy(*node)));
+                .is_some_and(|peer| !peer.hello_received && (peer.is_open || self.members.is_legacy(*node)));
             if *node == self.own.node || is_legacy {
                 return Some(own_time);
             }
-            let (time, read) = peer?.reading?;
+            let (time, read) = peer?.clock_reading?;
             let age = now.duration_since(read);
-            (age < READING_LASTS).then(|| time.saturating_add(age))
+            (age < CLOCK_READING_TTL).then(|| time.saturating_add(age))
         };
         let mut times: Vec<_> = voters.iter().filter_map(time_of).collect();
         times.sort_unstable_by(|a, b| b.cmp(a));
@@ -346,12 +349,12 @@ impl Peers {
 
 impl Peer {
     fn end_round(&mut self, node: NodeId, is_member: bool, lost_after: u32) {
-        let is_heard = std::mem::take(&mut self.is_heard);
-        if is_heard && !self.has_said_hello {
+        let has_recent_message = std::mem::take(&mut self.has_recent_message);
+        if has_recent_message && !self.hello_received {
             self.rounds_without_hello = self.rounds_without_hello.saturating_add(1);
         }
         let was_lost = self.silent_rounds >= lost_after;
-        self.silent_rounds = if is_heard {
+        self.silent_rounds = if has_recent_message {
             0
         } else {
             self.silent_rounds.saturating_add(1)
@@ -360,7 +363,7 @@ impl Peer {
         if is_member && self.accepted.is_some() {
             if self.silent_rounds == lost_after {
                 log::warn!("has lost contact with node {node}");
-            } else if was_lost && is_heard {
+            } else if was_lost && has_recent_message {
                 log::info!("is in contact with node {node}");
             }
         }

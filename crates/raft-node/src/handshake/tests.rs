@@ -14,9 +14,9 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 #[derive(Debug)]
-struct Manual(Mutex<Instant>);
+struct ManualClock(Mutex<Instant>);
 
-impl Host for Manual {
+impl Host for ManualClock {
     fn now(&self) -> Instant {
         *self.0.lock().unwrap()
     }
@@ -30,8 +30,8 @@ impl Host for Manual {
     }
 }
 
-fn node(id: u32, identity: Identity) -> (Peers, Members, Arc<Manual>) {
-    let host = Arc::new(Manual(Mutex::new(Instant::now())));
+fn node(id: u32, identity: Identity) -> (Peers, Members, Arc<ManualClock>) {
+    let host = Arc::new(ManualClock(Mutex::new(Instant::now())));
     let members = Members::on(host.clone(), []);
     members.set_configuration(configuration().members());
     members.set_identity(identity);
@@ -61,7 +61,7 @@ fn configuration() -> Configuration {
 
 /// Lets nodes 1 and 2 meet, each with these parts of its identity. Returns whether messages then pass, or the
 /// node that halts.
-fn meet(identities: [(u64, u64); 2]) -> Result<bool, usize> {
+fn handshake(identities: [(u64, u64); 2]) -> Result<bool, usize> {
     let identity = |position: usize| Identity {
         cluster: identities[position].0,
         backup: identities[position].1,
@@ -86,19 +86,19 @@ fn meet(identities: [(u64, u64); 2]) -> Result<bool, usize> {
 
 #[test]
 fn nodes_of_different_clusters_or_backups_do_not_talk() {
-    assert_eq!(meet([(5, 0), (5, 0)]), Ok(true));
-    assert_eq!(meet([(5, 0), (0, 0)]), Ok(true), "a new node");
-    assert_eq!(meet([(5, 0), (6, 0)]), Ok(false), "another cluster");
-    assert_eq!(meet([(0, 8), (0, 8)]), Ok(true), "the same backup");
-    assert_eq!(meet([(0, 8), (0, 9)]), Ok(false), "another backup");
+    assert_eq!(handshake([(5, 0), (5, 0)]), Ok(true));
+    assert_eq!(handshake([(5, 0), (0, 0)]), Ok(true), "a new node");
+    assert_eq!(handshake([(5, 0), (6, 0)]), Ok(false), "another cluster");
+    assert_eq!(handshake([(0, 8), (0, 8)]), Ok(true), "the same backup");
+    assert_eq!(handshake([(0, 8), (0, 9)]), Ok(false), "another backup");
     assert_eq!(
-        meet([(5, 8), (0, 0)]),
+        handshake([(5, 8), (0, 0)]),
         Ok(true),
         "a new node in a restored cluster"
     );
-    assert_eq!(meet([(0, 8), (0, 0)]), Err(2), "a forgotten restore");
+    assert_eq!(handshake([(0, 8), (0, 0)]), Err(2), "a forgotten restore");
     assert_eq!(
-        meet([(0, 8), (5, 0)]),
+        handshake([(0, 8), (5, 0)]),
         Err(2),
         "a forgotten restore, noticed late"
     );

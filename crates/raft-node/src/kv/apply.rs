@@ -1,7 +1,7 @@
 //! Applies a request from the log to the store.
 
 use crate::kv::limits::{self, EXPECT, EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, SET_QUOTA, WORK_BYTES_MAX};
-use crate::kv::once::{self, Answered};
+use crate::kv::once::{self, StoredReply};
 use crate::kv::{ID_WAS_USED, KeyValue, Now, Reply, Request, Votes, Watched, store};
 
 impl KeyValue {
@@ -76,7 +76,7 @@ impl KeyValue {
             }
             Request::Once { id, request } => {
                 let reply = self.run_request(request, now);
-                let answered = Answered {
+                let answered = StoredReply {
                     time_ms: now.time_ms,
                     fingerprint: if now.version < 2 {
                         0

@@ -27,15 +27,15 @@ pub struct Spec {
 #[derive(Clone, Copy)]
 pub(super) enum Run {
     /// The command only reads.
-    Read(Reads),
+    Read(ReadHandler),
     /// The command can change data, so it goes through the log.
-    Write(Writes),
+    Write(WriteHandler),
 }
 
-type Answered = Result<Reply, Wrong>;
+type CommandResult = Result<Reply, CommandError>;
 /// The last argument is the time, in milliseconds since 1970.
-type Reads = fn(&KeyValue, &[&[u8]], u64) -> Answered;
-type Writes = fn(&mut KeyValue, &[&[u8]], Now) -> Answered;
+type ReadHandler = fn(&KeyValue, &[&[u8]], u64) -> CommandResult;
+type WriteHandler = fn(&mut KeyValue, &[&[u8]], Now) -> CommandResult;
 
 impl std::fmt::Debug for Spec {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -45,7 +45,7 @@ impl std::fmt::Debug for Spec {
 
 /// Errors of commands. Those that Redis has, too, have its texts, because clients rely on them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wrong {
+pub(crate) enum CommandError {
     Syntax,
     Integer,
     Float,
@@ -65,31 +65,31 @@ pub(crate) enum Wrong {
     ReplyTooLong,
 }
 
-impl From<Wrong> for Reply {
-    fn from(wrong: Wrong) -> Self {
-        Self::Error(match wrong {
-            Wrong::Syntax => "ERR syntax error".to_owned(),
-            Wrong::Integer => "ERR value is not an integer or out of range".to_owned(),
-            Wrong::Float => "ERR value is not a valid float".to_owned(),
-            Wrong::FloatOverflow => "ERR increment would produce NaN or Infinity".to_owned(),
-            Wrong::Offset => "ERR offset is out of range".to_owned(),
-            Wrong::NoSuchKey => "ERR no such key".to_owned(),
-            Wrong::Overflow => "ERR increment or decrement would overflow".to_owned(),
-            Wrong::DecrementOverflow => "ERR decrement would overflow".to_owned(),
-            Wrong::Cursor => "ERR invalid cursor".to_owned(),
-            Wrong::Expiry(name) => format!("ERR invalid expire time in '{name}' command"),
-            Wrong::ExpireOptions(names) => {
+impl From<CommandError> for Reply {
+    fn from(error: CommandError) -> Self {
+        Self::Error(match error {
+            CommandError::Syntax => "ERR syntax error".to_owned(),
+            CommandError::Integer => "ERR value is not an integer or out of range".to_owned(),
+            CommandError::Float => "ERR value is not a valid float".to_owned(),
+            CommandError::FloatOverflow => "ERR increment would produce NaN or Infinity".to_owned(),
+            CommandError::Offset => "ERR offset is out of range".to_owned(),
+            CommandError::NoSuchKey => "ERR no such key".to_owned(),
+            CommandError::Overflow => "ERR increment or decrement would overflow".to_owned(),
+            CommandError::DecrementOverflow => "ERR decrement would overflow".to_owned(),
+            CommandError::Cursor => "ERR invalid cursor".to_owned(),
+            CommandError::Expiry(name) => format!("ERR invalid expire time in '{name}' command"),
+            CommandError::ExpireOptions(names) => {
                 format!("ERR {names} options at the same time are not compatible")
             }
-            Wrong::ValueTooLong => format!(
+            CommandError::ValueTooLong => format!(
                 "ERR string exceeds maximum allowed size ({} MiB)",
                 VALUE_BYTES_MAX >> 20
             ),
-            Wrong::ReplyTooLong => format!(
+            CommandError::ReplyTooLong => format!(
                 "ERR the command ran, but the reply would exceed {} MiB: read less at once",
                 REPLY_BYTES_MAX >> 20
             ),
-            Wrong::Arity(name) => format!(
+            CommandError::Arity(name) => format!(
                 "ERR wrong number of arguments for '{}' command",
                 name.to_lowercase()
             ),
@@ -109,7 +109,7 @@ commands! {
     1 "DBSIZE" 1 "" Read |store, _, _| Ok(count(store.len()));
     1 "DECR" 2 "key" Write |store, args, now| add(store, args[0], -1, now);
     1 "DECRBY" 3 "key decrement" Write |store, args, now| {
-        add(store, args[0], integer(args[1])?.checked_neg().ok_or(Wrong::DecrementOverflow)?, now)
+        add(store, args[0], integer(args[1])?.checked_neg().ok_or(CommandError::DecrementOverflow)?, now)
     };
     1 "DEL" -2 "key [key ...]" Write delete;
     1 "EXISTS" -2 "key [key ...]" Read exists;
@@ -197,26 +197,29 @@ impl Spec {
     }
 
     /// Checks the number of arguments, not counting the name.
-    pub(crate) fn check(&self, arguments: usize) -> Result<(), Wrong> {
+    pub(crate) fn check(&self, arguments: usize) -> Result<(), CommandError> {
         let given = i64::try_from(arguments).unwrap_or(i64::MAX).saturating_add(1);
-        let fits = if self.arity < 0 {
+        let arity_matches = if self.arity < 0 {
             given >= -self.arity
         } else {
             given == self.arity
         };
-        if fits {
+        if arity_matches {
             Ok(())
         } else {
-            Err(Wrong::Arity(self.name))
+            Err(CommandError::Arity(self.name))
         }
     }
 }
 
-fn integer(bytes: &[u8]) -> Result<i64, Wrong> {
-    let text = std::str::from_utf8(bytes).map_err(|_| Wrong::Integer)?;
+fn integer(bytes: &[u8]) -> Result<i64, CommandError> {
+    let text = std::str::from_utf8(bytes).map_err(|_| CommandError::Integer)?;
     // Rust accepts "+5", "05" and "-0", but Redis does not.
     let is_plain = text == "0" || !text.trim_start_matches('-').starts_with(['+', '0']);
-    text.parse().ok().filter(|_| is_plain).ok_or(Wrong::Integer)
+    text.parse()
+        .ok()
+        .filter(|_| is_plain)
+        .ok_or(CommandError::Integer)
 }
 
 fn count(count: usize) -> Reply {
@@ -227,49 +230,49 @@ fn changed(changed: bool) -> Reply {
     Reply::Number(changed.into())
 }
 
-fn keys<'a>(store: &KeyValue, keys: impl Iterator<Item = &'a Key>) -> Answered {
+fn keys<'a>(store: &KeyValue, keys: impl Iterator<Item = &'a Key>) -> CommandResult {
     let live = keys.filter(|key| store.is_live(key));
     live.map(|key| store.reply_with(key))
         .collect::<Result<_, _>>()
         .map(Reply::List)
 }
 
-fn append(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
+fn append(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, CommandError> {
     let known = store.get(args[0]);
     let (before, expires_ms) = known.map_or((&[][..], 0), |value| (value.bytes(), value.expires_ms()));
     if now.version >= 2 && before.len() + args[1].len() > VALUE_BYTES_MAX {
-        return Err(Wrong::ValueTooLong);
+        return Err(CommandError::ValueTooLong);
     }
     let bytes = [before, args[1]].concat();
     store.set(args[0], &bytes, expires_ms, now);
     Ok(count(bytes.len()))
 }
 
-fn add(store: &mut KeyValue, key: &[u8], by: i64, now: Now) -> Result<Reply, Wrong> {
+fn add(store: &mut KeyValue, key: &[u8], by: i64, now: Now) -> Result<Reply, CommandError> {
     let known = store.get(key);
     let (before, expires_ms) = known.map_or(Ok((0, 0)), |value| {
         Ok((integer(value.bytes())?, value.expires_ms()))
     })?;
-    let sum = before.checked_add(by).ok_or(Wrong::Overflow)?;
+    let sum = before.checked_add(by).ok_or(CommandError::Overflow)?;
     store.set(key, sum.to_string().as_bytes(), expires_ms, now);
     Ok(Reply::Number(sum))
 }
 
-fn exists(store: &KeyValue, args: &[&[u8]], _: u64) -> Answered {
+fn exists(store: &KeyValue, args: &[&[u8]], _: u64) -> CommandResult {
     Ok(count(args.iter().filter(|key| store.get(key).is_some()).count()))
 }
 
-fn flush(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Answered {
+fn flush(store: &mut KeyValue, args: &[&[u8]], now: Now) -> CommandResult {
     if args.len() > 1 || !(args.is_empty() || is_one_of(args, &["ASYNC", "SYNC"])) {
-        return Err(Wrong::Syntax);
+        return Err(CommandError::Syntax);
     }
     store.clear(now);
     Ok(Reply::OK)
 }
 
 /// Returns false if the new name is taken and must not be replaced.
-fn rename(store: &mut KeyValue, args: &[&[u8]], replaces: bool, now: Now) -> Result<bool, Wrong> {
-    let value = store.get(args[0]).cloned().ok_or(Wrong::NoSuchKey)?;
+fn rename(store: &mut KeyValue, args: &[&[u8]], replaces: bool, now: Now) -> Result<bool, CommandError> {
+    let value = store.get(args[0]).cloned().ok_or(CommandError::NoSuchKey)?;
     let is_free = replaces || store.get(args[1]).is_none();
     if is_free && args[0] != args[1] {
         store.remove(args[0], now);
@@ -279,8 +282,13 @@ fn rename(store: &mut KeyValue, args: &[&[u8]], replaces: bool, now: Now) -> Res
 }
 
 /// `command` is the option of `SET` with the same unit, and the name for errors.
-fn set_expiring(store: &mut KeyValue, args: &[&[u8]], command: (&[u8], &'static str), now: Now) -> Answered {
-    let expires_ms = moment(command.0, args.get(1), command.1, now)?;
+fn set_expiring(
+    store: &mut KeyValue,
+    args: &[&[u8]],
+    command: (&[u8], &'static str),
+    now: Now,
+) -> CommandResult {
+    let expires_ms = parse_expiry(command.0, args.get(1), command.1, now)?;
     store.set(args[0], args[2], expires_ms.unwrap_or(0), now);
     Ok(Reply::OK)
 }
@@ -294,13 +302,13 @@ fn seconds(millis: i64) -> Reply {
     })
 }
 
-fn delete(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
+fn delete(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, CommandError> {
     Ok(count(args.iter().filter(|key| store.remove(key, now)).count()))
 }
 
-fn set_all(store: &mut KeyValue, args: &[&[u8]], now: Now, name: &'static str) -> Result<(), Wrong> {
+fn set_all(store: &mut KeyValue, args: &[&[u8]], now: Now, name: &'static str) -> Result<(), CommandError> {
     if !args.len().is_multiple_of(2) {
-        return Err(Wrong::Arity(name));
+        return Err(CommandError::Arity(name));
     }
     args.chunks(2)
         .for_each(|pair| store.set(pair[0], pair[1], 0, now));
@@ -309,12 +317,12 @@ fn set_all(store: &mut KeyValue, args: &[&[u8]], now: Now, name: &'static str) -
 
 /// Returns the expiry time that an option such as `EX 10` sets, in milliseconds since 1970. `None` if the
 /// option does not set an expiry time.
-fn moment(
+fn parse_expiry(
     option: &[u8],
     value: Option<&&[u8]>,
     command: &'static str,
     now: Now,
-) -> Result<Option<u64>, Wrong> {
+) -> Result<Option<u64>, CommandError> {
     let (unit, from) = match &option.to_ascii_uppercase()[..] {
         b"EX" => (1_000, now.time_ms),
         b"PX" => (1, now.time_ms),
@@ -322,55 +330,58 @@ fn moment(
         b"PXAT" => (1, 0),
         _ => return Ok(None),
     };
-    let value = integer(value.ok_or(Wrong::Syntax)?)?;
+    let value = integer(value.ok_or(CommandError::Syntax)?)?;
     let value = u64::try_from(value)
         .ok()
         .filter(|value| *value > 0)
-        .ok_or(Wrong::Expiry(command))?;
+        .ok_or(CommandError::Expiry(command))?;
     value
         .checked_mul(unit)
         .and_then(|span| span.checked_add(from))
         // A time above `i64::MAX` is invalid, because `PTTL` answers with an `i64`.
         .filter(|time_ms| i64::try_from(*time_ms).is_ok())
         .map(Some)
-        .ok_or(Wrong::Expiry(command))
+        .ok_or(CommandError::Expiry(command))
 }
 
-fn set(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
-    let (mut must_exist, mut gets, mut expires_ms, mut keeps) = (None, false, None, false);
+fn set(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, CommandError> {
+    let (mut must_exist, mut returns_old, mut expires_ms, mut keeps_ttl) = (None, false, None, false);
     let mut options = args[2..].iter();
     while let Some(option) = options.next() {
         match &option.to_ascii_uppercase()[..] {
             b"NX" if must_exist != Some(true) => must_exist = Some(false),
             b"XX" if must_exist != Some(false) => must_exist = Some(true),
-            b"GET" => gets = true,
-            b"KEEPTTL" if expires_ms.is_none() => keeps = true,
-            _ if expires_ms.is_none() && !keeps => {
-                expires_ms = Some(moment(option, options.next(), "set", now)?.ok_or(Wrong::Syntax)?);
+            b"GET" => returns_old = true,
+            b"KEEPTTL" if expires_ms.is_none() => keeps_ttl = true,
+            _ if expires_ms.is_none() && !keeps_ttl => {
+                expires_ms =
+                    Some(parse_expiry(option, options.next(), "set", now)?.ok_or(CommandError::Syntax)?);
             }
-            _ => return Err(Wrong::Syntax),
+            _ => return Err(CommandError::Syntax),
         }
     }
     // Without options, the old value does not matter. Finding it would take as long as setting the new one.
     let known = (args.len() > 2).then(|| store.get(args[0]).cloned()).flatten();
-    let sets = must_exist.is_none_or(|must| must == known.is_some());
-    if sets {
-        let old_expires_ms = known.as_ref().filter(|_| keeps).map_or(0, Value::expires_ms);
+    let should_set = must_exist.is_none_or(|must| must == known.is_some());
+    if should_set {
+        let old_expires_ms = known.as_ref().filter(|_| keeps_ttl).map_or(0, Value::expires_ms);
         store.set(args[0], args[1], expires_ms.unwrap_or(old_expires_ms), now);
     }
-    Ok(match (gets, sets) {
+    Ok(match (returns_old, should_set) {
         (true, _) => known.map_or(Ok(Reply::Nothing), |value| store.reply_with(value.bytes()))?,
         (false, true) => Reply::OK,
         (false, false) => Reply::Nothing,
     })
 }
 
-fn getex(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong> {
+fn getex(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, CommandError> {
     let expires_ms = match args {
         [_] => None,
         [_, option] if option.eq_ignore_ascii_case(b"PERSIST") => Some(0),
-        [_, option, value] => Some(moment(option, Some(value), "getex", now)?.ok_or(Wrong::Syntax)?),
-        _ => return Err(Wrong::Syntax),
+        [_, option, value] => {
+            Some(parse_expiry(option, Some(value), "getex", now)?.ok_or(CommandError::Syntax)?)
+        }
+        _ => return Err(CommandError::Syntax),
     };
     let Some(value) = store.get(args[0]).cloned() else {
         return Ok(Reply::Nothing);
@@ -382,45 +393,51 @@ fn getex(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Wrong>
 }
 
 /// `command` is the name for errors, the unit in milliseconds, and the time from which the argument counts.
-fn expire(store: &mut KeyValue, args: &[&[u8]], command: (&'static str, i64, u64), now: Now) -> Answered {
+fn expire(
+    store: &mut KeyValue,
+    args: &[&[u8]],
+    command: (&'static str, i64, u64),
+    now: Now,
+) -> CommandResult {
     let (name, unit, from_ms) = command;
     let span = integer(args[1])?;
-    let (mut is_new, mut exists, mut later, mut earlier) = (false, false, false, false);
+    let (mut only_without_expiry, mut only_with_expiry, mut only_if_later, mut only_if_earlier) =
+        (false, false, false, false);
     for option in &args[2..] {
         match &option.to_ascii_uppercase()[..] {
-            b"NX" => is_new = true,
-            b"XX" => exists = true,
-            b"GT" => later = true,
-            b"LT" => earlier = true,
+            b"NX" => only_without_expiry = true,
+            b"XX" => only_with_expiry = true,
+            b"GT" => only_if_later = true,
+            b"LT" => only_if_earlier = true,
             _ => {
                 let option = String::from_utf8_lossy(option);
                 return Ok(Reply::Error(format!("ERR Unsupported option {option}")));
             }
         }
     }
-    if is_new && (exists || later || earlier) {
-        return Err(Wrong::ExpireOptions("NX and XX, GT or LT"));
+    if only_without_expiry && (only_with_expiry || only_if_later || only_if_earlier) {
+        return Err(CommandError::ExpireOptions("NX and XX, GT or LT"));
     }
-    if later && earlier {
-        return Err(Wrong::ExpireOptions("GT and LT"));
+    if only_if_later && only_if_earlier {
+        return Err(CommandError::ExpireOptions("GT and LT"));
     }
     let time_ms = i64::try_from(from_ms).unwrap_or(i64::MAX);
     let expires_ms = span.checked_mul(unit).and_then(|span| span.checked_add(time_ms));
-    let expires_ms = expires_ms.ok_or(Wrong::Expiry(name))?;
+    let expires_ms = expires_ms.ok_or(CommandError::Expiry(name))?;
     let expires_ms = u64::try_from(expires_ms).unwrap_or(0).max(1);
     let Some(value) = store.get(args[0]).cloned() else {
         return Ok(Reply::Number(0));
     };
     let known = value.expires_ms();
     // A key that never expires counts as expiring later than any other.
-    let fits = (!is_new || known == 0)
-        && (!exists || known != 0)
-        && (!later || known != 0 && expires_ms > known)
-        && (!earlier || known == 0 || expires_ms < known);
-    if fits {
+    let should_set = (!only_without_expiry || known == 0)
+        && (!only_with_expiry || known != 0)
+        && (!only_if_later || known != 0 && expires_ms > known)
+        && (!only_if_earlier || known == 0 || expires_ms < known);
+    if should_set {
         store.set(args[0], value.bytes(), expires_ms, now);
     }
-    Ok(changed(fits))
+    Ok(changed(should_set))
 }
 
 /// Returns the milliseconds until a key expires: -1 if it never does, -2 if it does not exist.
@@ -432,32 +449,32 @@ fn time_left(store: &KeyValue, key: &[u8], time_ms: u64) -> i64 {
     }
 }
 
-fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, Wrong> {
+fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, CommandError> {
     let cursor = std::str::from_utf8(args[0])
         .ok()
         .and_then(|text| text.parse().ok());
-    let cursor = cursor.ok_or(Wrong::Cursor)?;
-    let (mut pattern, mut most, mut shows) = (&b"*"[..], SCAN_COUNT, true);
+    let cursor = cursor.ok_or(CommandError::Cursor)?;
+    let (mut pattern, mut count_max, mut type_matches) = (&b"*"[..], SCAN_COUNT, true);
     for option in args[1..].chunks(2) {
         let [name, value] = option else {
-            return Err(Wrong::Syntax);
+            return Err(CommandError::Syntax);
         };
         match &name.to_ascii_uppercase()[..] {
             b"MATCH" => pattern = value,
             b"COUNT" => {
-                most = usize::try_from(integer(value)?)
+                count_max = usize::try_from(integer(value)?)
                     .ok()
-                    .filter(|most| *most > 0)
-                    .ok_or(Wrong::Syntax)?;
+                    .filter(|count_max| *count_max > 0)
+                    .ok_or(CommandError::Syntax)?;
             }
-            b"TYPE" => shows = value.eq_ignore_ascii_case(b"string"),
-            _ => return Err(Wrong::Syntax),
+            b"TYPE" => type_matches = value.eq_ignore_ascii_case(b"string"),
+            _ => return Err(CommandError::Syntax),
         }
     }
-    let (found, next) = store.data.scan(cursor, most);
+    let (found, next) = store.data.scan(cursor, count_max);
     let found = found
         .iter()
-        .filter(|key| shows && matches_until(pattern, key, &store.is_late));
+        .filter(|key| type_matches && matches_until(pattern, key, &store.is_late));
     Ok(Reply::List(vec![
         Reply::Bytes(next.to_string().into_bytes()),
         keys(store, found)?,

@@ -61,7 +61,7 @@ pub(crate) use store::Value;
 pub(crate) use view::View;
 pub(crate) use votes::Votes;
 
-use crate::kv::commands::{Run, Wrong};
+use crate::kv::commands::{CommandError, Run};
 use crate::kv::limits::{EXPIRED_PER_ENTRY, REPLY_BYTES_MAX};
 use crate::kv::once::Replies;
 use crate::kv::removals::Removals;
@@ -228,10 +228,15 @@ impl KeyValue {
     #[cfg(feature = "server")]
     pub(crate) fn query_small(&self, words: &[&[u8]], time_ms: u64, bytes_max: usize) -> Option<Reply> {
         let reply = self.query_with_room(words, time_ms, bytes_max)?;
-        (reply != Err(Wrong::ReplyTooLong)).then(|| reply.unwrap_or_else(Reply::from))
+        (reply != Err(CommandError::ReplyTooLong)).then(|| reply.unwrap_or_else(Reply::from))
     }
 
-    fn query_with_room(&self, words: &[&[u8]], time_ms: u64, room: usize) -> Option<Result<Reply, Wrong>> {
+    fn query_with_room(
+        &self,
+        words: &[&[u8]],
+        time_ms: u64,
+        room: usize,
+    ) -> Option<Result<Reply, CommandError>> {
         let (spec, arguments) = match command(words) {
             Ok(command) => command,
             Err(reply) => return Some(Ok(reply)),
@@ -421,18 +426,18 @@ impl KeyValue {
         self.observer.replace(Some(observer));
     }
 
-    fn value(&self, key: &[u8]) -> Result<Reply, Wrong> {
+    fn value(&self, key: &[u8]) -> Result<Reply, CommandError> {
         self.get(key)
             .map_or(Ok(Reply::Nothing), |value| self.reply_with(value.bytes()))
     }
 
     /// Copies a key or a value into a reply, if there is room. This limit does not affect the data, so it also
     /// protects a node that replays entries of version 1.
-    fn reply_with(&self, bytes: &[u8]) -> Result<Reply, Wrong> {
+    fn reply_with(&self, bytes: &[u8]) -> Result<Reply, CommandError> {
         let used = self.usage.reply_bytes.get();
         // Version 1 let a single value grow beyond the limit, and it must stay readable.
         if used > 0 && used + bytes.len() > REPLY_BYTES_MAX {
-            return Err(Wrong::ReplyTooLong);
+            return Err(CommandError::ReplyTooLong);
         }
         self.usage.reply_bytes.set(used + bytes.len());
         Ok(Reply::Bytes(bytes.to_vec()))

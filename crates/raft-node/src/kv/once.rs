@@ -10,7 +10,7 @@ use imbl::{OrdMap, OrdSet};
 const RETENTION_MS: u64 = 24 * 3_600 * 1_000;
 
 #[derive(Clone, Debug)]
-pub(super) struct Answered {
+pub(super) struct StoredReply {
     /// The time of the entry that ran the request.
     pub(super) time_ms: u64,
     /// The [`fingerprint`] of the request. 0 if it ran under command version 1, which kept none.
@@ -21,7 +21,7 @@ pub(super) struct Answered {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Replies {
-    by_id: OrdMap<Bytes, Answered>,
+    by_id: OrdMap<Bytes, StoredReply>,
     by_time: OrdSet<(u64, Bytes)>,
     bytes: u64,
     pub(super) lengths: Lengths,
@@ -32,12 +32,12 @@ const fn has_expired(answered_ms: u64, time_ms: u64) -> bool {
 }
 
 impl Replies {
-    pub(super) fn get(&self, id: &[u8], time_ms: u64) -> Option<&Answered> {
+    pub(super) fn get(&self, id: &[u8], time_ms: u64) -> Option<&StoredReply> {
         let known = self.by_id.get(id);
         known.filter(|answered| !has_expired(answered.time_ms, time_ms))
     }
 
-    pub(super) fn insert(&mut self, id: &[u8], answered: Answered) {
+    pub(super) fn insert(&mut self, id: &[u8], answered: StoredReply) {
         let id = Bytes::from(id);
         self.remove(&id);
         self.bytes += size(&id, &answered.reply);
@@ -75,7 +75,7 @@ impl Replies {
         self.bytes
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (&Bytes, &Answered)> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&Bytes, &StoredReply)> {
         self.by_id.iter()
     }
 }

@@ -25,7 +25,10 @@ pub(super) fn matches_until(mut pattern: &[u8], mut text: &[u8], is_late: &Atomi
         if text.is_empty() && pattern.is_empty() {
             return true;
         }
-        if let Some(rest) = text.split_first().and_then(|(first, _)| one(pattern, *first)) {
+        if let Some(rest) = text
+            .split_first()
+            .and_then(|(first, _)| match_one(pattern, *first))
+        {
             (pattern, text) = (rest, &text[1..]);
             continue;
         }
@@ -40,7 +43,7 @@ pub(super) fn matches_until(mut pattern: &[u8], mut text: &[u8], is_late: &Atomi
 
 /// Matches one character against the first part of the pattern, such as `?` or `[a-z]`. Returns the rest of
 /// the pattern, or `None` if the character does not match.
-fn one(pattern: &[u8], text: u8) -> Option<&[u8]> {
+fn match_one(pattern: &[u8], text: u8) -> Option<&[u8]> {
     match pattern {
         [b'?', rest @ ..] => Some(rest),
         [b'[', rest @ ..] => {

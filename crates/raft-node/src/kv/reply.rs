@@ -32,15 +32,15 @@ impl Reply {
     }
 
     fn encode_to(&self, bytes: &mut Vec<u8>) {
-        let mut long = |kind: u8, part: &[u8]| {
+        let mut write_with_length = |kind: u8, part: &[u8]| {
             bytes.push(kind);
             write_number(part.len() as u64, bytes);
             bytes.extend_from_slice(part);
         };
         match self {
-            Self::Word(word) => long(b'+', word.as_bytes()),
-            Self::Bytes(value) => long(b'$', value),
-            Self::Error(text) => long(b'-', text.as_bytes()),
+            Self::Word(word) => write_with_length(b'+', word.as_bytes()),
+            Self::Bytes(value) => write_with_length(b'$', value),
+            Self::Error(text) => write_with_length(b'-', text.as_bytes()),
             Self::Number(number) => {
                 bytes.push(b':');
                 bytes.extend(number.to_le_bytes());

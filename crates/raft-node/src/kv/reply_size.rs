@@ -56,15 +56,15 @@ impl ReplySize {
     }
 
     /// Returns an upper bound that needs no read. `pending_bytes` is the size of writes that will run first.
-    pub(crate) fn at_most(&self, gauges: &Gauges, pending_bytes: usize) -> u64 {
+    pub(crate) fn upper_bound(&self, gauges: &Gauges, pending_bytes: usize) -> u64 {
         let largest = gauges.largest_bytes.load(Ordering::Relaxed);
         let value = largest + (self.written_bytes + pending_bytes) as u64;
         let values = value.saturating_mul(self.keys.len() as u64);
-        values.saturating_add(self.listed(gauges.bytes.load(Ordering::Relaxed)))
+        values.saturating_add(self.listed_keys_bytes(gauges.bytes.load(Ordering::Relaxed)))
     }
 
     /// Returns a closer upper bound, which holds until the store changes.
-    pub(crate) fn in_store(&self, store: &KeyValue) -> u64 {
+    pub(crate) fn upper_bound_in(&self, store: &KeyValue) -> u64 {
         let length = |key: &Vec<u8>| store.data.get(key).map_or(0, |value| value.bytes().len());
         let values = self
             .keys
@@ -75,10 +75,10 @@ impl ReplySize {
             .as_ref()
             .and_then(|id| store.replies.get(id, store.time_ms));
         let earlier = earlier.map_or(0, |answered| answered.reply.len() as u64);
-        earlier.max(self.listed(store.bytes()).saturating_add(values.sum()))
+        earlier.max(self.listed_keys_bytes(store.bytes()).saturating_add(values.sum()))
     }
 
-    const fn listed(&self, store_bytes: u64) -> u64 {
+    const fn listed_keys_bytes(&self, store_bytes: u64) -> u64 {
         (store_bytes + self.written_bytes as u64).saturating_mul(self.searches as u64)
     }
 }

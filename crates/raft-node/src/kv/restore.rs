@@ -2,7 +2,7 @@
 
 use crate::kv::KeyValue;
 use crate::kv::store::Value;
-use crate::restore::{Beginning, begin};
+use crate::restore::{StartPoint, begin};
 use crate::{Index, Options, StartError, Storage};
 
 /// A restored log begins after the next multiple of this. The old cluster may have gone on after the backup, but not
@@ -34,12 +34,12 @@ pub fn restore(options: &Options, storage: &impl Storage, mut store: KeyValue) -
     }
     store.index = version;
     // The keys expire by the old log's time, which may have been ahead of the clocks.
-    let beginning = Beginning {
+    let start_point = StartPoint {
         last: Index(version),
         time_ms: store.time_ms,
         hash,
     };
-    begin(beginning, options, storage, store)
+    begin(start_point, options, storage, store)
 }
 
 #[test]

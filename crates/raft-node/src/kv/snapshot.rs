@@ -11,7 +11,7 @@
 
 use crate::Frozen;
 use crate::entry::{read_number, write_number};
-use crate::kv::once::Answered;
+use crate::kv::once::StoredReply;
 use crate::kv::store::{Key, Value};
 use crate::kv::{KeyValue, VERSION};
 use std::io::{self, BufRead, BufReader, Read};
@@ -97,7 +97,7 @@ impl Reader<'_> {
             .collect::<io::Result<_>>()?;
         while !self.data.fill_buf()?.is_empty() {
             let ([time_ms, fingerprint], [id, reply]) = self.record()?;
-            let answered = Answered {
+            let answered = StoredReply {
                 time_ms,
                 fingerprint,
                 reply: reply.into(),

@@ -118,7 +118,7 @@ impl Store {
         self.count(key, &value);
         let name = Key::from(key);
         let previous_ms = if let Some(replaced) = self.values.insert((lookup.0, name.clone()), value) {
-            self.discount(key, &replaced);
+            self.subtract_from_totals(key, &replaced);
             replaced.expires_ms()
         } else {
             self.by_name.insert(name, ());
@@ -137,7 +137,7 @@ impl Store {
 
     pub(super) fn remove(&mut self, key: &[u8]) -> Option<Value> {
         let ((_, name), value) = self.values.remove(&Lookup::of(key))?;
-        self.discount(key, &value);
+        self.subtract_from_totals(key, &value);
         self.by_name.remove(&name);
         self.forget_expiry(key, value.expires_ms());
         Some(value)
@@ -155,7 +155,7 @@ impl Store {
         self.lengths.add(value.bytes());
     }
 
-    fn discount(&mut self, key: &[u8], value: &Value) {
+    fn subtract_from_totals(&mut self, key: &[u8], value: &Value) {
         self.hash = self.hash.wrapping_sub(hash(key, value));
         self.bytes -= size(key, value.bytes());
         self.lengths.remove(value.bytes());

@@ -70,7 +70,7 @@ impl KeyValue {
 impl View {
     /// Returns whether a job with this command needs a view of its own: the command concerns all keys, or a version
     /// that an earlier job's change does not have yet.
-    pub(crate) fn needs_own(words: &[&[u8]]) -> bool {
+    pub(crate) fn needs_own_view(words: &[&[u8]]) -> bool {
         is_search(words) || Self::is_flush(words) || is_one_of(words, &["VERSION"])
     }
 
@@ -126,10 +126,10 @@ impl View {
     /// Undoes the changes since the last step. The job still depends on what their commands have read.
     pub(crate) fn undo_step(&mut self) {
         let before = take(&mut self.touched().before);
-        self.put_back(before);
+        self.restore_values(before);
     }
 
-    fn put_back(&mut self, values: BTreeMap<Bytes, Option<Value>>) {
+    fn restore_values(&mut self, values: BTreeMap<Bytes, Option<Value>>) {
         for (key, value) in values {
             match value {
                 Some(value) => self.own.data.set(&key, value),
@@ -175,7 +175,7 @@ impl View {
     pub(crate) fn drop_job(&mut self) {
         self.undo_step();
         let before = take(&mut self.before_job);
-        self.put_back(before);
+        self.restore_values(before);
         self.touched().keys.clear();
         self.has_flushed = false;
     }
@@ -213,7 +213,7 @@ impl View {
             return None;
         }
         let expect = |search: &Words| {
-            let hash = self.base.search_hash(&borrowed(search));
+            let hash = self.base.search_hash(&as_slices(search));
             [&[EXPECT.to_vec(), hash], &search[..]].concat()
         };
         let searches: Vec<_> = self.searches.iter().map(expect).collect();
@@ -236,8 +236,8 @@ impl View {
         });
         let request = Request::Transaction {
             watched: watched.collect(),
-            commands: (searches.iter().map(borrowed).chain(flush).chain(writes))
-                .chain(last.map(borrowed))
+            commands: (searches.iter().map(as_slices).chain(flush).chain(writes))
+                .chain(last.map(as_slices))
                 .collect(),
         };
         Some(request.encode()).filter(|bytes| bytes.len() <= bytes_max)
@@ -248,6 +248,6 @@ fn is_search(words: &[&[u8]]) -> bool {
     is_one_of(words, &["KEYS", "SCAN", "DBSIZE"])
 }
 
-fn borrowed(words: &Words) -> Vec<&[u8]> {
+fn as_slices(words: &Words) -> Vec<&[u8]> {
     words.iter().map(Vec::as_slice).collect()
 }

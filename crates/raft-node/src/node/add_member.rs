@@ -8,9 +8,9 @@ use raft::{NodeId, Status};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-const PAUSE: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// How long an attempt to store the address may take.
-const ATTEMPT: Duration = Duration::from_secs(1);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl<M: StateMachine> Node<M> {
     /// Adds a node to the cluster: as a learner first, and as a voter once it has caught up. Start that node with
@@ -27,7 +27,7 @@ impl<M: StateMachine> Node<M> {
             started: self.0.host.now(),
             limit,
             status: self.status(),
-            introduction: None,
+            address_request: None,
         };
         let mut sender = Some(sender);
         let step = move || match join.step().transpose() {
@@ -53,7 +53,7 @@ struct Join<M> {
     limit: Duration,
     status: Answer<Status>,
     /// The request that stores the address, and its deadline.
-    introduction: Option<(Answer<Vec<u8>>, Instant)>,
+    address_request: Option<(Answer<Vec<u8>>, Instant)>,
 }
 
 impl<M: StateMachine> Join<M> {
@@ -61,7 +61,7 @@ impl<M: StateMachine> Join<M> {
     fn step(&mut self) -> Result<Option<Instant>, RequestError> {
         let own = self.shared.upgrade().map(Node).ok_or(RequestError::Stopped)?;
         let now = own.0.host.now();
-        let next = Ok(Some(after(now, PAUSE)));
+        let next = Ok(Some(after(now, POLL_INTERVAL)));
         if self.node == NodeId::ZERO {
             return Err(RequestError::Settings("a node's number must not be 0".to_owned()));
         }
@@ -86,15 +86,15 @@ impl<M: StateMachine> Join<M> {
         }
         if has_run || known.is_some_and(|known| known.address == self.address) {
             let _ = own.0.events.send_to_protocol_thread(Event::AddMember(self.node));
-        } else if status.leader.is_some() && status.applied == status.commit && self.may_introduce(now) {
+        } else if status.leader.is_some() && status.applied == status.commit && self.may_store_address(now) {
             let answer = own.introduce_node(self.node, &self.address);
-            self.introduction = Some((answer, after(now, ATTEMPT)));
+            self.address_request = Some((answer, after(now, ATTEMPT_TIMEOUT)));
         }
         next
     }
 
-    fn may_introduce(&self, now: Instant) -> bool {
+    fn may_store_address(&self, now: Instant) -> bool {
         let is_open = |(answer, deadline): &(Answer<_>, Instant)| !answer.has_arrived() && now < *deadline;
-        !self.introduction.as_ref().is_some_and(is_open)
+        !self.address_request.as_ref().is_some_and(is_open)
     }
 }

@@ -11,14 +11,14 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 /// How long a node waits for the answer to an announcement.
-const ANSWER: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause between two attempts to announce.
-const PAUSE: Duration = Duration::from_millis(100);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// Interval at which a node announces the last command that it has applied. It announces nothing if there are
 /// no new commands.
-const PROGRESS: Duration = Duration::from_secs(2);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// After this time, a node warns that other members hold the command version back.
-const MISSING_MEMBER: Duration = Duration::from_secs(30);
+const MISSING_MEMBER_WARNING_DELAY: Duration = Duration::from_secs(30);
 
 /// Announces a node's address and disk as soon as there is a leader, and later its progress, so that the other
 /// nodes recognize an old copy of the disk.
@@ -49,8 +49,8 @@ impl<M: StateMachine> Announcer<M> {
             },
             is_founder: options.first_members.contains(&own.node),
             pending: None,
-            progress_due: after(node.0.host.now(), PROGRESS),
-            warning_due: Some(after(node.0.host.now(), MISSING_MEMBER)),
+            progress_due: after(node.0.host.now(), PROGRESS_INTERVAL),
+            warning_due: Some(after(node.0.host.now(), MISSING_MEMBER_WARNING_DELAY)),
         }
     }
 
@@ -64,7 +64,7 @@ impl<M: StateMachine> Announcer<M> {
             return Next::Done;
         };
         let (now, members) = (node.0.host.now(), node.members());
-        let retry = Next::At(after(now, PAUSE));
+        let retry = Next::At(after(now, RETRY_DELAY));
         if (self.pending.as_ref()).is_some_and(|(answer, limit)| !answer.has_arrived() && now < *limit) {
             return retry;
         }
@@ -82,7 +82,7 @@ impl<M: StateMachine> Announcer<M> {
         // Before a restart, this node may have announced a higher index.
         self.member.applied = self.member.applied.max(known.member.applied);
         if known.member == self.member && now >= self.progress_due {
-            self.progress_due = after(now, PROGRESS);
+            self.progress_due = after(now, PROGRESS_INTERVAL);
             self.member.applied = self.member.applied.max(members.applied());
             // Set this before the announcement. Another node may apply the announcement earlier than this node.
             // If this node then connected with a lower value, its disk would look like an old copy.
@@ -95,9 +95,9 @@ impl<M: StateMachine> Announcer<M> {
             cluster: Some(members.identity().cluster),
         };
         let answer = if known != own {
-            leader.map(|_| node.request(Body::Introduce(&own.encode())))
+            leader.map(|_| node.request(Body::Announce(&own.encode())))
         } else if version > members.version() {
-            (leader == Some(node.id())).then(|| node.request(Body::Raise(&version.to_le_bytes())))
+            (leader == Some(node.id())).then(|| node.request(Body::RaiseVersion(&version.to_le_bytes())))
         } else if self.member.version > members.version() {
             if self.warning_due.take_if(|due| now >= *due).is_some() {
                 let (old, new) = (members.version(), self.member.version);
@@ -110,7 +110,7 @@ impl<M: StateMachine> Announcer<M> {
         } else {
             return Next::At(self.progress_due);
         };
-        self.pending = answer.map(|answer| (answer, after(now, ANSWER)));
+        self.pending = answer.map(|answer| (answer, after(now, ANSWER_TIMEOUT)));
         retry
     }
 }

@@ -22,7 +22,7 @@ use crate::host::{Host, Job, Next, Step, Tasks, Worker};
 use crate::metrics::Metrics;
 use crate::node::announcements::Announcer;
 use crate::node::{Shared, tape};
-use crate::replica::{Replica, Restore};
+use crate::replica::{Replica, RestoreMode};
 use crate::salvage::for_each_batch;
 use crate::storage::Stored;
 use crate::{Ended, Members, Node, Options, StartError, StateMachine, Storage, Transport};
@@ -63,7 +63,7 @@ impl<M: StateMachine> Node<M> {
             LogClock::new(host.clone()),
         );
         let mut replica = Replica::new(machine, members.clone(), clock.clone(), (own.node, own.run));
-        replica.understands = own.version;
+        replica.supported_version = own.version;
         replica.founders = Some(options.configuration()?);
         let (applied, restored) = load(&mut replica, &*storage, &stored)?;
         (replica.observer).skipped_to(applied.max(replica.skips_upto));
@@ -83,7 +83,7 @@ impl<M: StateMachine> Node<M> {
         let (watchers, new_watchers) = channel();
         let requests = Arc::new(PendingRequests::new(options.requests_max));
         let (backpressure, metrics) = (Backpressure::default(), Arc::new(Metrics::default()));
-        let [gives_up, is_deleted]: [Arc<AtomicBool>; 2] = Default::default();
+        let [should_stop, is_deleted]: [Arc<AtomicBool>; 2] = Default::default();
         let spawn = |job, name: &str, step| host.spawn(job, format!("{name} {}", own.node), step);
 
         let mut machine = Machine {
@@ -93,11 +93,11 @@ impl<M: StateMachine> Node<M> {
             events: events.clone(),
             snapshot_bytes: options.snapshot_bytes,
             bytes: 0,
-            gives_up: gives_up.clone(),
+            should_stop: should_stop.clone(),
             upto: applied,
             unconfirmed,
             term: Term::ZERO,
-            doubts: Vec::new(),
+            in_doubt: Vec::new(),
             metrics: metrics.clone(),
         };
         let (to_machine, tasks) = channel();
@@ -149,7 +149,7 @@ impl<M: StateMachine> Node<M> {
             ),
             status_log: StatusLog::default(),
             founding: Founding::default(),
-            in_database: unconfirmed,
+            unconfirmed_in_database: unconfirmed,
             data_differs: false,
             forwarded: HashMap::new(),
             membership: Membership::default(),
@@ -176,7 +176,7 @@ impl<M: StateMachine> Node<M> {
         );
         let shutdown = Shutdown {
             workers: [disk_worker, machine_worker],
-            gives_up,
+            should_stop,
             requests: requests.clone(),
             transport: transport.clone(),
             subscriptions: subscriptions.clone(),
@@ -240,16 +240,16 @@ fn load<M: StateMachine>(
         && let Some(mut snapshot) = storage.open_snapshot()?
     {
         restored =
-            (replica.restore(&mut snapshot, Restore::IfBehind(storage))).map_err(StartError::Snapshot)?;
+            (replica.restore(&mut snapshot, RestoreMode::IfBehind(storage))).map_err(StartError::Snapshot)?;
         // An earlier snapshot may have taken the database further than this one.
         restored = restored.max(storage.highest_restored()?);
     }
     // The last entries of the log may not be committed, but their announcements count too. Without the latest
     // one, this node could accept a node that runs with an old copy of its disk.
     let announce = |entries: &Entries| {
-        let of_members =
+        let member_announcements =
             Announcement::all_in(entries).filter(|announcement| announcement.identity().is_none());
-        of_members.for_each(|announcement| replica.members.announce(announcement));
+        member_announcements.for_each(|announcement| replica.members.announce(announcement));
         Ok(())
     };
     for_each_batch(storage, applied.next(), stored.unloaded.upto, announce)?;
@@ -300,7 +300,7 @@ fn protocol_worker<M: StateMachine>(core: Core, events: Events, shutdown: Shutdo
 /// The parts of a node that end after its protocol.
 struct Shutdown<M> {
     workers: [Worker; 2],
-    gives_up: Arc<AtomicBool>,
+    should_stop: Arc<AtomicBool>,
     requests: Arc<PendingRequests<M>>,
     transport: Arc<StopOnce>,
     subscriptions: Subscriptions,
@@ -313,7 +313,7 @@ impl<M> Shutdown<M> {
         // After a restart, the state machine may still have to apply many entries. Nobody needs the result,
         // unless a client waits for it.
         if ended != Ended::Stopped || !self.requests.has_clients() {
-            self.gives_up.store(true, Ordering::Relaxed);
+            self.should_stop.store(true, Ordering::Relaxed);
         }
         self.transport.stop();
         self.workers.into_iter().for_each(Worker::join);

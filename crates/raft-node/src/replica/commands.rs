@@ -184,7 +184,7 @@ fn session_answer(outcome: Outcome<'_>) -> Result<Vec<u8>, RequestError> {
 mod tests {
     use super::*;
     use crate::entry::{Body, LoggedRequest};
-    use crate::replica::Restore;
+    use crate::replica::RestoreMode;
     use crate::storage::SnapshotReader;
     use crate::{Configuration, Frozen, Index, NodeId};
     use raft::{Entry, LogId, Payload, Snapshot, Term};
@@ -260,7 +260,7 @@ mod tests {
             length: data.len() as u64,
             data: Box::new(Cursor::new(data)),
         };
-        other.restore(&mut reader, Restore::Offline).unwrap();
+        other.restore(&mut reader, RestoreMode::Offline).unwrap();
         assert_eq!(apply(&mut other, 4, command(1)), Err(RequestError::AnswerLost));
         for index in [5, 6] {
             assert_eq!(apply(&mut other, index, command(2)), Ok(b"row 7".to_vec()));

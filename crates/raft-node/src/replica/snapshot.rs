@@ -19,7 +19,7 @@ const NO_INDEX: Index = Index(u64::MAX);
 
 /// What [`Replica::restore`] does with the database of a durable state machine.
 #[derive(Clone, Copy)]
-pub(crate) enum Restore<'a> {
+pub(crate) enum RestoreMode<'a> {
     /// Replaces it if it has less than the snapshot. The storage is that of the running node.
     IfBehind(&'a dyn Storage),
     /// Replaces it in any case, because it may have entries that were never committed.
@@ -59,7 +59,7 @@ impl<M: StateMachine> Replica<M> {
     fn header(&mut self, format: u8) -> Vec<u8> {
         let mut header = vec![format];
         write_number(self.time_ms, &mut header);
-        let members = self.introduced.iter().map(Announcement::encode);
+        let members = self.announcements.iter().map(Announcement::encode);
         let parts: Vec<_> = members.chain([self.sessions.to_bytes()]).collect();
         write_number(parts.len() as u64, &mut header);
         for part in parts {
@@ -83,25 +83,29 @@ impl<M: StateMachine> Replica<M> {
 
     /// Replaces the replicated state with a snapshot. Returns the entry up to which the snapshot's state machine
     /// had applied the log, which may be later than the snapshot's last entry.
-    pub(crate) fn restore(&mut self, reader: &mut SnapshotReader, how: Restore<'_>) -> io::Result<Index> {
+    pub(crate) fn restore(
+        &mut self,
+        reader: &mut SnapshotReader,
+        mode: RestoreMode<'_>,
+    ) -> io::Result<Index> {
         let header = Header::read(&mut reader.data)?;
         (self.sessions, self.lost_answers) = (header.sessions, header.lost_answers);
         (self.version, self.time_ms) = (header.version, header.time_ms);
-        self.raise(self.version).map_err(io::Error::other)?;
+        self.raise_version(self.version).map_err(io::Error::other)?;
         self.set_clock();
-        self.introduced.clear();
+        self.announcements.clear();
         for announcement in header.announcements {
-            self.introduce(announcement).map_err(io::Error::other)?;
+            self.apply_announcement(announcement).map_err(io::Error::other)?;
         }
         let configuration = &reader.snapshot.configuration;
         self.members.set_committed_configuration(configuration.members());
 
         self.position = reader.snapshot.last.index;
         let needed = header.applied.unwrap_or(self.position);
-        let may_keep = !matches!(how, Restore::Replacing(_));
+        let may_keep = !matches!(mode, RestoreMode::Replacing(_));
         let is_current = |applied: Index| may_keep && applied >= needed && applied > Index::ZERO;
         if header.has_data && !self.machine.applied().is_some_and(is_current) {
-            if let Restore::IfBehind(storage) | Restore::Replacing(storage) = how
+            if let RestoreMode::IfBehind(storage) | RestoreMode::Replacing(storage) = mode
                 && self.is_durable()
                 && needed > self.position
                 && needed > storage.highest_restored().map_err(io::Error::other)?
@@ -113,20 +117,27 @@ impl<M: StateMachine> Replica<M> {
         self.skips_upto = match self.machine.applied() {
             Some(applied) if applied >= header.applied.unwrap_or_default() => applied,
             None if header.has_data => header.applied.unwrap_or_default(),
-            applied => return Err(behind(applied.unwrap_or_default(), needed, header.has_data, how)),
+            applied => {
+                return Err(behind_error(
+                    applied.unwrap_or_default(),
+                    needed,
+                    header.has_data,
+                    mode,
+                ));
+            }
         };
         Ok(needed)
     }
 }
 
-fn behind(applied: Index, needed: Index, was_restored: bool, how: Restore<'_>) -> io::Error {
+fn behind_error(applied: Index, needed: Index, was_restored: bool, mode: RestoreMode<'_>) -> io::Error {
     let problem =
         format!("it has applied entries up to {applied}, and the log has deleted those up to {needed}");
     io::Error::other(if was_restored {
         format!(
             "`applied` returns {applied} after `restore`, and returned {needed} at `freeze`: put it into the snapshot"
         )
-    } else if matches!(how, Restore::Offline) {
+    } else if matches!(mode, RestoreMode::Offline) {
         format!("{problem}: use a state machine with a copy of this node's database")
     } else {
         format!(

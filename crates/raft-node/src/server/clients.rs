@@ -11,19 +11,19 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 
 /// The number of open files that clients leave to the node. It needs them for its data, for refused clients,
 /// and for the other nodes: about ten for each.
-const RESERVE: usize = 128;
+const RESERVED_FILES: usize = 128;
 /// The number of slots that Redis clients leave to HTTP clients. Probes and operators use HTTP, and Kubernetes
 /// restarts a node that does not answer its probe.
-pub(super) const FOR_HTTP: usize = 32;
+pub(super) const RESERVED_HTTP_SLOTS: usize = 32;
 /// The number of idle HTTP connections, each of which has buffers.
 const IDLE_MAX: usize = 2_048;
 /// How long a new client waits until an evicted connection has closed.
-const EVICTION: Duration = Duration::from_secs(5);
+const EVICTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of refused clients whose connections may stay open until they have read the reason.
 const REFUSED_MAX: usize = 32;
 /// After this time without traffic, TCP checks whether a client still exists.
-const IDLE: Duration = Duration::from_secs(60);
-const PROBE_EVERY: Duration = Duration::from_secs(15);
+const KEEPALIVE_TIME: Duration = Duration::from_secs(60);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
 /// The client connections of a server.
 pub(super) struct Clients {
@@ -55,10 +55,10 @@ impl Idle {
 pub(super) type Slot = OwnedSemaphorePermit;
 
 impl Clients {
-    /// Allows as many clients as this process may have open files, without [`RESERVE`].
+    /// Allows as many clients as this process may have open files, without [`RESERVED_FILES`].
     pub(super) fn new() -> Self {
         let files = open_files_max().unwrap_or(Semaphore::MAX_PERMITS);
-        Self::limited(files - RESERVE.min(files / 2))
+        Self::limited(files - RESERVED_FILES.min(files / 2))
     }
 
     fn limited(max: usize) -> Self {
@@ -90,7 +90,7 @@ impl Clients {
             return Some(slot);
         }
         self.idle().evict_oldest();
-        let freed = tokio::time::timeout(EVICTION, self.slots.clone().acquire_owned());
+        let freed = tokio::time::timeout(EVICTION_TIMEOUT, self.slots.clone().acquire_owned());
         freed.await.ok()?.ok()
     }
 
@@ -108,8 +108,8 @@ impl Clients {
         {
             // A client that vanishes would otherwise keep its slot for ever.
             let keepalive = TcpKeepalive::new()
-                .with_time(IDLE)
-                .with_interval(PROBE_EVERY)
+                .with_time(KEEPALIVE_TIME)
+                .with_interval(KEEPALIVE_INTERVAL)
                 .with_retries(4);
             if let Err(error) = socket.set_tcp_keepalive(&keepalive) {
                 log::debug!("cannot check whether a client still exists: {error}");

@@ -14,7 +14,7 @@ const BYTES_MAX: usize = 64 << 20;
 #[derive(Debug, Default)]
 pub struct Feed {
     recent: Mutex<Recent>,
-    news: Notify,
+    updated: Notify,
     pub(super) gauges: Arc<Gauges>,
 }
 
@@ -40,7 +40,7 @@ pub(super) struct Entry {
 
 /// The result of [`Feed::after`].
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum News {
+pub(super) enum Update {
     /// The next entry that has changes.
     Entry(Arc<Entry>),
     /// Some changes after the requested entry are missing. The feed has all changes after this index.
@@ -55,16 +55,16 @@ impl Feed {
         store.gauges = self.gauges.clone();
         store.update_gauges();
         let feed = self.clone();
-        store.listen(Box::new(move |heard| {
-            feed.handle(&heard);
+        store.listen(Box::new(move |event| {
+            feed.handle(&event);
             true
         }));
         store
     }
 
-    fn handle(&self, heard: &Heard<'_>) {
+    fn handle(&self, event: &Heard<'_>) {
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
-        match heard {
+        match event {
             Heard::Changes(changes) => {
                 let Some(first) = changes.first() else { return };
                 recent.changes += changes.len();
@@ -92,29 +92,29 @@ impl Feed {
         }
         recent.drop_oldest();
         drop(recent);
-        self.news.notify_waiters();
+        self.updated.notify_waiters();
     }
 
     /// Waits for the next changes after the entry at `index`.
-    pub(super) async fn after(&self, index: u64) -> News {
+    pub(super) async fn after(&self, index: u64) -> Update {
         loop {
-            let heard = self.news.notified();
-            tokio::pin!(heard);
-            heard.as_mut().enable();
-            if let Some(news) = self.next(index) {
-                return news;
+            let notified = self.updated.notified();
+            tokio::pin!(notified);
+            notified.as_mut().enable();
+            if let Some(update) = self.next(index) {
+                return update;
             }
-            heard.await;
+            notified.await;
         }
     }
 
-    fn next(&self, index: u64) -> Option<News> {
+    fn next(&self, index: u64) -> Option<Update> {
         let recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
         if index < recent.complete_after {
-            return Some(News::Missed(recent.complete_after));
+            return Some(Update::Missed(recent.complete_after));
         }
         let next = recent.entries.partition_point(|entry| entry.index <= index);
-        recent.entries.get(next).cloned().map(News::Entry)
+        recent.entries.get(next).cloned().map(Update::Entry)
     }
 
     /// Returns the difference between this node and the leader, if the last comparison found one.
@@ -144,7 +144,7 @@ fn size(change: &Change) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::{BYTES_MAX, Feed, News};
+    use super::{BYTES_MAX, Feed, Update};
     use crate::kv::{Change, Heard};
 
     #[test]
@@ -157,7 +157,7 @@ mod tests {
         }
         let count = feed.recent.lock().unwrap().changes;
         assert!((50..=BYTES_MAX >> 20).contains(&count), "{count} are kept");
-        assert!(matches!(feed.next(1), Some(News::Missed(_))));
-        assert!(matches!(feed.next(99), Some(News::Entry(_))));
+        assert!(matches!(feed.next(1), Some(Update::Missed(_))));
+        assert!(matches!(feed.next(99), Some(Update::Entry(_))));
     }
 }

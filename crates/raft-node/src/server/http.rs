@@ -22,7 +22,7 @@ use crate::RequestError;
 use crate::server::clients::Clients;
 use crate::server::feed::Feed;
 use crate::server::http::memory::Budget;
-use crate::server::http::monitor::Shown;
+use crate::server::http::monitor::MonitorState;
 use crate::server::requests::Requests;
 use crate::server::{Settings, same_password};
 use axum::extract::{Request as HttpRequest, State};
@@ -44,7 +44,7 @@ const OTHER_AUTHORIZATION: &str = "x-authorization";
 const CHALLENGE: &str = "Bearer realm=\"raftarium\"";
 
 #[derive(Clone)]
-struct Served {
+struct ApiState {
     requests: Requests,
     feed: Arc<Feed>,
     settings: Arc<Settings>,
@@ -63,26 +63,26 @@ pub(super) async fn serve(
     feed: Arc<Feed>,
     settings: Arc<Settings>,
 ) {
-    let shown = Shown::new(
+    let monitor = MonitorState::new(
         requests.node().clone(),
         Some(feed.clone()),
         settings.clone(),
         clients.clone(),
     );
-    let served = Served {
+    let api = ApiState {
         requests,
         feed,
         settings,
         clients,
         monitor: Arc::default(),
-        uploads: shown.uploads.clone(),
-        downloads: shown.downloads.clone(),
+        uploads: monitor.uploads.clone(),
+        downloads: monitor.downloads.clone(),
         backups: Arc::new(Semaphore::new(operators::BACKUPS_MAX)),
     };
-    tokio::spawn(served.monitor.clone().run(served.requests.clone()));
+    tokio::spawn(api.monitor.clone().run(api.requests.clone()));
     let open = Router::new()
         .route("/readyz", get(state::ready))
-        .with_state(served.clone());
+        .with_state(api.clone());
     let guarded = Router::new()
         .route("/v1/keys", get(keys::list))
         .route(
@@ -95,8 +95,8 @@ pub(super) async fn serve(
         .route("/v1/pause", post(operators::pause))
         .route("/v1/snapshot", post(operators::snapshot))
         .route("/v1/backup", get(operators::backup))
-        .with_state(served);
-    shown.serve(listener, open, guarded).await;
+        .with_state(api);
+    monitor.serve(listener, open, guarded).await;
 }
 
 /// An error response.
@@ -133,7 +133,7 @@ impl From<RequestError> for Failure {
     }
 }
 
-fn bad(text: impl Into<String>) -> Failure {
+fn bad_request(text: impl Into<String>) -> Failure {
     Failure(StatusCode::BAD_REQUEST, text.into())
 }
 

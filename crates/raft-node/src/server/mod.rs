@@ -33,7 +33,7 @@ use tokio::net::TcpListener;
 use tokio::runtime::{Builder, Runtime};
 
 /// After its last answer, the server reads and discards a client's data for at most this long.
-const DISCARD: Duration = Duration::from_secs(1);
+const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The settings of a server: addresses, password and limits.
 #[derive(Clone, Debug)]
@@ -260,17 +260,17 @@ fn listen(
 /// client could otherwise lose that answer.
 async fn close(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
     stream.shutdown().await?;
-    let mut nowhere = tokio::io::sink();
-    let discard = tokio::io::copy(&mut stream, &mut nowhere);
-    let _ = tokio::time::timeout(DISCARD, discard).await;
+    let mut sink = tokio::io::sink();
+    let discard = tokio::io::copy(&mut stream, &mut sink);
+    let _ = tokio::time::timeout(DISCARD_TIMEOUT, discard).await;
     Ok(())
 }
 
 /// Compares passwords in constant time, so that the duration reveals nothing about them.
-fn same_password(given: &[u8], right: &[u8]) -> bool {
+fn same_password(given: &[u8], expected: &[u8]) -> bool {
     let different = given
         .iter()
-        .zip(right)
+        .zip(expected)
         .fold(0, |different, (a, b)| different | (a ^ b));
-    given.len() == right.len() && different == 0
+    given.len() == expected.len() && different == 0
 }

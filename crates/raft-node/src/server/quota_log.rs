@@ -12,7 +12,7 @@ const CHECK_EVERY: Duration = Duration::from_millis(500);
 const QUIET_CHECKS: u32 = 6;
 
 #[derive(Debug, PartialEq, Eq)]
-enum News {
+enum Transition {
     Refuses,
     Accepts,
 }
@@ -25,14 +25,20 @@ struct Refusals {
 }
 
 impl Refusals {
-    fn check(&mut self, refused_index: u64, accepted_index: u64) -> Option<News> {
+    fn check(&mut self, refused_index: u64, accepted_index: u64) -> Option<Transition> {
         if refused_index > self.seen_index {
             self.seen_index = refused_index;
-            return self.quiet_checks.replace(0).is_none().then_some(News::Refuses);
+            return self
+                .quiet_checks
+                .replace(0)
+                .is_none()
+                .then_some(Transition::Refuses);
         }
         self.quiet_checks = self.quiet_checks.map(|checks| checks.saturating_add(1));
-        let works = |checks: &mut u32| *checks >= QUIET_CHECKS && accepted_index > refused_index;
-        self.quiet_checks.take_if(works).map(|_| News::Accepts)
+        let has_recovered = |checks: &mut u32| *checks >= QUIET_CHECKS && accepted_index > refused_index;
+        self.quiet_checks
+            .take_if(has_recovered)
+            .map(|_| Transition::Accepts)
     }
 }
 
@@ -50,11 +56,13 @@ pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>) {
             gauges.refused_index.load(Relaxed),
             gauges.accepted_index.load(Relaxed),
         ) {
-            Some(News::Refuses) => log::warn!(
+            Some(Transition::Refuses) => log::warn!(
                 "refuses writes at the store's quota {}",
                 quota_advice(bytes, gauges.id_bytes.load(Relaxed), quota)
             ),
-            Some(News::Accepts) => log::info!("accepts writes again ({bytes} of {quota} bytes are used)"),
+            Some(Transition::Accepts) => {
+                log::info!("accepts writes again ({bytes} of {quota} bytes are used)")
+            }
             None => {}
         }
     }
@@ -62,7 +70,7 @@ pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>) {
 
 #[cfg(test)]
 mod tests {
-    use super::{News, Refusals};
+    use super::{Refusals, Transition};
 
     #[test]
     fn store_that_accepts_only_some_writes_is_logged_once() {
@@ -70,17 +78,20 @@ mod tests {
             seen_index: 10,
             quiet_checks: None,
         };
-        let mut news = |checks: &mut dyn Iterator<Item = (u64, u64)>| -> Vec<_> {
+        let mut transitions = |checks: &mut dyn Iterator<Item = (u64, u64)>| -> Vec<_> {
             checks
                 .filter_map(|(refused, accepted)| refusals.check(refused, accepted))
                 .collect()
         };
-        assert_eq!(news(&mut [(10, 9); 20].into_iter()), []);
+        assert_eq!(transitions(&mut [(10, 9); 20].into_iter()), []);
         assert_eq!(
-            news(&mut (22..100).map(|index| (index / 2, index))),
-            [News::Refuses]
+            transitions(&mut (22..100).map(|index| (index / 2, index))),
+            [Transition::Refuses]
         );
-        assert_eq!(news(&mut [(200, 199); 20].into_iter()), []);
-        assert_eq!(news(&mut [(200, 201); 20].into_iter()), [News::Accepts]);
+        assert_eq!(transitions(&mut [(200, 199); 20].into_iter()), []);
+        assert_eq!(
+            transitions(&mut [(200, 201); 20].into_iter()),
+            [Transition::Accepts]
+        );
     }
 }

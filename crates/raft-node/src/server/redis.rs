@@ -21,10 +21,10 @@ pub(super) use buffer::Buffer;
 use crate::RequestError;
 use crate::kv::{Reply, Spec, find, is_one_of};
 use crate::server::Settings;
-use crate::server::clients::{Clients, FOR_HTTP};
+use crate::server::clients::{Clients, RESERVED_HTTP_SLOTS};
 use crate::server::pipeline::{Pipeline, now_or_never};
 use crate::server::redis::large_replies::LargeReplies;
-use crate::server::redis::memory::{Memory, Share};
+use crate::server::redis::memory::{Memory, MemoryShare};
 use crate::server::redis::scripts::{Done, Job, Scripts};
 use crate::server::redis::sentinel::Subscriptions;
 use crate::server::redis::socket::Socket;
@@ -60,7 +60,7 @@ const BATCH_BYTES_MAX: usize = 1 << 20;
 const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
 const NEEDS_TLS: &[u8] = b"-ERR this port needs TLS: use rediss:// or --tls\r\n";
 /// Timeout of a TLS handshake.
-const HANDSHAKE: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) async fn serve(
     listener: TcpListener,
@@ -72,7 +72,7 @@ pub(super) async fn serve(
     loop {
         match listener.accept().await {
             Ok((stream, from)) => {
-                let Some((stream, slot)) = clients.admit(stream, FOR_HTTP, TOO_MANY).await else {
+                let Some((stream, slot)) = clients.admit(stream, RESERVED_HTTP_SLOTS, TOO_MANY).await else {
                     continue;
                 };
                 let _ = stream.set_nodelay(true);
@@ -83,7 +83,7 @@ pub(super) async fn serve(
                         match tls {
                             Some(tls) => {
                                 connection
-                                    .run(tls.accept(stream, HANDSHAKE, NEEDS_TLS).await?)
+                                    .run(tls.accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS).await?)
                                     .await
                             }
                             None => connection.run(stream).await,
@@ -139,7 +139,7 @@ pub(super) struct Connection {
     requests: Requests,
     settings: Arc<Settings>,
     shared: Arc<Shared>,
-    share: Share,
+    share: MemoryShare,
     id: u64,
     name: Vec<u8>,
     version: u8,
@@ -157,7 +157,7 @@ pub(super) struct Connection {
     held: Option<Result<Command, &'static str>>,
     subscriptions: Subscriptions,
     pipeline: Pipeline,
-    ends: bool,
+    is_closing: bool,
 }
 
 impl Drop for Connection {
@@ -188,7 +188,7 @@ impl Connection {
             script_bytes: 0,
             held: None,
             subscriptions: Subscriptions::default(),
-            ends: false,
+            is_closing: false,
         }
     }
 
@@ -197,7 +197,7 @@ impl Connection {
         tokio::select! {
             biased;
             () = evicted.notified() => self.evict(&mut socket),
-            served = self.serve(&mut socket) => served?,
+            result = self.serve(&mut socket) => result?,
         }
         drop(self);
         socket.close().await
@@ -225,17 +225,17 @@ impl Connection {
 
     /// Runs commands and sends their replies until either side ends the connection.
     async fn serve(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) -> io::Result<()> {
-        while !self.ends && (!socket.is_at_end || self.has_commands(socket) || socket.has_unsent()) {
+        while !self.is_closing && (!socket.is_at_end || self.has_commands(socket) || socket.has_unsent()) {
             let auth_left = self
                 .unauthenticated_since
                 .map(|since| AUTH_TIMEOUT.saturating_sub(since.elapsed()));
             let (unsent_max, input_max) = self.buffer_limits();
             let has_room = socket.out.len() < unsent_max;
-            let (has_work, listens) = (
+            let (has_work, is_subscribed) = (
                 has_room && self.has_commands(socket),
                 has_room && !self.subscriptions.is_empty(),
             );
-            if listens {
+            if is_subscribed {
                 (self.subscriptions).announce(&self.requests, &self.settings, self.version, &mut socket.out);
             }
             let is_full = !has_work && socket.input.len() >= input_max;
@@ -247,7 +247,7 @@ impl Connection {
                 }
                 moved = socket.transfer(!has_work && !is_full) => moved?,
                 () = std::future::ready(()), if has_work => self.run_batch(socket).await,
-                () = sleep_for(listens.then_some(sentinel::POLL)) => {}
+                () = sleep_for(is_subscribed.then_some(sentinel::POLL_INTERVAL)) => {}
                 () = sleep_for(is_full.then_some(STALL_TIMEOUT)) => {
                     let text = "ERR the pipeline is too long, and the commands from here on did not run: read the replies sooner";
                     self.end_with(text, &mut socket.out);
@@ -288,13 +288,13 @@ impl Connection {
 
     fn end_with(&mut self, error: &str, out: &mut Buffer) {
         write_reply(&Reply::Error(error.to_owned()), self.version, out);
-        self.ends = true;
+        self.is_closing = true;
     }
 
     async fn run_batch(&mut self, socket: &mut Socket<impl AsyncRead + AsyncWrite + Unpin>) {
         let (mut count, mut bytes) = (0, 0);
         self.answer_reads(&mut socket.out).await;
-        while !self.ends
+        while !self.is_closing
             && (count > 0 || self.reads.is_empty() && self.scripts.is_empty())
             && count < BATCH_COMMANDS_MAX
             && bytes < BATCH_BYTES_MAX
@@ -388,7 +388,7 @@ impl Connection {
             self.transaction
                 .queue(&name, command, || true_time(&self.requests))
         } else {
-            return self.handle_own(&name, &command.words(), out).await;
+            return self.handle_connection_command(&name, &command.words(), out).await;
         };
         write_reply(&reply, self.version, out);
     }

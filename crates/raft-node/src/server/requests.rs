@@ -12,22 +12,22 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
 /// The pause before the first retry. Each further pause is twice as long as the previous one, up to
-/// `PAUSE_MAX`.
-const PAUSE: Duration = Duration::from_millis(5);
-const PAUSE_MAX: Duration = Duration::from_millis(80);
+/// `BACKOFF_MAX`.
+const BACKOFF: Duration = Duration::from_millis(5);
+const BACKOFF_MAX: Duration = Duration::from_millis(80);
 /// Time to wait for an answer before a request is sent again, if running it twice does no harm. It doubles
 /// each time that it passes without an answer.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Interval between two checks for expired keys.
-const EXPIRE: Duration = Duration::from_millis(100);
+const EXPIRY_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a write waits for the leader to raise the command version.
 const VERSION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Time limit for a readiness check. Kubernetes waits for one second.
-pub(super) const READY: Duration = Duration::from_millis(800);
+pub(super) const READINESS_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// `Unknown` means that a change may have been applied, which is wrong for a request that changes nothing.
-fn without_effect(error: RequestError) -> RequestError {
+fn read_only_error(error: RequestError) -> RequestError {
     match error {
         RequestError::Unknown => RequestError::NoLeader,
         error => error,
@@ -87,7 +87,7 @@ impl Requests {
         self.check_writable()?;
         let started = Instant::now();
         self.wait_for_version(started).await;
-        self.turns.give_way(writes).await;
+        self.turns.wait_for_current_turns(writes).await;
         let is_retry = AtomicBool::new(false);
         let attempt = || async {
             // A retry begins with one write. Otherwise a later one could succeed where the first still fails.
@@ -96,7 +96,7 @@ impl Requests {
             }
             self.submit_next(writes, usize::MAX, has_id, answers).await
         };
-        self.repeat(started, has_id, attempt).await
+        self.with_retries(started, has_id, attempt).await
     }
 
     /// Submits up to `count` writes that have no answer yet. Fails if the last of them can be retried.
@@ -140,7 +140,7 @@ impl Requests {
         while is_due()
             && started.elapsed() < VERSION_TIMEOUT.min(self.limit.checked_div(4).unwrap_or_default())
         {
-            sleep(PAUSE).await;
+            sleep(BACKOFF).await;
         }
     }
 
@@ -152,30 +152,34 @@ impl Requests {
     ) -> Result<T, RequestError> {
         let started = Instant::now();
         let read = move |store: &KeyValue| store.read_with_expiry(read);
-        let ask = move || self.node.read(read.clone()).into_future();
+        let send = move || self.node.read(read.clone()).into_future();
         let answer = async move {
-            let (answer, expires_ms) = self.repeat(started, true, ask.clone()).await?;
+            let (answer, expires_ms) = self.with_retries(started, true, send.clone()).await?;
             if expires_ms.is_none_or(|expires_ms| expires_ms > self.node.clock().now_ms()) {
                 return Ok(answer);
             }
             drop(answer);
             self.tick(started).await?;
-            Ok(self.repeat(started, true, ask).await?.0)
+            Ok(self.with_retries(started, true, send).await?.0)
         };
-        answer.await.map_err(without_effect)
+        answer.await.map_err(read_only_error)
     }
 
     /// Moves the time of the log forward, for a request that has begun at `started`.
     pub(super) async fn tick(&self, started: Instant) -> Result<(), RequestError> {
-        self.submit_harmless(&Request::Tick.encode(), started).await
+        self.submit_idempotent(&Request::Tick.encode(), started).await
     }
 
     /// Submits an encoded request that changes no data, and so can be repeated.
-    pub(super) async fn submit_harmless(&self, request: &[u8], started: Instant) -> Result<(), RequestError> {
-        self.repeat(started, true, || self.node.submit(request).into_future())
+    pub(super) async fn submit_idempotent(
+        &self,
+        request: &[u8],
+        started: Instant,
+    ) -> Result<(), RequestError> {
+        self.with_retries(started, true, || self.node.submit(request).into_future())
             .await
             .map(drop)
-            .map_err(without_effect)
+            .map_err(read_only_error)
     }
 
     /// Fails if this node must not serve, because its data differs from that of the majority.
@@ -197,16 +201,16 @@ impl Requests {
     /// Checks that the node takes writes, and that the store can be read at once.
     pub(super) async fn is_ready(&self) -> Result<(), RequestError> {
         self.check_writable()?;
-        self.read_at_once(|_| ()).await
+        self.read_without_waiting(|_| ()).await
     }
 
     /// Reads the store without waiting for a leader, and without letting keys expire.
-    pub(super) async fn read_at_once<T: Send + 'static>(
+    pub(super) async fn read_without_waiting<T: Send + 'static>(
         &self,
         read: impl FnOnce(&KeyValue) -> T + Send + 'static,
     ) -> Result<T, RequestError> {
         self.check_data()?;
-        match timeout(READY, self.node.read(read).into_future()).await {
+        match timeout(READINESS_TIMEOUT, self.node.read(read).into_future()).await {
             Ok(Err(RequestError::NoLeader)) if !self.is_member().await => Err(RequestError::NotAMember),
             Ok(answer) => answer,
             Err(_) => Err(RequestError::NoLeader),
@@ -214,24 +218,30 @@ impl Requests {
     }
 
     /// Sends a request, and retries it after an error if that is safe and the time limit has not passed.
-    /// `is_harmless` means that running it several times does no harm.
-    async fn repeat<T, F>(
+    /// `is_idempotent` means that running it several times does no harm.
+    async fn with_retries<T, F>(
         &self,
         started: Instant,
-        is_harmless: bool,
-        ask: impl Fn() -> F,
+        is_idempotent: bool,
+        send: impl Fn() -> F,
     ) -> Result<T, RequestError>
     where
         F: Future<Output = Result<T, RequestError>>,
     {
         self.check_data()?;
         let time_left = || self.limit.saturating_sub(started.elapsed());
-        let (mut pause, mut attempt_timeout) =
-            (PAUSE, if is_harmless { ATTEMPT_TIMEOUT } else { self.limit });
+        let (mut pause, mut attempt_timeout) = (
+            BACKOFF,
+            if is_idempotent {
+                ATTEMPT_TIMEOUT
+            } else {
+                self.limit
+            },
+        );
         let mut may_have_run = false;
         loop {
             // Limit the wait, because the leader may have crashed before it answered.
-            let answer = timeout(attempt_timeout.min(time_left()), ask()).await;
+            let answer = timeout(attempt_timeout.min(time_left()), send()).await;
             let answer = answer.unwrap_or_else(|_| {
                 attempt_timeout = attempt_timeout.saturating_mul(2);
                 Err(RequestError::Unknown)
@@ -246,8 +256,8 @@ impl Requests {
             }
             // Do not retry if an operator has paused or removed this node: the client should ask another
             // node.
-            let ends = matches!(error, RequestError::Paused | RequestError::NotAMember);
-            let retries = !ends && (is_harmless || !may_have_run);
+            let is_final = matches!(error, RequestError::Paused | RequestError::NotAMember);
+            let retries = !is_final && (is_idempotent || !may_have_run);
             if retries {
                 sleep(pause.min(time_left())).await;
             }
@@ -258,7 +268,7 @@ impl Requests {
                     error
                 });
             }
-            pause = pause.saturating_mul(2).min(PAUSE_MAX);
+            pause = pause.saturating_mul(2).min(BACKOFF_MAX);
         }
     }
 
@@ -327,17 +337,17 @@ impl Requests {
     /// its quota to the log, and starts the comparisons.
     pub(super) async fn maintain(self, settings: Arc<Settings>) {
         let mut compared = Instant::now();
-        let (mut pause, mut votes, mut is_observing) = (EXPIRE, None, false);
+        let (mut pause, mut votes, mut is_observing) = (EXPIRY_CHECK_INTERVAL, None, false);
         loop {
             is_observing = is_observing || self.observe_turns().await;
-            sleep(std::mem::replace(&mut pause, EXPIRE)).await;
+            sleep(std::mem::replace(&mut pause, EXPIRY_CHECK_INTERVAL)).await;
             let status = match self.node.status().await {
                 Ok(status) => status,
                 Err(RequestError::Stopped) => return,
                 Err(_) => continue,
             };
             if votes.is_none() && status.leader.is_some() {
-                votes = self.read_at_once(|store| store.votes.clone()).await.ok();
+                votes = self.read_without_waiting(|store| store.votes.clone()).await.ok();
             }
             if let Some(votes) = &votes {
                 self.vote(votes, &status).await;
@@ -357,7 +367,7 @@ impl Requests {
             {
                 // One entry deletes a limited number of keys.
                 if self.node.read(KeyValue::has_expired_keys).await == Ok(true) {
-                    pause = PAUSE;
+                    pause = BACKOFF;
                 }
             }
             if quota != settings.quota_bytes && self.node.cluster_version() >= 2 {

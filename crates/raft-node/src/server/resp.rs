@@ -13,7 +13,7 @@ const LINE_BYTES_MAX: usize = 64 << 10;
 const UNAUTHENTICATED_WORDS_MAX: usize = 10;
 const UNAUTHENTICATED_WORD_BYTES_MAX: usize = 16 << 10;
 /// Room for the name and the key of most commands.
-const USUAL_BYTES: usize = 48;
+const INITIAL_CAPACITY: usize = 48;
 const LENGTH_LINE_BYTES_MAX: usize = 24;
 
 const INVALID_LENGTH: &str = "ERR Protocol error: invalid length";
@@ -153,7 +153,7 @@ impl Parser {
             self.words_left = length;
             self.command
                 .bytes
-                .reserve(if length > 0 { USUAL_BYTES } else { 0 });
+                .reserve(if length > 0 { INITIAL_CAPACITY } else { 0 });
             return Ok(());
         }
         if !is_authenticated && length > UNAUTHENTICATED_WORD_BYTES_MAX {

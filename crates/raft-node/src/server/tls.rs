@@ -15,7 +15,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 
 /// The first byte that a TLS client sends.
-pub(super) const HANDSHAKE: u8 = 22;
+pub(super) const TLS_HANDSHAKE: u8 = 22;
 
 /// The certificate that a server shows its clients, with the private key. Clients need no certificate.
 #[derive(Clone, Debug)]
@@ -52,7 +52,7 @@ impl Certificate {
     ) -> io::Result<TlsStream<TcpStream>> {
         let handshake = async {
             let mut first = [0];
-            if stream.peek(&mut first).await? == 1 && first != [HANDSHAKE] {
+            if stream.peek(&mut first).await? == 1 && first != [TLS_HANDSHAKE] {
                 stream.write_all(refusal).await?;
                 close(stream).await?;
                 return Err(io::Error::other("it does not use TLS"));

@@ -204,15 +204,15 @@ impl Turns {
 
     /// Waits for the end of the turns that now last for the keys of these encoded writes. The writes go before later
     /// turns, so they cannot starve either.
-    pub(super) async fn give_way(&self, writes: &[Vec<u8>]) {
+    pub(super) async fn wait_for_current_turns(&self, writes: &[Vec<u8>]) {
         if self.queue().is_empty() {
             return;
         }
         let mut keys = Keys::default();
         (writes.iter().filter_map(|bytes| Request::decode(bytes)))
             .for_each(|request| keys.add_written(&request));
-        let is_in_the_way = |turn: &&Queued| turn.has_begun && turn.keys.overlaps(&keys);
-        let ids: Vec<_> = (self.queue().iter().filter(is_in_the_way).map(|turn| turn.id)).collect();
+        let is_blocking = |turn: &&Queued| turn.has_begun && turn.keys.overlaps(&keys);
+        let ids: Vec<_> = (self.queue().iter().filter(is_blocking).map(|turn| turn.id)).collect();
         self.wait_while(|turn| turn.has_begun && ids.contains(&turn.id))
             .await;
     }
@@ -236,7 +236,7 @@ mod tests {
     use super::*;
     use crate::server::pipeline::now_or_never;
 
-    fn ask(turns: &Turns, names: &[&str]) -> TurnId {
+    fn request_turn(turns: &Turns, names: &[&str]) -> TurnId {
         let (id, mut keys) = (turns.new_id(1), Keys::default());
         names.iter().for_each(|name| keys.add(name.as_bytes()));
         turns.observe(&Request::decode(&id.request(&keys)).unwrap(), &Reply::OK);
@@ -259,7 +259,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn turn_begins_when_the_earlier_ones_of_its_keys_have_won_or_expired() {
         let turns = Turns::default();
-        let ids = [&["a"][..], &["a", "b"], &["b"], &["c"]].map(|keys| ask(&turns, keys));
+        let ids = [&["a"][..], &["a", "b"], &["b"], &["c"]].map(|keys| request_turn(&turns, keys));
         let begun = || ids.map(|id| now_or_never(turns.wait_for_begin(id)).is_some());
         commit(&turns, ids[0], &Reply::Nothing);
         assert_eq!(begun(), [true, false, false, true]);
@@ -273,21 +273,21 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn replay_of_a_log_does_not_bring_back_turns_that_have_expired() {
         let turns = Turns::default();
-        let other_key = ask(&turns, &["b"]);
+        let other_key = request_turn(&turns, &["b"]);
         for _ in 0..3 {
             // A node has crashed in its turn, and another has gone on.
-            ask(&turns, &["a"]);
-            commit(&turns, ask(&turns, &["a"]), &Reply::List(Vec::new()));
+            request_turn(&turns, &["a"]);
+            commit(&turns, request_turn(&turns, &["a"]), &Reply::List(Vec::new()));
         }
-        assert!(now_or_never(turns.wait_for_begin(ask(&turns, &["a"]))).is_some());
+        assert!(now_or_never(turns.wait_for_begin(request_turn(&turns, &["a"]))).is_some());
         assert!(turns.has(other_key));
     }
 
     #[tokio::test(start_paused = true)]
     async fn write_waits_only_for_the_current_turn_of_its_keys() {
         let turns = Turns::default();
-        let first = ask(&turns, &["a"]);
-        ask(&turns, &["a"]);
+        let first = request_turn(&turns, &["a"]);
+        request_turn(&turns, &["a"]);
         for (text, waits) in [
             ("INCR a", true),
             ("MSET b 1 a 1", true),
@@ -297,13 +297,13 @@ mod tests {
             ("GET a", false),
         ] {
             assert_eq!(
-                now_or_never(turns.give_way(&write(text))).is_none(),
+                now_or_never(turns.wait_for_current_turns(&write(text))).is_none(),
                 waits,
                 "{text}"
             );
         }
         let writes = write("INCR a");
-        let mut waiting = pin!(turns.give_way(&writes));
+        let mut waiting = pin!(turns.wait_for_current_turns(&writes));
         assert!(now_or_never(&mut waiting).is_none());
         commit(&turns, first, &Reply::List(Vec::new()));
         assert!(now_or_never(waiting).is_some());

@@ -17,8 +17,8 @@ pub(super) struct Batch<W> {
 
 impl<W: Workload> Batch<W> {
     /// Prints a summary, and panics if there are findings. `cargo xtask simulate-nodes` asks for other seeds.
-    pub(super) fn check(&self, usual_seeds: Range<u64>) {
-        let seeds = std::env::var("RAFTARIUM_SEEDS").map_or(usual_seeds, |seeds| {
+    pub(super) fn check(&self, default_seeds: Range<u64>) {
+        let seeds = std::env::var("RAFTARIUM_SEEDS").map_or(default_seeds, |seeds| {
             let (first, end) = seeds.split_once("..").expect("seeds look like 0..1000");
             first.parse().unwrap()..end.parse().unwrap()
         });
@@ -26,8 +26,8 @@ impl<W: Workload> Batch<W> {
         if let Some((kind, (seeds, _))) = failures.first_key_value() {
             let mut text = String::new();
             for (kind, (seeds, first)) in &failures {
-                let (count, some) = (seeds.len(), &seeds[..seeds.len().min(8)]);
-                let _ = writeln!(text, "{kind}: {count} seeds, first {some:?}: {first}");
+                let (count, first_seeds) = (seeds.len(), &seeds[..seeds.len().min(8)]);
+                let _ = writeln!(text, "{kind}: {count} seeds, first {first_seeds:?}: {first}");
             }
             panic!("{text}\n{}", self.explain(seeds[0], kind));
         }
@@ -63,12 +63,12 @@ impl<W: Workload> Batch<W> {
     /// Shrinks a failing seed, and saves its run as an incident.
     fn explain(&self, seed: u64, kind: &str) -> String {
         let plan = (self.plan)(seed);
-        let with = |steps: &[_]| Plan {
+        let with_steps = |steps: &[_]| Plan {
             steps: steps.to_vec(),
             ..plan
         };
-        let fails = |steps: &[_]| run(&with(steps), (self.workload)(seed), false).kind() == Some(kind);
-        let plan = with(&shrink(plan.steps.clone(), fails));
+        let fails = |steps: &[_]| run(&with_steps(steps), (self.workload)(seed), false).kind() == Some(kind);
+        let plan = with_steps(&shrink(plan.steps.clone(), fails));
         let report = run(&plan, (self.workload)(seed), true);
         format!(
             "Seed {seed}, with {} nodes, shrunk to:\n{plan}{:?}\nTo see it: raftarium incident open {}",

@@ -20,7 +20,7 @@ pub(super) struct Cluster<W: Workload> {
     pub(super) random: Random,
     pub(super) network: Network,
     /// The members have stored each other's announcements. Before that, nobody could recognize a wiped disk.
-    pub(super) are_acquainted: Cell<bool>,
+    pub(super) all_announced: Cell<bool>,
     /// The command version of the program with which nodes start.
     pub(super) version: Cell<u32>,
     servers: RefCell<BTreeMap<NodeId, Server<W>>>,
@@ -80,7 +80,7 @@ impl<W: Workload> Cluster<W> {
             network: Network::new(random.fork()),
             version: Cell::new(workload.version()),
             workload,
-            are_acquainted: Cell::new(false),
+            all_announced: Cell::new(false),
             servers: RefCell::default(),
             started: Instant::now(),
             snapshot_bytes: 512 << random.below(7),
@@ -140,14 +140,14 @@ impl<W: Workload> Cluster<W> {
     }
 
     pub(super) fn ids(&self) -> Vec<NodeId> {
-        self.those(|_| true)
+        self.ids_where(|_| true)
     }
 
-    pub(super) fn those(&self, fits: impl Fn(&Server<W>) -> bool) -> Vec<NodeId> {
+    pub(super) fn ids_where(&self, predicate: impl Fn(&Server<W>) -> bool) -> Vec<NodeId> {
         let servers = self.servers.borrow();
         servers
             .iter()
-            .filter(|(_, server)| fits(server))
+            .filter(|(_, server)| predicate(server))
             .map(|(id, _)| *id)
             .collect()
     }

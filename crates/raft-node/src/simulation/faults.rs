@@ -35,10 +35,10 @@ pub(super) async fn play<W: Workload>(cluster: Rc<Cluster<W>>, plan: Plan) -> Op
 fn is_survivable(cluster: &Cluster<impl Workload>, fault: Fault, node: NodeId) -> bool {
     let ids = cluster.ids();
     let minority = (ids.len() - 1) / 2;
-    let damaged = cluster.those(|server| server.damage.is_some());
-    let wrong_clocks = cluster.those(|server| server.machine.clock_error_ms.load(Relaxed) != 0);
+    let damaged = cluster.ids_where(|server| server.damage.is_some());
+    let wrong_clocks = cluster.ids_where(|server| server.machine.clock_error_ms.load(Relaxed) != 0);
     let has_spare_number = ids[ids.len() - 1].0 as usize + damaged.len() < NODES_MAX;
-    let may_damage = cluster.are_acquainted.get()
+    let may_damage = cluster.all_announced.get()
         && damaged.len() < minority
         && !damaged.contains(&node)
         && has_spare_number;
@@ -51,7 +51,7 @@ fn is_survivable(cluster: &Cluster<impl Workload>, fault: Fault, node: NodeId) -
         Fault::OldDisk => may_damage && server.copies.0.is_some(),
         Fault::DiskBeforeRestore => may_damage && server.before_restore.is_some(),
         Fault::WrongClock { .. } => {
-            cluster.are_acquainted.get() && (wrong_clocks.len() < minority || wrong_clocks.contains(&node))
+            cluster.all_announced.get() && (wrong_clocks.len() < minority || wrong_clocks.contains(&node))
         }
         Fault::LostMajority { .. } | Fault::Outage { .. } | Fault::Restore { forgets_nodes: true } => {
             minority > 0
@@ -135,9 +135,9 @@ async fn inject<W: Workload>(cluster: &Cluster<W>, fault: Fault, node: NodeId) -
     Some(())
 }
 
-fn swap_disk(cluster: &Cluster<impl Workload>, node: NodeId, wrong: &Disk) {
+fn swap_disk(cluster: &Cluster<impl Workload>, node: NodeId, wrong_disk: &Disk) {
     cluster.crash(node);
-    let own = std::mem::replace(&mut cluster.server(node).disk, cluster.copy(wrong));
+    let own = std::mem::replace(&mut cluster.server(node).disk, cluster.copy(wrong_disk));
     cluster.server(node).damage = Some(Damage::WrongDisk(own));
     operator::start(cluster, node);
 }

@@ -15,14 +15,14 @@ use tokio::time::{Instant, sleep, timeout};
 /// The page shows nodes with numbers up to this one.
 pub(super) const NODES_MAX: usize = 11;
 /// The time in which a cluster must recover, once the faults have ended.
-const RECOVERY: Duration = Duration::from_secs(30);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Three clients, the announcements and the leader's chores never need this many open requests.
 const WAITING_MAX: usize = 100;
 
 pub(super) async fn supervise(cluster: Rc<Cluster<impl Workload>>) {
     loop {
         sleep(Duration::from_millis(700)).await;
-        for id in cluster.those(|server| server.is_enabled) {
+        for id in cluster.ids_where(|server| server.is_enabled) {
             let node = cluster.node(id);
             if let Some(waiting) = node
                 .as_ref()
@@ -91,7 +91,7 @@ pub(super) fn heal(cluster: &Cluster<impl Workload>) {
 /// Repeats an attempt until it succeeds. Reports a finding if that takes too long.
 pub(super) async fn eventually<T>(what: &str, attempt: impl AsyncFn() -> Option<T>) -> Option<T> {
     let started = Instant::now();
-    while started.elapsed() < RECOVERY {
+    while started.elapsed() < RECOVERY_TIMEOUT {
         if let Ok(Some(result)) = timeout(Duration::from_secs(6), attempt()).await {
             return Some(result);
         }
@@ -106,7 +106,7 @@ pub(super) async fn eventually<T>(what: &str, attempt: impl AsyncFn() -> Option<
 pub(super) async fn recover<W: Workload>(cluster: &Cluster<W>) -> Option<()> {
     heal(cluster);
     probe_healthy_nodes(cluster).await?;
-    for node in cluster.those(|server| server.damage.is_some()) {
+    for node in cluster.ids_where(|server| server.damage.is_some()) {
         cluster.crash(node);
         let damage = cluster.server(node).damage.take();
         match damage {
@@ -133,7 +133,7 @@ pub(super) async fn recover<W: Workload>(cluster: &Cluster<W>) -> Option<()> {
         server.copies = (server.copies.1.take(), Some(cluster.copy(&disk)));
         server.may_fail = false;
     }
-    cluster.are_acquainted.set(true);
+    cluster.all_announced.set(true);
     W::check_recovered(cluster).await;
     Some(())
 }
@@ -141,7 +141,7 @@ pub(super) async fn recover<W: Workload>(cluster: &Cluster<W>) -> Option<()> {
 /// Waits until each healthy node serves. Returns the last command that the last of them has applied.
 pub(super) async fn probe_healthy_nodes<W: Workload>(cluster: &Cluster<W>) -> Option<Index> {
     let mut index = Index::ZERO;
-    for node in cluster.those(|server| server.damage.is_none()) {
+    for node in cluster.ids_where(|server| server.damage.is_none()) {
         let probe = async || W::probe(cluster, node).await;
         index = eventually(&format!("node {node} serves"), probe).await?;
     }
@@ -151,7 +151,7 @@ pub(super) async fn probe_healthy_nodes<W: Workload>(cluster: &Cluster<W>) -> Op
 /// Removes a node, and adds one with an empty disk and a new number.
 async fn replace(cluster: &Cluster<impl Workload>, old: NodeId) -> Option<()> {
     let new = NodeId(cluster.ids().last()?.0 + 1);
-    let healthy = cluster.those(|server| server.damage.is_none());
+    let healthy = cluster.ids_where(|server| server.damage.is_none());
     let healthy = cluster
         .server(*healthy.iter().find(|id| **id != old)?)
         .disk
@@ -170,7 +170,7 @@ async fn replace(cluster: &Cluster<impl Workload>, old: NodeId) -> Option<()> {
     // The new node knows no leader, so it cannot add itself. An operator makes that mistake at most once.
     let has_asked_new = Cell::new(false);
     let add = async || {
-        let mut nodes = cluster.those(|server| server.damage.is_none());
+        let mut nodes = cluster.ids_where(|server| server.damage.is_none());
         nodes.retain(|node| *node != new || !has_asked_new.get());
         let asked = cluster.random.pick(&nodes);
         has_asked_new.update(|has_asked| has_asked || asked == new);

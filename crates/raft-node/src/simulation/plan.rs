@@ -146,7 +146,7 @@ impl Fault {
 
     fn of_kind(kind: u64, random: &Random) -> Self {
         // Most faults are short, and a few last very long.
-        let mostly = |usual, rare| if random.below(300) == 0 { rare } else { usual };
+        let usual_or_rare = |usual, rare| if random.below(300) == 0 { rare } else { usual };
         match kind {
             0 => Self::Recover,
             1 => Self::Heal,
@@ -158,10 +158,10 @@ impl Fault {
                 disk_operations: random.below(12),
             },
             7 => Self::Restarts {
-                count: mostly(random.between(2..=8), 2_000),
+                count: usual_or_rare(random.between(2..=8), 2_000),
             },
             8 => Self::Outage {
-                seconds: mostly(random.between(6..=30), 3 * 3_600),
+                seconds: usual_or_rare(random.between(6..=30), 3 * 3_600),
             },
             9 => Self::Isolate,
             10 => Self::Deafen,

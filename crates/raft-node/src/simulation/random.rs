@@ -10,19 +10,19 @@ use std::time::Duration;
 #[derive(Clone, Debug)]
 pub struct Random {
     seed: u64,
-    drawn: Arc<AtomicU64>,
+    counter: Arc<AtomicU64>,
 }
 
 impl Random {
     pub(crate) fn new(seed: u64) -> Self {
         Self {
             seed,
-            drawn: Arc::default(),
+            counter: Arc::default(),
         }
     }
 
     pub(super) fn next(&self) -> u64 {
-        mix(self.seed, self.drawn.fetch_add(1, Ordering::Relaxed))
+        mix(self.seed, self.counter.fetch_add(1, Ordering::Relaxed))
     }
 
     /// Returns a sequence of its own, so that removing a step of a plan changes as little else as possible.

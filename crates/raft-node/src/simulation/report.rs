@@ -34,14 +34,14 @@ thread_local! {
 pub(super) fn collect(run: impl FnOnce()) -> Report {
     static HOOK: Once = Once::new();
     HOOK.call_once(|| {
-        let usual = std::panic::take_hook();
+        let previous_hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
             let is_running =
                 REPORT.try_with(|report| report.try_borrow().is_ok_and(|report| report.is_some()));
             if is_running == Ok(true) {
                 finding("panic", panic);
             } else {
-                usual(panic);
+                previous_hook(panic);
             }
         }));
     });

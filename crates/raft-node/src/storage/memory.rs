@@ -105,7 +105,7 @@ impl Storage for Memory {
         snapshot: &Snapshot,
         origin: Origin,
     ) -> Result<Box<dyn SnapshotWriter>, StorageError> {
-        Ok(Box::new(Writing {
+        Ok(Box::new(MemorySnapshotWriter {
             storage: self.clone(),
             snapshot: snapshot.clone(),
             origin,
@@ -146,14 +146,14 @@ fn joined(log: &VecDeque<Entries>, from: Index, upto: Index) -> Entries {
     entries.finish()
 }
 
-struct Writing {
+struct MemorySnapshotWriter {
     storage: Memory,
     snapshot: Snapshot,
     origin: Origin,
     bytes: Vec<u8>,
 }
 
-impl io::Write for Writing {
+impl io::Write for MemorySnapshotWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.bytes.write(bytes)
     }
@@ -163,7 +163,7 @@ impl io::Write for Writing {
     }
 }
 
-impl SnapshotWriter for Writing {
+impl SnapshotWriter for MemorySnapshotWriter {
     fn finish(self: Box<Self>) -> Result<(), StorageError> {
         let data = Data {
             snapshot: self.snapshot,

@@ -51,16 +51,16 @@ impl fmt::Debug for Violation {
 }
 
 /// The result of a check of one rule.
-type Checked<T = ()> = Result<T, Box<dyn std::error::Error>>;
+type CheckResult<T = ()> = Result<T, Box<dyn std::error::Error>>;
 
-fn rule<T>(rule: &'static str, check: impl FnOnce() -> Checked<T>) -> Result<T, Violation> {
+fn rule<T>(rule: &'static str, check: impl FnOnce() -> CheckResult<T>) -> Result<T, Violation> {
     check().map_err(|found| Violation {
         rule,
         found: found.to_string(),
     })
 }
 
-fn expect<T: fmt::Debug + PartialEq>(what: &str, found: &T, expected: &T) -> Checked {
+fn expect<T: fmt::Debug + PartialEq>(what: &str, found: &T, expected: &T) -> CheckResult {
     if found == expected {
         return Ok(());
     }

@@ -1,7 +1,7 @@
 //! Checks the rules of [`StateMachine`] by applying one log in many ways, without a cluster.
 
 use crate::testing::state::{State, difference};
-use crate::testing::{Checked, Violation, expect, rule};
+use crate::testing::{CheckResult, Violation, expect, rule};
 use crate::{Command, Configuration, Index, StateMachine};
 use std::io::{self, Read};
 
@@ -37,7 +37,7 @@ impl Entry<'_> {
 }
 
 /// A broken rule, with its kind.
-type Broken = (&'static str, Violation);
+type BrokenRule = (&'static str, Violation);
 type StateOf<'a, M> = &'a dyn Fn(&M) -> Box<dyn State>;
 
 pub(crate) struct Replay<'a, M> {
@@ -58,12 +58,16 @@ struct Expected {
     states: Vec<Box<dyn State>>,
 }
 
-fn check<T>(kind: &'static str, name: &'static str, check: impl FnOnce() -> Checked<T>) -> Result<T, Broken> {
+fn check<T>(
+    kind: &'static str,
+    name: &'static str,
+    check: impl FnOnce() -> CheckResult<T>,
+) -> Result<T, BrokenRule> {
     rule(name, check).map_err(|violation| (kind, violation))
 }
 
 impl<M: StateMachine> Replay<'_, M> {
-    pub(crate) fn run(&self) -> Result<(), Broken> {
+    pub(crate) fn run(&self) -> Result<(), BrokenRule> {
         let expected = &self.first_pass()?;
         let whole = |batch| self.replay(expected, &mut (self.new)(), 0, self.log.len(), batch);
         check(
@@ -87,7 +91,7 @@ impl<M: StateMachine> Replay<'_, M> {
         (1..self.log.len()).step_by(self.log.len().div_ceil(count).max(1))
     }
 
-    fn first_pass(&self) -> Result<Expected, Broken> {
+    fn first_pass(&self) -> Result<Expected, BrokenRule> {
         let mut machine = (self.new)();
         let (mut answers, mut states) = (Vec::new(), vec![(self.state)(&machine)]);
         for (position, entry) in self.log.iter().enumerate() {
@@ -112,7 +116,7 @@ impl<M: StateMachine> Replay<'_, M> {
         mut from: usize,
         end: usize,
         size: usize,
-    ) -> Checked {
+    ) -> CheckResult {
         let commands = self.log[from..end].chunk_by(|one, next| one.command().and(next.command()).is_some());
         for batch in commands.flat_map(|commands| commands.chunks(size)) {
             for ((entry, found), expected) in batch
@@ -138,7 +142,7 @@ impl<M: StateMachine> Replay<'_, M> {
     }
 
     /// Checks that the state is the one after the first `count` entries.
-    fn compare(&self, expected: &Expected, machine: &M, count: usize) -> Checked {
+    fn compare(&self, expected: &Expected, machine: &M, count: usize) -> CheckResult {
         let states = [&*expected.states[count], &*(self.state)(machine)];
         difference(["expected", "found"], states).map_or(Ok(()), |lines| {
             Err(format!("the state after entry {} is wrong:{lines}", self.last_of(count)).into())
@@ -155,7 +159,7 @@ impl<M: StateMachine> Replay<'_, M> {
             .partition_point(|entry| Some(entry.index()) <= machine.applied())
     }
 
-    fn check_reopening(&self, expected: &Expected, reopen: &dyn Fn(M) -> M) -> Result<(), Broken> {
+    fn check_reopening(&self, expected: &Expected, reopen: &dyn Fn(M) -> M) -> Result<(), BrokenRule> {
         let after_members = (1..=self.log.len()).filter(|end| self.log[end - 1].command().is_none());
         let mut points: Vec<_> = self.points(REOPENINGS).chain(after_members).collect();
         points.push(self.log.len());
@@ -182,7 +186,7 @@ impl<M: StateMachine> Replay<'_, M> {
     }
 
     /// A reopened database may have lost transactions, but must have the state that its index names.
-    fn check_reopened(&self, expected: &Expected, machine: &M) -> Result<(), Broken> {
+    fn check_reopened(&self, expected: &Expected, machine: &M) -> Result<(), BrokenRule> {
         let (state, count) = ((self.state)(machine), self.applied_count(machine));
         let is_found = |known: &dyn State| State::equals(known, &*state);
         if !is_found(&*expected.states[count])
@@ -202,7 +206,7 @@ impl<M: StateMachine> Replay<'_, M> {
         })
     }
 
-    fn check_snapshot(&self, expected: &Expected, point: usize) -> Result<(), Broken> {
+    fn check_snapshot(&self, expected: &Expected, point: usize) -> Result<(), BrokenRule> {
         let end = self.log.len();
         let (mut used, applied, data) = check(BAD_SNAPSHOT, "a frozen state can be written", || {
             let (mut machine, mut data) = ((self.new)(), Vec::new());
@@ -241,7 +245,7 @@ impl<M: StateMachine> Replay<'_, M> {
         reopen: &dyn Fn(M) -> M,
         mut used: M,
         data: &[u8],
-    ) -> Result<(), Broken> {
+    ) -> Result<(), BrokenRule> {
         let restored = check(BAD_SNAPSHOT, "a restored state can be synced", || {
             let mut machine = (self.new)();
             machine.restore(&mut &data[..])?;
@@ -282,7 +286,7 @@ pub(crate) fn check_members_index(
     machine: &impl StateMachine,
     index: Index,
     states: [&dyn State; 2],
-) -> Checked {
+) -> CheckResult {
     let applied = machine.applied().filter(|applied| *applied != index);
     let Some((applied, lines)) =
         applied.and_then(|applied| Some((applied, difference(["before", "after"], states)?)))
@@ -293,7 +297,7 @@ pub(crate) fn check_members_index(
 }
 
 /// Applies one member change, or a batch of commands. Returns an answer for each entry.
-fn apply(machine: &mut impl StateMachine, batch: &[Entry<'_>]) -> Checked<Vec<Vec<u8>>> {
+fn apply(machine: &mut impl StateMachine, batch: &[Entry<'_>]) -> CheckResult<Vec<Vec<u8>>> {
     if let [Entry::Members(index, members)] = batch {
         machine.members_changed(*index, members)?;
         return Ok(vec![Vec::new()]);

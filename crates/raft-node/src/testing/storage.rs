@@ -1,7 +1,7 @@
 //! Checks the rules of [`Storage`].
 
 use crate::storage::{Origin, Storage, Stored};
-use crate::testing::{Checked, Violation, expect, rule};
+use crate::testing::{CheckResult, Violation, expect, rule};
 use raft::{
     Configuration, Entries, EntriesBuilder, HardState, Index, LogId, NodeId, Payload, Snapshot, Term, Write,
     WriteId,
@@ -17,7 +17,7 @@ use std::io::{Read, Write as _};
 /// The first rule that is broken.
 pub fn check_storage<S: Storage>(mut open: impl FnMut(&str) -> S) -> Result<(), Violation> {
     let mut count = 0;
-    let mut check = |name, check: fn(&mut Disk<'_, S>) -> Checked| {
+    let mut check = |name, check: fn(&mut Disk<'_, S>) -> CheckResult| {
         count += 1;
         let mut open = || open(&format!("check-{count}"));
         rule(name, || {
@@ -72,7 +72,7 @@ impl<S: Storage> Disk<'_, S> {
             .expect("it is missing only during a restart")
     }
 
-    fn restart(&mut self) -> Checked {
+    fn restart(&mut self) -> CheckResult {
         self.storage().close();
         self.storage = None;
         self.stored = self.storage.insert((self.open)()).recover()?;
@@ -80,7 +80,7 @@ impl<S: Storage> Disk<'_, S> {
         Ok(())
     }
 
-    fn write(&mut self, writes: impl IntoIterator<Item = Write>) -> Checked {
+    fn write(&mut self, writes: impl IntoIterator<Item = Write>) -> CheckResult {
         let number = |write| {
             self.writes += 1;
             let id = WriteId(self.writes);
@@ -90,13 +90,13 @@ impl<S: Storage> Disk<'_, S> {
         Ok(self.storage().write(&writes)?)
     }
 
-    fn save(&self, snapshot: &Snapshot, origin: Origin, data: &[u8]) -> Checked {
+    fn save(&self, snapshot: &Snapshot, origin: Origin, data: &[u8]) -> CheckResult {
         let mut file = self.storage().create_snapshot(snapshot, origin)?;
         file.write_all(data)?;
         Ok(file.finish()?)
     }
 
-    fn expect_snapshot(&self, expected: Option<(Snapshot, &[u8])>) -> Checked {
+    fn expect_snapshot(&self, expected: Option<(Snapshot, &[u8])>) -> CheckResult {
         let (mut data, mut found) = (Vec::new(), None);
         if let Some(mut reader) = self.storage().open_snapshot()? {
             reader.data.read_to_end(&mut data)?;
@@ -107,7 +107,7 @@ impl<S: Storage> Disk<'_, S> {
     }
 
     /// Restarts, and checks the snapshot and the entries after it.
-    fn expect_after_restart(&mut self, snapshot: Option<(Snapshot, &[u8])>, log: &[Entries]) -> Checked {
+    fn expect_after_restart(&mut self, snapshot: Option<(Snapshot, &[u8])>, log: &[Entries]) -> CheckResult {
         self.restart()?;
         let head = snapshot.as_ref().map(|(snapshot, _)| snapshot.clone());
         expect("the recovered snapshot", &self.stored.snapshot, &head)?;
@@ -118,7 +118,7 @@ impl<S: Storage> Disk<'_, S> {
         expect_entries("the recovered log", &found, log)
     }
 
-    fn load(&self, mut next: Index, upto: Index, bytes_max: u64) -> Checked<Vec<Entries>> {
+    fn load(&self, mut next: Index, upto: Index, bytes_max: u64) -> CheckResult<Vec<Entries>> {
         let mut chunks = Vec::new();
         while next <= upto {
             let entries = self.storage().load(next, upto, bytes_max)?;
@@ -131,7 +131,7 @@ impl<S: Storage> Disk<'_, S> {
     }
 }
 
-fn expect_entries(what: &str, found: &[Entries], expected: &[Entries]) -> Checked {
+fn expect_entries(what: &str, found: &[Entries], expected: &[Entries]) -> CheckResult {
     let [found, expected]: [Vec<_>; 2] =
         [found, expected].map(|log| log.iter().flat_map(Entries::iter).collect());
     let [ids, expected_ids]: [Vec<_>; 2] =
@@ -182,7 +182,7 @@ fn append(entries: Entries) -> Write {
     }
 }
 
-fn identity<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn identity<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     let id = disk.stored.disk;
     expect("the first start", &disk.stored.run, &1)?;
     expect("the first term", &disk.stored.hard_state, &HardState::default())?;
@@ -194,7 +194,7 @@ fn identity<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     )
 }
 
-fn hard_state<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn hard_state<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     for (term, vote) in [
         (1, Some(NodeId(2))),
         (1 << 40, None),
@@ -215,7 +215,7 @@ fn hard_state<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     Ok(())
 }
 
-fn entries<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn entries<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     let all = [log(1, 1, 9), log(2, 10, 10), log(2, 11, 30)];
     disk.write(all.clone().map(append))?;
     for _ in 0..2 {
@@ -228,7 +228,7 @@ fn entries<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     Ok(())
 }
 
-fn truncation<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn truncation<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     let from = |index, entries| Write {
         truncate_from: Some(Index(index)),
         ..append(entries)
@@ -241,7 +241,7 @@ fn truncation<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     disk.expect_after_restart(None, &[log(1, 1, 4)])
 }
 
-fn taken_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn taken_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     let data = b"0123456789".repeat(300_000);
     disk.write([append(log(1, 1, 20))])?;
     disk.save(&snapshot(1, 12), Origin::Taken, &data)?;
@@ -259,7 +259,7 @@ fn taken_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     expect("the term", &disk.stored.hard_state.term, &Term(1))
 }
 
-fn replaced_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn replaced_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     disk.write([append(log(1, 1, 20))])?;
     disk.save(&snapshot(1, 10), Origin::Taken, b"first")?;
     let mut open = disk.storage().open_snapshot()?.ok_or("there is no snapshot")?;
@@ -274,7 +274,7 @@ fn replaced_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     disk.expect_after_restart(Some((snapshot(1, 15), b"third")), &[log(1, 16, 20)])
 }
 
-fn unfinished_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn unfinished_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     disk.write([append(log(1, 1, 5))])?;
     let mut file = disk.storage().create_snapshot(&snapshot(1, 5), Origin::Taken)?;
     file.write_all(b"half")?;
@@ -284,7 +284,7 @@ fn unfinished_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
     disk.expect_after_restart(None, &[log(1, 1, 5)])
 }
 
-fn received_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> Checked {
+fn received_snapshot<S: Storage>(disk: &mut Disk<'_, S>) -> CheckResult {
     disk.write([append(log(1, 1, 40))])?;
     disk.save(&snapshot(2, 30), Origin::Received, b"unused")?;
     disk.expect_snapshot(None)?;

@@ -1,7 +1,7 @@
 //! Checks the rules of [`Transport`], with real nodes.
 
 use crate::storage::Memory;
-use crate::testing::{Checked, Violation, expect, rule};
+use crate::testing::{CheckResult, Violation, expect, rule};
 use crate::{Command, Ended, Frozen, Node, NodeId, Options, Session, StateMachine, Transport};
 use raft::Micros;
 use std::collections::BTreeMap;
@@ -86,7 +86,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn start(&mut self, id: NodeId, transport: impl Transport) -> Checked {
+    fn start(&mut self, id: NodeId, transport: impl Transport) -> CheckResult {
         let mut options = Options::new(id, NODES);
         options.addresses = self.addresses.clone().into_iter().collect();
         options.kept_entries = 0;
@@ -106,7 +106,7 @@ impl Cluster {
     }
 
     /// Writes at one node, and checks that all nodes have everything.
-    fn write(&mut self, id: NodeId, length: usize) -> Checked {
+    fn write(&mut self, id: NodeId, length: usize) -> CheckResult {
         let mut command = format!("{:08x}.", self.checksum)
             .repeat(length.div_ceil(9))
             .into_bytes();
@@ -136,7 +136,7 @@ impl Drop for Cluster {
     }
 }
 
-fn wait_for(what: &str, mut is_done: impl FnMut() -> bool) -> Checked {
+fn wait_for(what: &str, mut is_done: impl FnMut() -> bool) -> CheckResult {
     let started = Instant::now();
     while !is_done() {
         if started.elapsed() > LIMIT {

@@ -49,11 +49,11 @@ impl Local {
 
     fn to(&self, envelope: &Envelope) -> Option<Inbox> {
         let network = self.network();
-        let way = (envelope.from, envelope.to);
+        let link = (envelope.from, envelope.to);
         network
             .nodes
             .get(&envelope.to)
-            .filter(|_| !network.cut.contains(&way))
+            .filter(|_| !network.cut.contains(&link))
             .cloned()
     }
 }

@@ -39,7 +39,7 @@ const QUEUE_BYTES_MAX: u64 = 64 << 20;
 /// The maximum number of connections on a transport's port.
 const CONNECTIONS_MAX: usize = 1_000;
 /// What to do if two nodes have different cluster ids.
-const SAME_CLUSTER: &str = "start all nodes with the same cluster name and the same first members. A node that joins \
+const SAME_CLUSTER_HINT: &str = "start all nodes with the same cluster name and the same first members. A node that joins \
                             later is not one of them (`joins = true`, if it has a config file)";
 
 /// Carries messages between nodes. It may lose, delay, repeat and reorder them.
@@ -107,7 +107,7 @@ fn is_bulk(envelope: &Envelope) -> bool {
 }
 
 /// Returns the approximate memory use of a message in bytes.
-fn weight(envelope: &Envelope) -> u64 {
+fn memory_bytes(envelope: &Envelope) -> u64 {
     128 + match &envelope.message {
         Message::AppendEntries { entries, .. } => entries.bytes() + entries.len() * raft::Config::ENTRY_BYTES,
         Message::Propose { command, .. } => command.len() as u64,

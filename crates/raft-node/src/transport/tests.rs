@@ -6,7 +6,7 @@ use crate::engine::events::Events;
 use crate::engine::own::Own;
 use crate::engine::proposals::Proposals;
 use crate::handshake::is_hello;
-use crate::members::FAREWELL;
+use crate::members::REMOVAL_GRACE_PERIOD;
 use crate::storage::Memory;
 use crate::transport::tcp::{Plain, Purpose, call};
 use crate::transport::{Inbox, Tcp, Tls, Transport, Udp, certificate_name};
@@ -26,7 +26,7 @@ const ELECTION_TIMEOUT: Duration = Duration::from_millis(100);
 const CLUSTER: ClusterId = ClusterId(7);
 
 /// A transport with an inbox, but without a node.
-struct End {
+struct Endpoint {
     tcp: Arc<Tcp>,
     inbox: Inbox,
     events: Receiver<Event>,
@@ -57,7 +57,7 @@ fn inbox(node: u32, members: &Members) -> (Inbox, Receiver<Event>) {
     (inbox, received)
 }
 
-impl End {
+impl Endpoint {
     fn of(node: u32, members: &Members) -> Self {
         Self::start(node, members, "127.0.0.1:0", ELECTION_TIMEOUT)
     }
@@ -120,19 +120,19 @@ fn snapshot(from: u32, to: u32) -> Envelope {
 /// The answer that accepts a handshake: its length, then the protocol version.
 const ACCEPTED: &[u8] = &[2, 0, 0, 0, 8, 1];
 
-/// Endless data. The first read sends a message to `began`. If `goes_on` is set, each later read waits for a
+/// Endless data. The first read sends a message to `began`. If `resume` is set, each later read waits for a
 /// message from it.
 struct Stalled {
     began: Option<Sender<()>>,
-    goes_on: Option<Receiver<()>>,
+    resume: Option<Receiver<()>>,
 }
 
 impl Read for Stalled {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if let Some(began) = self.began.take() {
             began.send(()).map_err(io::Error::other)?;
-        } else if let Some(goes_on) = &self.goes_on {
-            goes_on.recv().map_err(io::Error::other)?;
+        } else if let Some(resume) = &self.resume {
+            resume.recv().map_err(io::Error::other)?;
         }
         Ok(buffer.len())
     }
@@ -141,29 +141,29 @@ impl Read for Stalled {
 #[test]
 fn heartbeats_are_not_delayed_by_a_snapshot_transfer() {
     let members = Members::default();
-    let (first, second) = (End::of(1, &members), End::of(2, &members));
-    let ((began, begins), (goes_on, goes)) = (channel(), channel());
+    let (first, second) = (Endpoint::of(1, &members), Endpoint::of(2, &members));
+    let ((began, began_receiver), (resume, resume_receiver)) = (channel(), channel());
     let tcp = first.tcp.clone();
     let transfer = thread::spawn(move || {
         let mut data = Stalled {
             began: Some(began),
-            goes_on: Some(goes),
+            resume: Some(resume_receiver),
         };
         tcp.send_snapshot(snapshot(1, 2), 1 << 40, &mut data)
     });
-    begins.recv_timeout(LIMIT).unwrap();
+    began_receiver.recv_timeout(LIMIT).unwrap();
     let tcp = first.tcp.clone();
     thread::spawn(move || tcp.send(heartbeat(1, 2)));
     assert_eq!(second.next(), Some(heartbeat(1, 2)));
     assert!(!transfer.is_finished());
-    drop(goes_on);
+    drop(resume);
     transfer.join().unwrap().unwrap_err();
 }
 
 #[test]
 fn silent_node_does_not_delay_messages_to_others() {
     let members = Members::default();
-    let (first, third) = (End::of(1, &members), End::of(3, &members));
+    let (first, third) = (Endpoint::of(1, &members), Endpoint::of(3, &members));
     // The system accepts connections to this port, but no program reads from them.
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     members.insert(NodeId(2), Member::at(&silent.local_addr().unwrap().to_string()));
@@ -191,9 +191,9 @@ fn restarted_node_gets_a_message_before_its_election_timeout() {
     // This is much longer than a busy machine needs to open a new connection.
     let election_timeout = Duration::from_secs(3);
     let members = Members::default();
-    let first = End::start(1, &members, "127.0.0.1:0", election_timeout);
+    let first = Endpoint::start(1, &members, "127.0.0.1:0", election_timeout);
     let address = {
-        let second = End::of(2, &members);
+        let second = Endpoint::of(2, &members);
         first.tcp.send(heartbeat(1, 2));
         assert_eq!(second.next(), Some(heartbeat(1, 2)));
         second.tcp.stop();
@@ -203,7 +203,7 @@ fn restarted_node_gets_a_message_before_its_election_timeout() {
         first.tcp.send(heartbeat(1, 2));
         thread::sleep(Duration::from_millis(5));
     }
-    let second = End::start(2, &members, &address, election_timeout);
+    let second = Endpoint::start(2, &members, &address, election_timeout);
     let started = Instant::now();
     while !matches!(second.events.try_recv(), Ok(Event::Message(..))) {
         assert!(
@@ -230,7 +230,7 @@ fn check_first_message_after_restart(listen: impl Fn(u32, &str) -> Tcp) {
         )
     };
     let members = Members::default();
-    let start = |node, address: &str| End::with(node, &members, listen(node, address), ELECTION_TIMEOUT);
+    let start = |node, address: &str| Endpoint::with(node, &members, listen(node, address), ELECTION_TIMEOUT);
     let (first, mut second) = (start(1, "127.0.0.1:0"), start(2, "127.0.0.1:0"));
     // Short messages and long ones take different ways, and only some kinds share a connection.
     for message in [heartbeat(1, 2), forwarded(10), forwarded(1 << 20)] {
@@ -247,7 +247,7 @@ fn check_first_message_after_restart(listen: impl Fn(u32, &str) -> Tcp) {
 #[test]
 fn message_that_finds_its_connection_closed_arrives_once() {
     let members = Members::default();
-    let (first, mut second) = (End::of(1, &members), End::of(2, &members));
+    let (first, mut second) = (Endpoint::of(1, &members), Endpoint::of(2, &members));
     let numbered = |round| {
         let (commit, round) = (Index(1), Round(round));
         envelope(1, 2, Message::Heartbeat { commit, round })
@@ -260,7 +260,7 @@ fn message_that_finds_its_connection_closed_arrives_once() {
         thread::yield_now();
     }
     second.tcp.stop();
-    second = End::start(2, &members, &second.tcp.address().to_string(), ELECTION_TIMEOUT);
+    second = Endpoint::start(2, &members, &second.tcp.address().to_string(), ELECTION_TIMEOUT);
     // The system may accept one message after the connection was closed, and then refuses the next one.
     first.tcp.send(numbered(2));
     thread::sleep(Duration::from_millis(5));
@@ -309,7 +309,7 @@ fn first_encrypted_message_to_a_restarted_node_arrives() {
 #[test]
 fn connection_is_replaced_soon_if_the_receiver_reads_nothing() {
     let members = Members::default();
-    let first = End::of(1, &members);
+    let first = Endpoint::of(1, &members);
     let hanging = TcpListener::bind("127.0.0.1:0").unwrap();
     members.insert(NodeId(2), Member::at(&hanging.local_addr().unwrap().to_string()));
     let (accepted, connections) = channel();
@@ -330,7 +330,7 @@ fn connection_is_replaced_soon_if_the_receiver_reads_nothing() {
     let started = Instant::now();
     while connections.try_recv().is_err() {
         assert!(
-            started.elapsed() < crate::transport::tcp::STUCK,
+            started.elapsed() < crate::transport::tcp::STALL_TIMEOUT,
             "only the time limit of a write ends the connection"
         );
         first.tcp.send(envelope(1, 2, large.clone()));
@@ -342,7 +342,7 @@ fn connection_is_replaced_soon_if_the_receiver_reads_nothing() {
 fn port_is_free_as_soon_as_a_transport_has_stopped() {
     let members = Members::default();
     for _ in 0..100 {
-        let first = End::of(1, &members);
+        let first = Endpoint::of(1, &members);
         first.tcp.stop();
         if let Err(error) = Tcp::listen(&first.tcp.address().to_string()) {
             panic!("{error}");
@@ -365,12 +365,12 @@ fn udp_port_is_free_as_soon_as_a_transport_has_stopped() {
     }
 }
 
-type Mistake = fn(&mut Inbox);
+type Misconfigure = fn(&mut Inbox);
 
 #[test]
 fn connection_with_wrong_identity_or_version_is_refused() {
     let members = Members::default();
-    let second = End::of(2, &members);
+    let second = Endpoint::of(2, &members);
     members.insert(NodeId(3), Member::at(&second.tcp.address().to_string()));
     let known = Member {
         disk: 1,
@@ -384,7 +384,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
     members.set_on_disk(Index(3));
     let (own, _events) = inbox(1, &members);
     call(&Plain, NodeId(2), Purpose::Urgent, &own).unwrap();
-    let cases: [(&str, u32, Mistake, &str); 7] = [
+    let cases: [(&str, u32, Misconfigure, &str); 7] = [
         (
             "another cluster",
             2,
@@ -428,9 +428,9 @@ fn connection_with_wrong_identity_or_version_is_refused() {
             "looks for node 3 here, and this is node 2",
         ),
     ];
-    let accepted = cases.into_iter().filter(|(_, to, mistake, reason)| {
+    let accepted = cases.into_iter().filter(|(_, to, misconfigure, reason)| {
         let mut own = own.clone();
-        mistake(&mut own);
+        misconfigure(&mut own);
         let called = call(&Plain, NodeId(*to), Purpose::Urgent, &own);
         !called.is_err_and(|error| error.to_string().contains(reason))
     });
@@ -441,7 +441,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
 #[test]
 fn node_with_replaced_disk_is_refused_until_it_is_added_again() {
     let members = Members::default();
-    let _second = End::of(2, &members);
+    let _second = Endpoint::of(2, &members);
     let (mut first, events) = inbox(1, &members);
     call(&Plain, NodeId(2), Purpose::Urgent, &first).unwrap();
     first.own.disk = 9;
@@ -457,13 +457,13 @@ fn node_with_replaced_disk_is_refused_until_it_is_added_again() {
 #[test]
 fn removed_node_is_refused_and_its_open_connection_ends() {
     let members = Members::default();
-    let (first, second) = (End::of(1, &members), End::of(2, &members));
+    let (first, second) = (Endpoint::of(1, &members), Endpoint::of(2, &members));
     first.tcp.send(heartbeat(1, 2));
     assert_eq!(second.next(), Some(heartbeat(1, 2)));
     let known = members.get(NodeId(1)).unwrap();
     members.insert(NodeId(1), Member { disk: 1, ..known });
     members.set_committed_configuration(vec![NodeId(2)]);
-    thread::sleep(FAREWELL);
+    thread::sleep(REMOVAL_GRACE_PERIOD);
     let refused = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).err();
     assert!(refused.is_some_and(|error| {
         error
@@ -518,21 +518,21 @@ fn node_of_another_cluster_cannot_send_datagrams() {
 #[test]
 fn stopped_transport_ends_stalled_transfers_in_both_directions() {
     let members = Members::default();
-    let first = End::of(1, &members);
+    let first = Endpoint::of(1, &members);
     // Node 2 accepts the connection for the snapshot, and then reads nothing.
     let hanging = TcpListener::bind("127.0.0.1:0").unwrap();
     members.insert(NodeId(2), Member::at(&hanging.local_addr().unwrap().to_string()));
-    let ((began, begins), tcp) = (channel(), first.tcp.clone());
+    let ((began, began_receiver), tcp) = (channel(), first.tcp.clone());
     let sent = thread::spawn(move || {
         let mut data = Stalled {
             began: Some(began),
-            goes_on: None,
+            resume: None,
         };
         tcp.send_snapshot(snapshot(1, 2), 1 << 40, &mut data)
     });
     let (mut stream, _) = hanging.accept().unwrap();
     stream.write_all(ACCEPTED).unwrap();
-    begins.recv_timeout(LIMIT).unwrap();
+    began_receiver.recv_timeout(LIMIT).unwrap();
     // Node 2 may have a slow disk, so the sender must continue to wait.
     thread::sleep(ELECTION_TIMEOUT * 10);
     assert!(!sent.is_finished(), "the transfer ended too early");
@@ -553,7 +553,7 @@ fn stopped_transport_ends_stalled_transfers_in_both_directions() {
 #[test]
 fn invalid_message_closes_only_its_own_connection() {
     let members = Members::default();
-    let (first, second) = (End::of(1, &members), End::of(2, &members));
+    let (first, second) = (Endpoint::of(1, &members), Endpoint::of(2, &members));
     let frame = |bytes: &[u8]| [&u32::try_from(bytes.len()).unwrap().to_le_bytes(), bytes].concat();
     let entries = envelope(
         1,

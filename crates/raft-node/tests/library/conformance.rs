@@ -14,14 +14,14 @@ use raft_node::{NodeId, Storage, Transport};
 use std::collections::HashMap;
 use std::io::{self, Read};
 
-fn memories() -> impl FnMut(&str) -> Memory {
+fn memory_storages() -> impl FnMut(&str) -> Memory {
     let mut all = HashMap::<String, Memory>::new();
     move |name| all.entry(name.to_owned()).or_default().clone()
 }
 
 #[test]
 fn our_storages_conform() {
-    check_storage(memories()).unwrap();
+    check_storage(memory_storages()).unwrap();
     let directory = tempfile::tempdir().unwrap();
     check_storage(|name| Segments::open(&directory.path().join(name), NodeId(1), ClusterId(1)).unwrap())
         .unwrap();
@@ -65,7 +65,7 @@ impl Storage for BrokenStorage {
 #[test]
 fn check_names_the_rule_that_a_storage_breaks() {
     let broken_rule = |change: fn(&mut Write), origin| {
-        let mut open = memories();
+        let mut open = memory_storages();
         check_storage(|name| BrokenStorage(open(name), change, origin))
             .unwrap_err()
             .rule

@@ -192,12 +192,12 @@ fn error_of_the_database_stops_the_node() {
 
 /// The disks and databases of three nodes, which take snapshots only when they are asked to.
 #[derive(Default)]
-struct Three {
+struct ThreeNodes {
     network: Local,
     parts: [(Memory, Database); 3],
 }
 
-impl Three {
+impl ThreeNodes {
     fn start(&self, position: usize) -> Node<Database> {
         let (id, (disk, database)) = (FOUNDERS[position], self.parts[position].clone());
         let mut options = Options::new(id, FOUNDERS);
@@ -222,7 +222,7 @@ impl Three {
 
 #[test]
 fn restarted_leader_copies_its_database_for_a_follower_that_is_far_behind() {
-    let three = Three::with_third_far_behind();
+    let three = ThreeNodes::with_third_far_behind();
     let (_first, third) = (three.start(0), three.start(2));
     assert_eq!(submit(&third, b""), b"22");
     assert!(three.parts[0].1.calls("freeze") > 0 && three.parts[2].1.calls("restore") > 0);
@@ -232,7 +232,7 @@ fn restarted_leader_copies_its_database_for_a_follower_that_is_far_behind() {
 
 #[test]
 fn machine_in_memory_skips_the_commands_that_a_durable_one_has_put_into_its_snapshot() {
-    let three = Three::with_third_far_behind();
+    let three = ThreeNodes::with_third_far_behind();
     three.parts[2].1.content().is_in_memory = true;
     let (_first, third) = (three.start(0), three.start(2));
     assert_eq!(submit(&third, b""), b"22");
@@ -242,7 +242,7 @@ fn machine_in_memory_skips_the_commands_that_a_durable_one_has_put_into_its_snap
 
 #[test]
 fn failed_copy_only_delays_the_follower() {
-    let three = Three::with_third_far_behind();
+    let three = ThreeNodes::with_third_far_behind();
     three.parts[0].1.content().failing_copies = 1;
     let (_first, third) = (three.start(0), three.start(2));
     assert_eq!(submit(&third, b""), b"22");
@@ -251,7 +251,7 @@ fn failed_copy_only_delays_the_follower() {
 
 #[test]
 fn database_that_is_ahead_of_the_log_is_refused_unless_a_snapshot_has_brought_it_there() {
-    let three = Three::with_third_far_behind();
+    let three = ThreeNodes::with_third_far_behind();
     let ahead = three.parts[0].1.applied().unwrap();
     let (_first, third) = (three.start(0), three.start(2));
     submit(&third, b"");
@@ -282,7 +282,7 @@ fn database_that_is_ahead_of_the_log_is_refused_unless_a_snapshot_has_brought_it
 #[test]
 fn node_never_serves_the_uncommitted_entries_that_salvage_has_applied() {
     for gets_snapshot in [false, true] {
-        let three = Three::default();
+        let three = ThreeNodes::default();
         let nodes = [0, 1, 2].map(|position| three.start(position));
         submit(&nodes[0], b"");
         let old = eventually(|| {
@@ -347,7 +347,7 @@ fn salvage_without_the_database_asks_for_a_copy() {
 
 #[test]
 fn node_that_begins_with_a_later_database_than_the_majority_halts() {
-    let three = Three::default();
+    let three = ThreeNodes::default();
     for (position, (disk, database)) in three.parts.iter().enumerate() {
         database.content().state = if position == 2 { [13, 13] } else { [10, 10] };
         begin_with(&options(FOUNDERS[position], &FOUNDERS), disk, database.clone()).unwrap();

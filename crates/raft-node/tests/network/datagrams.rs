@@ -15,7 +15,7 @@ use std::time::Duration;
 /// The faults that are active in the network, and the number of datagrams that it has received.
 #[derive(Default)]
 struct Network {
-    is_harmful: AtomicBool,
+    injects_faults: AtomicBool,
     blocks_all: AtomicBool,
     seen: AtomicUsize,
 }
@@ -58,7 +58,7 @@ fn forward_datagrams(socket: &UdpSocket, node: SocketAddr, network: &Network) {
             continue;
         }
         let datagram = buffer[..length].to_vec();
-        let fault = if network.is_harmful.load(Ordering::Relaxed) {
+        let fault = if network.injects_faults.load(Ordering::Relaxed) {
             number * 7 % 10
         } else {
             9
@@ -116,9 +116,9 @@ fn writes_survive_lost_repeated_reordered_and_damaged_datagrams() {
     let cluster = cluster(&network);
     let mut written = 0;
     write(&cluster, &network, 200, &mut written);
-    network.is_harmful.store(true, Ordering::Relaxed);
+    network.injects_faults.store(true, Ordering::Relaxed);
     write(&cluster, &network, 500, &mut written);
-    network.is_harmful.store(false, Ordering::Relaxed);
+    network.injects_faults.store(false, Ordering::Relaxed);
     let lengths: Vec<_> = cluster.nodes.values().map(length).collect();
     assert!(
         lengths[0] >= written,

@@ -104,8 +104,8 @@ fn cluster_survives_leader_crash_and_full_restart() {
 fn node_restarted_after_log_compaction_receives_snapshot() {
     let mut cluster = cluster(3).started();
     let leader = cluster.leader();
-    let away = cluster.other_than(leader);
-    cluster.kill(away);
+    let lagging = cluster.other_than(leader);
+    cluster.kill(lagging);
     for _ in 0..100 {
         submit(&cluster[leader], &[7; 10_000]);
     }
@@ -115,11 +115,11 @@ fn node_restarted_after_log_compaction_receives_snapshot() {
         "the log was compacted: {:?}",
         status.base
     );
-    cluster.start(away);
-    assert_eq!(length(&cluster[away]), 1_000_000);
-    cluster.kill(away);
-    cluster.start(away);
-    assert_eq!(length(&cluster[away]), 1_000_000);
+    cluster.start(lagging);
+    assert_eq!(length(&cluster[lagging]), 1_000_000);
+    cluster.kill(lagging);
+    cluster.start(lagging);
+    assert_eq!(length(&cluster[lagging]), 1_000_000);
 }
 
 #[test]

@@ -23,10 +23,10 @@ fn node_that_cannot_be_reached_is_reported_and_causes_no_elections() {
     let before = cluster.status(leader).term;
     cluster.start(NodeId(3));
     // In this time, node 3 tries at least twice to start an election.
-    let (started, campaigns) = (Instant::now(), Duration::from_millis(2_500));
+    let (started, campaign_time) = (Instant::now(), Duration::from_millis(2_500));
     wait_until(|| {
         submit(&cluster[leader], b"x");
-        started.elapsed() >= campaigns && is_reported("node 3 can call this node, but cannot be called")
+        started.elapsed() >= campaign_time && is_reported("node 3 can call this node, but cannot be called")
     });
     assert_eq!(cluster.status(leader).term, before, "there was an election");
 }

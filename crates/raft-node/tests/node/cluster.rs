@@ -110,8 +110,8 @@ fn answered_commands_survive_the_loss_of_two_leaders_and_restarts() {
 fn restarted_node_catches_up_from_a_snapshot() {
     let mut cluster = cluster(3);
     let leader = cluster.leader();
-    let away = cluster.other_than(leader);
-    cluster.kill(away);
+    let lagging = cluster.other_than(leader);
+    cluster.kill(lagging);
     for number in 0..1_000 {
         submit(&cluster[leader], number);
     }
@@ -121,9 +121,9 @@ fn restarted_node_catches_up_from_a_snapshot() {
         "the log was compacted: {:?}",
         status.base
     );
-    cluster.start(away);
-    assert_eq!(read(&cluster[away]), (0..1_000).collect::<Vec<_>>());
-    assert_eq!(submit(&cluster[away], 1_000), 1_001);
+    cluster.start(lagging);
+    assert_eq!(read(&cluster[lagging]), (0..1_000).collect::<Vec<_>>());
+    assert_eq!(submit(&cluster[lagging], 1_000), 1_001);
 }
 
 #[test]

@@ -285,8 +285,9 @@ fn start_with_an_old_copy(runs: u64) {
     for run in 1..=runs {
         submit(&cluster[TWO]);
         let announced = |at| cluster[at].members().get(TWO);
-        let knows = |at| announced(at).is_some_and(|member| member.run == run && member.applied > applied);
-        wait_until(|| knows(ONE) && knows(THREE));
+        let has_announcement =
+            |at| announced(at).is_some_and(|member| member.run == run && member.applied > applied);
+        wait_until(|| has_announcement(ONE) && has_announcement(THREE));
         applied = announced(ONE).unwrap().applied;
         cluster.kill(TWO);
         old.get_or_insert_with(|| copy(&cluster.disks[&TWO]));

@@ -241,7 +241,7 @@ fn flush_aborts_transactions_and_notifies_listeners() {
     log.run("SET x 1");
     let existing = log.store.version(b"x");
     log.store
-        .listen(Box::new(move |news| sender.send(format!("{news:?}")).is_ok()));
+        .listen(Box::new(move |event| sender.send(format!("{event:?}")).is_ok()));
     log.run("FLUSHDB");
     assert_eq!(
         heard.try_iter().collect::<Vec<_>>(),

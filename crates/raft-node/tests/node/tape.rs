@@ -207,8 +207,8 @@ fn replay_reproduces_every_status_that_a_busy_node_reported() {
         assert!(statuses > 10, "only {statuses} statuses");
         assert!(node.halted().is_some());
         if let Some(part) = all.get(1) {
-            let (fewer, same) = replay(&read_since(tape, part.since), seen);
-            assert!(fewer < statuses);
+            let (partial_statuses, same) = replay(&read_since(tape, part.since), seen);
+            assert!(partial_statuses < statuses);
             assert_eq!(same.status(), node.status());
         }
         nodes.push(node);

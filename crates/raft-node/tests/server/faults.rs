@@ -8,7 +8,7 @@ use raft_node::NodeId;
 use raft_node::server::Settings;
 use std::time::{Duration, Instant};
 
-fn patient(config: &mut Config) {
+fn long_timeouts(config: &mut Config) {
     timeouts::set(config, 60_000);
 }
 
@@ -26,10 +26,10 @@ fn increment_with_an_unknown_outcome_is_reported_and_not_repeated() {
     assert_eq!(client.ask_until_known("SET x 0"), "+OK");
     // The node can send but not receive. So its commands are committed, but it does not learn the outcome.
     cluster.cut_incoming(cut);
-    let mut careful = cluster.redis(cut);
-    careful.send("ONCE order-42 INCR y");
+    let mut client_with_id = cluster.redis(cut);
+    client_with_id.send("ONCE order-42 INCR y");
     client.send_all(&["INCR x", "INCR x"]);
-    for answer in [careful.answer(), client.answer(), client.answer()] {
+    for answer in [client_with_id.answer(), client.answer(), client.answer()] {
         assert!(answer.starts_with("-UNKNOWN"), "{answer}");
     }
     // A command with an id can be repeated safely, because it runs only once.
@@ -45,7 +45,7 @@ fn replaced_leader_never_returns_stale_data() {
     let [old, other, _] = cluster.leader_and_others();
     // With these long timeouts, the old leader does not step down during the test. It can find out that it
     // was replaced only by asking a majority before each read.
-    cluster.nodes[old].reconfigure(patient).wait().unwrap();
+    cluster.nodes[old].reconfigure(long_timeouts).wait().unwrap();
     let (mut client, mut writer) = (cluster.redis(old), cluster.redis(other));
     assert_eq!(client.ask_until_known("SET x old"), "+OK");
     cluster.cut_off(old);
@@ -74,8 +74,8 @@ fn node_without_a_leader_is_alive_but_not_ready() {
 
 #[test]
 fn difference_between_the_data_of_nodes_is_reported() {
-    let often = |settings: &mut Settings| settings.compare_every = Duration::ZERO;
-    let cluster = Servers::start_with(often, differ_at_node_3);
+    let compare_often = |settings: &mut Settings| settings.compare_every = Duration::ZERO;
+    let cluster = Servers::start_with(compare_often, differ_at_node_3);
     let mut client = cluster.redis(0);
     let state = |node| cluster.http(node, "GET /v1/cluster").text;
     // Each follower compares its data with that of the leader. A leader whose data differs hands over.
@@ -84,19 +84,23 @@ fn difference_between_the_data_of_nodes_is_reported() {
         let _ = cluster.nodes[leader].transfer_leadership(NodeId(1)).wait();
         leader == 0
     });
-    let (agrees, reports) = (1, 2);
+    let (agreeing_node, differing_node) = (1, 2);
     wait_until(|| {
         client.ask("INCR x");
-        let differs = state(reports);
+        let differs = state(differing_node);
         differs.contains(r#""differs":{"entry":"#) && differs.contains(r#""node":1}"#)
     });
-    assert!(state(agrees).contains(r#""differs":null"#), "{}", state(agrees));
-    let metrics = cluster.http(reports, "GET /metrics");
+    assert!(
+        state(agreeing_node).contains(r#""differs":null"#),
+        "{}",
+        state(agreeing_node)
+    );
+    let metrics = cluster.http(differing_node, "GET /metrics");
     metrics.assert_contains("raft_data_differs 1\n");
     client.ask("DEL only-here");
     wait_until(|| {
         client.ask("INCR x");
-        state(reports).contains(r#""differs":null"#)
+        state(differing_node).contains(r#""differs":null"#)
     });
 }
 
@@ -164,7 +168,7 @@ fn pipelined_writes_with_an_unknown_outcome_share_one_time_limit() {
     let mut client = cluster.redis(leader);
     wait_until(|| client.ask("SET x 0") == "+OK");
     // The leader does not step down, which would fail the writes that it has not appended yet.
-    cluster.nodes[leader].reconfigure(patient).wait().unwrap();
+    cluster.nodes[leader].reconfigure(long_timeouts).wait().unwrap();
     cluster.cut_off(leader);
     // One limit for each write would exceed the client's read timeout.
     client.send_all(&["INCR x"; 100]);

@@ -272,8 +272,8 @@ fn http_requests_from_websites_are_refused() {
         let response = cluster.http(0, &format!("GET /v1/keys\n{header}"));
         assert_eq!(response.status, status, "{header}: {}", response.text);
     }
-    let simple = "POST /v1/members\nContent-Type: text/plain\n\n{\"remove\":1}";
-    cluster.http(0, simple).assert_status(415);
+    let plain_text_request = "POST /v1/members\nContent-Type: text/plain\n\n{\"remove\":1}";
+    cluster.http(0, plain_text_request).assert_status(415);
 }
 
 #[test]

@@ -92,9 +92,9 @@ fn watch_takes_many_keys_up_to_its_limit() {
 
 #[test]
 fn only_the_node_that_differs_from_the_majority_stops_serving() {
-    let often = |settings: &mut Settings| settings.compare_every = Duration::from_millis(200);
+    let compare_often = |settings: &mut Settings| settings.compare_every = Duration::from_millis(200);
     for first_leader in [0, 2] {
-        let cluster = Servers::start_with(often, differ_at_node_3);
+        let cluster = Servers::start_with(compare_often, differ_at_node_3);
         wait_until(|| {
             let [leader, ..] = cluster.leader_and_others();
             let _ = cluster.nodes[leader]
@@ -102,19 +102,20 @@ fn only_the_node_that_differs_from_the_majority_stops_serving() {
                 .wait();
             leader == first_leader
         });
-        let [mut first, mut second, mut odd] = [0, 1, 2].map(|node| cluster.redis(node));
+        let [mut first, mut second, mut differing] = [0, 1, 2].map(|node| cluster.redis(node));
         wait_until(|| {
             assert!(!first.ask("INCR x").contains("differs") && !second.ask("GET x").contains("differs"));
-            odd.ask("GET only-here")
+            differing
+                .ask("GET only-here")
                 .starts_with("-TRYAGAIN this node's data differs")
         });
-        odd.send_all(&["SET y 1", "SET y 2", "PING"]);
-        assert!((0..3).all(|_| odd.answer().contains("differs")));
+        differing.send_all(&["SET y 1", "SET y 2", "PING"]);
+        assert!((0..3).all(|_| differing.answer().contains("differs")));
         cluster.http(2, "GET /readyz").assert_status(503);
         wait_until(|| cluster.leader_and_others()[0] != 2);
         wait_until(|| {
             first.ask("DEL only-here");
-            odd.ask("GET only-here") == "$-1"
+            differing.ask("GET only-here") == "$-1"
         });
     }
 }

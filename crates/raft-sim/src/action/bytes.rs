@@ -128,11 +128,11 @@ impl Action {
                 }
             }
         }
-        if let Some(dials) = link {
-            dials.pack(packer);
+        if let Some(settings) = link {
+            settings.pack(packer);
         }
-        if let Some(dials) = disk {
-            dials.pack(packer);
+        if let Some(settings) = disk {
+            settings.pack(packer);
         }
         if let Some(change) = change {
             pack_change(packer, &change);
@@ -140,8 +140,8 @@ impl Action {
         if let Some(timing) = timing {
             timing.pack(packer);
         }
-        if let Some(dial) = clock {
-            dial.pack(packer);
+        if let Some(clock_settings) = clock {
+            clock_settings.pack(packer);
         }
         for span in [within, by].into_iter().flatten() {
             packer.number(span.0);

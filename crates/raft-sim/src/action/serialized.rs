@@ -106,9 +106,9 @@ pub(super) struct SerializedAction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum SerializedActionError {
     #[error("an action has no `{0}`")]
-    Lacks(&'static str),
+    MissingField(&'static str),
     #[error("an action has a field that does not belong to it")]
-    TooMuch,
+    UnexpectedField,
 }
 
 impl SerializedAction {
@@ -148,7 +148,7 @@ impl SerializedAction {
         }
     }
 
-    fn about(kind: ActionKind, message: MessageId) -> Self {
+    fn for_message(kind: ActionKind, message: MessageId) -> Self {
         Self {
             message: Some(message),
             ..Self::of(kind)
@@ -189,9 +189,9 @@ impl From<Action> for SerializedAction {
                 command: Some(command),
                 ..Self::at(ActionKind::Submit, node)
             },
-            Action::DropMessage { name } => Self::about(ActionKind::DropMessage, name),
-            Action::DeliverMessage { name } => Self::about(ActionKind::DeliverMessage, name),
-            Action::DuplicateMessage { name } => Self::about(ActionKind::DuplicateMessage, name),
+            Action::DropMessage { name } => Self::for_message(ActionKind::DropMessage, name),
+            Action::DeliverMessage { name } => Self::for_message(ActionKind::DeliverMessage, name),
+            Action::DuplicateMessage { name } => Self::for_message(ActionKind::DuplicateMessage, name),
             Action::AddNode => Self::of(ActionKind::AddNode),
             Action::ChangeMembers { node, change } => Self {
                 change: Some(change),
@@ -228,7 +228,7 @@ impl From<Action> for SerializedAction {
             },
             Action::DelayMessage { name, by } => Self {
                 by: Some(by),
-                ..Self::about(ActionKind::DelayMessage, name)
+                ..Self::for_message(ActionKind::DelayMessage, name)
             },
             Action::TearWrite { node } => Self::at(ActionKind::TearWrite, node),
             Action::WipeDisk { node } => Self::at(ActionKind::WipeDisk, node),
@@ -280,8 +280,8 @@ impl Action {
 }
 
 /// Removes and returns the value of a required field.
-fn need<T>(part: &mut Option<T>, name: &'static str) -> Result<T, SerializedActionError> {
-    part.take().ok_or(SerializedActionError::Lacks(name))
+fn take_required<T>(part: &mut Option<T>, name: &'static str) -> Result<T, SerializedActionError> {
+    part.take().ok_or(SerializedActionError::MissingField(name))
 }
 
 impl TryFrom<SerializedAction> for Action {
@@ -294,7 +294,7 @@ impl TryFrom<SerializedAction> for Action {
         if written == SerializedAction::of(kind) {
             Ok(action)
         } else {
-            Err(SerializedActionError::TooMuch)
+            Err(SerializedActionError::UnexpectedField)
         }
     }
 }
@@ -302,16 +302,16 @@ impl TryFrom<SerializedAction> for Action {
 fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError> {
     // Each helper removes its field from `written`, so that `try_from` can detect extra fields.
     fn node(written: &mut SerializedAction) -> Result<NodeId, SerializedActionError> {
-        need(&mut written.node, "node")
+        take_required(&mut written.node, "node")
     }
     fn from(written: &mut SerializedAction) -> Result<NodeId, SerializedActionError> {
-        need(&mut written.from, "from")
+        take_required(&mut written.from, "from")
     }
     fn to(written: &mut SerializedAction) -> Result<NodeId, SerializedActionError> {
-        need(&mut written.to, "to")
+        take_required(&mut written.to, "to")
     }
     fn message(written: &mut SerializedAction) -> Result<MessageId, SerializedActionError> {
-        need(&mut written.message, "message")
+        take_required(&mut written.message, "message")
     }
     Ok(match written.kind {
         ActionKind::Stop => Action::Stop { node: node(written)? },
@@ -336,24 +336,24 @@ fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError>
             b: to(written)?,
         },
         ActionKind::Partition => Action::Partition {
-            groups: need(&mut written.groups, "groups")?,
+            groups: take_required(&mut written.groups, "groups")?,
         },
         ActionKind::MendAll => Action::MendAll,
         ActionKind::SetLink => Action::SetLink {
             from: from(written)?,
             to: to(written)?,
-            dials: need(&mut written.link, "link")?,
+            dials: take_required(&mut written.link, "link")?,
         },
         ActionKind::SetAllLinks => Action::SetAllLinks {
-            dials: need(&mut written.link, "link")?,
+            dials: take_required(&mut written.link, "link")?,
         },
         ActionKind::SetDisk => Action::SetDisk {
             node: node(written)?,
-            dials: need(&mut written.disk, "disk")?,
+            dials: take_required(&mut written.disk, "disk")?,
         },
         ActionKind::Submit => Action::Submit {
             node: node(written)?,
-            command: need(&mut written.command, "command")?,
+            command: take_required(&mut written.command, "command")?,
         },
         ActionKind::DropMessage => Action::DropMessage {
             name: message(written)?,
@@ -367,7 +367,7 @@ fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError>
         ActionKind::AddNode => Action::AddNode,
         ActionKind::ChangeMembers => Action::ChangeMembers {
             node: node(written)?,
-            change: need(&mut written.change, "change")?,
+            change: take_required(&mut written.change, "change")?,
         },
         ActionKind::Transfer => Action::Transfer {
             node: node(written)?,
@@ -380,37 +380,37 @@ fn read(written: &mut SerializedAction) -> Result<Action, SerializedActionError>
         ActionKind::ForgetLeader => Action::ForgetLeader { node: node(written)? },
         ActionKind::SetTiming => Action::SetTiming {
             node: node(written)?,
-            timing: need(&mut written.timing, "timing")?,
+            timing: take_required(&mut written.timing, "timing")?,
         },
         ActionKind::ShutDown => Action::ShutDown { node: node(written)? },
         ActionKind::SetClock => Action::SetClock {
             node: node(written)?,
-            dial: need(&mut written.clock, "clock")?,
+            dial: take_required(&mut written.clock, "clock")?,
         },
         ActionKind::StallDisk => Action::StallDisk { node: node(written)? },
         ActionKind::UnstallDisk => Action::UnstallDisk { node: node(written)? },
         ActionKind::FailDisk => Action::FailDisk { node: node(written)? },
         ActionKind::AwaitLife => Action::AwaitLife {
-            within: need(&mut written.within, "within")?,
+            within: take_required(&mut written.within, "within")?,
         },
         ActionKind::JumpClock => Action::JumpClock {
             node: node(written)?,
-            by: need(&mut written.by, "by")?,
+            by: take_required(&mut written.by, "by")?,
         },
         ActionKind::DelayMessage => Action::DelayMessage {
             name: message(written)?,
-            by: need(&mut written.by, "by")?,
+            by: take_required(&mut written.by, "by")?,
         },
         ActionKind::TearWrite => Action::TearWrite { node: node(written)? },
         ActionKind::WipeDisk => Action::WipeDisk { node: node(written)? },
         ActionKind::Configure => Action::Configure {
             node: node(written)?,
-            setting: need(&mut written.setting, "setting")?,
-            value: need(&mut written.value, "value")?,
+            setting: take_required(&mut written.setting, "setting")?,
+            value: take_required(&mut written.value, "value")?,
         },
         ActionKind::ChangeMembersChecked => Action::ChangeMembersChecked {
             node: node(written)?,
-            change: need(&mut written.change, "change")?,
+            change: take_required(&mut written.change, "change")?,
         },
     })
 }

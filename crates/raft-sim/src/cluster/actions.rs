@@ -20,7 +20,7 @@ impl Cluster {
     /// Returns the reason if the action is not possible. The cluster is then unchanged.
     pub fn act(&mut self, action: Action) -> Result<EventId, ActError> {
         self.check(&action)?;
-        self.simulate();
+        self.switch_to_simulation();
         let event = self.record(None, EventKind::Acted(action.clone()), Causes::NONE);
         let causes = Causes::one(event);
         match action {
@@ -45,10 +45,12 @@ impl Cluster {
                 self.network.set_cut(b, a, None);
             }
             Action::Partition { groups } => self.partition(&groups, event),
-            Action::MendAll => self.each_link(|cluster, from, to| cluster.network.set_cut(from, to, None)),
+            Action::MendAll => {
+                self.for_each_link(|cluster, from, to| cluster.network.set_cut(from, to, None))
+            }
             Action::SetLink { from, to, dials } => self.network.set_link_settings(from, to, dials),
             Action::SetAllLinks { dials } => {
-                self.each_link(|cluster, from, to| cluster.network.set_link_settings(from, to, dials));
+                self.for_each_link(|cluster, from, to| cluster.network.set_link_settings(from, to, dials));
             }
             Action::SetDisk { node, dials } => {
                 if let Some(server) = self.server_mut(node) {
@@ -93,9 +95,11 @@ impl Cluster {
             Action::SetTiming { node, timing } => self.set_timing(node, timing, event),
             Action::ShutDown { node } => self.shut_down(node, event),
             Action::SetClock { node, dial } => {
-                self.turn_clock(node, event, |clock, now| clock.set(now, dial));
+                self.adjust_clock(node, event, |clock, now| clock.set(now, dial));
             }
-            Action::JumpClock { node, by } => self.turn_clock(node, event, |clock, now| clock.jump(now, by)),
+            Action::JumpClock { node, by } => {
+                self.adjust_clock(node, event, |clock, now| clock.jump(now, by))
+            }
             Action::StallDisk { node } => self.stall_disk(node),
             Action::UnstallDisk { node } => self.unstall_disk(node, event),
             Action::FailDisk { node } => self.fail_disk(node, event),
@@ -138,7 +142,7 @@ impl Cluster {
                 error: InputError::BadSender { from }.into(),
             });
         }
-        let name = self.network.name_injected(from.into(), node.into());
+        let name = self.network.next_injected_id(from.into(), node.into());
         let content = super::network::Content::Raft(envelope.clone());
         let packet = super::network::packet(name, &content);
         let event = self.record(Some(node), EventKind::Delivered(packet), Causes::NONE);
@@ -153,11 +157,11 @@ impl Cluster {
         }
         self.network.set_cut(from, to, Some(event));
         for name in self.network.on_link(from, to) {
-            self.lose_on_cut(name, event);
+            self.lose_on_cut_link(name, event);
         }
     }
 
-    fn lose_on_cut(&mut self, name: MessageId, event: EventId) {
+    fn lose_on_cut_link(&mut self, name: MessageId, event: EventId) {
         // A message that waits for a paused node has already left the link, so the cut does not affect it.
         let arrived = self.network.get(name).is_some_and(|flight| flight.arrived);
         if !arrived && let Some(flight) = self.network.take(name) {
@@ -168,14 +172,14 @@ impl Cluster {
 
     fn partition(&mut self, groups: &[Vec<NodeId>], event: EventId) {
         let side = |node: NodeId| groups.iter().position(|group| group.contains(&node));
-        self.each_link(|cluster, from, to| {
+        self.for_each_link(|cluster, from, to| {
             if side(from) != side(to) {
                 cluster.cut(from, to, event);
             }
         });
     }
 
-    fn each_link(&mut self, mut change: impl FnMut(&mut Self, NodeId, NodeId)) {
+    fn for_each_link(&mut self, mut change: impl FnMut(&mut Self, NodeId, NodeId)) {
         for from in self.ids() {
             for to in self.ids().filter(|to| *to != from) {
                 change(self, from, to);

@@ -23,7 +23,7 @@ const SETTLED_MAX: usize = 64;
 /// than this limit. The limit is half the number of answers that a state machine keeps for each session.
 const WINDOW: u64 = 32;
 /// Delay before the next attempt if no leader is known.
-pub(crate) const NO_LEADER_PAUSE: Micros = Micros::from_millis(100);
+pub(crate) const NO_LEADER_BACKOFF: Micros = Micros::from_millis(100);
 
 #[derive(Clone, Debug)]
 pub(crate) struct Submission {
@@ -39,18 +39,18 @@ pub(crate) struct Submission {
     pub(crate) state: SubmissionState,
     /// Key of the next attempt in the event queue.
     pub(crate) timer: Option<super::QueueKey>,
-    /// Reason for the next attempt. `waits_since` contains the events that caused the attempt.
+    /// Reason for the next attempt. `retry_causes` contains the events that caused the attempt.
     pub(crate) next: AskReason,
-    pub(crate) waits_since: Causes,
+    pub(crate) retry_causes: Causes,
     /// Attempts that may still succeed, because no node has reported their failure.
     pub(crate) open: SortedSet<u32>,
     /// Session of the command, and its number in that session.
-    pub(crate) numbered: Option<(ClientId, Serial)>,
+    pub(crate) session_serial: Option<(ClientId, Serial)>,
 }
 
 impl Submission {
     /// Returns `true` if the submission is open and `attempt` is its latest attempt.
-    pub(crate) const fn is_at(&self, attempt: u32) -> bool {
+    pub(crate) const fn is_current_attempt(&self, attempt: u32) -> bool {
         !self.state.is_settled() && self.attempts == attempt
     }
 }
@@ -66,7 +66,7 @@ struct Session {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Client {
     submissions: SortedMap<SubmissionId, Submission>,
-    named: u64,
+    last_id: u64,
     settled: usize,
     sessions: bool,
     rules: HostRules,
@@ -94,8 +94,8 @@ impl Client {
     }
 
     pub(crate) fn add(&mut self, ask: ClientRequest, node: NodeId, now: Instant) -> SubmissionId {
-        self.named += 1;
-        let id = SubmissionId(self.named);
+        self.last_id += 1;
+        let id = SubmissionId(self.last_id);
         let submission = Submission {
             ask,
             node,
@@ -106,9 +106,9 @@ impl Client {
             state: SubmissionState::Travelling,
             timer: None,
             next: AskReason::Told,
-            waits_since: Causes::NONE,
+            retry_causes: Causes::NONE,
             open: SortedSet::new(),
-            numbered: None,
+            session_serial: None,
         };
         self.submissions.insert(id, submission);
         while self.settled > SETTLED_MAX {
@@ -123,8 +123,9 @@ impl Client {
 
     /// Returns `true` if a submission must wait until the session is open and has room for it.
     pub(crate) fn must_wait(&self, id: SubmissionId) -> bool {
-        let new_command =
-            |one: &Submission| matches!(one.ask, ClientRequest::Command(_)) && one.numbered.is_none();
+        let new_command = |submission: &Submission| {
+            matches!(submission.ask, ClientRequest::Command(_)) && submission.session_serial.is_none()
+        };
         let has_room = self.session.as_ref().is_some_and(Session::has_room);
         self.sessions && !has_room && self.submissions.get(&id).is_some_and(new_command)
     }
@@ -139,15 +140,15 @@ impl Client {
     pub(crate) fn needs_session(&self) -> Option<NodeId> {
         let without = self.session.is_none() && self.registering.is_none();
         let first = without.then(|| self.waiting().next()).flatten()?;
-        self.submissions.get(&first).map(|one| one.node)
+        self.submissions.get(&first).map(|submission| submission.node)
     }
 
     /// Submissions that wait for a session, oldest first.
     fn waiting(&self) -> impl Iterator<Item = SubmissionId> {
-        let waits = |one: &Submission| matches!(one.state, SubmissionState::Registering);
+        let waits = |submission: &Submission| matches!(submission.state, SubmissionState::Registering);
         self.submissions
             .iter()
-            .filter(move |(_, one)| waits(one))
+            .filter(move |(_, submission)| waits(submission))
             .map(|(id, _)| *id)
     }
 
@@ -189,26 +190,26 @@ impl Client {
     /// Encodes a submission as a log entry; `None` for a read. A command gets its number in the session at
     /// the first attempt, and retries use the same number.
     pub(crate) fn entry(&mut self, id: SubmissionId) -> Option<Vec<u8>> {
-        let one = self.submissions.get_mut(&id)?;
-        let command = match &one.ask {
+        let submission = self.submissions.get_mut(&id)?;
+        let command = match &submission.ask {
             ClientRequest::Get { .. } => return None,
             ClientRequest::Register => return Some(Request::Register.encode()),
             ClientRequest::Command(command) => command.encode(),
         };
         if !self.rules.client_keeps_its_number
-            && let Some((client, serial)) = one.numbered.take()
+            && let Some((client, serial)) = submission.session_serial.take()
             && let Some(session) = self.session.as_mut().filter(|session| session.client == client)
         {
             session.open.remove(&serial);
         }
-        if one.numbered.is_none()
+        if submission.session_serial.is_none()
             && let Some(session) = &mut self.session
         {
-            one.numbered = Some((session.client, session.next));
+            submission.session_serial = Some((session.client, session.next));
             session.open.insert(session.next);
             session.next = session.next.next();
         }
-        let Some((client, serial)) = one.numbered else {
+        let Some((client, serial)) = submission.session_serial else {
             return Some(command);
         };
         let present = self.session.as_ref().filter(|session| session.client == client);
@@ -226,8 +227,11 @@ impl Client {
     /// Counts a settled submission, and makes room for the next command in its session.
     pub(crate) fn settled(&mut self, id: SubmissionId) {
         self.settled += 1;
-        let numbered = self.submissions.get(&id).and_then(|one| one.numbered);
-        if let (Some((client, serial)), Some(session)) = (numbered, &mut self.session)
+        let session_serial = self
+            .submissions
+            .get(&id)
+            .and_then(|submission| submission.session_serial);
+        if let (Some((client, serial)), Some(session)) = (session_serial, &mut self.session)
             && session.client == client
         {
             session.open.remove(&serial);
@@ -248,15 +252,15 @@ impl Client {
         let asked = self
             .submissions
             .iter()
-            .filter(|(_, one)| one.ask != ClientRequest::Register);
-        asked.map(|(id, one)| SubmissionView {
+            .filter(|(_, submission)| submission.ask != ClientRequest::Register);
+        asked.map(|(id, submission)| SubmissionView {
             id: *id,
-            command: &one.ask,
-            node: one.node,
-            attempts: one.attempts,
-            since: one.since,
-            asks_again: one.timer.map(|(at, _)| at),
-            state: &one.state,
+            command: &submission.ask,
+            node: submission.node,
+            attempts: submission.attempts,
+            since: submission.since,
+            asks_again: submission.timer.map(|(at, _)| at),
+            state: &submission.state,
         })
     }
 }

@@ -15,15 +15,15 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Mixed into the seed for the random durations of reads and writes.
-const FLUSH: u64 = 0x666c_7573_6800_0000;
+const FLUSH_SALT: u64 = 0x666c_7573_6800_0000;
 /// Mixed into the seed for the random number of pending writes that survive a crash.
-const CRASH: u64 = 0x6372_6173_6800_0000;
+const CRASH_SALT: u64 = 0x6372_6173_6800_0000;
 /// Duration of a snapshot write, as a multiple of an ordinary write.
-const SNAPSHOT_WRITES: u64 = 4;
+const SNAPSHOT_DURATION_FACTOR: u64 = 4;
 
 /// Snapshot with its data.
 #[derive(Clone, Debug)]
-pub(crate) struct Saved {
+pub(crate) struct SavedSnapshot {
     /// Last entry that the snapshot covers, and the members at that entry.
     pub(crate) snapshot: Snapshot,
     /// Encoded state machine.
@@ -34,10 +34,10 @@ pub(crate) struct Saved {
 
 /// A write that has not reached the disk yet.
 #[derive(Clone, Debug)]
-pub(crate) struct Flushing {
+pub(crate) struct PendingWrite {
     pub(crate) write: Write,
     /// The snapshot that the write refers to, with its data.
-    pub(crate) saved: Option<Saved>,
+    pub(crate) saved: Option<SavedSnapshot>,
     pub(crate) done: Instant,
     /// Key in the event queue for the end of the write. Invalid while the write waits for a paused node or a
     /// stalled disk.
@@ -47,7 +47,7 @@ pub(crate) struct Flushing {
 
 /// A read from the disk that has not finished yet.
 #[derive(Clone, Debug)]
-pub(crate) struct Loading {
+pub(crate) struct PendingRead {
     pub(crate) from: Index,
     /// Copy of the entries, because the disk may drop them before the read ends.
     pub(crate) entries: Entries,
@@ -67,7 +67,7 @@ pub(crate) struct Disk {
     /// Set while writes are blocked, until the user releases the disk.
     pub(crate) stalled: bool,
     pub(crate) hard_state: HardState,
-    pub(crate) snapshot: Option<Saved>,
+    pub(crate) snapshot: Option<SavedSnapshot>,
     /// Last entry that was dropped from the log. The snapshot covers at least the log up to this entry.
     base: LogId,
     base_hash: u64,
@@ -79,9 +79,9 @@ pub(crate) struct Disk {
     /// Indices of the entries in `chunks` that hold a configuration, in ascending order. The page asks for
     /// the members of a stopped node in every frame, which must not scan the log.
     configurations: Vec<Index>,
-    pub(crate) queue: VecDeque<Flushing>,
+    pub(crate) queue: VecDeque<PendingWrite>,
     /// Set if the next crash tears a write: the first write that does not complete is half written.
-    pub(crate) tears: bool,
+    pub(crate) tear_next_write: bool,
     /// Write that a crash has torn. Kept until the node restarts.
     torn: Option<Write>,
     pub(crate) rules: HostRules,
@@ -89,7 +89,7 @@ pub(crate) struct Disk {
 
 impl Disk {
     pub(crate) fn new(seed: u64, node: NodeId, settings: DiskSettings) -> Self {
-        let seed = mix(mix(seed, FLUSH), u64::from(node.0));
+        let seed = mix(mix(seed, FLUSH_SALT), u64::from(node.0));
         Self {
             seed,
             flushes: 0,
@@ -104,7 +104,7 @@ impl Disk {
             hashes: AppendList::default(),
             configurations: Vec::new(),
             queue: VecDeque::new(),
-            tears: false,
+            tear_next_write: false,
             torn: None,
             rules: HostRules::ALL,
         }
@@ -119,7 +119,7 @@ impl Disk {
     /// Replaces the content with the term, the vote and the log of a real node at the beginning of its tape.
     /// All of it counts as saved, because earlier writes are not on the tape. `base_hash` is the hash of the
     /// log up to `base`.
-    pub(crate) fn take_over(&mut self, node: &Node, (base, base_hash): (LogId, u64)) {
+    pub(crate) fn adopt_real_node(&mut self, node: &Node, (base, base_hash): (LogId, u64)) {
         self.is_unknown = false;
         let (term, vote) = (node.term(), node.vote());
         self.hard_state = HardState { term, vote };
@@ -136,12 +136,14 @@ impl Disk {
             entries.push(entry.id.term, entry.payload);
         }
         self.append(entries.finish());
-        self.snapshot = node.snapshot().map(|snapshot| self.without_data(snapshot));
+        self.snapshot = node
+            .snapshot()
+            .map(|snapshot| self.snapshot_without_data(snapshot));
     }
 
     /// Converts a snapshot of a real node. The result has no data, because tapes contain no snapshot data.
-    pub(crate) fn without_data(&self, snapshot: &Snapshot) -> Saved {
-        Saved {
+    pub(crate) fn snapshot_without_data(&self, snapshot: &Snapshot) -> SavedSnapshot {
+        SavedSnapshot {
             snapshot: snapshot.clone(),
             data: Arc::default(),
             hash: self.hash_at(snapshot.last.index).unwrap_or_default(),
@@ -150,14 +152,14 @@ impl Disk {
 
     /// Adds a snapshot if none covers the entries that are missing at the beginning of the log. Without it, a
     /// node could not start from this disk.
-    pub(crate) fn cover_base(&mut self, configuration: Configuration) {
+    pub(crate) fn ensure_base_snapshot(&mut self, configuration: Configuration) {
         if self.base.index > self.saved_upto() {
             let last = self.base;
-            self.snapshot = Some(self.without_data(&Snapshot { last, configuration }));
+            self.snapshot = Some(self.snapshot_without_data(&Snapshot { last, configuration }));
         }
     }
 
-    fn takes(&mut self) -> Micros {
+    fn draw_duration(&mut self) -> Micros {
         self.flushes += 1;
         let (flush, jitter) = (
             self.settings.flush.0,
@@ -171,14 +173,14 @@ impl Disk {
     }
 
     /// Time at which a write will be complete if it starts now. Writes complete in order.
-    pub(crate) fn begin(&mut self, now: Instant) -> Instant {
-        let done = now.plus(self.takes());
+    pub(crate) fn write_done_at(&mut self, now: Instant) -> Instant {
+        let done = now.plus(self.draw_duration());
         self.queue.back().map_or(done, |last| last.done.max(done))
     }
 
     /// Time at which a read will be complete if it starts now.
-    pub(crate) fn begin_read(&mut self, now: Instant) -> Instant {
-        now.plus(self.takes())
+    pub(crate) fn read_done_at(&mut self, now: Instant) -> Instant {
+        now.plus(self.draw_duration())
     }
 
     /// Reads the entries from `first` to `last`, as many as fit in `bytes_max` bytes but at least one.
@@ -186,7 +188,7 @@ impl Disk {
     pub(crate) fn read(&self, first: Index, last: Index, bytes_max: u64) -> Entries {
         let (mut builder, mut bytes, mut next) = (EntriesBuilder::starting_at(first), 0, first);
         let held = first.max(self.base.index.next());
-        let chunks = self.chunks.iter_from(self.piece_of(held));
+        let chunks = self.chunks.iter_from(self.chunk_position(held));
         let wanted = chunks
             .flat_map(Entries::iter)
             .take_while(|entry| entry.id.index <= last);
@@ -202,14 +204,14 @@ impl Disk {
     }
 
     /// Time at which all waiting writes will be complete if they start now.
-    pub(crate) fn begin_again(&mut self, now: Instant) -> Instant {
-        now.plus(self.takes())
+    pub(crate) fn queued_writes_done_at(&mut self, now: Instant) -> Instant {
+        now.plus(self.draw_duration())
     }
 
     /// Time at which a snapshot will be saved if its write starts now. Snapshots are stored apart from the
     /// log, so their order relative to log writes does not matter.
-    pub(crate) fn begin_snapshot(&mut self, now: Instant) -> Instant {
-        now.plus(Micros(self.takes().0 * SNAPSHOT_WRITES))
+    pub(crate) fn snapshot_done_at(&mut self, now: Instant) -> Instant {
+        now.plus(Micros(self.draw_duration().0 * SNAPSHOT_DURATION_FACTOR))
     }
 
     /// Last entry in the log.
@@ -227,16 +229,16 @@ impl Disk {
         if index <= self.base.index {
             return None;
         }
-        self.chunks.get(self.piece_of(index))?.get(index)
+        self.chunks.get(self.chunk_position(index))?.get(index)
     }
 
     /// Position of the first chunk that ends at `index` or later.
-    fn piece_of(&self, index: Index) -> u64 {
+    fn chunk_position(&self, index: Index) -> u64 {
         self.chunks
             .partition_point(|chunk| chunk.last().is_some_and(|last| last.index < index))
     }
 
-    pub(crate) fn store(&mut self, write: &Write, saved: Option<&Saved>) {
+    pub(crate) fn store(&mut self, write: &Write, saved: Option<&SavedSnapshot>) {
         if let Some(hard_state) = write.hard_state {
             self.hard_state = hard_state;
         }
@@ -253,7 +255,7 @@ impl Disk {
             // the log are added.
             entries = entries.starting_at(self.last().index.next());
         } else if let Some(first) = write.truncate_from {
-            let position = self.piece_of(first);
+            let position = self.chunk_position(first);
             let cut = self
                 .chunks
                 .get(position)
@@ -302,7 +304,7 @@ impl Disk {
     }
 
     /// Stores a snapshot that the node took itself.
-    pub(crate) fn save(&mut self, saved: Saved) {
+    pub(crate) fn save(&mut self, saved: SavedSnapshot) {
         self.snapshot = Some(saved);
     }
 
@@ -311,7 +313,7 @@ impl Disk {
         let Some(hash) = self.hash_at(upto) else { return };
         let Some(entry) = self.get(upto) else { return };
         (self.base, self.base_hash) = (entry.id, hash);
-        let position = self.piece_of(upto.next());
+        let position = self.chunk_position(upto.next());
         self.chunks.forget_before(position, 0);
         self.hashes
             .drop_oldest(self.hashes.end().saturating_sub(self.base.index.0));
@@ -338,10 +340,10 @@ impl Disk {
     /// random. Returns the number of lost writes.
     pub(crate) fn crash(&mut self, incarnation: u64) -> u64 {
         let waiting = self.queue.len() as u64;
-        let completed = within(mix(mix(self.seed, CRASH), incarnation), 0, waiting);
-        let tears = std::mem::take(&mut self.tears);
+        let completed = within(mix(mix(self.seed, CRASH_SALT), incarnation), 0, waiting);
+        let tear_next_write = std::mem::take(&mut self.tear_next_write);
         // At least one write must be lost: the torn one.
-        let completed = if tears {
+        let completed = if tear_next_write {
             completed.min(waiting.saturating_sub(1))
         } else {
             completed
@@ -355,10 +357,10 @@ impl Disk {
             }
             self.store_next();
         }
-        if tears {
-            self.torn = self.queue.pop_front().map(|flushing| flushing.write);
+        if tear_next_write {
+            self.torn = self.queue.pop_front().map(|pending_write| pending_write.write);
         }
-        self.lose_all();
+        self.drop_pending_writes();
         waiting - completed
     }
 
@@ -399,7 +401,7 @@ impl Disk {
     /// Returns `true` if the next pending write would leave a gap after the stored log. Recovery reads a log
     /// only up to the first gap.
     fn leaves_gap(&self) -> bool {
-        let write = self.queue.front().map(|flushing| &flushing.write);
+        let write = self.queue.front().map(|pending_write| &pending_write.write);
         write.is_some_and(|write| {
             let next = self.last().index.next();
             let follows = write.truncate_from.unwrap_or(next);
@@ -409,14 +411,14 @@ impl Disk {
     }
 
     /// Completes the next pending write at once.
-    pub(crate) fn store_next(&mut self) -> Option<Flushing> {
-        let flushing = self.queue.pop_front()?;
-        self.store(&flushing.write, flushing.saved.as_ref());
-        Some(flushing)
+    pub(crate) fn store_next(&mut self) -> Option<PendingWrite> {
+        let pending_write = self.queue.pop_front()?;
+        self.store(&pending_write.write, pending_write.saved.as_ref());
+        Some(pending_write)
     }
 
     /// Drops all pending writes.
-    pub(crate) fn lose_all(&mut self) {
+    pub(crate) fn drop_pending_writes(&mut self) {
         self.queue.clear();
     }
 
@@ -441,7 +443,7 @@ impl Disk {
             .max(self.base.index)
             .next();
         let mut builder = EntriesBuilder::starting_at(first);
-        for chunk in self.chunks.iter_from(self.piece_of(first)) {
+        for chunk in self.chunks.iter_from(self.chunk_position(first)) {
             builder.extend(&chunk.starting_at(first));
         }
         builder.finish()
@@ -468,7 +470,7 @@ mod tests {
             entries: entries.finish(),
         };
         disk.store(&write, None);
-        disk.save(Saved {
+        disk.save(SavedSnapshot {
             snapshot: Snapshot {
                 last: LogId::new(Term(1), Index(3)),
                 configuration: Configuration::of([NodeId(1)]).unwrap(),

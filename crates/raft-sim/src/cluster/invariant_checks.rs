@@ -34,11 +34,11 @@ impl Cluster {
         let Some(server) = self.servers.get(node.0 as usize - 1) else {
             return;
         };
-        if let Some(violation) = self.checker.speaks(envelope, server.disk.hard_state) {
-            self.broken_by(Some(node), violation, causes.clone());
+        if let Some(violation) = self.checker.check_sent(envelope, server.disk.hard_state) {
+            self.record_violation_with_causes(Some(node), violation, causes.clone());
         }
         if pending_requests::is_from_leader(&envelope.message) {
-            self.checker.answers.leader_spoke(node, envelope.to);
+            self.checker.answers.record_leader_message(node, envelope.to);
         }
         self.check_requests(node, causes);
         self.check_majority();
@@ -47,24 +47,25 @@ impl Cluster {
     /// Cancels the recovery checks ([`Action::AwaitLife`](crate::Action::AwaitLife)) if no majority is
     /// connected, because the cluster cannot recover then. Called whenever a node sends a message or stops.
     pub(super) fn check_majority(&mut self) {
-        if !self.awaited.is_empty() && !self.has_connected_majority() {
-            self.awaited.retain(|_, awaited| awaited.is_unconditional);
+        if !self.recovery_checks.is_empty() && !self.has_connected_majority() {
+            self.recovery_checks
+                .retain(|_, recovery_check| recovery_check.is_unconditional);
         }
     }
 
     /// Checks that a majority still stores the committed entries, after this node's disk may have lost some.
     pub(super) fn check_disk_loss(&mut self, node: NodeId, event: EventId) {
         if let Some(violation) = self.checker.lost(node, holds(&self.servers)) {
-            self.broken(node, violation, event);
+            self.record_violation(node, violation, event);
         }
     }
 
     /// Checks a state machine that was restored from a snapshot, which covers the entries up to `upto`.
     pub(super) fn check_state_machine(&mut self, node: NodeId, upto: Index) -> Option<Violation> {
         let server = self.servers.get(node.0 as usize - 1)?;
-        let (hash, holds) = (server.applied_hash, server.machine.machine().hash());
+        let (hash, content_hash) = (server.applied_hash, server.machine.machine().hash());
         let state = server.machine.hash();
-        let differs = self.checker.installed(node, upto, hash, holds);
+        let differs = self.checker.installed(node, upto, hash, content_hash);
         differs.or_else(|| self.checker.snapshot(node, upto, state))
     }
 
@@ -74,22 +75,22 @@ impl Cluster {
         submission: SubmissionId,
         outcome: &RequestOutcome,
     ) -> Option<Violation> {
-        let asked = self.client.get_mut(submission)?;
-        match (outcome, &asked.ask) {
+        let tracked = self.client.get_mut(submission)?;
+        match (outcome, &tracked.ask) {
             (
                 RequestOutcome::Applied {
                     entry,
-                    said: ApplyOutcome::Answer(answer),
+                    output: ApplyOutcome::Answer(answer),
                 },
                 ClientRequest::Command(command),
             ) => self.checker.answered(
                 submission,
-                (asked.numbered, &command.encode()),
+                (tracked.session_serial, &command.encode()),
                 (*entry, answer),
-                asked.after,
+                tracked.after,
             ),
             (RequestOutcome::Read { upto, answer }, ClientRequest::Get { key }) => {
-                self.checker.read(submission, (key, answer), *upto, asked.after)
+                self.checker.read(submission, (key, answer), *upto, tracked.after)
             }
             (RequestOutcome::Superseded { entry, .. }, _) => self.checker.superseded(submission, *entry),
             _ => None,
@@ -97,7 +98,7 @@ impl Cluster {
     }
 
     /// Drops the checker's data about entries that no log contains.
-    pub(super) fn forget_what_no_log_has(&mut self) {
+    pub(super) fn prune_checker_history(&mut self) {
         let oldest = self.servers.iter().filter_map(|server| {
             let (base, last) = (server.disk.base().index, server.disk.last().index);
             // Ignore the empty log of a new node. It would prevent the checker from dropping any data.

@@ -438,7 +438,7 @@ impl Journal {
     }
 
     /// Restores dropped records from a journal of the same run that ends at the same event or later.
-    pub(crate) fn recall(&mut self, later: &Self) {
+    pub(crate) fn restore_records(&mut self, later: &Self) {
         if later.start() < self.start() && later.end() >= self.end() {
             self.records.clone_from(&later.records);
             self.records.truncate(self.next);

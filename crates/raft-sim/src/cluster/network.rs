@@ -22,12 +22,12 @@ use std::collections::VecDeque;
 
 /// For each random decision about a message, one of these numbers is mixed into the seed, so that the
 /// decisions are independent.
-const LATENCY: u64 = 1;
-const LOSS: u64 = 2;
-const LOST_WHERE: u64 = 3;
-const DUPLICATE: u64 = 4;
+const LATENCY_SALT: u64 = 1;
+const LOSS_SALT: u64 = 2;
+const LOSS_POSITION_SALT: u64 = 3;
+const DUPLICATE_SALT: u64 = 4;
 /// Mixed into the seed to give the network its own random numbers.
-const NETWORK: u64 = 0x6e65_7477_6f72_6b00;
+const NETWORK_SALT: u64 = 0x6e65_7477_6f72_6b00;
 /// Maximum number of lost messages to keep for display.
 const LOST_MAX: usize = 64;
 
@@ -73,7 +73,7 @@ pub(crate) enum RequestKind {
 #[derive(Clone, Debug)]
 pub(crate) enum RequestOutcome {
     SentAway { hint: Option<NodeId> },
-    Applied { entry: LogId, said: ApplyOutcome },
+    Applied { entry: LogId, output: ApplyOutcome },
     Read { upto: Index, answer: Answer },
     Superseded { entry: LogId, by: Term },
     Unknown,
@@ -101,7 +101,7 @@ struct Link {
 }
 
 /// Outcome of sending a message, decided when it is sent.
-pub(crate) enum Fate {
+pub(crate) enum SendOutcome {
     Arrives {
         at: Instant,
         twice: bool,
@@ -127,7 +127,7 @@ pub(crate) struct Network {
 impl Network {
     pub(crate) fn new(seed: u64, settings: LinkSettings, client_latency: Micros) -> Self {
         Self {
-            seed: mix(seed, NETWORK),
+            seed: mix(seed, NETWORK_SALT),
             client_latency,
             links: vec![Link { cut: None, settings }; LINK_COUNT],
             counts: vec![0; LINK_COUNT],
@@ -150,8 +150,8 @@ impl Network {
     }
 
     pub(crate) fn set_link_settings(&mut self, from: NodeId, to: NodeId, settings: LinkSettings) {
-        let way = link_index(from.into(), to.into());
-        self.links[way].settings = settings;
+        let index = link_index(from.into(), to.into());
+        self.links[index].settings = settings;
     }
 
     /// Event that cut the link on which a message travels; `None` if the link is open or connects the client.
@@ -160,23 +160,23 @@ impl Network {
     }
 
     pub(crate) fn set_cut(&mut self, from: NodeId, to: NodeId, cut: Option<EventId>) {
-        let way = link_index(from.into(), to.into());
-        self.links[way].cut = cut;
+        let index = link_index(from.into(), to.into());
+        self.links[index].cut = cut;
     }
 
     /// Creates the name of the next message on a link.
     pub(crate) fn name(&mut self, from: Endpoint, to: Endpoint) -> MessageId {
-        let way = link_index(from, to);
-        self.counts[way] += 1;
+        let index = link_index(from, to);
+        self.counts[index] += 1;
         MessageId {
             from,
             to,
-            count: self.counts[way],
+            count: self.counts[index],
         }
     }
 
     /// Creates a name for an injected message, which no node sent.
-    pub(crate) fn name_injected(&mut self, from: Endpoint, to: Endpoint) -> MessageId {
+    pub(crate) fn next_injected_id(&mut self, from: Endpoint, to: Endpoint) -> MessageId {
         self.injected += 1;
         MessageId {
             from,
@@ -185,24 +185,24 @@ impl Network {
         }
     }
 
-    fn draw(&self, name: MessageId, about: u64) -> u64 {
-        let way = mix(mix(mix(self.seed, about), name.from.number()), name.to.number());
-        mix(way, name.count)
+    fn draw(&self, name: MessageId, salt: u64) -> u64 {
+        let link_seed = mix(mix(mix(self.seed, salt), name.from.number()), name.to.number());
+        mix(link_seed, name.count)
     }
 
     fn latency(&self, name: MessageId, settings: LinkSettings) -> Micros {
         let (latency, jitter) = (settings.latency.0, settings.jitter.0.min(settings.latency.0));
         Micros(within(
-            self.draw(name, LATENCY),
+            self.draw(name, LATENCY_SALT),
             latency - jitter,
             latency + jitter,
         ))
     }
 
     /// Decides at random whether and when a message sent at `now` arrives.
-    pub(crate) fn fate(&self, name: MessageId, now: Instant) -> Fate {
+    pub(crate) fn send_outcome(&self, name: MessageId, now: Instant) -> SendOutcome {
         let (Endpoint::Node(from), Endpoint::Node(to)) = (name.from, name.to) else {
-            return Fate::Arrives {
+            return SendOutcome::Arrives {
                 at: now.plus(self.client_latency),
                 twice: false,
             };
@@ -211,30 +211,30 @@ impl Network {
         let latency = self.latency(name, settings);
         let arrives = now.plus(latency);
         if cut.is_some() {
-            return Fate::Lost {
+            return SendOutcome::Lost {
                 at: now.plus(Micros(latency.0 / 2)),
                 arrives,
                 why: LossReason::Cut,
             };
         }
         let chance =
-            |about, per_million: u32| within(self.draw(name, about), 0, 999_999) < u64::from(per_million);
-        if chance(LOSS, settings.loss_per_million) {
-            let percent = within(self.draw(name, LOST_WHERE), 25, 75);
+            |salt, per_million: u32| within(self.draw(name, salt), 0, 999_999) < u64::from(per_million);
+        if chance(LOSS_SALT, settings.loss_per_million) {
+            let percent = within(self.draw(name, LOSS_POSITION_SALT), 25, 75);
             let at = now.plus(Micros(latency.0 / 100 * percent));
-            return Fate::Lost {
+            return SendOutcome::Lost {
                 at,
                 arrives,
                 why: LossReason::Chance,
             };
         }
-        Fate::Arrives {
+        SendOutcome::Arrives {
             at: arrives,
-            twice: chance(DUPLICATE, settings.duplicate_per_million),
+            twice: chance(DUPLICATE_SALT, settings.duplicate_per_million),
         }
     }
 
-    pub(crate) fn launch(&mut self, flight: InFlightMessage) {
+    pub(crate) fn put_in_flight(&mut self, flight: InFlightMessage) {
         self.flights.insert(flight);
     }
 
@@ -248,7 +248,7 @@ impl Network {
 
     /// Names of the messages in flight from one node to another.
     pub(crate) fn on_link(&self, from: NodeId, to: NodeId) -> Vec<MessageId> {
-        let flights = self.flights.on_way(from.into(), to.into());
+        let flights = self.flights.on_link(from.into(), to.into());
         flights.map(|flight| flight.packet.name).collect()
     }
 
@@ -275,7 +275,7 @@ impl Network {
 
     /// Raft messages in flight from one node to another.
     pub(crate) fn envelopes_on(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = &Envelope> {
-        let flights = self.flights.on_way(from.into(), to.into());
+        let flights = self.flights.on_link(from.into(), to.into());
         flights.filter_map(|flight| flight.content.envelope())
     }
 
@@ -360,16 +360,18 @@ pub(crate) fn packet(name: MessageId, content: &Content) -> Packet {
 
 /// Approximate size of a message in bytes. Used only to compare runs, so it need not match a real encoding.
 fn bytes(content: &Content) -> u32 {
-    const HEAD: u64 = 40;
-    const ENTRY: u64 = 16;
-    let carried = match content {
+    const HEADER_BYTES: u64 = 40;
+    const ENTRY_OVERHEAD_BYTES: u64 = 16;
+    let payload_bytes = match content {
         Content::Raft(envelope) => match &envelope.message {
-            raft::Message::AppendEntries { entries, .. } => entries.len() * ENTRY + entries.bytes(),
+            raft::Message::AppendEntries { entries, .. } => {
+                entries.len() * ENTRY_OVERHEAD_BYTES + entries.bytes()
+            }
             raft::Message::Propose { command, .. } => command.len() as u64,
             _ => 0,
         },
         Content::Chunk(chunk) => chunk.len(),
         Content::Request { .. } | Content::ChunkReply { .. } | Content::Answer { .. } => 0,
     };
-    u32::try_from(HEAD + carried).unwrap_or(u32::MAX)
+    u32::try_from(HEADER_BYTES + payload_bytes).unwrap_or(u32::MAX)
 }

@@ -8,7 +8,7 @@ use raft::Instant;
 pub(super) type QueueKey = (Instant, u64);
 
 /// Placeholder key that matches no scheduled event.
-pub(super) const NOWHERE: QueueKey = (Instant(u64::MAX), 0);
+pub(super) const UNSCHEDULED: QueueKey = (Instant(u64::MAX), 0);
 
 /// Scheduled events, latest first. The next event is the last element, so it can be removed without moving
 /// the others. Most new events are messages, which arrive soon, so they are inserted near the end.
@@ -31,25 +31,25 @@ impl EventQueue {
     }
 
     /// Number of events that are later than this key.
-    fn later_than(&self, key: QueueKey) -> usize {
+    fn count_later_than(&self, key: QueueKey) -> usize {
         self.0.partition_point(|(other, _)| *other > key)
     }
 
     /// Adds an event. Its key must be new.
     pub(super) fn insert(&mut self, key: QueueKey, item: ScheduledEvent) {
-        self.0.insert(self.later_than(key), (key, item));
+        self.0.insert(self.count_later_than(key), (key, item));
     }
 
     pub(super) fn contains(&self, key: QueueKey) -> bool {
         self.0
-            .get(self.later_than(key))
+            .get(self.count_later_than(key))
             .is_some_and(|(other, _)| *other == key)
     }
 
     /// Cancels an event. Does nothing if it is not scheduled.
     pub(super) fn remove(&mut self, key: QueueKey) {
         if self.contains(key) {
-            self.0.remove(self.later_than(key));
+            self.0.remove(self.count_later_than(key));
         }
     }
 
@@ -75,7 +75,7 @@ mod tests {
                 match what {
                     0 => prop_assert_eq!(queue.pop(), model.pop_first()),
                     1 => {
-                        let key = model.keys().find(|(time, _)| time.0 >= at).copied().unwrap_or(NOWHERE);
+                        let key = model.keys().find(|(time, _)| time.0 >= at).copied().unwrap_or(UNSCHEDULED);
                         queue.remove(key);
                         model.remove(&key);
                         prop_assert!(!queue.contains(key));

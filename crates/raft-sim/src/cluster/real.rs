@@ -20,12 +20,12 @@ use super::server::clock::NodeClock;
 use crate::action::Running;
 use crate::id::EventId;
 use crate::settings::{Settings, SettingsError};
-use order::Late;
+use order::LateMessage;
 use raft::{Config, Entries, Instant, Node, NodeId, Snapshot};
 use requests::Request;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
-use tapes::{Happening, RealEvent, Reel, Tapes};
+use tapes::{RealEvent, RealEventKind, TapeCursor, Tapes};
 
 /// Maximum length of `RealCluster::late`. It contains messages that are shown as lost, because the tapes do
 /// not contain their arrival yet.
@@ -35,11 +35,11 @@ const LATE_MAX: usize = 256;
 #[derive(Clone, Debug)]
 pub(crate) struct RealCluster {
     /// The position in the tapes. `None` after the replay has ended.
-    reel: Option<Reel>,
-    late: VecDeque<Late>,
+    cursor: Option<TapeCursor>,
+    late: VecDeque<LateMessage>,
     /// The latest client commands that are not known to be applied.
     requests: VecDeque<Request>,
-    /// Nodes whose replay is behind the real node, and since when: see [`Cluster::fell_behind`].
+    /// Nodes whose replay is behind the real node, and since when: see [`Cluster::mark_behind`].
     behind: BTreeMap<NodeId, Instant>,
     /// For each pair of a node and a peer that it cannot reach, the event that reported this. The pair is
     /// removed when a message from the peer arrives at the node.
@@ -52,7 +52,7 @@ pub(crate) struct RealCluster {
 
 /// Committed entries or a snapshot that a real state machine has not applied yet.
 #[derive(Clone, Debug)]
-pub(crate) enum Applying {
+pub(crate) enum PendingApply {
     Entries(Entries, Causes),
     Snapshot(Snapshot, Causes),
 }
@@ -72,7 +72,7 @@ impl Cluster {
         settings.forward_proposals = true;
         let mut cluster = Self::new(settings, 0)?;
         cluster.real = Some(Box::new(RealCluster {
-            reel: Some(Reel::new(tapes.clone())),
+            cursor: Some(TapeCursor::new(tapes.clone())),
             late: VecDeque::new(),
             requests: VecDeque::new(),
             behind: BTreeMap::new(),
@@ -89,7 +89,7 @@ impl Cluster {
     /// Returns `true` during the replay of a real cluster. The first user action ends the replay.
     #[must_use]
     pub fn follows_tapes(&self) -> bool {
-        self.reel().is_some()
+        self.cursor().is_some()
     }
 
     /// Returns `true` if the cluster began as a replay of a real one.
@@ -102,7 +102,7 @@ impl Cluster {
     /// not send its tape. [`Cluster::core`] then returns its last known state.
     #[must_use]
     pub fn is_unobserved(&self, node: NodeId) -> bool {
-        let real = self.real.as_ref().filter(|real| real.reel.is_some());
+        let real = self.real.as_ref().filter(|real| real.cursor.is_some());
         real.is_some_and(|real| !real.observed.contains(&node))
     }
 
@@ -110,58 +110,58 @@ impl Cluster {
     /// still growing.
     #[must_use]
     pub fn playable(&self) -> Instant {
-        self.reel().map_or(Instant(u64::MAX), Reel::playable)
+        self.cursor().map_or(Instant(u64::MAX), TapeCursor::playable)
     }
 
     /// Drops the part of the tapes that this cluster has already replayed, so that long tapes need little
     /// memory. Clones of this cluster that have replayed less cannot continue their replay.
     pub fn forget_repeated(&self) {
-        if let Some(reel) = self.reel() {
-            reel.forget();
+        if let Some(cursor) = self.cursor() {
+            cursor.forget();
         }
     }
 
-    pub(super) fn reel(&self) -> Option<&Reel> {
-        self.real.as_ref()?.reel.as_ref()
+    pub(super) fn cursor(&self) -> Option<&TapeCursor> {
+        self.real.as_ref()?.cursor.as_ref()
     }
 
     /// The position and the time of the next event on the tapes.
-    fn next_real(&self) -> Option<(usize, Instant)> {
+    fn next_tape_event(&self) -> Option<(usize, Instant)> {
         let real = self.real.as_ref()?;
-        let (position, at) = real.reel.as_ref()?.choose(&real.late)?;
+        let (position, at) = real.cursor.as_ref()?.choose(&real.late)?;
         Some((position, at.max(self.now)))
     }
 
-    pub(super) fn next_real_at(&self) -> Option<Instant> {
-        self.next_real().map(|(_, at)| at)
+    pub(super) fn next_tape_event_at(&self) -> Option<Instant> {
+        self.next_tape_event().map(|(_, at)| at)
     }
 
     /// Plays the next event of the tapes. Not inlined, so that the page loads this code only when it shows a
     /// real cluster.
     #[inline(never)]
-    pub(super) fn step_real(&mut self) -> bool {
-        let Some((position, at)) = self.next_real() else {
+    pub(super) fn step_replay(&mut self) -> bool {
+        let Some((position, at)) = self.next_tape_event() else {
             return false;
         };
-        let reel = self.real.as_mut().and_then(|real| real.reel.as_mut());
-        let Some(event) = reel.and_then(|reel| reel.take(position)) else {
+        let cursor = self.real.as_mut().and_then(|real| real.cursor.as_mut());
+        let Some(event) = cursor.and_then(|cursor| cursor.take(position)) else {
             return false;
         };
-        self.pass_to(at);
-        self.at_now += 1;
+        self.advance_time_to(at);
+        self.events_at_now += 1;
         self.events += 1;
-        self.repeat(&event);
+        self.replay_event(&event);
         true
     }
 
-    fn repeat(&mut self, event: &RealEvent) {
+    fn replay_event(&mut self, event: &RealEvent) {
         let (node, now) = (event.node, self.now);
         while self.nodes() < node.0.min(Settings::NODES_MAX) {
             let added = NodeId(self.nodes() + 1);
             self.servers.push(Server::new(self.seed, added, &self.settings));
             self.checker.add_node();
         }
-        if matches!(event.what, Happening::Gap) {
+        if matches!(event.what, RealEventKind::Gap) {
             if let Some(real) = &mut self.real {
                 real.observed.remove(&node);
             }
@@ -177,29 +177,33 @@ impl Cluster {
         server.clock = NodeClock::showing(event.local, now);
         self.catch_up(node, event.at);
         match &event.what {
-            Happening::Begins { node: state, started } => self.begin_real(node, &state.0, *started),
-            Happening::Step(step) => self.repeat_step(node, step.clone()),
-            Happening::Ended => self.end_real(node),
-            Happening::Gap => {}
+            RealEventKind::TapeStart { node: state, started } => {
+                self.start_real_node(node, &state.0, *started)
+            }
+            RealEventKind::Step(step) => self.replay_step(node, step.clone()),
+            RealEventKind::Ended => self.stop_real_node(node),
+            RealEventKind::Gap => {}
         }
     }
 
     /// Gives a node the state that the real one had at this point of its tape.
-    fn begin_real(&mut self, node: NodeId, state: &Node, started: Option<u64>) {
+    fn start_real_node(&mut self, node: NodeId, state: &Node, started: Option<u64>) {
         let is_running = self.core(node).is_some();
         if started.is_some() {
             if is_running {
-                self.end_real(node);
+                self.stop_real_node(node);
             }
             // The new process sends messages to all nodes.
             for to in self.ids() {
                 self.network.set_cut(node, to, None);
             }
         }
-        let mut broken = Vec::new();
-        let anchor = self.checker.take_over(state, started.is_none(), &mut broken);
-        for violation in broken {
-            self.broken_by(Some(node), violation, Causes::NONE);
+        let mut violations = Vec::new();
+        let anchor = self
+            .checker
+            .adopt_real_node(state, started.is_none(), &mut violations);
+        for violation in violations {
+            self.record_violation_with_causes(Some(node), violation, Causes::NONE);
         }
         if let Some(real) = &mut self.real {
             real.behind.remove(&node);
@@ -210,8 +214,8 @@ impl Cluster {
             return;
         };
         server.running = Running::Running;
-        server.disk.take_over(state, anchor);
-        server.take_over(state.clone());
+        server.disk.adopt_real_node(state, anchor);
+        server.adopt_real_node(state.clone());
         server.applied_hash = server.disk.hash_at(state.applied_index()).unwrap_or_default();
         if let Some(restarts) = started {
             server.incarnation = restarts.saturating_add(1);
@@ -226,7 +230,7 @@ impl Cluster {
     }
 
     /// Stops a node, because the process of the real one has ended.
-    fn end_real(&mut self, node: NodeId) {
+    fn stop_real_node(&mut self, node: NodeId) {
         let Some(server) = self.server_mut(node) else {
             return;
         };

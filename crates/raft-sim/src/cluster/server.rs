@@ -5,10 +5,10 @@ mod lifecycle;
 mod outputs;
 mod snapshots;
 
-use super::disk::{Disk, Loading, Saved};
+use super::disk::{Disk, PendingRead, SavedSnapshot};
 use super::journal::Causes;
 use super::network::snapshot_transfer::{IncomingSnapshot, OutgoingSnapshot};
-use super::real::Applying;
+use super::real::PendingApply;
 use crate::action::Running;
 use crate::append_list::AppendList;
 use crate::id::{EventId, SubmissionId};
@@ -91,15 +91,15 @@ pub(crate) struct Server {
     /// Longest time for which this node may have promised a leader not to vote for another node. Includes
     /// promises from before a restart. It is the largest `election_timeout_min` that the node has had with
     /// leases on.
-    pub(crate) promise_max: Micros,
+    pub(crate) vote_promise_max: Micros,
     /// When the last Raft message from each node arrived, on this node's clock. Indexed by node number.
-    pub(crate) heard: [Option<Instant>; Settings::NODES_MAX as usize + 1],
+    pub(crate) last_received: [Option<Instant>; Settings::NODES_MAX as usize + 1],
     /// The node's own snapshot while it is being written.
-    pub(crate) taking: Option<SnapshotWrite>,
+    pub(crate) snapshot_write: Option<SnapshotWrite>,
     /// Entries that are being read from disk.
-    pub(crate) loading: SortedMap<LoadId, Loading>,
+    pub(crate) loading: SortedMap<LoadId, PendingRead>,
     /// Snapshot from another node that has arrived completely but is not on disk yet.
-    pub(crate) received: Option<Saved>,
+    pub(crate) received: Option<SavedSnapshot>,
     /// Outgoing snapshots by receiver.
     pub(crate) sending: SortedMap<NodeId, OutgoingSnapshot>,
     /// Incoming snapshots by sender.
@@ -110,13 +110,13 @@ pub(crate) struct Server {
     /// Event that caused each input, indexed by input number from 1.
     events: AppendList<EventId>,
     /// Committed entries and snapshots that a real state machine has not applied yet.
-    pub(crate) applying: VecDeque<Applying>,
+    pub(crate) applying: VecDeque<PendingApply>,
     /// Chained hash of all applied entries.
     pub(crate) applied_hash: u64,
     /// Increases with every change of the log, the commit index or the applied index.
     pub(crate) revision: u64,
     /// `revision` at the latest crash.
-    pub(crate) revision_before: u64,
+    pub(crate) revision_at_crash: u64,
     /// State at the last update of the fingerprint.
     pub(crate) seen: [u64; 5],
 }
@@ -148,13 +148,13 @@ impl Server {
             tickets: SortedMap::new(),
             timing: None,
             overrides: SortedMap::new(),
-            promise_max: if settings.reads.lease {
+            vote_promise_max: if settings.reads.lease {
                 settings.election_timeout_min
             } else {
                 Micros::ZERO
             },
-            heard: [None; Settings::NODES_MAX as usize + 1],
-            taking: None,
+            last_received: [None; Settings::NODES_MAX as usize + 1],
+            snapshot_write: None,
             loading: SortedMap::new(),
             received: None,
             sending: SortedMap::new(),
@@ -164,7 +164,7 @@ impl Server {
             applying: VecDeque::new(),
             applied_hash: 0,
             revision: 0,
-            revision_before: 0,
+            revision_at_crash: 0,
             seen: [0; 5],
         }
     }
@@ -172,8 +172,8 @@ impl Server {
     /// Answer of the state machine to an entry, if it is still stored.
     pub(crate) fn answer(&self, index: Index) -> Option<ApplyOutcome> {
         let latest = self.answers.end().saturating_sub(ANSWERS_MAX);
-        let said = self.answers.iter_from(latest).find(|(entry, _)| *entry == index);
-        said.map(|(_, said)| said.clone())
+        let output = self.answers.iter_from(latest).find(|(entry, _)| *entry == index);
+        output.map(|(_, output)| output.clone())
     }
 
     /// Drops answers that no open request can need.
@@ -185,7 +185,7 @@ impl Server {
     }
 
     /// Records `event` as the cause of the latest input.
-    pub(crate) fn note_input(&mut self, event: EventId) {
+    pub(crate) fn record_input_cause(&mut self, event: EventId) {
         let Some(node) = &self.node else { return };
         let InputId(last) = node.last_input();
         for _ in self.events.end()..=last {
@@ -211,7 +211,7 @@ impl Server {
     }
 
     /// Replaces the Raft core with that of a real node.
-    pub(crate) fn take_over(&mut self, node: Node) {
+    pub(crate) fn adopt_real_node(&mut self, node: Node) {
         self.events = AppendList::starting_at(node.last_input().0.saturating_add(1));
         self.node = Some(node);
     }
@@ -232,7 +232,7 @@ impl Server {
         }
         self.waiting.clear();
         self.tickets.clear();
-        self.taking = None;
+        self.snapshot_write = None;
         self.loading.clear();
         self.received = None;
         self.sending.clear();
@@ -242,7 +242,7 @@ impl Server {
         self.applying.clear();
         self.applied_hash = 0;
         self.revision = self.revision.saturating_add(1);
-        self.revision_before = self.revision;
+        self.revision_at_crash = self.revision;
     }
 
     /// State that the fingerprint covers.

@@ -111,12 +111,12 @@ fn expected_queue(cluster: &Cluster) -> Vec<(super::QueueKey, ScheduledEvent)> {
             .iter()
             .filter(|_| !server.disk.stalled)
             .skip(waiting(flush));
-        held.extend(writes.map(|flushing| (flushing.key, flush)));
-        let alarm = server.timer.iter().skip(waiting(timer));
-        held.extend(alarm.map(|alarm| (alarm.key, timer)));
+        held.extend(writes.map(|pending_write| (pending_write.key, flush)));
+        let node_timer = server.timer.iter().skip(waiting(timer));
+        held.extend(node_timer.map(|node_timer| (node_timer.key, timer)));
         let saved = ScheduledEvent::SnapshotSaved(server.id);
-        let taking = server.taking.iter().skip(waiting(saved));
-        held.extend(taking.map(|taking| (taking.key, saved)));
+        let snapshot_write = server.snapshot_write.iter().skip(waiting(saved));
+        held.extend(snapshot_write.map(|snapshot_write| (snapshot_write.key, saved)));
         for (id, loading) in server.loading.iter() {
             let load = ScheduledEvent::Load(server.id, *id);
             if waiting(load) == 0 {

@@ -60,8 +60,8 @@ impl Broken {
     /// must also be the same.
     fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Law(this), Self::Law(that)) => this.invariant() == that.invariant(),
-            (this, that) => std::mem::discriminant(this) == std::mem::discriminant(that),
+            (Self::Law(ours), Self::Law(theirs)) => ours.invariant() == theirs.invariant(),
+            (ours, theirs) => std::mem::discriminant(ours) == std::mem::discriminant(theirs),
         }
     }
 }
@@ -97,9 +97,9 @@ pub struct Report {
 pub fn explore(scope: &Scope, rules: Rules, states_max: u64, mut progress: impl FnMut(&Report)) -> Report {
     let mut explorer = Explorer::new(*scope, rules);
     loop {
-        let over = explorer.advance(10_000);
+        let is_done = explorer.advance(10_000);
         let report = explorer.report();
-        if over || report.states >= states_max {
+        if is_done || report.states >= states_max {
             return report;
         }
         progress(&report);

@@ -26,7 +26,6 @@ mod administration;
 mod cluster_settings;
 mod coverage;
 mod coverage_observer;
-mod draws;
 mod extreme_profiles;
 mod failure;
 mod leases;
@@ -35,6 +34,7 @@ mod profile;
 mod random_faults;
 mod random_profiles;
 mod repair;
+mod rng;
 mod scenarios;
 mod stability;
 mod summary;
@@ -46,7 +46,7 @@ pub use failure::{Failure, FaultRunOutcome};
 pub use profile::FaultProfile;
 pub use summary::FaultRunSummary;
 
-use super::generate::Draws;
+use super::generate::Rng;
 use crate::action::Action;
 use crate::cluster::Cluster;
 use crate::cluster::view::Observed;
@@ -67,7 +67,7 @@ pub struct FaultRun {
     cluster: Cluster,
     profile: FaultProfile,
     length: Micros,
-    draws: Draws,
+    rng: Rng,
     actions: Vec<Stamped>,
     marks: CoverageMarks,
     failures: Vec<Failure>,
@@ -78,15 +78,15 @@ pub struct FaultRun {
     /// comes first.
     next: (Instant, u64),
     /// Total number of events when the previous step was performed.
-    before: u64,
+    events_at_last_step: u64,
     /// Planned actions, ordered by time and then by sequence number.
-    later: SortedMap<(Instant, u64), Action>,
+    planned_actions: SortedMap<(Instant, u64), Action>,
     /// Number of actions planned so far.
     planned: u64,
     /// Planned crash during the next write, if any. The first value is `true` if only a part of that write
     /// reaches the disk. The second value is the total number of events after which the plan is dropped if no
     /// write has begun.
-    awaited_write: Option<(bool, u64)>,
+    planned_write_crash: Option<(bool, u64)>,
     scenario: RunningScenario,
     rollout: Option<operator::Rollout>,
     /// Nodes that stay broken until the end of the run.
@@ -104,7 +104,7 @@ enum Phase {
     /// Everything is repaired, and the cluster must recover.
     Recovering(ExpectedRecovery),
     /// Administrative changes continue without faults until this time.
-    Calm(Instant),
+    FaultFree(Instant),
     /// The cluster has recovered. The run waits for answers to all requests, at most until this time.
     Settling(Instant),
     /// The cluster must keep its leader for a while.
@@ -114,7 +114,7 @@ enum Phase {
 
 /// Salt for the random seed of a fault run, so that it draws other random numbers than a run of another kind
 /// with the same number.
-const FAULT_RUN: u64 = 0x0073_746f_726d;
+const FAULT_RUN_SALT: u64 = 0x0073_746f_726d;
 /// Maximum number of events between two steps. If there are more, the run fails with [`Failure::Flood`].
 const EVENTS_MAX: u64 = 100_000;
 
@@ -166,24 +166,24 @@ impl FaultRun {
         change: impl FnOnce(&mut Settings),
     ) -> Result<Self, SettingsError> {
         profile.validate()?;
-        let mut draws = Draws::new(mix(number, FAULT_RUN));
-        let mut settings = cluster_settings::draw(&profile, &mut draws);
+        let mut rng = Rng::new(mix(number, FAULT_RUN_SALT));
+        let mut settings = cluster_settings::draw(&profile, &mut rng);
         change(&mut settings);
         let mut run = Self {
             cluster: Cluster::new(settings, mix(number, 1))?,
             profile,
             length,
-            draws,
+            rng,
             actions: Vec::new(),
             marks: CoverageMarks::default(),
             failures: Vec::new(),
             recoveries: Vec::new(),
             phase: Phase::Over,
             next: (Instant::ZERO, 0),
-            before: 0,
-            later: SortedMap::new(),
+            events_at_last_step: 0,
+            planned_actions: SortedMap::new(),
             planned: 0,
-            awaited_write: None,
+            planned_write_crash: None,
             scenario: RunningScenario::default(),
             rollout: None,
             lost: Vec::new(),
@@ -214,19 +214,19 @@ impl FaultRun {
     /// Handles one event, or performs a planned action or the next step.
     fn step(&mut self) {
         let planned = self
-            .later
+            .planned_actions
             .first_key_value()
             .map_or(Instant(u64::MAX), |((at, _), _)| *at);
         let until = planned.min(self.next.0);
         let events = self.cluster.events();
         if events < self.next.1 && self.cluster.next_event_at().is_some_and(|at| at <= until) {
             self.cluster.step();
-            self.look();
-            self.strike_if_writing();
-            if self.scenario.plays() {
-                self.play();
+            self.observe();
+            self.crash_if_writing();
+            if self.scenario.is_running() {
+                self.advance_scenario();
             }
-            if events - self.before > EVENTS_MAX {
+            if events - self.events_at_last_step > EVENTS_MAX {
                 let at = self.cluster.now();
                 self.failures.push(Failure::Flood { at });
             }
@@ -234,41 +234,41 @@ impl FaultRun {
         }
         if events < self.next.1 && planned <= self.next.0 {
             self.cluster.run_until(planned);
-            if let Some((_, action)) = self.later.pop_first() {
+            if let Some((_, action)) = self.planned_actions.pop_first() {
                 self.act(action);
             }
         } else {
             if events < self.next.1 {
                 self.cluster.run_until(self.next.0);
             }
-            self.before = events;
-            self.act_by_phase();
+            self.events_at_last_step = events;
+            self.run_phase_step();
         }
-        self.look();
+        self.observe();
     }
 
     /// Performs the next step of the current phase.
-    fn act_by_phase(&mut self) {
+    fn run_phase_step(&mut self) {
         match self.phase {
-            Phase::Faults(_) if self.scenario.plays() => self.play(),
+            Phase::Faults(_) if self.scenario.is_running() => self.advance_scenario(),
             Phase::Faults(until) => {
                 if self.cluster.now() < until {
-                    self.next_drawn(5, 300);
-                    self.ask();
-                    self.change_something();
-                    self.break_something();
+                    self.schedule_step_or_earlier(5, 300);
+                    self.send_requests();
+                    self.random_admin_change();
+                    self.inject_random_fault();
                 } else if self.cluster.now().0 < self.length.0 {
                     self.repair();
                 } else {
-                    self.repair_finally();
+                    self.final_repair();
                 }
             }
-            Phase::Recovering(wanted) => self.check_recovery(wanted),
-            Phase::Calm(until) => {
+            Phase::Recovering(expected) => self.check_recovery(expected),
+            Phase::FaultFree(until) => {
                 if self.cluster.now() < until {
-                    self.ask();
-                    self.change_something();
-                    self.next_drawn(20, 300);
+                    self.send_requests();
+                    self.random_admin_change();
+                    self.schedule_step_or_earlier(20, 300);
                 } else {
                     self.check_machines();
                     self.start_faults();
@@ -288,45 +288,45 @@ impl FaultRun {
         let until = self.until(2_000, 6_000);
         let end = Instant(self.length.0.max(self.cluster.now().0.saturating_add(500_000)));
         self.phase = Phase::Faults(until.min(end));
-        self.next_drawn(5, 300);
+        self.schedule_step_or_earlier(5, 300);
     }
 
     /// Ends the recovery phase. The run continues with administrative changes but no faults, or with the
     /// stability check if this was the last repair.
-    fn calm_down(&mut self, last: bool) {
+    fn end_recovery(&mut self, last: bool) {
         if last {
             self.settle();
             return;
         }
         self.leave_joint();
         self.workload.idle = false;
-        self.phase = Phase::Calm(self.until(500, 2_000));
-        self.next_drawn(20, 300);
+        self.phase = Phase::FaultFree(self.until(500, 2_000));
+        self.schedule_step_or_earlier(20, 300);
     }
 
-    fn until(&mut self, least: u64, most: u64) -> Instant {
-        let millis = least + self.draws.up_to(most - least);
+    fn until(&mut self, min: u64, max: u64) -> Instant {
+        let millis = min + self.rng.up_to(max - min);
         self.cluster.now().plus(Micros::from_millis(millis))
     }
 
-    /// Schedules the next step after a random time from `least` to `most` milliseconds.
-    fn next_in(&mut self, least: u64, most: u64) {
-        self.next = (self.until(least, most), u64::MAX);
+    /// Schedules the next step after a random time from `min` to `max` milliseconds.
+    fn schedule_step(&mut self, min: u64, max: u64) {
+        self.next = (self.until(min, max), u64::MAX);
     }
 
-    /// Like `next_in`, but sometimes the next step comes earlier, after a random number of events. It can
+    /// Like `schedule_step`, but sometimes the next step comes earlier, after a random number of events. It can
     /// then happen between two events with the same time.
-    fn next_drawn(&mut self, least: u64, most: u64) {
-        self.next_in(least, most);
-        if self.draws.one_in(4) {
-            self.next.1 = self.cluster.events() + self.draws.up_to(60);
+    fn schedule_step_or_earlier(&mut self, min: u64, max: u64) {
+        self.schedule_step(min, max);
+        if self.rng.one_in(4) {
+            self.next.1 = self.cluster.events() + self.rng.up_to(60);
         }
     }
 
     /// Plans an action that is performed after this delay. It is skipped if it is not possible at that time.
     fn after(&mut self, by: Micros, action: Action) {
         self.planned += 1;
-        self.later
+        self.planned_actions
             .insert((self.cluster.now().plus(by), self.planned), action);
     }
 

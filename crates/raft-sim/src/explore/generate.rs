@@ -17,31 +17,31 @@ use raft::{Instant, Micros, NodeId};
 
 /// A sequence of random numbers from one seed.
 #[derive(Clone, Debug)]
-pub(crate) struct Draws {
+pub(crate) struct Rng {
     seed: u64,
     count: u64,
 }
 
-impl Draws {
+impl Rng {
     pub(crate) const fn new(seed: u64) -> Self {
         Self { seed, count: 0 }
     }
 
-    pub(crate) fn up_to(&mut self, most: u64) -> u64 {
+    pub(crate) fn up_to(&mut self, max: u64) -> u64 {
         self.count += 1;
-        within(mix(self.seed, self.count), 0, most)
+        within(mix(self.seed, self.count), 0, max)
     }
 
     pub(crate) fn one_in(&mut self, times: u64) -> bool {
         self.up_to(times - 1) == 0
     }
 
-    pub(crate) fn small(&mut self, most: u32) -> u32 {
-        u32::try_from(self.up_to(u64::from(most))).unwrap_or(most)
+    pub(crate) fn up_to_u32(&mut self, max: u32) -> u32 {
+        u32::try_from(self.up_to(u64::from(max))).unwrap_or(max)
     }
 
     fn node(&mut self, nodes: u32) -> NodeId {
-        NodeId(self.small(nodes - 1) + 1)
+        NodeId(self.up_to_u32(nodes - 1) + 1)
     }
 
     fn link_settings(&mut self) -> LinkSettings {
@@ -49,15 +49,15 @@ impl Draws {
         LinkSettings {
             latency: Micros(latency),
             jitter: Micros(self.up_to(latency)),
-            loss_per_million: self.small(150_000),
-            duplicate_per_million: self.small(100_000),
+            loss_per_million: self.up_to_u32(150_000),
+            duplicate_per_million: self.up_to_u32(100_000),
         }
     }
 
     fn settings(&mut self) -> Settings {
         let flush = self.up_to(10_000);
         let mut settings = Settings {
-            nodes: self.small(6) + 1,
+            nodes: self.up_to_u32(6) + 1,
             pre_vote: !self.one_in(3),
             check_quorum: !self.one_in(3),
             link: self.link_settings(),
@@ -126,7 +126,7 @@ impl Draws {
 
 /// Continues the run until a node is writing to its disk, and returns this node. Writes are short, so a
 /// random time is rarely during a write. Returns `None` if no node writes within 200 events.
-fn a_node_in_a_write(run: &mut Run) -> Option<NodeId> {
+fn writing_node(run: &mut Run) -> Option<NodeId> {
     for _ in 0..200 {
         let writes = |node: &NodeId| {
             run.cluster()
@@ -144,21 +144,21 @@ fn a_node_in_a_write(run: &mut Run) -> Option<NodeId> {
 }
 
 fn crash_in_a_write(run: &mut Run) {
-    if let Some(node) = a_node_in_a_write(run) {
+    if let Some(node) = writing_node(run) {
         let _ = run.act(Action::Stop { node });
     }
 }
 
 /// Pauses a node and its disk during a write, then resumes it. In half of the cases, the node then crashes
 /// and restarts.
-fn pause_in_a_write(run: &mut Run, draws: &mut Draws) {
-    let Some(node) = a_node_in_a_write(run) else {
+fn pause_in_a_write(run: &mut Run, rng: &mut Rng) {
+    let Some(node) = writing_node(run) else {
         return;
     };
     let _ = run.act(Action::Pause { node });
-    run.advance_to(Instant(run.position().at.0 + draws.up_to(60_000)));
+    run.advance_to(Instant(run.position().at.0 + rng.up_to(60_000)));
     let _ = run.act(Action::Resume { node });
-    if draws.one_in(2) {
+    if rng.one_in(2) {
         let _ = run.act(Action::Stop { node });
         let _ = run.act(Action::Restart { node });
     }
@@ -187,26 +187,26 @@ fn isolate_the_leader(run: &mut Run) {
 /// Never, because the drawn settings are valid.
 #[must_use]
 pub fn run(number: u64) -> Run {
-    let mut draws = Draws::new(number);
-    let settings = draws.settings();
+    let mut rng = Rng::new(number);
+    let settings = rng.settings();
     let mut run = Run::new(settings, mix(number, 1)).expect("drawn settings are within their ranges");
-    for _ in 0..10 + draws.up_to(40) {
-        if draws.one_in(3) {
+    for _ in 0..10 + rng.up_to(40) {
+        if rng.one_in(3) {
             // Advance by events, not by time, so that the next action may come between two events of the same
             // instant.
-            for _ in 0..draws.up_to(30) {
+            for _ in 0..rng.up_to(30) {
                 run.step_event();
             }
         } else {
-            run.advance_to(Instant(run.position().at.0 + draws.up_to(200_000)));
+            run.advance_to(Instant(run.position().at.0 + rng.up_to(200_000)));
         }
-        match draws.up_to(7) {
+        match rng.up_to(7) {
             0 => crash_in_a_write(&mut run),
             1 => isolate_the_leader(&mut run),
-            2 => pause_in_a_write(&mut run, &mut draws),
+            2 => pause_in_a_write(&mut run, &mut rng),
             _ => {}
         }
-        let action = draws.action(&run);
+        let action = rng.action(&run);
         // The random action may be impossible at this moment. Then the run refuses it and stays unchanged.
         let _ = run.act(action);
     }

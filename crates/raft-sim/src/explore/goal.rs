@@ -61,7 +61,7 @@ pub struct GoalError {
 }
 
 /// Maximum number of earlier journal records that are searched to recognize a situation.
-const LOOK_BACK: usize = 8_000;
+const LOOK_BACK_RECORDS: usize = 8_000;
 
 impl Goal {
     /// All goals except those for a single invariant.
@@ -171,21 +171,24 @@ impl Goal {
 
     /// Returns `true` if [`Goal::met`] gives the same result when it is called later in the run. This is not
     /// the case for `TwoLeaders`, which depends on the roles that the nodes have at the time of the call.
-    pub(super) const fn is_certain_later(&self) -> bool {
+    pub(super) const fn can_be_checked_later(&self) -> bool {
         !matches!(self, Self::TwoLeaders)
     }
 
     /// Returns `true` if an event from `since` on may have met the goal, and `false` if certainly none has.
     /// Unlike [`Goal::met`], this function need not be called directly after each event.
     pub(super) fn may_be_met(&self, cluster: &Cluster, since: EventId) -> bool {
-        if self.is_certain_later() {
+        if self.can_be_checked_later() {
             return self.met(cluster, since).is_some();
         }
-        cluster.journal().since(since).any(|record| self.fits(record))
+        cluster
+            .journal()
+            .since(since)
+            .any(|record| self.may_match(record))
     }
 
     fn is_shown_by(&self, cluster: &Cluster, record: &Record) -> bool {
-        if !self.fits(record) {
+        if !self.may_match(record) {
             return false;
         }
         let node = record.node.unwrap_or_default();
@@ -202,7 +205,7 @@ impl Goal {
     }
 
     /// Returns `true` if this kind of record can meet the goal.
-    fn fits(&self, record: &Record) -> bool {
+    fn may_match(&self, record: &Record) -> bool {
         let event = match &record.what {
             EventKind::Node(event) => event,
             EventKind::Installed { .. } => return *self == Self::Installed,
@@ -218,10 +221,10 @@ impl Goal {
             Self::TwoLeaders => matches!(event, Event::RoleChanged { to: Role::Leader, .. }),
             Self::Rollback | Self::Overwritten => matches!(event, Event::Truncated { .. }),
             Self::HeldBack => matches!(event, Event::CommitHeldBack { .. }),
-            Self::StepDown => changed(event, |why| matches!(why, RoleReason::NoQuorum { .. })),
-            Self::DiskStall => changed(event, |why| matches!(why, RoleReason::DiskStalled { .. })),
-            Self::Removed => changed(event, |why| matches!(why, RoleReason::Removed)),
-            Self::HandOver => changed(event, |why| matches!(why, RoleReason::HandedOver { .. })),
+            Self::StepDown => is_role_change(event, |why| matches!(why, RoleReason::NoQuorum { .. })),
+            Self::DiskStall => is_role_change(event, |why| matches!(why, RoleReason::DiskStalled { .. })),
+            Self::Removed => is_role_change(event, |why| matches!(why, RoleReason::Removed)),
+            Self::HandOver => is_role_change(event, |why| matches!(why, RoleReason::HandedOver { .. })),
             Self::Joint => {
                 matches!(event, Event::MembershipAppended { configuration, .. } if configuration.is_joint())
             }
@@ -236,11 +239,11 @@ impl Goal {
     }
 }
 
-fn changed(event: &Event, why: impl Fn(&RoleReason) -> bool) -> bool {
+fn is_role_change(event: &Event, why: impl Fn(&RoleReason) -> bool) -> bool {
     matches!(event, Event::RoleChanged { why: reason, .. } if why(reason))
 }
 
-/// Returns at most [`LOOK_BACK`] journal records before `record`, newest first.
+/// Returns at most [`LOOK_BACK_RECORDS`] journal records before `record`, newest first.
 fn before<'a>(cluster: &'a Cluster, record: &Record) -> impl Iterator<Item = &'a Record> + use<'a> {
     let id = record.id;
     let older = cluster
@@ -248,12 +251,12 @@ fn before<'a>(cluster: &'a Cluster, record: &Record) -> impl Iterator<Item = &'a
         .iter()
         .rev()
         .skip_while(move |older| older.id >= id);
-    older.take(LOOK_BACK)
+    older.take(LOOK_BACK_RECORDS)
 }
 
 /// Role or running state of a node, as shown by a journal record.
 enum NodeState {
-    Plays(Role, Term),
+    HasRole(Role, Term),
     Is(Started),
 }
 
@@ -263,20 +266,20 @@ enum Started {
     Running,
 }
 
-fn part(record: &Record) -> Option<(NodeId, NodeState)> {
-    let part = match &record.what {
-        EventKind::Node(Event::RoleChanged { to, term, .. }) => NodeState::Plays(*to, *term),
+fn state_change(record: &Record) -> Option<(NodeId, NodeState)> {
+    let state_change = match &record.what {
+        EventKind::Node(Event::RoleChanged { to, term, .. }) => NodeState::HasRole(*to, *term),
         EventKind::Stopped { .. } => NodeState::Is(Started::Stopped),
         EventKind::Started { .. } => NodeState::Is(Started::Running),
         _ => return None,
     };
-    Some((record.node?, part))
+    Some((record.node?, state_change))
 }
 
 /// Returns the role of a node at the time of a record, or `None` if the node was stopped.
 fn role_at(cluster: &Cluster, node: NodeId, record: &Record) -> Option<Role> {
     let mut later = cluster.journal().since(EventId(record.id.0 + 1));
-    let next = later.find(|later| later.node == Some(node) && part(later).is_some());
+    let next = later.find(|later| later.node == Some(node) && state_change(later).is_some());
     match next.map(|next| &next.what) {
         Some(EventKind::Node(Event::RoleChanged { from, .. })) => return Some(*from),
         Some(EventKind::Started { .. }) => return None,
@@ -284,32 +287,33 @@ fn role_at(cluster: &Cluster, node: NodeId, record: &Record) -> Option<Role> {
         None => return cluster.role(node),
     }
     let own = before(cluster, record).filter(|older| older.node == Some(node));
-    own.filter_map(part).find_map(|(_, part)| match part {
-        NodeState::Plays(role, _) => Some(role),
-        NodeState::Is(Started::Running) => Some(Role::Follower),
-        NodeState::Is(Started::Stopped) => None,
-    })
+    own.filter_map(state_change)
+        .find_map(|(_, state_change)| match state_change {
+            NodeState::HasRole(role, _) => Some(role),
+            NodeState::Is(Started::Running) => Some(Role::Follower),
+            NodeState::Is(Started::Stopped) => None,
+        })
 }
 
 /// Returns `true` if a split vote ends with this record: the node is the last of several candidates in its
 /// term to give up, and the term has no leader.
 fn votes_split(cluster: &Cluster, record: &Record, node: NodeId) -> bool {
     let own = before(cluster, record).filter(|older| older.node == Some(node));
-    let last = own.filter_map(part).next();
-    let Some((_, NodeState::Plays(Role::Candidate, term))) = last else {
+    let last = own.filter_map(state_change).next();
+    let Some((_, NodeState::HasRole(Role::Candidate, term))) = last else {
         return false;
     };
     let (mut candidates, mut seen) = (BTreeSet::from([node]), BTreeSet::from([node]));
-    for (other, part) in before(cluster, record).filter_map(part) {
+    for (other, state_change) in before(cluster, record).filter_map(state_change) {
         let latest = seen.insert(other);
-        match part {
-            NodeState::Plays(Role::Leader, led) if led == term => return false,
+        match state_change {
+            NodeState::HasRole(Role::Leader, led) if led == term => return false,
             // Another candidate still asks for votes.
-            NodeState::Plays(Role::Candidate, asked) if asked == term && latest => return false,
-            NodeState::Plays(Role::Candidate, asked) if asked == term => {
+            NodeState::HasRole(Role::Candidate, asked) if asked == term && latest => return false,
+            NodeState::HasRole(Role::Candidate, asked) if asked == term => {
                 candidates.insert(other);
             }
-            NodeState::Plays(..) | NodeState::Is(_) => {}
+            NodeState::HasRole(..) | NodeState::Is(_) => {}
         }
     }
     candidates.len() > 1

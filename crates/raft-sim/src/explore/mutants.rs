@@ -195,8 +195,8 @@ mod tests {
 
     #[test]
     fn at_most_5_mutants_are_declared_unable_to_violate_an_invariant() {
-        let argued = Mutant::ALL.iter().filter(|mutant| mutant.equivalent.is_some());
-        assert!(Mutant::ALL.len() >= 80 && argued.count() <= 5);
+        let equivalent = Mutant::ALL.iter().filter(|mutant| mutant.equivalent.is_some());
+        assert!(Mutant::ALL.len() >= 80 && equivalent.count() <= 5);
     }
 
     #[test]

@@ -33,7 +33,7 @@ pub struct Search {
     numbers: Range<u64>,
     length: Micros,
     change: Change,
-    profile: DrawProfile,
+    profile: ProfileFactory,
     stage: Stage,
     tried: u64,
     events: u64,
@@ -42,12 +42,12 @@ pub struct Search {
 /// Number of events of a fault run between two checks of the goal.
 const EVENTS_BETWEEN_CHECKS: u64 = 500;
 
-type DrawProfile = Box<dyn Fn(u64) -> FaultProfile + Send + Sync>;
+type ProfileFactory = Box<dyn Fn(u64) -> FaultProfile + Send + Sync>;
 type Change = Box<dyn Fn(&mut Settings) + Send + Sync>;
 
 enum Stage {
     /// No fault run is in progress.
-    Between,
+    Idle,
     /// A fault run is in progress. `may_be_met` is `true` if one of its events may have met the goal.
     Running {
         number: u64,
@@ -55,7 +55,7 @@ enum Stage {
         may_be_met: bool,
     },
     /// A fault run is over and may have met the goal. The replay finds the event that meets the goal.
-    Pinning { number: u64, replay: Box<Replay> },
+    Locating { number: u64, replay: Box<Replay> },
 }
 
 /// Result of one call of [`Search::step`].
@@ -95,7 +95,7 @@ impl Search {
             length,
             change: Box::new(|_| {}),
             profile: Box::new(|_| FaultProfile::default()),
-            stage: Stage::Between,
+            stage: Stage::Idle,
             tried: 0,
             events: 0,
         }
@@ -145,14 +145,14 @@ impl Search {
     pub fn step(&mut self, events_max: u64) -> SearchProgress {
         let until = self.events.saturating_add(events_max.max(1));
         while self.events < until {
-            let step = match std::mem::replace(&mut self.stage, Stage::Between) {
-                Stage::Between => self.next_run(),
+            let step = match std::mem::replace(&mut self.stage, Stage::Idle) {
+                Stage::Idle => self.next_run(),
                 Stage::Running {
                     number,
                     run,
                     may_be_met,
                 } => self.run(number, run, may_be_met, until),
-                Stage::Pinning { number, replay } => self.pin(number, replay, until),
+                Stage::Locating { number, replay } => self.locate_event(number, replay, until),
             };
             match step {
                 SearchProgress::Searching => {}
@@ -197,7 +197,7 @@ impl Search {
         // If the journal has dropped some of the new records, only the replay can check them.
         let has_all = run.cluster().journal().start() <= since;
         let is_new = has_all && self.goal.may_be_met(run.cluster(), since);
-        let is_met = is_new && self.goal.is_certain_later();
+        let is_met = is_new && self.goal.can_be_checked_later();
         may_be_met |= is_new || !has_all;
         if !over && !is_met {
             self.stage = Stage::Running {
@@ -209,7 +209,7 @@ impl Search {
         }
         self.tried += 1;
         if may_be_met && let Ok(replay) = Replay::of(&run.recording(), |_| {}) {
-            self.stage = Stage::Pinning {
+            self.stage = Stage::Locating {
                 number,
                 replay: Box::new(replay),
             };
@@ -218,7 +218,7 @@ impl Search {
     }
 
     /// Replays a fault run up to the event that meets the goal.
-    fn pin(&mut self, number: u64, mut replay: Box<Replay>, until: u64) -> SearchProgress {
+    fn locate_event(&mut self, number: u64, mut replay: Box<Replay>, until: u64) -> SearchProgress {
         loop {
             let (before, since) = (replay.cluster().events(), replay.cluster().journal().end());
             let more = replay.step();
@@ -237,7 +237,7 @@ impl Search {
                 return SearchProgress::Searching;
             }
             if self.events >= until {
-                self.stage = Stage::Pinning { number, replay };
+                self.stage = Stage::Locating { number, replay };
                 return SearchProgress::Searching;
             }
         }

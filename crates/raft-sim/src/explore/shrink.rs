@@ -35,13 +35,13 @@ pub struct Shrink {
     /// Kind of violation that the smaller run must show; `None` if any kind is accepted.
     kind: Option<Discriminant<Violation>>,
     /// `true` if the smaller run must violate no invariant when it is replayed with all rules on.
-    must_hold: bool,
+    must_pass_with_all_rules: bool,
     /// Faults that the smaller run may have when its cluster is expected to recover. `None` unless the given
     /// run violates Liveness.
     allowed: Option<SortedSet<Fault>>,
     input: Recording,
     before: Sizes,
-    best: Option<Best>,
+    best: Option<BestRun>,
     plan: Plan,
     trial: Option<Trial>,
     events: u64,
@@ -51,7 +51,7 @@ pub struct Shrink {
 
 /// Smallest run so far.
 #[derive(Clone, Debug)]
-pub(crate) struct Best {
+pub(crate) struct BestRun {
     settings: Settings,
     seed: u64,
     actions: Vec<Stamped>,
@@ -77,7 +77,7 @@ struct Trial {
     /// Unrepaired faults at each time when the cluster was expected to recover.
     recoveries: Recoveries,
     /// The run, once it has met the goal. It is kept here while `replay` repeats it with all rules on.
-    met: Option<Box<Best>>,
+    met: Option<Box<BestRun>>,
 }
 
 /// Times at which the cluster was expected to recover, each with the unrepaired faults.
@@ -120,7 +120,7 @@ impl Shrink {
         Ok(Self {
             goal,
             kind: None,
-            must_hold: false,
+            must_pass_with_all_rules: false,
             allowed: None,
             before: Sizes::default(),
             best: None,
@@ -177,7 +177,7 @@ impl Shrink {
     /// Size of the smallest run so far.
     #[must_use]
     pub fn after(&self) -> Sizes {
-        self.best.as_ref().map_or(self.before, Best::sizes)
+        self.best.as_ref().map_or(self.before, BestRun::sizes)
     }
 
     /// Number of events simulated so far, in all runs together.
@@ -216,8 +216,8 @@ impl Shrink {
                 continue;
             };
             match self.play(&mut trial, until) {
-                Some(came_of_it) => {
-                    if !self.judge(came_of_it) {
+                Some(result) => {
+                    if !self.apply_trial_result(result) {
                         return ShrinkProgress::NotMet;
                     }
                 }
@@ -236,14 +236,14 @@ impl Shrink {
                 self.trial = Some(trial);
                 return true;
             }
-            self.plan.judged(false, best);
+            self.plan.record_result(false, best);
         }
         false
     }
 
     /// Continues a trial until it is over or [`Shrink::events`] reaches `until`. Returns `None` if the trial
     /// is not over, and `Some(None)` if the changed run does not meet the goal.
-    fn play(&mut self, trial: &mut Trial, until: u64) -> Option<Option<Box<Best>>> {
+    fn play(&mut self, trial: &mut Trial, until: u64) -> Option<Option<Box<BestRun>>> {
         loop {
             if self.events >= until {
                 return None;
@@ -267,22 +267,22 @@ impl Shrink {
                 }
                 continue;
             }
-            trial.note_what_is_broken(done);
+            trial.record_unrepaired_faults(done);
             if let Some(event) = self.met(trial.replay.cluster(), since) {
-                let best = trial.written_down(event);
-                if !self.was_healed(&best) {
+                let best = trial.take_as_best(event);
+                if !self.has_only_allowed_faults(&best) {
                     return Some(None);
                 }
-                if !self.must_hold {
+                if !self.must_pass_with_all_rules {
                     return Some(Some(Box::new(best)));
                 }
-                let Ok(replay) = Replay::of(&best.recording, keep_all_rules) else {
+                let Ok(replay) = Replay::of(&best.recording, enable_all_rules) else {
                     return Some(None);
                 };
                 trial.replay = replay;
                 trial.events_max = u64::MAX;
                 trial.met = Some(Box::new(best));
-            } else if !more || self.went_astray(trial.replay.cluster()) {
+            } else if !more || self.has_other_violation(trial.replay.cluster()) {
                 return Some(None);
             }
         }
@@ -302,13 +302,13 @@ impl Shrink {
     }
 
     /// Returns `true` if the run has violated another invariant first, or the same one in another way.
-    fn went_astray(&self, cluster: &Cluster) -> bool {
+    fn has_other_violation(&self, cluster: &Cluster) -> bool {
         self.kind.is_some() && cluster.violations().next().is_some()
     }
 
     /// Returns `true` if all faults that were repaired in the given run are also repaired in the smaller run.
     /// A remaining fault could be the reason why the cluster does not recover.
-    fn was_healed(&self, best: &Best) -> bool {
+    fn has_only_allowed_faults(&self, best: &BestRun) -> bool {
         match (&self.allowed, best.faults()) {
             (Some(allowed), Some(faults)) => faults.iter().all(|fault| allowed.contains(fault)),
             _ => true,
@@ -317,25 +317,25 @@ impl Shrink {
 
     /// Keeps the result of a trial if it is an improvement. The first trial is the given run itself: returns
     /// `false` if that run does not meet the goal.
-    fn judge(&mut self, came_of_it: Option<Box<Best>>) -> bool {
+    fn apply_trial_result(&mut self, result: Option<Box<BestRun>>) -> bool {
         let Some(best) = &self.best else {
-            return self.begin(came_of_it);
+            return self.begin(result);
         };
-        let better = came_of_it.filter(|new| self.plan.accepts(best, new));
+        let better = result.filter(|new| self.plan.accepts(best, new));
         let accepted = better.is_some();
         if let Some(new) = better {
             self.best = Some(*new);
         }
         if let Some(best) = &self.best {
-            self.plan.judged(accepted, best);
+            self.plan.record_result(accepted, best);
         }
         true
     }
 
     /// Handles the result of the first trial, which is the given run itself. Returns `false` if this run does
     /// not meet the goal.
-    fn begin(&mut self, came_of_it: Option<Box<Best>>) -> bool {
-        let Some(given) = came_of_it else { return false };
+    fn begin(&mut self, result: Option<Box<BestRun>>) -> bool {
+        let Some(given) = result else { return false };
         self.before = given.sizes();
         if let Some((violation, first)) = given.violation {
             self.goal = Goal::Law(violation.invariant());
@@ -343,7 +343,8 @@ impl Shrink {
             // may violate the invariant in any way, and may also have earlier violations.
             self.kind = first.then(|| discriminant(&violation));
             self.allowed = given.faults().cloned();
-            self.must_hold = rules_are_off(&given.settings) && holds(&given.recording);
+            self.must_pass_with_all_rules =
+                rules_are_off(&given.settings) && passes_with_all_rules(&given.recording);
         }
         self.best = Some(*given);
         true
@@ -356,10 +357,10 @@ const SPACING_MIN: u64 = 100;
 const CHECKPOINTS: u64 = 40;
 /// Number of journal records in a checkpoint if the goal is not a violated invariant but a situation, which
 /// is recognized from the latest records.
-const RECORDS: u64 = 8_000;
+const CHECKPOINT_RECORDS: u64 = 8_000;
 
 impl Trial {
-    fn of(candidate: Candidate, best: &Best, events_max: u64) -> Option<Self> {
+    fn of(candidate: Candidate, best: &BestRun, events_max: u64) -> Option<Self> {
         let spacing = (best.events / CHECKPOINTS).max(SPACING_MIN);
         let until = Stamp {
             at: Instant(u64::MAX),
@@ -405,7 +406,7 @@ impl Trial {
         let (events, done) = (self.replay.cluster().events(), self.replay.done().len());
         let last = self.checkpoints.last().map_or(0, |(_, cluster)| cluster.events());
         if events >= last + self.spacing {
-            let records = if invariant { 1 } else { RECORDS };
+            let records = if invariant { 1 } else { CHECKPOINT_RECORDS };
             self.checkpoints
                 .push((done, self.replay.cluster().checkpoint(records)));
         }
@@ -413,7 +414,7 @@ impl Trial {
 
     /// Records the unrepaired faults if the last action was `AwaitLife`, after which the cluster must
     /// recover.
-    fn note_what_is_broken(&mut self, done: usize) {
+    fn record_unrepaired_faults(&mut self, done: usize) {
         if self.replay.done().len() > done
             && let Some(last) = self.replay.done().last()
             && let Action::AwaitLife { .. } = last.action
@@ -423,10 +424,10 @@ impl Trial {
         }
     }
 
-    fn written_down(&mut self, event: EventId) -> Best {
+    fn take_as_best(&mut self, event: EventId) -> BestRun {
         let recording = self.replay.recording();
         let violation = violation_at(self.replay.cluster(), event);
-        Best {
+        BestRun {
             recoveries: std::mem::take(&mut self.recoveries),
             settings: recording.settings.clone(),
             seed: recording.seed,
@@ -440,15 +441,15 @@ impl Trial {
     }
 }
 
-impl Best {
+impl BestRun {
     /// Returns the faults that were unrepaired when the cluster was expected to recover, if it did not
     /// recover.
     fn faults(&self) -> Option<&SortedSet<Fault>> {
         let Some((Violation::NotAlive { since, .. }, _)) = self.violation else {
             return None;
         };
-        let said = self.recoveries.iter().find(|(at, _)| *at == since);
-        said.map(|(_, faults)| faults)
+        let recovery = self.recoveries.iter().find(|(at, _)| *at == since);
+        recovery.map(|(_, faults)| faults)
     }
 
     fn sizes(&self) -> Sizes {
@@ -473,14 +474,14 @@ fn rules_are_off(settings: &Settings) -> bool {
     settings.rules != raft::Rules::ALL || settings.host_rules != crate::HostRules::ALL
 }
 
-pub(crate) fn keep_all_rules(settings: &mut Settings) {
+pub(crate) fn enable_all_rules(settings: &mut Settings) {
     settings.rules = raft::Rules::ALL;
     settings.host_rules = crate::HostRules::ALL;
 }
 
 /// Returns `true` if the run violates no invariant when all rules are on.
-fn holds(recording: &Recording) -> bool {
-    Replay::of(recording, keep_all_rules).is_ok_and(|mut replay| {
+fn passes_with_all_rules(recording: &Recording) -> bool {
+    Replay::of(recording, enable_all_rules).is_ok_and(|mut replay| {
         replay.finish(u64::MAX);
         replay.cluster().violations().next().is_none()
     })

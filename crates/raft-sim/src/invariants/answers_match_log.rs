@@ -7,7 +7,7 @@
 //! `linearizability` checks the same without the log, and is much slower.
 
 use super::Violation;
-use super::reference_machine::{Known, Reference};
+use super::reference_machine::{ReferenceMachine, ValueLookup};
 use crate::id::SubmissionId;
 use crate::kv::Answer;
 use raft::{Index, LogId};
@@ -32,26 +32,26 @@ pub enum WrongAnswer {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Witness {
+pub(crate) struct AnswerChecker {
     /// Latest log position on which any answer was based.
     latest: Index,
 }
 
-impl Witness {
+impl AnswerChecker {
     /// Latest log position on which any answer was based. New requests must take effect after it.
     pub(crate) const fn latest(&self) -> Index {
         self.latest
     }
 
-    /// Checks the answer to a command. `asked` and `said` are the hashes of request and answer; `after` is
+    /// Checks the answer to a command. `command_hash` and `answer_hash` are the hashes of request and answer; `after` is
     /// the value of `latest` when the client sent the command.
     pub(crate) fn answered(
         &mut self,
         submission: SubmissionId,
         entry: LogId,
-        (asked, said): (u64, u64),
+        (command_hash, answer_hash): (u64, u64),
         after: Index,
-        reference: &Reference,
+        reference: &ReferenceMachine,
     ) -> Option<Violation> {
         let before = self.latest;
         self.latest = before.max(entry.index);
@@ -60,9 +60,9 @@ impl Witness {
         }
         let why = match reference.row(entry.index) {
             Some(row) if row.term == entry.term => {
-                if row.asked != asked {
+                if row.command_hash != command_hash {
                     WrongAnswer::NotAsked
-                } else if row.said != Some(said) {
+                } else if row.answer_hash != Some(answer_hash) {
                     WrongAnswer::Answer
                 } else if entry.index <= after {
                     WrongAnswer::Order
@@ -72,7 +72,7 @@ impl Witness {
             }
             _ => WrongAnswer::NotCommitted,
         };
-        misled(submission, entry.index, why)
+        wrong_answer(submission, entry.index, why)
     }
 
     /// Checks the answer to a read. The state machine that answered had applied all entries up to `upto`.
@@ -82,24 +82,24 @@ impl Witness {
         (key, answer): (&str, &Answer),
         upto: Index,
         after: Index,
-        reference: &Reference,
+        reference: &ReferenceMachine,
     ) -> Option<Violation> {
         self.latest = self.latest.max(upto);
         if upto < after {
-            return misled(submission, upto, WrongAnswer::Order);
+            return wrong_answer(submission, upto, WrongAnswer::Order);
         }
         let right = match (reference.value_at(key, upto), answer) {
-            (Known::Forgotten, _) => true,
-            (Known::Value(Some(expected)), Answer::Value { key: read, value }) => {
+            (ValueLookup::Forgotten, _) => true,
+            (ValueLookup::Value(Some(expected)), Answer::Value { key: read, value }) => {
                 read == key && *value == expected
             }
-            (Known::Value(None), Answer::Missing { key: read }) => read == key,
+            (ValueLookup::Value(None), Answer::Missing { key: read }) => read == key,
             _ => false,
         };
         if right {
             None
         } else {
-            misled(submission, upto, WrongAnswer::Value)
+            wrong_answer(submission, upto, WrongAnswer::Value)
         }
     }
 
@@ -107,14 +107,14 @@ impl Witness {
     /// committed.
     pub(crate) fn superseded(submission: SubmissionId, entry: LogId, committed: bool) -> Option<Violation> {
         if committed {
-            misled(submission, entry.index, WrongAnswer::Superseded)
+            wrong_answer(submission, entry.index, WrongAnswer::Superseded)
         } else {
             None
         }
     }
 }
 
-const fn misled(submission: SubmissionId, index: Index, why: WrongAnswer) -> Option<Violation> {
+const fn wrong_answer(submission: SubmissionId, index: Index, why: WrongAnswer) -> Option<Violation> {
     Some(Violation::Misled {
         submission,
         index,
@@ -125,7 +125,7 @@ const fn misled(submission: SubmissionId, index: Index, why: WrongAnswer) -> Opt
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::invariants::reference_machine::asked_hash;
+    use crate::invariants::reference_machine::hash_command;
     use crate::kv::Command;
     use raft::{Entry, Payload, Term};
 
@@ -136,8 +136,8 @@ mod tests {
     }
 
     /// Reference machine with entries 1 to 3, all of term 2.
-    fn reference() -> Reference {
-        let mut reference = Reference::new(false);
+    fn reference() -> ReferenceMachine {
+        let mut reference = ReferenceMachine::new(false);
         for (index, text) in (1..).zip(["set 5", "add 2", "set y 1"]) {
             reference.take(
                 Entry {
@@ -156,11 +156,11 @@ mod tests {
     }
 
     /// Reason why the answer to a command is wrong; `None` if it is correct.
-    fn heard(term: u64, index: u64, asked: &str, answer: &Answer, after: u64) -> Option<WrongAnswer> {
+    fn wrong_answer(term: u64, index: u64, text: &str, answer: &Answer, after: u64) -> Option<WrongAnswer> {
         let entry = LogId::new(Term(term), Index(index));
-        let hashes = (asked_hash(None, &command(asked)), answer.hash());
-        let mut witness = Witness::default();
-        match witness.answered(ONE, entry, hashes, Index(after), &reference()) {
+        let hashes = (hash_command(None, &command(text)), answer.hash());
+        let mut answer_checker = AnswerChecker::default();
+        match answer_checker.answered(ONE, entry, hashes, Index(after), &reference()) {
             None => None,
             Some(Violation::Misled {
                 submission: ONE,
@@ -173,25 +173,37 @@ mod tests {
 
     #[test]
     fn answer_that_matches_the_reference_machine_is_accepted() {
-        assert_eq!(heard(2, 1, "set 5", &value("x", 5), 0), None);
-        assert_eq!(heard(2, 2, "add 2", &value("x", 7), 1), None);
-        assert_eq!(heard(2, 3, "set y 1", &value("y", 1), 2), None);
+        assert_eq!(wrong_answer(2, 1, "set 5", &value("x", 5), 0), None);
+        assert_eq!(wrong_answer(2, 2, "add 2", &value("x", 7), 1), None);
+        assert_eq!(wrong_answer(2, 3, "set y 1", &value("y", 1), 2), None);
     }
 
     #[test]
     fn wrong_answers_to_commands_are_reported() {
         let seven = value("x", 7);
-        assert_eq!(heard(2, 2, "add 2", &value("x", 9), 1), Some(WrongAnswer::Answer));
-        assert_eq!(heard(2, 2, "add 3", &seven, 1), Some(WrongAnswer::NotAsked));
-        assert_eq!(heard(3, 2, "add 2", &seven, 1), Some(WrongAnswer::NotCommitted));
-        assert_eq!(heard(2, 4, "add 2", &seven, 1), Some(WrongAnswer::NotCommitted));
-        assert_eq!(heard(2, 2, "add 2", &seven, 2), Some(WrongAnswer::Order));
-        assert_eq!(heard(2, 2, "add 2", &seven, 3), Some(WrongAnswer::Order));
+        assert_eq!(
+            wrong_answer(2, 2, "add 2", &value("x", 9), 1),
+            Some(WrongAnswer::Answer)
+        );
+        assert_eq!(
+            wrong_answer(2, 2, "add 3", &seven, 1),
+            Some(WrongAnswer::NotAsked)
+        );
+        assert_eq!(
+            wrong_answer(3, 2, "add 2", &seven, 1),
+            Some(WrongAnswer::NotCommitted)
+        );
+        assert_eq!(
+            wrong_answer(2, 4, "add 2", &seven, 1),
+            Some(WrongAnswer::NotCommitted)
+        );
+        assert_eq!(wrong_answer(2, 2, "add 2", &seven, 2), Some(WrongAnswer::Order));
+        assert_eq!(wrong_answer(2, 2, "add 2", &seven, 3), Some(WrongAnswer::Order));
     }
 
     fn read(upto: u64, key: &str, answer: &Answer, after: u64) -> Option<WrongAnswer> {
-        let mut witness = Witness::default();
-        match witness.read(ONE, (key, answer), Index(upto), Index(after), &reference()) {
+        let mut answer_checker = AnswerChecker::default();
+        match answer_checker.read(ONE, (key, answer), Index(upto), Index(after), &reference()) {
             None => None,
             Some(Violation::Misled {
                 submission: ONE,
@@ -221,24 +233,24 @@ mod tests {
     /// A new request must take effect after every entry on which an earlier answer was based.
     #[test]
     fn checker_remembers_highest_log_index_of_all_answers() {
-        let (reference, mut witness) = (reference(), Witness::default());
-        let hashes = (asked_hash(None, &command("add 2")), value("x", 7).hash());
-        witness.answered(ONE, LogId::new(Term(2), Index(2)), hashes, Index(0), &reference);
-        assert_eq!(witness.latest(), Index(2));
+        let (reference, mut answer_checker) = (reference(), AnswerChecker::default());
+        let hashes = (hash_command(None, &command("add 2")), value("x", 7).hash());
+        answer_checker.answered(ONE, LogId::new(Term(2), Index(2)), hashes, Index(0), &reference);
+        assert_eq!(answer_checker.latest(), Index(2));
         let answer = value("x", 5);
-        witness.read(ONE, ("x", &answer), Index(1), Index(0), &reference);
-        assert_eq!(witness.latest(), Index(2));
-        witness.read(ONE, ("y", &value("y", 1)), Index(3), Index(0), &reference);
-        assert_eq!(witness.latest(), Index(3));
-        witness.answered(ONE, LogId::new(Term(2), Index(2)), hashes, Index(0), &reference);
-        assert_eq!(witness.latest(), Index(3));
+        answer_checker.read(ONE, ("x", &answer), Index(1), Index(0), &reference);
+        assert_eq!(answer_checker.latest(), Index(2));
+        answer_checker.read(ONE, ("y", &value("y", 1)), Index(3), Index(0), &reference);
+        assert_eq!(answer_checker.latest(), Index(3));
+        answer_checker.answered(ONE, LogId::new(Term(2), Index(2)), hashes, Index(0), &reference);
+        assert_eq!(answer_checker.latest(), Index(3));
     }
 
     #[test]
     fn command_reported_as_superseded_must_not_be_committed() {
         let entry = LogId::new(Term(2), Index(3));
-        assert_eq!(Witness::superseded(ONE, entry, false), None);
-        let broken = misled(ONE, Index(3), WrongAnswer::Superseded);
-        assert_eq!(Witness::superseded(ONE, entry, true), broken);
+        assert_eq!(AnswerChecker::superseded(ONE, entry, false), None);
+        let broken = wrong_answer(ONE, Index(3), WrongAnswer::Superseded);
+        assert_eq!(AnswerChecker::superseded(ONE, entry, true), broken);
     }
 }

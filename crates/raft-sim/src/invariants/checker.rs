@@ -5,7 +5,7 @@
 #[cfg(test)]
 mod tests;
 
-use super::answers_match_log::Witness;
+use super::answers_match_log::AnswerChecker;
 use super::command_counts::Requests;
 use super::committed_stays;
 use super::committed_stays::Holders;
@@ -15,7 +15,7 @@ use super::membership::Members;
 use super::nothing_goes_back;
 use super::nothing_goes_back::{NodeProgress, PromisedState};
 use super::observed_logs::{LogHashes, ObservedNode};
-use super::reference_machine::{Reference, asked_hash};
+use super::reference_machine::{ReferenceMachine, hash_command};
 use super::requests_answered;
 use super::{
     Violation, committed_is_durable, election_safety, leader_append_only, leader_completeness,
@@ -35,16 +35,16 @@ const SNAPSHOTS_MAX: usize = 1_024;
 pub(crate) struct InvariantChecker {
     nodes: Vec<ObservedNode>,
     promised: Vec<PromisedState>,
-    chains: LogHashes,
+    log_hashes: LogHashes,
     leaders: election_safety::Leaders,
-    completed: leader_completeness::Committed,
+    leader_commits: leader_completeness::Committed,
     committed: committed_is_durable::Committed,
     holders: Holders,
     applied: state_machine_safety::Applied,
-    reference: Reference,
+    reference: ReferenceMachine,
     /// `None` until a client sends the first request.
     requests: Option<Requests>,
-    witness: Witness,
+    answer_checker: AnswerChecker,
     /// State hash of the first snapshot at each index. It covers the state machine and its sessions.
     snapshots: SortedMap<Index, u64>,
     members: Members,
@@ -68,7 +68,7 @@ pub(crate) struct Effect {
     /// `true` if the command ran. A repeated command of a session does not run again.
     pub(crate) ran: bool,
     /// Hash of the state machine's content after the entry.
-    pub(crate) holds: u64,
+    pub(crate) content_hash: u64,
 }
 
 impl InvariantChecker {
@@ -77,7 +77,7 @@ impl InvariantChecker {
         Self {
             nodes: vec![ObservedNode::new(); nodes as usize],
             promised: vec![PromisedState::default(); nodes as usize],
-            reference: Reference::new(sessions),
+            reference: ReferenceMachine::new(sessions),
             ..Self::default()
         }
     }
@@ -103,20 +103,25 @@ impl InvariantChecker {
     /// Starts to check a node of a real cluster from its current state, because its earlier history is
     /// unknown. `runs` is `false` if the node has just started, and `true` if it has been running for some
     /// time. Returns the entry just before the first one that can be checked, and the hash of the log up to
-    /// and including that entry. Adds violations to `broken`.
-    pub(crate) fn take_over(&mut self, node: &Node, runs: bool, broken: &mut Vec<Violation>) -> (LogId, u64) {
+    /// and including that entry. Adds violations to `violations`.
+    pub(crate) fn adopt_real_node(
+        &mut self,
+        node: &Node,
+        runs: bool,
+        violations: &mut Vec<Violation>,
+    ) -> (LogId, u64) {
         let (id, log) = (node.id(), node.log());
-        let is_first = self.chains.is_empty();
+        let is_first = self.log_hashes.is_empty();
         self.is_real = true;
         let mut seen = ObservedNode::new();
-        seen.anchor(log, &mut self.chains);
+        seen.anchor(log, &mut self.log_hashes);
         let anchor = (seen.base, seen.base_hash);
         if is_first {
             self.committed = committed_is_durable::Committed::after(anchor.0.index);
             self.applied = state_machine_safety::Applied::after(anchor.0.index);
         }
-        if !seen.is_blind {
-            seen.note(id, log, anchor.0.index, &mut self.chains, broken);
+        if !seen.is_uncheckable {
+            seen.note(id, log, anchor.0.index, &mut self.log_hashes, violations);
             while self.committed.last() < node.commit_index()
                 && let Some(hash) = seen.hash_at(self.committed.last().next())
             {
@@ -134,7 +139,7 @@ impl InvariantChecker {
                 applied: node.applied_index(),
             };
             if node.role() == Role::Leader {
-                broken.extend(self.leaders.check(id, node.term()));
+                violations.extend(self.leaders.check(id, node.term()));
             }
         }
         if let Some(slot) = self.nodes.get_mut(id.0 as usize - 1) {
@@ -153,7 +158,7 @@ impl InvariantChecker {
 
     /// Checks an entry that a node of a real cluster has applied. The values in its state machine are
     /// unknown.
-    pub(crate) fn applied_real(&mut self, node: NodeId, index: Index, hash: u64) -> Option<Violation> {
+    pub(crate) fn record_real_apply(&mut self, node: NodeId, index: Index, hash: u64) -> Option<Violation> {
         if let Some(promised) = self.promised(node) {
             promised.applied = promised.applied.max(index);
         }
@@ -181,38 +186,38 @@ impl InvariantChecker {
         } else {
             None
         };
-        twice.or_else(|| self.reference.check(node, index, effect.holds))
+        twice.or_else(|| self.reference.check(node, index, effect.content_hash))
     }
 
     /// Counts a client's request that has reached a node.
     pub(crate) fn requested(&mut self, entry: &[u8]) {
-        let asked = self.reference.asked(entry);
-        self.requests.get_or_insert_default().asked(asked);
+        let command_hash = self.reference.command_hash(entry);
+        self.requests.get_or_insert_default().asked(command_hash);
     }
 
     /// Matches an entry to a client's request. Called once per entry, when the first node applies it.
     fn done(&mut self, index: Index) -> Option<Violation> {
-        let asked = self.reference.row(index)?.asked;
-        if asked == 0 {
+        let command_hash = self.reference.row(index)?.command_hash;
+        if command_hash == 0 {
             return None;
         }
-        self.requests.as_mut()?.done(asked, index)
+        self.requests.as_mut()?.done(command_hash, index)
     }
 
     /// Checks a state machine that was replaced by a snapshot up to `index`. `hash` is the hash of all
-    /// entries in the snapshot, and `holds` that of the state machine's content.
+    /// entries in the snapshot, and `content_hash` that of the state machine's content.
     pub(crate) fn installed(
         &mut self,
         node: NodeId,
         index: Index,
         hash: u64,
-        holds: u64,
+        content_hash: u64,
     ) -> Option<Violation> {
         if let Some(promised) = self.promised(node) {
             promised.applied = promised.applied.max(index);
         }
         let differs = self.applied.check(node, index, hash);
-        differs.or_else(|| self.reference.check(node, index, holds))
+        differs.or_else(|| self.reference.check(node, index, content_hash))
     }
 
     /// Compares a snapshot, taken or restored, with the first one at the same index. `state` is the hash of
@@ -226,15 +231,19 @@ impl InvariantChecker {
     }
 
     /// Checks that the sender's disk contains the term and vote that a message reveals.
-    pub(crate) fn speaks(&mut self, envelope: &Envelope, disk: HardState) -> Option<Violation> {
-        self.promised(envelope.from)?.speaks(envelope, disk)
+    pub(crate) fn check_sent(&mut self, envelope: &Envelope, disk: HardState) -> Option<Violation> {
+        self.promised(envelope.from)?.check_sent(envelope, disk)
     }
 
     /// Checks that a majority still stores the committed entries after a disk has lost data.
-    /// `holds(node, index, hash)` returns `true` if the log on the node's disk has this hash up to this
+    /// `disk_holds(node, index, hash)` returns `true` if the log on the node's disk has this hash up to this
     /// index.
-    pub(crate) fn lost(&self, node: NodeId, holds: impl Fn(NodeId, Index, u64) -> bool) -> Option<Violation> {
-        self.holders.check(node, holds)
+    pub(crate) fn lost(
+        &self,
+        node: NodeId,
+        disk_holds: impl Fn(NodeId, Index, u64) -> bool,
+    ) -> Option<Violation> {
+        self.holders.check(node, disk_holds)
     }
 
     /// Last entry that any leader has committed.
@@ -261,24 +270,26 @@ impl InvariantChecker {
     /// Last log entry on which an answer to a client was based. Requests that are sent later must take effect
     /// after this entry.
     pub(crate) const fn latest(&self) -> Index {
-        self.witness.latest()
+        self.answer_checker.latest()
     }
 
     /// Checks the answer to a command. `after` is the value of `latest` when the client sent the command.
     pub(crate) fn answered(
         &mut self,
         submission: SubmissionId,
-        (numbered, command): (Option<(ClientId, Serial)>, &[u8]),
+        (session_serial, command): (Option<(ClientId, Serial)>, &[u8]),
         (entry, answer): (LogId, &Answer),
         after: Index,
     ) -> Option<Violation> {
-        let hashes = (asked_hash(numbered, command), answer.hash());
+        let hashes = (hash_command(session_serial, command), answer.hash());
         let Self {
-            witness, reference, ..
+            answer_checker,
+            reference,
+            ..
         } = self;
-        let misled = witness.answered(submission, entry, hashes, after, reference);
+        let wrong_answer = answer_checker.answered(submission, entry, hashes, after, reference);
         let twice = reference.done.answered(submission, entry.index);
-        misled.or(twice)
+        wrong_answer.or(twice)
     }
 
     /// Checks the answer to a read. The state machine that answered had applied all entries up to `upto`.
@@ -290,19 +301,20 @@ impl InvariantChecker {
         upto: Index,
         after: Index,
     ) -> Option<Violation> {
-        self.witness.read(submission, read, upto, after, &self.reference)
+        self.answer_checker
+            .read(submission, read, upto, after, &self.reference)
     }
 
     /// Checks an answer which says that the command in `entry` will never be applied.
     pub(crate) fn superseded(&self, submission: SubmissionId, entry: LogId) -> Option<Violation> {
-        let hash = self.chains.get(entry.index, entry.term);
-        Witness::superseded(submission, entry, self.has_committed(entry.index, hash))
+        let hash = self.log_hashes.get(entry.index, entry.term);
+        AnswerChecker::superseded(submission, entry, self.has_committed(entry.index, hash))
     }
 
     /// Drops the data about entries up to `index`, which all nodes have compacted. Keeps the data about the
     /// latest [`ENTRIES_RETAINED`] entries.
     pub(crate) fn forget_upto(&mut self, index: Index) {
-        self.chains.forget_upto(index, ENTRIES_RETAINED);
+        self.log_hashes.forget_upto(index, ENTRIES_RETAINED);
         self.committed.forget_upto(index, ENTRIES_RETAINED);
         self.applied.forget_upto(index, ENTRIES_RETAINED);
         self.reference.forget_upto(index, ENTRIES_RETAINED);
@@ -313,15 +325,15 @@ impl InvariantChecker {
         self.reference.forgotten()
     }
 
-    /// Checks a node after it has handled an input, and adds the violations to `broken`.
-    /// `holds(node, index, hash)` returns `true` if the log on the node's disk has this hash up to this
+    /// Checks a node after it has handled an input, and adds the violations to `violations`.
+    /// `disk_holds(node, index, hash)` returns `true` if the log on the node's disk has this hash up to this
     /// index.
     pub(crate) fn observe(
         &mut self,
         node: &Node,
         disk: OnDisk,
-        holds: impl Fn(NodeId, Index, u64) -> bool,
-        broken: &mut Vec<Violation>,
+        disk_holds: impl Fn(NodeId, Index, u64) -> bool,
+        violations: &mut Vec<Violation>,
     ) {
         // In a real cluster, the tape of a leader may be missing or late. Then only its followers show what
         // it has committed.
@@ -332,9 +344,9 @@ impl InvariantChecker {
         let Self {
             nodes,
             promised,
-            chains,
+            log_hashes,
             leaders,
-            completed,
+            leader_commits,
             committed,
             holders,
             members,
@@ -357,10 +369,10 @@ impl InvariantChecker {
         let led = seen.role == Some(Role::Leader) && seen.progress.term == term;
         if seen.is_new {
             let last = log.last().index;
-            broken.extend(promised.check(id, (term, progress.vote), last, disk.snapshot));
+            violations.extend(promised.check(id, (term, progress.vote), last, disk.snapshot));
             seen.is_new = false;
         } else {
-            broken.extend(nothing_goes_back::check(id, &seen.progress, &progress));
+            violations.extend(nothing_goes_back::check(id, &seen.progress, &progress));
         }
         promised.snapshot = promised.snapshot.max(disk.snapshot);
         // A halted node stops updating its state machine, so its positions may be out of order.
@@ -376,37 +388,37 @@ impl InvariantChecker {
                 committed: progress.committed,
                 last: log.last().index,
             };
-            broken.extend(index_order::check(id, &marks));
+            violations.extend(index_order::check(id, &marks));
         }
         if leads && !led {
-            broken.extend(leaders.check(id, term));
+            violations.extend(leaders.check(id, term));
         }
         if seen.must_rebase(log) {
-            seen.rebase(log, chains);
+            seen.rebase(log, log_hashes);
         }
-        if seen.is_blind {
+        if seen.is_uncheckable {
             (seen.role, seen.progress) = (Some(node.role()), progress);
             return;
         }
         if seen.revision != log.revision() || seen.last != log.last() {
             let common = seen.common(log);
             if leads && led {
-                broken.extend(leader_append_only::check(id, term, seen.last.index, common));
+                violations.extend(leader_append_only::check(id, term, seen.last.index, common));
             }
-            seen.note(id, log, common, chains, broken);
+            seen.note(id, log, common, log_hashes, violations);
         }
         if leads && !led {
             // Entries in the leader's snapshot count as present if the snapshot matches the committed log.
             let has_base =
                 seen.base.index == Index::ZERO || committed.hash_at(seen.base.index) == Some(seen.base_hash);
-            let held = |index: Index| {
+            let log_hash_at = |index: Index| {
                 if index < seen.base.index && has_base {
                     committed.hash_at(index)
                 } else {
                     seen.hash_at(index)
                 }
             };
-            broken.extend(completed.check(id, term, held));
+            violations.extend(leader_commits.check(id, term, log_hash_at));
         }
         let commit = progress.committed;
         if commit > seen.progress.committed
@@ -414,16 +426,16 @@ impl InvariantChecker {
         {
             let known = commit.min(committed.last());
             if let (Some(hash), Some(before)) = (seen.hash_at(known), committed.hash_at(known)) {
-                broken.extend(committed_stays::check(id, known, hash, before));
+                violations.extend(committed_stays::check(id, known, hash, before));
             }
             if leads || led {
-                completed.note(term, commit, hash);
+                leader_commits.note(term, commit, hash);
                 holders.note(commit, hash, node.configuration());
                 let hashes = |index| seen.hash_at(index);
-                let durable = |voter| holds(voter, commit, hash);
-                broken.extend(committed.by_leader(id, commit, hashes, node.configuration(), durable));
+                let durable = |voter| disk_holds(voter, commit, hash);
+                violations.extend(committed.by_leader(id, commit, hashes, node.configuration(), durable));
             } else if leader_is_known {
-                broken.extend(committed.by_follower(id, commit, hash));
+                violations.extend(committed.by_follower(id, commit, hash));
             } else {
                 while committed.last() < commit
                     && let Some(hash) = seen.hash_at(committed.last().next())

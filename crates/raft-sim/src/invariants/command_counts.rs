@@ -23,14 +23,14 @@ pub(crate) struct Requests {
 }
 
 impl Requests {
-    /// Counts a request. `asked` is the hash of the command and of the client that sent it.
-    pub(crate) fn asked(&mut self, asked: u64) {
-        if let Some(open) = self.open.get_mut(&asked) {
+    /// Counts a request. `command_hash` is the hash of the command and of the client that sent it.
+    pub(crate) fn asked(&mut self, command_hash: u64) {
+        if let Some(open) = self.open.get_mut(&command_hash) {
             *open += 1;
             return;
         }
-        self.open.insert(asked, 1);
-        self.order.push(asked);
+        self.open.insert(command_hash, 1);
+        self.order.push(command_hash);
         if self.order.len() >= COMMANDS_MAX + CHUNK as u64 {
             for oldest in self.order.iter().take(CHUNK) {
                 self.open.remove(oldest);
@@ -41,15 +41,15 @@ impl Requests {
     }
 
     /// Matches an entry to an open request. Called once per entry, when the first node applies it.
-    pub(crate) fn done(&mut self, asked: u64, index: Index) -> Option<Violation> {
-        if let Some(open) = self.open.get_mut(&asked) {
+    pub(crate) fn done(&mut self, command_hash: u64, index: Index) -> Option<Violation> {
+        if let Some(open) = self.open.get_mut(&command_hash) {
             *open -= 1;
             if *open == 0 {
-                self.open.remove(&asked);
+                self.open.remove(&command_hash);
             }
             return None;
         }
-        let known = || self.order.iter().any(|known| *known == asked);
+        let known = || self.order.iter().any(|known| *known == command_hash);
         (!self.forgotten || known()).then_some(Violation::NeverAsked { index })
     }
 }
@@ -79,7 +79,7 @@ mod tests {
     fn applied_command_is_accepted_if_its_request_was_discarded() {
         let mut requests = Requests::default();
         let chunk = CHUNK as u64;
-        (0..COMMANDS_MAX + chunk).for_each(|asked| requests.asked(asked));
+        (0..COMMANDS_MAX + chunk).for_each(|command_hash| requests.asked(command_hash));
         assert_eq!(requests.open.len() as u64, COMMANDS_MAX);
         assert_eq!(requests.done(0, Index(1)), None);
         assert_eq!(requests.done(chunk, Index(2)), None);

@@ -54,7 +54,7 @@ impl Committed {
             self.0.push(hash);
             next = next.next();
         }
-        let (holders, needed) = majority::too_few(configuration, holds)?;
+        let (holders, needed) = majority::missing_majority(configuration, holds)?;
         Some(Violation::NotDurable {
             node,
             index,

@@ -41,7 +41,7 @@ impl Holders {
     ) -> Option<Violation> {
         let (index, hash) = self.last?;
         let configuration = self.configuration.as_ref()?;
-        let (holders, needed) = majority::too_few(configuration, |voter| holds(voter, index, hash))?;
+        let (holders, needed) = majority::missing_majority(configuration, |voter| holds(voter, index, hash))?;
         Some(Violation::CommittedLost {
             node,
             index,

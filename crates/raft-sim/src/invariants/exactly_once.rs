@@ -13,7 +13,7 @@ use raft::{ClientId, Index, Serial};
 /// Maximum number of sessions that are remembered. The oldest ones are dropped first.
 const CLIENTS_MAX: usize = 4_096;
 /// Maximum number of answers that are remembered. The oldest ones are dropped first.
-const CLAIMS_MAX: usize = 4_096;
+const ANSWERS_MAX: usize = 4_096;
 
 /// Set of serial numbers, stored as ranges because the commands of a session take effect nearly in order.
 #[derive(Clone, Debug, Default)]
@@ -41,13 +41,13 @@ impl Ranges {
 
 /// Commands that took effect, and requests that were answered.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Done {
+pub(crate) struct ExecutedCommands {
     clients: SortedMap<ClientId, Ranges>,
     /// The latest answered requests, by the index of the entry whose result was the answer.
-    claims: SortedMap<Index, SubmissionId>,
+    answered_by_index: SortedMap<Index, SubmissionId>,
 }
 
-impl Done {
+impl ExecutedCommands {
     /// Records that a session's command took effect with the entry at `index`. Called once per entry, not
     /// once per node.
     pub(crate) fn takes_effect(
@@ -72,9 +72,9 @@ impl Done {
 
     /// Records that a request was answered with the result of the entry at `index`.
     pub(crate) fn answered(&mut self, submission: SubmissionId, index: Index) -> Option<Violation> {
-        let first = *self.claims.get_or_insert_with(index, || submission);
-        if self.claims.len() > CLAIMS_MAX {
-            self.claims.pop_first();
+        let first = *self.answered_by_index.get_or_insert_with(index, || submission);
+        if self.answered_by_index.len() > ANSWERS_MAX {
+            self.answered_by_index.pop_first();
         }
         (first != submission).then_some(Violation::AnsweredTwice {
             index,
@@ -94,7 +94,7 @@ mod tests {
 
     #[test]
     fn command_that_takes_effect_twice_is_reported() {
-        let mut done = Done::default();
+        let mut done = ExecutedCommands::default();
         for (serial, index) in [(1, 5), (2, 6), (4, 7), (3, 8)] {
             assert_eq!(done.takes_effect(ONE, Serial(serial), Index(index)), None);
         }
@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn checker_remembers_only_the_latest_sessions_and_answers() {
-        let mut done = Done::default();
+        let mut done = ExecutedCommands::default();
         for number in 0..=CLIENTS_MAX as u64 {
             assert_eq!(
                 done.takes_effect(ClientId(number), Serial(1), Index(number)),
@@ -139,7 +139,7 @@ mod tests {
             assert_eq!(done.answered(SubmissionId(number), Index(number)), None);
         }
         assert_eq!(done.clients.len(), CLIENTS_MAX);
-        assert_eq!(done.claims.len(), CLAIMS_MAX);
+        assert_eq!(done.answered_by_index.len(), ANSWERS_MAX);
         assert!(done.takes_effect(ClientId(1), Serial(1), Index(1)).is_some());
         assert!(done.answered(SubmissionId(0), Index(1)).is_some());
         assert_eq!(done.takes_effect(ClientId(0), Serial(1), Index(1)), None);
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn log_entry_used_to_answer_two_requests_is_reported() {
-        let mut done = Done::default();
+        let mut done = ExecutedCommands::default();
         assert_eq!(done.answered(SubmissionId(1), Index(3)), None);
         assert_eq!(done.answered(SubmissionId(1), Index(3)), None);
         assert_eq!(done.answered(SubmissionId(2), Index(4)), None);

@@ -30,8 +30,8 @@ mod tests;
 use crate::id::{EventId, SubmissionId};
 use crate::kv::{Answer, ClientRequest};
 use crate::sorted::SortedMap;
-use model::{Op, Said};
-use search::{Found, Timed};
+use model::{Op, OpResult};
+use search::{SearchResult, TimedOp};
 
 /// Budget for [`check`] that is enough for the history of a one-minute run with many faults.
 pub const BUDGET: u64 = 1_000_000;
@@ -50,7 +50,7 @@ struct Request {
 pub struct History {
     requests: SortedMap<SubmissionId, Request>,
     /// Number of calls and answers recorded so far, used as the timestamp of the latest one.
-    moments: u64,
+    logical_time: u64,
     /// Number of journal records read.
     records: u64,
     /// `true` if the history is incomplete. The result of the check is then `Unknown`.
@@ -82,10 +82,10 @@ impl History {
 
     /// Records a request from a client. A retry of the same request changes nothing.
     pub fn called(&mut self, request: SubmissionId, ask: ClientRequest) {
-        self.moments += 1;
+        self.logical_time += 1;
         self.requests.get_or_insert_with(request, || Request {
             ask,
-            called: self.moments,
+            called: self.logical_time,
             returned: None,
             never: false,
         });
@@ -93,9 +93,11 @@ impl History {
 
     /// Records an answer to a client. Only the first answer to a request counts.
     pub fn returned(&mut self, request: SubmissionId, answer: Answer) {
-        self.moments += 1;
+        self.logical_time += 1;
         match self.requests.get_mut(&request) {
-            Some(request) if request.returned.is_none() => request.returned = Some((self.moments, answer)),
+            Some(request) if request.returned.is_none() => {
+                request.returned = Some((self.logical_time, answer))
+            }
             Some(_) => {}
             None => self.has_gap = true,
         }
@@ -127,7 +129,7 @@ pub fn check(history: &History, mut budget: u64) -> LinearizabilityOutcome {
     if history.has_gap {
         return LinearizabilityOutcome::Unknown;
     }
-    let mut keys: SortedMap<&str, Vec<(SubmissionId, Timed)>> = SortedMap::new();
+    let mut keys: SortedMap<&str, Vec<(SubmissionId, TimedOp)>> = SortedMap::new();
     for (id, request) in history.requests.iter() {
         let Some((key, op)) = Op::of(&request.ask) else {
             continue;
@@ -137,10 +139,10 @@ pub fn check(history: &History, mut budget: u64) -> LinearizabilityOutcome {
         if request.never || returned.is_none() && op == Op::Get {
             continue;
         }
-        let timed = Timed {
+        let timed = TimedOp {
             op,
             called: request.called,
-            returned: returned.map(|(moment, answer)| (*moment, Said::of(answer, key))),
+            returned: returned.map(|(moment, answer)| (*moment, OpResult::of(answer, key))),
         };
         keys.get_or_insert_with(key, Vec::new).push((*id, timed));
     }
@@ -148,14 +150,14 @@ pub fn check(history: &History, mut budget: u64) -> LinearizabilityOutcome {
     for (key, requests) in keys.iter() {
         let (ids, timed): (Vec<_>, Vec<_>) = requests.iter().copied().unzip();
         match search::search(&timed, &mut budget) {
-            Found::Order => {}
-            Found::Stuck(position) => {
+            SearchResult::Linearizable => {}
+            SearchResult::NotLinearizable(position) => {
                 return LinearizabilityOutcome::Broken {
                     key: (*key).to_owned(),
                     request: ids[position],
                 };
             }
-            Found::Nothing => verdict = LinearizabilityOutcome::Unknown,
+            SearchResult::OutOfBudget => verdict = LinearizabilityOutcome::Unknown,
         }
     }
     verdict

@@ -12,11 +12,11 @@ pub(crate) fn check(
     index: Index,
     term: Term,
     hash: u64,
-    chains: &mut LogHashes,
+    log_hashes: &mut LogHashes,
 ) -> Option<Violation> {
-    match chains.get(index, term) {
+    match log_hashes.get(index, term) {
         None => {
-            chains.insert(index, term, hash);
+            log_hashes.insert(index, term, hash);
             None
         }
         Some(known) => (known != hash).then_some(Violation::LogsDiffer { node, index, term }),
@@ -29,15 +29,18 @@ mod tests {
 
     #[test]
     fn different_logs_with_the_same_last_index_and_term_are_reported() {
-        let mut chains = LogHashes::default();
-        assert_eq!(check(NodeId(1), Index(1), Term(1), 11, &mut chains), None);
-        assert_eq!(check(NodeId(2), Index(1), Term(1), 11, &mut chains), None);
-        assert_eq!(check(NodeId(2), Index(1), Term(2), 12, &mut chains), None);
+        let mut log_hashes = LogHashes::default();
+        assert_eq!(check(NodeId(1), Index(1), Term(1), 11, &mut log_hashes), None);
+        assert_eq!(check(NodeId(2), Index(1), Term(1), 11, &mut log_hashes), None);
+        assert_eq!(check(NodeId(2), Index(1), Term(2), 12, &mut log_hashes), None);
         let broken = Violation::LogsDiffer {
             node: NodeId(3),
             index: Index(1),
             term: Term(1),
         };
-        assert_eq!(check(NodeId(3), Index(1), Term(1), 13, &mut chains), Some(broken));
+        assert_eq!(
+            check(NodeId(3), Index(1), Term(1), 13, &mut log_hashes),
+            Some(broken)
+        );
     }
 }

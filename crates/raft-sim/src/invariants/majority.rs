@@ -6,7 +6,10 @@ use raft::{Configuration, NodeId};
 /// Returns `None` if `holds` is true for a majority of the voters. If not, returns the number of voters for
 /// which it is true, and the number needed. In a joint configuration, these numbers are for the first set of
 /// voters that has no majority.
-pub(super) fn too_few(configuration: &Configuration, holds: impl Fn(NodeId) -> bool) -> Option<(u32, u32)> {
+pub(super) fn missing_majority(
+    configuration: &Configuration,
+    holds: impl Fn(NodeId) -> bool,
+) -> Option<(u32, u32)> {
     let count = |length: usize| u32::try_from(length).unwrap_or(u32::MAX);
     [configuration.voters(), configuration.outgoing()]
         .into_iter()
@@ -27,7 +30,7 @@ mod tests {
     fn majority_is_more_than_half() {
         let of = |voters: u32, holders: u32| {
             let configuration = Configuration::of((1..=voters).map(NodeId)).unwrap();
-            too_few(&configuration, |voter| voter.0 <= holders)
+            missing_majority(&configuration, |voter| voter.0 <= holders)
         };
         for (voters, majority) in [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)] {
             assert_eq!(of(voters, majority), None);
@@ -43,7 +46,7 @@ mod tests {
             ..ConfigurationParts::default()
         })
         .unwrap();
-        let of = |holders: &[u32]| too_few(&joint, |voter| holders.contains(&voter.0));
+        let of = |holders: &[u32]| missing_majority(&joint, |voter| holders.contains(&voter.0));
         assert_eq!(of(&[1, 3, 4]), None);
         assert_eq!(of(&[1, 2, 3]), Some((1, 2)));
         assert_eq!(of(&[3, 4, 5]), Some((1, 2)));

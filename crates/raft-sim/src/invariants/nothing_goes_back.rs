@@ -35,7 +35,7 @@ pub(crate) struct NodeProgress {
 /// Compares two observations of a node that did not crash in between.
 pub(crate) fn check(node: NodeId, before: &NodeProgress, now: &NodeProgress) -> Option<Violation> {
     let vote = |progress: &NodeProgress| progress.vote.map_or(0, |vote| u64::from(vote.0));
-    let revoted = before.term == now.term && before.vote.is_some() && before.vote != now.vote;
+    let vote_changed = before.term == now.term && before.vote.is_some() && before.vote != now.vote;
     let pairs = [
         (
             MonotonicValue::Term,
@@ -43,7 +43,7 @@ pub(crate) fn check(node: NodeId, before: &NodeProgress, now: &NodeProgress) -> 
             now.term.0,
             now.term < before.term,
         ),
-        (MonotonicValue::Vote, vote(before), vote(now), revoted),
+        (MonotonicValue::Vote, vote(before), vote(now), vote_changed),
         (
             MonotonicValue::Committed,
             before.committed.0,
@@ -81,7 +81,7 @@ pub(crate) struct PromisedState {
 
 impl PromisedState {
     /// Checks that the sender's disk contains the term and vote that a message reveals.
-    pub(crate) fn speaks(&mut self, envelope: &Envelope, disk: HardState) -> Option<Violation> {
+    pub(crate) fn check_sent(&mut self, envelope: &Envelope, disk: HardState) -> Option<Violation> {
         let (node, term) = (envelope.from, envelope.term);
         let vote = match envelope.message {
             // These messages reveal nothing that must be on disk: a pre-vote contains a term that the node
@@ -118,11 +118,11 @@ impl PromisedState {
         snapshot: Index,
     ) -> Option<Violation> {
         let (voted_in, voted) = self.vote.unzip();
-        let revoted = voted_in == Some(term) && vote != voted;
+        let vote_changed = voted_in == Some(term) && vote != voted;
         let number = |vote: Option<NodeId>| vote.map_or(0, |vote| u64::from(vote.0));
         let pairs = [
             (MonotonicValue::Term, self.term.0, term.0, term < self.term),
-            (MonotonicValue::Vote, number(voted), number(vote), revoted),
+            (MonotonicValue::Vote, number(voted), number(vote), vote_changed),
             (
                 MonotonicValue::Applied,
                 self.applied.0,
@@ -238,7 +238,7 @@ mod tests {
             vote,
             on_disk: disk.term,
         };
-        match PromisedState::default().speaks(&envelope(term, message), disk) {
+        match PromisedState::default().check_sent(&envelope(term, message), disk) {
             None => false,
             Some(violation) => {
                 assert_eq!(violation, expected);
@@ -282,7 +282,7 @@ mod tests {
         ] {
             assert!(!unsaved(9, message.clone(), disk(2, None)));
             let mut promised = PromisedState::default();
-            promised.speaks(&envelope(9, message), disk(2, None));
+            promised.check_sent(&envelope(9, message), disk(2, None));
             assert_eq!(promised, PromisedState::default());
         }
     }
@@ -291,9 +291,9 @@ mod tests {
     /// snapshot of the first 2.
     fn promised() -> PromisedState {
         let mut promised = PromisedState::default();
-        assert_eq!(promised.speaks(&envelope(3, GRANTED), disk(3, Some(B))), None);
-        assert_eq!(promised.speaks(&envelope(4, REFUSED), disk(4, None)), None);
-        promised.speaks(&envelope(1, ASKED), disk(4, None));
+        assert_eq!(promised.check_sent(&envelope(3, GRANTED), disk(3, Some(B))), None);
+        assert_eq!(promised.check_sent(&envelope(4, REFUSED), disk(4, None)), None);
+        promised.check_sent(&envelope(1, ASKED), disk(4, None));
         (promised.applied, promised.snapshot) = (Index(5), Index(2));
         promised
     }
@@ -313,14 +313,14 @@ mod tests {
     #[test]
     fn vote_must_be_the_same_after_a_restart_in_the_same_term() {
         let mut promised = PromisedState::default();
-        promised.speaks(&envelope(3, GRANTED), disk(3, Some(B)));
+        promised.check_sent(&envelope(3, GRANTED), disk(3, Some(B)));
         let check = |vote| promised.check(A, (Term(3), vote), Index(0), Index(0));
         assert_eq!(check(Some(B)), None);
         assert_eq!(check(None), back(MonotonicValue::Vote, 2, 0));
         assert_eq!(check(Some(C)), back(MonotonicValue::Vote, 2, 3));
         assert_eq!(promised.check(A, (Term(4), Some(C)), Index(0), Index(0)), None);
         // After a second vote in the same term, the first one is still remembered.
-        promised.speaks(&envelope(3, ASKED), disk(3, Some(A)));
+        promised.check_sent(&envelope(3, ASKED), disk(3, Some(A)));
         assert_eq!(promised.vote, Some((Term(3), B)));
     }
 }

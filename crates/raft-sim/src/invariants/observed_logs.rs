@@ -10,7 +10,7 @@ use raft::random::mix;
 use raft::{Index, Log, LogId, NodeId, Role, Term};
 
 /// Initial value for the hashes of a log whose first entries are unknown: the ASCII letters `anchor`.
-const ANCHOR: u64 = 0x616e_6368_6f72_0000;
+const ANCHOR_SEED: u64 = 0x616e_6368_6f72_0000;
 
 /// State of a node at the last observation.
 #[derive(Clone, Debug, Default)]
@@ -25,7 +25,7 @@ pub(crate) struct ObservedNode {
     /// Hash of the log up to each entry. The one for index i is at position i - 1.
     hashes: AppendList<u64>,
     /// `true` if the log cannot be checked, because the hash of the entries before it is unknown.
-    pub(super) is_blind: bool,
+    pub(super) is_uncheckable: bool,
     /// `true` if the node has not been observed since it started.
     pub(super) is_new: bool,
     /// `true` if `base` may be an entry in the middle of the log instead of the last entry in the snapshot.
@@ -58,27 +58,27 @@ impl ObservedNode {
 
     /// Starts to observe a node of a real cluster, whose log may already have entries. The hashes begin at
     /// the first entry that another node's log also has, so that both logs can be compared.
-    pub(super) fn anchor(&mut self, log: &Log, chains: &mut LogHashes) {
-        let first = log.dropped().max(Index(chains.first.start()));
-        let is_first = chains.first.len() == 0;
+    pub(super) fn anchor(&mut self, log: &Log, log_hashes: &mut LogHashes) {
+        let first = log.dropped().max(Index(log_hashes.first.start()));
+        let is_first = log_hashes.first.len() == 0;
         let known = (first.0..=log.last().index.0).map(Index).find_map(|index| {
             let term = log.term_at(index)?;
             let hash = if is_first && index > Index::ZERO {
-                Some(mix(mix(ANCHOR, index.0), term.0))
+                Some(mix(mix(ANCHOR_SEED, index.0), term.0))
             } else {
-                chains.get(index, term)
+                log_hashes.get(index, term)
             };
             Some((LogId::new(term, index), hash?))
         });
         let Some((base, hash)) = known else {
-            self.is_blind = true;
+            self.is_uncheckable = true;
             (self.base, self.last) = (log.last(), log.last());
             self.is_anchored = true;
             return;
         };
         if is_first && base.index > Index::ZERO {
-            chains.first = AppendList::starting_at(base.index.0 - 1);
-            chains.insert(base.index, base.term, hash);
+            log_hashes.first = AppendList::starting_at(base.index.0 - 1);
+            log_hashes.insert(base.index, base.term, hash);
         }
         (self.base, self.base_hash, self.last) = (base, hash, base);
         self.hashes = AppendList::starting_at(base.index.0);
@@ -105,13 +105,13 @@ impl ObservedNode {
 
     /// Updates the hashes after a snapshot has replaced the beginning of the log. The hash up to the
     /// snapshot's last entry is taken from the log in which that entry was first seen.
-    pub(super) fn rebase(&mut self, log: &Log, chains: &LogHashes) {
+    pub(super) fn rebase(&mut self, log: &Log, log_hashes: &LogHashes) {
         let base = log.base();
-        self.is_blind = chains.has_forgotten(base.index);
+        self.is_uncheckable = log_hashes.has_forgotten(base.index);
         self.is_anchored = false;
-        let continues =
-            base.index <= self.last.index && chains.get(base.index, base.term) == self.hash_at(base.index);
-        self.base_hash = chains.get(base.index, base.term).unwrap_or_default();
+        let continues = base.index <= self.last.index
+            && log_hashes.get(base.index, base.term) == self.hash_at(base.index);
+        self.base_hash = log_hashes.get(base.index, base.term).unwrap_or_default();
         self.base = base;
         if continues {
             let behind = self.hashes.end().saturating_sub(base.index.0);
@@ -147,8 +147,8 @@ impl ObservedNode {
         node: NodeId,
         log: &Log,
         common: Index,
-        chains: &mut LogHashes,
-        broken: &mut Vec<Violation>,
+        log_hashes: &mut LogHashes,
+        violations: &mut Vec<Violation>,
     ) {
         self.hashes.truncate(common.0);
         let mut hash = self.hash_at(common).unwrap_or(0);
@@ -157,8 +157,8 @@ impl ObservedNode {
             let term = entry.id.term;
             hash = chain(hash, term, entry.payload);
             self.hashes.push(hash);
-            if !chains.has_forgotten(index) {
-                broken.extend(log_matching::check(node, index, term, hash, chains));
+            if !log_hashes.has_forgotten(index) {
+                violations.extend(log_matching::check(node, index, term, hash, log_hashes));
             }
             index = index.next();
         }
@@ -221,36 +221,36 @@ mod tests {
 
     #[test]
     fn log_hash_is_found_by_index_and_term() {
-        let mut chains = LogHashes::default();
-        assert_eq!(chains.get(Index::ZERO, Term(7)), Some(0));
-        chains.insert(Index(1), Term(1), 11);
-        chains.insert(Index(1), Term(2), 12);
-        chains.insert(Index(2), Term(2), 22);
-        assert_eq!(chains.get(Index(1), Term(1)), Some(11));
-        assert_eq!(chains.get(Index(1), Term(2)), Some(12));
-        assert_eq!(chains.get(Index(2), Term(2)), Some(22));
-        assert_eq!(chains.get(Index(2), Term(1)), None);
-        assert_eq!(chains.get(Index(3), Term(2)), None);
+        let mut log_hashes = LogHashes::default();
+        assert_eq!(log_hashes.get(Index::ZERO, Term(7)), Some(0));
+        log_hashes.insert(Index(1), Term(1), 11);
+        log_hashes.insert(Index(1), Term(2), 12);
+        log_hashes.insert(Index(2), Term(2), 22);
+        assert_eq!(log_hashes.get(Index(1), Term(1)), Some(11));
+        assert_eq!(log_hashes.get(Index(1), Term(2)), Some(12));
+        assert_eq!(log_hashes.get(Index(2), Term(2)), Some(22));
+        assert_eq!(log_hashes.get(Index(2), Term(1)), None);
+        assert_eq!(log_hashes.get(Index(3), Term(2)), None);
     }
 
     #[test]
     fn old_log_hashes_are_dropped_for_all_terms() {
-        let mut chains = LogHashes::default();
+        let mut log_hashes = LogHashes::default();
         for index in 1..=1_000 {
-            chains.insert(Index(index), Term(1), index);
-            chains.insert(Index(index), Term(2), index);
+            log_hashes.insert(Index(index), Term(1), index);
+            log_hashes.insert(Index(index), Term(2), index);
         }
-        assert!(!chains.has_forgotten(Index::ZERO));
-        assert!(!chains.has_forgotten(Index(1)));
-        chains.forget_upto(Index(500), 600);
-        assert!(!chains.has_forgotten(Index(1)));
-        chains.forget_upto(Index(500), 100);
-        assert!(!chains.has_forgotten(Index::ZERO));
-        assert!(chains.has_forgotten(Index(384)));
-        assert!(!chains.has_forgotten(Index(385)));
-        assert_eq!(chains.get(Index(385), Term(1)), Some(385));
-        assert_eq!(chains.get(Index(383), Term(2)), None);
-        assert_eq!(chains.get(Index(385), Term(2)), Some(385));
-        assert_eq!(chains.others.len(), 617);
+        assert!(!log_hashes.has_forgotten(Index::ZERO));
+        assert!(!log_hashes.has_forgotten(Index(1)));
+        log_hashes.forget_upto(Index(500), 600);
+        assert!(!log_hashes.has_forgotten(Index(1)));
+        log_hashes.forget_upto(Index(500), 100);
+        assert!(!log_hashes.has_forgotten(Index::ZERO));
+        assert!(log_hashes.has_forgotten(Index(384)));
+        assert!(!log_hashes.has_forgotten(Index(385)));
+        assert_eq!(log_hashes.get(Index(385), Term(1)), Some(385));
+        assert_eq!(log_hashes.get(Index(383), Term(2)), None);
+        assert_eq!(log_hashes.get(Index(385), Term(2)), Some(385));
+        assert_eq!(log_hashes.others.len(), 617);
     }
 }

@@ -3,10 +3,10 @@
 //!
 //! With sessions, a command takes effect here only if it did on the first node that applied it;
 //! `exactly_once` reports a command that takes effect twice. To limit memory, the oldest values are dropped,
-//! and so are the results (`Row`) of entries that all nodes have compacted.
+//! and so are the results (`EntryEffect`) of entries that all nodes have compacted.
 
 use super::Violation;
-use super::exactly_once::Done;
+use super::exactly_once::ExecutedCommands;
 use crate::append_list::{AppendList, CHUNK};
 use crate::fingerprint::hash_bytes;
 use crate::kv::{Command, Machine};
@@ -22,14 +22,14 @@ const SAVED_ANSWERS_MAX: usize = 65_536;
 
 /// A committed entry and its effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Row {
+pub(crate) struct EntryEffect {
     pub(crate) term: Term,
-    /// Hash of the client's command (see [`asked_hash`]); 0 if the entry does not contain one.
-    pub(crate) asked: u64,
+    /// Hash of the client's command (see [`hash_command`]); 0 if the entry does not contain one.
+    pub(crate) command_hash: u64,
     /// Hash of the answer; `None` if the entry has none.
-    pub(crate) said: Option<u64>,
+    pub(crate) answer_hash: Option<u64>,
     /// Hash of the state machine's content after the entry was applied.
-    pub(crate) holds: u64,
+    pub(crate) content_hash: u64,
 }
 
 /// A change of a value: the entry that caused it, the hash of the key, and the previous value.
@@ -42,37 +42,40 @@ struct Change {
 
 /// Value of a key after an entry was applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Known {
+pub(crate) enum ValueLookup {
     /// The value, or `None` if the key did not exist.
     Value(Option<i64>),
     /// The value is unknown, because the entry is too old.
     Forgotten,
     /// The entry is not applied yet.
-    Nowhere,
+    NotYetApplied,
 }
 
 /// Hash of a command. In a session, it includes the client and the serial number.
-pub(crate) fn asked_hash(numbered: Option<(ClientId, Serial)>, command: &[u8]) -> u64 {
-    let (client, serial) = numbered.map_or((0, 0), |(client, serial)| (client.0, serial.0));
-    hash_bytes(mix(mix(u64::from(numbered.is_some()), client), serial), command)
+pub(crate) fn hash_command(session_serial: Option<(ClientId, Serial)>, command: &[u8]) -> u64 {
+    let (client, serial) = session_serial.map_or((0, 0), |(client, serial)| (client.0, serial.0));
+    hash_bytes(
+        mix(mix(u64::from(session_serial.is_some()), client), serial),
+        command,
+    )
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Reference {
+pub(crate) struct ReferenceMachine {
     machine: Machine,
     /// `true` if log entries contain session data.
     sessions: bool,
     /// The row for index i is at position i - 1.
-    rows: AppendList<Row>,
+    rows: AppendList<EntryEffect>,
     changes: AppendList<Change>,
     /// Last entry whose value change was dropped.
     forgotten: Index,
     /// Hashes of answers that may be sent again when a session repeats a command.
     saved_answers: SortedMap<(ClientId, Serial), u64>,
-    pub(crate) done: Done,
+    pub(crate) done: ExecutedCommands,
 }
 
-impl Reference {
+impl ReferenceMachine {
     pub(crate) fn new(sessions: bool) -> Self {
         Self {
             sessions,
@@ -85,10 +88,10 @@ impl Reference {
         self.rows = AppendList::starting_at(index.0);
     }
 
-    /// Returns the [`asked_hash`] of the command in an entry; 0 if the entry is not a client's command.
-    pub(crate) fn asked(&self, bytes: &[u8]) -> u64 {
+    /// Returns the [`hash_command`] of the command in an entry; 0 if the entry is not a client's command.
+    pub(crate) fn command_hash(&self, bytes: &[u8]) -> u64 {
         if !self.sessions {
-            return asked_hash(None, bytes);
+            return hash_command(None, bytes);
         }
         match Request::decode(bytes) {
             Ok(Request::Command {
@@ -96,7 +99,7 @@ impl Reference {
                 serial,
                 command,
                 ..
-            }) => asked_hash(Some((client, serial)), command),
+            }) => hash_command(Some((client, serial)), command),
             _ => 0,
         }
     }
@@ -104,11 +107,11 @@ impl Reference {
     /// Applies the next entry. `ran` is true if its command took effect on the first node that applied it.
     pub(crate) fn take(&mut self, entry: Entry<'_>, ran: bool) -> Option<Violation> {
         let index = entry.id.index;
-        let (mut asked, mut said, mut broken) = (0, None, None);
+        let (mut command_hash, mut answer_hash, mut first_violation) = (0, None, None);
         if let Payload::Command(bytes) = entry.payload {
             if !self.sessions {
-                asked = asked_hash(None, bytes);
-                said = Some(self.run(index, bytes));
+                command_hash = hash_command(None, bytes);
+                answer_hash = Some(self.run(index, bytes));
             } else if let Ok(Request::Command {
                 client,
                 serial,
@@ -116,23 +119,23 @@ impl Reference {
                 command,
             }) = Request::decode(bytes)
             {
-                asked = asked_hash(Some((client, serial)), command);
+                command_hash = hash_command(Some((client, serial)), command);
                 self.acknowledge(client, acknowledged);
                 if ran {
-                    broken = self.done.takes_effect(client, serial, index);
+                    first_violation = self.done.takes_effect(client, serial, index);
                     let answer = self.run(index, command);
                     self.keep(client, serial, answer);
                 }
-                said = self.saved_answers.get(&(client, serial)).copied();
+                answer_hash = self.saved_answers.get(&(client, serial)).copied();
             }
         }
-        self.rows.push(Row {
+        self.rows.push(EntryEffect {
             term: entry.id.term,
-            asked,
-            said,
-            holds: self.machine.hash(),
+            command_hash,
+            answer_hash,
+            content_hash: self.machine.hash(),
         });
-        broken
+        first_violation
     }
 
     fn acknowledge(&mut self, client: ClientId, upto: Serial) {
@@ -154,9 +157,9 @@ impl Reference {
         };
         let key = hash_bytes(0, command.key().as_bytes());
         let before = self.machine.get(command.key());
-        let holds = self.machine.hash();
+        let content_hash = self.machine.hash();
         let answer = self.machine.run(command);
-        if self.machine.hash() != holds {
+        if self.machine.hash() != content_hash {
             self.changes.push(Change { index, key, before });
             if self.changes.len() >= CHANGES_MAX + CHUNK as u64 {
                 let last = self.changes.iter().take(CHUNK).last();
@@ -172,7 +175,7 @@ impl Reference {
     }
 
     /// Returns `None` if the entry is not applied yet, or if its row was dropped.
-    pub(crate) fn row(&self, index: Index) -> Option<&Row> {
+    pub(crate) fn row(&self, index: Index) -> Option<&EntryEffect> {
         self.rows.get(index.0.checked_sub(1)?)
     }
 
@@ -190,30 +193,30 @@ impl Reference {
         self.rows.forget_before(index.0, keep);
     }
 
-    /// Compares a node's state machine with the reference, both after the entry at `index`. `holds` is the
+    /// Compares a node's state machine with the reference, both after the entry at `index`. `content_hash` is the
     /// hash of the content of the node's state machine.
-    pub(crate) fn check(&self, node: NodeId, index: Index, holds: u64) -> Option<Violation> {
+    pub(crate) fn check(&self, node: NodeId, index: Index, content_hash: u64) -> Option<Violation> {
         let expected = match self.row(index) {
-            Some(row) => row.holds,
+            Some(row) => row.content_hash,
             None if index == Index::ZERO => Machine::default().hash(),
             // The row was dropped, or the node has skipped entries, which State Machine Safety reports.
             None => return None,
         };
-        (holds != expected).then_some(Violation::MachinesDiffer { node, index })
+        (content_hash != expected).then_some(Violation::MachinesDiffer { node, index })
     }
 
     /// Value of a key after all entries up to `upto`.
-    pub(crate) fn value_at(&self, key: &str, upto: Index) -> Known {
+    pub(crate) fn value_at(&self, key: &str, upto: Index) -> ValueLookup {
         if upto > self.last() {
-            return Known::Nowhere;
+            return ValueLookup::NotYetApplied;
         }
         if upto < self.forgotten {
-            return Known::Forgotten;
+            return ValueLookup::Forgotten;
         }
         let hash = hash_bytes(0, key.as_bytes());
         let later = self.changes.iter().rev().take_while(|change| change.index > upto);
         let first = later.filter(|change| change.key == hash).last();
-        Known::Value(first.map_or_else(|| self.machine.get(key), |change| change.before))
+        ValueLookup::Value(first.map_or_else(|| self.machine.get(key), |change| change.before))
     }
 }
 
@@ -234,8 +237,8 @@ mod tests {
         Command::parse(text).unwrap().encode()
     }
 
-    fn fed(commands: &[&str]) -> Reference {
-        let mut reference = Reference::new(false);
+    fn reference_with(commands: &[&str]) -> ReferenceMachine {
+        let mut reference = ReferenceMachine::new(false);
         for (index, text) in (1..).zip(commands) {
             assert_eq!(reference.take(entry(index, &command(text)), true), None);
         }
@@ -249,17 +252,17 @@ mod tests {
 
     #[test]
     fn reference_machine_records_request_answer_and_state_of_each_entry() {
-        let reference = fed(&["add 2", "add 3"]);
+        let reference = reference_with(&["add 2", "add 3"]);
         let mut machine = Machine::default();
         machine.apply(&command("set 5"));
         let row = *reference.row(Index(2)).unwrap();
         assert_eq!(
             row,
-            Row {
+            EntryEffect {
                 term: Term(2),
-                asked: asked_hash(None, &command("add 3")),
-                said: value("x", 5),
-                holds: machine.hash(),
+                command_hash: hash_command(None, &command("add 3")),
+                answer_hash: value("x", 5),
+                content_hash: machine.hash(),
             }
         );
         assert_eq!(reference.last(), Index(2));
@@ -269,14 +272,14 @@ mod tests {
 
     #[test]
     fn entry_without_client_request_has_no_answer() {
-        let mut reference = Reference::new(false);
+        let mut reference = ReferenceMachine::new(false);
         let blank = Entry {
             payload: Payload::Blank,
             ..entry(1, b"")
         };
         assert_eq!(reference.take(blank, false), None);
         let row = reference.row(Index(1)).unwrap();
-        assert_eq!((row.asked, row.said), (0, None));
+        assert_eq!((row.command_hash, row.answer_hash), (0, None));
     }
 
     fn numbered(serial: u64, acknowledged: u64, text: &str) -> Vec<u8> {
@@ -291,25 +294,25 @@ mod tests {
 
     #[test]
     fn repeated_command_gets_same_answer_until_client_acknowledges_it() {
-        let mut reference = Reference::new(true);
+        let mut reference = ReferenceMachine::new(true);
         reference.take(entry(1, &Request::Register.encode()), false);
-        assert_eq!(reference.row(Index(1)).unwrap().said, None);
+        assert_eq!(reference.row(Index(1)).unwrap().answer_hash, None);
         let first = numbered(1, 1, "add 2");
         for (index, ran) in [(2, true), (3, false)] {
             assert_eq!(reference.take(entry(index, &first), ran), None);
             let row = reference.row(Index(index)).unwrap();
-            assert_eq!(row.said, value("x", 2));
+            assert_eq!(row.answer_hash, value("x", 2));
             let name = Some((ClientId(1), Serial(1)));
-            assert_eq!(row.asked, asked_hash(name, &command("add 2")));
+            assert_eq!(row.command_hash, hash_command(name, &command("add 2")));
         }
         assert_eq!(reference.take(entry(4, &numbered(2, 2, "add 2")), true), None);
-        assert_eq!(reference.row(Index(4)).unwrap().said, value("x", 4));
+        assert_eq!(reference.row(Index(4)).unwrap().answer_hash, value("x", 4));
         assert_eq!(reference.take(entry(5, &first), false), None);
-        assert_eq!(reference.row(Index(5)).unwrap().said, None);
+        assert_eq!(reference.row(Index(5)).unwrap().answer_hash, None);
         // A command that did not take effect has no answer.
         assert_eq!(reference.take(entry(6, &numbered(3, 2, "add 2")), false), None);
-        assert_eq!(reference.row(Index(6)).unwrap().said, None);
-        assert_eq!(reference.value_at("x", Index(6)), Known::Value(Some(4)));
+        assert_eq!(reference.row(Index(6)).unwrap().answer_hash, None);
+        assert_eq!(reference.value_at("x", Index(6)), ValueLookup::Value(Some(4)));
         assert!(matches!(
             reference.take(entry(7, &first), true),
             Some(Violation::DoneTwice { index: Index(7), .. })
@@ -318,49 +321,49 @@ mod tests {
 
     #[test]
     fn state_machine_with_different_content_is_reported() {
-        let reference = fed(&["set 5", "set y 7"]);
-        let holds = |index| reference.row(Index(index)).unwrap().holds;
-        let check = |index, holds| reference.check(NodeId(3), Index(index), holds);
-        assert_eq!(check(1, holds(1)), None);
-        assert_eq!(check(2, holds(2)), None);
-        let broken = Violation::MachinesDiffer {
+        let reference = reference_with(&["set 5", "set y 7"]);
+        let content_hash = |index| reference.row(Index(index)).unwrap().content_hash;
+        let check = |index, content_hash| reference.check(NodeId(3), Index(index), content_hash);
+        assert_eq!(check(1, content_hash(1)), None);
+        assert_eq!(check(2, content_hash(2)), None);
+        let first_violation = Violation::MachinesDiffer {
             node: NodeId(3),
             index: Index(2),
         };
-        assert_eq!(check(2, holds(1)), Some(broken));
-        assert_eq!(check(3, holds(1)), None);
+        assert_eq!(check(2, content_hash(1)), Some(first_violation));
+        assert_eq!(check(3, content_hash(1)), None);
         assert_eq!(check(0, Machine::default().hash()), None);
-        assert!(check(0, holds(1)).is_some());
+        assert!(check(0, content_hash(1)).is_some());
     }
 
     #[test]
     fn reference_machine_returns_value_of_a_key_after_each_entry() {
-        let reference = fed(&["set 5", "set y 7", "set 5", "delete", "set 9"]);
+        let reference = reference_with(&["set 5", "set y 7", "set 5", "delete", "set 9"]);
         let x = |upto| reference.value_at("x", Index(upto));
-        assert_eq!(x(0), Known::Value(None));
-        assert_eq!(x(1), Known::Value(Some(5)));
-        assert_eq!(x(3), Known::Value(Some(5)));
-        assert_eq!(x(4), Known::Value(None));
-        assert_eq!(x(5), Known::Value(Some(9)));
-        assert_eq!(x(6), Known::Nowhere);
-        assert_eq!(reference.value_at("y", Index(1)), Known::Value(None));
-        assert_eq!(reference.value_at("y", Index(5)), Known::Value(Some(7)));
-        assert_eq!(reference.value_at("z", Index(5)), Known::Value(None));
+        assert_eq!(x(0), ValueLookup::Value(None));
+        assert_eq!(x(1), ValueLookup::Value(Some(5)));
+        assert_eq!(x(3), ValueLookup::Value(Some(5)));
+        assert_eq!(x(4), ValueLookup::Value(None));
+        assert_eq!(x(5), ValueLookup::Value(Some(9)));
+        assert_eq!(x(6), ValueLookup::NotYetApplied);
+        assert_eq!(reference.value_at("y", Index(1)), ValueLookup::Value(None));
+        assert_eq!(reference.value_at("y", Index(5)), ValueLookup::Value(Some(7)));
+        assert_eq!(reference.value_at("z", Index(5)), ValueLookup::Value(None));
     }
 
     #[test]
     fn reference_machine_discards_its_oldest_values_and_entries() {
-        let mut reference = Reference::new(false);
+        let mut reference = ReferenceMachine::new(false);
         let chunk = CHUNK as u64;
         for index in 1..=CHANGES_MAX + chunk {
             reference.take(entry(index, &command("add 1")), true);
         }
         assert_eq!(reference.changes.len(), CHANGES_MAX);
-        assert_eq!(reference.value_at("x", Index(1)), Known::Forgotten);
-        assert_eq!(reference.value_at("x", Index(chunk - 1)), Known::Forgotten);
+        assert_eq!(reference.value_at("x", Index(1)), ValueLookup::Forgotten);
+        assert_eq!(reference.value_at("x", Index(chunk - 1)), ValueLookup::Forgotten);
         assert_eq!(
             reference.value_at("x", Index(chunk)),
-            Known::Value(i64::try_from(chunk).ok())
+            ValueLookup::Value(i64::try_from(chunk).ok())
         );
         reference.forget_upto(Index(1_000), 100);
         assert!(reference.has_forgotten(Index(1)));
@@ -374,7 +377,7 @@ mod tests {
 
     #[test]
     fn reference_machine_discards_oldest_unacknowledged_answers() {
-        let mut reference = Reference::new(true);
+        let mut reference = ReferenceMachine::new(true);
         for serial in 0..=SAVED_ANSWERS_MAX as u64 {
             let index = serial + 1;
             reference.take(entry(index, &numbered(serial, 0, "delete")), true);
@@ -387,11 +390,11 @@ mod tests {
     fn request_hash_depends_on_client_id_serial_number_and_command() {
         let name = |client, serial| Some((ClientId(client), Serial(serial)));
         let all = [
-            asked_hash(None, b"a"),
-            asked_hash(None, b"b"),
-            asked_hash(name(0, 0), b"a"),
-            asked_hash(name(1, 0), b"a"),
-            asked_hash(name(0, 1), b"a"),
+            hash_command(None, b"a"),
+            hash_command(None, b"b"),
+            hash_command(name(0, 0), b"a"),
+            hash_command(name(1, 0), b"a"),
+            hash_command(name(0, 1), b"a"),
         ];
         for (position, one) in all.iter().enumerate() {
             assert!(all[position + 1..].iter().all(|other| other != one), "{position}");

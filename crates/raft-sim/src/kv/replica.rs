@@ -87,11 +87,11 @@ impl Replica {
     /// Like `apply`, but also returns `true` if the state machine ran the command.
     pub(crate) fn apply_and_report(&mut self, index: Index, entry: &[u8]) -> (ApplyOutcome, bool) {
         let mut ran = false;
-        let said = self.apply_with(index, entry, |machine, command| {
+        let output = self.apply_with(index, entry, |machine, command| {
             ran = true;
             machine.apply(command)
         });
-        (said, ran)
+        (output, ran)
     }
 
     fn apply_with(

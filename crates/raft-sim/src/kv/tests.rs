@@ -157,38 +157,38 @@ fn different_answers_have_different_hashes() {
 
 #[test]
 fn invalid_command_gets_a_helpful_error() {
-    let said = |text: &str| Command::parse(text).unwrap_err().to_string();
+    let error_text = |text: &str| Command::parse(text).unwrap_err().to_string();
     assert_eq!(
-        said("put 5"),
+        error_text("put 5"),
         "there is no command \"put\"; use set, add, delete, cas or get"
     );
     for few in ["cas", "cas 5", "cas x 5", "cas x"] {
         assert_eq!(
-            said(few),
+            error_text(few),
             "cas needs the current number and the new one: write cas 5 7 or cas x 5 7"
         );
     }
-    assert_eq!(said("cas x 5 7 9 11"), "\"9\" is one word too many for cas");
-    assert!(said("cas 5 y").starts_with("\"y\" is not a whole number"));
-    assert!(said("cas x y 5").starts_with("\"y\" is not a whole number"));
-    assert_eq!(said("set"), "set needs a number: write set 5 or set x 5");
+    assert_eq!(error_text("cas x 5 7 9 11"), "\"9\" is one word too many for cas");
+    assert!(error_text("cas 5 y").starts_with("\"y\" is not a whole number"));
+    assert!(error_text("cas x y 5").starts_with("\"y\" is not a whole number"));
+    assert_eq!(error_text("set"), "set needs a number: write set 5 or set x 5");
     assert_eq!(
-        said("add x y"),
+        error_text("add x y"),
         "\"y\" is not a whole number that fits in 64 bits"
     );
-    assert_eq!(said("delete x 5"), "\"5\" is one word too many for delete");
-    assert_eq!(said("set x 5 6"), "\"6\" is one word too many for set");
-    assert!(said("  ").starts_with("the command is empty"));
+    assert_eq!(error_text("delete x 5"), "\"5\" is one word too many for delete");
+    assert_eq!(error_text("set x 5 6"), "\"6\" is one word too many for set");
+    assert!(error_text("  ").starts_with("the command is empty"));
     assert_eq!(
-        said(&"a".repeat(1_025)),
+        error_text(&"a".repeat(1_025)),
         "the command has 1025 bytes; the limit is 1024"
     );
     assert_eq!(
-        said(&format!("set {} 1", "k".repeat(65))),
+        error_text(&format!("set {} 1", "k".repeat(65))),
         "the key has 65 bytes; the limit is 64"
     );
     assert_eq!(
-        said("delete a\u{7}b"),
+        error_text("delete a\u{7}b"),
         "the key contains a control character: use letters, digits and symbols"
     );
 }

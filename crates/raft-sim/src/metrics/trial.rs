@@ -20,7 +20,7 @@ pub struct Trial {
 }
 
 /// Time that a crashed node stays down.
-const DOWN: Micros = Micros::from_millis(1_000);
+const DOWNTIME: Micros = Micros::from_millis(1_000);
 
 impl Trial {
     /// Runs the trial with a seed and returns its metrics.
@@ -38,7 +38,7 @@ impl Trial {
             if next.0 > self.length.0 {
                 break;
             }
-            pass(&mut cluster, &mut watch, next);
+            run_and_watch(&mut cluster, &mut watch, next);
             if next == start
                 && let Some((_, node)) = down.take()
             {
@@ -51,7 +51,7 @@ impl Trial {
                 if let Some(node) = cluster.leader().filter(|_| down.is_none())
                     && cluster.act(Action::Stop { node }).is_ok()
                 {
-                    down = Some((next.plus(DOWN), node));
+                    down = Some((next.plus(DOWNTIME), node));
                 }
             }
             if next == ask {
@@ -61,7 +61,7 @@ impl Trial {
                 let _ = cluster.act(Action::Submit { node, command });
             }
         }
-        pass(&mut cluster, &mut watch, Instant(self.length.0));
+        run_and_watch(&mut cluster, &mut watch, Instant(self.length.0));
         Ok(watch.finish())
     }
 }
@@ -76,7 +76,7 @@ fn first(every: Micros) -> Instant {
 }
 
 /// Advances time, and reads the journal often enough not to miss a record.
-fn pass(cluster: &mut Cluster, watch: &mut Watch, until: Instant) {
+fn run_and_watch(cluster: &mut Cluster, watch: &mut Watch, until: Instant) {
     while !cluster.run_until_within(until, 500) {
         watch.look(cluster);
     }

@@ -22,18 +22,18 @@ use raft::Instant;
 use std::sync::Arc;
 
 /// Minimum number of events between two new checkpoints.
-const SPACING: u64 = 2_000;
+const CHECKPOINT_SPACING: u64 = 2_000;
 /// Approximate limit for all checkpoints together, in bytes. Above it, the least useful checkpoint is
 /// dropped.
-const CHECKPOINT_BYTES: u64 = 80 << 20;
-/// Checkpoints within the last `NEAR` events are about evenly spaced. Older checkpoints are further apart. A
+const CHECKPOINT_BYTES_MAX: u64 = 80 << 20;
+/// Checkpoints within the last `RECENT_EVENTS` events are about evenly spaced. Older checkpoints are further apart. A
 /// busy cluster handles this many events in about ten minutes.
-const NEAR: u64 = 2_000_000;
+const RECENT_EVENTS: u64 = 2_000_000;
 /// Number of recent journal records that a checkpoint stores. When the checkpoint is loaded, older records
 /// are copied from the current journal if it still has them.
 const CHECKPOINT_RECORDS: u64 = 128;
 /// Minimum number of events that are replayed to restore journal records.
-const RECOLLECTED: u64 = 8_000;
+const RESTORED_EVENTS_MIN: u64 = 8_000;
 
 /// A run that can continue, go back, and accept actions at any place.
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ pub struct Run {
     /// Checkpoints, from the oldest to the latest. The first is the start of the run.
     checkpoints: Vec<Arc<Cluster>>,
     /// Approximate size of all checkpoints except the first, in bytes.
-    weight: u64,
+    checkpoint_bytes: u64,
     /// `seen` is the latest place that the timeline covers, and `first_unseen_event` is the first event that
     /// it does not cover.
     seen: Place,
@@ -87,7 +87,7 @@ impl Run {
         present.measure();
         Self {
             checkpoints: vec![Arc::new(present.clone())],
-            weight: 0,
+            checkpoint_bytes: 0,
             first_unseen_event: present.journal().end(),
             present,
             timeline: Arc::default(),
@@ -136,7 +136,7 @@ impl Run {
             .actions
             .push(Stamped { stamp, action });
         self.next += 1;
-        self.note();
+        self.update_timeline();
         Ok(event)
     }
 
@@ -149,7 +149,7 @@ impl Run {
         self.events_before_action.truncate(place.actions);
         self.checkpoints
             .retain(|checkpoint| checkpoint.events() < place.events || checkpoint.events() == 0);
-        self.weigh();
+        self.recount_checkpoint_bytes();
         let broken = self.present.violations().filter(|(id, _)| *id < event).count();
         Arc::make_mut(&mut self.timeline).forget_after(place, stamp.at, broken);
         self.seen = place;
@@ -173,8 +173,8 @@ impl Run {
             }
             self.step_event();
         }
-        self.present.pass_to(to);
-        self.reach();
+        self.present.advance_time_to(to);
+        self.extend_end();
         true
     }
 
@@ -193,10 +193,10 @@ impl Run {
         // A jump forward loads a checkpoint only if that skips many events, because a checkpoint has few
         // journal records.
         let jumps = |checkpoint: &Arc<Cluster>| {
-            checkpoint.stamp().at < to && checkpoint.events() > events.saturating_add(SPACING)
+            checkpoint.stamp().at < to && checkpoint.events() > events.saturating_add(CHECKPOINT_SPACING)
         };
         if to < here || self.checkpoints.iter().any(jumps) {
-            self.take_up(|checkpoint| checkpoint.stamp().at < to);
+            self.load_checkpoint(|checkpoint| checkpoint.stamp().at < to);
         }
         self.advance_to(to);
     }
@@ -206,28 +206,30 @@ impl Run {
     pub fn recollect(&mut self) {
         let (here, stamp) = (self.place(), self.present.stamp());
         let journal = self.present.journal();
-        if journal.start().0 == 0 || journal.end().0 - journal.start().0 > CHECKPOINT_RECORDS + RECOLLECTED {
+        if journal.start().0 == 0
+            || journal.end().0 - journal.start().0 > CHECKPOINT_RECORDS + RESTORED_EVENTS_MIN
+        {
             return;
         }
-        self.take_up(|checkpoint| checkpoint.events() + RECOLLECTED <= here.events);
+        self.load_checkpoint(|checkpoint| checkpoint.events() + RESTORED_EVENTS_MIN <= here.events);
         while self.place() < here && self.step_event() {}
         // The replay stops at the time of the last event. The original time may be later, so restore it.
-        self.present.pass_to(stamp.at);
+        self.present.advance_time_to(stamp.at);
     }
 
     /// Goes to just after an event, where its causes and effects are visible. If the run does not have the
     /// event, returns `false` and changes nothing.
     pub fn seek_event(&mut self, event: EventId) -> bool {
         let here = self.place();
-        let events = self.present.events().saturating_add(SPACING);
+        let events = self.present.events().saturating_add(CHECKPOINT_SPACING);
         let jumps =
             |checkpoint: &Arc<Cluster>| checkpoint.journal().end() <= event && checkpoint.events() > events;
         if self.present.journal().end() > event || self.checkpoints.iter().any(jumps) {
-            self.take_up(|checkpoint| checkpoint.journal().end() <= event);
+            self.load_checkpoint(|checkpoint| checkpoint.journal().end() <= event);
         }
         // The search stops at the known end of the run. Playing further would move the end, so the search
         // might never stop.
-        while self.present.journal().end() <= event && self.lies_ahead() && self.step_event() {}
+        while self.present.journal().end() <= event && self.has_future() && self.step_event() {}
         let found = self.present.journal().end() > event;
         if !found {
             self.go_to(here);
@@ -250,7 +252,7 @@ impl Run {
                 return true;
             }
         }
-        self.note();
+        self.update_timeline();
         !matches!(played, ReplayStep::End)
     }
 
@@ -297,23 +299,23 @@ impl Run {
     }
 
     /// Loads the latest checkpoint for which `fits` returns `true`. It may be later than the current place.
-    fn take_up(&mut self, fits: impl Fn(&Cluster) -> bool) {
-        self.take_up_at(self.latest(fits));
+    fn load_checkpoint(&mut self, fits: impl Fn(&Cluster) -> bool) {
+        self.load_checkpoint_at(self.latest(fits));
     }
 
-    fn take_up_at(&mut self, index: usize) {
+    fn load_checkpoint_at(&mut self, index: usize) {
         if let Some(checkpoint) = self.checkpoints.get(index) {
             let mut cluster = Cluster::clone(checkpoint);
-            cluster.recall(self.present.journal());
+            cluster.restore_records(self.present.journal());
             self.present = cluster;
         }
         self.next = self.place_of(&self.present).actions;
     }
 
     /// Adds the current place to the timeline if it is new. Takes a checkpoint if the last one is at least
-    /// `SPACING` events older.
-    fn note(&mut self) {
-        self.reach();
+    /// `CHECKPOINT_SPACING` events older.
+    fn update_timeline(&mut self) {
+        self.extend_end();
         let stamp = self.present.stamp();
         let place = self.place();
         if place <= self.seen {
@@ -325,39 +327,41 @@ impl Run {
         self.events_before_action
             .resize(self.events_before_action.len().max(self.next), place.events);
         let last = self.checkpoints.last().map_or(0, |last| last.events());
-        let elsewhere = |stamped: &Stamped| stamped.stamp != stamp;
+        let has_other_stamp = |stamped: &Stamped| stamped.stamp != stamp;
         let actions = &self.timeline.actions;
-        let undone = actions.get(self.next).is_none_or(elsewhere);
+        let undone = actions.get(self.next).is_none_or(has_other_stamp);
         let done = self.next.checked_sub(1).and_then(|index| actions.get(index));
-        if place.events >= last + SPACING && undone && done.is_none_or(elsewhere) {
+        if place.events >= last + CHECKPOINT_SPACING && undone && done.is_none_or(has_other_stamp) {
             let checkpoint = self.present.checkpoint(CHECKPOINT_RECORDS);
-            self.weight += checkpoint.weight(CHECKPOINT_RECORDS);
+            self.checkpoint_bytes += checkpoint.checkpoint_bytes(CHECKPOINT_RECORDS);
             self.checkpoints.push(Arc::new(checkpoint));
-            while self.weight > CHECKPOINT_BYTES && self.thin() {}
+            while self.checkpoint_bytes > CHECKPOINT_BYTES_MAX && self.drop_least_useful_checkpoint() {}
         }
     }
 
-    fn weigh(&mut self) {
+    fn recount_checkpoint_bytes(&mut self) {
         let weights = self.checkpoints.iter().skip(1);
-        self.weight = weights
-            .map(|checkpoint| checkpoint.weight(CHECKPOINT_RECORDS))
+        self.checkpoint_bytes = weights
+            .map(|checkpoint| checkpoint.checkpoint_bytes(CHECKPOINT_RECORDS))
             .sum();
     }
 
     /// Drops the least useful checkpoint: one that is close to its neighbours, preferably an old one. Returns
     /// `false` if there is none to drop.
-    fn thin(&mut self) -> bool {
+    fn drop_least_useful_checkpoint(&mut self) -> bool {
         let end = self.checkpoints.last().map_or(0, |last| last.events());
-        let missed = |around: &[Arc<Cluster>]| {
+        let usefulness = |around: &[Arc<Cluster>]| {
             let (before, after) = (around[0].events(), around[2].events());
-            (u128::from(after - before) << 64) / u128::from(end - around[1].events() + NEAR)
+            (u128::from(after - before) << 64) / u128::from(end - around[1].events() + RECENT_EVENTS)
         };
         let least = self.checkpoints.windows(3).enumerate();
-        let Some((index, _)) = least.min_by_key(|(_, around)| missed(around)) else {
+        let Some((index, _)) = least.min_by_key(|(_, around)| usefulness(around)) else {
             return false;
         };
         let dropped = self.checkpoints.remove(index + 1);
-        self.weight -= dropped.weight(CHECKPOINT_RECORDS).min(self.weight);
+        self.checkpoint_bytes -= dropped
+            .checkpoint_bytes(CHECKPOINT_RECORDS)
+            .min(self.checkpoint_bytes);
         true
     }
 
@@ -377,7 +381,7 @@ impl Run {
     }
 
     /// Returns `true` if the known part of the run continues after the current place.
-    fn lies_ahead(&self) -> bool {
+    fn has_future(&self) -> bool {
         self.next < self.timeline.actions.len() || replay::event_comes_before(&self.present, self.end)
     }
 

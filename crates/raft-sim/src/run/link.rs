@@ -69,7 +69,7 @@ fn begin(text: &str) -> Option<usize> {
 
 /// Candidates for a link that may be broken over several lines: the first line, the first two lines, and so
 /// on. The most likely one is last.
-fn joined(text: &str) -> Vec<String> {
+fn unwrapped_candidates(text: &str) -> Vec<String> {
     let mut found = Vec::new();
     let mut fragment = String::new();
     for line in text.lines() {
@@ -170,9 +170,11 @@ impl Link {
     /// Reads the first link in a text, even if a mail program has broken it over several lines. Returns
     /// `None` if there is no link.
     pub(crate) fn from_text(text: &str) -> Option<Result<Self, LinkError>> {
-        let joined = joined(text.get(begin(text)?..)?);
+        let unwrapped_candidates = unwrapped_candidates(text.get(begin(text)?..)?);
         // A line after the link may look like part of it. Only the checksum shows whether it is.
-        let mut read = joined.iter().map(|fragment| Self::from_fragment(fragment));
+        let mut read = unwrapped_candidates
+            .iter()
+            .map(|fragment| Self::from_fragment(fragment));
         let first = read.next()?;
         Some(read.rfind(Result::is_ok).unwrap_or(first))
     }

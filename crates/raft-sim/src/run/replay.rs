@@ -52,7 +52,7 @@ pub(super) fn step(
         cluster.step();
         return ReplayStep::Event;
     }
-    cluster.pass_to(target.at);
+    cluster.advance_time_to(target.at);
     if missing == Missing::Stop && cluster.stamp() != target {
         return ReplayStep::NoSuchPlace(target);
     }

@@ -1,4 +1,4 @@
-//! Binary encoding of settings as rows of numbers. Values that equal those in `USUAL` are left out. `USUAL`
+//! Binary encoding of settings as rows of numbers. Values that equal those in `DEFAULTS` are left out. `DEFAULTS`
 //! contains the defaults of the first version, and must stay the same if a default changes.
 
 use super::{
@@ -11,7 +11,7 @@ use raft::{Micros, Rule, RuleSet, Rules};
 #[rustfmt::skip]
 /// Values of the numbers in [`slots`] that a link leaves out. For a new number, choose the value with which
 /// older links behave as before.
-const USUAL: [u64; 30] = [
+const DEFAULTS: [u64; 30] = [
     5, 150_000, 300_000, 50_000, 1, 1, // nodes, timeouts, heartbeat, pre-vote, check-quorum
     20_000, 4_000, 0, 0, // link
     2_000, 500, // disk
@@ -23,8 +23,8 @@ const USUAL: [u64; 30] = [
     0, // forward proposals
 ];
 
-/// The settings as a row of numbers. Add a new number at the end, and its value at the end of `USUAL`.
-fn slots(settings: &mut Settings) -> [Slot<'_>; USUAL.len()] {
+/// The settings as a row of numbers. Add a new number at the end, and its value at the end of `DEFAULTS`.
+fn slots(settings: &mut Settings) -> [Slot<'_>; DEFAULTS.len()] {
     let Settings {
         nodes,
         election_timeout_min,
@@ -76,7 +76,7 @@ fn slots(settings: &mut Settings) -> [Slot<'_>; USUAL.len()] {
         sessions: sessions_max,
     } = limits;
     [
-        Slot::Short(nodes),
+        Slot::U32(nodes),
         Slot::Span(election_timeout_min),
         Slot::Span(election_timeout_max),
         Slot::Span(heartbeat_interval),
@@ -84,27 +84,27 @@ fn slots(settings: &mut Settings) -> [Slot<'_>; USUAL.len()] {
         Slot::Flag(check_quorum),
         Slot::Span(link_latency),
         Slot::Span(link_jitter),
-        Slot::Short(loss_per_million),
-        Slot::Short(duplicate_per_million),
+        Slot::U32(loss_per_million),
+        Slot::U32(duplicate_per_million),
         Slot::Span(flush),
         Slot::Span(jitter),
         Slot::Span(latency),
-        Slot::MaybeSpan(retry_after),
+        Slot::OptionalSpan(retry_after),
         Slot::Flag(sessions),
         Slot::Flag(all_stopped_at_start),
-        Slot::MaybeLong(every),
-        Slot::Long(keep),
-        Slot::Short(chunk_bytes),
+        Slot::OptionalU64(every),
+        Slot::U64(keep),
+        Slot::U32(chunk_bytes),
         Slot::Flag(lease),
         Slot::Span(clock_drift_max),
-        Slot::Long(uncommitted_bytes),
-        Slot::Short(inflight_messages),
-        Slot::Long(append_bytes),
-        Slot::Long(apply_bytes),
-        Slot::Long(promotion_lag),
+        Slot::U64(uncommitted_bytes),
+        Slot::U32(inflight_messages),
+        Slot::U64(append_bytes),
+        Slot::U64(apply_bytes),
+        Slot::U64(promotion_lag),
         Slot::Span(disk_stall),
-        Slot::Long(entry_cache_bytes),
-        Slot::Short(sessions_max),
+        Slot::U64(entry_cache_bytes),
+        Slot::U32(sessions_max),
         Slot::Flag(forward_proposals),
     ]
 }
@@ -160,13 +160,13 @@ impl<'de> serde::Deserialize<'de> for AllRules {
 
 impl Settings {
     pub(crate) fn pack(&self, packer: &mut Packer) {
-        packer.row(&slots(&mut self.clone()), &USUAL);
+        packer.row(&slots(&mut self.clone()), &DEFAULTS);
         packer.put(&AllRules(self.rules, self.host_rules));
     }
 
     pub(crate) fn unpack(unpacker: &mut Unpacker<'_>) -> Result<Self, PackError> {
         let mut settings = Self::default();
-        unpacker.row("a setting", &mut slots(&mut settings), &USUAL)?;
+        unpacker.row("a setting", &mut slots(&mut settings), &DEFAULTS)?;
         AllRules(settings.rules, settings.host_rules) = unpacker.take()?;
         Ok(settings)
     }
@@ -209,8 +209,8 @@ impl Row for LinkSettings {
         vec![
             Slot::Span(latency),
             Slot::Span(jitter),
-            Slot::Short(loss_per_million),
-            Slot::Short(duplicate_per_million),
+            Slot::U32(loss_per_million),
+            Slot::U32(duplicate_per_million),
         ]
     }
 }
@@ -253,7 +253,7 @@ impl Row for ClockSettings {
 
     fn slots(&mut self) -> Vec<Slot<'_>> {
         let Self { per_million } = self;
-        vec![Slot::Short(per_million)]
+        vec![Slot::U32(per_million)]
     }
 }
 
@@ -286,12 +286,12 @@ mod tests {
                 _ => into.push(path),
             }
         }
-        let usual = serde_json::to_value(Settings::default()).unwrap();
+        let defaults = serde_json::to_value(Settings::default()).unwrap();
         let mut paths = Vec::new();
-        leaves(&usual, String::new(), &mut paths);
-        assert!(paths.len() >= USUAL.len(), "{paths:?}");
+        leaves(&defaults, String::new(), &mut paths);
+        assert!(paths.len() >= DEFAULTS.len(), "{paths:?}");
         for path in paths {
-            let mut changed = usual.clone();
+            let mut changed = defaults.clone();
             let leaf = changed.pointer_mut(&path).unwrap();
             *leaf = match &*leaf {
                 serde_json::Value::Bool(value) => serde_json::Value::Bool(!value),
@@ -303,13 +303,13 @@ mod tests {
         }
     }
 
-    /// If `USUAL` changed, existing links would open different runs. If you change a default, leave `USUAL`
+    /// If `DEFAULTS` changed, existing links would open different runs. If you change a default, leave `DEFAULTS`
     /// as it is, and change the expected settings in this test.
     #[test]
     fn settings_that_links_omit_have_their_default_values() {
         let mut settings = Settings::default();
-        for (slot, usual) in slots(&mut settings).iter_mut().zip(USUAL) {
-            slot.set(usual).unwrap();
+        for (slot, defaults) in slots(&mut settings).iter_mut().zip(DEFAULTS) {
+            slot.set(defaults).unwrap();
         }
         assert_eq!(settings, Settings::default());
     }
@@ -317,7 +317,7 @@ mod tests {
     #[test]
     fn unknown_setting_or_invalid_value_cannot_be_unpacked() {
         let mut packer = Packer::default();
-        packer.number(1 << USUAL.len());
+        packer.number(1 << DEFAULTS.len());
         packer.number(1);
         packer.put(&Settings::default().rules);
         assert_eq!(unpacked(&packer.done()), Err(PackError::Unknown("a setting")));

@@ -59,25 +59,25 @@ macro_rules! node_settings {
 node_settings! {
     PreVote = Flag(pre_vote),
     CheckQuorum = Flag(check_quorum),
-    InflightMessagesMax = Short(inflight_messages_max),
-    InflightBytesMax = Long(inflight_bytes_max),
-    AppendPatience = Short(append_patience),
+    InflightMessagesMax = U32(inflight_messages_max),
+    InflightBytesMax = U64(inflight_bytes_max),
+    AppendPatience = U32(append_patience),
     AnswerCommitNotices = Flag(answer_commit_notices),
     CombineCommitNotices = Flag(combine_commit_notices),
-    AppendBytesMax = Long(append_bytes_max),
-    ApplyBytesMax = Long(apply_bytes_max),
+    AppendBytesMax = U64(append_bytes_max),
+    ApplyBytesMax = U64(apply_bytes_max),
     LeaseReads = Flag(lease_reads),
     ClockDriftMax = Span(clock_drift_max),
     EarlierPromiseMax = Span(earlier_promise_max),
-    UncommittedBytesMax = Long(uncommitted_bytes_max),
+    UncommittedBytesMax = U64(uncommitted_bytes_max),
     DiskStallMax = Span(disk_stall_max),
-    PromotionLagMax = Long(promotion_lag_max),
-    CommandBytesMax = Short(command_bytes_max),
+    PromotionLagMax = U64(promotion_lag_max),
+    CommandBytesMax = U32(command_bytes_max),
     ForwardProposals = Flag(forward_proposals),
-    EntryCacheBytesMax = Long(entry_cache_bytes_max),
-    ForwardsMax = Short(forwards_max),
+    EntryCacheBytesMax = U64(entry_cache_bytes_max),
+    ForwardsMax = U32(forwards_max),
     Events = Flag(events),
-    TransitionsMax = Short(transitions_max),
+    TransitionsMax = U32(transitions_max),
 }
 
 /// The type of a setting's value.
@@ -92,11 +92,11 @@ impl NodeSetting {
     pub(crate) const fn kind(self) -> ValueKind {
         match self.slot(&mut Config::new(NodeId(1), 0)) {
             Slot::Flag(_) => ValueKind::Flag,
-            Slot::Span(_) | Slot::MaybeSpan(_) => ValueKind::Duration,
-            Slot::Short(_) => ValueKind::Number {
+            Slot::Span(_) | Slot::OptionalSpan(_) => ValueKind::Duration,
+            Slot::U32(_) => ValueKind::Number {
                 most: u32::MAX as u64,
             },
-            Slot::Long(_) | Slot::MaybeLong(_) => ValueKind::Number { most: NUMBER_MAX },
+            Slot::U64(_) | Slot::OptionalU64(_) => ValueKind::Number { most: NUMBER_MAX },
         }
     }
 

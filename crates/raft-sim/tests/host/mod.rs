@@ -13,7 +13,7 @@ const TAPE_BYTES: usize = 1 << 20;
 /// A simple host for several nodes. Its network, disks and state machines have fixed delays.
 pub(crate) struct Host {
     pub(crate) now: u64,
-    queue: BTreeMap<(u64, u64), Happens>,
+    queue: BTreeMap<(u64, u64), HostEvent>,
     scheduled: u64,
     pub(crate) nodes: BTreeMap<NodeId, (RecordedNode, Tape)>,
     disks: BTreeMap<NodeId, Vec<Write>>,
@@ -24,7 +24,7 @@ pub(crate) struct Host {
     runs: u64,
 }
 
-enum Happens {
+enum HostEvent {
     Arrives(Envelope),
     Persisted(NodeId, u64, WriteId),
     Applied(NodeId, u64, Index),
@@ -82,7 +82,7 @@ impl Host {
         self.carry_out(id);
     }
 
-    fn schedule(&mut self, after: u64, what: Happens) {
+    fn schedule(&mut self, after: u64, what: HostEvent) {
         self.scheduled += 1;
         self.queue.insert((self.now + after, self.scheduled), what);
     }
@@ -115,15 +115,15 @@ impl Host {
                 Output::Persist(write) => {
                     let name = write.id;
                     self.disks.entry(id).or_default().push(write);
-                    let takes = if self.slow == Some(id) { 300_000 } else { 300 };
-                    self.schedule(takes, Happens::Persisted(id, run, name));
+                    let write_micros = if self.slow == Some(id) { 300_000 } else { 300 };
+                    self.schedule(write_micros, HostEvent::Persisted(id, run, name));
                 }
                 Output::Send(envelope) if !self.cut.contains(&envelope.to) => {
-                    self.schedule(120, Happens::Arrives(envelope));
+                    self.schedule(120, HostEvent::Arrives(envelope));
                 }
                 Output::Apply(entries) => {
                     let upto = entries.last().unwrap().index;
-                    self.schedule(20, Happens::Applied(id, run, upto));
+                    self.schedule(20, HostEvent::Applied(id, run, upto));
                 }
                 _ => {}
             }
@@ -152,15 +152,15 @@ impl Host {
                         .is_some_and(|(_, tape)| tape.life().run == run)
                 };
                 match what {
-                    Happens::Arrives(envelope) if self.cut.contains(&envelope.to) => {}
-                    Happens::Arrives(envelope) => self.handle(envelope.to, Input::Message(envelope)),
-                    Happens::Persisted(id, run, upto) if runs(self, id, run) => {
+                    HostEvent::Arrives(envelope) if self.cut.contains(&envelope.to) => {}
+                    HostEvent::Arrives(envelope) => self.handle(envelope.to, Input::Message(envelope)),
+                    HostEvent::Persisted(id, run, upto) if runs(self, id, run) => {
                         self.handle(id, Input::Persisted { upto });
                     }
-                    Happens::Applied(id, run, upto) if runs(self, id, run) => {
+                    HostEvent::Applied(id, run, upto) if runs(self, id, run) => {
                         self.handle(id, Input::Applied { upto });
                     }
-                    Happens::Persisted(..) | Happens::Applied(..) => {}
+                    HostEvent::Persisted(..) | HostEvent::Applied(..) => {}
                 }
             } else if let Some((_, id)) = timer {
                 self.handle(id, Input::Timeout);

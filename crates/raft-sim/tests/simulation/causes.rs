@@ -5,7 +5,7 @@ use raft_sim::{Cluster, EventKind, Record, generate};
 
 /// Returns `true` for records that need no cause: user actions, and nodes that start at the beginning of the
 /// run.
-fn begins(record: &Record) -> bool {
+fn needs_no_cause(record: &Record) -> bool {
     match record.what {
         EventKind::Acted(_) => true,
         EventKind::Started { restarts: 0, .. } => record.at.0 == 0,
@@ -25,7 +25,7 @@ proptest! {
         let run = generate::run(number);
         for record in run.cluster().journal().iter() {
             let causes = record.causes.as_slice();
-            prop_assert!(begins(record) || !causes.is_empty(), "{record:?}");
+            prop_assert!(needs_no_cause(record) || !causes.is_empty(), "{record:?}");
             prop_assert!(causes.is_sorted() && causes.iter().all(|cause| *cause < record.id), "{record:?}");
         }
     }

@@ -11,7 +11,7 @@ const fn ms(millis: u64) -> Instant {
 }
 
 /// Isolates the leader and sends it the command `add 2`. Returns the cluster and this leader.
-fn asked_of_a_leader_that_is_cut_off(retry_after: Option<Micros>) -> (Cluster, NodeId) {
+fn submit_to_isolated_leader(retry_after: Option<Micros>) -> (Cluster, NodeId) {
     let mut settings = Settings {
         check_quorum: false,
         pre_vote: false,
@@ -45,7 +45,7 @@ fn run_until_settled(cluster: &mut Cluster) {
 /// but its answer to the client was lost.
 #[test]
 fn superseded_attempt_does_not_hide_success_of_a_retry() {
-    let (mut cluster, old) = asked_of_a_leader_that_is_cut_off(Some(Micros::from_millis(400)));
+    let (mut cluster, old) = submit_to_isolated_leader(Some(Micros::from_millis(400)));
     loop {
         cluster.run_until(Instant(cluster.now().0 + 500));
         assert!(cluster.now() < ms(6_000), "the majority never answered");
@@ -74,7 +74,7 @@ fn superseded_attempt_does_not_hide_success_of_a_retry() {
 /// effect.
 #[test]
 fn client_without_retry_reports_a_superseded_command() {
-    let (mut cluster, _) = asked_of_a_leader_that_is_cut_off(None);
+    let (mut cluster, _) = submit_to_isolated_leader(None);
     cluster.run_until(ms(2_500));
     cluster.act(Action::MendAll).unwrap();
     run_until_settled(&mut cluster);

@@ -16,16 +16,16 @@ fn safety_holds_if_any_node_may_start_an_election() {
         })
         .unwrap();
         while !run.advance(u64::MAX) {}
-        let is_harmless = |lapse: &&Failure| match lapse {
+        let is_harmless = |failure: &&Failure| match failure {
             Failure::Law { violation, .. } => violation.invariant() == Invariant::Liveness,
             Failure::Dead { .. } => true,
             _ => false,
         };
-        let unsafe_lapses: Vec<_> = run
+        let safety_failures: Vec<_> = run
             .failures()
             .iter()
-            .filter(|lapse| !is_harmless(lapse))
+            .filter(|failure| !is_harmless(failure))
             .collect();
-        assert!(unsafe_lapses.is_empty(), "storm {number}: {unsafe_lapses:?}");
+        assert!(safety_failures.is_empty(), "storm {number}: {safety_failures:?}");
     }
 }

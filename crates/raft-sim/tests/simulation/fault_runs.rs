@@ -83,8 +83,8 @@ fn fault_rate_out_of_range_is_rejected() {
 /// Performs 40 fault runs with a rule switched off, and returns the invariants that they violated.
 fn broken(off: fn(&mut Rules)) -> Vec<Invariant> {
     let runs = (0..40).map(|number| swarm(number, |settings| off(&mut settings.rules)));
-    let lapses: Vec<_> = runs.flat_map(|run| run.failures().to_vec()).collect();
-    let invariants = lapses.iter().filter_map(|lapse| match lapse {
+    let failures: Vec<_> = runs.flat_map(|run| run.failures().to_vec()).collect();
+    let invariants = failures.iter().filter_map(|failure| match failure {
         Failure::Law { violation, .. } => Some(violation.invariant()),
         _ => None,
     });

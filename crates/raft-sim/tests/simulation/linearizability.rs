@@ -59,7 +59,7 @@ fn generated_runs_are_linearizable() {
     }
 }
 
-fn is_seen(change: fn(&mut Settings)) -> bool {
+fn is_detected(change: fn(&mut Settings)) -> bool {
     (0..200).any(|number| {
         matches!(
             check(&seen(number, change), BUDGET),
@@ -70,10 +70,12 @@ fn is_seen(change: fn(&mut Settings)) -> bool {
 
 #[test]
 fn stale_reads_in_fault_runs_are_detected() {
-    assert!(is_seen(|settings| settings.rules.reads_wait_for_own_term = false));
+    assert!(is_detected(
+        |settings| settings.rules.reads_wait_for_own_term = false
+    ));
 }
 
 #[test]
 fn commands_applied_twice_in_fault_runs_are_detected() {
-    assert!(is_seen(|settings| settings.client.sessions = false));
+    assert!(is_detected(|settings| settings.client.sessions = false));
 }

@@ -62,7 +62,7 @@ fn messages_held_for_a_paused_node_survive_a_later_link_cut() {
     let begin = cluster.journal().end();
     let groups = vec![vec![other]];
     cluster.act(Action::Partition { groups }).unwrap();
-    let lost_in_hand = cluster
+    let lost_while_held = cluster
         .journal()
         .since(begin)
         .filter(|record| matches!(&record.what, EventKind::Lost(packet, _) if packet.name.to == other.into()))
@@ -75,5 +75,5 @@ fn messages_held_for_a_paused_node_survive_a_later_link_cut() {
             |record| matches!(&record.what, EventKind::Delivered(packet) if packet.name.to == other.into()),
         )
         .count();
-    assert!(delivered > 0, "{lost_in_hand} lost");
+    assert!(delivered > 0, "{lost_while_held} lost");
 }

@@ -16,7 +16,7 @@ fn cluster() -> Cluster {
     Cluster::new(settings, 7).unwrap()
 }
 
-fn await_life(cluster: &mut Cluster, millis: u64) {
+fn await_recovery(cluster: &mut Cluster, millis: u64) {
     let within = Micros::from_millis(millis);
     cluster.act(Action::AwaitLife { within }).unwrap();
     let until = cluster.now().plus(within);
@@ -40,27 +40,27 @@ fn ask(cluster: &mut Cluster) {
 fn healthy_cluster_makes_progress_in_time() {
     let mut cluster = cluster();
     ask(&mut cluster);
-    await_life(&mut cluster, 2_000);
+    await_recovery(&mut cluster, 2_000);
     assert_eq!(lacks(&cluster), []);
-    await_life(&mut cluster, 1);
+    await_recovery(&mut cluster, 1);
     assert_eq!(lacks(&cluster), []);
 }
 
 #[test]
 fn missing_progress_at_the_deadline_violates_liveness() {
     let mut cluster = cluster();
-    await_life(&mut cluster, 1);
+    await_recovery(&mut cluster, 1);
     assert_eq!(lacks(&cluster), [MissingProgress::Leader]);
     while cluster.leader().is_none() {
         assert!(cluster.step());
     }
     let leader = cluster.leader().unwrap();
-    await_life(&mut cluster, 1);
+    await_recovery(&mut cluster, 1);
     assert_eq!(lacks(&cluster)[1..], [MissingProgress::Commit { leader }]);
     cluster.run_until(Instant(2_000_000));
     ask(&mut cluster);
     let submission = cluster.submissions().last().map(|view| view.id).unwrap();
-    await_life(&mut cluster, 1);
+    await_recovery(&mut cluster, 1);
     assert_eq!(lacks(&cluster)[2..], [MissingProgress::Answer { submission }]);
     assert!(
         cluster
@@ -99,10 +99,10 @@ fn liveness_check_ignores_lost_request_if_client_does_not_retry() {
     cluster.act(Action::Stop { node: A }).unwrap();
     cluster.run_until(Instant(3_000_000));
     cluster.act(Action::Restart { node: A }).unwrap();
-    await_life(&mut cluster, 2_000);
+    await_recovery(&mut cluster, 2_000);
     assert_eq!(lacks(&cluster), []);
     ask(&mut cluster);
-    await_life(&mut cluster, 1);
+    await_recovery(&mut cluster, 1);
     let [MissingProgress::Answer { submission }] = lacks(&cluster)[..] else {
         panic!("{:?}", lacks(&cluster));
     };
@@ -151,7 +151,7 @@ fn liveness_is_required_only_while_a_majority_runs_and_is_connected() {
         for action in actions {
             cluster.act(action.clone()).unwrap();
         }
-        await_life(&mut cluster, 2_000);
+        await_recovery(&mut cluster, 2_000);
         lacks(&cluster)
     };
     let [a, b, c] = [1, 2, 3].map(NodeId);

@@ -68,7 +68,7 @@ fn wiped_node_starts_without_term_vote_log_and_snapshot() {
 /// The leader and one follower store a write. The follower loses its disk and elects the third node.
 #[test]
 fn wiped_disk_loses_a_committed_write_that_a_restart_keeps() {
-    let violations_after = |comes_back: fn(NodeId) -> Action| {
+    let violations_after = |restart_action: fn(NodeId) -> Action| {
         let mut cluster = cluster(3);
         let leader = cluster.leader().unwrap();
         let [witness, behind] = [1, 2].map(|step| NodeId((leader.0 - 1 + step) % 3 + 1));
@@ -84,7 +84,7 @@ fn wiped_disk_loses_a_committed_write_that_a_restart_keeps() {
         for action in [
             Action::Stop { node: leader },
             Action::Stop { node: witness },
-            comes_back(witness),
+            restart_action(witness),
             Action::Restart { node: behind },
             Action::TimeOut { node: behind },
         ] {

@@ -28,7 +28,7 @@ impl de::Error for Error {
     }
 }
 
-fn wrong(expected: &str) -> Error {
+fn expected_error(expected: &str) -> Error {
     Error(format!("expected {expected}"))
 }
 
@@ -38,7 +38,7 @@ pub(super) struct Reader<'de> {
 
 /// A simple value, or the header of a list or a map.
 #[derive(Clone, Copy)]
-enum Head<'de> {
+enum Token<'de> {
     Nil,
     Bool(bool),
     Unsigned(u64),
@@ -58,7 +58,9 @@ impl<'de> Reader<'de> {
     }
 
     fn take(&mut self, length: usize) -> Result<&'de [u8], Error> {
-        self.rest.split_off(..length).ok_or_else(|| wrong("more bytes"))
+        self.rest
+            .split_off(..length)
+            .ok_or_else(|| expected_error("more bytes"))
     }
 
     /// Reads a big-endian number that is `bytes` bytes long.
@@ -70,45 +72,48 @@ impl<'de> Reader<'de> {
     }
 
     fn length(&mut self, bytes: usize) -> Result<usize, Error> {
-        usize::try_from(self.number(bytes)?).map_err(|_| wrong("a shorter value"))
+        usize::try_from(self.number(bytes)?).map_err(|_| expected_error("a shorter value"))
     }
 
-    fn text(&mut self, length: usize) -> Result<Head<'de>, Error> {
+    fn text(&mut self, length: usize) -> Result<Token<'de>, Error> {
         let text = std::str::from_utf8(self.take(length)?);
-        text.map(Head::Text).map_err(|_| wrong("UTF-8"))
+        text.map(Token::Text).map_err(|_| expected_error("UTF-8"))
     }
 
-    fn signed(&mut self, bytes: usize) -> Result<Head<'de>, Error> {
+    fn signed(&mut self, bytes: usize) -> Result<Token<'de>, Error> {
         let unused = 64 - 8 * u32::try_from(bytes).unwrap_or(8);
         let number = (self.number(bytes)? << unused).cast_signed() >> unused;
-        Ok(u64::try_from(number).map_or(Head::Signed(number), Head::Unsigned))
+        Ok(u64::try_from(number).map_or(Token::Signed(number), Token::Unsigned))
     }
 
     #[inline(never)]
-    fn head(&mut self) -> Result<Head<'de>, Error> {
-        let kind = *self.rest.split_off_first().ok_or_else(|| wrong("more bytes"))?;
+    fn next_token(&mut self) -> Result<Token<'de>, Error> {
+        let kind = *self
+            .rest
+            .split_off_first()
+            .ok_or_else(|| expected_error("more bytes"))?;
         let low = |mask: u8| usize::from(kind & mask);
         Ok(match kind {
-            0x00..=0x7f => Head::Unsigned(u64::from(kind)),
-            0x80..=0x8f => Head::Map(low(0x0f)),
-            0x90..=0x9f => Head::List(low(0x0f)),
+            0x00..=0x7f => Token::Unsigned(u64::from(kind)),
+            0x80..=0x8f => Token::Map(low(0x0f)),
+            0x90..=0x9f => Token::List(low(0x0f)),
             0xa0..=0xbf => self.text(low(0x1f))?,
-            0xc0 => Head::Nil,
-            0xc2 | 0xc3 => Head::Bool(kind == 0xc3),
+            0xc0 => Token::Nil,
+            0xc2 | 0xc3 => Token::Bool(kind == 0xc3),
             0xc4..=0xc6 => {
                 let length = self.length(1 << (kind - 0xc4))?;
-                Head::Bytes(self.take(length)?)
+                Token::Bytes(self.take(length)?)
             }
-            0xcc..=0xcf => Head::Unsigned(self.number(1 << (kind - 0xcc))?),
+            0xcc..=0xcf => Token::Unsigned(self.number(1 << (kind - 0xcc))?),
             0xd0..=0xd3 => self.signed(1 << (kind - 0xd0))?,
             0xd9..=0xdb => {
                 let length = self.length(1 << (kind - 0xd9))?;
                 self.text(length)?
             }
-            0xdc | 0xdd => Head::List(self.length(2 << (kind - 0xdc))?),
-            0xde | 0xdf => Head::Map(self.length(2 << (kind - 0xde))?),
-            0xe0..=0xff => Head::Signed(i64::from(kind.cast_signed())),
-            _ => return Err(wrong("a known kind of value")),
+            0xdc | 0xdd => Token::List(self.length(2 << (kind - 0xdc))?),
+            0xde | 0xdf => Token::Map(self.length(2 << (kind - 0xde))?),
+            0xe0..=0xff => Token::Signed(i64::from(kind.cast_signed())),
+            _ => return Err(expected_error("a known kind of value")),
         })
     }
 
@@ -117,9 +122,9 @@ impl<'de> Reader<'de> {
         let mut left = 1_usize;
         while left > 0 {
             left -= 1;
-            let inside = match self.head()? {
-                Head::List(count) => count,
-                Head::Map(count) => count.saturating_mul(2),
+            let inside = match self.next_token()? {
+                Token::List(count) => count,
+                Token::Map(count) => count.saturating_mul(2),
                 _ => 0,
             };
             left = left.saturating_add(inside);
@@ -128,68 +133,68 @@ impl<'de> Reader<'de> {
     }
 
     fn unsigned(&mut self) -> Result<u64, Error> {
-        match self.head()? {
-            Head::Unsigned(number) => Ok(number),
-            _ => Err(wrong("a number")),
+        match self.next_token()? {
+            Token::Unsigned(number) => Ok(number),
+            _ => Err(expected_error("a number")),
         }
     }
 
     fn any_signed(&mut self) -> Result<i64, Error> {
-        match self.head()? {
-            Head::Signed(number) => Ok(number),
-            Head::Unsigned(number) => i64::try_from(number).map_err(|_| wrong("a smaller number")),
-            _ => Err(wrong("a number")),
+        match self.next_token()? {
+            Token::Signed(number) => Ok(number),
+            Token::Unsigned(number) => i64::try_from(number).map_err(|_| expected_error("a smaller number")),
+            _ => Err(expected_error("a number")),
         }
     }
 
     fn bool(&mut self) -> Result<bool, Error> {
-        match self.head()? {
-            Head::Bool(is_true) => Ok(is_true),
-            _ => Err(wrong("true or false")),
+        match self.next_token()? {
+            Token::Bool(is_true) => Ok(is_true),
+            _ => Err(expected_error("true or false")),
         }
     }
 
     fn string(&mut self) -> Result<&'de str, Error> {
-        match self.head()? {
-            Head::Text(text) => Ok(text),
-            _ => Err(wrong("a text")),
+        match self.next_token()? {
+            Token::Text(text) => Ok(text),
+            _ => Err(expected_error("a text")),
         }
     }
 
     fn bytes(&mut self) -> Result<&'de [u8], Error> {
-        match self.head()? {
-            Head::Bytes(bytes) => Ok(bytes),
-            Head::Text(text) => Ok(text.as_bytes()),
-            _ => Err(wrong("bytes")),
+        match self.next_token()? {
+            Token::Bytes(bytes) => Ok(bytes),
+            Token::Text(text) => Ok(text.as_bytes()),
+            _ => Err(expected_error("bytes")),
         }
     }
 
     /// Reads a 128-bit number. MessagePack has no such type, so the number is stored as 16 bytes.
     fn large(&mut self) -> Result<u128, Error> {
-        let bytes = self.bytes()?.try_into().map_err(|_| wrong("16 bytes"))?;
+        let bytes = self.bytes()?.try_into().map_err(|_| expected_error("16 bytes"))?;
         Ok(u128::from_be_bytes(bytes))
     }
 
     fn list(&mut self) -> Result<usize, Error> {
-        match self.head()? {
-            Head::List(count) => Ok(count),
-            _ => Err(wrong("a list")),
+        match self.next_token()? {
+            Token::List(count) => Ok(count),
+            _ => Err(expected_error("a list")),
         }
     }
 
     fn map(&mut self) -> Result<usize, Error> {
-        match self.head()? {
-            Head::Map(count) => Ok(count),
-            _ => Err(wrong("a map")),
+        match self.next_token()? {
+            Token::Map(count) => Ok(count),
+            _ => Err(expected_error("a map")),
         }
     }
 
     /// Reads the name of an enum variant. The flag is `true` if the variant has a value, which follows.
     fn variant(&mut self) -> Result<(&'de str, bool), Error> {
-        match self.head()? {
-            Head::Text(name) => Ok((name, false)),
-            Head::Map(1) => Ok((self.string()?, true)),
-            _ => Err(wrong("a variant")),
+        match self.next_token()? {
+            Token::Text(name) => Ok((name, false)),
+            Token::Map(1) => Ok((self.string()?, true)),
+            _ => Err(expected_error("a variant")),
         }
     }
 }
@@ -224,7 +229,7 @@ impl<'de> Deserializer<'de> for &mut Reader<'de> {
     }
 
     fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
-        Err(wrong("a type that says what it is"))
+        Err(expected_error("a type that says what it is"))
     }
 
     forward_to_deserialize_any! { f32 f64 char }

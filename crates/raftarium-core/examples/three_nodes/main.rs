@@ -46,8 +46,10 @@ fn read_part(from: &mut impl Read) -> io::Result<Vec<u8>> {
     let length = u64::from_le_bytes(length);
     // Allocate memory only for bytes that arrive, because the length may be wrong.
     from.take(length.min(1 << 30)).read_to_end(&mut bytes)?;
-    let is_whole = bytes.len() as u64 == length;
-    is_whole.then_some(bytes).ok_or(io::ErrorKind::InvalidData.into())
+    let is_complete = bytes.len() as u64 == length;
+    is_complete
+        .then_some(bytes)
+        .ok_or(io::ErrorKind::InvalidData.into())
 }
 
 /// Returns the number of the last file, the data of the latest snapshot, and all writes.
@@ -186,7 +188,7 @@ fn run(id: NodeId, directory: &Path, nodes: &[SocketAddr], inbox: &Receiver<Even
         }
         let wait = node.deadline().unwrap_or(Instant(u64::MAX)).since(now());
         let event = inbox.recv_timeout(Duration::from_micros(wait.as_micros()));
-        let (client, is_taken) = match event.unwrap_or(Event::Input(Input::Timeout, Vec::new())) {
+        let (client, is_accepted) = match event.unwrap_or(Event::Input(Input::Timeout, Vec::new())) {
             Event::Command(command, client) => (client, node.propose(now(), ticket, &command).is_ok()),
             Event::Change(change, client) => (client, node.change_membership(now(), ticket, &change).is_ok()),
             Event::Read(client) => (client, node.read(now(), ticket).is_ok()),
@@ -198,7 +200,7 @@ fn run(id: NodeId, directory: &Path, nodes: &[SocketAddr], inbox: &Receiver<Even
                 continue;
             }
         };
-        clients.extend(is_taken.then_some((ticket, client)));
+        clients.extend(is_accepted.then_some((ticket, client)));
     }
     Err("there is no ticket left".into())
 }
@@ -215,7 +217,7 @@ fn ask(nodes: &[Sender<Event>], event: impl Fn(Client) -> Event) -> State {
     nodes.find_map(ask).expect("one of them should lead")
 }
 
-fn story() -> Result<String> {
+fn run_demo() -> Result<String> {
     let directory = env::temp_dir().join(format!("three_nodes-{}", process::id()));
     let ports = [1, 2, 3].map(|_| TcpListener::bind("127.0.0.1:0").unwrap());
     let nodes = ports.each_ref().map(|port| port.local_addr().unwrap());
@@ -245,10 +247,10 @@ fn story() -> Result<String> {
 }
 
 fn main() {
-    print!("{}", story().unwrap());
+    print!("{}", run_demo().unwrap());
 }
 
 #[test]
 fn readme_shows_the_output_of_this_example() {
-    assert!(include_str!("../../README.md").contains(&story().unwrap()));
+    assert!(include_str!("../../README.md").contains(&run_demo().unwrap()));
 }

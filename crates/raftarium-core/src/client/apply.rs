@@ -60,11 +60,11 @@ impl Node {
             self.outbox.push_back((Output::Apply(chunk.clone()), causes));
             return;
         }
-        let mut page = self.log.view_among(first, upto, bytes_max);
+        let mut page = self.log.view_across_chunks(first, upto, bytes_max);
         if page.is_empty() {
             page = self.loads.view(first, upto, bytes_max);
             if self.is_missing(first) {
-                self.want_load(first, upto, bytes_max);
+                self.request_load(first, upto, bytes_max);
             }
         }
         if !page.is_empty() {
@@ -107,7 +107,7 @@ impl Node {
     #[inline(always)]
     pub(crate) fn on_applied(&mut self, upto: Index) {
         self.applied = self.applied.max(upto);
-        if self.loads.hold_any() {
+        if self.loads.has_loaded_entries() {
             self.request_flush();
         }
         self.bound_cache();

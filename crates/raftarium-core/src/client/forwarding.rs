@@ -109,7 +109,7 @@ impl ReceivedProposals {
 }
 
 /// Makes incarnation ids differ from other random numbers with the same seed.
-const INCARNATION: u64 = 0x666f_7277_6172_6473;
+const INCARNATION_SALT: u64 = 0x666f_7277_6172_6473;
 
 impl Node {
     /// Proposes a command like [`Node::propose`]. With [`crate::Config::forward_proposals`], a follower
@@ -163,7 +163,7 @@ impl Node {
     /// leader needs the id to tell new proposals from old ones.
     fn incarnation(&self) -> u64 {
         let started = mix(self.config.seed, self.started.0);
-        mix(mix(started, INCARNATION), u64::from(self.config.id.0))
+        mix(mix(started, INCARNATION_SALT), u64::from(self.config.id.0))
     }
 
     #[inline(never)]

@@ -83,7 +83,7 @@ impl Reads {
     /// the seed. It is below 2^62, so counting cannot overflow.
     pub(crate) fn starting_at(now: Instant) -> Self {
         Self {
-            ids_drawn: mix(READ_ID, now.0) >> 2,
+            ids_drawn: mix(READ_ID_SALT, now.0) >> 2,
             ..Self::default()
         }
     }
@@ -110,7 +110,7 @@ impl LeaderReads {
 
 /// Makes read ids differ from other random numbers with the same seed. An id must be unique even across
 /// restarts: otherwise a late confirmation of an old read would confirm a new one.
-const READ_ID: u64 = 0x7265_6164_5f6e_616d;
+const READ_ID_SALT: u64 = 0x7265_6164_5f6e_616d;
 
 impl Node {
     /// Requests a linearizable read. The answer arrives as [`Output::Reply`] with `ticket`:
@@ -162,7 +162,7 @@ impl Node {
     }
 
     fn read_seed(&self) -> u64 {
-        mix(mix(self.config.seed, READ_ID), u64::from(self.config.id.0))
+        mix(mix(self.config.seed, READ_ID_SALT), u64::from(self.config.id.0))
     }
 
     /// Computes the fields that are not serialized.

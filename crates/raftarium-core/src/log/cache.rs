@@ -44,7 +44,7 @@ impl Loads {
         run.map_or(Entries::EMPTY, |run| run.between(first, last).within(bytes_max))
     }
 
-    pub(crate) fn hold_any(&self) -> bool {
+    pub(crate) fn has_loaded_entries(&self) -> bool {
         !self.loaded.is_empty()
     }
 
@@ -130,7 +130,7 @@ impl Node {
     }
 
     /// Asks the host to load the entries from `from` to `upto` that are only on disk.
-    pub(crate) fn want_load(&mut self, from: Index, upto: Index, bytes_max: u64) {
+    pub(crate) fn request_load(&mut self, from: Index, upto: Index, bytes_max: u64) {
         let most = from.plus(Config::entries_within(bytes_max)).previous();
         let upto = upto.min(self.log.dropped()).min(most);
         if let Some(id) = self.loads.begin(from, upto) {

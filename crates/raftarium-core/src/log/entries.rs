@@ -75,7 +75,7 @@ const RESERVED_MAX: usize = 1 << 18;
 
 /// The cache's limit counts only what a segment uses, so a sealed one must not hold much more. `shrink_to_fit` is not
 /// enough: an allocator may keep a block that is half used.
-fn without_spare<T: Clone>(items: Vec<T>) -> Vec<T> {
+fn trim_capacity<T: Clone>(items: Vec<T>) -> Vec<T> {
     if items.capacity() - items.len() > items.len() / 8 {
         items.as_slice().into()
     } else {
@@ -93,7 +93,7 @@ pub(crate) struct Segment {
     /// If `true`, no term is 0, and the terms never decrease. If `false`, the terms must be checked.
     in_order: bool,
     /// If `false`, no entry contains a configuration. If `true`, the entries must be searched for one.
-    may_configure: bool,
+    may_contain_configuration: bool,
 }
 
 impl Segment {
@@ -103,7 +103,7 @@ impl Segment {
             heads: Vec::new(),
             bytes: Vec::new(),
             in_order: true,
-            may_configure: false,
+            may_contain_configuration: false,
         }
     }
 
@@ -137,7 +137,7 @@ impl Segment {
         let end = u32::try_from(self.bytes.len()).unwrap_or(u32::MAX);
         let before = self.heads.last().map_or(Term(1), |head| head.term);
         self.in_order &= before <= term;
-        self.may_configure |= kind == Kind::Configuration;
+        self.may_contain_configuration |= kind == Kind::Configuration;
         self.heads.push(Head { term, end, kind });
     }
 
@@ -157,7 +157,7 @@ impl Segment {
             self.in_order &= last.term <= first.term;
         }
         self.in_order &= segment.in_order;
-        self.may_configure |= segment.may_configure;
+        self.may_contain_configuration |= segment.may_contain_configuration;
         self.bytes.extend_from_slice(&segment.bytes[start..end]);
         self.heads.extend(heads.iter().map(|head| Head {
             end: head.end - removed + shift,
@@ -215,8 +215,8 @@ impl Segment {
                 Vec::with_capacity(self.bytes.len().min(RESERVED_MAX)),
             );
             (
-                without_spare(mem::replace(&mut self.heads, room.0)),
-                without_spare(mem::replace(&mut self.bytes, room.1)),
+                trim_capacity(mem::replace(&mut self.heads, room.0)),
+                trim_capacity(mem::replace(&mut self.bytes, room.1)),
             )
         };
         let sealed = Self {
@@ -224,7 +224,7 @@ impl Segment {
             bytes,
             ..*self
         };
-        (self.first, self.in_order, self.may_configure) = (next, true, false);
+        (self.first, self.in_order, self.may_contain_configuration) = (next, true, false);
         Entries::sealed(sealed)
     }
 
@@ -232,7 +232,7 @@ impl Segment {
     pub(crate) fn restart(&mut self, next: Index) {
         self.heads.clear();
         self.bytes.clear();
-        (self.first, self.in_order, self.may_configure) = (next, true, false);
+        (self.first, self.in_order, self.may_contain_configuration) = (next, true, false);
     }
 }
 
@@ -330,8 +330,10 @@ impl Entries {
 
     /// If this returns `false`, no entry contains a configuration. Otherwise the entries must be searched for
     /// one.
-    pub(crate) fn may_configure(&self) -> bool {
-        self.segment.as_ref().is_some_and(|segment| segment.may_configure)
+    pub(crate) fn may_contain_configuration(&self) -> bool {
+        self.segment
+            .as_ref()
+            .is_some_and(|segment| segment.may_contain_configuration)
     }
 
     fn at(&self, position: u32) -> Option<Entry<'_>> {
@@ -572,11 +574,11 @@ mod tests {
         let command = Payload::Command(b"c");
         let one = [chunk(1, 2, command), chunk(2, 3, command)];
         let joined = Entries::joined(Index(1), 2, 2, one.iter());
-        assert!(joined.are_in_order() && !joined.may_configure());
+        assert!(joined.are_in_order() && !joined.may_contain_configuration());
         assert_eq!(joined.last(), Some(LogId::new(Term(3), Index(2))));
         let falling = [chunk(1, 2, command), chunk(2, 1, Payload::Configuration(b"x"))];
         let joined = Entries::joined(Index(1), 2, 2, falling.iter());
-        assert!(!joined.are_in_order() && joined.may_configure());
+        assert!(!joined.are_in_order() && joined.may_contain_configuration());
         assert!(!chunk(1, 0, command).are_in_order());
     }
 

@@ -116,7 +116,7 @@ impl Log {
     pub(crate) fn dropped_upto(base: LogId, terms: &[LogId], upto: Index) -> Self {
         let mut log = Self::after(base);
         for id in terms {
-            log.note(*id);
+            log.record_term(*id);
         }
         if !terms.is_empty() {
             (log.dropped, log.last.index) = (upto, upto);
@@ -255,7 +255,7 @@ impl Log {
         }
     }
 
-    fn note(&mut self, id: LogId) {
+    fn record_term(&mut self, id: LogId) {
         if self.runs.last().is_none_or(|run| run.term != id.term) {
             self.runs.push(TermRun {
                 first: id.index,
@@ -273,7 +273,7 @@ impl Log {
         }
         self.open.push(term, payload);
         let id = LogId::new(term, self.last.index.next());
-        self.note(id);
+        self.record_term(id);
         id
     }
 
@@ -286,11 +286,11 @@ impl Log {
         };
         if first.term == last.term && entries.are_in_order() {
             // Fast path for the usual case: all entries have the same term.
-            self.note(first);
+            self.record_term(first);
             self.last = last;
         } else {
             for entry in entries.iter() {
-                self.note(entry.id);
+                self.record_term(entry.id);
             }
         }
         self.open.restart(last.index.next());
@@ -395,7 +395,7 @@ impl Log {
         );
         match self.last_chunk(first, last, bytes_max) {
             Some(chunk) => chunk.clone(),
-            None => self.view_among(first, last, bytes_max),
+            None => self.view_across_chunks(first, last, bytes_max),
         }
     }
 
@@ -409,7 +409,7 @@ impl Log {
 
     /// The slow path of [`Log::view`].
     #[inline(never)]
-    pub(crate) fn view_among(&self, first: Index, last: Index, bytes_max: u64) -> Entries {
+    pub(crate) fn view_across_chunks(&self, first: Index, last: Index, bytes_max: u64) -> Entries {
         if first <= self.dropped || first > last {
             return Entries::EMPTY;
         }
@@ -459,7 +459,7 @@ mod tests {
         log
     }
 
-    fn knows_its_size(log: &Log) -> bool {
+    fn is_size_consistent(log: &Log) -> bool {
         log.sealed_bytes == log.sealed.iter().map(memory_of).sum::<u64>()
     }
 
@@ -475,7 +475,7 @@ mod tests {
         assert_eq!(log.dropped, Index(2), "later entries are still needed");
         log.drop_entries(Index(10), room_for_half);
         assert_eq!(log.dropped, Index(5));
-        assert!(knows_its_size(&log));
+        assert!(is_size_consistent(&log));
     }
 
     #[test]
@@ -580,9 +580,9 @@ mod tests {
                 prop_assert_eq!(log.get(index).map(|entry| entry.payload), Some(Payload::Command(command)));
             }
             log.seal();
-            prop_assert!(knows_its_size(&log));
+            prop_assert!(is_size_consistent(&log));
             log.compact(Index(list.len() as u64 / 3));
-            prop_assert!(knows_its_size(&log));
+            prop_assert!(is_size_consistent(&log));
             let mut seen = log.base().index;
             while seen < log.last().index {
                 let view = log.view(seen.next(), log.last().index, budget);

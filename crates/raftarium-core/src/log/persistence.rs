@@ -10,7 +10,7 @@ use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 
 /// The initial capacity of the queues, enough for the usual number of writes and waiting messages.
-const ROOM: usize = 4;
+const QUEUE_CAPACITY: usize = 4;
 
 /// A write that has not completed yet, and the state of the disk after it.
 #[derive(Clone, Debug)]
@@ -69,12 +69,12 @@ impl Durable {
             saved_last: last,
             issued: WriteId::ZERO,
             persisted: WriteId::ZERO,
-            outstanding: VecDeque::with_capacity(ROOM),
+            outstanding: VecDeque::with_capacity(QUEUE_CAPACITY),
             written: hard_state,
             written_last: last,
             truncate_from: None,
             snapshot: None,
-            withheld: VecDeque::with_capacity(ROOM),
+            withheld: VecDeque::with_capacity(QUEUE_CAPACITY),
         }
     }
 
@@ -273,7 +273,7 @@ mod tests {
     use super::*;
     use crate::{ClusterId, LogId, Message, NodeId, Payload};
 
-    fn hard(term: u64) -> HardState {
+    fn hard_state_in_term(term: u64) -> HardState {
         HardState {
             term: Term(term),
             vote: None,
@@ -283,7 +283,7 @@ mod tests {
     fn write(durable: &mut Durable, term: u64, log: &mut Log) -> WriteId {
         log.seal();
         durable
-            .next_write(Instant::ZERO, hard(term), log, &Rules::ALL)
+            .next_write(Instant::ZERO, hard_state_in_term(term), log, &Rules::ALL)
             .unwrap()
             .id
     }
@@ -300,7 +300,7 @@ mod tests {
     /// one.
     #[test]
     fn late_write_does_not_confirm_replaced_entries() {
-        let mut durable = Durable::recovered(hard(1), Index(0));
+        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
         let mut log = log(&[1, 1, 1]);
         let first = write(&mut durable, 1, &mut log);
         log.truncate_from(Index(2));
@@ -316,7 +316,7 @@ mod tests {
 
     #[test]
     fn writes_reported_out_of_order_never_lower_the_saved_index() {
-        let mut durable = Durable::recovered(hard(1), Index(0));
+        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
         let mut log = log(&[1]);
         let first = write(&mut durable, 1, &mut log);
         log.push(Term(1), Payload::Blank);
@@ -330,7 +330,7 @@ mod tests {
     /// on disk.
     #[test]
     fn entries_are_in_same_write_as_term_and_vote() {
-        let mut durable = Durable::recovered(hard(1), Index(0));
+        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
         let mut log = log(&[2]);
         log.seal();
         let vote = Some(NodeId(3));
@@ -348,7 +348,7 @@ mod tests {
 
     #[test]
     fn message_waits_for_its_write_or_is_discarded_when_term_rises() {
-        let mut durable = Durable::recovered(hard(1), Index(0));
+        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
         let envelope = |term| Envelope {
             from: NodeId(1),
             to: NodeId(2),

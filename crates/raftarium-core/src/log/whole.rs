@@ -87,7 +87,7 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
     for chunk in chunks {
         last = check_entries(last, &chunk).map_err(D::Error::custom)?;
         for entry in chunk.iter() {
-            log.note(entry.id);
+            log.record_term(entry.id);
         }
         log.sealed_bytes += memory_of(&chunk);
         log.sealed.push_back(chunk);

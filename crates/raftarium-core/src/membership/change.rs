@@ -135,7 +135,7 @@ impl Configuration {
         if self.is_joint() {
             return Err(ChangeError::Joint);
         }
-        let changed = self.stepped(steps)?;
+        let changed = self.with_steps(steps)?;
         let differ = |one: &Self, other: &Self| {
             one.voters
                 .iter()
@@ -163,7 +163,7 @@ impl Configuration {
             auto_leave,
             ..self.clone()
         };
-        joint.stepped(steps)
+        joint.with_steps(steps)
     }
 
     /// Returns the configuration that follows this joint one: the new voters decide alone, and demoted voters
@@ -188,7 +188,7 @@ impl Configuration {
     ///
     /// # Errors
     /// [`ChangeError::NodeZero`], [`ChangeError::NoVoters`], [`ChangeError::TooMany`].
-    pub(crate) fn stepped(&self, steps: &[Step]) -> Result<Self, ChangeError> {
+    pub(crate) fn with_steps(&self, steps: &[Step]) -> Result<Self, ChangeError> {
         let mut changed = self.clone();
         for step in steps {
             let (Step::AddVoter(node) | Step::AddLearner(node) | Step::Remove(node)) = *step;

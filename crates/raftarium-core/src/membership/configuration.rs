@@ -238,17 +238,23 @@ impl Configuration {
     }
 
     /// Returns the index of the last entry that a majority stores. `matched` returns the match index of a
-    /// node. Copies on the nodes in `besides` count as well; this list is empty unless a simulator has
+    /// node. Copies on the nodes in `extra_voters` count as well; this list is empty unless a simulator has
     /// switched off a rule.
     pub(crate) fn committed(
         &self,
         matched: impl Fn(NodeId) -> Index,
         needs: fn(usize) -> usize,
-        besides: &[NodeId],
+        extra_voters: &[NodeId],
         rules: &Rules,
     ) -> Index {
-        if !besides.is_empty() {
-            let counted: Vec<_> = self.voters.iter().chain(besides).copied().map(matched).collect();
+        if !extra_voters.is_empty() {
+            let counted: Vec<_> = self
+                .voters
+                .iter()
+                .chain(extra_voters)
+                .copied()
+                .map(matched)
+                .collect();
             return quorum::reached_by(needs(self.voters.len()), counted.into_iter(), Index(u64::MAX));
         }
         self.reached(matched, Index(u64::MAX), needs, rules)
@@ -354,7 +360,7 @@ impl ClusterId {
             &first.learners,
             &first.learners_next,
         ];
-        let members = lists.into_iter().fold(FOUNDED, |id, list| {
+        let members = lists.into_iter().fold(CLUSTER_ID_SALT, |id, list| {
             let counted = mix(id, list.len() as u64);
             list.iter().fold(counted, |id, node| mix(id, u64::from(node.0)))
         });
@@ -365,7 +371,7 @@ impl ClusterId {
 }
 
 /// The seed for `mix`, used only for cluster ids.
-const FOUNDED: u64 = 0x666f_756e_6465_6472;
+const CLUSTER_ID_SALT: u64 = 0x666f_756e_6465_6472;
 
 impl TryFrom<Parts> for Configuration {
     type Error = ConfigurationError;

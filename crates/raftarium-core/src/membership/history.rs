@@ -86,7 +86,7 @@ impl Membership {
 impl Node {
     /// Uses the configurations in new entries at once, before they are committed (§6).
     pub(crate) fn adopt_from(&mut self, entries: &Entries) {
-        if !entries.may_configure() {
+        if !entries.may_contain_configuration() {
             return;
         }
         for entry in entries.iter() {

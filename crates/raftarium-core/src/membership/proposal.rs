@@ -97,7 +97,7 @@ impl Node {
             && !self.config.rules.voters_change_jointly()
             && !self.configuration.is_joint()
         {
-            return self.configuration.stepped(steps);
+            return self.configuration.with_steps(steps);
         }
         self.configuration.changed(change)
     }

@@ -16,7 +16,7 @@ use crate::{
 use alloc::collections::VecDeque;
 
 /// The initial capacity of the outbox, enough for a busy node.
-const OUTBOX_ROOM: usize = 16;
+const OUTBOX_CAPACITY: usize = 16;
 
 impl Node {
     /// Starts a node from its saved state, or from [`Recovered::fresh`] the first time.
@@ -92,7 +92,7 @@ impl Node {
             paused: false,
             halted: None,
             transitions: Transitions::new(),
-            outbox: VecDeque::with_capacity(OUTBOX_ROOM),
+            outbox: VecDeque::with_capacity(OUTBOX_CAPACITY),
             flush_causes: Causes::NONE,
             needs_flush: false,
             config,

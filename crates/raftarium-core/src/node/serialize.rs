@@ -86,7 +86,7 @@ impl<'de> Deserialize<'de> for Node {
         node.config.validate().map_err(de::Error::custom)?;
         check_hard_state(node.hard_state(), node.log.last()).map_err(de::Error::custom)?;
         node.check_invariants().map_err(de::Error::custom)?;
-        node.check_read().map_err(de::Error::custom)?;
+        node.check_deserialized().map_err(de::Error::custom)?;
         Ok(node)
     }
 }
@@ -104,7 +104,7 @@ impl Node {
 
     /// Checks a deserialized node for invariants that [`Node::check_invariants`] does not cover. Without
     /// these checks, damaged bytes could cause a panic or an endless loop later.
-    fn check_read(&self) -> Result<(), Violation> {
+    fn check_deserialized(&self) -> Result<(), Violation> {
         let (base, last, durable) = (self.log.base(), self.log.last().index, &self.durable);
         let snapshot = self
             .snapshot

@@ -5,7 +5,7 @@ use crate::role::state::RoleState;
 use crate::{Event, Instant, Micros, Node, RoleReason, TimerReason};
 
 /// Mixed into the seed, so that election timeouts are independent of other random numbers.
-const ELECTION_TIMEOUT: u64 = 0x656c_6563_7469_6f6e;
+const ELECTION_TIMEOUT_SALT: u64 = 0x656c_6563_7469_6f6e;
 
 impl Node {
     /// Figure 2, followers and candidates: a node that has not heard from a leader for an election timeout starts
@@ -39,7 +39,7 @@ impl Node {
             deadline = deadline.max(self.promises.end_for(self.config.id));
         }
         if rules.lease_promise_kept_after_restart() {
-            deadline = deadline.max(self.promises.end_of_forgotten());
+            deadline = deadline.max(self.promises.end_before_restart());
         }
         deadline
     }
@@ -48,11 +48,11 @@ impl Node {
     pub(crate) fn draw_election_timeout(&mut self) {
         let (min, mut max) = (self.config.election_timeout_min, self.config.election_timeout_max);
         if_off!(self.timeouts_are_random => max = min);
-        let family = mix(
-            mix(self.config.seed, ELECTION_TIMEOUT),
+        let node_seed = mix(
+            mix(self.config.seed, ELECTION_TIMEOUT_SALT),
             u64::from(self.config.id.0),
         );
-        self.election_timeout = Micros(within(mix(family, self.timeouts_drawn), min.0, max.0));
+        self.election_timeout = Micros(within(mix(node_seed, self.timeouts_drawn), min.0, max.0));
         self.timeouts_drawn += 1;
     }
 

@@ -38,7 +38,7 @@ impl Promises {
         }
     }
 
-    pub(crate) const fn end_of_forgotten(&self) -> Instant {
+    pub(crate) const fn end_before_restart(&self) -> Instant {
         self.before_start
     }
 
@@ -128,7 +128,7 @@ impl Node {
     /// Returns a refusal while this node may still be bound by a promise from before its start. Promises are
     /// not saved, but a leader may rely on them.
     pub(crate) fn promise_after_restart(&self, now: Instant) -> Option<VoteRefusal> {
-        let end = self.promises.end_of_forgotten();
+        let end = self.promises.end_before_restart();
         let binds = now < end && self.config.rules.lease_promise_kept_after_restart();
         binds.then(|| VoteRefusal::JustStarted {
             ago: now.since(self.started),

@@ -149,13 +149,13 @@ impl Progress {
     /// Called when the follower has acknowledged its entries up to `matched`. The leader's log starts after
     /// `base`. Returns `true` if this raises the match index.
     pub(crate) fn accepted(&mut self, matched: Index, base: Index) -> bool {
-        let news = matched > self.matched;
+        let is_advance = matched > self.matched;
         self.matched = self.matched.max(matched);
         self.next = self.next.max(self.matched.next());
         match &mut self.pace {
             // Start streaming if the answer belongs to the current probe, or confirms new entries. Any other
             // answer is outdated.
-            Flow::Probe { .. } if news || matched.next() >= self.next => {
+            Flow::Probe { .. } if is_advance || matched.next() >= self.next => {
                 self.next = self.matched.next();
                 self.pace = Flow::Stream(Window::default());
             }
@@ -166,14 +166,14 @@ impl Progress {
                 self.pace = Flow::Stream(Window::default());
             }
             // The follower has enough entries to continue without the snapshot.
-            Flow::Snapshot { .. } if news && self.matched >= base => {
+            Flow::Snapshot { .. } if is_advance && self.matched >= base => {
                 self.next = self.matched.next();
                 self.pace = Flow::Stream(Window::default());
             }
             Flow::Probe { .. } | Flow::Snapshot { .. } => {}
             Flow::Stream(window) => window.free_upto(self.matched),
         }
-        news
+        is_advance
     }
 
     /// Called when the follower has refused an append, because it does not have the entry at `previous`. The

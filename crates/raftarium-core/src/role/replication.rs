@@ -8,13 +8,13 @@ use crate::{
 use core::mem;
 
 /// A view of the log that is sent to several followers: its first index, its entries, and their size.
-type Shared = (Index, Entries, u64);
+type SharedView = (Index, Entries, u64);
 
 impl Node {
     /// Records the time of a peer's reply, and returns the peer. Returns `None` if this node is not the
     /// leader, or does not know the peer.
     #[inline(always)]
-    pub(crate) fn heard_peer(&mut self, from: NodeId, kind: MessageKind) -> Option<&mut Peer> {
+    pub(crate) fn record_peer_reply(&mut self, from: NodeId, kind: MessageKind) -> Option<&mut Peer> {
         let now = self.now;
         let position = if let RoleState::Leader(leader) = &self.state {
             leader.position_of(from).ok_or(DropReason::NotAMember)
@@ -51,7 +51,7 @@ impl Node {
     fn on_accepted(&mut self, from: NodeId, matched: Index) {
         let (kind, input) = (MessageKind::AppendEntriesReply, self.inputs);
         let (base, last) = (self.log.base().index, self.log.last().index);
-        let Some(peer) = self.heard_peer(from, kind) else {
+        let Some(peer) = self.record_peer_reply(from, kind) else {
             return;
         };
         if matched > last {
@@ -59,17 +59,17 @@ impl Node {
             return;
         }
         let was_streaming = peer.progress.is_streaming();
-        let news = peer.progress.accepted(matched, base);
+        let is_advance = peer.progress.accepted(matched, base);
         let next = peer.progress.next;
         let streams_now = !was_streaming && peer.progress.is_streaming();
-        if news {
+        if is_advance {
             peer.matched_by = input;
             self.emit(|| Event::Matched { peer: from, matched });
         }
         if streams_now {
             self.emit(|| Event::Streaming { peer: from, next });
         }
-        if news {
+        if is_advance {
             if matched > self.commit {
                 self.commit_by_majority();
             }
@@ -83,7 +83,7 @@ impl Node {
         let kind = MessageKind::AppendEntriesReply;
         let hint = self.log.last_within(hint.index, hint.term);
         let backs_up = self.config.rules.next_index_backs_up();
-        let Some(peer) = self.heard_peer(from, kind) else {
+        let Some(peer) = self.record_peer_reply(from, kind) else {
             return;
         };
         let (was_streaming, before) = (peer.progress.is_streaming(), peer.progress.next);
@@ -180,7 +180,7 @@ impl Node {
 
     /// Sends the next append to a follower, if there is something to send and the window allows it. Returns
     /// `true` if there may be more to send.
-    fn replicate_to(&mut self, position: usize, causes: &Causes, shared: &mut Option<Shared>) -> bool {
+    fn replicate_to(&mut self, position: usize, causes: &Causes, shared: &mut Option<SharedView>) -> bool {
         let (last, commit) = (self.log.last().index, self.commit);
         let limits = Limits {
             messages: self.config.inflight_messages_max,
@@ -213,7 +213,7 @@ impl Node {
         let (streams, bytes_max) = (progress.is_streaming(), self.config.append_bytes_max);
         if is_missing && streams && !must_notify {
             // The next entry is only on disk. While the host loads it, the other followers do not wait.
-            self.want_load(next, Index(u64::MAX), bytes_max);
+            self.request_load(next, Index(u64::MAX), bytes_max);
             return false;
         }
         // This probe contains no entries, because they are not in memory. It contains no commit index either,

@@ -106,7 +106,7 @@ impl Node {
         } else {
             entries.starting_at(first.index)
         };
-        if new.may_configure() {
+        if new.may_contain_configuration() {
             self.log.append(new.clone());
             self.adopt_from(&new);
         } else {
@@ -258,6 +258,6 @@ impl Node {
             return false;
         }
         let unreadable = |entry: Entry<'_>| matches!(entry.payload, Payload::Configuration(bytes) if Configuration::decode(bytes).is_err());
-        !(entries.may_configure() && entries.iter().any(unreadable))
+        !(entries.may_contain_configuration() && entries.iter().any(unreadable))
     }
 }

@@ -62,7 +62,10 @@ impl Node {
 
     #[inline(never)]
     pub(super) fn on_heartbeat_reply(&mut self, from: NodeId, round: Round, promise: Option<Micros>) {
-        if self.heard_peer(from, MessageKind::HeartbeatReply).is_some() {
+        if self
+            .record_peer_reply(from, MessageKind::HeartbeatReply)
+            .is_some()
+        {
             self.round_answered(from, round, promise);
             self.retry_append(from, round);
         }

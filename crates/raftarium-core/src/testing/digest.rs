@@ -52,7 +52,7 @@ impl Node {
     /// Hashes all state that affects this node's future behaviour, except settings and times. All outputs
     /// must have been polled. `named` renames nodes.
     pub fn digest(&self, named: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
-        Digest { named, into }.all_of(self);
+        Digest { named, into }.whole_node(self);
     }
 }
 
@@ -220,7 +220,7 @@ impl Digest<'_> {
         }
     }
 
-    fn all_of(&mut self, node: &Node) {
+    fn whole_node(&mut self, node: &Node) {
         let Node {
             config,
             configuration,
@@ -272,7 +272,7 @@ impl Digest<'_> {
                 causes: _,
             } = installing;
             digest.snapshot(snapshot);
-            digest.ahead(*until, durable);
+            digest.writes_until(*until, durable);
         });
         self.durable(durable);
         for index in [*commit, *handed_out, *applied] {
@@ -304,7 +304,7 @@ impl Digest<'_> {
 
     /// Hashes how many writes must complete until this one is on disk. The id of the write has no other
     /// effect.
-    fn ahead(&mut self, write: WriteId, durable: &Durable) {
+    fn writes_until(&mut self, write: WriteId, durable: &Durable) {
         self.word(write.0.saturating_sub(durable.persisted.0));
     }
 
@@ -323,7 +323,7 @@ impl Digest<'_> {
         } = durable;
         self.hard_state(*saved);
         self.index(*saved_last);
-        self.ahead(*issued, durable);
+        self.writes_until(*issued, durable);
         self.each(outstanding.iter(), |digest, outstanding| {
             let Outstanding {
                 id,
@@ -331,7 +331,7 @@ impl Digest<'_> {
                 since: _,
                 last,
             } = outstanding;
-            digest.ahead(*id, durable);
+            digest.writes_until(*id, durable);
             digest.hard_state(*hard_state);
             digest.index(*last);
         });
@@ -348,7 +348,7 @@ impl Digest<'_> {
                  send,
                  causes: _,
              }| {
-                digest.ahead(*until, durable);
+                digest.writes_until(*until, durable);
                 if let Output::Send(envelope) = send {
                     digest.envelope(envelope);
                 }
@@ -369,7 +369,7 @@ impl Digest<'_> {
                     digest.node(*node);
                     digest.flag(*granted);
                 });
-                self.option(*own_vote, |digest, write| digest.ahead(write, durable));
+                self.option(*own_vote, |digest, write| digest.writes_until(write, durable));
             }
             RoleState::Leader(leader) => self.leader(leader),
         }

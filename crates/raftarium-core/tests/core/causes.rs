@@ -5,23 +5,23 @@ use raftarium_core::{
     Event, Input, InputId, MessageKind, NodeId, Output, Role, RoleReason, Ticket, TimerReason,
 };
 
-/// Returns the causes of the latest output of `node` that matches `which`.
-fn causes_of_latest(cluster: &Cluster, node: NodeId, which: impl Fn(&Output) -> bool) -> Vec<InputId> {
+/// Returns the causes of the latest output of `node` that matches `predicate`.
+fn causes_of_latest(cluster: &Cluster, node: NodeId, predicate: impl Fn(&Output) -> bool) -> Vec<InputId> {
     let mut emitted = cluster
         .outputs
         .iter()
         .rev()
         .filter(|emitted| emitted.node == node);
     emitted
-        .find(|emitted| which(&emitted.output))
+        .find(|emitted| predicate(&emitted.output))
         .unwrap()
         .causes
         .inputs()
         .to_vec()
 }
 
-fn event(which: impl Fn(&Event) -> bool) -> impl Fn(&Output) -> bool {
-    move |output| matches!(output, Output::Event(event) if which(event))
+fn event(predicate: impl Fn(&Event) -> bool) -> impl Fn(&Output) -> bool {
+    move |output| matches!(output, Output::Event(event) if predicate(event))
 }
 
 fn sent(kind: MessageKind) -> impl Fn(&Output) -> bool {

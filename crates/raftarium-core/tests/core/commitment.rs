@@ -165,14 +165,14 @@ fn figure_8(mut cluster: Cluster) -> (Cluster, Result<(), String>) {
     (cluster, checked)
 }
 
-fn one_entry_an_append(config: &mut Config) {
+fn one_entry_per_append(config: &mut Config) {
     config.append_bytes_max = 1;
 }
 
 /// §5.4.2, figure 8: the overwritten entry was on a majority but not committed.
 #[test]
 fn uncommitted_entry_on_majority_can_be_overwritten_as_in_figure_8() {
-    let (cluster, checked) = figure_8(Cluster::with_config(5, one_entry_an_append));
+    let (cluster, checked) = figure_8(Cluster::with_config(5, one_entry_per_append));
     assert_eq!(checked, Ok(()));
     assert!(
         [N2, N3, N4, N5]
@@ -193,7 +193,7 @@ fn uncommitted_entry_on_majority_can_be_overwritten_as_in_figure_8() {
 #[test]
 fn committed_entry_is_lost_if_old_entries_commit_by_counting_replicas() {
     let (_, checked) = figure_8(Cluster::with_config(5, |config| {
-        one_entry_an_append(config);
+        one_entry_per_append(config);
         config.rules.commit_only_own_term = false;
     }));
     let broken = checked.unwrap_err();

@@ -209,15 +209,15 @@ fn request_errors_have_helpful_text() {
     use ProposeError as P;
     let (to, hint) = (N3, Some(N2));
     assert_text(&P::NotLeader { hint }, "this node does not lead: ask node 2");
-    let nobody = "this node does not lead, and knows of no leader: try again, or ask another node";
-    assert_text(&P::NotLeader { hint: None }, nobody);
+    let no_leader_text = "this node does not lead, and knows of no leader: try again, or ask another node";
+    assert_text(&P::NotLeader { hint: None }, no_leader_text);
     let (uncommitted, most) = (9, 8);
     assert_text(
         &P::Throttled { uncommitted, most },
         "9 bytes are taken and not committed yet, of at most 8: try again later",
     );
-    let handed = "leadership is being handed to node 3: try again there";
-    assert_text(&P::Transferring { to }, handed);
+    let transferring_text = "leadership is being handed to node 3: try again there";
+    assert_text(&P::Transferring { to }, transferring_text);
     let why = STOPPED;
     let halted = "the node has halted, so it accepts no requests: it was stopped";
     assert_text(&P::Halted { why }, halted);
@@ -255,8 +255,8 @@ fn request_errors_have_helpful_text() {
     assert_text(&T::Halted { why }, halted);
     use ChangeError as C;
     assert_text(&C::NotLeader { hint }, "this node does not lead: ask node 2");
-    assert_text(&C::NotLeader { hint: None }, nobody);
-    assert_text(&C::Transferring { to }, handed);
+    assert_text(&C::NotLeader { hint: None }, no_leader_text);
+    assert_text(&C::Transferring { to }, transferring_text);
     assert_text(&C::Halted { why }, halted);
 }
 

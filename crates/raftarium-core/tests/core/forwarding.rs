@@ -388,7 +388,7 @@ fn leader_accepts_commands_from_follower_that_restarts_often() {
 #[test]
 fn leader_refuses_commands_from_follower_after_4096_restarts() {
     let mut cluster = forwarding_cluster();
-    for life in 0..=4096 {
+    for incarnation in 0..=4096 {
         cluster.messages.clear();
         let command = b"".as_slice().into();
         let number = 1;
@@ -397,7 +397,7 @@ fn leader_refuses_commands_from_follower_after_4096_restarts() {
             N1,
             1,
             Message::Propose {
-                life,
+                life: incarnation,
                 number,
                 command,
             },

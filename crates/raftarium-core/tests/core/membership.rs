@@ -18,8 +18,8 @@ fn remove(node: NodeId) -> Change {
     Change::one(Step::Remove(node))
 }
 
-fn replace(out: NodeId, new: NodeId) -> Change {
-    Change::of([Step::AddVoter(new), Step::Remove(out)])
+fn replace(old: NodeId, new: NodeId) -> Change {
+    Change::of([Step::AddVoter(new), Step::Remove(old)])
 }
 
 fn three_nodes_with_leader_n1() -> Cluster {

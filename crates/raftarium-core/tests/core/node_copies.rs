@@ -148,7 +148,7 @@ impl Run {
     fn copy(&mut self, id: NodeId) {
         self.compare_states(id);
         let node = &self.cluster.nodes[&id];
-        let (status, bytes) = (node.status(), written_node(node));
+        let (status, bytes) = (node.status(), serialize_node(node));
         let copied = &mut self.copied;
         copied.leaders += usize::from(status.role == Role::Leader);
         copied.waiting_reads += usize::from(status.reads > 0);
@@ -162,7 +162,7 @@ impl Run {
         copied.joint += usize::from(status.configuration.is_joint());
         copied.commands += usize::from(contains_command(&bytes));
         let erased = node.clone().without_commands();
-        assert!(!contains_command(&written_node(&erased)));
+        assert!(!contains_command(&serialize_node(&erased)));
         self.cluster.twins.insert(id, Twin::all_of(node));
         self.compare_states(id);
     }
@@ -174,7 +174,7 @@ impl Run {
         for twin in self.cluster.twins.get(&id).into_iter().flatten() {
             assert_eq!(twin.node.status(), node.status());
             if twin.is_exact() {
-                let is_same = written_node(&twin.node) == written_node(node);
+                let is_same = serialize_node(&twin.node) == serialize_node(node);
                 assert!(is_same, "the copy of {id} should have the same state");
             }
         }
@@ -413,8 +413,8 @@ fn copied_leader_ignores_duplicate_of_forwarded_proposal() {
 fn removing_commands_from_node_also_removes_them_from_loaded_entries() {
     let (cluster, _) = leader_with_loaded_entries();
     let node = cluster.nodes[&N1].clone();
-    assert!(contains_command(&written_node(&node)));
-    assert!(!contains_command(&written_node(&node.without_commands())));
+    assert!(contains_command(&serialize_node(&node)));
+    assert!(!contains_command(&serialize_node(&node.without_commands())));
 }
 
 /// Passes many kinds of inputs to a node whose state may be damaged. The node must not panic or loop forever.
@@ -484,9 +484,12 @@ fn busy_nodes() -> Vec<(&'static str, Node)> {
 #[test]
 fn truncated_node_state_is_refused() {
     for (name, node) in busy_nodes() {
-        let bytes = written_node(&node);
+        let bytes = serialize_node(&node);
         for length in 0..bytes.len() {
-            assert!(read_node(&bytes[..length]).is_err(), "{name} with {length} bytes");
+            assert!(
+                deserialize_node(&bytes[..length]).is_err(),
+                "{name} with {length} bytes"
+            );
         }
     }
 }
@@ -500,13 +503,13 @@ fn decoding_damaged_node_state_never_panics() {
     const MARKERS: [u8; 3] = [0xcf, 0xdd, 0xc6];
     let (mut refused, mut used) = (0, 0);
     for (_, node) in busy_nodes() {
-        let bytes = written_node(&node);
+        let bytes = serialize_node(&node);
         for position in 0..bytes.len() {
             let flipped = bytes[position] ^ (1 << (position % 8));
             for byte in MARKERS.into_iter().chain([flipped]) {
                 let mut damaged = bytes.clone();
                 damaged[position] = byte;
-                match read_node(&damaged) {
+                match deserialize_node(&damaged) {
                     Ok(node) => {
                         used += 1;
                         use_node(node);
@@ -538,10 +541,10 @@ fn saved_nodes_from_earlier_versions_can_be_read() {
     for (name, node) in busy_nodes() {
         let mut lines = stored.lines().filter_map(|line| line.split_once(' '));
         let Some((_, hex)) = lines.find(|(stored_name, _)| *stored_name == name) else {
-            missing += &format!("\n{name} {}", to_hex(&written_node(&node)));
+            missing += &format!("\n{name} {}", to_hex(&serialize_node(&node)));
             continue;
         };
-        let read = read_node(&from_hex(hex)).unwrap();
+        let read = deserialize_node(&from_hex(hex)).unwrap();
         let summary = |node: &Node| (node.role(), node.term(), node.log().last(), node.commit_index());
         assert_eq!(summary(&read), summary(&node), "{name}");
         use_node(read);

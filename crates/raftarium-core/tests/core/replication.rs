@@ -13,12 +13,12 @@ fn new_leader_appends_blank_entry() {
         cluster.applied[&N2],
         [(log_id(1, 1), Some(b"x".to_vec())), (log_id(2, 2), None)]
     );
-    let opened = Event::Appended {
+    let blank_appended = Event::Appended {
         first: log_id(2, 2),
         last: log_id(2, 2),
         source: AppendSource::TermStart,
     };
-    assert_eq!(cluster.count_events(N1, |event| *event == opened), 1);
+    assert_eq!(cluster.count_events(N1, |event| *event == blank_appended), 1);
 }
 
 /// §5.3: "The leader appends the command to its log as a new entry, then issues AppendEntries RPCs in

@@ -28,17 +28,17 @@ fn inconsistent_metadata_of_unloaded_entries_prevents_node_start() {
         start(unloaded(&[log_id(1, 1), log_id(3, 4)], 6, &[2, 5]), 7),
         Ok(log_id(3, 7))
     );
-    let out_of_place = |index| Err(RecoverError::Unloaded { index: Index(index) });
-    assert_eq!(start(unloaded(&[], 6, &[]), 7), out_of_place(6));
+    let unloaded_error = |index| Err(RecoverError::Unloaded { index: Index(index) });
+    assert_eq!(start(unloaded(&[], 6, &[]), 7), unloaded_error(6));
     assert_eq!(
         start(unloaded(&[log_id(1, 1), log_id(3, 4)], 3, &[]), 4),
-        out_of_place(4)
+        unloaded_error(4)
     );
-    assert_eq!(start(unloaded(&[log_id(1, 1)], 6, &[7]), 7), out_of_place(7));
-    assert_eq!(start(unloaded(&[log_id(1, 1)], 6, &[3, 3]), 7), out_of_place(3));
+    assert_eq!(start(unloaded(&[log_id(1, 1)], 6, &[7]), 7), unloaded_error(7));
+    assert_eq!(start(unloaded(&[log_id(1, 1)], 6, &[3, 3]), 7), unloaded_error(3));
     assert_eq!(
         start(unloaded(&[log_id(1, 1)], u64::MAX, &[]), 7),
-        out_of_place(u64::MAX)
+        unloaded_error(u64::MAX)
     );
     let gap = |expected, found| {
         let expected = Index(expected);

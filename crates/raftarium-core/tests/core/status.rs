@@ -57,7 +57,7 @@ fn status_of_leader_shows_all_work_in_progress() {
     assert_eq!(status.quorum_deadline, Some(Instant(150_000)));
     assert!(status.election_timer.is_none());
     assert_eq!(status.heartbeat_timer.unwrap().deadline, Instant(50_000));
-    let paces: Vec<_> = status
+    let progress_states: Vec<_> = status
         .progress
         .iter()
         .map(|peer| (peer.peer, peer.pace))
@@ -67,7 +67,7 @@ fn status_of_leader_shows_all_work_in_progress() {
         (N3, ProgressState::Stream),
         (NodeId(4), ProgressState::Probe),
     ];
-    assert_eq!(paces, expected);
+    assert_eq!(progress_states, expected);
     let known = cluster.progress(N1, N2);
     assert_eq!((known.inflight, known.inflight_bytes), (2, changed + 5));
 }

@@ -12,4 +12,4 @@ pub use disk::{Disk, Load};
 pub use fixtures::*;
 pub use invariants::Invariants;
 #[cfg(feature = "serde")]
-pub use twins::{Twin, read_node, written_node};
+pub use twins::{Twin, deserialize_node, serialize_node};

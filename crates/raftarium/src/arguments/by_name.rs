@@ -45,7 +45,7 @@ pub(crate) struct Names<T> {
     kind: &'static str,
     all: fn() -> Vec<Named<T>>,
     /// The command that lists all names.
-    listed_by: &'static str,
+    list_command: &'static str,
 }
 
 pub(crate) const GOALS: Names<Goal> = Names {
@@ -55,20 +55,20 @@ pub(crate) const GOALS: Names<Goal> = Names {
             .map(|goal| (goal.to_string(), goal.says(), goal))
             .collect()
     },
-    listed_by: "raftarium search --help",
+    list_command: "raftarium search --help",
 };
 
 pub(crate) const RULES: Names<&'static Mutant> = Names {
     kind: "rule",
     all: || rules(|_| true),
-    listed_by: "raftarium mutants --list",
+    list_command: "raftarium mutants --list",
 };
 
 /// Rules of the Raft core, for `exhaust`. The rules for disks, sessions and clients have no effect there.
 pub(crate) const CORE_RULES: Names<&'static Mutant> = Names {
     kind: "rule of the core",
     all: || rules(|rule| rule.part == RuleOwner::Core),
-    listed_by: "raftarium mutants --list",
+    list_command: "raftarium mutants --list",
 };
 
 fn rules(wanted: impl Fn(&Mutant) -> bool) -> Vec<Named<&'static Mutant>> {
@@ -88,17 +88,19 @@ impl<T: Clone + Send + Sync + 'static> TypedValueParser for Names<T> {
         if let Some((_, _, value)) = all.iter().find(|(name, _, _)| Some(name.as_str()) == found) {
             return Ok(value.clone());
         }
-        let Self { kind, listed_by, .. } = self;
+        let Self {
+            kind, list_command, ..
+        } = self;
         let suggestion = suggestion(&given, names());
-        let message = format!("there is no {kind} {given:?}.{suggestion} `{listed_by}` lists all of them");
+        let message = format!("there is no {kind} {given:?}.{suggestion} `{list_command}` lists all of them");
         Err(command.clone().error(ErrorKind::InvalidValue, message))
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let values = (self.all)().into_iter();
-        Some(Box::new(
-            values.map(|(name, says, _)| PossibleValue::new(name).help(says)),
-        ))
+        Some(Box::new(values.map(|(name, description, _)| {
+            PossibleValue::new(name).help(description)
+        })))
     }
 }
 

@@ -31,8 +31,8 @@ pub(crate) fn duration(text: &str) -> Result<Micros, String> {
 /// Parses a range of numbers, which excludes its end: `0..5000` or `..5000`.
 pub(crate) fn range(text: &str) -> Result<Range<u64>, String> {
     let numbers = text.split_once("..").and_then(|(from, to)| {
-        let from = if from.is_empty() { 0 } else { whole(from)? };
-        Some(from..whole(to)?)
+        let from = if from.is_empty() { 0 } else { parse_integer(from)? };
+        Some(from..parse_integer(to)?)
     });
     match numbers {
         Some(range) if range.start < range.end => Ok(range),
@@ -44,7 +44,7 @@ pub(crate) fn range(text: &str) -> Result<Range<u64>, String> {
 }
 
 /// Parses a whole number, which may contain `_` as a separator.
-pub(crate) fn whole(text: &str) -> Option<u64> {
+pub(crate) fn parse_integer(text: &str) -> Option<u64> {
     text.replace('_', "").parse().ok()
 }
 
@@ -59,7 +59,7 @@ pub(crate) fn count(text: &str) -> Result<u64, String> {
             _ => (text, 1),
         },
     };
-    let number = whole(digits).and_then(|number| number.checked_mul(unit));
+    let number = parse_integer(digits).and_then(|number| number.checked_mul(unit));
     number.ok_or_else(|| "write a whole number, as in 200000, 200k or 20M".to_owned())
 }
 
@@ -69,7 +69,7 @@ where
     T: TryFrom<u64> + PartialOrd + fmt::Display + Clone + Send + Sync + 'static,
 {
     move |text| {
-        let number = whole(text).and_then(|number| T::try_from(number).ok());
+        let number = parse_integer(text).and_then(|number| T::try_from(number).ok());
         number
             .filter(|number| range.contains(number))
             .ok_or_else(|| format!("write a whole number from {} to {}", range.start(), range.end()))
@@ -80,7 +80,7 @@ where
 const THREADS_MAX: usize = 1_024;
 
 pub(crate) fn threads(text: &str) -> Result<NonZero<usize>, String> {
-    let threads = whole(text).and_then(|threads| NonZero::new(usize::try_from(threads).ok()?));
+    let threads = parse_integer(text).and_then(|threads| NonZero::new(usize::try_from(threads).ok()?));
     threads
         .map(|threads| threads.min(NonZero::new(THREADS_MAX).unwrap_or(threads)))
         .ok_or_else(|| "write the number of threads, at least 1".to_owned())
@@ -126,9 +126,9 @@ mod tests {
     #[test]
     fn error_for_an_argument_out_of_range_names_the_valid_range() {
         assert_eq!(number(1..=11_u32)("11"), Ok(11));
-        for wrong in ["0", "12", "-1", "1.5", "x", "", "99999999999999999999999"] {
-            let error = number(1..=11_u32)(wrong).unwrap_err();
-            assert_eq!(error, "write a whole number from 1 to 11", "{wrong}");
+        for invalid in ["0", "12", "-1", "1.5", "x", "", "99999999999999999999999"] {
+            let error = number(1..=11_u32)(invalid).unwrap_err();
+            assert_eq!(error, "write a whole number from 1 to 11", "{invalid}");
         }
         assert_eq!(threads("2").map(NonZero::get), Ok(2));
         assert_eq!(threads("1000000").map(NonZero::get), Ok(THREADS_MAX));

@@ -5,7 +5,7 @@ use crate::arguments::cluster::ClusterFile;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::backup_file::{
-    self, Destination, Replace, Unfinished, Writer, cannot_write, counted, described,
+    self, Destination, Replace, UnfinishedBackup, Writer, cannot_write, describe_summary, format_key_count,
 };
 use crate::nodes::client::{Client, check, problem};
 use crate::output::terminal::{note, say};
@@ -45,10 +45,10 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     let response = stop.wait_for(move || check(Client::new(&config).get(None, "/v1/backup")?));
     let response = response.unwrap_or(Err(Error::Interrupted))?;
     let stamp = Stamp::from_headers(|name| response.headers().get(name)?.to_str().ok());
-    let (unfinished, writer) = Unfinished::create(destination, stamp)?;
+    let (unfinished, writer) = UnfinishedBackup::create(destination, stamp)?;
     let writer = stop.wait_for(move || download(response, writer, &path));
     let keys = unfinished.publish(writer.unwrap_or(Err(Error::Interrupted))?)?;
-    say!("Saved {} to {}.", counted(keys), args.file.display());
+    say!("Saved {} to {}.", format_key_count(keys), args.file.display());
     Ok(Outcome::Success)
 }
 
@@ -78,11 +78,11 @@ fn verify(path: &Path) -> Result<Outcome, Error> {
         keys: store.len() as u64,
         ..Summary::of(backup.stamp, &store)
     };
-    let (shown, content) = (path.display(), described(&summary));
+    let (display_path, content) = (path.display(), describe_summary(&summary));
     if backup.has_checksum {
-        say!("{shown} is intact, and has {content}.");
+        say!("{display_path} is intact, and has {content}.");
     } else {
-        say!("{shown} can be restored, and has {content}.");
+        say!("{display_path} can be restored, and has {content}.");
         note("an earlier version wrote it without a checksum, so changed values cannot be detected");
     }
     Ok(Outcome::Success)

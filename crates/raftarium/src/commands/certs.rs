@@ -23,16 +23,16 @@ use std::time::{Duration, SystemTime};
 /// The directory for the certificates if the config file names none. It is next to that file.
 pub(crate) const DIRECTORY: &str = "certs";
 /// Days for which the certificate of a node is valid.
-pub(crate) const DAYS: u64 = 365;
+pub(crate) const VALIDITY_DAYS: u64 = 365;
 /// Days for which the certificate of the authority is valid.
-const AUTHORITY_DAYS: u64 = 3_650;
+const AUTHORITY_VALIDITY_DAYS: u64 = 3_650;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     #[command(flatten)]
     cluster: ClusterFile,
     /// Validity of the nodes' certificates, in days.
-    #[arg(long, value_name = "N", default_value_t = DAYS, value_parser = number(1..=AUTHORITY_DAYS))]
+    #[arg(long, value_name = "N", default_value_t = VALIDITY_DAYS, value_parser = number(1..=AUTHORITY_VALIDITY_DAYS))]
     days: u64,
 }
 
@@ -52,12 +52,15 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
         .certificates
         .clone()
         .unwrap_or_else(|| path.with_file_name(DIRECTORY));
-    let made = make(&config, &directory, args.days)?;
-    let shown = directory.display();
-    if made.is_empty() {
-        say!("Every node has a certificate in {shown}.");
+    let created = create_certificates(&config, &directory, args.days)?;
+    let display_path = directory.display();
+    if created.is_empty() {
+        say!("Every node has a certificate in {display_path}.");
     } else {
-        say!("{shown} has new certificates for node {}.", made.join(", node "));
+        say!(
+            "{display_path} has new certificates for node {}.",
+            created.join(", node ")
+        );
         say!(
             "Copy authority.pem, and node-N.pem and node-N.key of each node, to the same directory on its machine."
         );
@@ -78,10 +81,14 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
 
 /// Makes the certificates that are missing, have no key, expire soon, or lack a name that clients need. Returns
 /// the numbers of their nodes.
-pub(crate) fn make(config: &Config, directory: &Path, days: u64) -> Result<Vec<String>, Error> {
+pub(crate) fn create_certificates(
+    config: &Config,
+    directory: &Path,
+    days: u64,
+) -> Result<Vec<String>, Error> {
     fs::create_dir_all(directory).map_err(|error| failed(directory, &reason(&error)))?;
     let authority = read_authority(directory)?;
-    let mut made = Vec::new();
+    let mut created = Vec::new();
     for (node, addresses) in config.numbered() {
         let files = Files::of_node(directory, node);
         let names = client_tls::names(config, addresses);
@@ -94,7 +101,7 @@ pub(crate) fn make(config: &Config, directory: &Path, days: u64) -> Result<Vec<S
         let name = certificate_name(NodeId(node));
         let names: Vec<_> = std::iter::once(name.clone()).chain(names).collect();
         let signed = CertificateParams::new(names).and_then(|mut params| {
-            params.distinguished_name = named(&name);
+            params.distinguished_name = distinguished_name(&name);
             expire_in(&mut params, days);
             // Python 3.13 refuses a certificate without it.
             params.use_authority_key_identifier_extension = true;
@@ -109,20 +116,20 @@ pub(crate) fn make(config: &Config, directory: &Path, days: u64) -> Result<Vec<S
         let (key, certificate) = signed.map_err(|error| failed(&files.certificate, &error.to_string()))?;
         write(&files.key, &key.serialize_pem())?;
         write(&files.certificate, &certificate.pem())?;
-        made.push(node.to_string());
+        created.push(node.to_string());
     }
-    Ok(made)
+    Ok(created)
 }
 
 /// Reads the key of the cluster's certificate authority. Creates the authority if it is missing.
 fn read_authority(directory: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
     let files = Files::of_authority(directory);
     let mut params = CertificateParams::default();
-    params.distinguished_name = named("raftarium");
-    expire_in(&mut params, AUTHORITY_DAYS);
+    params.distinguished_name = distinguished_name("raftarium");
+    expire_in(&mut params, AUTHORITY_VALIDITY_DAYS);
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
-    let wrong = |error: rcgen::Error| failed(&files.certificate, &error.to_string());
+    let to_error = |error: rcgen::Error| failed(&files.certificate, &error.to_string());
     let key = if files.key.exists() {
         let text = fs::read_to_string(&files.key).map_err(Error::read(&files.key))?;
         KeyPair::from_pem(&text).map_err(|error| Error::Results {
@@ -136,14 +143,14 @@ fn read_authority(directory: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
             files.certificate.display()
         )));
     } else {
-        let key = KeyPair::generate().map_err(wrong)?;
+        let key = KeyPair::generate().map_err(to_error)?;
         write(&files.key, &key.serialize_pem())?;
         key
     };
     if !files.certificate.exists() || expires_soon(&files.certificate) {
         write(
             &files.certificate,
-            &params.self_signed(&key).map_err(wrong)?.pem(),
+            &params.self_signed(&key).map_err(to_error)?.pem(),
         )?;
     }
     Ok(Issuer::new(params, key))
@@ -154,12 +161,12 @@ fn read_authority(directory: &Path) -> Result<Issuer<'static, KeyPair>, Error> {
     reason = "a `Date` ends in the same year as rcgen's dates"
 )]
 fn expire_in(params: &mut CertificateParams, days: u64) {
-    let now = Date::of(SystemTime::now()).since_1970();
-    let end = Date::after_1970(now.saturating_add(Duration::from_secs(days * 24 * 3_600)));
-    params.not_after = date_time_ymd(1970, 1, 1) + end.since_1970();
+    let now = Date::of(SystemTime::now()).unix_time();
+    let end = Date::from_unix_time(now.saturating_add(Duration::from_secs(days * 24 * 3_600)));
+    params.not_after = date_time_ymd(1970, 1, 1) + end.unix_time();
 }
 
-fn named(name: &str) -> DistinguishedName {
+fn distinguished_name(name: &str) -> DistinguishedName {
     let mut full = DistinguishedName::new();
     full.push(DnType::CommonName, name);
     full

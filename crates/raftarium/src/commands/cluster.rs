@@ -59,12 +59,12 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     if is_new {
         let mut config = Config::local(up.nodes, up.port, up.port_step)?;
         // Data whose config file was deleted cannot belong to a new name.
-        if !(1..=up.nodes).any(|node| is_used(&up.data.join(config.data_of(node)))) {
+        if !(1..=up.nodes).any(|node| is_used(&up.data.join(config.data_directory_of(node)))) {
             config.name = Some(random_name()?);
         }
         check_ports(&config, &[])?;
         if up.tls {
-            certs::make(&config, &up.data.join(certs::DIRECTORY), certs::DAYS)?;
+            certs::create_certificates(&config, &up.data.join(certs::DIRECTORY), certs::VALIDITY_DAYS)?;
             config.certificates = Some(certs::DIRECTORY.into());
         }
         write(&config, &path)?;
@@ -99,7 +99,7 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     // If another program uses the port of the page, the system chooses another one, so that the cluster can
     // start.
     let server = Server::start(page_port(&config), live()).or_else(|_| Server::start(0, live()))?;
-    introduce(&config, &path, is_new, &removed, &server);
+    print_overview(&config, &path, is_new, &removed, &server);
     stderr_queue::start();
     processes.run(stop)?;
     stderr_queue::flush();
@@ -156,7 +156,7 @@ fn write(config: &Config, path: &Path) -> Result<(), Error> {
     })
 }
 
-fn introduce(config: &Config, path: &Path, is_new: bool, removed: &[u32], server: &Server) {
+fn print_overview(config: &Config, path: &Path, is_new: bool, removed: &[u32], server: &Server) {
     say!("Watch it: {BOLD}{}{BOLD:#}", server.address());
     let directory = path.parent().unwrap_or(Path::new(".")).display();
     let what = if is_new { "A new cluster" } else { "The cluster" };

@@ -6,7 +6,7 @@ use crate::arguments::values::{count, number};
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
-use crate::output::format::{grouped, invariant_title, many};
+use crate::output::format::{group_digits, invariant_title, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BAD, DIM, GOOD, WARN, say};
 use crate::recording::save::quoted;
@@ -19,7 +19,7 @@ use serde::Serialize;
 use std::path::PathBuf;
 
 /// Number of states to explore between two checks for Ctrl-C. Exploring one state can take milliseconds.
-const SLICE: u64 = 100;
+const STATES_PER_SLICE: u64 = 100;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -124,7 +124,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let mut explorer = Explorer::new(scope, rules);
     let mut progress = Progress::of(None, "states");
     let report = loop {
-        let finished = explorer.advance(SLICE);
+        let finished = explorer.advance(STATES_PER_SLICE);
         let report = explorer.report();
         if finished || report.looked_at >= args.states || stop.is_set() {
             break report;
@@ -133,7 +133,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             format!(
                 "{}, {} left to explore, depth {}",
                 progress.speed(report.looked_at, "states"),
-                grouped(report.frontier),
+                group_digits(report.frontier),
                 report.depth
             )
         });
@@ -186,30 +186,30 @@ fn print(report: &Report, seconds: f64, stop: &Stop) {
         for (number, moved) in (1..).zip(&trace.moves) {
             say!("{number:3}. {moved}");
         }
-        say!("{BAD}violated{BAD:#}: {}", printed(&trace.broken));
+        say!("{BAD}violated{BAD:#}: {}", format_violation(&trace.broken));
     } else if report.complete {
         say!("{GOOD}passed{GOOD:#}: no invariant was violated in any reachable state");
     } else if stop.is_set() {
         say!(
             "{WARN}interrupted{WARN:#}: {} left to explore",
-            many(report.frontier, "state")
+            pluralize(report.frontier, "state")
         );
     } else {
         say!(
             "{WARN}inconclusive{WARN:#}: {} left to explore. Raise --states, or lower --terms, --commands or --crashes",
-            many(report.frontier, "state")
+            pluralize(report.frontier, "state")
         );
     }
     say!(
         "{DIM}{}, {} explored, {}, depth {}, {seconds:.1} s{DIM:#}",
-        many(report.states, "state"),
-        grouped(report.looked_at),
-        many(report.transitions, "move"),
+        pluralize(report.states, "state"),
+        group_digits(report.looked_at),
+        pluralize(report.transitions, "move"),
         report.depth
     );
 }
 
-fn printed(broken: &Broken) -> String {
+fn format_violation(broken: &Broken) -> String {
     if let Broken::Law(violation) = broken {
         let title = invariant_title(violation.invariant().name());
         return format!("{title}: {}", raft_sim::story::broken(violation));

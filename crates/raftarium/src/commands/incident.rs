@@ -8,7 +8,7 @@ use crate::commands::replay::story;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::date::Date;
-use crate::output::format::{invariant_title, many, seconds};
+use crate::output::format::{invariant_title, pluralize, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, note, say};
 use crate::{Common, Outcome};
@@ -20,8 +20,8 @@ use std::path::{Path, PathBuf};
 use std::time::{self, Duration};
 
 /// Number of events to replay before checking for an interrupt and updating the progress line.
-const EVENTS: u64 = 10_000;
-const SHOW_AFTER: Duration = Duration::from_secs(1);
+const EVENTS_PER_SLICE: u64 = 10_000;
+const SHOW_PROGRESS_AFTER: Duration = Duration::from_secs(1);
 
 const EXAMPLES: &str = "\
 Examples:
@@ -90,7 +90,7 @@ fn check(args: &Check, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
             "since": replay.tapes.origin(),
             "elections": played.elections,
             "leader": played.leader.map(|leader| leader.0),
-            "broken": played.broken.iter().map(|(invariant, says)| json!({ "law": invariant, "says": says })).collect::<Vec<_>>(),
+            "broken": played.broken.iter().map(|(invariant, description)| json!({ "law": invariant, "says": description })).collect::<Vec<_>>(),
             "story": lines,
         }));
     } else {
@@ -112,7 +112,7 @@ struct Replay {
 }
 
 /// The result of a replay.
-struct Played {
+struct ReplayResult {
     elections: u64,
     /// The leader at the end.
     leader: Option<NodeId>,
@@ -124,12 +124,13 @@ struct Played {
 impl Replay {
     /// Reads a file. `bytes_max` is the maximum uncompressed size.
     fn read(path: &Path, bytes_max: usize) -> Result<Self, Error> {
-        let wrong = |problem: String| Error::Results {
+        let to_error = |problem: String| Error::Results {
             path: path.to_path_buf(),
             problem,
         };
         let bytes = std::fs::read(path).map_err(Error::read(path))?;
-        let incident = Incident::decode_up_to(&bytes, bytes_max).map_err(|error| wrong(error.to_string()))?;
+        let incident =
+            Incident::decode_up_to(&bytes, bytes_max).map_err(|error| to_error(error.to_string()))?;
         if incident.core != raft::VERSION {
             note(&format!(
                 "version {} of the core ran on the nodes, and this program has version {}, so the replay can differ",
@@ -137,12 +138,13 @@ impl Replay {
                 raft::VERSION
             ));
         }
-        let tapes = Tapes::new(&incident.pieces, incident.saved).map_err(|error| wrong(error.to_string()))?;
+        let tapes =
+            Tapes::new(&incident.pieces, incident.saved).map_err(|error| to_error(error.to_string()))?;
         tapes.close();
         let nodes = incident.pieces.iter().map(|chunk| chunk.life.node.0).max();
         Ok(Self {
             tapes,
-            nodes: nodes.ok_or_else(|| wrong("it contains no nodes".to_owned()))?,
+            nodes: nodes.ok_or_else(|| to_error("it contains no nodes".to_owned()))?,
             incident,
         })
     }
@@ -168,15 +170,15 @@ impl Replay {
     }
 
     /// Replays all events, and passes elections, their causes and violations to `show`.
-    fn play(&self, stop: &Stop, mut show: impl FnMut(&Record)) -> Result<Played, Error> {
+    fn play(&self, stop: &Stop, mut show: impl FnMut(&Record)) -> Result<ReplayResult, Error> {
         let mut cluster = Cluster::of_tapes(&self.tapes, self.nodes)?;
         let (started, mut progress) = (time::Instant::now(), None::<Progress>);
-        let (mut shown, mut elections) = (EventId(0), 0);
+        let (mut next_to_show, mut elections) = (EventId(0), 0);
         // The invariants that were violated so far. Later violations of the same invariant are not shown,
         // because every event after the first one can cause another.
         let mut broken = Vec::new();
         while cluster.step() {
-            for record in cluster.journal().since(shown) {
+            for record in cluster.journal().since(next_to_show) {
                 elections += u64::from(elects_leader(record));
                 let is_repeated = match &record.what {
                     EventKind::Broken(violation) if broken.contains(&violation.invariant()) => true,
@@ -193,14 +195,14 @@ impl Replay {
                     show(record);
                 }
             }
-            shown = cluster.journal().end();
-            if cluster.events() % EVENTS != 0 {
+            next_to_show = cluster.journal().end();
+            if cluster.events() % EVENTS_PER_SLICE != 0 {
                 continue;
             }
             if stop.is_set() {
                 return Err(Error::Interrupted);
             }
-            if started.elapsed() > SHOW_AFTER {
+            if started.elapsed() > SHOW_PROGRESS_AFTER {
                 let total = self.tapes.events() as u64;
                 let progress =
                     progress.get_or_insert_with(|| Progress::of(Some(total), "events").since(started));
@@ -213,7 +215,7 @@ impl Replay {
         let explain = |(_, violation): (EventId, &Violation)| {
             (violation.invariant().name(), raft_sim::story::broken(violation))
         };
-        Ok(Played {
+        Ok(ReplayResult {
             elections,
             leader: cluster.leader(),
             broken: cluster.violations().map(explain).collect(),
@@ -221,14 +223,14 @@ impl Replay {
     }
 }
 
-impl Played {
+impl ReplayResult {
     fn print(&self) {
         let leader = self.leader.map_or_else(
             || "no leader at the end".to_owned(),
             |leader| format!("{} is leader at the end", letter(leader)),
         );
-        say!("{}; {leader}", many(self.elections, "election"));
-        for (position, (invariant, says)) in self.broken.iter().enumerate() {
+        say!("{}; {leader}", pluralize(self.elections, "election"));
+        for (position, (invariant, description)) in self.broken.iter().enumerate() {
             let is_same = |(other, _): &&(&str, String)| other == invariant;
             if self.broken[..position].iter().any(|broken| is_same(&broken)) {
                 continue;
@@ -240,7 +242,7 @@ impl Played {
                 format!(" {DIM}({again} more){DIM:#}")
             };
             say!(
-                "{BAD}violated{BAD:#}  {BOLD}{}{BOLD:#}: {says}{again}",
+                "{BAD}violated{BAD:#}  {BOLD}{}{BOLD:#}: {description}{again}",
                 invariant_title(invariant)
             );
         }
@@ -280,19 +282,19 @@ fn is_important(record: &Record) -> bool {
 }
 
 /// Returns the time between the first and the last step of all tapes, such as "2m 3s".
-fn span(pieces: &[Chunk]) -> String {
-    let since_1970 = |chunk: &Chunk, at: Instant| chunk.life.epoch.saturating_add(at.0);
-    let first = pieces.iter().filter(|chunk| chunk.state.is_some());
-    let first = first.map(|chunk| since_1970(chunk, chunk.since)).min();
-    let last = pieces.iter().filter_map(|chunk| {
+fn span(chunks: &[Chunk]) -> String {
+    let unix_time = |chunk: &Chunk, at: Instant| chunk.life.epoch.saturating_add(at.0);
+    let first = chunks.iter().filter(|chunk| chunk.state.is_some());
+    let first = first.map(|chunk| unix_time(chunk, chunk.since)).min();
+    let last = chunks.iter().filter_map(|chunk| {
         let steps = chunk.steps().ok()?;
-        steps.last().map(|(at, _)| since_1970(chunk, *at))
+        steps.last().map(|(at, _)| unix_time(chunk, *at))
     });
     let length = last.max().unwrap_or(0).saturating_sub(first.unwrap_or(0));
-    crate::output::format::brief(Duration::from_micros(length))
+    crate::output::format::brief_duration(Duration::from_micros(length))
 }
 
 /// Formats a time, given in microseconds since 1970, such as "2026-01-31T12:00:00Z".
 fn date(micros: u64) -> String {
-    Date::after_1970(Duration::from_micros(micros)).with_seconds()
+    Date::from_unix_time(Duration::from_micros(micros)).with_seconds()
 }

@@ -20,7 +20,7 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     data_directory::check(&args.directory)?;
-    let see = &mut |write: &raft_node::raft::Write| {
+    let print_write = &mut |write: &raft_node::raft::Write| {
         if let Some(state) = write.hard_state {
             let vote = state
                 .vote
@@ -37,13 +37,13 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
             say!("{DIM}the entries from {first} on are removed{DIM:#}");
         }
         let entries = write.entries.starting_at(Index(args.from));
-        entries.iter().for_each(|entry| say!("{}", shown(&entry)));
+        entries.iter().for_each(|entry| say!("{}", format_entry(&entry)));
     };
-    Segments::inspect(&args.directory, see).map_err(|error| Error::Node(error.to_string()))?;
+    Segments::inspect(&args.directory, print_write).map_err(|error| Error::Node(error.to_string()))?;
     Ok(Outcome::Success)
 }
 
-fn shown(entry: &Entry<'_>) -> String {
+fn format_entry(entry: &Entry<'_>) -> String {
     let what = match entry.payload {
         Payload::Blank => "start of the term".to_owned(),
         Payload::Configuration(bytes) => match raft_node::Configuration::decode(bytes) {

@@ -7,11 +7,11 @@ use crate::error::Error;
 use crate::fault_runs::batch::{NumberQueue, jobs};
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
-use crate::output::format::{exact, grouped, many};
+use crate::output::format::{exact_duration, group_digits, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, WARN, say};
 use crate::{Common, Outcome};
-use chart::{Curve, short, svg};
+use chart::{Curve, format_short, svg};
 use raft_sim::metrics::{Distribution, Figures, Trial};
 use raft_sim::{LinkSettings, Micros, Settings};
 use serde::Serialize;
@@ -169,9 +169,9 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let figures = measure(args, &trial, stop)?;
     let title = format!(
         "{} of {} with {}, latency {} ± {}",
-        many(figures.runs, "run"),
-        exact(args.time),
-        many(u64::from(args.nodes), "node"),
+        pluralize(figures.runs, "run"),
+        exact_duration(args.time),
+        pluralize(u64::from(args.nodes), "node"),
         args.latency,
         args.jitter()
     );
@@ -295,10 +295,10 @@ fn csv(figures: &Figures) -> String {
     } in METRICS
     {
         let values = values(figures);
-        let mut counted = 0;
+        let mut cumulative = 0;
         for (value, count) in values.iter() {
-            counted += count;
-            let share = counted as f64 / values.len() as f64;
+            cumulative += count;
+            let share = cumulative as f64 / values.len() as f64;
             let value = value as f64 / SCALE;
             let _ = writeln!(text, "{key},{unit},{value},{count},{share:.6}");
         }
@@ -318,14 +318,14 @@ fn print(title: &str, figures: &Figures) {
     for curve in curves(figures) {
         let [p50, p90, p99, max] = PERCENTILES.map(|(_, part)| {
             let value = curve.values.per_thousand(part);
-            value.map_or_else(|| "-".to_owned(), |value| short(value as f64 / SCALE))
+            value.map_or_else(|| "-".to_owned(), |value| format_short(value as f64 / SCALE))
         });
         let title = if curve.unit.is_empty() {
             curve.title.to_owned()
         } else {
             format!("{}, {}", curve.title, curve.unit)
         };
-        let count = grouped(curve.values.len());
+        let count = group_digits(curve.values.len());
         say!("{title:24} {p50:>10} {p90:>10} {p99:>10} {max:>10} {count:>10}");
     }
 }

@@ -18,15 +18,15 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// The time limit for a new member to receive the log.
-const CATCH_UP: Duration = Duration::from_secs(600);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(600);
 /// The time limit for a new leader to hear from the other voters.
-const NEW_LEADER: Duration = Duration::from_secs(2);
+const NEW_LEADER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The time limit for a node that was just started to listen.
-const NODE_START: Duration = Duration::from_secs(3);
+const NODE_START_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time for the members to hear from a leader that has just been elected.
-const FIRST_HEARTBEAT: Duration = Duration::from_millis(500);
+const FIRST_HEARTBEAT_WAIT: Duration = Duration::from_millis(500);
 /// Interval between two reports about a member that cannot vote yet.
-const REPORT: Duration = Duration::from_secs(5);
+const REPORT_EVERY: Duration = Duration::from_secs(5);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -84,7 +84,7 @@ fn list_or_change(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             let mut cluster = state(&client)?;
             let mut members = cluster["members"].as_array().into_iter().flatten();
             if members.any(|member| is_cut_off(member, &cluster)) {
-                std::thread::sleep(FIRST_HEARTBEAT);
+                std::thread::sleep(FIRST_HEARTBEAT_WAIT);
                 cluster = state(&client)?;
             }
             list(&cluster, common);
@@ -119,7 +119,7 @@ fn list_or_change(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
                 // left.
                 Some(_) => {}
                 None => {
-                    check_runs(*node, &address, &args.cluster.path)?;
+                    check_is_running(*node, &address, &args.cluster.path)?;
                     client.post(None, "/v1/members", &object!({ "add": node, "address": address }))?;
                 }
             }
@@ -143,7 +143,7 @@ fn member(client: &Client<'_>, node: u32) -> Result<Option<Value>, Error> {
 
 /// Checks that a new member is running, or starts in a moment. Only a refused connection is an error, because
 /// this machine may be unable to reach an address that the other nodes use.
-fn check_runs(node: u32, address: &str, config: &Path) -> Result<(), Error> {
+fn check_is_running(node: u32, address: &str, config: &Path) -> Result<(), Error> {
     let Some(socket) = address.to_socket_addrs().ok().and_then(|mut all| all.next()) else {
         return Ok(());
     };
@@ -151,7 +151,7 @@ fn check_runs(node: u32, address: &str, config: &Path) -> Result<(), Error> {
     while TcpStream::connect_timeout(&socket, Duration::from_secs(1))
         .is_err_and(|error| error.kind() == ErrorKind::ConnectionRefused)
     {
-        if started.elapsed() > NODE_START {
+        if started.elapsed() > NODE_START_TIMEOUT {
             return Err(Error::Node(format!(
                 "node {node} does not run at {address}. Start it first: raftarium node -c {} -n {node}",
                 config.display()
@@ -167,14 +167,14 @@ fn remove(client: &Client<'_>, node: u32) -> Result<(), Error> {
     let started = Instant::now();
     loop {
         let response = client.send(None, "/v1/members", &object!({ "remove": node }))?;
-        if response.status().as_u16() != 503 || started.elapsed() > NEW_LEADER {
+        if response.status().as_u16() != 503 || started.elapsed() > NEW_LEADER_TIMEOUT {
             return check(response).map(drop);
         }
         std::thread::sleep(Duration::from_millis(100));
     }
 }
 
-/// Makes a learner a voter as soon as it has received the log. Fails if that takes longer than `CATCH_UP`.
+/// Makes a learner a voter as soon as it has received the log. Fails if that takes longer than `CATCH_UP_TIMEOUT`.
 fn promote(client: &Client<'_>, node: u32, stop: &Stop) -> Result<(), Error> {
     retry(stop, || {
         let problem = match client.send(None, "/v1/members", &object!({ "promote": node })) {
@@ -210,10 +210,10 @@ fn retry(stop: &Stop, attempt: impl Fn() -> Result<Option<String>, Error>) -> Re
         if stop.is_set() {
             return Err(Error::Interrupted);
         }
-        if started.elapsed() > CATCH_UP {
+        if started.elapsed() > CATCH_UP_TIMEOUT {
             return Err(Error::Node(problem));
         }
-        if reported.elapsed() > REPORT {
+        if reported.elapsed() > REPORT_EVERY {
             note(&problem);
             reported = Instant::now();
         }
@@ -313,7 +313,7 @@ fn why_no_leader(cluster: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::check_runs;
+    use super::check_is_running;
     use std::net::TcpListener;
     use std::path::Path;
     use std::thread;
@@ -323,7 +323,7 @@ mod tests {
     fn new_member_may_begin_to_listen_a_moment_after_the_command() {
         let address = format!("127.0.0.1:{}", torture::reserve_ports().unwrap());
         thread::scope(|scope| {
-            let check = scope.spawn(|| check_runs(4, &address, Path::new("cluster.toml")));
+            let check = scope.spawn(|| check_is_running(4, &address, Path::new("cluster.toml")));
             thread::sleep(Duration::from_millis(200));
             let _node = TcpListener::bind(&address).unwrap();
             assert!(check.join().unwrap().is_ok());

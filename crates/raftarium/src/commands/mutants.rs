@@ -15,7 +15,7 @@ use crate::output::progress::Progress;
 use crate::output::terminal;
 use crate::recording::save::{RunDirectory, SavedRun};
 use crate::{Common, Outcome};
-use hunt::Hunt;
+use hunt::MutantSearch;
 use raft_sim::mutants::Mutant;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -118,8 +118,8 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         None => None,
     };
     let mut progress = Progress::of(Some(rules.len() as u64), "rules");
-    let hunt = Hunt::new(args, &plan, directory.as_ref(), common, stop);
-    let rows = hunt.hunt_all(&rules, &mut progress);
+    let hunt = MutantSearch::new(args, &plan, directory.as_ref(), common, stop);
+    let rows = hunt.search_all(&rules, &mut progress);
     let events: u64 = rows.iter().map(|row| row.events).sum();
     let correct = hunt.run_correct(events, rows.len() as u64, &mut progress)?;
     progress.clear();

@@ -48,7 +48,7 @@ pub(crate) struct Args {
 }
 
 /// What the link to the page contains.
-enum Shown {
+enum Target {
     Nothing,
     Run(Box<Link>),
     /// The part of a lesson's link after the `#`.
@@ -65,11 +65,11 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         return args.serve_trace(trace, common, stop);
     }
     // Load the file first, so that a bad one starts neither a server nor a browser.
-    let shown = match args.recording.as_deref() {
-        None => Shown::Nothing,
+    let target = match args.recording.as_deref() {
+        None => Target::Nothing,
         Some(source) => match load::recording_or_lesson(source, stop)? {
             Content::Recording(loaded) => {
-                Shown::Run(Box::new(link::link_to(source, *loaded, args.event, stop)?))
+                Target::Run(Box::new(link::link_to(source, *loaded, args.event, stop)?))
             }
             Content::Lesson(_) if args.event.is_some() => {
                 return Err(Error::Usage(format!(
@@ -83,13 +83,13 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
                     note("the lesson is too long for a link: to share it, send the file");
                     return args.serve_file(lesson.text.into_bytes(), common, stop);
                 };
-                Shown::Lesson(fragment)
+                Target::Lesson(fragment)
             }
         },
     };
 
-    if args.port.is_none() && common.page != page::LOCAL {
-        let link = shown.with_page(&common.page)?;
+    if args.port.is_none() && common.page != page::LOCAL_URL {
+        let link = target.with_page(&common.page)?;
         page::check_served(&common.page, stop)?;
         return Ok(args.show_and_exit(&link, common));
     }
@@ -100,7 +100,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         Err(_) if port != 0 && page::is_served_on(port, stop)? => {
             let address = page::on_port(port);
             note(&format!("the page is already served at {address}"));
-            return Ok(args.show_and_exit(&args.link(&shown, &address)?, common));
+            return Ok(args.show_and_exit(&args.link(&target, &address)?, common));
         }
         Err(error) => {
             let server = Server::of_lab(0)?;
@@ -108,7 +108,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             server
         }
     };
-    Ok(args.serve(&server, &args.link(&shown, server.address())?, common, stop))
+    Ok(args.serve(&server, &args.link(&target, server.address())?, common, stop))
 }
 
 /// Plays a lesson once. The error has a line `FILE:LINE: ...` for each mistake, which editors can jump to.
@@ -138,7 +138,7 @@ fn document(link: &str) -> Value {
     json!({ "command": "open", "link": link })
 }
 
-impl Shown {
+impl Target {
     fn with_page(&self, page: &str) -> Result<String, LinkError> {
         match self {
             Self::Nothing => Ok(page.to_owned()),
@@ -187,8 +187,8 @@ impl Args {
 
     /// Returns the link to the page at `address`. For a run that does not fit into a link, returns
     /// the address alone, because the page opens such a run as a file.
-    fn link(&self, shown: &Shown, address: &str) -> Result<String, Error> {
-        match shown.with_page(address) {
+    fn link(&self, target: &Target, address: &str) -> Result<String, Error> {
+        match target.with_page(address) {
             Err(LinkError::TooLong { .. }) => {
                 note(&match self.recording.as_deref() {
                     Some("-") | None => {

@@ -2,11 +2,11 @@
 
 pub(crate) mod story;
 
-use crate::arguments::values::{duration, whole};
+use crate::arguments::values::{duration, parse_integer};
 use crate::error::Error;
 use crate::fault_runs::finding::explanation;
 use crate::interrupt::Stop;
-use crate::output::format::{grouped, invariant_title, many, seconds};
+use crate::output::format::{group_digits, invariant_title, pluralize, seconds};
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
 use crate::recording::load::{Loaded, RECORDING, load};
 use crate::recording::play::Playback;
@@ -52,7 +52,7 @@ enum Until {
 
 /// Parses `--until`: an event number, or a duration such as `12.5s`.
 fn until(text: &str) -> Result<Until, String> {
-    if let Some(event) = whole(text.trim_start_matches('#')) {
+    if let Some(event) = parse_integer(text.trim_start_matches('#')) {
         return Ok(Until::Event(EventId(event)));
     }
     // Users should be able to copy the time of a printed event. These times have fractions, which `duration`
@@ -124,10 +124,10 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let mut playback = Playback::new(&args.recording, &recording, stop)?;
     let mut lines = Vec::new();
     let mut violations = Vec::new();
-    let mut printed = EventId(0);
+    let mut next_to_print = EventId(0);
     loop {
         let mut records = Vec::new();
-        for record in playback.cluster().journal().since(printed) {
+        for record in playback.cluster().journal().since(next_to_print) {
             if let Until::Event(last) = args.until.unwrap_or(Until::Event(EventId(u64::MAX)))
                 && record.id > last
             {
@@ -144,10 +144,10 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             }
         }
         if !records.is_empty() {
-            playback.make_room();
+            playback.clear_progress();
             records.iter().for_each(story::print);
         }
-        printed = playback.cluster().journal().end();
+        next_to_print = playback.cluster().journal().end();
         let reached = args.until.is_some_and(|until| until.reached(playback.player()));
         if reached || !playback.step()? {
             break;
@@ -155,7 +155,8 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     }
     playback.clear();
     let cluster = playback.cluster();
-    let is_held = |invariant: &&Invariant| violations.iter().all(|found| found.invariant != invariant.name());
+    let was_not_violated =
+        |invariant: &&Invariant| violations.iter().all(|found| found.invariant != invariant.name());
     let document = Document {
         command: "replay",
         fingerprint: cluster.fingerprint().to_string(),
@@ -172,7 +173,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         at: cluster.now().0,
         held: Invariant::ALL
             .iter()
-            .filter(is_held)
+            .filter(was_not_violated)
             .map(|invariant| invariant.name())
             .collect(),
         violations,
@@ -218,9 +219,9 @@ impl Document {
         say!("fingerprint  {BOLD}{}{BOLD:#}  {agrees}", self.fingerprint);
         say!(
             "run          {}, {}, {} in {}, seed {}",
-            many(u64::from(self.nodes), "node"),
-            many(self.actions as u64, "action"),
-            many(self.events, "simulation step"),
+            pluralize(u64::from(self.nodes), "node"),
+            pluralize(self.actions as u64, "action"),
+            pluralize(self.events, "simulation step"),
             seconds(Instant(self.at)),
             self.seed
         );
@@ -238,7 +239,7 @@ impl Document {
             say!(
                 "{BAD}violated{BAD:#}     {BOLD}{}{BOLD:#}: {says} {DIM}(event {}, {}{node}){DIM:#}",
                 invariant_title(invariant),
-                grouped(*event),
+                group_digits(*event),
                 seconds(Instant(*at))
             );
         }

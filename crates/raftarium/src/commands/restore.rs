@@ -3,7 +3,7 @@
 use crate::Outcome;
 use crate::arguments::cluster::ClusterFile;
 use crate::error::Error;
-use crate::nodes::backup_file::{self, counted};
+use crate::nodes::backup_file::{self, format_key_count};
 use crate::nodes::config::Config;
 use crate::nodes::data_directory::{clear, is_used};
 use crate::output::terminal::{note, say};
@@ -46,7 +46,10 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
         .map(|(number, _)| number)
         .collect();
     // Check all directories first, so that an error does not leave only some of the nodes restored.
-    let directories: Vec<_> = chosen.iter().map(|node| config.data_of(*node)).collect();
+    let directories: Vec<_> = chosen
+        .iter()
+        .map(|node| config.data_directory_of(*node))
+        .collect();
     directories
         .iter()
         .try_for_each(|directory| check_empty(directory))?;
@@ -67,7 +70,7 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     for ((node, directory), keys) in chosen.iter().zip(&directories).zip(restored?) {
         say!(
             "Restored {} for node {node} in {}.",
-            counted(keys),
+            format_key_count(keys),
             directory.display()
         );
     }
@@ -83,7 +86,11 @@ fn restore_node(
     locked: &mut Vec<(PathBuf, Segments)>,
 ) -> Result<u64, Error> {
     let store = backup.load().map_err(backup_file::invalid(file))?;
-    let (options, directory, keys) = (config.options(node), config.data_of(node), store.len() as u64);
+    let (options, directory, keys) = (
+        config.options(node),
+        config.data_directory_of(node),
+        store.len() as u64,
+    );
     let failed = |error: &dyn std::fmt::Display| Error::Node(format!("node {node}: {error}"));
     let disk =
         Segments::open(&directory, NodeId(node), options.config.cluster).map_err(|error| failed(&error))?;

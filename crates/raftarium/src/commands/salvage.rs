@@ -3,7 +3,9 @@
 use crate::Outcome;
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::nodes::backup_file::{self, Destination, Replace, Unfinished, cannot_write, counted, described};
+use crate::nodes::backup_file::{
+    self, Destination, Replace, UnfinishedBackup, cannot_write, describe_summary, format_key_count,
+};
 use crate::nodes::data_directory;
 use crate::output::terminal::{note, say};
 use raft_node::kv::KeyValue;
@@ -48,18 +50,22 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     let Some((source, store)) = chosen.unwrap_or(Err(Error::Interrupted))? else {
         return Ok(Outcome::Inconclusive);
     };
-    let (unfinished, mut writer) = Unfinished::create(destination, source.summary.stamp)?;
+    let (unfinished, mut writer) = UnfinishedBackup::create(destination, source.summary.stamp)?;
     let written = stop.wait_for(move || store.freeze()(&mut writer).map(|()| writer));
     let writer = written
         .ok_or(Error::Interrupted)?
         .map_err(cannot_write(&args.file))?;
     say!(
         "Saved {} to {}.",
-        counted(unfinished.publish(writer)?),
+        format_key_count(unfinished.publish(writer)?),
         args.file.display()
     );
     if let [_] = args.sources[..] {
-        say!("{} has {}.", source.path.display(), described(&source.summary));
+        say!(
+            "{} has {}.",
+            source.path.display(),
+            describe_summary(&source.summary)
+        );
         say!("If other disks or backups are left, name them all, so that the best one is chosen.");
     }
     if source.is_disk {
@@ -80,7 +86,7 @@ fn read_best(paths: &[PathBuf]) -> Result<Option<(Source, KeyValue)>, Error> {
     for path in paths {
         match read(path, note) {
             Ok((source, _)) => {
-                say!("{}: {}", path.display(), described(&source.summary));
+                say!("{}: {}", path.display(), describe_summary(&source.summary));
                 sources.push(source);
             }
             Err(unusable @ Error::Results { .. }) => say!("Skipped {unusable}."),
@@ -106,11 +112,11 @@ fn read_best(paths: &[PathBuf]) -> Result<Option<(Source, KeyValue)>, Error> {
 }
 
 fn explain_choice(best: &Source, all: &[Summary]) {
-    let shown = best.path.display();
+    let display_path = best.path.display();
     if (all.iter()).all(|other| other.index == 0 || best.summary.has_terms_like(other)) {
-        say!("Chose {shown}: it has the latest term, and the latest entry of that term.");
+        say!("Chose {display_path}: it has the latest term, and the latest entry of that term.");
     } else {
-        say!("Chose {shown}: it has the latest entry and the latest time.");
+        say!("Chose {display_path}: it has the latest entry and the latest time.");
         note("not all sources name their cluster: check that the chosen one has as many keys as you expect");
     }
 }

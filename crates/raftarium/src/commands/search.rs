@@ -4,10 +4,10 @@ use crate::arguments::by_name::GOALS;
 use crate::arguments::values::{range, threads};
 use crate::error::Error;
 use crate::fault_runs::batch::{self, NumberQueue};
-use crate::fault_runs::plan::{Plan, PlanArgs, SLICE};
+use crate::fault_runs::plan::{EVENTS_PER_SLICE, Plan, PlanArgs};
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
-use crate::output::format::{many, seconds};
+use crate::output::format::{pluralize, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
 use crate::recording::save::{RunDirectory, SavedRun, quoted};
@@ -125,7 +125,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 
 impl Document {
     fn print(&self, goal: Goal, found: Option<&Found>) {
-        let effort = format!("{} in {:.1} s", many(self.tried, "run"), self.seconds);
+        let effort = format!("{} in {:.1} s", pluralize(self.tried, "run"), self.seconds);
         let (Some(found), Some(saved)) = (found, &self.saved) else {
             if self.interrupted {
                 say!("{WARN}interrupted{WARN:#}: {goal} not found in {effort}");
@@ -167,7 +167,7 @@ fn search(args: &Args, stop: &Stop, mut report: impl FnMut(u64, u64)) -> (Option
                     let mut search = plan.search(args.goal, number..number + 1);
                     loop {
                         let before = search.events();
-                        let step = search.step(SLICE);
+                        let step = search.step(EVENTS_PER_SLICE);
                         events.fetch_add(search.events() - before, Ordering::Relaxed);
                         match step {
                             SearchProgress::Found(found) => {

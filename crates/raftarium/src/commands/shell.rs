@@ -77,7 +77,7 @@ pub(crate) fn ask_node(config: &Config, node: u32, line: &str) -> Result<String,
     let failed = |problem: String| Error::Node(format!("node {node}: {problem}"));
     let mut connection = Connector::new(config)?.connect(address).map_err(failed)?;
     match connection.ask(Cmd::new().arg(&words)) {
-        Ok(Value::ServerError(error)) => Err(Error::Node(notation::explained(&error, name))),
+        Ok(Value::ServerError(error)) => Err(Error::Node(notation::error_with_usage(&error, name))),
         Ok(Value::Nil) => Ok("(nil)".to_owned()),
         Ok(answer) => {
             let text = String::from_utf8_lossy(&notation::raw(&answer)).into_owned();
@@ -92,7 +92,7 @@ pub(crate) fn ask_node(config: &Config, node: u32, line: &str) -> Result<String,
 fn run_one(mut session: Session, words: &[Vec<u8>], as_json: bool) -> Result<Outcome, Error> {
     let answer = session.ask(words)?;
     if let Value::ServerError(error) = &answer {
-        return Err(Error::Node(notation::explained(error, &words[0])));
+        return Err(Error::Node(notation::error_with_usage(error, &words[0])));
     }
     let only_reads = kv::find(&words[0]).is_some_and(|spec| !spec.writes());
     let is_missing = answer == Value::Nil && only_reads;

@@ -6,7 +6,7 @@ use crate::arguments::values::count;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
-use crate::output::format::{grouped, many};
+use crate::output::format::{group_digits, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
 use crate::recording::load::{RECORDING, load};
@@ -19,7 +19,7 @@ use serde::Serialize;
 use std::path::{Path, PathBuf};
 
 /// Number of events between two checks for an interrupt.
-const SLICE: u64 = 50_000;
+const EVENTS_PER_SLICE: u64 = 50_000;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -75,12 +75,12 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     let mut progress = Progress::of(None, "attempts").may_end_early();
     let step = loop {
         let step = if shrink.event().is_some() {
-            shrink.step(SLICE)
+            shrink.step(EVENTS_PER_SLICE)
         } else {
             // The first step replays the whole run, which can take a long time. An interrupt abandons this
             // step, because there is no partial result to keep yet.
             let stepped = stop.wait_for(move || {
-                let step = shrink.step(SLICE);
+                let step = shrink.step(EVENTS_PER_SLICE);
                 (shrink, step)
             });
             let (stepped, step) = stepped.ok_or(Error::Interrupted)?;
@@ -94,8 +94,8 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         progress.update_share(shrink.tried(), Some(share), |progress| {
             format!(
                 "{} reduced to {}, {}",
-                many(shrink.before().actions, "action"),
-                grouped(shrink.after().actions),
+                pluralize(shrink.before().actions, "action"),
+                group_digits(shrink.after().actions),
                 progress.speed(shrink.events(), "events")
             )
         });
@@ -167,11 +167,15 @@ impl Document {
         say!(
             "{GOOD}shrunk{GOOD:#}: the run still meets the goal {BOLD}{}{BOLD:#} ({} in {:.1} s)",
             self.goal,
-            many(self.tried, "attempt"),
+            pluralize(self.tried, "attempt"),
             self.seconds
         );
         let row = |what: &str, before: u64, after: u64| {
-            say!("  {what:8} {:>10} to {:>8}", grouped(before), grouped(after));
+            say!(
+                "  {what:8} {:>10} to {:>8}",
+                group_digits(before),
+                group_digits(after)
+            );
         };
         row("actions", before.actions, after.actions);
         row("events", before.events, after.events);

@@ -13,7 +13,7 @@ use crate::fault_runs::results::{Results, json_verdict};
 use crate::fault_runs::shard::{Shard, ShardedRange, gaps};
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
-use crate::output::format::many;
+use crate::output::format::pluralize;
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, WARN, say};
 use crate::recording::save::RunDirectory;
@@ -95,10 +95,10 @@ struct Document<'a> {
 }
 
 pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
-    let (whole, batch) = args.batch()?;
+    let (full_range, batch) = args.batch()?;
     let destination = Destination::of(args.out.as_ref(), common)?;
     let directory = RunDirectory::of(args.keep.as_ref())?;
-    let corners = corner_cases(&whole, &batch);
+    let corners = corner_cases(&full_range, &batch);
     let runs = batch.numbers.end - batch.numbers.start + corners.end - corners.start;
     let mut progress = Progress::of(Some(runs), "runs");
     let mut results = Results::new(batch.plan.clone());
@@ -134,7 +134,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     } else {
         Vec::new()
     };
-    results.set_ranges(ShardedRange::new(&whole, args.shard), &corners, skipped);
+    results.set_ranges(ShardedRange::new(&full_range, args.shard), &corners, skipped);
     let written = destination.map_or(Ok(()), |destination| destination.write(results.to_json(), stop));
     let error = written.err().map(|error| error.to_string());
     let reproductions = results.reproduce_first(&directory, (common, stop));
@@ -155,7 +155,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         report::print(&results, &reproductions, &[]);
         say!(
             "{seconds:.1} s on {}: {}, {}",
-            many(batch.jobs.get() as u64, "thread"),
+            pluralize(batch.jobs.get() as u64, "thread"),
             progress.speed(results.totals.events, "events"),
             progress.speed(results.totals.storms, "runs")
         );
@@ -178,9 +178,10 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 
 /// Returns the corner cases to add to a batch: one for every two runs. There are none if the whole range has
 /// fewer than 100 runs or already contains corner cases, or if the profile is not `Swarm`.
-fn corner_cases(whole: &Range<u64>, batch: &Batch) -> Range<u64> {
-    let few = whole.end - whole.start < 100 || whole.end > FaultProfile::FIRST_EXTREME_RUN;
-    if few || batch.plan.profile != Profile::Swarm {
+fn corner_cases(full_range: &Range<u64>, batch: &Batch) -> Range<u64> {
+    let skips_corner_cases =
+        full_range.end - full_range.start < 100 || full_range.end > FaultProfile::FIRST_EXTREME_RUN;
+    if skips_corner_cases || batch.plan.profile != Profile::Swarm {
         return 0..0;
     }
     let corner = |number: u64| FaultProfile::FIRST_EXTREME_RUN + number / 2;
@@ -199,7 +200,7 @@ impl Args {
     /// Returns the whole requested range of runs, and the batch that this process runs: one shard, or
     /// everything.
     fn batch(&self) -> Result<(Range<u64>, Batch), Error> {
-        let whole = match &self.seeds {
+        let full_range = match &self.seeds {
             Some(seeds) => seeds.clone(),
             None => match self.from.checked_add(self.count) {
                 Some(end) => self.from..end,
@@ -211,11 +212,11 @@ impl Args {
                 }
             },
         };
-        let whole = if self.corners {
+        let full_range = if self.corners {
             let corner = |number: u64| FaultProfile::FIRST_EXTREME_RUN.saturating_add(number);
-            corner(whole.start)..corner(whole.end)
+            corner(full_range.start)..corner(full_range.end)
         } else {
-            whole
+            full_range
         };
         let plan = self.plan.plan();
         if self.corners && plan.profile != Profile::Swarm {
@@ -225,11 +226,13 @@ impl Args {
         }
         let batch = Batch {
             plan,
-            numbers: self.shard.map_or(whole.clone(), |shard| shard.slice_of(&whole)),
+            numbers: self
+                .shard
+                .map_or(full_range.clone(), |shard| shard.slice_of(&full_range)),
             jobs: jobs(self.jobs),
             events_max: self.budget_events,
         };
-        Ok((whole, batch))
+        Ok((full_range, batch))
     }
 }
 
@@ -242,7 +245,7 @@ fn progress_message(progress: &Progress, results: &Results, events: u64) -> Stri
         .count();
     format!(
         "{}, {}, {}, {occurred} of {} situations",
-        many(results.totals.broken, "violation"),
+        pluralize(results.totals.broken, "violation"),
         progress.speed(events, "events"),
         progress.speed(results.totals.storms, "runs"),
         CoverageMark::ALL.len()

@@ -10,7 +10,7 @@ use serde_json::json as object;
 use std::time::Duration;
 
 /// Time limit for a node to save a snapshot.
-const SAVE: Duration = Duration::from_secs(3_600);
+const SAVE_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -24,7 +24,7 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     let config = args.cluster.read()?;
     config.node(args.node)?;
-    Client::with_limit(&config, SAVE).post(Some(args.node), "/v1/snapshot", &object!({}))?;
+    Client::with_timeout(&config, SAVE_TIMEOUT).post(Some(args.node), "/v1/snapshot", &object!({}))?;
     say!("Node {} has saved a snapshot.", args.node);
     Ok(Outcome::Success)
 }

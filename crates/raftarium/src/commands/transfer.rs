@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 /// Time limit for a node to become leader after `raftarium transfer`. The old leader gives up after an election
 /// timeout.
-const TRANSFERS: Duration = Duration::from_secs(3);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 
 #[derive(clap::Args, Debug)]
@@ -43,7 +43,7 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
             say!("Node {} is leader.", args.node);
             return Ok(Outcome::Success);
         }
-        if started.elapsed() > TRANSFERS {
+        if started.elapsed() > TRANSFER_TIMEOUT {
             let node = args.node;
             return Err(Error::Node(match leader {
                 Some(leader) => format!(

@@ -1,6 +1,6 @@
 //! Runs many clusters with random faults on several threads, and adds up the results.
 
-use crate::fault_runs::plan::{Plan, SLICE};
+use crate::fault_runs::plan::{EVENTS_PER_SLICE, Plan};
 use crate::fault_runs::results::Results;
 use crate::interrupt::Stop;
 use raft_sim::faults::FaultRun;
@@ -107,7 +107,7 @@ impl Batch {
     fn next_number(&self, numbers: &NumberQueue, events: &AtomicU64, cancelled: &AtomicBool) -> Option<u64> {
         let spent = self
             .events_max
-            .is_some_and(|most| events.load(Ordering::Relaxed) >= most);
+            .is_some_and(|events_max| events.load(Ordering::Relaxed) >= events_max);
         if spent || cancelled.load(Ordering::Relaxed) {
             return None;
         }
@@ -120,7 +120,7 @@ impl Batch {
         let mut run = self.plan.begin(number);
         loop {
             let before = run.events();
-            let ended = run.advance(SLICE);
+            let ended = run.advance(EVENTS_PER_SLICE);
             events.fetch_add(run.events() - before, Ordering::Relaxed);
             if ended {
                 return Some(run);

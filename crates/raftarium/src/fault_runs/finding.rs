@@ -36,8 +36,8 @@ pub(crate) fn explanation(record: &Record) -> String {
     description.why.clone().unwrap_or_else(|| description.title())
 }
 
-fn describe(lapse: &Failure) -> String {
-    match lapse {
+fn describe(failure: &Failure) -> String {
+    match failure {
         Failure::Law { violation, .. } => raft_sim::story::broken(violation),
         Failure::Dead { lacks, .. } => {
             format!("all faults were repaired, and the cluster still lacked {lacks}")
@@ -52,17 +52,17 @@ impl Finding {
     /// Returns the first violation of a run, if there is one.
     pub(crate) fn first(number: u64, run: &FaultRun) -> Option<Self> {
         let cluster = run.cluster();
-        let lapse = run.failures().first()?;
+        let failure = run.failures().first()?;
         let mut finding = Self {
             number,
             invariant: String::new(),
-            says: describe(lapse),
+            says: describe(failure),
             event: None,
             at: cluster.now().0,
             node: None,
             events: cluster.events(),
         };
-        match lapse {
+        match failure {
             Failure::Law { event, violation } => {
                 finding.invariant = violation.invariant().name().to_owned();
                 finding.event = Some(event.0);

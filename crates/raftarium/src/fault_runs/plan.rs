@@ -4,7 +4,7 @@ use crate::arguments::by_name::{self, RULES};
 use crate::arguments::values::{duration, number};
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::output::format::exact;
+use crate::output::format::exact_duration;
 use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::goal::Goal;
 use raft_sim::mutants::Mutant;
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Number of events between two checks for an interrupt.
-pub(crate) const SLICE: u64 = 20_000;
+pub(crate) const EVENTS_PER_SLICE: u64 = 20_000;
 
 /// Everything that determines a run except its number. Part of the format of `simulate --out`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -119,7 +119,7 @@ impl Plan {
     /// the run.
     pub(crate) fn run(&self, number: u64, stop: &Stop) -> Option<FaultRun> {
         let mut run = self.begin(number);
-        while !run.advance(SLICE) {
+        while !run.advance(EVENTS_PER_SLICE) {
             if stop.is_set() {
                 return None;
             }
@@ -167,7 +167,7 @@ impl Plan {
 
     /// Returns the command-line options that select this plan.
     pub(crate) fn options(&self) -> String {
-        let mut options = format!("--time {}", exact(self.time).replace(' ', ""));
+        let mut options = format!("--time {}", exact_duration(self.time).replace(' ', ""));
         match self.profile {
             Profile::Swarm => {}
             Profile::Usual => options.push_str(" --profile usual"),

@@ -1,6 +1,6 @@
 //! Splits a range of runs into shards, and finds the runs that are missing when results are merged.
 
-use crate::arguments::values::whole;
+use crate::arguments::values::parse_integer;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::num::NonZero;
@@ -22,7 +22,7 @@ impl Shard {
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let numbers = text
             .split_once('/')
-            .and_then(|(index, count)| Some((whole(index)?, whole(count)?)));
+            .and_then(|(index, count)| Some((parse_integer(index)?, parse_integer(count)?)));
         let (index, count) = numbers.ok_or("write the shard and the number of shards, as in 0/4")?;
         let count = NonZero::new(count).ok_or("the number of shards must be at least 1, as in 0/4")?;
         if index >= count.get() {
@@ -114,19 +114,19 @@ impl fmt::Display for MissingRuns {
     }
 }
 
-/// Returns the parts of `whole` that are not in `others`, which may overlap and be unsorted.
-pub(crate) fn gaps(whole: NumberRange, others: &[NumberRange]) -> Vec<NumberRange> {
+/// Returns the parts of `full_range` that are not in `others`, which may overlap and be unsorted.
+pub(crate) fn gaps(full_range: NumberRange, others: &[NumberRange]) -> Vec<NumberRange> {
     let mut others = others.to_vec();
     others.sort_unstable();
-    let (mut gaps, mut next) = (Vec::new(), whole.0);
+    let (mut gaps, mut next) = (Vec::new(), full_range.0);
     for (from, to) in others {
-        if from.min(whole.1) > next {
-            gaps.push((next, from.min(whole.1)));
+        if from.min(full_range.1) > next {
+            gaps.push((next, from.min(full_range.1)));
         }
         next = next.max(to);
     }
-    if next < whole.1 {
-        gaps.push((next, whole.1));
+    if next < full_range.1 {
+        gaps.push((next, full_range.1));
     }
     gaps
 }

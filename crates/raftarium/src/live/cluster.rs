@@ -5,7 +5,7 @@ use crate::commands::shell;
 use crate::error::Error;
 use crate::live::action::redis_command;
 use crate::live::processes::{Processes, State};
-use crate::live::tapes::{News, ReadError, Start, TapeReader, now};
+use crate::live::tapes::{ReadError, Start, TapeReader, TapeUpdate, now};
 use crate::nodes::client::Client;
 use crate::nodes::config::Config;
 use crate::output::terminal::note;
@@ -21,21 +21,21 @@ use std::time::{Duration, Instant};
 use tokio::task::spawn_blocking;
 
 /// Time limit for a short request to a node on this machine. A distant node gets more time.
-const QUICK: Duration = Duration::from_millis(300);
+const LOCAL_TIMEOUT: Duration = Duration::from_millis(300);
 /// Time limit for a short request to a node whose distance is not known.
-const DISTANT: Duration = Duration::from_secs(2);
-/// Time between two requests with the limit [`DISTANT`] to a node that does not answer. Every such request
+const REMOTE_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time between two requests with the limit [`REMOTE_TIMEOUT`] to a node that does not answer. Every such request
 /// delays the whole page.
-const DISTANT_EVERY: Duration = Duration::from_secs(30);
+const REMOTE_PROBE_EVERY: Duration = Duration::from_secs(30);
 /// Time limit for a request whose answer can be long: the whole state of a node, or all its steps since a
 /// request that was long ago.
-const PATIENT: Duration = Duration::from_secs(10);
+const LONG_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit for the first answer of a node after its start.
-const STARTS: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(10);
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 /// Maximum delay of the page because of a busy node, in microseconds. The page shows all nodes at the same
 /// point in time, so it must wait for the node that reports last.
-const BUSY_MAX: u64 = 1_000_000;
+const BUSY_DELAY_MAX_MICROS: u64 = 1_000_000;
 
 pub(crate) struct LiveCluster {
     /// The config file, to which operators add the nodes that join.
@@ -43,19 +43,19 @@ pub(crate) struct LiveCluster {
     tapes: TapeReader,
     /// `None` if the nodes were started by other programs.
     processes: Option<Processes>,
-    readings: Mutex<BTreeMap<u32, Reading>>,
+    read_states: Mutex<BTreeMap<u32, ReadState>>,
     /// The links that are cut, as sender and receiver.
     cuts: Mutex<BTreeSet<(u32, u32)>>,
 }
 
 /// How far the tape of a node was read.
 #[derive(Clone, Debug, Default)]
-struct Reading {
+struct ReadState {
     is_silent: bool,
     /// How long the node took to answer a short request.
-    answers_in: Duration,
-    /// The time of the latest request with the limit [`DISTANT`].
-    waited_at: Option<Instant>,
+    response_time: Duration,
+    /// The time of the latest request with the limit [`REMOTE_TIMEOUT`].
+    probed_at: Option<Instant>,
     next: Option<Place>,
     /// The chunks after `next`, read just before the node was stopped or paused.
     last: Vec<Chunk>,
@@ -69,13 +69,13 @@ impl LiveCluster {
             file,
             tapes: TapeReader::new(config),
             processes,
-            readings: Mutex::default(),
+            read_states: Mutex::default(),
             cuts: Mutex::default(),
         }
     }
 
-    fn readings(&self) -> MutexGuard<'_, BTreeMap<u32, Reading>> {
-        self.readings.lock().unwrap_or_else(PoisonError::into_inner)
+    fn read_states(&self) -> MutexGuard<'_, BTreeMap<u32, ReadState>> {
+        self.read_states.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn cuts(&self) -> MutexGuard<'_, BTreeSet<(u32, u32)>> {
@@ -108,7 +108,7 @@ impl LiveCluster {
             return Err(Error::Node(refusal));
         }
         Ok(Feed {
-            now: now.max(asked_at.saturating_sub(BUSY_MAX)),
+            now: now.max(asked_at.saturating_sub(BUSY_DELAY_MAX_MICROS)),
             nodes,
         })
     }
@@ -125,9 +125,9 @@ impl LiveCluster {
 
     /// Returns which node runs but does not send its tape, and why. If there are several, returns the first.
     fn refusal(&self) -> Option<String> {
-        let readings = self.readings();
-        let mut refusals = readings.iter();
-        refusals.find_map(|(node, reading)| Some(refused(*node, reading.refusal.as_deref()?)))
+        let read_states = self.read_states();
+        let mut refusals = read_states.iter();
+        refusals.find_map(|(node, read_state)| Some(refused(*node, read_state.refusal.as_deref()?)))
     }
 
     /// Returns what a node has done after the place `after`, or in the last minute if `after` is `None`. Also
@@ -142,22 +142,22 @@ impl LiveCluster {
         } else {
             self.read(node, after)
         };
-        let mut readings = self.readings();
-        let reading = readings.entry(node).or_default();
-        reading.is_silent = matches!(read, Err(ReadError::Silent(_)));
-        let until = read.as_ref().ok().map(|news| news.until);
+        let mut read_states = self.read_states();
+        let read_state = read_states.entry(node).or_default();
+        read_state.is_silent = matches!(read, Err(ReadError::Silent(_)));
+        let until = read.as_ref().ok().map(|update| update.until);
         let refusal = match &read {
             Err(ReadError::Refused(why)) => Some(why.clone()),
             _ => None,
         };
-        if let Some(why) = refusal.as_deref().filter(|_| refusal != reading.refusal) {
+        if let Some(why) = refusal.as_deref().filter(|_| refusal != read_state.refusal) {
             note(&refused(node, why));
         }
-        reading.refusal = refusal;
+        read_state.refusal = refusal;
         let (contact, pieces) = match read {
-            Ok(News { pieces, .. }) => {
-                reading.next = pieces.last().map(|last| last.next).or(reading.next);
-                reading.last.clear();
+            Ok(TapeUpdate { pieces, .. }) => {
+                read_state.next = pieces.last().map(|last| last.next).or(read_state.next);
+                read_state.last.clear();
                 (Contact::Answers, pieces)
             }
             Err(ReadError::Refused(_)) => (Contact::Answers, Vec::new()),
@@ -170,8 +170,12 @@ impl LiveCluster {
                 } else {
                     Contact::Silent
                 };
-                let is_next = after.is_some() && after == reading.next;
-                let pieces = if is_next { reading.last.clone() } else { Vec::new() };
+                let is_next = after.is_some() && after == read_state.next;
+                let pieces = if is_next {
+                    read_state.last.clone()
+                } else {
+                    Vec::new()
+                };
                 (contact, pieces)
             }
         };
@@ -183,40 +187,50 @@ impl LiveCluster {
         (watched, until)
     }
 
-    fn read(&self, node: u32, after: Option<Place>) -> Result<News, ReadError> {
-        let of = |reading: &Reading| (reading.is_silent, reading.answers_in, reading.waited_at);
-        let (was_silent, answers_in, waited_at) = self.readings().get(&node).map(of).unwrap_or_default();
+    fn read(&self, node: u32, after: Option<Place>) -> Result<TapeUpdate, ReadError> {
+        let of = |read_state: &ReadState| {
+            (
+                read_state.is_silent,
+                read_state.response_time,
+                read_state.probed_at,
+            )
+        };
+        let (was_silent, response_time, probed_at) =
+            self.read_states().get(&node).map(of).unwrap_or_default();
         let start = after.map_or(Start::LastMinute, Start::After);
-        let quick = QUICK.saturating_add(answers_in.saturating_mul(4)).min(DISTANT);
+        let short_timeout = LOCAL_TIMEOUT
+            .saturating_add(response_time.saturating_mul(4))
+            .min(REMOTE_TIMEOUT);
         if after.is_some() && !was_silent {
-            return self.tapes.read(node, start, quick);
+            return self.tapes.read(node, start, short_timeout);
         }
         // First check with a short time limit that the node answers, because the request for its data has a
         // long one.
         if self.processes.is_some() {
-            self.tapes.check(node, QUICK)?;
+            self.tapes.check(node, LOCAL_TIMEOUT)?;
         } else {
             let asked = Instant::now();
-            let is_due = waited_at.is_none_or(|waited_at| waited_at.elapsed() > DISTANT_EVERY);
+            let is_due = probed_at.is_none_or(|probed_at| probed_at.elapsed() > REMOTE_PROBE_EVERY);
             if is_due {
-                self.readings().entry(node).or_default().waited_at = Some(asked);
+                self.read_states().entry(node).or_default().probed_at = Some(asked);
             }
-            self.tapes.check(node, if is_due { DISTANT } else { quick })?;
-            self.readings().entry(node).or_default().answers_in = asked.elapsed();
+            self.tapes
+                .check(node, if is_due { REMOTE_TIMEOUT } else { short_timeout })?;
+            self.read_states().entry(node).or_default().response_time = asked.elapsed();
         }
-        self.tapes.read(node, start, PATIENT)
+        self.tapes.read(node, start, LONG_READ_TIMEOUT)
     }
 
     /// Carries out an action of a visitor. If the action is a command, returns its answer.
     pub(crate) fn act(&self, action: LiveAction) -> Result<Option<String>, Error> {
         match action {
             LiveAction::Stop(node) => {
-                self.read_last_pieces(node);
+                self.read_last_chunks(node);
                 self.processes()?.kill(node)?;
             }
             LiveAction::Start(node) => self.start(node)?,
             LiveAction::Pause(node) => {
-                self.read_last_pieces(node);
+                self.read_last_chunks(node);
                 self.processes()?.pause(node)?;
             }
             LiveAction::Resume(node) => self.processes()?.resume(node)?,
@@ -247,14 +261,17 @@ impl LiveCluster {
 
     /// Reads the latest steps of a node before it is killed or paused. The tape is only in the memory of the
     /// node's process: a kill deletes it, and a paused process cannot send it.
-    fn read_last_pieces(&self, node: u32) {
-        let next = self.readings().get(&node).and_then(|reading| reading.next);
+    fn read_last_chunks(&self, node: u32) {
+        let next = self
+            .read_states()
+            .get(&node)
+            .and_then(|read_state| read_state.next);
         let Some(next) = next else { return };
-        if let Ok(News { pieces, .. }) = self.tapes.read(node, Start::After(next), QUICK)
-            && let Some(reading) = self.readings().get_mut(&node)
-            && reading.next == Some(next)
+        if let Ok(TapeUpdate { pieces, .. }) = self.tapes.read(node, Start::After(next), LOCAL_TIMEOUT)
+            && let Some(read_state) = self.read_states().get_mut(&node)
+            && read_state.next == Some(next)
         {
-            reading.last = pieces;
+            read_state.last = pieces;
         }
     }
 
@@ -264,13 +281,13 @@ impl LiveCluster {
         let processes = self.processes()?;
         processes.start(node)?;
         let started = Instant::now();
-        while self.tapes.check(node, QUICK).is_err() {
+        while self.tapes.check(node, LOCAL_TIMEOUT).is_err() {
             if processes.state(node) == Some(State::Ended) {
                 return Err(Error::Node(format!(
                     "node {node} could not start: the terminal of `raftarium cluster up` shows why"
                 )));
             }
-            if started.elapsed() > STARTS {
+            if started.elapsed() > START_TIMEOUT {
                 return Err(Error::Node(format!(
                     "node {node} was started, but does not answer"
                 )));
@@ -289,7 +306,7 @@ impl LiveCluster {
 
     fn set_cut(&self, from: u32, to: u32, cut: bool) -> Result<(), Error> {
         let config = self.tapes.config();
-        let client = Client::with_limit(&config, Duration::from_secs(2));
+        let client = Client::with_timeout(&config, Duration::from_secs(2));
         config.node(to)?;
         client.post(Some(from), "/v1/cut", &json!({ "to": to, "cut": cut }))
     }
@@ -306,7 +323,7 @@ mod tests {
 
     #[test]
     fn distant_node_is_not_shown_as_silent() {
-        let config = fake_node(QUICK * 4 / 3, |_| now());
+        let config = fake_node(LOCAL_TIMEOUT * 4 / 3, |_| now());
         let cluster = LiveCluster::new(PathBuf::new(), config, None);
         let (first, _) = cluster.watch(1, None);
         assert_eq!(first.contact, Contact::Answers);

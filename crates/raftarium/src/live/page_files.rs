@@ -13,19 +13,20 @@ struct PageFile {
 
 static FILES: &[PageFile] = include!(concat!(env!("OUT_DIR"), "/page_files.rs"));
 
-const MISSING: &str = "this binary was built without the page: build it from sources that include page.bin";
+const PAGE_MISSING: &str =
+    "this binary was built without the page: build it from sources that include page.bin";
 
 /// Fails if this binary was built without the page.
 pub(super) fn check_present() -> Result<(), Error> {
     if FILES.is_empty() {
-        return Err(Error::Node(MISSING.to_owned()));
+        return Err(Error::Node(PAGE_MISSING.to_owned()));
     }
     Ok(())
 }
 
 pub(super) async fn serve(uri: Uri, headers: HeaderMap) -> Response {
     let name = match uri.path() {
-        "/" if FILES.is_empty() => return MISSING.into_response(),
+        "/" if FILES.is_empty() => return PAGE_MISSING.into_response(),
         "/" => "index.html",
         path => path.trim_start_matches('/'),
     };

@@ -13,7 +13,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// A node that does not stop within this time is killed, which loses no data.
-const STOPS: Duration = Duration::from_secs(8);
+const STOP_TIMEOUT: Duration = Duration::from_secs(8);
 const CHECK_EVERY: Duration = Duration::from_millis(50);
 /// After all processes have ended, how often to check whether another program runs a node.
 const CHECK_OTHERS_EVERY: Duration = Duration::from_secs(1);
@@ -89,7 +89,7 @@ impl Processes {
             let have_failed = nodes.values().all(|process| matches!(process, Process::Failed));
             drop(nodes);
             if have_failed {
-                if !self.run_elsewhere() {
+                if !self.any_runs_externally() {
                     return Err(Error::Node("every node has ended: see above".to_owned()));
                 }
                 sleep(CHECK_OTHERS_EVERY);
@@ -102,7 +102,7 @@ impl Processes {
 
     /// Returns `true` if a program listens at the address of at least one node. This happens if the user
     /// started the node with `raftarium node`.
-    fn run_elsewhere(&self) -> bool {
+    fn any_runs_externally(&self) -> bool {
         let listens = |address: &String| TcpStream::connect(address).is_ok();
         self.0.addresses.iter().any(listens)
     }
@@ -238,7 +238,7 @@ impl Processes {
         for (node, mut child) in children {
             let started = Instant::now();
             while matches!(child.try_wait(), Ok(None)) {
-                if started.elapsed() > STOPS {
+                if started.elapsed() > STOP_TIMEOUT {
                     note(&format!("node {node} does not stop: it is killed"));
                     let _ = child.kill();
                     let _ = child.wait();

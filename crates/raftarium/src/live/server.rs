@@ -23,7 +23,7 @@ use std::sync::Arc;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::spawn_blocking;
 
-const TOKEN: &str = "x-raftarium-token";
+const TOKEN_HEADER: &str = "x-raftarium-token";
 
 /// A running server. It stops when it is dropped.
 pub(crate) struct Server {
@@ -31,13 +31,13 @@ pub(crate) struct Server {
     runtime: Option<Runtime>,
 }
 
-struct Served {
+struct ServerState {
     token: String,
-    shown: Shown,
+    content: Content,
 }
 
 /// What the page shows.
-enum Shown {
+enum Content {
     Cluster(Arc<LiveCluster>),
     /// The content of an incident, a trace or a lesson.
     File(Bytes),
@@ -46,13 +46,13 @@ enum Shown {
 impl Server {
     /// Starts the server on a port of this machine. Port 0 lets the system choose one.
     pub(crate) fn start(port: u16, cluster: LiveCluster) -> Result<Self, Error> {
-        Self::show(port, Shown::Cluster(Arc::new(cluster)))
+        Self::show(port, Content::Cluster(Arc::new(cluster)))
     }
 
     /// Starts a server whose page shows an incident, a trace or a lesson with the content `file`.
     pub(crate) fn of_file(port: u16, file: Vec<u8>) -> Result<Self, Error> {
         page_files::check_present()?;
-        Self::show(port, Shown::File(file.into()))
+        Self::show(port, Content::File(file.into()))
     }
 
     /// Starts a server with only the page's files. It has no cluster to protect, so it needs no token.
@@ -61,10 +61,10 @@ impl Server {
         Self::serve(port, "", page())
     }
 
-    fn show(port: u16, shown: Shown) -> Result<Self, Error> {
+    fn show(port: u16, content: Content) -> Result<Self, Error> {
         let token = random_token()?;
         let query = format!("?live={token}");
-        Self::serve(port, &query, site(Arc::new(Served { token, shown })))
+        Self::serve(port, &query, site(Arc::new(ServerState { token, content })))
     }
 
     fn serve(port: u16, query: &str, site: Router) -> Result<Self, Error> {
@@ -114,13 +114,13 @@ fn random_token() -> Result<String, Error> {
     Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
 }
 
-fn site(served: Arc<Served>) -> Router {
+fn site(state: Arc<ServerState>) -> Router {
     let live = Router::new()
         .route("/live/feed", post(feed))
         .route("/live/act", post(act))
-        .route_layer(from_fn_with_state(served.clone(), check_token))
+        .route_layer(from_fn_with_state(state.clone(), check_token))
         .route_layer(from_fn(translate))
-        .with_state(served);
+        .with_state(state);
     live.merge(page())
 }
 
@@ -195,7 +195,7 @@ async fn check_host(State(port): State<u16>, request: Request, next: Next) -> Re
 
 /// Refuses requests from other websites, and those without the token.
 async fn check_token(
-    State(served): State<Arc<Served>>,
+    State(state): State<Arc<ServerState>>,
     request: Request,
     next: Next,
 ) -> Result<Response, Failure> {
@@ -205,8 +205,8 @@ async fn check_token(
         let text = "another website cannot use this cluster".to_owned();
         return Err(Failure(StatusCode::FORBIDDEN, text));
     }
-    let token = text(headers, TOKEN).unwrap_or_default();
-    if !is_same(token.as_bytes(), served.token.as_bytes()) {
+    let token = text(headers, TOKEN_HEADER).unwrap_or_default();
+    if !is_same(token.as_bytes(), state.token.as_bytes()) {
         let text = "open the address that the program has printed: it contains a new token after each start";
         return Err(Failure(StatusCode::UNAUTHORIZED, text.to_owned()));
     }
@@ -217,36 +217,37 @@ async fn check_token(
 }
 
 /// Compares in constant time, so that the duration reveals nothing about the token.
-fn is_same(given: &[u8], right: &[u8]) -> bool {
-    let pairs = given.iter().zip(right);
-    given.len() == right.len() && pairs.fold(0, |different, (a, b)| different | (a ^ b)) == 0
+fn is_same(given: &[u8], expected: &[u8]) -> bool {
+    let pairs = given.iter().zip(expected);
+    given.len() == expected.len() && pairs.fold(0, |different, (a, b)| different | (a ^ b)) == 0
 }
 
 fn read<T: DeserializeOwned>(body: &Bytes) -> Result<T, Failure> {
     serde_json::from_slice(body).map_err(|error| Failure(StatusCode::BAD_REQUEST, error.to_string()))
 }
 
-async fn feed(State(served): State<Arc<Served>>, body: Bytes) -> Result<Response, Failure> {
+async fn feed(State(state): State<Arc<ServerState>>, body: Bytes) -> Result<Response, Failure> {
     let request: FeedRequest = read(&body)?;
-    let bytes = match &served.shown {
-        Shown::Cluster(cluster) => cluster.clone().feed(request).await?.encode().into(),
+    let bytes = match &state.content {
+        Content::Cluster(cluster) => cluster.clone().feed(request).await?.encode().into(),
         // The page recognizes the kind of a file by its first bytes.
-        Shown::File(file) => file.clone(),
+        Content::File(file) => file.clone(),
     };
     Ok(([(CONTENT_TYPE, "application/octet-stream")], bytes).into_response())
 }
 
-async fn act(State(served): State<Arc<Served>>, body: Bytes) -> Result<Response, Failure> {
+async fn act(State(state): State<Arc<ServerState>>, body: Bytes) -> Result<Response, Failure> {
     let action: LiveAction = read(&body)?;
-    let Shown::Cluster(cluster) = &served.shown else {
+    let Content::Cluster(cluster) = &state.content else {
         let text = "this page shows an incident, not a running cluster".to_owned();
         return Err(Failure(StatusCode::CONFLICT, text));
     };
     let cluster = cluster.clone();
-    let acted = spawn_blocking(move || cluster.act(action)).await;
+    let action_result = spawn_blocking(move || cluster.act(action)).await;
     // `spawn_blocking` fails only if its closure panics.
-    let acted = acted.map_err(|error| Failure(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))?;
-    Ok(match acted? {
+    let action_result =
+        action_result.map_err(|error| Failure(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))?;
+    Ok(match action_result? {
         Some(answer) => Json(json!({ "answer": answer })).into_response(),
         None => Json(json!({})).into_response(),
     })

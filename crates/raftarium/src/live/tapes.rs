@@ -12,18 +12,18 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use ureq::Agent;
 
 /// Differences between two clocks that are smaller than this are ignored, in microseconds.
-const SAME_CLOCK: u64 = 5_000;
+const CLOCK_TOLERANCE_MICROS: u64 = 5_000;
 /// If a node's clock differs from its last measurement by more than this, it is measured again. For example,
 /// a node's clock stands still while its machine sleeps. In microseconds.
-const CLOCK_CHANGED: u64 = 2_000_000;
+const CLOCK_JUMP_MICROS: u64 = 2_000_000;
 /// Maximum size of an answer, in bytes. A node sends at most 16 MiB at once, unless a single state is larger.
 const BYTES_MAX: u64 = 1 << 30;
 /// Maximum number of measurements of a clock that seems to differ from this machine's.
 const MEASUREMENTS: u32 = 3;
 /// Header with a time in microseconds since 1970, on the node's clock. The answer contains all steps until
 /// this time. It is the current time, or an earlier one if the node is busy.
-const UNTIL: &str = "x-now";
-const HAS_MORE: &str = "x-more";
+const NOW_HEADER: &str = "x-now";
+const HAS_MORE_HEADER: &str = "x-more";
 
 /// The place on a tape where a reader starts.
 #[derive(Clone, Copy, Debug)]
@@ -41,7 +41,7 @@ impl Start {
             // in run 0, and a node counts its runs from 1.
             Self::Beginning => json!({ "after": Place::default() }),
             Self::LastMinute => json!({ "seconds": 60 }),
-            Self::After(place) => json!({ "after": place }),
+            Self::After(position) => json!({ "after": position }),
         }
     }
 }
@@ -76,17 +76,17 @@ pub(crate) struct TapeReader {
 }
 
 /// The clock of a node, compared with this machine's. It is measured once in each run of the node, and again
-/// only after a change of more than [`CLOCK_CHANGED`], because each measurement makes the node's times jump.
+/// only after a change of more than [`CLOCK_JUMP_MICROS`], because each measurement makes the node's times jump.
 #[derive(Clone, Copy, Debug)]
 struct Clock {
     run: u64,
     /// How far the node's clock is ahead of this machine's, in microseconds. Negative if it is behind.
-    ahead: i64,
+    offset: i64,
 }
 
 /// What a node has done since an earlier reading.
 #[derive(Clone, Debug)]
-pub(crate) struct News {
+pub(crate) struct TapeUpdate {
     pub(crate) pieces: Vec<Chunk>,
     /// The chunks contain all steps until this time, in microseconds since 1970.
     pub(crate) until: u64,
@@ -94,20 +94,24 @@ pub(crate) struct News {
 
 /// The answer to one request. Its times are those of the node's clock.
 struct Answer {
-    news: News,
+    update: TapeUpdate,
     /// True if the answer does not contain all new steps, because it would be too long. The next request gets
     /// more of them.
     has_more: bool,
     /// This machine's time just before the request and just after the answer.
-    asked: u64,
-    answered: u64,
+    requested_at: u64,
+    answered_at: u64,
 }
 
 impl Answer {
-    /// Returns how far the node's clock is ahead of a clock that is itself `ahead` of this machine's.
-    fn differs_from(&self, ahead: i64) -> i64 {
-        let theirs = |time: u64| time.saturating_add_signed(ahead);
-        clock_difference(theirs(self.asked), theirs(self.answered), self.news.until)
+    /// Returns how far the node's clock is ahead of a clock that is itself `offset` of this machine's.
+    fn offset_error(&self, offset: i64) -> i64 {
+        let node_time = |time: u64| time.saturating_add_signed(offset);
+        clock_difference(
+            node_time(self.requested_at),
+            node_time(self.answered_at),
+            self.update.until,
+        )
     }
 }
 
@@ -143,67 +147,69 @@ impl TapeReader {
 
     /// Returns everything on the tape of a node from `start` on. `limit` is the time limit for connecting,
     /// and then for each wait for more data.
-    pub(crate) fn read(&self, node: u32, start: Start, limit: Duration) -> Result<News, ReadError> {
+    pub(crate) fn read(&self, node: u32, start: Start, limit: Duration) -> Result<TapeUpdate, ReadError> {
         let mut answer = self.ask(node, start, limit)?;
-        let mut pieces = std::mem::take(&mut answer.news.pieces);
+        let mut chunks = std::mem::take(&mut answer.update.pieces);
         while answer.has_more
-            && let Some(last) = pieces.last()
+            && let Some(last) = chunks.last()
         {
             answer = self.ask(node, Start::After(last.next), limit)?;
-            pieces.append(&mut answer.news.pieces);
+            chunks.append(&mut answer.update.pieces);
         }
-        let mut news = News {
-            pieces,
-            until: answer.news.until,
+        let mut update = TapeUpdate {
+            pieces: chunks,
+            until: answer.update.until,
         };
         let known = self.clock(node);
-        let run = news.pieces.last().map(|last| last.life.run);
-        let ahead = match known.filter(|clock| run.is_none_or(|run| run == clock.run)) {
-            Some(clock) if answer.differs_from(clock.ahead).unsigned_abs() <= CLOCK_CHANGED => clock.ahead,
-            known => self.measure_clock(node, &mut news, known, limit)?,
+        let run = update.pieces.last().map(|last| last.life.run);
+        let offset = match known.filter(|clock| run.is_none_or(|run| run == clock.run)) {
+            Some(clock) if answer.offset_error(clock.offset).unsigned_abs() <= CLOCK_JUMP_MICROS => {
+                clock.offset
+            }
+            known => self.measure_clock(node, &mut update, known, limit)?,
         };
-        let shift = |time: u64| time.saturating_add_signed(ahead.saturating_neg());
-        for chunk in &mut news.pieces {
+        let shift = |time: u64| time.saturating_add_signed(offset.saturating_neg());
+        for chunk in &mut update.pieces {
             chunk.life.epoch = shift(chunk.life.epoch);
         }
-        news.until = shift(news.until);
-        Ok(news)
+        update.until = shift(update.until);
+        Ok(update)
     }
 
     /// Measures with short requests how far a node's clock is ahead of this machine's, in microseconds. Adds
-    /// the steps in the answers to `news`. `known` is an earlier measurement that seems to be wrong.
+    /// the steps in the answers to `update`. `known` is an earlier measurement that seems to be wrong.
     fn measure_clock(
         &self,
         node: u32,
-        news: &mut News,
+        update: &mut TapeUpdate,
         known: Option<Clock>,
         limit: Duration,
     ) -> Result<i64, ReadError> {
-        let (mut ahead, before) = (i64::MIN, news.until);
+        let (mut offset, before) = (i64::MIN, update.until);
         for _ in 0..MEASUREMENTS {
-            let Some(last) = news.pieces.last() else {
-                return Ok(known.map_or(0, |clock| clock.ahead));
+            let Some(last) = update.pieces.last() else {
+                return Ok(known.map_or(0, |clock| clock.offset));
             };
             let mut answer = self.ask(node, Start::After(last.next), limit)?;
-            news.pieces.append(&mut answer.news.pieces);
-            news.until = answer.news.until;
+            update.pieces.append(&mut answer.update.pieces);
+            update.until = answer.update.until;
             // Keep the greatest difference: a busy node reports an earlier time than its clock shows, but
             // never a later one.
-            ahead = ahead.max(answer.differs_from(0));
-            if ahead == 0 {
+            offset = offset.max(answer.offset_error(0));
+            if offset == 0 {
                 break;
             }
         }
         // A node that is busy for long reports the same time again and again. Its clock has not changed.
         if let Some(known) = known
-            && (news.until == before || ahead.abs_diff(known.ahead) <= CLOCK_CHANGED)
+            && (update.until == before || offset.abs_diff(known.offset) <= CLOCK_JUMP_MICROS)
         {
-            return Ok(known.ahead);
+            return Ok(known.offset);
         }
-        let run = news.pieces.last().map_or(0, |last| last.life.run);
+        let run = update.pieces.last().map_or(0, |last| last.life.run);
         let mut clocks = self.clocks.lock().unwrap_or_else(PoisonError::into_inner);
-        clocks.insert(node, Clock { run, ahead });
-        Ok(ahead)
+        clocks.insert(node, Clock { run, offset });
+        Ok(offset)
     }
 
     fn clock(&self, node: u32) -> Option<Clock> {
@@ -230,24 +236,27 @@ impl TapeReader {
         // There is no limit for the whole request, because an answer can be long and the connection slow.
         let request = request.config().timeout_connect(Some(limit));
         let request = request.timeout_per_read(Some(limit)).build();
-        let asked = now();
+        let requested_at = now();
         let mut response = request.send(start.request().to_string())?;
-        let answered = now();
+        let answered_at = now();
         if !response.status().is_success() {
             return Err(ReadError::Refused(refusal(response)));
         }
         let header = |name| response.headers().get(name)?.to_str().ok();
-        let has_more = header(HAS_MORE) == Some("true");
-        let until = header(UNTIL)
+        let has_more = header(HAS_MORE_HEADER) == Some("true");
+        let until = header(NOW_HEADER)
             .and_then(|until| until.parse().ok())
-            .unwrap_or(asked);
+            .unwrap_or(requested_at);
         let bytes = response.body_mut().with_config().limit(BYTES_MAX).read_to_vec()?;
-        let pieces = Chunk::decode_all(&bytes).map_err(|error| ReadError::Refused(error.to_string()))?;
+        let chunks = Chunk::decode_all(&bytes).map_err(|error| ReadError::Refused(error.to_string()))?;
         Ok(Answer {
-            news: News { pieces, until },
+            update: TapeUpdate {
+                pieces: chunks,
+                until,
+            },
             has_more,
-            asked,
-            answered,
+            requested_at,
+            answered_at,
         })
     }
 
@@ -268,16 +277,16 @@ pub(crate) fn now() -> u64 {
     u64::try_from(now.as_micros()).unwrap_or(u64::MAX)
 }
 
-/// Returns how far a node's clock is ahead of this machine's, in microseconds. `theirs` is the node's time at
-/// some moment between `asked` and `answered`. Returns 0 if the duration of the request can explain the
+/// Returns how far a node's clock is ahead of this machine's, in microseconds. `node_time` is the node's time at
+/// some moment between `requested_at` and `answered_at`. Returns 0 if the duration of the request can explain the
 /// difference.
-fn clock_difference(asked: u64, answered: u64, theirs: u64) -> i64 {
-    let half = answered.saturating_sub(asked) / 2;
-    let ahead = theirs.checked_signed_diff(asked + half).unwrap_or(0);
-    if ahead.unsigned_abs() < SAME_CLOCK + half {
+fn clock_difference(requested_at: u64, answered_at: u64, node_time: u64) -> i64 {
+    let half = answered_at.saturating_sub(requested_at) / 2;
+    let offset = node_time.checked_signed_diff(requested_at + half).unwrap_or(0);
+    if offset.unsigned_abs() < CLOCK_TOLERANCE_MICROS + half {
         0
     } else {
-        ahead
+        offset
     }
 }
 
@@ -295,7 +304,7 @@ pub(super) mod tests {
     const HOUR: u64 = 3_600_000_000;
 
     /// Reads a request. Returns `false` if the connection has ended.
-    fn is_asked(reader: &mut BufReader<TcpStream>) -> bool {
+    fn read_request(reader: &mut BufReader<TcpStream>) -> bool {
         let (mut line, mut length) = (String::new(), 0);
         loop {
             line.clear();
@@ -328,7 +337,7 @@ pub(super) mod tests {
             let mut requests = 0;
             for stream in listener.incoming() {
                 let mut reader = BufReader::new(stream.unwrap());
-                while is_asked(&mut reader) {
+                while read_request(&mut reader) {
                     let body = Chunk::encode_all(&[chunk(requests)]);
                     let (length, until) = (body.len(), answer(requests));
                     requests += 1;
@@ -371,8 +380,11 @@ pub(super) mod tests {
         let behind = |request| if request < 3 { 0 } else { HOUR };
         let reader = TapeReader::new(fake_node(Duration::ZERO, move |request| now() - behind(request)));
         let read = |start| {
-            let news = reader.read(1, start, LIMIT).unwrap();
-            (now().abs_diff(news.until), news.pieces.last().unwrap().clone())
+            let update = reader.read(1, start, LIMIT).unwrap();
+            (
+                now().abs_diff(update.until),
+                update.pieces.last().unwrap().clone(),
+            )
         };
         let (differs, first) = read(Start::LastMinute);
         assert!(differs < HOUR / 2 && first.life.epoch == 0);
@@ -393,8 +405,8 @@ pub(super) mod tests {
         read();
         read();
         for _ in 0..2 {
-            let news = read();
-            assert_eq!((news.until, news.pieces[0].life.epoch), (frozen - HOUR, 0));
+            let update = read();
+            assert_eq!((update.until, update.pieces[0].life.epoch), (frozen - HOUR, 0));
         }
     }
 

@@ -10,11 +10,11 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// The extension of a backup that is being written. A random number follows.
-const UNFINISHED: &str = "unfinished";
+const UNFINISHED_SUFFIX: &str = "unfinished";
 /// As many as Linux follows.
 const LINKS_MAX: usize = 40;
 /// How long to wait for another process that is replacing the same file.
-const LOCK_LIMIT: Duration = Duration::from_secs(10);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) type Writer = backup::Writer<BufWriter<File>>;
 
@@ -49,7 +49,7 @@ pub(crate) struct Destination {
 
 impl Destination {
     pub(crate) fn new(given: &Path, replace: Replace) -> Result<Self, Error> {
-        let shown = given.display();
+        let display_path = given.display();
         if given == Path::new("-") {
             return Err(Error::Usage(
                 "a backup cannot go to standard output: name a file".to_owned(),
@@ -58,7 +58,7 @@ impl Destination {
         match fs::metadata(given) {
             Ok(file) if !file.is_file() => {
                 return Err(Error::Usage(format!(
-                    "{shown} is not a regular file: choose another name"
+                    "{display_path} is not a regular file: choose another name"
                 )));
             }
             Ok(_) if replace == Replace::Nothing => return Err(exists(given)),
@@ -85,7 +85,7 @@ impl Destination {
 
     /// Deletes the unfinished files of killed processes. A running one locks its file before it writes to it.
     fn delete_abandoned(&self) {
-        let start = self.path.with_added_extension(format!("{UNFINISHED}-"));
+        let start = self.path.with_added_extension(format!("{UNFINISHED_SUFFIX}-"));
         let start = start.file_name().unwrap_or_default().as_encoded_bytes();
         let is_random = |rest: &[u8]| rest.len() == 16 && rest.iter().all(u8::is_ascii_hexdigit);
         for entry in fs::read_dir(self.directory()).into_iter().flatten().flatten() {
@@ -104,7 +104,7 @@ impl Destination {
     fn replace_with(&self, from: &Path, new: &Summary) -> Result<(), Error> {
         let (path, started) = (&self.path, Instant::now());
         let rename = || fs::rename(from, path).map_err(cannot_write(path));
-        while started.elapsed() < LOCK_LIMIT {
+        while started.elapsed() < LOCK_TIMEOUT {
             match File::open(path) {
                 // Unlike a rename, a link fails if another process has been faster. Some file systems have none.
                 Err(error) if error.kind() == ErrorKind::NotFound => match fs::hard_link(from, path) {
@@ -115,7 +115,10 @@ impl Destination {
                 Err(_) if self.replace == Replace::AnyFile => return rename(),
                 Err(error) => return Err(Error::read(path)(error)),
                 // On a file system without locks, the check is still worth making.
-                Ok(old) if !matches!(old.try_lock(), Err(TryLockError::WouldBlock)) && is_at(&old, path) => {
+                Ok(old)
+                    if !matches!(old.try_lock(), Err(TryLockError::WouldBlock))
+                        && is_same_file(&old, path) =>
+                {
                     return self.check(&old, new).and_then(|()| rename());
                 }
                 Ok(_) => {}
@@ -144,14 +147,14 @@ impl Destination {
 
 /// Returns whether an open file still has this name.
 #[cfg(unix)]
-fn is_at(file: &File, path: &Path) -> bool {
+fn is_same_file(file: &File, path: &Path) -> bool {
     use std::os::unix::fs::MetadataExt;
     let inode = |file: io::Result<fs::Metadata>| file.ok().map(|file| file.ino());
     inode(file.metadata()) == inode(fs::metadata(path))
 }
 
 #[cfg(not(unix))]
-fn is_at(file: &File, path: &Path) -> bool {
+fn is_same_file(file: &File, path: &Path) -> bool {
     let time = |file: io::Result<fs::Metadata>| file.and_then(|file| file.modified()).ok();
     time(file.metadata()) == time(fs::metadata(path))
 }
@@ -165,7 +168,7 @@ fn exists(path: &Path) -> Error {
 }
 
 fn refused(path: &Path, refusal: &Refusal, new: &Summary) -> Error {
-    let (file, new) = (path.display(), described(new));
+    let (file, new) = (path.display(), describe_summary(new));
     Error::Usage(match refusal {
         Refusal::Unreadable(problem) => {
             format!("{file} was not replaced: {problem}. Choose another file, or add --force")
@@ -173,34 +176,34 @@ fn refused(path: &Path, refusal: &Refusal, new: &Summary) -> Error {
         Refusal::EmptyStore(old) => format!(
             "the store is empty, so {file} was not replaced: it has {}. Check whether the nodes have lost their \
              data. To save the empty store, choose another file or add --force",
-            counted(old.keys)
+            format_key_count(old.keys)
         ),
         Refusal::OtherCluster(old) => format!(
             "{file} was not replaced, because it comes from another cluster: it has {}, and the nodes have {new}. \
              Check whether the nodes have lost their data. After a restore this is expected: move the file away, and \
              keep it. --force would overwrite it",
-            described(old)
+            describe_summary(old)
         ),
         Refusal::Later(old) => format!(
             "{file} was not replaced, because it has later writes: it has {}, and the nodes have sent {new}. Unless \
              another backup has just finished, check whether the nodes have lost data. To replace it, add --force",
-            described(old)
+            describe_summary(old)
         ),
     })
 }
 
 /// A backup that is being written next to its destination. It is deleted unless it is published.
-pub(crate) struct Unfinished {
+pub(crate) struct UnfinishedBackup {
     path: PathBuf,
     file: File,
     destination: Destination,
 }
 
-impl Unfinished {
+impl UnfinishedBackup {
     /// Creates the file. Only its owner can read it, because it has all values.
     pub(crate) fn create(destination: Destination, stamp: Stamp) -> Result<(Self, Writer), Error> {
         destination.delete_abandoned();
-        let path = destination.temporary(UNFINISHED)?;
+        let path = destination.temporary(UNFINISHED_SUFFIX)?;
         let unfinished = Self {
             file: platform::create_private(&path).map_err(cannot_write(&destination.path))?,
             path,
@@ -226,7 +229,7 @@ impl Unfinished {
     }
 }
 
-impl Drop for Unfinished {
+impl Drop for UnfinishedBackup {
     fn drop(&mut self) {
         let _ = fs::remove_file(&self.path);
     }
@@ -242,14 +245,14 @@ pub(crate) fn cannot_write(path: &Path) -> impl FnOnce(io::Error) -> Error {
 }
 
 /// Returns a text such as "1 key" or "5 keys".
-pub(crate) fn counted(keys: u64) -> String {
+pub(crate) fn format_key_count(keys: u64) -> String {
     format!("{keys} key{}", if keys == 1 { "" } else { "s" })
 }
 
 /// Returns a text such as "5 keys, up to entry 9 (term 2, 2026-01-31T12:00:00Z, cluster 00c0ffee00c0ffee)".
-pub(crate) fn described(summary: &Summary) -> String {
+pub(crate) fn describe_summary(summary: &Summary) -> String {
     let Stamp { term, cluster } = summary.stamp;
-    let time = Date::after_1970(Duration::from_millis(summary.time_ms));
+    let time = Date::from_unix_time(Duration::from_millis(summary.time_ms));
     let details = [
         (term != 0).then(|| format!("term {term}")),
         Some(if summary.index == 0 {
@@ -263,7 +266,7 @@ pub(crate) fn described(summary: &Summary) -> String {
     let details: Vec<_> = details.into_iter().flatten().collect();
     format!(
         "{}, up to entry {} ({})",
-        counted(summary.keys),
+        format_key_count(summary.keys),
         summary.index,
         details.join(", ")
     )

@@ -10,7 +10,7 @@ use std::time::{Duration, SystemTime};
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 /// If a certificate expires within this time, its node logs warnings, and `raftarium certs` replaces it.
-const EARLY: Duration = Duration::from_secs(30 * 24 * 3_600);
+const RENEWAL_WINDOW: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// Paths of the certificate and the private key of a node, or of the authority that signs the certificates.
 pub(crate) struct Files {
@@ -35,13 +35,13 @@ impl Files {
     }
 }
 
-/// Returns true if a certificate has expired or expires within [`EARLY`]. Returns false if it cannot be read.
+/// Returns true if a certificate has expired or expires within [`RENEWAL_WINDOW`]. Returns false if it cannot be read.
 pub(crate) fn expires_soon(certificate: &Path) -> bool {
     certificate_end(certificate).is_ok_and(is_soon)
 }
 
 fn is_soon(end: SystemTime) -> bool {
-    end.duration_since(SystemTime::now()).unwrap_or_default() < EARLY
+    end.duration_since(SystemTime::now()).unwrap_or_default() < RENEWAL_WINDOW
 }
 
 /// Returns when a node's certificate expires, or that of the authority if it expires first.
@@ -54,8 +54,8 @@ pub(crate) fn end(config: &Config, node: u32) -> Option<SystemTime> {
         .min()
 }
 
-/// Logs a warning every day, starting [`EARLY`] before a certificate expires.
-fn remind(certificate: &Path, end: SystemTime) {
+/// Logs a warning every day, starting [`RENEWAL_WINDOW`] before a certificate expires.
+fn warn_before_expiry(certificate: &Path, end: SystemTime) {
     let date = Date::of(end).with_seconds();
     let text = format!(
         "{} is valid until {}: run `raftarium certs` again, copy the new files to this directory, and restart this node",
@@ -89,6 +89,6 @@ pub(crate) fn read(config: &Config, node: u32) -> Result<Option<Tls>, Error> {
     let tls = Tls::read(&authority.certificate, &own.certificate, &own.key)
         .and_then(|tls| Ok((tls, certificate_end(&own.certificate)?)));
     let (tls, end) = tls.map_err(|error| Error::Node(error.to_string()))?;
-    remind(&own.certificate, end);
+    warn_before_expiry(&own.certificate, end);
     Ok(Some(tls))
 }

@@ -10,9 +10,9 @@ use ureq::Agent;
 use ureq::http::Response;
 
 /// Time limit for connecting to a node, and then for each wait for more data.
-const LIMIT: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit for each node when all nodes are asked for their state.
-const STATE_LIMIT: Duration = Duration::from_secs(2);
+const STATE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A client for the operator commands of a cluster.
 pub(crate) struct Client<'a> {
@@ -22,12 +22,12 @@ pub(crate) struct Client<'a> {
 
 impl<'a> Client<'a> {
     pub(crate) fn new(config: &'a Config) -> Self {
-        Self::with_limit(config, LIMIT)
+        Self::with_timeout(config, TIMEOUT)
     }
 
-    /// Creates a client that waits for answers up to `limit` instead of [`LIMIT`]. For example, saving a
+    /// Creates a client that waits for answers up to `limit` instead of [`TIMEOUT`]. For example, saving a
     /// large snapshot takes longer.
-    pub(crate) fn with_limit(config: &'a Config, limit: Duration) -> Self {
+    pub(crate) fn with_timeout(config: &'a Config, limit: Duration) -> Self {
         let settings = Agent::config_builder()
             .http_status_as_error(false)
             .max_redirects(0)
@@ -35,7 +35,7 @@ impl<'a> Client<'a> {
             // Ignore the proxy in the environment variables. It is for websites, and usually cannot reach the
             // nodes.
             .proxy(None)
-            .timeout_connect(Some(limit.min(LIMIT)))
+            .timeout_connect(Some(limit.min(TIMEOUT)))
             .timeout_per_read(Some(limit));
         Self {
             config,
@@ -60,7 +60,7 @@ impl<'a> Client<'a> {
     /// Members that do not answer are missing.
     pub(crate) fn states(&self) -> Result<BTreeMap<u64, Value>, Error> {
         let first = json(self.get(None, "/v1/cluster")?)?;
-        let quick = Client::with_limit(self.config, STATE_LIMIT);
+        let quick = Client::with_timeout(self.config, STATE_TIMEOUT);
         let members = first["members"].as_array().into_iter().flatten();
         let state = |member: &Value| {
             let (node, address) = self.address_of(member)?;
@@ -86,8 +86,8 @@ impl<'a> Client<'a> {
     fn address_of(&self, member: &Value) -> Option<(u64, String)> {
         let node = member["node"].as_u64()?;
         let announced = member["http"].as_str().filter(|address| !address.is_empty());
-        let described = || self.config.node(u32::try_from(node).ok()?).ok()?.http.clone();
-        Some((node, announced.map(str::to_owned).or_else(described)?))
+        let configured = || self.config.node(u32::try_from(node).ok()?).ok()?.http.clone();
+        Some((node, announced.map(str::to_owned).or_else(configured)?))
     }
 
     /// Returns the most recent of the states that the members report. A node that is paused, cut off or
@@ -161,7 +161,7 @@ impl<'a> Client<'a> {
         send: impl Fn(&str) -> Result<Response<ureq::Body>, ureq::Error>,
     ) -> Result<Response<ureq::Body>, Error> {
         client_tls::authority(self.config)?;
-        let (mut problems, mut unable) = (Vec::new(), None);
+        let (mut problems, mut unavailable) = (Vec::new(), None);
         for (number, addresses) in self.config.numbered() {
             let (true, Some(address)) = (node.is_none_or(|node| node == number), &addresses.http) else {
                 continue;
@@ -169,13 +169,13 @@ impl<'a> Client<'a> {
             match send(address) {
                 // This node is paused or has no leader, so try the next one.
                 Ok(response) if node.is_none() && response.status().as_u16() == 503 => {
-                    unable = Some(response);
+                    unavailable = Some(response);
                 }
                 Ok(response) => return Ok(response),
                 Err(error) => problems.push(format!("node {number} at {address}: {}", problem(error))),
             }
         }
-        if let Some(response) = unable {
+        if let Some(response) = unavailable {
             return Ok(response);
         }
         let problems = problems.join("; ");
@@ -221,10 +221,10 @@ pub(crate) fn check(response: Response<ureq::Body>) -> Result<Response<ureq::Bod
 /// Returns the node's explanation of a refusal.
 pub(crate) fn refusal(mut response: Response<ureq::Body>) -> String {
     let text = response.body_mut().read_to_string().unwrap_or_default();
-    let said = serde_json::from_str::<Value>(&text)
+    let message = serde_json::from_str::<Value>(&text)
         .ok()
         .and_then(|value| value["error"].as_str().map(str::to_owned));
-    said.unwrap_or_else(|| format!("the node answered {}", response.status()))
+    message.unwrap_or_else(|| format!("the node answered {}", response.status()))
 }
 
 pub(crate) fn json(response: Response<ureq::Body>) -> Result<Value, Error> {

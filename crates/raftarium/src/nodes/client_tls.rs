@@ -36,9 +36,9 @@ fn hosts(node: &NodeConfig) -> impl Iterator<Item = &str> {
 
 /// Returns the names and IP addresses that a node's certificate needs for clients.
 pub(crate) fn names(config: &Config, node: &NodeConfig) -> BTreeSet<String> {
-    let further = config.names.iter().map(String::as_str);
+    let extra_names = config.names.iter().map(String::as_str);
     let all = hosts(node)
-        .chain(further)
+        .chain(extra_names)
         .chain(["localhost", "127.0.0.1", "::1"]);
     all.map(|name| name.trim_matches(['[', ']']).to_ascii_lowercase())
         // Names such as `node-2.raft` identify a node to its peers, so no other node may have them.

@@ -141,7 +141,7 @@ impl NodeConfig {
 
     /// Returns the address on which the node listens: `address`, but with the host in `listen` if that is
     /// set.
-    pub(crate) fn bound(&self, address: &str) -> String {
+    pub(crate) fn bind_address(&self, address: &str) -> String {
         match (&self.listen, address.rsplit_once(':')) {
             (Some(host), Some((_, port))) => format!("{host}:{port}"),
             _ => address.to_owned(),
@@ -231,7 +231,7 @@ impl Config {
         Some((name, format!("Bearer {password}").into_bytes()))
     }
 
-    pub(crate) fn data_of(&self, node: u32) -> PathBuf {
+    pub(crate) fn data_directory_of(&self, node: u32) -> PathBuf {
         let former = self.former_data.get(&node).cloned();
         former.unwrap_or_else(|| node_directory(&self.data, node))
     }

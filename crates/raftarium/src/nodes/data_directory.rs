@@ -41,14 +41,14 @@ pub(crate) fn check(directory: &Path) -> Result<(), Error> {
         .flatten()
         .map(|file| file.path())
         .filter(|path| is_node(path));
-    let shown = directory.display();
+    let display_path = directory.display();
     Err(Error::Usage(match nodes.min() {
         Some(node) => format!(
-            "{shown} has the directories of several nodes: choose one, such as {}",
+            "{display_path} has the directories of several nodes: choose one, such as {}",
             node.display()
         ),
         None => format!(
-            "{shown} is not the data directory of a node: each node has one in the `data` directory of its \
+            "{display_path} is not the data directory of a node: each node has one in the `data` directory of its \
              cluster, such as raftarium-cluster/node-1"
         ),
     }))

@@ -40,8 +40,9 @@ pub(crate) fn run(
     let tls = certificate_files::read(config, node)?;
     let start = listen(config.transport, addresses, tls).map_err(|error| start_error(error.into()))?;
     let mut settings = Settings::default();
-    let bound = |address: &Option<String>| address.as_deref().map(|address| addresses.bound(address));
-    (settings.redis, settings.http) = (bound(&addresses.redis), bound(&addresses.http));
+    let bind_address =
+        |address: &Option<String>| address.as_deref().map(|address| addresses.bind_address(address));
+    (settings.redis, settings.http) = (bind_address(&addresses.redis), bind_address(&addresses.http));
     (settings.password, settings.names) = (config.password.clone(), config.http_names());
     settings.redis_addresses = config.redis_addresses();
     settings.faults = faults;
@@ -53,9 +54,13 @@ pub(crate) fn run(
     // Check the ports for clients first, so that the data directory does not change if another program uses one
     // of them.
     settings.check().map_err(|error| Error::Node(error.to_string()))?;
-    let disk = Segments::open(&config.data_of(node), NodeId(node), options.config.cluster)
-        .map(|disk| disk.for_snapshot_bytes(options.snapshot_bytes))
-        .map_err(|error| start_error(error.into()))?;
+    let disk = Segments::open(
+        &config.data_directory_of(node),
+        NodeId(node),
+        options.config.cluster,
+    )
+    .map(|disk| disk.for_snapshot_bytes(options.snapshot_bytes))
+    .map_err(|error| start_error(error.into()))?;
     let feed = Arc::new(Feed::default());
     let running = start(&options, disk, feed.store()).map_err(start_error)?;
     let server = Server::start(running.clone(), feed, settings).map_err(|error| {
@@ -75,7 +80,7 @@ pub(crate) fn run(
 /// With `bootstrap = false`, a first member starts only with its data. A majority of empty nodes would found
 /// the cluster again, and acknowledge writes that are lost when a survivor returns.
 fn check_bootstrap(config: &Config, node: u32, addresses: &NodeConfig) -> Result<(), Error> {
-    let directory = config.data_of(node);
+    let directory = config.data_directory_of(node);
     // The storage explains a directory that cannot be read, or that has lost only some of its files.
     let has_no_data = match std::fs::read_dir(&directory) {
         Ok(files) => !files.flatten().any(|file| {
@@ -103,7 +108,7 @@ fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Sta
     fn with(transport: impl Transport) -> Start {
         Box::new(|options, disk, store| Node::start(options, disk, transport, store))
     }
-    let address = &node.bound(&node.raft);
+    let address = &node.bind_address(&node.raft);
     let tcp = |tls| match tls {
         Some(tls) => Tcp::listen_encrypted(address, tls),
         None => Tcp::listen(address),
@@ -118,7 +123,7 @@ fn listen(protocol: Protocol, node: &NodeConfig, tls: Option<Tls>) -> Result<Sta
         }),
         #[cfg(feature = "zeromq")]
         Protocol::ZeroMq => with(match &node.fan_out {
-            Some(fan_out) => ZeroMq::listen(address)?.with_fan_out(&node.bound(fan_out))?,
+            Some(fan_out) => ZeroMq::listen(address)?.with_fan_out(&node.bind_address(fan_out))?,
             None => ZeroMq::listen(address)?,
         }),
         #[cfg(not(all(feature = "grpc", feature = "zeromq")))]
@@ -131,14 +136,14 @@ fn log_start(config: &Config, node: u32, addresses: &NodeConfig) {
     let now = Date::of(SystemTime::now()).with_seconds();
     let mut parts = vec![format!("version {}", crate::VERSION)];
     parts.extend(config.name.as_ref().map(|name| format!("cluster {name}")));
-    parts.push(format!("data {}", config.data_of(node).display()));
+    parts.push(format!("data {}", config.data_directory_of(node).display()));
     for (protocol, address) in [
         ("Raft", Some(&addresses.raft)),
         ("Redis", addresses.redis.as_ref()),
         ("HTTP", addresses.http.as_ref()),
         ("fan-out", addresses.fan_out.as_ref()),
     ] {
-        parts.extend(address.map(|address| format!("{protocol} {}", addresses.bound(address))));
+        parts.extend(address.map(|address| format!("{protocol} {}", addresses.bind_address(address))));
     }
     log::info!("starting at {now}: {}", parts.join(", "));
     if addresses.fan_out.is_some() && config.password.is_some() {

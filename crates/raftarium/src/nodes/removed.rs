@@ -44,7 +44,7 @@ pub(crate) fn removed_nodes(config: &Config) -> Vec<u32> {
     let nodes = config.numbered();
     let histories = nodes.iter().filter_map(|(node, _)| {
         let mut history = History::default();
-        Segments::inspect(&config.data_of(*node), &mut |write| history.read(write)).ok()?;
+        Segments::inspect(&config.data_directory_of(*node), &mut |write| history.read(write)).ok()?;
         Some(history)
     });
     let history = histories.max_by_key(|history| history.last).unwrap_or_default();

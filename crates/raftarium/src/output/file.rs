@@ -85,14 +85,15 @@ fn check(path: &Path) -> Result<(), String> {
 
 /// Checks that files can be created in a directory. The error says why they cannot.
 fn check_writable_directory(directory: &Path) -> Result<(), String> {
-    let shown = directory.display();
+    let display_path = directory.display();
     match fs::metadata(directory) {
-        Ok(existing) if existing.is_dir() => {
-            platform::may_write(directory).map_err(|error| format!("directory {shown}: {}", reason(&error)))
+        Ok(existing) if existing.is_dir() => platform::may_write(directory)
+            .map_err(|error| format!("directory {display_path}: {}", reason(&error))),
+        Ok(_) => Err(format!("{display_path} is not a directory")),
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            Err(format!("there is no directory {display_path}"))
         }
-        Ok(_) => Err(format!("{shown} is not a directory")),
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(format!("there is no directory {shown}")),
-        Err(error) => Err(format!("directory {shown}: {}", reason(&error))),
+        Err(error) => Err(format!("directory {display_path}: {}", reason(&error))),
     }
 }
 
@@ -120,7 +121,7 @@ fn replace(path: &Path, bytes: &[u8]) -> Option<std::io::Result<()>> {
     };
     let old = fs::metadata(&real).ok();
     if let Some(old) = &old
-        && (!old.is_file() || platform::has_other_names(old))
+        && (!old.is_file() || platform::has_hard_links(old))
     {
         return None;
     }

@@ -5,7 +5,7 @@ use raft_sim::{Instant, Invariant, Micros};
 use std::time::Duration;
 
 /// Formats a number with thousands separators: "1,234,567".
-pub(crate) fn grouped(number: u64) -> String {
+pub(crate) fn group_digits(number: u64) -> String {
     indicatif::HumanCount(number).to_string()
 }
 
@@ -25,7 +25,7 @@ pub(crate) fn seconds(at: Instant) -> String {
 }
 
 /// Formats a duration with all units down to milliseconds: "1h 20s 537ms".
-pub(crate) fn exact(duration: Micros) -> String {
+pub(crate) fn exact_duration(duration: Micros) -> String {
     if duration.0 < 1_000_000 {
         return duration.to_string();
     }
@@ -33,15 +33,19 @@ pub(crate) fn exact(duration: Micros) -> String {
 }
 
 /// Formats a duration with its two largest units: "2h 3m". The result is at least one second.
-pub(crate) fn brief(duration: Duration) -> String {
+pub(crate) fn brief_duration(duration: Duration) -> String {
     let seconds = Duration::from_secs(duration.as_secs().max(1));
     let text = humantime::format_duration(seconds).to_string();
     text.split(' ').take(2).collect::<Vec<_>>().join(" ")
 }
 
 /// Formats a count with its noun: "1 run", "2 runs".
-pub(crate) fn many(count: u64, one: &str) -> String {
-    format!("{} {one}{}", grouped(count), if count == 1 { "" } else { "s" })
+pub(crate) fn pluralize(count: u64, one: &str) -> String {
+    format!(
+        "{} {one}{}",
+        group_digits(count),
+        if count == 1 { "" } else { "s" }
+    )
 }
 
 /// Returns the title of an invariant for printed text. `name` is its name in JSON, which never changes.
@@ -58,8 +62,8 @@ mod tests {
 
     #[test]
     fn brief_duration_has_at_most_two_units() {
-        assert_eq!(brief(Duration::from_secs(7_384)), "2h 3m");
-        assert_eq!(brief(Duration::from_millis(90_400)), "1m 30s");
-        assert_eq!(brief(Duration::from_millis(20)), "1s");
+        assert_eq!(brief_duration(Duration::from_secs(7_384)), "2h 3m");
+        assert_eq!(brief_duration(Duration::from_millis(90_400)), "1m 30s");
+        assert_eq!(brief_duration(Duration::from_millis(20)), "1s");
     }
 }

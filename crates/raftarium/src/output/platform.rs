@@ -21,7 +21,7 @@ mod system {
 
     /// Returns whether the file has other hard links, which would keep the old content if the file were
     /// replaced.
-    pub(crate) fn has_other_names(file: &Metadata) -> bool {
+    pub(crate) fn has_hard_links(file: &Metadata) -> bool {
         file.nlink() > 1
     }
 
@@ -51,7 +51,7 @@ mod system {
     }
 
     /// Creates a directory that only this user can read. Fails if it exists and belongs to another user.
-    pub(crate) fn own_directory(path: &Path) -> std::io::Result<()> {
+    pub(crate) fn create_private_directory(path: &Path) -> std::io::Result<()> {
         let mut directory = std::fs::DirBuilder::new();
         directory.recursive(true).mode(0o700).create(path)?;
         if path.symlink_metadata()?.uid() == rustix::process::geteuid().as_raw() {
@@ -73,7 +73,7 @@ mod system {
         Ok(())
     }
 
-    pub(crate) fn has_other_names(_: &Metadata) -> bool {
+    pub(crate) fn has_hard_links(_: &Metadata) -> bool {
         false
     }
 
@@ -94,7 +94,7 @@ mod system {
         std::fs::File::create_new(path)
     }
 
-    pub(crate) fn own_directory(path: &Path) -> std::io::Result<()> {
+    pub(crate) fn create_private_directory(path: &Path) -> std::io::Result<()> {
         std::fs::create_dir_all(path)
     }
 }

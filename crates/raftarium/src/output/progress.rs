@@ -1,7 +1,7 @@
 //! Shows the progress of a command on standard error: a terminal has one line that is updated, and a log gets
 //! a new line every 30 seconds.
 
-use crate::output::format::{brief, rate};
+use crate::output::format::{brief_duration, rate};
 use crate::output::terminal::stderr_line;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::io::IsTerminal;
@@ -23,7 +23,7 @@ pub(crate) struct Progress {
     /// The time of the last line in a log. `None` on a terminal.
     logged: Option<Instant>,
     /// True if the line is visible on the terminal.
-    shown: bool,
+    is_visible: bool,
 }
 
 impl Progress {
@@ -53,7 +53,7 @@ impl Progress {
             left: "left",
             started: Instant::now(),
             logged: (!std::io::stderr().is_terminal()).then(Instant::now),
-            shown: true,
+            is_visible: true,
         }
     }
 
@@ -95,7 +95,7 @@ impl Progress {
     ) {
         let mut message = message(self);
         if let Some(left) = share.and_then(|share| time_left(self.started.elapsed(), share)) {
-            message = format!("{} {}, {message}", brief(left), self.left);
+            message = format!("{} {}, {message}", brief_duration(left), self.left);
         }
         if let Some(logged) = self.logged.filter(|logged| logged.elapsed() >= LOG_EVERY) {
             self.logged = logged.checked_add(LOG_EVERY);
@@ -105,9 +105,9 @@ impl Progress {
                 self.unit
             ));
         }
-        if !self.shown {
+        if !self.is_visible {
             self.bar.reset();
-            self.shown = true;
+            self.is_visible = true;
         }
         self.bar.set_position(done);
         self.bar.set_message(message);
@@ -115,9 +115,9 @@ impl Progress {
 
     /// Removes the line from the terminal to make room for other output.
     pub(crate) fn clear(&mut self) {
-        if self.shown {
+        if self.is_visible {
             self.bar.finish_and_clear();
-            self.shown = false;
+            self.is_visible = false;
         }
     }
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 /// Further lines are dropped while this many wait.
 const LINES_MAX: usize = 10_000;
 /// How long a process that ends waits for its last lines to be written.
-const FLUSH_LIMIT: Duration = Duration::from_secs(3);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(3);
 
 static QUEUE: OnceLock<Queue> = OnceLock::new();
 
@@ -53,7 +53,7 @@ pub(super) fn write(line: String) {
 pub(crate) fn flush() -> bool {
     let started = Instant::now();
     while QUEUE.get().is_some_and(|queue| queue.waiting.load(SeqCst) > 0) {
-        if started.elapsed() > FLUSH_LIMIT {
+        if started.elapsed() > FLUSH_TIMEOUT {
             return false;
         }
         std::thread::sleep(Duration::from_millis(1));

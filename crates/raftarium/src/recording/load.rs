@@ -98,10 +98,10 @@ pub(crate) fn read(path: &Path, bytes_max: u64, stop: &Stop) -> Result<Vec<u8>, 
 /// Returns true if an argument is a link, or contains one: any text with `#run=`, unless it is the name of a
 /// file.
 fn is_link(text: &str) -> bool {
-    let begins = ["http://", "https://", "file://", "#run=", "run="]
+    let has_link_prefix = ["http://", "https://", "file://", "#run=", "run="]
         .iter()
-        .any(|beginning| text.trim_start().starts_with(beginning));
-    begins || text.contains("#run=") && !Path::new(text).exists()
+        .any(|prefix| text.trim_start().starts_with(prefix));
+    has_link_prefix || text.contains("#run=") && !Path::new(text).exists()
 }
 
 fn from_link(text: &str) -> Result<Loaded, Error> {

@@ -3,7 +3,7 @@
 
 use crate::error::Error;
 use crate::interrupt::Stop;
-use crate::output::format::{brief, seconds};
+use crate::output::format::{brief_duration, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal;
 use raft_sim::{Cluster, EventId, Observed, Player, Recording, ReplayError};
@@ -11,8 +11,8 @@ use std::io::IsTerminal;
 use std::time::{self, Duration};
 
 /// Number of steps between two checks of the clock.
-const STEPS: u32 = 2_000;
-const SHOW_AFTER: Duration = Duration::from_secs(1);
+const STEPS_PER_CLOCK_CHECK: u32 = 2_000;
+const SHOW_PROGRESS_AFTER: Duration = Duration::from_secs(1);
 
 /// A replay in progress.
 pub(crate) struct Playback<'a> {
@@ -23,14 +23,14 @@ pub(crate) struct Playback<'a> {
     steps: u32,
     started: time::Instant,
     /// The time of the last printed event. Progress is shown only if no event was printed for a while.
-    printed: time::Instant,
+    printed_at: time::Instant,
     progress: Option<Progress>,
 }
 
 impl<'a> Playback<'a> {
     /// `from` is the name of the recording in errors.
     pub(crate) fn new(from: &'a str, recording: &'a Recording, stop: &'a Stop) -> Result<Self, Error> {
-        let player = Player::new(recording).map_err(|error| wrong(from, error))?;
+        let player = Player::new(recording).map_err(|error| replay_error(from, error))?;
         Ok(Self {
             from,
             recording,
@@ -38,7 +38,7 @@ impl<'a> Playback<'a> {
             stop,
             steps: 0,
             started: time::Instant::now(),
-            printed: time::Instant::now(),
+            printed_at: time::Instant::now(),
             progress: None,
         })
     }
@@ -54,15 +54,19 @@ impl<'a> Playback<'a> {
     /// Plays the next event or action. Returns false at the end, or after an interrupt.
     pub(crate) fn step(&mut self) -> Result<bool, Error> {
         self.steps += 1;
-        if self.steps == STEPS {
+        if self.steps == STEPS_PER_CLOCK_CHECK {
             self.steps = 0;
             self.show_progress();
         }
-        Ok(!self.stop.is_set() && self.player.step().map_err(|error| wrong(self.from, error))?)
+        Ok(!self.stop.is_set()
+            && self
+                .player
+                .step()
+                .map_err(|error| replay_error(self.from, error))?)
     }
 
     fn show_progress(&mut self) {
-        if self.printed.elapsed() < SHOW_AFTER {
+        if self.printed_at.elapsed() < SHOW_PROGRESS_AFTER {
             return;
         }
         let (events, now, end) = (
@@ -81,18 +85,18 @@ impl<'a> Playback<'a> {
             format!(
                 "at {} of {}, {}",
                 seconds(now),
-                brief(end),
+                brief_duration(end),
                 progress.speed(events, "events")
             )
         });
     }
 
     /// Removes the progress line before a line of the story is printed.
-    pub(crate) fn make_room(&mut self) {
+    pub(crate) fn clear_progress(&mut self) {
         if !std::io::stdout().is_terminal() {
             return;
         }
-        self.printed = time::Instant::now();
+        self.printed_at = time::Instant::now();
         self.clear();
     }
 
@@ -104,7 +108,7 @@ impl<'a> Playback<'a> {
     }
 }
 
-fn wrong(from: &str, error: ReplayError) -> Error {
+fn replay_error(from: &str, error: ReplayError) -> Error {
     Error::Recording {
         from: from.to_owned(),
         error: error.into(),
@@ -124,20 +128,20 @@ pub(crate) struct Replayed {
 
 /// Replays a whole recording before it is shared, to update its fingerprint.
 pub(crate) fn play(from: &str, recording: &Recording, stop: &Stop) -> Result<Replayed, Error> {
-    let mut playing = Playback::new(from, recording, stop)?;
-    while playing.step()? {}
-    playing.clear();
+    let mut playback = Playback::new(from, recording, stop)?;
+    while playback.step()? {}
+    playback.clear();
     if stop.is_set() {
         return Err(Error::Interrupted);
     }
-    let difference = playing.player().difference();
+    let difference = playback.player().difference();
     if let Some(difference) = &difference {
         terminal::note(&format!("{from}: {difference}"));
     }
-    let cluster = playing.cluster();
+    let cluster = playback.cluster();
     let violation = cluster.violations().next().map(|(event, _)| event);
     Ok(Replayed {
-        recording: playing.player().recording(),
+        recording: playback.player().recording(),
         events: cluster.journal().end(),
         violation,
     })

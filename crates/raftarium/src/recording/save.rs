@@ -54,7 +54,7 @@ impl RunDirectory {
             ),
             Self::Temporary => {
                 let directory = std::env::temp_dir().join(format!("raftarium-{}", platform::user()));
-                let created = platform::own_directory(&directory);
+                let created = platform::create_private_directory(&directory);
                 (
                     directory,
                     created,

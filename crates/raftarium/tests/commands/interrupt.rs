@@ -1,7 +1,7 @@
 //! Ctrl-C and SIGTERM end every command quickly, with a partial result.
 #![cfg(unix)]
 
-use super::{Ran, broken, command, new_directory, written};
+use super::{CommandOutput, broken, command, new_directory, write_recording};
 use crate::wait::within;
 use serde_json::Value;
 use std::io::Read;
@@ -10,7 +10,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 /// Time limit for a command to end. It should take one second, but test machines are busy.
-const SOON: Duration = Duration::from_secs(5);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn start(arguments: &str) -> Child {
     let mut command = command(arguments);
@@ -22,7 +22,7 @@ fn start(arguments: &str) -> Child {
 }
 
 /// Sends a signal and waits until the program exits.
-fn interrupt(child: Child, signal: &str) -> Ran {
+fn interrupt(child: Child, signal: &str) -> CommandOutput {
     let mut child = child;
     let input = child.stdin.take();
     // Read both pipes in parallel: the program blocks if one is full.
@@ -35,11 +35,11 @@ fn interrupt(child: Child, signal: &str) -> Ran {
         .status();
     assert!(kill.is_ok_and(|status| status.success()));
     let has_ended = || child.try_wait().expect("a process").is_some();
-    if !within(SOON.saturating_sub(sent.elapsed()), has_ended) {
+    if !within(EXIT_TIMEOUT.saturating_sub(sent.elapsed()), has_ended) {
         child.kill().expect("killed");
     }
     drop(input);
-    Ran {
+    CommandOutput {
         status: child.wait().expect("it ends").code(),
         out: out.join().expect("text"),
         err: err.join().expect("text"),
@@ -60,7 +60,7 @@ fn signal_ends_every_command_within_seconds() {
     let directory = new_directory("signals");
     let mut endless = broken();
     endless.end.at.0 = 1 << 53;
-    let endless = written("endless", &endless);
+    let endless = write_recording("endless", &endless);
     // A command that opens one of these pipes is blocked, because the other end is never opened.
     let [no_writer, no_reader] =
         ["no-writer", "no-reader"].map(|name| directory.join(name).display().to_string());
@@ -132,6 +132,6 @@ fn interrupted_command_reports_its_finished_runs() {
     ] {
         assert!(done.as_u64().is_some_and(|done| done > 0), "{done}");
     }
-    let written: Value = serde_json::from_str(&std::fs::read_to_string(out).expect("written")).expect("JSON");
-    assert_eq!(written["seeds"], simulate["seeds"]);
+    let saved: Value = serde_json::from_str(&std::fs::read_to_string(out).expect("written")).expect("JSON");
+    assert_eq!(saved["seeds"], simulate["seeds"]);
 }

@@ -1,6 +1,6 @@
 //! Tests the links of `raftarium link` and the formats of `raftarium export`.
 
-use super::{broken, raftarium, written};
+use super::{broken, raftarium, write_recording};
 use raft_sim::link::Link;
 use raft_sim::{EventId, Recording, generate};
 
@@ -13,7 +13,7 @@ fn link_contains_the_run_and_its_first_violation() {
         .violations()
         .next()
         .map(|(event, _)| event);
-    let path = written("link", &run);
+    let path = write_recording("link", &run);
     let ran = raftarium(&format!(
         "link {} --page https://example.org/lab/",
         path.display()
@@ -32,7 +32,7 @@ fn link_contains_the_run_and_its_first_violation() {
 #[test]
 fn exported_run_replays_from_every_format() {
     let run = generate::recording(5);
-    let path = written("forms", &run);
+    let path = write_recording("forms", &run);
     for form in ["json", "link", "bytes"] {
         let out = path.with_file_name(form);
         let ran = raftarium(&format!(
@@ -53,7 +53,7 @@ fn exported_run_replays_from_every_format() {
 fn edited_run_is_exported_with_its_new_fingerprint() {
     let mut run = generate::recording(5);
     run.seed ^= 1;
-    let path = written("edited", &run);
+    let path = write_recording("edited", &run);
     let played = raftarium(&format!("replay {} --json", path.display()));
     assert_eq!(played.status, Some(0), "{}", played.err);
     let played = played.json();
@@ -78,7 +78,9 @@ fn edited_run_is_exported_with_its_new_fingerprint() {
 
 #[test]
 fn link_to_event_after_end_of_run_is_refused() {
-    let path = written("event", &generate::recording(3)).display().to_string();
+    let path = write_recording("event", &generate::recording(3))
+        .display()
+        .to_string();
     let ran = raftarium(&format!("link {path} --event 999999"));
     assert_eq!(ran.status, Some(2), "{}", ran.out);
     let last = ran.err.trim().rsplit(' ').next().expect("a number").to_owned();
@@ -91,7 +93,9 @@ fn link_to_event_after_end_of_run_is_refused() {
 
 #[test]
 fn link_to_the_default_address_says_how_to_serve_the_page() {
-    let path = written("advice", &generate::recording(3)).display().to_string();
+    let path = write_recording("advice", &generate::recording(3))
+        .display()
+        .to_string();
     for arguments in [format!("link {path}"), format!("export {path} --as link")] {
         let local = raftarium(&arguments);
         assert!(local.err.contains("`raftarium open`"), "{}", local.err);

@@ -24,19 +24,19 @@ use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
 /// The result of running the program.
-struct Ran {
+struct CommandOutput {
     status: Option<i32>,
     out: String,
     err: String,
 }
 
-impl Ran {
+impl CommandOutput {
     fn json(&self) -> serde_json::Value {
         serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error}: {}\n{}", self.out, self.err))
     }
 }
 
-impl From<Output> for Ran {
+impl From<Output> for CommandOutput {
     fn from(output: Output) -> Self {
         let text = |bytes| String::from_utf8(bytes).expect("text");
         Self {
@@ -57,7 +57,7 @@ fn command(arguments: &str) -> Command {
 }
 
 /// Runs the program with these arguments, separated by spaces.
-fn raftarium(arguments: &str) -> Ran {
+fn raftarium(arguments: &str) -> CommandOutput {
     command(arguments).output().expect("the program starts").into()
 }
 
@@ -70,7 +70,7 @@ fn new_directory(test: &str) -> PathBuf {
 }
 
 /// Writes a recording to a file in a new directory.
-fn written(name: &str, recording: &Recording) -> PathBuf {
+fn write_recording(name: &str, recording: &Recording) -> PathBuf {
     let path = new_directory(name).join("run.json");
     std::fs::write(&path, recording.to_json()).expect("written");
     path
@@ -90,7 +90,7 @@ fn broken() -> Recording {
 
 /// Simulates a full disk: the program can write to pipes, but not to files.
 #[cfg(unix)]
-fn without_space(arguments: &str) -> Command {
+fn with_full_disk(arguments: &str) -> Command {
     let mut command = Command::new("bash");
     // Without the trap, the limit would kill the program with a signal.
     let script = "trap '' XFSZ; ulimit -f 0; exec \"$@\"";

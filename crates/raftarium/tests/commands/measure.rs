@@ -38,9 +38,9 @@ fn measure_reports_election_and_commit_times_in_every_format() {
     assert!(csv.lines().all(|line| line.split(',').count() == 5));
     let out = new_directory("figures").join("figures.json");
     raftarium(&format!("{arguments} --as json --out {}", out.display()));
-    let written: serde_json::Value =
+    let saved_output: serde_json::Value =
         serde_json::from_str(&std::fs::read_to_string(out).expect("written")).expect("JSON");
-    assert_eq!(written, json["figures"]);
+    assert_eq!(saved_output, json["figures"]);
 }
 
 #[test]

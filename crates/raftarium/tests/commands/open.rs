@@ -2,8 +2,8 @@
 #![cfg(unix)]
 
 #[cfg(target_os = "linux")]
-use super::Ran;
-use super::{broken, command, new_directory, raftarium, written};
+use super::CommandOutput;
+use super::{broken, command, new_directory, raftarium, write_recording};
 use crate::wait::within;
 use raft_lessons::LessonLink;
 use raft_sim::link::Link;
@@ -17,12 +17,12 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 /// A running `raftarium open`. It is killed on drop, so that a failed test leaves no server behind.
-struct Serving {
+struct PageServer {
     child: Child,
     out: BufReader<ChildStdout>,
 }
 
-impl Serving {
+impl PageServer {
     fn start(command: &mut Command) -> Self {
         let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
         let mut child = child.expect("it starts");
@@ -61,7 +61,7 @@ impl Serving {
     }
 }
 
-impl Drop for Serving {
+impl Drop for PageServer {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
@@ -124,20 +124,20 @@ fn too_long_for_a_link() -> Recording {
 
 #[test]
 fn open_without_a_recording_serves_the_page_until_ctrl_c() {
-    let mut serving = Serving::without_browser("open --port 0");
-    let link = serving.link();
+    let mut server = PageServer::without_browser("open --port 0");
+    let link = server.link();
     assert_eq!(link, format!("http://127.0.0.1:{}/", port(&link)));
     assert_serves_page(&link);
-    assert!(serving.interrupt().contains("Ctrl-C"));
+    assert!(server.interrupt().contains("Ctrl-C"));
 }
 
 #[test]
 fn open_serves_the_page_and_links_to_the_chosen_event_of_the_recording() {
     let run = broken();
-    let path = written("served", &run);
+    let path = write_recording("served", &run);
     let arguments = format!("open {} --port 0 --event 7 --json --no-browser", path.display());
-    let mut serving = Serving::start(command(&arguments).env("RAFTARIUM_PAGE", "file:///overridden"));
-    let json = serving.json();
+    let mut server = PageServer::start(command(&arguments).env("RAFTARIUM_PAGE", "file:///overridden"));
+    let json = server.json();
     assert_eq!(json["command"], "open");
     let text = |field: &str| json[field].as_str().expect("text");
     assert!(
@@ -147,7 +147,7 @@ fn open_serves_the_page_and_links_to_the_chosen_event_of_the_recording() {
     let link = Link::from_address(text("link")).expect("a link");
     assert_eq!((link.recording, link.event.map(|event| event.0)), (run, Some(7)));
     assert_serves_page(text("link"));
-    serving.interrupt();
+    server.interrupt();
 }
 
 #[test]
@@ -160,11 +160,11 @@ fn open_takes_a_free_port_if_another_site_has_the_chosen_one() {
             let _ = connection.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 7\r\n\r\n<title>");
         }
     });
-    let mut serving = Serving::without_browser(&format!("open --port {taken}"));
-    let link = serving.link();
+    let mut server = PageServer::without_browser(&format!("open --port {taken}"));
+    let link = server.link();
     assert_ne!(port(&link), taken);
     assert_serves_page(&link);
-    let err = serving.interrupt();
+    let err = server.interrupt();
     assert!(
         err.contains(&format!("port {taken}: address already in use")),
         "{err}"
@@ -173,10 +173,11 @@ fn open_takes_a_free_port_if_another_site_has_the_chosen_one() {
 
 #[test]
 fn second_open_uses_the_running_page_and_exits() {
-    let mut first = Serving::without_browser("open --port 0");
+    let mut first = PageServer::without_browser("open --port 0");
     let address = first.link();
-    let path = written("second", &generate::recording(3));
-    let mut second = Serving::without_browser(&format!("open {} --port {}", path.display(), port(&address)));
+    let path = write_recording("second", &generate::recording(3));
+    let mut second =
+        PageServer::without_browser(&format!("open {} --port {}", path.display(), port(&address)));
     assert!(second.link().starts_with(&format!("{address}#run=")));
     assert_eq!(second.child.wait().expect("it ends").code(), Some(0));
     first.interrupt();
@@ -184,12 +185,12 @@ fn second_open_uses_the_running_page_and_exits() {
 
 #[test]
 fn run_that_is_too_long_for_a_link_gets_the_page_and_advice() {
-    let path = written("long", &too_long_for_a_link());
-    let mut serving = Serving::without_browser(&format!("open {} --port 0", path.display()));
-    let link = serving.link();
+    let path = write_recording("long", &too_long_for_a_link());
+    let mut server = PageServer::without_browser(&format!("open {} --port 0", path.display()));
+    let link = server.link();
     assert!(!link.contains('#'), "{link}");
     assert_serves_page(&link);
-    let err = serving.interrupt();
+    let err = server.interrupt();
     assert!(
         err.contains(&format!("drop the file {} on the page", path.display())),
         "{err}"
@@ -217,9 +218,9 @@ fn missing_or_damaged_recording_is_a_one_line_error() {
 #[cfg(target_os = "linux")]
 #[test]
 fn open_keeps_serving_without_a_browser() {
-    let mut serving = Serving::start(command("open --port 0").env("PATH", new_directory("headless")));
-    assert_serves_page(&serving.link());
-    let err = serving.interrupt();
+    let mut server = PageServer::start(command("open --port 0").env("PATH", new_directory("headless")));
+    assert_serves_page(&server.link());
+    let err = server.interrupt();
     assert!(err.contains("note: no browser"), "{err}");
 }
 
@@ -236,25 +237,28 @@ fn browser_gets_the_printed_link_of_an_own_or_another_page() {
         std::fs::remove_file(&seen).expect("removed");
         link
     };
-    let open = format!("open {}", written("opened", &generate::recording(3)).display());
+    let open = format!(
+        "open {}",
+        write_recording("opened", &generate::recording(3)).display()
+    );
 
-    let mut serving = Serving::start(command(&format!("{open} --port 0")).env("PATH", &directory));
-    let link = serving.link();
+    let mut server = PageServer::start(command(&format!("{open} --port 0")).env("PATH", &directory));
+    let link = server.link();
     assert_eq!(take_seen(), link);
 
     let page = format!("127.0.0.1:{}/?lang=de", port(&link));
     let mut elsewhere = command(&open);
     elsewhere.env("RAFTARIUM_PAGE", &page).env("PATH", &directory);
-    let ran: Ran = elsewhere.output().expect("it starts").into();
+    let ran: CommandOutput = elsewhere.output().expect("it starts").into();
     assert_eq!(ran.status, Some(0), "{}", ran.err);
     assert!(ran.out.starts_with(&format!("http://{page}#run=")), "{}", ran.out);
     assert_eq!(take_seen(), ran.out.trim());
-    serving.interrupt();
+    server.interrupt();
 }
 
 #[test]
 fn open_fails_if_nothing_answers_at_the_chosen_page() {
-    let path = written("dead", &generate::recording(3));
+    let path = write_recording("dead", &generate::recording(3));
     // No other test listens on this host, so the port stays closed.
     let listener = TcpListener::bind("127.77.7.7:0").expect("a port");
     let page = listener.local_addr().expect("an address");
@@ -270,14 +274,14 @@ fn open_fails_if_nothing_answers_at_the_chosen_page() {
 fn open_of_another_page_without_a_browser_prints_the_link_and_an_error() {
     let page = TcpListener::bind("127.0.0.1:0").expect("a port");
     let directory = browser("no-browser", "exit 3");
-    let path = written("unopened", &generate::recording(3));
+    let path = write_recording("unopened", &generate::recording(3));
     let arguments = format!(
         "open {} --page {}",
         path.display(),
         page.local_addr().expect("an address")
     );
     for json in ["", " --json"] {
-        let ran: Ran = command(&format!("{arguments}{json}"))
+        let ran: CommandOutput = command(&format!("{arguments}{json}"))
             .env("PATH", &directory)
             .output()
             .expect("it starts")
@@ -300,9 +304,9 @@ fn trace_is_served_to_the_page_and_a_damaged_one_is_refused() {
     let trace = include_str!("../../../../tests/e2e/late-append.trace");
     let path = new_directory("open-trace").join("late-append.trace");
     std::fs::write(&path, trace).expect("written");
-    let mut serving = Serving::without_browser(&format!("open {} --port 0", path.display()));
-    assert!(serving.link().contains("?live="));
-    serving.interrupt();
+    let mut server = PageServer::without_browser(&format!("open {} --port 0", path.display()));
+    assert!(server.link().contains("?live="));
+    server.interrupt();
 
     std::fs::write(&path, &trace[..500]).expect("written");
     let ran = raftarium(&format!("open {} --no-browser", path.display()));
@@ -334,11 +338,11 @@ fn lesson_opens_as_a_link_whatever_its_encoding() {
         (latin1.collect::<Vec<u8>>(), CHAPTER),
     ] {
         let path = lesson_file("open-lesson", file);
-        let mut serving = Serving::without_browser(&format!("open {path} --port 0"));
-        let link = serving.link();
+        let mut server = PageServer::without_browser(&format!("open {path} --port 0"));
+        let link = server.link();
         let (_, fragment) = link.split_once('#').expect("a fragment");
         assert_eq!(LessonLink::from_fragment(fragment).expect("a lesson").text, text);
-        serving.interrupt();
+        server.interrupt();
     }
 }
 
@@ -351,8 +355,8 @@ fn lesson_that_is_too_long_for_a_link_is_served_to_the_page() {
     let comments: Vec<_> = numbers.take(1_000).map(|number| format!("# {number}")).collect();
     let lesson = CHAPTER.to_owned() + &comments.join("\n");
     let path = lesson_file("open-long-lesson", &lesson);
-    let mut serving = Serving::without_browser(&format!("open {path} --port 0"));
-    let link = serving.link();
+    let mut server = PageServer::without_browser(&format!("open {path} --port 0"));
+    let link = server.link();
     let (address, token) = link.split_once("?live=").expect("a token");
     let agent = ureq::Agent::config_builder().proxy(None).build().new_agent();
     let request = agent
@@ -361,7 +365,7 @@ fn lesson_that_is_too_long_for_a_link_is_served_to_the_page() {
     let body = serde_json::to_string(&raft_tape::FeedRequest::default()).expect("JSON");
     let mut response = request.send(body).expect("an answer");
     assert_eq!(response.body_mut().read_to_string().expect("text"), lesson);
-    assert!(serving.interrupt().contains("too long for a link"));
+    assert!(server.interrupt().contains("too long for a link"));
 }
 
 #[test]

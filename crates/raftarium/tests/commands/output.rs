@@ -1,19 +1,19 @@
 //! Tests the output location of commands: `--out`, `--keep`, and the temporary directory.
 #![cfg(unix)]
 
-use super::{Ran, broken, command, new_directory, raftarium, without_space, written};
+use super::{CommandOutput, broken, command, new_directory, raftarium, with_full_disk, write_recording};
 use raft_sim::Recording;
 use std::fs;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt, symlink};
 use std::path::Path;
 
-const SHORT: &str = "simulate --count 2 --time 1s --shard 0/1";
+const SHORT_SIMULATION: &str = "simulate --count 2 --time 1s --shard 0/1";
 
 /// Returns a short example of every command that writes a file.
 fn commands(recording: &Path, result: &Path) -> [String; 7] {
     let (recording, result) = (recording.display(), result.display());
     [
-        SHORT.to_owned(),
+        SHORT_SIMULATION.to_owned(),
         format!("merge {result}"),
         "search rollback".to_owned(),
         format!("shrink {recording} --budget-events 100k"),
@@ -25,8 +25,8 @@ fn commands(recording: &Path, result: &Path) -> [String; 7] {
 
 fn all(name: &str) -> [String; 7] {
     let result = new_directory(&format!("{name}-result")).join("result.json");
-    raftarium(&format!("{SHORT} --out {}", result.display()));
-    commands(&written(&format!("{name}-run"), &broken()), &result)
+    raftarium(&format!("{SHORT_SIMULATION} --out {}", result.display()));
+    commands(&write_recording(&format!("{name}-run"), &broken()), &result)
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn named_pipe_receives_the_result_and_stays_a_pipe() {
         let pipe = pipe.clone();
         move || fs::read_to_string(pipe)
     });
-    let ran = raftarium(&format!("{SHORT} --out {}", pipe.display()));
+    let ran = raftarium(&format!("{SHORT_SIMULATION} --out {}", pipe.display()));
     assert_eq!(ran.status, Some(0), "{}", ran.err);
     assert!(fs::metadata(&pipe).expect("there").file_type().is_fifo());
     let text = reader.join().expect("read").expect("text");
@@ -145,13 +145,13 @@ fn result_is_printed_even_if_its_file_cannot_be_written() {
         }
         let arguments = format!("{arguments} --out {}", out.display());
         fs::write(&out, "old").expect("written");
-        let ran: Ran = without_space(&arguments).output().expect("it starts").into();
+        let ran: CommandOutput = with_full_disk(&arguments).output().expect("it starts").into();
         assert!(ran.err.contains("cannot write"), "{arguments}: {}", ran.err);
         assert!(ran.out.lines().count() > 2, "{arguments}: {}", ran.out);
         let status = if arguments.starts_with("exhaust") { 1 } else { 2 };
         assert_eq!(ran.status, Some(status), "{arguments}: {}", ran.err);
         assert_eq!(fs::read_to_string(&out).expect("text"), "old", "{arguments}");
-        let json: Ran = without_space(&format!("{arguments} --json"))
+        let json: CommandOutput = with_full_disk(&format!("{arguments} --json"))
             .output()
             .expect("it starts")
             .into();
@@ -169,7 +169,7 @@ fn violation_is_reported_even_if_its_run_cannot_be_saved() {
         ("simulate --seeds 0..9 --mutant vote_checks_log", 1),
         ("search rollback", 0),
     ] {
-        let ran: Ran = command(arguments)
+        let ran: CommandOutput = command(arguments)
             .env("TMPDIR", &taken)
             .output()
             .expect("it starts")
@@ -190,7 +190,7 @@ fn temporary_files_of_different_users_and_searches_do_not_collide() {
             .env("TMPDIR", &directory)
             .output()
             .expect("it starts");
-        let json = Ran::from(ran).json();
+        let json = CommandOutput::from(ran).json();
         json["file"].as_str().expect("a file").to_owned()
     };
     let one = file("search rollback --json");
@@ -215,7 +215,7 @@ fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
         for out in outs {
             let arguments = format!("{arguments} --out {out}");
             let ran = command(&arguments).current_dir(&directory).output();
-            let ran = Ran::from(ran.expect("it starts"));
+            let ran = CommandOutput::from(ran.expect("it starts"));
             if arguments.starts_with("measure") {
                 assert!(
                     ran.out.starts_with("figure,unit,value"),
@@ -231,7 +231,7 @@ fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
             let both = command(&format!("{arguments} --json"))
                 .current_dir(&directory)
                 .output();
-            let both = Ran::from(both.expect("it starts"));
+            let both = CommandOutput::from(both.expect("it starts"));
             assert_eq!(both.status, Some(2), "{arguments}");
             assert!(
                 both.json()["error"].to_string().contains("--out FILE"),
@@ -244,7 +244,7 @@ fn report_goes_to_standard_error_if_result_goes_to_standard_output() {
     let run = command("search rollback --out -")
         .current_dir(&directory)
         .output();
-    let run = Ran::from(run.expect("it starts"));
+    let run = CommandOutput::from(run.expect("it starts"));
     assert!(
         Recording::from_json(&run.out)
             .expect("a recording")

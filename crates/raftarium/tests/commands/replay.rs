@@ -1,12 +1,12 @@
 //! Tests what `raftarium replay` prints, where it stops, and how it reports invalid recordings.
 
-use super::{broken, new_directory, raftarium, written};
+use super::{broken, new_directory, raftarium, write_recording};
 use raft_sim::{Action, Instant, NodeId, Run, Settings, generate};
 
 #[test]
 fn replay_prints_events_fingerprint_and_invariants() {
     let recording = generate::recording(3);
-    let path = written("told", &recording).display().to_string();
+    let path = write_recording("told", &recording).display().to_string();
     let ran = raftarium(&format!("replay {path}"));
     assert_eq!(ran.status, Some(0), "{}", ran.err);
     assert!(ran.out.contains(&recording.fingerprint.to_string()));
@@ -38,7 +38,7 @@ fn replay_names_the_rule_that_is_switched_off() {
 #[test]
 fn violation_is_printed_with_its_event_and_gives_exit_status_1() {
     let recording = broken();
-    let path = written("broken", &recording).display().to_string();
+    let path = write_recording("broken", &recording).display().to_string();
     let ran = raftarium(&format!("replay {path} --json --story none"));
     assert_eq!(ran.status, Some(1), "{}", ran.err);
     let json = ran.json();
@@ -65,7 +65,9 @@ fn violation_is_printed_with_its_event_and_gives_exit_status_1() {
 
 #[test]
 fn replay_stops_at_the_given_time() {
-    let path = written("moment", &generate::recording(3)).display().to_string();
+    let path = write_recording("moment", &generate::recording(3))
+        .display()
+        .to_string();
     let json = raftarium(&format!("replay {path} --until 0.5s --story all --json")).json();
     let last = json["story"].as_array().and_then(|story| story.last().cloned());
     let at = last.expect("something happened")["at"]
@@ -88,7 +90,9 @@ fn replay_until_a_time_includes_the_actions_before_it() {
         run.act(Action::Restart { node }).expect("a stopped node");
     }
     run.advance_to(Instant(5_000_000));
-    let path = written("restarts", &run.recording()).display().to_string();
+    let path = write_recording("restarts", &run.recording())
+        .display()
+        .to_string();
     for (until, expected) in [("0.9s", 0), ("1s", 3), ("3s", 3)] {
         let json = raftarium(&format!("replay {path} --until {until} --story all --json")).json();
         let story = json["story"].as_array().expect("a story");

@@ -1,7 +1,7 @@
 //! Tests that the example jobs in `docs/sharding` are valid for their schedulers, and that `raftarium` accepts
 //! their arguments.
 
-use super::{Ran, command, new_directory};
+use super::{CommandOutput, command, new_directory};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -49,7 +49,7 @@ fn kubernetes_job_runs_one_shard_per_completion() {
     let arguments = arguments(job, &last)
         .into_iter()
         .map(|argument| argument.replace("/results", &results));
-    let ran: Ran = command("")
+    let ran: CommandOutput = command("")
         .args(arguments)
         .args(["--time=1s", "--budget-events=1"])
         .output()
@@ -73,7 +73,7 @@ fn slurm_array_task_runs_its_shard() {
         .parent()
         .expect("a directory");
     let path = format!("{}:{}:/usr/bin:/bin", directory.display(), program.display());
-    let ran: Ran = Command::new("bash")
+    let ran: CommandOutput = Command::new("bash")
         .arg(docs().join("array.sh"))
         .current_dir(&directory)
         .env("PATH", path)

@@ -1,7 +1,7 @@
 //! Tests that `raftarium search` finds a run for a goal, and that a run still violates its invariant after
 //! `raftarium shrink`.
 
-use super::{broken, new_directory, raftarium, written};
+use super::{broken, new_directory, raftarium, write_recording};
 use raft_sim::{Recording, generate};
 
 #[test]
@@ -55,7 +55,7 @@ fn shrunk_run_violates_the_same_invariant() {
         .violations()
         .next()
         .map(|(_, violation)| violation.invariant());
-    let path = written("shrink", &run);
+    let path = write_recording("shrink", &run);
     let out = path.with_file_name("small.json");
     let ran = raftarium(&format!(
         "shrink {} --out {} --budget-events 2M --json",
@@ -80,7 +80,7 @@ fn shrunk_run_violates_the_same_invariant() {
 
 #[test]
 fn shrink_needs_a_goal_for_a_run_without_a_violation() {
-    let path = written("no-violation", &generate::recording(3));
+    let path = write_recording("no-violation", &generate::recording(3));
     let ran = raftarium(&format!("shrink {}", path.display()));
     assert_eq!(ran.status, Some(2));
     assert!(ran.err.contains("violates no invariant"), "{}", ran.err);

@@ -69,16 +69,16 @@ fn result_of_few_runs_is_inconclusive() {
 #[test]
 fn merged_shard_results_equal_result_of_unsharded_simulation() {
     let directory = new_directory("shards");
-    let shape = "--time 3s --mutant vote_checks_log";
+    let options = "--time 3s --mutant vote_checks_log";
     let path = |name: &str| directory.join(name).display().to_string();
     for shard in 0..3 {
         let out = path(&format!("{shard}.json"));
         raftarium(&format!(
-            "simulate --seeds 5..18 --shard {shard}/3 {shape} --out {out}"
+            "simulate --seeds 5..18 --shard {shard}/3 {options} --out {out}"
         ));
     }
     raftarium(&format!(
-        "simulate --seeds 5..18 --jobs 1 {shape} --out {}",
+        "simulate --seeds 5..18 --jobs 1 {options} --out {}",
         path("whole.json")
     ));
     let merged = raftarium(&format!(

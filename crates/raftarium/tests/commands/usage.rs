@@ -1,6 +1,6 @@
 //! Tests for the help text, usage errors, shell completions, and the options that every command accepts.
 
-use super::{broken, command, new_directory, raftarium, written};
+use super::{broken, command, new_directory, raftarium, write_recording};
 
 const COMMANDS: [&str; 13] = [
     "simulate",
@@ -109,8 +109,8 @@ fn error_for_a_wrong_argument_names_the_valid_values() {
         let ran = raftarium(arguments);
         assert_eq!(ran.status, Some(2), "{arguments}: {}", ran.err);
         assert!(ran.err.contains(said), "{arguments}: {}", ran.err);
-        for rust in ["non-zero type", "invalid digit", "too large to fit", "is not in"] {
-            assert!(!ran.err.contains(rust), "{arguments}: {}", ran.err);
+        for rust_error in ["non-zero type", "invalid digit", "too large to fit", "is not in"] {
+            assert!(!ran.err.contains(rust_error), "{arguments}: {}", ran.err);
         }
     }
 }
@@ -197,7 +197,7 @@ fn shell_completions_include_commands_goals_and_rules() {
 
 #[test]
 fn page_option_overrides_the_environment_variable() {
-    let link = format!("link {}", written("page", &broken()).display());
+    let link = format!("link {}", write_recording("page", &broken()).display());
     let with = |page: &str, arguments: &str| {
         let ran = command(arguments).env("RAFTARIUM_PAGE", page).output();
         String::from_utf8(ran.expect("it starts").stdout).expect("text")
@@ -213,7 +213,7 @@ fn page_option_overrides_the_environment_variable() {
 #[test]
 fn full_disk_is_reported_if_standard_output_is_a_file() {
     let out = new_directory("full").join("settings.txt");
-    let ran = super::without_space("settings")
+    let ran = super::with_full_disk("settings")
         .stdout(std::fs::File::create(out).expect("made"))
         .output()
         .expect("it starts");

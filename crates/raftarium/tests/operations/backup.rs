@@ -1,6 +1,6 @@
 //! Tests what `backup` and `restore` do to files, above all when they fail.
 
-use crate::{Cluster, Ran, assert_done, assert_refused, eventually};
+use crate::{Cluster, CommandOutput, assert_done, assert_refused, eventually};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
@@ -22,7 +22,7 @@ pub(crate) fn partial_backup(cluster: &Cluster, headers: &str, index: u8) -> (Ch
     (backup.unwrap(), connection)
 }
 
-pub(crate) fn complete((backup, mut connection): (Child, TcpStream)) -> Ran {
+pub(crate) fn complete((backup, mut connection): (Child, TcpStream)) -> CommandOutput {
     connection.write_all(b"0\r\n\r\n").unwrap();
     backup.wait_with_output().unwrap().into()
 }
@@ -47,10 +47,10 @@ fn wait_for_partial_files(cluster: &Cluster, count: usize) {
 }
 
 /// Waits until a backup ends, and checks that it has left no file.
-fn end(cluster: &Cluster, mut backup: Child) -> Ran {
+fn end(cluster: &Cluster, mut backup: Child) -> CommandOutput {
     let _ = eventually(|| backup.try_wait().unwrap().is_some());
     let _ = backup.kill();
-    let ran = Ran::from(backup.wait_with_output().unwrap());
+    let ran = CommandOutput::from(backup.wait_with_output().unwrap());
     assert_eq!(names(cluster), ["cluster.toml"], "{ran:?}");
     ran
 }

@@ -1,6 +1,6 @@
 //! Tests clusters whose clients use TLS.
 
-use crate::{Cluster, Ran};
+use crate::{Cluster, CommandOutput};
 use std::fs;
 use std::process::Command;
 
@@ -40,7 +40,7 @@ fn edit_config(cluster: &Cluster, old: &str, new: &str) {
 fn client(cluster: &Cluster, line: &str) -> String {
     let mut words = line.split(' ');
     let mut command = Command::new(words.next().unwrap());
-    let ran = Ran::from(
+    let ran = CommandOutput::from(
         command
             .args(words)
             .current_dir(&cluster.directory)
@@ -65,7 +65,7 @@ fn operator_commands_and_the_shell_work_over_tls() {
     succeed(&cluster, "backup keys.raft");
     let mut save = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     save.args(["incident", "save", "a.incident", "-c", "cluster.toml"]);
-    let saved = Ran::from(save.current_dir(&cluster.directory).output().unwrap());
+    let saved = CommandOutput::from(save.current_dir(&cluster.directory).output().unwrap());
     assert_eq!(saved.status, Some(0), "{saved:?}");
 }
 

@@ -48,7 +48,7 @@ fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
     let mut cluster = Cluster::start("up-replaced", 3);
     cluster.kill(3);
     cluster.remove_member(3);
-    cluster.describe_joining_node();
+    cluster.add_joining_node_to_config();
     cluster.start_node(4);
     cluster.wait_for("node 4 to vote", || {
         let added = cluster.run("members add 4");
@@ -59,7 +59,7 @@ fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
     fs::remove_dir_all(cluster.directory.join("node-3")).unwrap();
     fs::remove_file(cluster.directory.join("node-2/identity")).unwrap();
     // Node 5 waits to be added.
-    cluster.describe_joining_node();
+    cluster.add_joining_node_to_config();
     let printed = up_until(&cluster, |so_far| {
         so_far.contains("node 2 has ended")
             && so_far.contains("node 5 starting")

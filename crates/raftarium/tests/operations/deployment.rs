@@ -63,9 +63,13 @@ fn kubernetes_example_has_a_service_for_clients_and_protects_its_nodes() {
     assert!(service["publishNotReadyAddresses"].is_badvalue() && service["selector"] == *labels);
     assert_eq!(ports(&service["ports"]), [6379, 8001]);
 
-    let apart = &pod["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"][0];
-    assert_eq!(apart["topologyKey"].as_str(), Some("kubernetes.io/hostname"));
-    assert_eq!(apart["labelSelector"]["matchLabels"], *labels);
+    let anti_affinity =
+        &pod["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"][0];
+    assert_eq!(
+        anti_affinity["topologyKey"].as_str(),
+        Some("kubernetes.io/hostname")
+    );
+    assert_eq!(anti_affinity["labelSelector"]["matchLabels"], *labels);
 
     // The password does not guard the port between the nodes.
     let policy = &of_kind("NetworkPolicy")["spec"];

@@ -1,6 +1,6 @@
 //! Tests clusters whose nodes have certificates and encrypt their messages. All traffic stays on 127.0.0.1.
 
-use crate::{Cluster, Ran, eventually, redis};
+use crate::{Cluster, CommandOutput, eventually, redis};
 use rcgen::{CertificateParams, DnType, Issuer, KeyPair, date_time_ymd};
 use std::fs;
 use std::io::{Read, Write};
@@ -22,7 +22,7 @@ fn described(name: &str, settings: &str) -> Cluster {
 
 /// Runs `raftarium certs` with a config file, and returns what it prints.
 fn certs(cluster: &Cluster, file: &str) -> String {
-    let ran = Ran::from(cluster.command_with(file, "certs").output().unwrap());
+    let ran = CommandOutput::from(cluster.command_with(file, "certs").output().unwrap());
     ran.out + &ran.err
 }
 
@@ -54,17 +54,17 @@ fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
 
     cluster.kill(3);
     cluster.start_node_with(3, "plain.toml");
-    cluster.wait_for_report(
+    cluster.wait_for_log(
         &[3],
         "accepts only encrypted messages, and node 3 has no certificate: the same authority must sign",
     );
-    cluster.wait_for_report(&[1, 2], "node 3 does not encrypt its messages");
+    cluster.wait_for_log(&[1, 2], "node 3 does not encrypt its messages");
 
     cluster.kill(3);
     certs(&cluster, "foreign.toml");
     cluster.start_node_with(3, "foreign.toml");
-    cluster.wait_for_report(&[3], "is from another authority: the same authority must sign");
-    cluster.wait_for_report(&[1, 2], "the certificate of node 3 is from another authority");
+    cluster.wait_for_log(&[3], "is from another authority: the same authority must sign");
+    cluster.wait_for_log(&[1, 2], "the certificate of node 3 is from another authority");
 
     cluster.kill(3);
     let directory = cluster.directory.clone();
@@ -74,11 +74,11 @@ fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
         fs::copy(certificate(2, end), certificate(3, end)).unwrap();
     }
     cluster.start_node(3);
-    cluster.wait_for_report(
+    cluster.wait_for_log(
         &[3],
         "node 3 uses the certificate of another node: start it with its own",
     );
-    cluster.wait_for_report(
+    cluster.wait_for_log(
         &[1, 2],
         "the node at the address of node 3 has the certificate of another node",
     );
@@ -112,16 +112,16 @@ fn expired_certificate_is_reported_and_replaced() {
         cluster.start_node(node);
     }
     set_x(&cluster, 1);
-    cluster.wait_for_report(&[1], "certs/node-1.pem is valid until 2");
-    cluster.wait_for_report(
+    cluster.wait_for_log(&[1], "certs/node-1.pem is valid until 2");
+    cluster.wait_for_log(
         &[3],
         "certs/node-3.pem is valid until 2001-02-03: run `raftarium certs` again",
     );
-    cluster.wait_for_report(
+    cluster.wait_for_log(
         &[3],
         "refuses this node's certificate, which has expired: replace it",
     );
-    cluster.wait_for_report(&[1, 2], "the certificate of node 3 has expired: replace it");
+    cluster.wait_for_log(&[1, 2], "the certificate of node 3 has expired: replace it");
     cluster.kill(3);
     let printed = certs(&cluster, "cluster.toml");
     assert!(printed.contains("for node 1, node 2, node 3."), "{printed}");
@@ -145,7 +145,7 @@ fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
         cluster.start_node_with(node, file);
     }
     set_x(&cluster, 1);
-    cluster.wait_for_report(&[1, 2], "the certificate of node 3 is from another authority");
+    cluster.wait_for_log(&[1, 2], "the certificate of node 3 is from another authority");
     cluster.kill(3);
     cluster.start_node(3);
     expect_x(&cluster, 3);
@@ -203,7 +203,7 @@ fn cluster_up_with_tls_refuses_plain_connections() {
 fn error_for_missing_certificate_files_says_how_to_make_them() {
     let mut cluster = described("no-certificates", "");
     cluster.start_node(1);
-    cluster.wait_for_report(
+    cluster.wait_for_log(
         &[1],
         "authority.pem is missing: make the certificates with `raftarium certs`",
     );
@@ -229,7 +229,7 @@ fn certs_command_replaces_a_certificate_whose_key_is_missing() {
     let key = cluster.directory.join("certs/node-2.key");
     fs::remove_file(&key).unwrap();
     cluster.start_node(2);
-    cluster.wait_for_report(
+    cluster.wait_for_log(
         &[2],
         "node-2.key is missing: make the certificates with `raftarium certs`",
     );

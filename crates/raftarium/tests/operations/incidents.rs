@@ -56,7 +56,7 @@ fn write(page: &Page, node: u32) {
 
 #[test]
 fn saved_incident_of_a_healthy_cluster_passes_and_has_no_client_data() {
-    let directory = ClusterDirectory::steady("incident");
+    let directory = ClusterDirectory::with_stable_leader("incident");
     let page = Page::of_cluster(&directory);
     assert_eq!(page.submit(1, "set name confidential").0, 200);
     let saved = directory.run("incident save -c cluster.toml monday.incident");
@@ -91,7 +91,7 @@ fn incident_without_the_leaders_tape_reports_no_violation() {
     let page = Page::of_cluster(&directory);
     let leader = leader(&page, &directory);
     write(&page, leader);
-    page.done(&json!({ "stop": leader }));
+    page.act_successfully(&json!({ "stop": leader }));
     let (saved, checked) = save_and_check(&directory);
     let missing = format!("node {leader} is missing: it is not running");
     assert!(text(&saved.stderr).contains(&missing), "{}", text(&saved.stderr));
@@ -110,13 +110,13 @@ fn incident_with_a_restarted_node_reports_no_violation() {
     let page = Page::of_cluster(&directory);
     let leader = leader(&page, &directory);
     let (restarted, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
-    page.done(&json!({ "stop": other }));
+    page.act_successfully(&json!({ "stop": other }));
     // The leader commits these entries because `restarted` stores them too. The tape that shows this is lost
     // when `restarted` is stopped.
     write(&page, leader);
-    page.done(&json!({ "stop": restarted }));
-    page.done(&json!({ "start": restarted }));
-    page.done(&json!({ "start": other }));
+    page.act_successfully(&json!({ "stop": restarted }));
+    page.act_successfully(&json!({ "start": restarted }));
+    page.act_successfully(&json!({ "start": other }));
     write(&page, leader);
     let (_, checked) = save_and_check(&directory);
     assert_passes(&checked);

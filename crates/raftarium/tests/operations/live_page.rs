@@ -16,13 +16,13 @@ fn next(node: &WatchedNode) -> (u32, Place) {
 }
 
 fn steps(node: &WatchedNode) -> Vec<Step> {
-    let steps = node.pieces.iter().flat_map(|piece| piece.steps().unwrap());
+    let steps = node.pieces.iter().flat_map(|chunk| chunk.steps().unwrap());
     steps.map(|(_, step)| step).collect()
 }
 
 #[test]
 fn live_feed_sends_node_states_once_and_then_only_new_steps() {
-    let directory = ClusterDirectory::steady("feed");
+    let directory = ClusterDirectory::with_stable_leader("feed");
     let page = Page::of_cluster(&directory);
     let first = page.full_feed(&[]);
     let after: Vec<_> = first.nodes.iter().map(next).collect();
@@ -43,13 +43,13 @@ fn live_feed_sends_node_states_once_and_then_only_new_steps() {
     let second = page.full_feed(&after);
     assert!(second.now > first.now);
     for node in &second.nodes {
-        assert!(node.pieces.iter().all(|piece| piece.state.is_none()));
+        assert!(node.pieces.iter().all(|chunk| chunk.state.is_none()));
     }
 }
 
 #[test]
 fn command_from_the_page_goes_to_the_chosen_node() {
-    let directory = ClusterDirectory::steady("submit");
+    let directory = ClusterDirectory::with_stable_leader("submit");
     let page = Page::of_cluster(&directory);
     for (command, answer) in [
         ("set x 5", "OK"),
@@ -70,7 +70,7 @@ fn command_from_the_page_goes_to_the_chosen_node() {
     assert!(error["error"].as_str().unwrap().contains("Write: set"), "{error}");
     assert_eq!(page.submit(4, "get x").0, 400);
     assert_eq!(page.submit(1, " ").0, 400);
-    page.done(&json!({ "stop": 2 }));
+    page.act_successfully(&json!({ "stop": 2 }));
     let (status, error) = page.submit(2, "get x");
     assert_eq!(
         (status, error["error"].as_str()),
@@ -83,11 +83,11 @@ fn command_from_the_page_goes_to_the_chosen_node() {
 
 #[test]
 fn nodes_stopped_from_the_page_can_be_started_again() {
-    let directory = ClusterDirectory::steady("stop");
+    let directory = ClusterDirectory::with_stable_leader("stop");
     let mut page = Page::of_cluster(&directory);
     let after: Vec<_> = page.full_feed(&[]).nodes.iter().map(next).collect();
     assert_eq!(page.submit(2, "set x 5").0, 200);
-    page.done(&json!({ "stop": 2 }));
+    page.act_successfully(&json!({ "stop": 2 }));
     let stopped = &page.feed(&after).nodes[1];
     assert_eq!(stopped.contact, Contact::Ended);
     assert!(
@@ -98,8 +98,8 @@ fn nodes_stopped_from_the_page_can_be_started_again() {
         page.act(&json!({ "stop": 2 })),
         (409, json!({ "error": "node 2 is not running" }))
     );
-    page.done(&json!({ "stop": 1 }));
-    page.done(&json!({ "stop": 3 }));
+    page.act_successfully(&json!({ "stop": 1 }));
+    page.act_successfully(&json!({ "stop": 3 }));
     // The program must continue without nodes. Give it time to notice that all of them have stopped: it
     // checks its processes every 50 ms.
     sleep(Duration::from_millis(300));
@@ -109,7 +109,7 @@ fn nodes_stopped_from_the_page_can_be_started_again() {
         "the program ended with the last node"
     );
     for node in 1..=3 {
-        page.done(&json!({ "start": node }));
+        page.act_successfully(&json!({ "start": node }));
         page.wait_for_contact(node);
     }
     page.wait_for("a leader", || page.submit(2, "get x").0 == 200);
@@ -145,15 +145,19 @@ fn up_command_keeps_running_while_a_manually_started_node_runs() {
 fn interrupt_also_ends_paused_nodes() {
     let directory = ClusterDirectory::new("pause");
     let mut page = Page::of_cluster(&directory);
-    page.done(&json!({ "pause": 1 }));
+    page.act_successfully(&json!({ "pause": 1 }));
     assert_eq!(page.contact(1), Contact::Silent);
-    page.done(&json!({ "resume": 1 }));
+    page.act_successfully(&json!({ "resume": 1 }));
     page.wait_for_contact(1);
-    page.done(&json!({ "pause": 3 }));
-    let begun = Instant::now();
+    page.act_successfully(&json!({ "pause": 3 }));
+    let started = Instant::now();
     assert!(page.interrupt());
     // If the paused node did not react to the signal, the program would kill it after 8 seconds.
-    assert!(begun.elapsed() < Duration::from_secs(8), "{:?}", begun.elapsed());
+    assert!(
+        started.elapsed() < Duration::from_secs(8),
+        "{:?}",
+        started.elapsed()
+    );
     assert!(!directory.run("shell -c cluster.toml ping").status.success());
 }
 
@@ -170,12 +174,12 @@ fn cut_link_stays_cut_after_a_restart_of_its_sender() {
         cuts.collect::<Vec<_>>()
     };
     assert_eq!(cuts(), []);
-    page.done(&json!({ "cut": [1, 3] }));
+    page.act_successfully(&json!({ "cut": [1, 3] }));
     assert_eq!(cuts(), [(3, true)]);
-    page.done(&json!({ "stop": 1 }));
-    page.done(&json!({ "start": 1 }));
+    page.act_successfully(&json!({ "stop": 1 }));
+    page.act_successfully(&json!({ "start": 1 }));
     assert_eq!(cuts(), [(3, true)]);
-    page.done(&json!({ "mend": [1, 3] }));
+    page.act_successfully(&json!({ "mend": [1, 3] }));
     assert_eq!(cuts(), [(3, true), (3, false)]);
     assert_eq!(page.act(&json!({ "cut": [1, 4] })).0, 400);
 }
@@ -275,7 +279,7 @@ fn live_server_sends_the_files_of_the_page_and_no_others() {
 
 #[test]
 fn page_of_the_watch_command_cannot_stop_nodes() {
-    let directory = ClusterDirectory::steady("watch");
+    let directory = ClusterDirectory::with_stable_leader("watch");
     let cluster = Page::of_cluster(&directory);
     let mut page = Page::of(directory.command("watch -c cluster.toml"));
     page.wait_for_contact(2);
@@ -283,7 +287,7 @@ fn page_of_the_watch_command_cannot_stop_nodes() {
     let (status, error) = page.act(&json!({ "stop": 2 }));
     assert_eq!(status, 409);
     assert!(error["error"].as_str().unwrap().contains("cluster up"), "{error}");
-    cluster.done(&json!({ "stop": 2 }));
+    cluster.act_successfully(&json!({ "stop": 2 }));
     assert_eq!(page.contact(2), Contact::Ended);
     assert!(page.interrupt());
     assert_eq!(cluster.submit(1, "get x"), (200, json!({ "answer": "5" })));

@@ -4,8 +4,8 @@ use crate::{Cluster, assert_done};
 
 /// Waits until node 1 has logged a text. Returns how often it has done so.
 fn expect(cluster: &Cluster, text: &str) -> usize {
-    cluster.wait_for_report(&[1], text);
-    cluster.report(1).matches(text).count()
+    cluster.wait_for_log(&[1], text);
+    cluster.node_log(1).matches(text).count()
 }
 
 #[test]
@@ -16,7 +16,7 @@ fn lone_node_logs_whom_it_waits_for_and_why() {
         "warning: has not reached node 2 yet: ",
         "warning: is waiting for a majority of nodes 1, 2, 3; no contact with: 2, 3",
     ] {
-        assert_eq!(expect(&cluster, line), 1, "{}", cluster.reports());
+        assert_eq!(expect(&cluster, line), 1, "{}", cluster.node_logs());
     }
 }
 

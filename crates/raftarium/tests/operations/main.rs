@@ -50,13 +50,13 @@ const LIMIT: Duration = Duration::from_secs(30);
 
 /// The result of running the program.
 #[derive(Debug)]
-struct Ran {
+struct CommandOutput {
     status: Option<i32>,
     out: String,
     err: String,
 }
 
-impl From<Output> for Ran {
+impl From<Output> for CommandOutput {
     fn from(output: Output) -> Self {
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
         Self {
@@ -69,7 +69,7 @@ impl From<Output> for Ran {
 
 /// Checks that a command has failed, and that its error has all of these parts.
 #[track_caller]
-fn assert_refused(ran: &Ran, parts: &[&str]) {
+fn assert_refused(ran: &CommandOutput, parts: &[&str]) {
     assert_eq!(ran.status, Some(2), "{ran:?}");
     for part in parts {
         assert!(ran.err.contains(part), "{part:?} is missing: {ran:?}");
@@ -78,7 +78,7 @@ fn assert_refused(ran: &Ran, parts: &[&str]) {
 }
 
 #[track_caller]
-fn assert_done(ran: &Ran) {
+fn assert_done(ran: &CommandOutput) {
     assert_eq!((ran.status, &ran.err[..]), (Some(0), ""), "{ran:?}");
 }
 
@@ -101,7 +101,7 @@ impl Cluster {
 
     /// Starts a cluster for a test that an unplanned election would break: its leader outlasts a stall of the
     /// machine.
-    fn steady(name: &str, count: usize, settings: &str) -> Self {
+    fn with_stable_leader(name: &str, count: usize, settings: &str) -> Self {
         let mut cluster = Self::described(name, count, settings);
         cluster.edit_config(|text| text.replace("election_timeout_ms = 200", "election_timeout_ms = 1500"));
         (1..=count).for_each(|node| cluster.start_node(node));
@@ -131,9 +131,9 @@ impl Cluster {
     }
 
     fn start_node_with_options(&mut self, node: usize, file: &str, options: &str) {
-        let report = File::create(self.directory.join(format!("{node}.txt"))).unwrap();
+        let node_log = File::create(self.directory.join(format!("{node}.txt"))).unwrap();
         let mut command = self.command_with(file, &format!("node --with-parent -n {node} {options}"));
-        self.running[node - 1] = Some(command.stderr(report).spawn().unwrap());
+        self.running[node - 1] = Some(command.stderr(node_log).spawn().unwrap());
     }
 
     /// Kills a node as `kill -9` does.
@@ -168,14 +168,14 @@ impl Cluster {
     /// Waits until a condition is met. `what` describes it in the error.
     #[track_caller]
     fn wait_for(&self, what: &str, is_met: impl FnMut() -> bool) {
-        assert!(eventually(is_met), "waited for: {what}\n{}", self.reports());
+        assert!(eventually(is_met), "waited for: {what}\n{}", self.node_logs());
     }
 
     /// Waits until one of these nodes has logged a text.
     #[track_caller]
-    fn wait_for_report(&self, nodes: &[usize], text: &str) {
+    fn wait_for_log(&self, nodes: &[usize], text: &str) {
         self.wait_for(&format!("{text:?} from one of the nodes {nodes:?}"), || {
-            nodes.iter().any(|node| self.report(*node).contains(text))
+            nodes.iter().any(|node| self.node_log(*node).contains(text))
         });
     }
 
@@ -214,19 +214,19 @@ impl Cluster {
     }
 
     /// Runs the program for this cluster.
-    fn run(&self, arguments: &str) -> Ran {
+    fn run(&self, arguments: &str) -> CommandOutput {
         self.command(arguments).output().unwrap().into()
     }
 
     /// Runs a command that takes no config file, in the cluster's directory.
-    fn run_offline(&self, arguments: &str) -> Ran {
+    fn run_offline(&self, arguments: &str) -> CommandOutput {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
         command.args(arguments.split(' ')).current_dir(&self.directory);
         command.output().unwrap().into()
     }
 
     /// Adds a node with `joins = true` to the config file, and returns its number.
-    fn describe_joining_node(&mut self) -> usize {
+    fn add_joining_node_to_config(&mut self) -> usize {
         let ports: [u16; 3] = free_ports(3).try_into().unwrap();
         self.ports.push(ports);
         self.running.push(None);
@@ -250,12 +250,12 @@ impl Cluster {
         let child = self.running[node - 1].as_mut().unwrap();
         let has_ended = eventually(|| child.try_wait().unwrap().is_some());
         let status = child.try_wait().unwrap();
-        assert!(has_ended, "node {node} runs on\n{}", self.reports());
+        assert!(has_ended, "node {node} runs on\n{}", self.node_logs());
         status.unwrap().code()
     }
 
     /// Runs the program with this standard input.
-    fn run_with(&self, arguments: &str, input: &str) -> Ran {
+    fn run_with(&self, arguments: &str, input: &str) -> CommandOutput {
         let mut command = self.command(arguments);
         command
             .stdin(Stdio::piped())
@@ -271,12 +271,12 @@ impl Cluster {
     }
 
     /// Returns what the nodes have logged.
-    fn reports(&self) -> String {
-        (1..=self.ports.len()).map(|node| self.report(node)).collect()
+    fn node_logs(&self) -> String {
+        (1..=self.ports.len()).map(|node| self.node_log(node)).collect()
     }
 
     /// Returns what a node has logged since its last start.
-    fn report(&self, node: usize) -> String {
+    fn node_log(&self, node: usize) -> String {
         fs::read_to_string(self.directory.join(format!("{node}.txt"))).unwrap_or_default()
     }
 }

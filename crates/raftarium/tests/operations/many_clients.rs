@@ -7,17 +7,17 @@ use std::net::TcpStream;
 use std::process::{Command, Stdio};
 
 /// Starts a cluster of one node. `limit` is a shell command that sets the node's limit of open files.
-fn limited(name: &str, limit: &str) -> Cluster {
+fn cluster_with_file_limit(name: &str, limit: &str) -> Cluster {
     let mut cluster = Cluster::described(name, 1, "");
     let node = cluster.command("node --with-parent -n 1");
-    let report = File::create(cluster.directory.join("1.txt")).unwrap();
+    let node_log = File::create(cluster.directory.join("1.txt")).unwrap();
     let mut shell = Command::new("sh");
     shell
         .args(["-c", &format!("{limit} && exec \"$@\""), "sh"])
         .arg(node.get_program())
         .args(node.get_args())
         .stdin(Stdio::null())
-        .stderr(report);
+        .stderr(node_log);
     cluster.running[0] = Some(shell.spawn().unwrap());
     cluster.wait_until_ready();
     cluster
@@ -40,13 +40,13 @@ fn check(cluster: &Cluster, client: &mut TcpStream, command: &[u8], expected: &s
     assert!(
         answered.is_ok() && answer == expected,
         "{answered:?} {answer:?}\n{}",
-        cluster.reports()
+        cluster.node_logs()
     );
 }
 
 #[test]
 fn node_with_too_many_clients_refuses_further_ones_and_keeps_writing() {
-    let cluster = limited("many", "ulimit -n 256");
+    let cluster = cluster_with_file_limit("many", "ulimit -n 256");
     let [_, redis, http] = cluster.ports[0];
     let mut writer = connect(redis);
     let mut idle: Vec<_> = (0..300).map(|_| connect(redis)).collect();
@@ -80,15 +80,18 @@ fn node_with_too_many_clients_refuses_further_ones_and_keeps_writing() {
     assert!(watches[0].1 && !watches[39].1);
     assert!(get("/livez").1);
     drop((silent, watches));
-    let warnings = cluster.reports().matches("raise the limit of open files").count();
-    assert_eq!(warnings, 1, "{}", cluster.reports());
+    let warnings = cluster
+        .node_logs()
+        .matches("raise the limit of open files")
+        .count();
+    assert_eq!(warnings, 1, "{}", cluster.node_logs());
     drop(idle);
     cluster.wait_until_ready();
 }
 
 #[test]
 fn node_raises_its_soft_limit_of_open_files() {
-    let cluster = limited("soft-limit", "ulimit -S -n 256");
+    let cluster = cluster_with_file_limit("soft-limit", "ulimit -S -n 256");
     let mut clients: Vec<_> = (0..300).map(|_| connect(cluster.ports[0][1])).collect();
     for client in &mut clients {
         check(&cluster, client, &resp("PING"), "+PONG\r\n");

@@ -1,6 +1,6 @@
 //! Tests nodes that cannot start: the error names the cause and the remedy, and all files stay unchanged.
 
-use crate::{Cluster, Ran, eventually};
+use crate::{Cluster, CommandOutput, eventually};
 use std::collections::BTreeMap;
 use std::fs;
 use std::net::TcpListener;
@@ -24,7 +24,7 @@ fn refused_with_status(status: i32, cluster: &Cluster, node: usize) -> String {
         .unwrap();
     let _ = eventually(|| child.try_wait().unwrap().is_some());
     let _ = child.kill();
-    let ran = Ran::from(child.wait_with_output().unwrap());
+    let ran = CommandOutput::from(child.wait_with_output().unwrap());
     assert_eq!(ran.status, Some(status), "{ran:?}");
     assert!(
         content(&cluster.directory) == before,
@@ -58,7 +58,7 @@ fn assert_has(error: &str, parts: &[&str]) {
 }
 
 /// Returns a stopped cluster of one node, whose log has an acknowledged write.
-fn used(name: &str) -> Cluster {
+fn cluster_with_data(name: &str) -> Cluster {
     let mut cluster = Cluster::start(name, 1);
     assert_eq!(cluster.run("shell set key value").status, Some(0));
     cluster.kill(1);
@@ -88,7 +88,7 @@ fn error_for_a_port_in_use_contains_its_address() {
 
 #[test]
 fn data_directory_of_another_node_is_refused() {
-    let cluster = used("another-node");
+    let cluster = cluster_with_data("another-node");
     let description = cluster.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     fs::write(&description, text.replace("[nodes.1]", "[nodes.2]")).unwrap();
@@ -139,7 +139,7 @@ fn node_with_a_wiped_or_outdated_disk_is_refused() {
     // Counts the entries in the log of node 1 in which node 2 has reported its disk or its progress.
     let announcements = || {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
-        let shown = Ran::from(command.arg("log").arg(&log).output().unwrap());
+        let shown = CommandOutput::from(command.arg("log").arg(&log).output().unwrap());
         shown.out.matches("node 2 is at ").count()
     };
     cluster.wait_for("the first announcement", || announcements() > 0);
@@ -161,8 +161,8 @@ fn node_with_a_wiped_or_outdated_disk_is_refused() {
     for state in ["an old copy", "empty"] {
         cluster.start_node(2);
         cluster.wait_for(&format!("the refusal of node 2, whose disk is {state}"), || {
-            let report = fs::read_to_string(cluster.directory.join("2.txt")).unwrap();
-            causes.iter().any(|cause| report.contains(cause)) && report.contains("under another ")
+            let node_log = fs::read_to_string(cluster.directory.join("2.txt")).unwrap();
+            causes.iter().any(|cause| node_log.contains(cause)) && node_log.contains("under another ")
         });
         assert_eq!(cluster.exit_status(2), Some(4), "{state}");
         fs::remove_dir_all(&disk).unwrap();
@@ -171,7 +171,7 @@ fn node_with_a_wiped_or_outdated_disk_is_refused() {
 
 #[test]
 fn data_directory_of_another_cluster_is_refused() {
-    let cluster = used("another-cluster");
+    let cluster = cluster_with_data("another-cluster");
     let description = cluster.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     fs::write(&description, text + "[nodes.2]\nraft = \"127.0.0.1:9\"\n").unwrap();
@@ -189,14 +189,14 @@ fn data_directory_of_another_cluster_is_refused() {
 
 #[test]
 fn data_directory_of_a_cluster_with_another_name_is_refused() {
-    let cluster = used("another-name");
+    let cluster = cluster_with_data("another-name");
     cluster.edit_config(|text| format!("name = \"orders\"\n{text}"));
     assert_has(&refused(&cluster, 1), &["belongs to cluster", "`name`"]);
 }
 
 #[test]
 fn data_directory_of_a_newer_version_is_refused() {
-    let cluster = used("newer");
+    let cluster = cluster_with_data("newer");
     let identity = cluster.directory.join("node-1/identity");
     let text = fs::read_to_string(&identity).unwrap();
     fs::write(&identity, text.replace("format 1", "format 7")).unwrap();
@@ -209,7 +209,7 @@ fn data_directory_of_a_newer_version_is_refused() {
 
 #[test]
 fn damaged_log_is_refused_and_kept() {
-    let mut cluster = used("damaged");
+    let mut cluster = cluster_with_data("damaged");
     // Restart the node and write again. The later records show that the first write was synced, so damage to
     // it cannot be an interrupted write.
     cluster.start_node(1);
@@ -230,7 +230,7 @@ fn damaged_log_is_refused_and_kept() {
 
 #[test]
 fn data_directory_that_lost_a_file_is_refused_and_the_file_is_named() {
-    let cluster = used("lost-file");
+    let cluster = cluster_with_data("lost-file");
     let aside = cluster.directory.join("aside");
     for name in ["identity", "log-00000000000000000001"] {
         let path = cluster.directory.join("node-1").join(name);
@@ -243,9 +243,9 @@ fn data_directory_that_lost_a_file_is_refused_and_the_file_is_named() {
 
 #[test]
 fn first_member_without_data_is_refused_if_bootstrap_is_forbidden() {
-    let mut cluster = used("bootstrap");
+    let mut cluster = cluster_with_data("bootstrap");
     cluster.edit_config(|text| format!("bootstrap = false\n{text}"));
-    cluster.describe_joining_node();
+    cluster.add_joining_node_to_config();
     (1..=2).for_each(|node| cluster.start_node(node));
     cluster.wait_for("the value", || {
         cluster.ask(1, "get key").as_deref() == Some("value")

@@ -1,6 +1,6 @@
 //! Tests the commands for operators. Most tests also make a typical mistake and check the error.
 
-use crate::{Cluster, Ran, assert_done, assert_refused};
+use crate::{Cluster, CommandOutput, assert_done, assert_refused};
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -9,13 +9,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 #[test]
 fn node_joins_under_load_and_another_one_leaves() {
-    let mut cluster = Cluster::steady("members", 3, "");
-    cluster.describe_joining_node();
+    let mut cluster = Cluster::with_stable_leader("members", 3, "");
+    cluster.add_joining_node_to_config();
 
-    let (stops, command) = (Arc::new(AtomicBool::new(false)), cluster.command("shell"));
+    let (stop, command) = (Arc::new(AtomicBool::new(false)), cluster.command("shell"));
     let load = std::thread::spawn({
-        let stops = stops.clone();
-        move || write_until(&stops, command)
+        let stop = stop.clone();
+        move || write_until(&stop, command)
     });
     assert_refused(
         &cluster.run("members add 4"),
@@ -28,7 +28,7 @@ fn node_joins_under_load_and_another_one_leaves() {
     assert_eq!(added.out, "Node 4 receives the log.\nNode 4 votes.\n");
     assert_refused(&cluster.run("members add 4"), &["node 4 is a member already"]);
     assert_done(&cluster.run("members remove 1"));
-    stops.store(true, Ordering::Relaxed);
+    stop.store(true, Ordering::Relaxed);
     let written = load.join().unwrap();
 
     assert_eq!(cluster.run("shell --node 4 get x").out, format!("{written}\n"));
@@ -52,7 +52,7 @@ fn node_joins_under_load_and_another_one_leaves() {
 fn members_add_waits_until_the_new_node_is_ready() {
     use std::io::{BufRead, BufReader, Write};
     let mut cluster = Cluster::start("slow-member", 1);
-    cluster.describe_joining_node();
+    cluster.add_joining_node_to_config();
     // Node 2 runs without HTTP. This test answers in its place, as a node that is still loading a snapshot.
     let address = format!("127.0.0.1:{}", cluster.ports[1][2]);
     let listener = std::net::TcpListener::bind(&address).unwrap();
@@ -90,7 +90,7 @@ fn commands_work_with_a_password_outside_ascii() {
     assert_done(&cluster.run("snapshot 1"));
     let mut save = Command::new(env!("CARGO_BIN_EXE_raftarium"));
     save.args(["incident", "save", "a.incident", "-c", "cluster.toml"]);
-    let saved = Ran::from(save.current_dir(&cluster.directory).output().unwrap());
+    let saved = CommandOutput::from(save.current_dir(&cluster.directory).output().unwrap());
     assert_eq!(saved.status, Some(0), "{saved:?}");
 }
 
@@ -103,8 +103,8 @@ fn members_commands_accept_the_cluster_file_at_the_end() {
     assert_refused(&ran.unwrap().into(), &["node 9 is not a member"]);
 }
 
-/// Increments x until `stops` is set, and returns the number of increments.
-fn write_until(stops: &AtomicBool, mut shell: Command) -> u64 {
+/// Increments x until `stop` is set, and returns the number of increments.
+fn write_until(stop: &AtomicBool, mut shell: Command) -> u64 {
     use std::io::{BufRead, BufReader, Write};
     let mut shell = shell
         .stdin(Stdio::piped())
@@ -114,7 +114,7 @@ fn write_until(stops: &AtomicBool, mut shell: Command) -> u64 {
     let mut input = shell.stdin.take().unwrap();
     let mut answers = BufReader::new(shell.stdout.take().unwrap()).lines();
     let mut written = 0;
-    while !stops.load(Ordering::Relaxed) {
+    while !stop.load(Ordering::Relaxed) {
         writeln!(input, "incr x").unwrap();
         written += 1;
         assert_eq!(answers.next().unwrap().unwrap(), written.to_string());
@@ -132,7 +132,7 @@ fn leader(cluster: &Cluster) -> u64 {
 
 #[test]
 fn leadership_moves_to_the_chosen_node() {
-    let cluster = Cluster::steady("transfer", 3, "");
+    let cluster = Cluster::with_stable_leader("transfer", 3, "");
     let next = leader(&cluster) % 3 + 1;
     assert_done(&cluster.run(&format!("transfer {next}")));
     cluster.wait_for("the new leader", || leader(&cluster) == next);
@@ -171,7 +171,7 @@ fn commands_reach_the_new_leader_while_the_former_one_is_paused() {
 #[cfg(unix)]
 #[test]
 fn members_watch_command_runs_a_program_after_each_change() {
-    let cluster = Cluster::steady("watch", 3, "");
+    let cluster = Cluster::with_stable_leader("watch", 3, "");
     let mut command = cluster.command("members");
     command.args([
         "watch",
@@ -306,7 +306,7 @@ fn new_cluster_starts_from_the_backup_of_a_running_one() {
 fn log_command_shows_what_a_node_has_written() {
     let cluster = Cluster::start("log", 1);
     cluster.run("shell set x 5");
-    let log_from = |entry: &str, directory: &Path| -> Ran {
+    let log_from = |entry: &str, directory: &Path| -> CommandOutput {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftarium"));
         command.args(["log", "--from", entry]).arg(directory);
         command.output().unwrap().into()
@@ -377,7 +377,7 @@ fn removed_node_cannot_connect_although_its_certificate_is_valid() {
     cluster.kill(3);
     cluster.remove_member(3);
     cluster.start_node(3);
-    cluster.wait_for_report(&[3], "node 3 was removed from the cluster: stop it");
+    cluster.wait_for_log(&[3], "node 3 was removed from the cluster: stop it");
 }
 
 #[cfg(unix)]
@@ -395,8 +395,8 @@ fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
     // With a timeout of 20 seconds, node 1 still regards itself as the leader when it resumes.
     let description = cluster.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
-    let patient = text.replace("election_timeout_ms = 200", "election_timeout_ms = 20000");
-    fs::write(&description, patient).unwrap();
+    let with_long_timeout = text.replace("election_timeout_ms = 200", "election_timeout_ms = 20000");
+    fs::write(&description, with_long_timeout).unwrap();
     cluster.start_node(1);
     cluster.make_leader(1);
     assert_eq!(cluster.run("shell set x old").out, "OK\n");

@@ -112,7 +112,7 @@ fn node_answers_with_errors_during_an_outage_and_serves_when_its_peers_return() 
             .map(|client| scope.spawn(|| keep_asking(client)));
         threads.into_iter().map(|thread| thread.join().unwrap()).collect()
     });
-    let answers = answers.unwrap_or_else(|error| panic!("no answer: {error}\n{}", cluster.reports()));
+    let answers = answers.unwrap_or_else(|error| panic!("no answer: {error}\n{}", cluster.node_logs()));
     println!("answers of each client in {:?}: {answers:?}", started.elapsed());
     let mut kinds = answers.iter().flat_map(BTreeMap::keys);
     assert!(kinds.all(|answer| is_error(answer)), "{answers:?}");

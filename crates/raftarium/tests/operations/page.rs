@@ -34,7 +34,7 @@ impl ClusterDirectory {
     }
 
     /// Describes a cluster whose leader outlasts a stall of the machine.
-    pub(crate) fn steady(name: &str) -> Self {
+    pub(crate) fn with_stable_leader(name: &str) -> Self {
         Self::with(name, "election_timeout_ms = 1500\nheartbeat_interval_ms = 40\n")
     }
 
@@ -139,7 +139,7 @@ impl Page {
     }
 
     #[track_caller]
-    pub(crate) fn done(&self, action: &Value) {
+    pub(crate) fn act_successfully(&self, action: &Value) {
         assert_eq!(self.act(action), (200, json!({})), "{action}");
     }
 

@@ -59,7 +59,7 @@ fn node_that_lost_its_disk_is_replaced() {
     let mut cluster = with_data("lost-disk");
     lose_disk(&mut cluster, 3);
     cluster.remove_member(3);
-    cluster.describe_joining_node();
+    cluster.add_joining_node_to_config();
     cluster.start_node(4);
     cluster.wait_for("node 4 to vote", || {
         let added = cluster.run("members add 4");
@@ -77,7 +77,7 @@ fn nodes_whose_directories_were_deleted_take_no_writes_and_give_a_backup() {
         fs::remove_dir_all(cluster.directory.join(format!("node-{node}"))).unwrap();
     }
     for node in 1..=3 {
-        cluster.wait_for_report(&[node], "make a backup now");
+        cluster.wait_for_log(&[node], "make a backup now");
     }
     let refused = cluster.run("shell set x 9");
     assert!(format!("{}{}", refused.out, refused.err).contains("takes no writes"));
@@ -259,15 +259,15 @@ fn node_with_a_full_disk_exits_and_continues_when_there_is_space() {
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", "trap '' XFSZ; ulimit -f 3072 && exec \"$@\"", "sh"]);
     shell.arg(node.get_program()).args(node.get_args());
-    let report = fs::File::create(cluster.directory.join("3.txt")).unwrap();
-    cluster.running[2] = Some(shell.stderr(report).spawn().unwrap());
+    let node_log = fs::File::create(cluster.directory.join("3.txt")).unwrap();
+    cluster.running[2] = Some(shell.stderr(node_log).spawn().unwrap());
     wait_for_value(&cluster, 3, "5");
     let set = format!("set large {}\n", "x".repeat(1 << 20));
     for _ in 0..4 {
         cluster.wait_for("a write", || cluster.run_with("shell", &set).out == "OK\n");
     }
     assert_eq!(cluster.exit_status(3), Some(4));
-    assert!(cluster.reports().contains("the disk failed"));
+    assert!(cluster.node_logs().contains("the disk failed"));
 
     cluster.wait_for("a write", || cluster.run("shell set x 6").status == Some(0));
     cluster.start_node(3);
@@ -333,7 +333,7 @@ mod clocks {
         expect(&cluster, "set session 1 ex 86400", "OK");
         restart_a_year_ahead(&mut cluster, 3);
         cluster.wait_for("the warning", || {
-            cluster.reports().contains("ahead of the majority's")
+            cluster.node_logs().contains("ahead of the majority's")
         });
         expect(&cluster, "--node 3 set x 6", "OK");
         cluster.kill(3);

@@ -14,7 +14,7 @@ const COMMITS: [&str; 2] = ["03ce0a09", "ad1e8522"];
 const LOG_BYTES: u64 = 1_048_647;
 
 /// Returns a stopped cluster with a copy of the files. Its `cluster.toml` has free ports.
-fn copied(commit: &str, name: &str) -> Cluster {
+fn copy_of_release(commit: &str, name: &str) -> Cluster {
     let cluster = Cluster::described(&format!("released-{commit}-{name}"), 1, "");
     for directory in ["", "node-1"] {
         let to = cluster.directory.join(directory);
@@ -52,14 +52,14 @@ fn assert_has_all_data(cluster: &mut Cluster) {
 #[test]
 fn released_data_directories_and_configs_open() {
     for commit in COMMITS {
-        assert_has_all_data(&mut copied(commit, "data"));
+        assert_has_all_data(&mut copy_of_release(commit, "data"));
     }
 }
 
 #[test]
 fn released_backups_are_verified_and_restored() {
     for commit in COMMITS {
-        let mut cluster = copied(commit, "backup");
+        let mut cluster = copy_of_release(commit, "backup");
         let verified = cluster.run_offline("backup --verify keys.raft");
         let has_checksum = commit != "03ce0a09";
         let state = if has_checksum {
@@ -89,7 +89,7 @@ fn released_backups_are_verified_and_restored() {
 #[test]
 fn released_data_directories_can_be_salvaged() {
     for commit in COMMITS {
-        let mut cluster = copied(commit, "salvage");
+        let mut cluster = copy_of_release(commit, "salvage");
         assert_done(&cluster.run_offline("salvage node-1 salvaged.raft"));
         fs::remove_dir_all(cluster.directory.join("node-1")).unwrap();
         assert_done(&cluster.run("restore salvaged.raft"));
@@ -100,7 +100,7 @@ fn released_data_directories_can_be_salvaged() {
 #[test]
 fn released_incidents_replay() {
     for commit in COMMITS {
-        let checked = copied(commit, "incident").run_offline("incident check election.incident");
+        let checked = copy_of_release(commit, "incident").run_offline("incident check election.incident");
         assert_eq!(checked.status, Some(0), "{checked:?}");
         assert!(
             checked.out.contains("1 election; A is leader at the end"),
@@ -112,24 +112,24 @@ fn released_incidents_replay() {
 /// That version ignored `datadirectory`, and saved the data next to the file.
 #[test]
 fn ini_file_of_03ce0a09_finds_its_data() {
-    let mut cluster = copied("03ce0a09", "ini");
+    let mut cluster = copy_of_release("03ce0a09", "ini");
     let port = torture::reserve_ports().unwrap();
     let path = cluster.directory.join("raft.ini");
     let text = fs::read_to_string(&path).unwrap();
     fs::write(path, text.replace("5001", &port.to_string())).unwrap();
     let mut node = std::process::Command::new(env!("CARGO_BIN_EXE_raftarium"));
     node.args(["node", "--with-parent", "-n", "1", "-c", "raft.ini"]);
-    let report = File::create(cluster.directory.join("1.txt")).unwrap();
+    let node_log = File::create(cluster.directory.join("1.txt")).unwrap();
     cluster.running[0] = Some(
         node.current_dir(&cluster.directory)
-            .stderr(report)
+            .stderr(node_log)
             .spawn()
             .unwrap(),
     );
     cluster.wait_for("the value", || {
         cluster.run_offline("shell -c raft.ini get greeting").out == "hello world\n"
     });
-    let log = cluster.reports();
+    let log = cluster.node_logs();
     assert!(
         log.contains("warning: raft.ini: using ") && log.contains("data/node-1"),
         "{log}"

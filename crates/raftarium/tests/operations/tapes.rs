@@ -21,7 +21,7 @@ use torture::{Redis, Reply};
 
 const NODES: u32 = 3;
 /// The environment variable with the length of the long test in seconds.
-const LENGTH: &str = "RAFTARIUM_REPLAY_SECONDS";
+const DURATION_VARIABLE: &str = "RAFTARIUM_REPLAY_SECONDS";
 const COMPARE_EVERY: Duration = Duration::from_secs(10);
 /// The test reads the new steps of the nodes at this interval, as the page does.
 const FOLLOW_EVERY: Duration = Duration::from_millis(250);
@@ -53,11 +53,11 @@ fn log_on_disk(directory: &Path) -> Log {
 }
 
 /// A replay that follows a running cluster, as the page does.
-struct Follower<'a> {
+struct LiveReplay<'a> {
     page: &'a Page,
     tapes: Tapes,
     cluster: Cluster,
-    places: BTreeMap<u32, Place>,
+    positions: BTreeMap<u32, Place>,
     contacts: BTreeMap<u32, Contact>,
     /// The total size of the steps that were read.
     bytes: usize,
@@ -66,20 +66,20 @@ struct Follower<'a> {
     problems: Vec<String>,
 }
 
-impl<'a> Follower<'a> {
+impl<'a> LiveReplay<'a> {
     fn new(page: &'a Page) -> Self {
         let feed = page.feed(&[]);
         let pieces = feed.nodes.iter().flat_map(|node| node.pieces.clone());
         let tapes = Tapes::new(&pieces.collect::<Vec<_>>(), feed.now).unwrap();
         let cluster = Cluster::of_tapes(&tapes, NODES).unwrap();
-        let places = feed.nodes.iter().filter_map(|node| {
+        let positions = feed.nodes.iter().filter_map(|node| {
             let last = node.pieces.last()?;
             Some((node.node.0, last.next))
         });
         Self {
             page,
             cluster,
-            places: places.collect(),
+            positions: positions.collect(),
             contacts: BTreeMap::new(),
             bytes: 0,
             committed: BTreeMap::new(),
@@ -90,14 +90,18 @@ impl<'a> Follower<'a> {
 
     /// Reads what the nodes have done since the last call, and replays it.
     fn follow(&mut self) {
-        let after: Vec<_> = self.places.iter().map(|(node, place)| (*node, *place)).collect();
+        let after: Vec<_> = self
+            .positions
+            .iter()
+            .map(|(node, position)| (*node, *position))
+            .collect();
         let feed = self.page.feed(&after);
         for watched in &feed.nodes {
             let node = watched.node.0;
-            for piece in &watched.pieces {
-                self.tapes.add(piece).unwrap();
-                self.places.insert(node, piece.next);
-                self.bytes += piece.steps.len();
+            for chunk in &watched.pieces {
+                self.tapes.add(chunk).unwrap();
+                self.positions.insert(node, chunk.next);
+                self.bytes += chunk.steps.len();
             }
             let before = self.contacts.insert(node, watched.contact);
             if watched.contact == Contact::Ended && before != Some(Contact::Ended) {
@@ -167,7 +171,7 @@ impl<'a> Follower<'a> {
     }
 }
 
-/// Returns what a real node reports, in the same form as [`Follower::state`].
+/// Returns what a real node reports, in the same form as [`LiveReplay::state`].
 fn real_state(directory: &ClusterDirectory, node: u32) -> Option<Value> {
     let state = directory.state(node)?;
     let names = ["role", "term", "leader", "last", "committed", "applied"];
@@ -213,12 +217,12 @@ fn leader(directory: &ClusterDirectory) -> Option<u32> {
 }
 
 /// Causes a fault, which depends on `number`, and ends it. Returns a description of the fault.
-fn disturb(directory: &ClusterDirectory, page: &Page, number: usize) -> String {
+fn inject_fault(directory: &ClusterDirectory, page: &Page, number: usize) -> String {
     let Some(leader) = leader(directory) else {
         return "nothing, because there is no leader".to_owned();
     };
     let other = leader % NODES + 1;
-    let begins_and_ends = |begin: Value, end: Value| {
+    let inject_and_heal = |begin: Value, end: Value| {
         page.act(&begin);
         sleep(Duration::from_secs(3));
         page.act(&end);
@@ -230,7 +234,7 @@ fn disturb(directory: &ClusterDirectory, page: &Page, number: usize) -> String {
             if let Some(process) = page.process(leader) {
                 kill_process(process, Signal::KILL).unwrap();
             }
-            begins_and_ends(json!({}), json!({ "start": leader }));
+            inject_and_heal(json!({}), json!({ "start": leader }));
             format!("crash of leader {leader}")
         }
         1 => {
@@ -238,15 +242,15 @@ fn disturb(directory: &ClusterDirectory, page: &Page, number: usize) -> String {
             format!("transfer from {leader} to {other}: {}", done.status)
         }
         2 => {
-            begins_and_ends(json!({ "stop": other }), json!({ "start": other }));
+            inject_and_heal(json!({ "stop": other }), json!({ "start": other }));
             format!("stop of follower {other}")
         }
         3 => {
-            begins_and_ends(json!({ "pause": leader }), json!({ "resume": leader }));
+            inject_and_heal(json!({ "pause": leader }), json!({ "resume": leader }));
             format!("pause of leader {leader}")
         }
         _ => {
-            begins_and_ends(
+            inject_and_heal(
                 json!({ "cut": [leader, other] }),
                 json!({ "mend": [leader, other] }),
             );
@@ -266,21 +270,21 @@ fn largest_memory() -> u64 {
 #[test]
 #[ignore = "takes a minute, or as many seconds as the variable RAFTARIUM_REPLAY_SECONDS says; use `--no-capture`"]
 fn replay_matches_real_cluster_under_load_and_faults() {
-    let seconds = env::var(LENGTH).map_or(60, |seconds| seconds.parse().unwrap());
+    let seconds = env::var(DURATION_VARIABLE).map_or(60, |seconds| seconds.parse().unwrap());
     let length = Duration::from_secs(seconds);
-    let calm = (length / 20).clamp(Duration::from_secs(8), Duration::from_secs(150));
+    let fault_interval = (length / 20).clamp(Duration::from_secs(8), Duration::from_secs(150));
     let directory = ClusterDirectory::with(&format!("replay-{}", std::process::id()), "");
     let mut page = Page::of_cluster(&directory);
     let (stop, written) = (AtomicBool::new(false), AtomicU64::new(0));
-    let (begun, mut comparisons) = (Instant::now(), 0);
-    let mut follower = Follower::new(&page);
+    let (started, mut comparisons) = (Instant::now(), 0);
+    let mut replay = LiveReplay::new(&page);
     thread::scope(|scope| {
         let (directory, page, stop, written) = (&directory, &page, &stop, &written);
         for port in &directory.redis {
             scope.spawn(move || write(*port, stop, written));
         }
         scope.spawn(move || {
-            let mut next = begun + calm;
+            let mut next = started + fault_interval;
             for number in 0.. {
                 while Instant::now() < next {
                     if stop.load(Ordering::Relaxed) {
@@ -288,27 +292,27 @@ fn replay_matches_real_cluster_under_load_and_faults() {
                     }
                     sleep(Duration::from_millis(100));
                 }
-                let fault = disturb(directory, page, number);
-                println!("{:>6} s  {fault}", begun.elapsed().as_secs());
-                next = Instant::now() + calm;
+                let fault = inject_fault(directory, page, number);
+                println!("{:>6} s  {fault}", started.elapsed().as_secs());
+                next = Instant::now() + fault_interval;
             }
         });
-        let (mut compare_at, mut is_saved) = (begun + COMPARE_EVERY, false);
-        while begun.elapsed() < length {
-            follower.follow();
+        let (mut compare_at, mut is_saved) = (started + COMPARE_EVERY, false);
+        while started.elapsed() < length {
+            replay.follow();
             if Instant::now() > compare_at {
                 compare_at = Instant::now() + COMPARE_EVERY;
                 comparisons += 1;
-                let compared = follower.compare(directory);
+                let compared = replay.compare(directory);
                 println!(
                     "{:>6} s  {} writes, {} events, {compared} entries compared, {} MB",
-                    begun.elapsed().as_secs(),
+                    started.elapsed().as_secs(),
                     written.load(Ordering::Relaxed),
-                    follower.cluster.events(),
+                    replay.cluster.events(),
                     largest_memory()
                 );
             }
-            let is_wrong = !follower.problems.is_empty() || follower.cluster.violations().next().is_some();
+            let is_wrong = !replay.problems.is_empty() || replay.cluster.violations().next().is_some();
             if is_wrong && !is_saved {
                 is_saved = true;
                 let saved = directory.run("incident save -c cluster.toml ../replay.incident");
@@ -322,9 +326,9 @@ fn replay_matches_real_cluster_under_load_and_faults() {
     // Without writes, the state of the nodes soon stops changing. The replay must reach the same state.
     let until = Instant::now() + LIMIT;
     let states = loop {
-        follower.follow();
+        replay.follow();
         let states: Vec<_> = (1..=NODES)
-            .map(|node| (follower.state(node), real_state(&directory, node)))
+            .map(|node| (replay.state(node), real_state(&directory, node)))
             .collect();
         if states.iter().all(|(replayed, real)| replayed == real) || Instant::now() > until {
             break states;
@@ -332,22 +336,22 @@ fn replay_matches_real_cluster_under_load_and_faults() {
         sleep(FOLLOW_EVERY);
     };
     comparisons += 1;
-    let compared = follower.compare(&directory);
-    let Follower {
+    let compared = replay.compare(&directory);
+    let LiveReplay {
         cluster,
         tapes,
         bytes,
         committed,
         problems,
         ..
-    } = follower;
+    } = replay;
     let entries: usize = committed.values().map(Log::len).sum();
     let broken: Vec<_> = cluster
         .violations()
         .map(|(event, violation)| format!("{event:?}: {}", story::broken(violation)))
         .collect();
     let term = (1..=NODES).filter_map(|node| Some(cluster.core(NodeId(node))?.term().0));
-    println!("duration            {} s", begun.elapsed().as_secs());
+    println!("duration            {} s", started.elapsed().as_secs());
     println!("writes              {}", written.load(Ordering::Relaxed));
     println!("events              {}", cluster.events());
     println!("terms               {}", term.max().unwrap_or_default());

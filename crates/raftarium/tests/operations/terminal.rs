@@ -75,7 +75,7 @@ fn node_logs_sighup_and_keeps_running() {
     for count in 1..=2 {
         send(cluster.running[0].as_ref().unwrap(), Signal::HUP);
         cluster.wait_for("the warning", || {
-            cluster.reports().matches("ignores SIGHUP").count() == count
+            cluster.node_logs().matches("ignores SIGHUP").count() == count
         });
     }
     assert_eq!(cluster.run("shell set x 5").out, "OK\n");

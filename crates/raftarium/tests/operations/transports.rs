@@ -33,9 +33,9 @@ fn node_with_a_wiped_disk_ends_on_every_transport() {
             cluster.exit_status(3),
             Some(4),
             "{transport}: {}",
-            cluster.reports()
+            cluster.node_logs()
         );
-        assert!(cluster.reports().contains("with another disk"), "{transport}");
+        assert!(cluster.node_logs().contains("with another disk"), "{transport}");
         cluster.wait_for("a write", || cluster.run("shell set x 1").status == Some(0));
     }
 }
@@ -49,10 +49,10 @@ fn nodes_with_different_transports_say_so() {
     ] {
         let mut cluster = with_transport("mixed", ours);
         cluster.start_node(1);
-        cluster.wait_for("the start", || cluster.reports().contains("starting at"));
+        cluster.wait_for("the start", || cluster.node_logs().contains("starting at"));
         cluster.edit_config(|text| text.replace(ours, theirs));
         cluster.start_node(2);
-        cluster.wait_for(warning, || cluster.reports().contains(warning));
+        cluster.wait_for(warning, || cluster.node_logs().contains(warning));
     }
 }
 
@@ -89,9 +89,9 @@ fn grpcurl_can_call_a_node_with_a_certificate_but_not_in_the_name_of_another() {
     assert!(call("Send", "{}").contains("InvalidArgument"));
 }
 
-struct Killed(Child);
+struct KillOnDrop(Child);
 
-impl Drop for Killed {
+impl Drop for KillOnDrop {
     fn drop(&mut self) {
         let _ = (self.0.kill(), self.0.wait());
     }
@@ -120,7 +120,7 @@ fn documented_subscriber_follows_the_writes_with_pyzmq() {
 
     let mut subscriber = Command::new(&python);
     subscriber.arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/nodes/subscribe.py"));
-    let mut subscriber = Killed(
+    let mut subscriber = KillOnDrop(
         (subscriber
             .arg(format!("tcp://{address}"))
             .stdout(Stdio::piped())

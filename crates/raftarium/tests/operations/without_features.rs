@@ -1,6 +1,6 @@
 //! Tests the binary that is built with `--no-default-features`.
 
-use crate::{Cluster, Ran, assert_refused};
+use crate::{Cluster, CommandOutput, assert_refused};
 use std::process::Command;
 
 #[test]
@@ -10,7 +10,10 @@ fn missing_transport_is_named_before_any_data_is_written() {
         let cluster = Cluster::described(&format!("without-{feature}"), 3, &settings);
         let mut up = Command::new(env!("CARGO_BIN_EXE_raftarium"));
         up.args(["cluster", "up", "--data"]).arg(&cluster.directory);
-        for ran in [cluster.run("node -n 1"), Ran::from(up.output().unwrap())] {
+        for ran in [
+            cluster.run("node -n 1"),
+            CommandOutput::from(up.output().unwrap()),
+        ] {
             assert_refused(&ran, &[&format!("--features {feature}")]);
             assert_eq!(ran.err.lines().count(), 1, "{ran:?}");
         }

@@ -1,9 +1,9 @@
 //! Adapter for noraft 0.7, whose log contains no commands. The adapter stores the commands, adds them to the
-//! append messages, and runs the timers. `nudge` sends a heartbeat, because noraft's leader sends a new
+//! append messages, and runs the timers. `send_heartbeat` sends a heartbeat, because noraft's leader sends a new
 //! commit index only with its next message.
 
 use crate::cluster::{Network, Node};
-use crate::machine::{Chance, ELECTION_TICKS, HEARTBEAT_TICKS, Machine};
+use crate::machine::{ELECTION_TICKS, HEARTBEAT_TICKS, Machine, Rng};
 use bytes::Bytes;
 use noraft::{Action, ClusterConfig, Log, LogEntries, LogPosition, NodeId, Role, Term};
 
@@ -20,12 +20,12 @@ pub(crate) struct NoRaft {
     commands: Vec<Bytes>,
     received: Vec<(u64, Vec<Bytes>)>,
     timer: u64,
-    chance: Chance,
+    rng: Rng,
     applied: u64,
     machine: Machine,
 }
 
-fn place(index: u64) -> usize {
+fn to_usize(index: u64) -> usize {
     usize::try_from(index).unwrap_or(usize::MAX)
 }
 
@@ -33,8 +33,8 @@ impl NoRaft {
     fn with_commands(&self, message: noraft::Message) -> Message {
         let commands = match &message {
             noraft::Message::AppendEntriesCall { entries, .. } => {
-                let from = place(entries.prev_position().index.get());
-                let to = place(entries.last_position().index.get());
+                let from = to_usize(entries.prev_position().index.get());
+                let to = to_usize(entries.last_position().index.get());
                 self.commands[from..to].to_vec()
             }
             _ => Vec::new(),
@@ -46,19 +46,19 @@ impl NoRaft {
         if self.node.role() == Role::Leader {
             HEARTBEAT_TICKS
         } else {
-            self.chance.range(ELECTION_TICKS, 2 * ELECTION_TICKS)
+            self.rng.range(ELECTION_TICKS, 2 * ELECTION_TICKS)
         }
     }
 
     fn append(&mut self, entries: &LogEntries) {
-        let previous = place(entries.prev_position().index.get());
-        let last = place(entries.last_position().index.get());
+        let previous = to_usize(entries.prev_position().index.get());
+        let last = to_usize(entries.last_position().index.get());
         if self.node.role() != Role::Leader {
             self.commands.truncate(previous);
             for (at, commands) in self.received.drain(..) {
-                let (at, have) = (place(at), self.commands.len());
-                if at <= have && at + commands.len() > have {
-                    self.commands.extend(commands.into_iter().skip(have - at));
+                let (at, stored) = (to_usize(at), self.commands.len());
+                if at <= stored && at + commands.len() > stored {
+                    self.commands.extend(commands.into_iter().skip(stored - at));
                 }
             }
         }
@@ -81,7 +81,7 @@ impl Node for NoRaft {
             commands: Vec::new(),
             received: Vec::new(),
             timer: 0,
-            chance: Chance(seed.wrapping_mul(1_000).wrapping_add(node as u64)),
+            rng: Rng(seed.wrapping_mul(1_000).wrapping_add(node as u64)),
             applied: 0,
             machine: Machine::default(),
         };
@@ -126,7 +126,7 @@ impl Node for NoRaft {
                     }
                 }
                 Action::SendMessage(to, message) => {
-                    network.send(place(to.get()), self.with_commands(message));
+                    network.send(to_usize(to.get()), self.with_commands(message));
                 }
                 Action::InstallSnapshot(_) => unreachable!("nothing is compacted"),
             }
@@ -134,7 +134,7 @@ impl Node for NoRaft {
         self.received.clear();
         let commit = self.node.commit_index().get();
         while self.applied < commit {
-            let command = &self.commands[place(self.applied)];
+            let command = &self.commands[to_usize(self.applied)];
             if !command.is_empty() {
                 self.machine.apply(command);
             }
@@ -147,8 +147,8 @@ impl Node for NoRaft {
             return None;
         }
         match self.node.role() {
-            Role::Leader => Some(place(self.node.id().get())),
-            Role::Follower => self.node.voted_for().map(|leader| place(leader.get())),
+            Role::Leader => Some(to_usize(self.node.id().get())),
+            Role::Follower => self.node.voted_for().map(|leader| to_usize(leader.get())),
             Role::Candidate => None,
         }
     }
@@ -157,7 +157,7 @@ impl Node for NoRaft {
         &self.machine
     }
 
-    fn nudge(&mut self) {
+    fn send_heartbeat(&mut self) {
         self.node.heartbeat();
     }
 }

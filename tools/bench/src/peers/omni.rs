@@ -23,8 +23,8 @@ pub(crate) struct Omni {
     machine: Machine,
 }
 
-fn place(name: u64) -> usize {
-    usize::try_from(name).unwrap_or(usize::MAX) - 1
+fn node_position(id: u64) -> usize {
+    usize::try_from(id).unwrap_or(usize::MAX) - 1
 }
 
 impl Node for Omni {
@@ -68,7 +68,7 @@ impl Node for Omni {
     fn drain(&mut self, network: &mut Network<Self::Message>) {
         self.node.take_outgoing_messages(&mut self.outgoing);
         for message in self.outgoing.drain(..) {
-            network.send(place(message.get_receiver()), message);
+            network.send(node_position(message.get_receiver()), message);
         }
         if self.node.get_decided_idx() > self.applied {
             let decided = self.node.read_decided_suffix(self.applied);
@@ -83,7 +83,7 @@ impl Node for Omni {
 
     fn follows(&self) -> Option<usize> {
         match self.node.get_current_leader() {
-            Some((leader, true)) => Some(place(leader)),
+            Some((leader, true)) => Some(node_position(leader)),
             _ => None,
         }
     }
@@ -92,7 +92,7 @@ impl Node for Omni {
         &self.machine
     }
 
-    fn healed(&mut self, peer: usize) {
+    fn on_link_healed(&mut self, peer: usize) {
         self.node.reconnected(peer as u64 + 1);
     }
 }

@@ -35,8 +35,8 @@ mod types {
 use types::Types;
 
 type Id = u64;
-type Stored<T> = Result<T, StorageError<Id>>;
-type Rpc<T, E = openraft::error::Infallible> = Result<T, RPCError<Id, (), RaftError<Id, E>>>;
+type StorageResult<T> = Result<T, StorageError<Id>>;
+type RpcResult<T, E = openraft::error::Infallible> = Result<T, RPCError<Id, (), RaftError<Id, E>>>;
 
 const TICK_MS: u64 = 10;
 
@@ -55,7 +55,7 @@ impl RaftLogReader<Types> for Arc<Log> {
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
-    ) -> Stored<Vec<Entry<Types>>> {
+    ) -> StorageResult<Vec<Entry<Types>>> {
         let entries = self.entries.read().await;
         Ok(entries.range(range).map(|(_, entry)| entry.clone()).collect())
     }
@@ -64,7 +64,7 @@ impl RaftLogReader<Types> for Arc<Log> {
 impl RaftLogStorage<Types> for Arc<Log> {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Stored<LogState<Types>> {
+    async fn get_log_state(&mut self) -> StorageResult<LogState<Types>> {
         let last = self
             .entries
             .read()
@@ -83,16 +83,16 @@ impl RaftLogStorage<Types> for Arc<Log> {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote<Id>) -> Stored<()> {
+    async fn save_vote(&mut self, vote: &Vote<Id>) -> StorageResult<()> {
         *self.vote.write().await = Some(*vote);
         Ok(())
     }
 
-    async fn read_vote(&mut self) -> Stored<Option<Vote<Id>>> {
+    async fn read_vote(&mut self) -> StorageResult<Option<Vote<Id>>> {
         Ok(*self.vote.read().await)
     }
 
-    async fn append<I>(&mut self, entries: I, flushed: LogFlushed<Types>) -> Stored<()>
+    async fn append<I>(&mut self, entries: I, flushed: LogFlushed<Types>) -> StorageResult<()>
     where
         I: IntoIterator<Item = Entry<Types>> + Send,
         I::IntoIter: Send,
@@ -103,12 +103,12 @@ impl RaftLogStorage<Types> for Arc<Log> {
         Ok(())
     }
 
-    async fn truncate(&mut self, from: LogId<Id>) -> Stored<()> {
+    async fn truncate(&mut self, from: LogId<Id>) -> StorageResult<()> {
         self.entries.write().await.split_off(&from.index);
         Ok(())
     }
 
-    async fn purge(&mut self, upto: LogId<Id>) -> Stored<()> {
+    async fn purge(&mut self, upto: LogId<Id>) -> StorageResult<()> {
         *self.purged.write().await = Some(upto);
         let mut entries = self.entries.write().await;
         *entries = entries.split_off(&(upto.index + 1));
@@ -126,7 +126,7 @@ struct Applied {
 }
 
 impl RaftSnapshotBuilder<Types> for Arc<Applied> {
-    async fn build_snapshot(&mut self) -> Stored<Snapshot<Types>> {
+    async fn build_snapshot(&mut self) -> StorageResult<Snapshot<Types>> {
         unreachable!("nothing is compacted")
     }
 }
@@ -134,11 +134,11 @@ impl RaftSnapshotBuilder<Types> for Arc<Applied> {
 impl RaftStateMachine<Types> for Arc<Applied> {
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Stored<LastApplied> {
+    async fn applied_state(&mut self) -> StorageResult<LastApplied> {
         Ok(locked(&self.last).clone())
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Stored<Vec<()>>
+    async fn apply<I>(&mut self, entries: I) -> StorageResult<Vec<()>>
     where
         I: IntoIterator<Item = Entry<Types>> + Send,
         I::IntoIter: Send,
@@ -163,15 +163,19 @@ impl RaftStateMachine<Types> for Arc<Applied> {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Stored<Box<Cursor<Vec<u8>>>> {
+    async fn begin_receiving_snapshot(&mut self) -> StorageResult<Box<Cursor<Vec<u8>>>> {
         unreachable!("nothing is compacted")
     }
 
-    async fn install_snapshot(&mut self, _: &SnapshotMeta<Id, ()>, _: Box<Cursor<Vec<u8>>>) -> Stored<()> {
+    async fn install_snapshot(
+        &mut self,
+        _: &SnapshotMeta<Id, ()>,
+        _: Box<Cursor<Vec<u8>>>,
+    ) -> StorageResult<()> {
         unreachable!("nothing is compacted")
     }
 
-    async fn get_current_snapshot(&mut self) -> Stored<Option<Snapshot<Types>>> {
+    async fn get_current_snapshot(&mut self) -> StorageResult<Option<Snapshot<Types>>> {
         Ok(None)
     }
 }
@@ -190,7 +194,7 @@ struct Link {
     to: Id,
 }
 
-fn at(id: Id) -> usize {
+fn node_position(id: Id) -> usize {
     usize::try_from(id).unwrap_or(usize::MAX)
 }
 
@@ -199,14 +203,14 @@ impl Link {
         self.shared.messages.fetch_add(1, Relaxed);
         if [self.from, self.to]
             .iter()
-            .any(|end| self.shared.cut[at(*end)].load(Relaxed))
+            .any(|end| self.shared.cut[node_position(*end)].load(Relaxed))
         {
             return Err(Unreachable::new(&std::io::Error::other("cut")));
         }
-        Ok(locked(&self.shared.nodes)[at(self.to)].clone())
+        Ok(locked(&self.shared.nodes)[node_position(self.to)].clone())
     }
 
-    fn answered(&self) {
+    fn count_reply(&self) {
         self.shared.messages.fetch_add(1, Relaxed);
     }
 }
@@ -233,10 +237,10 @@ impl RaftNetwork<Types> for Link {
         &mut self,
         request: AppendEntriesRequest<Types>,
         _: RPCOption,
-    ) -> Rpc<AppendEntriesResponse<Id>> {
+    ) -> RpcResult<AppendEntriesResponse<Id>> {
         let answer = self.receiver()?.append_entries(request).await;
         let answer = answer.map_err(|error| RemoteError::new(self.to, error))?;
-        self.answered();
+        self.count_reply();
         Ok(answer)
     }
 
@@ -244,14 +248,14 @@ impl RaftNetwork<Types> for Link {
         &mut self,
         _: InstallSnapshotRequest<Types>,
         _: RPCOption,
-    ) -> Rpc<InstallSnapshotResponse<Id>, InstallSnapshotError> {
+    ) -> RpcResult<InstallSnapshotResponse<Id>, InstallSnapshotError> {
         unreachable!("nothing is compacted")
     }
 
-    async fn vote(&mut self, request: VoteRequest<Id>, _: RPCOption) -> Rpc<VoteResponse<Id>> {
+    async fn vote(&mut self, request: VoteRequest<Id>, _: RPCOption) -> RpcResult<VoteResponse<Id>> {
         let answer = self.receiver()?.vote(request).await;
         let answer = answer.map_err(|error| RemoteError::new(self.to, error))?;
-        self.answered();
+        self.count_reply();
         Ok(answer)
     }
 }
@@ -267,7 +271,7 @@ pub(crate) struct OpenRaft {
 }
 
 impl Cluster for OpenRaft {
-    const STEPS: bool = false;
+    const CAN_STEP: bool = false;
 
     fn new(nodes: usize, _seed: u64) -> Self {
         let runtime = tokio::runtime::Builder::new_current_thread()
@@ -341,7 +345,7 @@ impl Cluster for OpenRaft {
         let agreed = metrics.iter().all(|metrics| {
             metrics.current_leader == Some(leader) && metrics.last_applied.is_some_and(|last| last.index >= 1)
         });
-        agreed.then(|| at(leader))
+        agreed.then(|| node_position(leader))
     }
 
     fn propose(&mut self, leader: usize, command: &[u8]) {

@@ -31,8 +31,8 @@ fn name(position: usize) -> NodeId {
     NodeId(u32::try_from(position + 1).unwrap_or(u32::MAX))
 }
 
-fn place(name: NodeId) -> usize {
-    name.0 as usize - 1
+fn node_position(id: NodeId) -> usize {
+    id.0 as usize - 1
 }
 
 impl<const EVENTS: bool, const PRE_VOTE: bool> Ours<EVENTS, PRE_VOTE> {
@@ -94,7 +94,7 @@ impl<const EVENTS: bool, const PRE_VOTE: bool> Node for Ours<EVENTS, PRE_VOTE> {
         while let Some((output, _)) = self.node.poll_output() {
             match output {
                 Output::Persist(write) => self.handle(Input::Persisted { upto: write.id }),
-                Output::Send(envelope) => network.send(place(envelope.to), envelope),
+                Output::Send(envelope) => network.send(node_position(envelope.to), envelope),
                 Output::Apply(entries) => {
                     for entry in entries.iter() {
                         if let Payload::Command(command) = entry.payload {
@@ -114,7 +114,7 @@ impl<const EVENTS: bool, const PRE_VOTE: bool> Node for Ours<EVENTS, PRE_VOTE> {
         if self.node.commit_index() < raft::Index(1) {
             return None;
         }
-        self.node.leader().map(place)
+        self.node.leader().map(node_position)
     }
 
     fn machine(&self) -> &Machine {

@@ -16,14 +16,14 @@ struct Store {
     entries: Vec<Entry>,
 }
 
-fn place(index: u64) -> usize {
+fn zero_based(index: u64) -> usize {
     usize::try_from(index).unwrap_or(usize::MAX) - 1
 }
 
 impl Store {
     fn append(&mut self, mut entries: Vec<Entry>) {
         if let Some(first) = entries.first() {
-            self.entries.truncate(place(first.index));
+            self.entries.truncate(zero_based(first.index));
             self.entries.append(&mut entries);
         }
     }
@@ -47,7 +47,7 @@ impl Storage for Store {
         bytes_max: impl Into<Option<u64>>,
         _: GetEntriesContext,
     ) -> raft_rs::Result<Vec<Entry>> {
-        let entries = &self.entries[place(low)..place(high)];
+        let entries = &self.entries[zero_based(low)..zero_based(high)];
         let bytes_max = bytes_max.into().unwrap_or(u64::MAX);
         let mut bytes = 0;
         let fitting = entries
@@ -65,7 +65,7 @@ impl Storage for Store {
         Ok(if index == 0 {
             0
         } else {
-            self.entries[place(index)].term
+            self.entries[zero_based(index)].term
         })
     }
 
@@ -98,7 +98,7 @@ impl RaftRs {
 
 fn send(network: &mut Network<Message>, messages: Vec<Message>) {
     for message in messages {
-        network.send(place(message.to), message);
+        network.send(zero_based(message.to), message);
     }
 }
 
@@ -177,7 +177,7 @@ impl Node for RaftRs {
         let raft = &self.raw.raft;
         let follows = raft.state == StateRole::Follower && raft.leader_id != 0;
         let established = raft.raft_log.committed >= 1;
-        (established && (follows || raft.state == StateRole::Leader)).then(|| place(raft.leader_id))
+        (established && (follows || raft.state == StateRole::Leader)).then(|| zero_based(raft.leader_id))
     }
 
     fn machine(&self) -> &Machine {

@@ -1,6 +1,6 @@
 //! The nodes of a script, and the network between them.
 
-use super::facts::{Happened, Progress, Shown, Standing};
+use super::facts::{CommandOutput, LoggedEvent, NodeStatus, Progress};
 use super::ours;
 use super::peer::Peer;
 use super::ticks::Clock;
@@ -36,17 +36,17 @@ impl Level {
 
 impl Level {
     /// Removes output that is not printed at this level.
-    pub(crate) fn silence(self, shown: &mut Shown) {
-        let debug = |what: &Happened| {
+    pub(crate) fn silence(self, shown: &mut CommandOutput) {
+        let debug = |what: &LoggedEvent| {
             matches!(
                 what,
-                Happened::RefusedAppend { .. } | Happened::SteppedBack { .. }
+                LoggedEvent::RefusedAppend { .. } | LoggedEvent::SteppedBack { .. }
             )
         };
         match self {
             Self::Debug => {}
             Self::Info => shown.happened.retain(|what| !debug(what)),
-            Self::None => *shown = Shown::default(),
+            Self::None => *shown = CommandOutput::default(),
             _ => {
                 shown.happened.clear();
                 shown.members.clear();
@@ -92,7 +92,7 @@ impl Cluster {
         to: u64,
         kind: Option<&str>,
         drop: bool,
-        shown: &mut Shown,
+        shown: &mut CommandOutput,
     ) -> Result<usize, String> {
         let (mine, others): (Vec<_>, Vec<_>) =
             std::mem::take(&mut self.network)
@@ -115,19 +115,19 @@ impl Cluster {
             shown.received.push(message);
             let peer = self.peer(to)?;
             if let Err(error) = peer.handle(Input::Message(envelope), shown) {
-                shown.said.push(error.to_string());
+                shown.other_lines.push(error.to_string());
             }
         }
         Ok(count)
     }
 
-    pub(crate) fn ready(&mut self, id: u64, shown: &mut Shown) -> Result<(), String> {
+    pub(crate) fn ready(&mut self, id: u64, shown: &mut CommandOutput) -> Result<(), String> {
         let sent = self.peer(id)?.ready(shown);
         self.network.extend(sent);
         Ok(())
     }
 
-    pub(crate) fn append_thread(&mut self, id: u64, shown: &mut Shown) -> Result<bool, String> {
+    pub(crate) fn append_thread(&mut self, id: u64, shown: &mut CommandOutput) -> Result<bool, String> {
         let sent = self.peer(id)?.append_thread(shown);
         let worked = sent.is_some();
         self.network.extend(sent.into_iter().flatten());
@@ -135,34 +135,34 @@ impl Cluster {
     }
 
     /// Runs the given nodes, or all nodes if `ids` is empty, until none has work left.
-    pub(crate) fn stabilize(&mut self, ids: &[u64], shown: &mut Shown) -> Result<(), String> {
+    pub(crate) fn stabilize(&mut self, ids: &[u64], shown: &mut CommandOutput) -> Result<(), String> {
         let ids: Vec<_> = if ids.is_empty() {
             self.peers.iter().map(|peer| peer.id).collect()
         } else {
             ids.to_vec()
         };
         for _ in 0..ROUNDS_MAX {
-            let mut rests = true;
+            let mut is_idle = true;
             for id in &ids {
                 if self.peer(*id)?.has_ready() {
                     self.ready(*id, shown)?;
-                    rests = false;
+                    is_idle = false;
                 }
             }
             for id in &ids {
-                rests &= self.deliver(*id, None, false, shown)? == 0;
+                is_idle &= self.deliver(*id, None, false, shown)? == 0;
             }
             for id in &ids {
                 while self.append_thread(*id, shown)? {
-                    rests = false;
+                    is_idle = false;
                 }
             }
             for id in &ids {
                 while self.peer(*id)?.apply_thread(shown) {
-                    rests = false;
+                    is_idle = false;
                 }
             }
-            if rests {
+            if is_idle {
                 return Ok(());
             }
         }
@@ -170,8 +170,8 @@ impl Cluster {
     }
 
     /// Returns the output of the command `raft-state`: the role, term and leader of each node.
-    pub(crate) fn standing(&self) -> Vec<Standing> {
-        let standing = |peer: &Peer| Standing {
+    pub(crate) fn node_status(&self) -> Vec<NodeStatus> {
+        let node_status = |peer: &Peer| NodeStatus {
             node: peer.id,
             role: ours::role(peer.node.role()).to_owned(),
             voter: peer
@@ -181,7 +181,7 @@ impl Cluster {
             term: ours::term(peer.node.term()),
             leader: peer.node.leader().map_or(0, ours::node),
         };
-        self.peers.iter().map(standing).collect()
+        self.peers.iter().map(node_status).collect()
     }
 
     /// Returns the output of the command `status`: a leader's replication progress for each member.

@@ -1,9 +1,9 @@
 //! Runs the commands in the test scripts of etcd's Raft library.
 
 use super::cluster::{Cluster, Level};
-use super::facts::Shown;
-use super::peer::Held;
-use super::requests::{self, Taken};
+use super::facts::CommandOutput;
+use super::peer::HeldRequest;
+use super::requests::{self, RequestOutcome};
 use super::{ours, ticks};
 use crate::datadriven::{Case, Command};
 use crate::members;
@@ -12,8 +12,8 @@ use raft::{ClusterId, Envelope, Index, Input, Message, NodeId, Role};
 impl Cluster {
     /// Runs the command of a case, and the commands in its input. Returns false if the log level suppressed
     /// the output of at least one of them.
-    pub(crate) fn run(&mut self, case: &Case, shown: &mut Shown) -> bool {
-        let mut silent = self.one(&case.command, shown, |cluster, part| {
+    pub(crate) fn run(&mut self, case: &Case, shown: &mut CommandOutput) -> bool {
+        let mut silent = self.run_one(&case.command, shown, |cluster, part| {
             if case.command.verb == "propose-conf-change" {
                 cluster.propose_change(case, part)
             } else {
@@ -26,22 +26,22 @@ impl Cluster {
         for (line, text) in &case.input {
             match Command::parse(text) {
                 Ok(command) => {
-                    silent |= self.one(&command, shown, |cluster, part| cluster.command(&command, part));
+                    silent |= self.run_one(&command, shown, |cluster, part| cluster.command(&command, part));
                 }
-                Err(error) => shown.said.push(format!("line {line}: {error}")),
+                Err(error) => shown.other_lines.push(format!("line {line}: {error}")),
             }
         }
         !silent
     }
 
     /// Runs one command. Returns true if the log level suppressed all its output except errors.
-    fn one(
+    fn run_one(
         &mut self,
         command: &Command,
-        shown: &mut Shown,
-        work: impl FnOnce(&mut Self, &mut Shown) -> Result<(), String>,
+        shown: &mut CommandOutput,
+        work: impl FnOnce(&mut Self, &mut CommandOutput) -> Result<(), String>,
     ) -> bool {
-        let mut part = Shown::default();
+        let mut part = CommandOutput::default();
         let done = work(self, &mut part);
         let own = command.values("log-level").last().map(Level::named);
         let level = match own {
@@ -52,11 +52,11 @@ impl Cluster {
         level.silence(&mut part);
         shown.append(part);
         // Errors are printed at every level.
-        shown.said.extend(done.err());
+        shown.other_lines.extend(done.err());
         silent
     }
 
-    fn command(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    fn command(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let first = || node(command);
         match command.verb.as_str() {
             "_breakpoint" | "_breakpoint:" | "print" => {}
@@ -74,20 +74,20 @@ impl Cluster {
             "process-append-thread" => {
                 for id in nodes(command)? {
                     if !self.append_thread(id, shown)? {
-                        shown.said.push("no append work to perform".to_owned());
+                        shown.other_lines.push("no append work to perform".to_owned());
                     }
                 }
             }
             "process-apply-thread" => {
                 for id in nodes(command)? {
                     if !self.peer(id)?.apply_thread(shown) {
-                        shown.said.push("no apply work to perform".to_owned());
+                        shown.other_lines.push("no apply work to perform".to_owned());
                     }
                 }
             }
             "stabilize" => self.stabilize(&nodes(command)?, shown)?,
             "raft-log" => shown.log = Some(self.peer(first()?)?.disk.values().cloned().collect()),
-            "raft-state" => shown.standing = self.standing(),
+            "raft-state" => shown.node_status = self.node_status(),
             "status" => shown.progress = self.progress(first()?)?,
             "set-randomized-election-timeout" => {
                 let wanted = value(command, "timeout")?.ok_or("timeout=TICKS is missing")?;
@@ -111,12 +111,12 @@ impl Cluster {
     }
 
     /// Passes an input to a node. Ignores errors, because etcd's nodes ignore invalid inputs.
-    fn input(&mut self, id: u64, input: Input, shown: &mut Shown) -> Result<(), String> {
+    fn input(&mut self, id: u64, input: Input, shown: &mut CommandOutput) -> Result<(), String> {
         let _ = self.peer(id)?.handle(input, shown);
         Ok(())
     }
 
-    fn tick(&mut self, id: u64, ticks: u64, shown: &mut Shown) -> Result<(), String> {
+    fn tick(&mut self, id: u64, ticks: u64, shown: &mut CommandOutput) -> Result<(), String> {
         let at = self
             .peers
             .iter()
@@ -128,7 +128,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn compact(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    fn compact(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let [id, upto] = nodes(command)?[..] else {
             return Err("a node and an index are expected".to_owned());
         };
@@ -141,7 +141,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn deliver_messages(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    fn deliver_messages(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let kind = command.values("type").last();
         let mut count = 0;
         for argument in &command.arguments {
@@ -162,12 +162,12 @@ impl Cluster {
             }
         }
         if count == 0 {
-            shown.said.push("no messages".to_owned());
+            shown.other_lines.push("no messages".to_owned());
         }
         Ok(())
     }
 
-    fn transfer(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    fn transfer(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let from = value(command, "from")?.ok_or("from=NODE is missing")?;
         let to = name(value(command, "to")?.ok_or("to=NODE is missing")?)?;
         let peer = self.peer(from)?;
@@ -175,36 +175,40 @@ impl Cluster {
         if peer.node.transfer_leadership(now, to).is_ok() {
             // When a leadership transfer starts, etcd's leaders wait for a full election timeout until they
             // next check whether they reach a majority.
-            peer.looked = Some(now);
+            peer.last_quorum_check = Some(now);
         }
         peer.poll(shown);
         Ok(())
     }
 
-    fn propose(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    fn propose(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let mut words = command.names();
         let (Some(_), Some(text)) = (words.next(), words.next()) else {
             return Err("a node and a command are expected".to_owned());
         };
-        self.request(node(command)?, Held::Command(text.as_bytes().to_vec()), shown)
+        self.request(
+            node(command)?,
+            HeldRequest::Command(text.as_bytes().to_vec()),
+            shown,
+        )
     }
 
-    fn propose_change(&mut self, case: &Case, shown: &mut Shown) -> Result<(), String> {
+    fn propose_change(&mut self, case: &Case, shown: &mut CommandOutput) -> Result<(), String> {
         let command = &case.command;
         let lines = || case.input.iter().map(|(_, line)| line.as_str());
         let count = lines().flat_map(str::split_whitespace).count();
         let transition = command.values("transition").last().unwrap_or("auto");
-        if truth(command, "v1")? && (count != 1 || transition != "auto") {
+        if bool_argument(command, "v1")? && (count != 1 || transition != "auto") {
             return Err("v1 conf change can only have one operation and no transition".to_owned());
         }
         let change = requests::change(members::steps(lines())?, transition, count)?;
-        self.request(node(command)?, Held::Change(change), shown)
+        self.request(node(command)?, HeldRequest::Change(change), shown)
     }
 
-    fn request(&mut self, id: u64, request: Held, shown: &mut Shown) -> Result<(), String> {
+    fn request(&mut self, id: u64, request: HeldRequest, shown: &mut CommandOutput) -> Result<(), String> {
         let mut peer = self.peer(id)?;
         // Our nodes do not forward membership changes, so this function passes them to the leader.
-        if let (Held::Change(_), Role::Follower, Some(leader)) =
+        if let (HeldRequest::Change(_), Role::Follower, Some(leader)) =
             (&request, peer.node.role(), peer.node.leader())
         {
             peer = self.peer(ours::node(leader))?;
@@ -218,13 +222,13 @@ impl Cluster {
             peer.held.push_back(request);
         }
         peer.poll(shown);
-        if taken == Some(Taken::Dropped) {
+        if taken == Some(RequestOutcome::Dropped) {
             return Err("raft proposal dropped".to_owned());
         }
         Ok(())
     }
 
-    fn send_snapshot(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    fn send_snapshot(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let [from, to] = nodes(command)?[..] else {
             return Err("two nodes are expected".to_owned());
         };
@@ -277,7 +281,7 @@ pub(crate) fn value(command: &Command, key: &str) -> Result<Option<u64>, String>
         .transpose()
 }
 
-pub(crate) fn truth(command: &Command, key: &str) -> Result<bool, String> {
+pub(crate) fn bool_argument(command: &Command, key: &str) -> Result<bool, String> {
     match command.values(key).last() {
         None | Some("false") => Ok(false),
         Some("true") => Ok(true),

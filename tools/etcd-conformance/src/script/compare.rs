@@ -3,8 +3,8 @@
 use super::cluster::Cluster;
 use super::difference::{Difference, Side, Stage};
 use super::etcd_output;
-use super::etcd_state::{self, Known};
-use super::facts::Shown;
+use super::etcd_state::{self, EtcdState};
+use super::facts::CommandOutput;
 use super::judge::Judge;
 use crate::datadriven::Case;
 use crate::exceptions::Exception;
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 pub(crate) struct Script {
     cluster: Cluster,
-    known: Known,
+    etcd_state: EtcdState,
     judge: Judge,
     /// Unexpected differences that were reported before and still exist.
     reported: Vec<Difference>,
@@ -26,7 +26,7 @@ impl Script {
     pub(crate) fn new() -> Self {
         Self {
             cluster: Cluster::new(),
-            known: Known::default(),
+            etcd_state: EtcdState::default(),
             judge: Judge::default(),
             reported: Vec::new(),
             excused: Vec::new(),
@@ -34,7 +34,7 @@ impl Script {
     }
 
     pub(crate) fn run(&mut self, case: &Case) -> Verdict {
-        let mut got = Shown::default();
+        let mut got = CommandOutput::default();
         self.judge.begin(&self.cluster);
         let all_shown = self.cluster.run(case, &mut got);
         let printed = match etcd_output::interpret(case) {
@@ -42,20 +42,20 @@ impl Script {
             Err(error) => return Verdict::Failed(vec![error]),
         };
         if !all_shown {
-            self.known.forget();
+            self.etcd_state.forget();
             self.reported.clear();
         }
-        self.known.learn(&printed, self.cluster.level);
+        self.etcd_state.learn(&printed, self.cluster.level);
         let mut differences = self.differences(&printed, &got, case);
         // A difference that lasts for several cases is reported only in the first.
         differences.retain(|found| !self.reported.contains(found));
-        self.judge.see(&mut self.cluster, &printed, &got);
-        let (failed, mut reasons) = self.judged(&differences);
+        self.judge.observe(&mut self.cluster, &printed, &got);
+        let (failed, mut reasons) = self.classify(&differences);
         if got.replied_early && !reasons.contains(&Exception::VoteRequestWaits) {
             reasons.push(Exception::VoteRequestWaits);
         }
-        let still = self.known.differences(&self.cluster);
-        self.reported.retain(|found| still.contains(found));
+        let remaining = self.etcd_state.differences(&self.cluster);
+        self.reported.retain(|found| remaining.contains(found));
         self.excused.clone_from(&differences);
         self.excused
             .retain(|found| is_state(found) && !failed.contains(found));
@@ -74,9 +74,9 @@ impl Script {
     /// intended difference: see [`Exception`].
     pub(crate) fn finish(&mut self) -> Verdict {
         self.judge.begin(&self.cluster);
-        let mut differences = self.known.differences(&self.cluster);
+        let mut differences = self.etcd_state.differences(&self.cluster);
         differences.retain(|found| !self.reported.contains(found));
-        let (failed, _) = self.judged(&differences);
+        let (failed, _) = self.classify(&differences);
         if failed.is_empty() {
             return Verdict::Silent;
         }
@@ -84,10 +84,10 @@ impl Script {
     }
 
     /// Returns the unexpected differences, and the exceptions that explain the others.
-    fn judged(&mut self, differences: &[Difference]) -> (Vec<Difference>, Vec<Exception>) {
+    fn classify(&mut self, differences: &[Difference]) -> (Vec<Difference>, Vec<Exception>) {
         let (mut failed, mut reasons) = (Vec::new(), Vec::new());
         for difference in differences {
-            match self.judge.excuse(difference, &self.cluster, &self.known) {
+            match self.judge.excuse(difference, &self.cluster, &self.etcd_state) {
                 Some(reason) if reasons.contains(&reason) || self.excused.contains(difference) => {}
                 Some(reason) => reasons.push(reason),
                 None => failed.push(difference.clone()),
@@ -96,8 +96,8 @@ impl Script {
         (failed, reasons)
     }
 
-    fn differences(&self, printed: &Shown, got: &Shown, case: &Case) -> Vec<Difference> {
-        let mut found = self.known.differences(&self.cluster);
+    fn differences(&self, printed: &CommandOutput, got: &CommandOutput, case: &Case) -> Vec<Difference> {
+        let mut found = self.etcd_state.differences(&self.cluster);
         for (stage, theirs, ours) in [
             (Stage::Sent, &printed.sent, &got.sent),
             (Stage::Received, &printed.received, &got.received),
@@ -110,25 +110,26 @@ impl Script {
         }
         unmatched(&printed.happened, &got.happened, |side, what| {
             let what = what.clone();
-            found.push(Difference::Happened { side, what });
+            found.push(Difference::LoggedEvent { side, what });
         });
-        let nothing_came =
-            |shown: &Shown| shown.received.is_empty() && shown.dropped.is_empty() && !shown.local_message;
-        unmatched(&printed.said, &got.said, |side, text| {
+        let has_no_messages = |shown: &CommandOutput| {
+            shown.received.is_empty() && shown.dropped.is_empty() && !shown.local_message
+        };
+        unmatched(&printed.other_lines, &got.other_lines, |side, text| {
             // Skips the line `no messages` if the other side had messages: those between nodes are already
             // reported, and only etcd has local ones.
-            if text != "no messages" || nothing_came(printed) && nothing_came(got) {
+            if text != "no messages" || has_no_messages(printed) && has_no_messages(got) {
                 let text = text.clone();
-                found.push(Difference::Said { side, text });
+                found.push(Difference::OtherLine { side, text });
             }
         });
         unmatched(&printed.progress, &got.progress, |side, what| {
             let what = what.clone();
             found.push(Difference::Progress { side, what });
         });
-        unmatched(&printed.standing, &got.standing, |side, what| {
+        unmatched(&printed.node_status, &got.node_status, |side, what| {
             let what = what.clone();
-            found.push(Difference::Standing { side, what });
+            found.push(Difference::NodeStatus { side, what });
         });
         let mut nodes: Vec<_> = printed.installed.keys().chain(got.installed.keys()).collect();
         nodes.sort_unstable();
@@ -167,8 +168,8 @@ impl Script {
 const fn is_state(difference: &Difference) -> bool {
     matches!(
         difference,
-        Difference::Hard { .. }
-            | Difference::Soft { .. }
+        Difference::HardState { .. }
+            | Difference::SoftState { .. }
             | Difference::Log { .. }
             | Difference::Committed { .. }
             | Difference::Members { .. }

@@ -1,6 +1,6 @@
 //! A difference between our nodes and etcd's output.
 
-use super::facts::{Entry, Happened, Hard, Message, Progress, Snapshot, Soft, Standing};
+use super::facts::{Entry, HardState, LoggedEvent, Message, NodeStatus, Progress, Snapshot, SoftState};
 use std::fmt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,15 +21,15 @@ pub(crate) enum Side {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Difference {
-    Hard {
+    HardState {
         node: u64,
-        expected: Hard,
-        got: Hard,
+        expected: HardState,
+        got: HardState,
     },
-    Soft {
+    SoftState {
         node: u64,
-        expected: Soft,
-        got: Soft,
+        expected: SoftState,
+        got: SoftState,
     },
     Log {
         node: u64,
@@ -57,19 +57,19 @@ pub(crate) enum Difference {
         side: Side,
         message: Message,
     },
-    Happened {
+    LoggedEvent {
         side: Side,
-        what: Happened,
+        what: LoggedEvent,
     },
     Progress {
         side: Side,
         what: Progress,
     },
-    Standing {
+    NodeStatus {
         side: Side,
-        what: Standing,
+        what: NodeStatus,
     },
-    Said {
+    OtherLine {
         side: Side,
         text: String,
     },
@@ -84,7 +84,7 @@ impl Side {
     }
 }
 
-fn some<T: fmt::Display>(value: Option<&T>) -> String {
+fn or_nothing<T: fmt::Display>(value: Option<&T>) -> String {
     value.map_or_else(|| "nothing".to_owned(), ToString::to_string)
 }
 
@@ -97,10 +97,10 @@ impl fmt::Display for Snapshot {
 impl fmt::Display for Difference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Hard { node, expected, got } => {
+            Self::HardState { node, expected, got } => {
                 write!(f, "state of {node}: expected {expected}, got {got}")
             }
-            Self::Soft { node, expected, got } => {
+            Self::SoftState { node, expected, got } => {
                 write!(f, "role of {node}: expected {expected}, got {got}")
             }
             Self::Log {
@@ -111,8 +111,8 @@ impl fmt::Display for Difference {
             } => write!(
                 f,
                 "log of {node} at {index}: expected {}, got {}",
-                some(expected.as_ref()),
-                some(got.as_ref())
+                or_nothing(expected.as_ref()),
+                or_nothing(got.as_ref())
             ),
             Self::Committed { node, expected, got } => {
                 write!(f, "last entry to apply on {node}: expected {expected}, got {got}")
@@ -123,8 +123,8 @@ impl fmt::Display for Difference {
             Self::Installed { node, expected, got } => write!(
                 f,
                 "snapshot installed by {node}: expected {}, got {}",
-                some(expected.as_ref()),
-                some(got.as_ref())
+                or_nothing(expected.as_ref()),
+                or_nothing(got.as_ref())
             ),
             Self::Message { stage, side, message } => {
                 let stage = match stage {
@@ -134,10 +134,10 @@ impl fmt::Display for Difference {
                 };
                 write!(f, "{} to be {stage}: {message}", side.name())
             }
-            Self::Happened { side, what } => write!(f, "{}: {what}", side.name()),
+            Self::LoggedEvent { side, what } => write!(f, "{}: {what}", side.name()),
             Self::Progress { side, what } => write!(f, "{}: {what}", side.name()),
-            Self::Standing { side, what } => write!(f, "{}: {what}", side.name()),
-            Self::Said { side, text } => write!(f, "{}: {text}", side.name()),
+            Self::NodeStatus { side, what } => write!(f, "{}: {what}", side.name()),
+            Self::OtherLine { side, text } => write!(f, "{}: {text}", side.name()),
         }
     }
 }

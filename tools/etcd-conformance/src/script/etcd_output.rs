@@ -1,6 +1,6 @@
 //! Parses the output of etcd's scripts.
 
-use super::facts::{Happened, Message, Shown, Soft, Standing};
+use super::facts::{CommandOutput, LoggedEvent, Message, NodeStatus, SoftState};
 use super::scan;
 use crate::datadriven::{Case, Command};
 
@@ -19,7 +19,7 @@ enum Part {
 }
 
 struct Reader {
-    shown: Shown,
+    shown: CommandOutput,
     /// The node that the current lines describe.
     node: u64,
     part: Part,
@@ -29,7 +29,7 @@ struct Reader {
 ///
 /// # Errors
 /// A line has an unknown format.
-pub(crate) fn interpret(case: &Case) -> Result<Shown, String> {
+pub(crate) fn interpret(case: &Case) -> Result<CommandOutput, String> {
     let commands = || {
         let more = case
             .input
@@ -46,13 +46,13 @@ pub(crate) fn interpret(case: &Case) -> Result<Shown, String> {
     };
     // The output of a command for a single node does not contain the node's name, so the name is taken from
     // the command.
-    let alone = commands()
+    let single_node = commands()
         .filter(|command| command.verb.starts_with("process-"))
         .find_map(|command| command.names().next().and_then(|name| name.parse().ok()))
         .unwrap_or(0);
     let mut reader = Reader {
-        shown: Shown::default(),
-        node: alone,
+        shown: CommandOutput::default(),
+        node: single_node,
         part,
     };
     let mut within = false;
@@ -60,7 +60,7 @@ pub(crate) fn interpret(case: &Case) -> Result<Shown, String> {
     while let Some(first) = lines.next() {
         let is_heading = first.starts_with("> ");
         if within && !is_heading && !first.starts_with(' ') {
-            (reader.node, reader.part) = (alone, part);
+            (reader.node, reader.part) = (single_node, part);
         }
         within = is_heading || first.starts_with(' ');
         let first = first.trim();
@@ -72,9 +72,9 @@ pub(crate) fn interpret(case: &Case) -> Result<Shown, String> {
             line.push('\n');
             line.push_str(more.trim());
         }
-        if let Some(covers) = lines.next_if(|next| next.trim().starts_with("Snapshot: ")) {
+        if let Some(snapshot_line) = lines.next_if(|next| next.trim().starts_with("Snapshot: ")) {
             line.push(' ');
-            line.push_str(&covers.trim().replacen("Snapshot: ", "Snapshot:", 1));
+            line.push_str(&snapshot_line.trim().replacen("Snapshot: ", "Snapshot:", 1));
         }
         reader
             .read(&line)
@@ -128,7 +128,7 @@ impl Reader {
         if let Some(rest) = line.strip_prefix("Lead:") {
             let (leader, rest) = scan::number(rest)?;
             let role = rest.strip_prefix(" State:State")?.to_owned();
-            self.shown.soft.insert(self.node, Soft { role, leader });
+            self.shown.soft.insert(self.node, SoftState { role, leader });
             return Some(());
         }
         if let Some(covers) = line.strip_prefix("Snapshot Index:") {
@@ -176,19 +176,19 @@ impl Reader {
             if rest.contains(" match=") {
                 self.shown.progress.push(scan::progress(line)?);
             } else {
-                self.shown.standing.push(standing(line)?);
+                self.shown.node_status.push(node_status(line)?);
             }
         } else if line.starts_with("ReadStates") {
             return None;
         } else {
-            self.shown.said.push(line.to_owned());
+            self.shown.other_lines.push(line.to_owned());
         }
         Some(())
     }
 
     fn hard(&mut self, text: &str) -> Option<()> {
         let hard = self.shown.hard.entry(self.node).or_default();
-        *hard = super::facts::Hard::default();
+        *hard = super::facts::HardState::default();
         for word in text.split_whitespace() {
             let (name, value) = word.split_once(':')?;
             let value = value.parse().ok()?;
@@ -219,7 +219,7 @@ impl Reader {
     }
 }
 
-fn happened(node: u64, rest: &str) -> Option<Happened> {
+fn happened(node: u64, rest: &str) -> Option<LoggedEvent> {
     if let Some(became) = rest.strip_prefix("became ") {
         let (role, term) = became.split_once(" at term ")?;
         let role = match role {
@@ -230,23 +230,23 @@ fn happened(node: u64, rest: &str) -> Option<Happened> {
             _ => return None,
         };
         let (role, term) = (role.to_owned(), scan::number(term)?.0);
-        return Some(Happened::Became { node, role, term });
+        return Some(LoggedEvent::Became { node, role, term });
     }
     if let Some(tally) = rest.strip_prefix("has received ") {
         let (yes, rest) = scan::number(tally)?;
         let (kind, rest) = rest.trim_start().split_once(" votes and ")?;
         let (pre, no) = (kind == "MsgPreVoteResp", scan::number(rest)?.0);
-        return Some(Happened::Tally { node, pre, yes, no });
+        return Some(LoggedEvent::Tally { node, pre, yes, no });
     }
     if let Some(back) = rest.strip_prefix("decreased progress of ") {
         let (peer, rest) = scan::number(back)?;
         let (next, _) = scan::number(rest.split_once("next=")?.1)?;
-        return Some(Happened::SteppedBack { node, peer, next });
+        return Some(LoggedEvent::SteppedBack { node, peer, next });
     }
     let (_, answer) = rest.strip_prefix('[')?.split_once("] ")?;
     if let Some(refused) = answer.strip_prefix("rejected MsgApp [") {
         let (index, _) = scan::number(refused.split_once("index: ")?.1)?;
-        return Some(Happened::RefusedAppend { node, index });
+        return Some(LoggedEvent::RefusedAppend { node, index });
     }
     let words: Vec<_> = answer.split_whitespace().collect();
     let [verb, kind, "for" | "from", to, ..] = words.as_slice() else {
@@ -259,21 +259,21 @@ fn happened(node: u64, rest: &str) -> Option<Happened> {
     };
     let to = to.parse().ok()?;
     match *verb {
-        "cast" => Some(Happened::Cast { node, to, pre }),
-        "rejected" => Some(Happened::Rejected { node, to, pre }),
-        "ignored" => Some(Happened::Ignored { node, to, pre }),
+        "cast" => Some(LoggedEvent::VoteCast { node, to, pre }),
+        "rejected" => Some(LoggedEvent::Rejected { node, to, pre }),
+        "ignored" => Some(LoggedEvent::Ignored { node, to, pre }),
         _ => None,
     }
 }
 
 /// Parses a line such as `1: StateLeader (Voter) Term:1 Lead:1`.
-fn standing(line: &str) -> Option<Standing> {
+fn node_status(line: &str) -> Option<NodeStatus> {
     let (node, rest) = scan::number(line)?;
     let words: Vec<_> = rest.strip_prefix(": State")?.split_whitespace().collect();
     let [role, voter, term, leader] = words.as_slice() else {
         return None;
     };
-    Some(Standing {
+    Some(NodeStatus {
         node,
         role: (*role).to_owned(),
         voter: match *voter {

@@ -2,14 +2,14 @@
 
 use super::cluster::{Cluster, Level};
 use super::difference::Difference;
-use super::facts::{Entry, Hard, Shown, Soft};
+use super::facts::{CommandOutput, Entry, HardState, SoftState};
 use crate::members;
 use std::collections::BTreeMap;
 
 #[derive(Debug, Default)]
-pub(crate) struct Known {
-    pub(crate) hard: BTreeMap<u64, Hard>,
-    pub(crate) soft: BTreeMap<u64, Soft>,
+pub(crate) struct EtcdState {
+    pub(crate) hard: BTreeMap<u64, HardState>,
+    pub(crate) soft: BTreeMap<u64, SoftState>,
     logs: BTreeMap<u64, BTreeMap<u64, Entry>>,
     committed: BTreeMap<u64, u64>,
     /// The entries that each node has passed to its state machine.
@@ -17,7 +17,7 @@ pub(crate) struct Known {
     members: BTreeMap<u64, String>,
 }
 
-impl Known {
+impl EtcdState {
     /// Clears the collected state. Must be called after a command that changes nodes without printing
     /// anything.
     pub(crate) fn forget(&mut self) {
@@ -25,7 +25,7 @@ impl Known {
     }
 
     /// Adds the output of a command to the collected state.
-    pub(crate) fn learn(&mut self, printed: &Shown, level: Level) {
+    pub(crate) fn learn(&mut self, printed: &CommandOutput, level: Level) {
         self.hard
             .extend(printed.hard.iter().map(|(node, hard)| (*node, *hard)));
         self.soft
@@ -64,14 +64,14 @@ impl Known {
         for peer in &cluster.peers {
             let node = peer.id;
             if let Some(expected) = self.hard.get(&node).filter(|hard| **hard != peer.hard) {
-                found.push(Difference::Hard {
+                found.push(Difference::HardState {
                     node,
                     expected: *expected,
                     got: peer.hard,
                 });
             }
             if let Some(expected) = self.soft.get(&node).filter(|soft| **soft != peer.soft) {
-                found.push(Difference::Soft {
+                found.push(Difference::SoftState {
                     node,
                     expected: expected.clone(),
                     got: peer.soft.clone(),

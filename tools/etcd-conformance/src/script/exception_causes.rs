@@ -2,8 +2,8 @@
 
 use super::cluster::Cluster;
 use super::difference::{Difference, Side, Stage};
-use super::etcd_state::Known;
-use super::facts::{Content, Happened, Standing};
+use super::etcd_state::EtcdState;
+use super::facts::{Content, LoggedEvent, NodeStatus};
 use super::ours;
 use super::peer::Peer;
 use crate::exceptions::Exception;
@@ -31,8 +31,8 @@ pub(crate) fn is_removed(cluster: &Cluster, node: u64) -> bool {
 }
 
 /// Returns true if a member has appended a configuration that it has not applied.
-pub(crate) fn change_pends(cluster: &Cluster) -> bool {
-    let pends = |peer: &Peer| {
+pub(crate) fn is_change_pending(cluster: &Cluster) -> bool {
+    let is_pending = |peer: &Peer| {
         peer.applied_members
             .as_ref()
             .is_some_and(|applied| applied != peer.node.configuration())
@@ -40,7 +40,7 @@ pub(crate) fn change_pends(cluster: &Cluster) -> bool {
     cluster
         .peers
         .iter()
-        .any(|peer| pends(peer) && !is_removed(cluster, peer.id))
+        .any(|peer| is_pending(peer) && !is_removed(cluster, peer.id))
 }
 
 pub(crate) fn waits(cluster: &Cluster) -> bool {
@@ -48,7 +48,7 @@ pub(crate) fn waits(cluster: &Cluster) -> bool {
 }
 
 /// Returns true if any node has used this configuration.
-pub(crate) fn was_in_force(cluster: &Cluster, members: &String) -> bool {
+pub(crate) fn was_ever_used(cluster: &Cluster, members: &String) -> bool {
     cluster
         .peers
         .iter()
@@ -56,8 +56,8 @@ pub(crate) fn was_in_force(cluster: &Cluster, members: &String) -> bool {
 }
 
 /// Returns true if two lines of `raft-state` are equal, except for `Voter` and `Non-Voter`.
-pub(crate) fn but_for_vote(one: &Standing, other: &Standing) -> bool {
-    let without = |of: &Standing| (of.node, of.role.clone(), of.term, of.leader);
+pub(crate) fn equal_except_voter(one: &NodeStatus, other: &NodeStatus) -> bool {
+    let without = |of: &NodeStatus| (of.node, of.role.clone(), of.term, of.leader);
     without(one) == without(other)
 }
 
@@ -120,13 +120,20 @@ pub(crate) fn forwarded(found: &Difference) -> Option<Exception> {
 }
 
 /// By default, etcd's leaders stay leader after their removal. Ours step down.
-pub(crate) fn removed_leader(found: &Difference, cluster: &Cluster, known: &Known) -> Option<Exception> {
+pub(crate) fn removed_leader(
+    found: &Difference,
+    cluster: &Cluster,
+    etcd_state: &EtcdState,
+) -> Option<Exception> {
     let outside = |peer: &Peer| {
         let votes = |members: &Configuration| members.is_voter(peer.node.id());
         peer.node.role() == Role::Follower && !peer.applied_members.as_ref().is_none_or(votes)
     };
     let gone = |node: u64| {
-        let led = known.soft.get(&node).is_none_or(|soft| soft.role == "Leader");
+        let led = etcd_state
+            .soft
+            .get(&node)
+            .is_none_or(|soft| soft.role == "Leader");
         led && cluster.peers.iter().any(|peer| peer.id == node && outside(peer))
     };
     let nobody_leads = || {
@@ -134,21 +141,21 @@ pub(crate) fn removed_leader(found: &Difference, cluster: &Cluster, known: &Know
         !cluster.peers.iter().any(leads) && cluster.peers.iter().any(outside)
     };
     let covered = match found {
-        Difference::Soft { node, expected, got } => {
+        Difference::SoftState { node, expected, got } => {
             expected.role == "Leader" && got.role == "Follower" && gone(*node)
         }
         // While our nodes have no leader, their commit index does not increase, so it may be lower than in
         // etcd.
-        Difference::Hard { expected, got, .. } => {
+        Difference::HardState { expected, got, .. } => {
             (expected.term, expected.vote) == (got.term, got.vote)
                 && got.commit < expected.commit
                 && nobody_leads()
         }
         Difference::Committed { expected, got, .. } => got < expected && nobody_leads(),
-        Difference::Standing { what, .. } => gone(what.node),
-        Difference::Happened {
+        Difference::NodeStatus { what, .. } => gone(what.node),
+        Difference::LoggedEvent {
             side: Side::Ours,
-            what: Happened::Became { node, role, .. },
+            what: LoggedEvent::Became { node, role, .. },
         } => role == "Follower" && gone(*node),
         Difference::Message {
             side: Side::Theirs,
@@ -168,20 +175,24 @@ pub(crate) fn removed_leader(found: &Difference, cluster: &Cluster, known: &Know
 pub(crate) fn removed(found: &Difference, cluster: &Cluster) -> Option<Exception> {
     let gone = |node: u64| is_removed(cluster, node);
     let covered = match found {
-        Difference::Hard { node, expected, got } => {
+        Difference::HardState { node, expected, got } => {
             gone(*node)
                 && (expected.term, expected.vote) == (got.term, got.vote)
                 && got.commit < expected.commit
         }
         Difference::Log { node, got, .. } => gone(*node) && got.is_none(),
         Difference::Committed { node, expected, got } => gone(*node) && got < expected,
-        Difference::Members { node, expected, .. } => gone(*node) && was_in_force(cluster, expected),
-        Difference::Happened {
+        Difference::Members { node, expected, .. } => gone(*node) && was_ever_used(cluster, expected),
+        Difference::LoggedEvent {
             side: Side::Ours,
-            what: Happened::Tally { node, .. },
+            what: LoggedEvent::Tally { node, .. },
         } => gone(*node),
-        Difference::Standing { what, .. } => {
-            gone(what.node) && cluster.standing().iter().any(|ours| but_for_vote(ours, what))
+        Difference::NodeStatus { what, .. } => {
+            gone(what.node)
+                && cluster
+                    .node_status()
+                    .iter()
+                    .any(|ours| equal_except_voter(ours, what))
         }
         Difference::Message { side, message, .. } => {
             let replicates = ["MsgApp", "MsgAppResp", "MsgSnap"].contains(&message.kind.as_str());
@@ -190,11 +201,11 @@ pub(crate) fn removed(found: &Difference, cluster: &Cluster) -> Option<Exception
                 Side::Ours => message.kind.contains("Vote") && gone(message.from),
             }
         }
-        Difference::Happened {
+        Difference::LoggedEvent {
             side: Side::Ours,
-            what: Happened::Became { node, role, .. },
+            what: LoggedEvent::Became { node, role, .. },
         } => role.ends_with("Candidate") && gone(*node),
-        Difference::Said { text, .. } => {
+        Difference::OtherLine { text, .. } => {
             text == "raft: cannot step as peer not found" && cluster.peers.iter().any(|peer| gone(peer.id))
         }
         _ => false,

@@ -48,7 +48,7 @@ pub(crate) struct Message {
 
 /// The term and the vote that a node saves, and its commit index. etcd calls them the "hard state".
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-pub(crate) struct Hard {
+pub(crate) struct HardState {
     pub(crate) term: u64,
     pub(crate) vote: u64,
     pub(crate) commit: u64,
@@ -56,7 +56,7 @@ pub(crate) struct Hard {
 
 /// A node's role, with etcd's name for it (such as `Follower`), and the leader that the node knows.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub(crate) struct Soft {
+pub(crate) struct SoftState {
     pub(crate) role: String,
     pub(crate) leader: u64,
 }
@@ -79,13 +79,13 @@ pub(crate) struct Progress {
 
 /// An event that etcd prints, such as a role change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Happened {
+pub(crate) enum LoggedEvent {
     Became {
         node: u64,
         role: String,
         term: u64,
     },
-    Cast {
+    VoteCast {
         node: u64,
         to: u64,
         pre: bool,
@@ -123,7 +123,7 @@ pub(crate) enum Happened {
 
 /// A line in the output of the command `raft-state`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Standing {
+pub(crate) struct NodeStatus {
     pub(crate) node: u64,
     pub(crate) role: String,
     pub(crate) voter: bool,
@@ -133,12 +133,12 @@ pub(crate) struct Standing {
 
 /// The output of one command.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Shown {
+pub(crate) struct CommandOutput {
     pub(crate) sent: Vec<Message>,
     pub(crate) received: Vec<Message>,
     pub(crate) dropped: Vec<Message>,
-    pub(crate) hard: BTreeMap<u64, Hard>,
-    pub(crate) soft: BTreeMap<u64, Soft>,
+    pub(crate) hard: BTreeMap<u64, HardState>,
+    pub(crate) soft: BTreeMap<u64, SoftState>,
     /// Entries that each node writes, in order. A new entry replaces the one at its index and removes all
     /// later ones.
     pub(crate) written: BTreeMap<u64, Vec<Entry>>,
@@ -146,13 +146,13 @@ pub(crate) struct Shown {
     pub(crate) committed: BTreeMap<u64, Vec<Entry>>,
     pub(crate) installed: BTreeMap<u64, Snapshot>,
     pub(crate) members: BTreeMap<u64, String>,
-    pub(crate) happened: Vec<Happened>,
+    pub(crate) happened: Vec<LoggedEvent>,
     pub(crate) progress: Vec<Progress>,
-    pub(crate) standing: Vec<Standing>,
+    pub(crate) node_status: Vec<NodeStatus>,
     /// The output of the command `raft-log`.
     pub(crate) log: Option<Vec<Entry>>,
     /// Lines of other kinds, such as errors.
-    pub(crate) said: Vec<String>,
+    pub(crate) other_lines: Vec<String>,
     /// True if etcd prints that it has refused a membership change.
     pub(crate) refused_change: bool,
     /// True if etcd delivers or drops a message from a node or one of its threads to the node itself. Our
@@ -162,7 +162,7 @@ pub(crate) struct Shown {
     pub(crate) replied_early: bool,
 }
 
-impl Shown {
+impl CommandOutput {
     pub(crate) fn append(&mut self, mut other: Self) {
         self.sent.append(&mut other.sent);
         self.received.append(&mut other.received);
@@ -179,9 +179,9 @@ impl Shown {
         self.members.append(&mut other.members);
         self.happened.append(&mut other.happened);
         self.progress.append(&mut other.progress);
-        self.standing.append(&mut other.standing);
+        self.node_status.append(&mut other.node_status);
         self.log = other.log.or(self.log.take());
-        self.said.append(&mut other.said);
+        self.other_lines.append(&mut other.other_lines);
         self.replied_early |= other.replied_early;
     }
 
@@ -197,9 +197,9 @@ impl Shown {
             && self.members.is_empty()
             && self.happened.is_empty()
             && self.progress.is_empty()
-            && self.standing.is_empty()
+            && self.node_status.is_empty()
             && self.log.is_none()
-            && self.said.is_empty()
+            && self.other_lines.is_empty()
     }
 }
 
@@ -241,12 +241,12 @@ impl fmt::Display for Message {
     }
 }
 
-impl fmt::Display for Happened {
+impl fmt::Display for LoggedEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let vote = |pre: &bool| if *pre { "pre-vote" } else { "vote" };
         match self {
             Self::Became { node, role, term } => write!(f, "{node} became {role} in term {term}"),
-            Self::Cast { node, to, pre } => write!(f, "{node} gave its {} to {to}", vote(pre)),
+            Self::VoteCast { node, to, pre } => write!(f, "{node} gave its {} to {to}", vote(pre)),
             Self::Rejected { node, to, pre } => write!(f, "{node} refused {to} its {}", vote(pre)),
             Self::Ignored { node, to, pre } => {
                 write!(f, "{node} ignored {to}, which asked for a {}", vote(pre))
@@ -260,19 +260,19 @@ impl fmt::Display for Happened {
     }
 }
 
-impl fmt::Display for Hard {
+impl fmt::Display for HardState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Term:{} Vote:{} Commit:{}", self.term, self.vote, self.commit)
     }
 }
 
-impl fmt::Display for Soft {
+impl fmt::Display for SoftState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Lead:{} State:{}", self.leader, self.role)
     }
 }
 
-impl fmt::Display for Standing {
+impl fmt::Display for NodeStatus {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let voter = if self.voter { "Voter" } else { "Non-Voter" };
         write!(

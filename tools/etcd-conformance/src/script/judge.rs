@@ -4,12 +4,12 @@
 
 use super::cluster::Cluster;
 use super::difference::{Difference, Side, Stage};
-use super::etcd_state::Known;
+use super::etcd_state::EtcdState;
 use super::exception_causes::{
-    but_for_vote, change_pends, forwarded, outdated_answer, refused_change, removed, removed_leader,
-    waiting_vote_request, waits, was_in_force,
+    equal_except_voter, forwarded, is_change_pending, outdated_answer, refused_change, removed,
+    removed_leader, waiting_vote_request, waits, was_ever_used,
 };
-use super::facts::{Content, Happened, Message, Shown};
+use super::facts::{CommandOutput, Content, LoggedEvent, Message};
 use super::peer::Peer;
 use crate::exceptions::Exception;
 use raft::Role;
@@ -23,7 +23,7 @@ pub(crate) struct Judge {
     waits: bool,
     /// Messages that only one side sent, each with the exception that explains this. The exception also
     /// explains why only that side receives the message.
-    carried: Vec<(Side, Message, Exception)>,
+    one_sided_messages: Vec<(Side, Message, Exception)>,
     /// Replies to messages from an old term: the sender and the receiver of each reply.
     stale: Vec<(u64, u64)>,
     stale_theirs: Vec<(u64, u64)>,
@@ -39,17 +39,17 @@ pub(crate) struct Judge {
 impl Judge {
     /// Finds the causes that exist at the beginning of a case. Must be called before each case.
     pub(crate) fn begin(&mut self, cluster: &Cluster) {
-        self.change = change_pends(cluster);
+        self.change = is_change_pending(cluster);
         self.waits = waits(cluster);
     }
 
     /// Adds the causes that appeared during a case. Must be called after each case.
-    pub(crate) fn see(&mut self, cluster: &mut Cluster, printed: &Shown, got: &Shown) {
-        let changes = |shown: &Shown| {
+    pub(crate) fn observe(&mut self, cluster: &mut Cluster, printed: &CommandOutput, got: &CommandOutput) {
+        let changes = |shown: &CommandOutput| {
             let entries = shown.written.values().chain(shown.committed.values()).flatten();
             entries.into_iter().any(|entry| entry.content == Content::Change)
         };
-        self.change |= change_pends(cluster) || changes(printed) || changes(got);
+        self.change |= is_change_pending(cluster) || changes(printed) || changes(got);
         self.waits |= waits(cluster);
         self.etcd_refused |= printed.refused_change;
         for peer in &mut cluster.peers {
@@ -66,20 +66,20 @@ impl Judge {
         &mut self,
         found: &Difference,
         cluster: &Cluster,
-        known: &Known,
+        etcd_state: &EtcdState,
     ) -> Option<Exception> {
         if let Difference::Message { stage, side, message } = found {
             let same = |(other, sent, _): &(Side, Message, Exception)| other == side && sent == message;
             if *stage != Stage::Sent
-                && let Some(at) = self.carried.iter().position(same)
+                && let Some(at) = self.one_sided_messages.iter().position(same)
             {
-                return Some(self.carried.remove(at).2);
+                return Some(self.one_sided_messages.remove(at).2);
             }
             let late = |(other, sent, why): &(Side, Message, Exception)| {
                 *why == Exception::VoteRequestWaits && other != side && sent == message
             };
-            if let Some(at) = self.carried.iter().position(late) {
-                return Some(self.carried.remove(at).2);
+            if let Some(at) = self.one_sided_messages.iter().position(late) {
+                return Some(self.one_sided_messages.remove(at).2);
             }
         }
         let why = self
@@ -87,18 +87,18 @@ impl Judge {
             .or_else(|| waiting_vote_request(found, cluster))
             .or_else(|| forwarded(found))
             .or_else(|| outdated_answer(found, cluster))
-            .or_else(|| removed_leader(found, cluster, known))
-            .or_else(|| self.leads_on(found, cluster))
+            .or_else(|| removed_leader(found, cluster, etcd_state))
+            .or_else(|| self.late_step_down(found, cluster))
             .or_else(|| removed(found, cluster))
             .or_else(|| refused_change(found, &self.replaced, self.etcd_refused))
-            .or_else(|| self.changing(found, cluster))?;
+            .or_else(|| self.during_change(found, cluster))?;
         if let Difference::Message {
             stage: Stage::Sent,
             side,
             message,
         } = found
         {
-            self.carried.push((*side, message.clone(), why));
+            self.one_sided_messages.push((*side, message.clone(), why));
         }
         Some(why)
     }
@@ -132,7 +132,7 @@ impl Judge {
     /// Explains why our node is still leader after its removal, although etcd's node has stepped down. etcd's
     /// leaders do this only with a certain setting, and earlier than ours: our leaders wait until a majority
     /// of the other nodes has stored the removal.
-    fn leads_on(&mut self, found: &Difference, cluster: &Cluster) -> Option<Exception> {
+    fn late_step_down(&mut self, found: &Difference, cluster: &Cluster) -> Option<Exception> {
         let leads = |node: u64| {
             let outside = |peer: &Peer| {
                 peer.id == node
@@ -142,13 +142,13 @@ impl Judge {
             cluster.peers.iter().any(outside)
         };
         let covered = match found {
-            Difference::Soft { node, expected, got } => {
+            Difference::SoftState { node, expected, got } => {
                 expected.role == "Follower" && got.role == "Leader" && leads(*node)
             }
-            Difference::Standing { what, .. } => leads(what.node),
-            Difference::Happened {
+            Difference::NodeStatus { what, .. } => leads(what.node),
+            Difference::LoggedEvent {
                 side,
-                what: Happened::Became { node, role, .. },
+                what: LoggedEvent::Became { node, role, .. },
             } if role == "Follower" => {
                 let owed = self.to_step_down.iter().position(|owed| owed == node);
                 match (side, owed) {
@@ -170,28 +170,31 @@ impl Judge {
 
     /// During a membership change, commit indexes and related messages may differ, but terms, votes and roles
     /// may not.
-    fn changing(&self, found: &Difference, cluster: &Cluster) -> Option<Exception> {
+    fn during_change(&self, found: &Difference, cluster: &Cluster) -> Option<Exception> {
         if !self.change && !self.waits {
             return None;
         }
         let follows = match found {
-            Difference::Hard { expected, got, .. } => (expected.term, expected.vote) == (got.term, got.vote),
+            Difference::HardState { expected, got, .. } => {
+                (expected.term, expected.vote) == (got.term, got.vote)
+            }
             Difference::Log { expected, got, .. } => expected.is_none() || got.is_none(),
-            Difference::Members { expected, .. } => self.waits || was_in_force(cluster, expected),
+            Difference::Members { expected, .. } => self.waits || was_ever_used(cluster, expected),
             Difference::Committed { .. } | Difference::Installed { .. } | Difference::Progress { .. } => true,
             Difference::Message { message, .. } => {
                 ["MsgApp", "MsgAppResp", "MsgSnap", "MsgHeartbeat"].contains(&message.kind.as_str())
             }
-            Difference::Happened { what, .. } => {
+            Difference::LoggedEvent { what, .. } => {
                 matches!(
                     what,
-                    Happened::RefusedAppend { .. } | Happened::SteppedBack { .. }
+                    LoggedEvent::RefusedAppend { .. } | LoggedEvent::SteppedBack { .. }
                 )
             }
-            Difference::Standing { what, .. } => {
-                cluster.standing().iter().any(|ours| but_for_vote(ours, what))
-            }
-            Difference::Soft { .. } | Difference::Said { .. } => false,
+            Difference::NodeStatus { what, .. } => cluster
+                .node_status()
+                .iter()
+                .any(|ours| equal_except_voter(ours, what)),
+            Difference::SoftState { .. } | Difference::OtherLine { .. } => false,
         };
         let why = if self.waits {
             Exception::ChangeWaitsForOwnTerm

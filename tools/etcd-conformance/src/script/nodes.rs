@@ -1,8 +1,8 @@
 //! Runs the command `add-nodes`, which creates nodes with etcd's settings.
 
 use super::cluster::Cluster;
-use super::commands::{name, truth, value};
-use super::facts::Shown;
+use super::commands::{bool_argument, name, value};
+use super::facts::CommandOutput;
 use super::peer::Peer;
 use super::ticks;
 use crate::datadriven::Command;
@@ -12,7 +12,7 @@ use raft::{
 };
 
 impl Cluster {
-    pub(crate) fn add_nodes(&mut self, command: &Command, shown: &mut Shown) -> Result<(), String> {
+    pub(crate) fn add_nodes(&mut self, command: &Command, shown: &mut CommandOutput) -> Result<(), String> {
         let count: u64 = command
             .names()
             .next()
@@ -35,7 +35,7 @@ impl Cluster {
             index > 0 || !parts.voters.is_empty() || !parts.learners.is_empty() || command.has("content");
         if bootstrap && index <= 1 {
             shown
-                .said
+                .other_lines
                 .push("index must be specified as > 1 due to bootstrap".to_owned());
             return Ok(());
         }
@@ -65,7 +65,7 @@ impl Cluster {
                 // nodes do not, so this time is skipped.
                 clock.skip(&mut peer, shown);
             }
-            peer.asynchronous = truth(command, "async-storage-writes")?;
+            peer.asynchronous = bool_argument(command, "async-storage-writes")?;
             peer.pages = command.has("max-committed-size-per-ready");
             self.peers.push(peer);
             self.clocks.push(clock);
@@ -83,8 +83,8 @@ impl Cluster {
     ) -> Result<Recovered, String> {
         const NOBODY: NodeId = NodeId(u32::MAX);
         let Some(members) = members else {
-            let there = self.peers.iter().find_map(|peer| peer.applied_members.as_ref());
-            let voters = there.map_or(&[][..], Configuration::voters);
+            let existing = self.peers.iter().find_map(|peer| peer.applied_members.as_ref());
+            let voters = existing.map_or(&[][..], Configuration::voters);
             let others: Vec<_> = voters.iter().copied().filter(|voter| *voter != id).collect();
             let configuration = Configuration::of(if others.is_empty() { vec![NOBODY] } else { others });
             return Ok(Recovered::fresh(

@@ -4,11 +4,11 @@
 //! a state, because a node saves a term before it writes entries of that term. So our nodes start in term 1,
 //! and this module subtracts one from the terms of nodes and messages.
 
-use super::facts::{Content, Entry, Happened, Hard, Message, Snapshot, Soft};
+use super::facts::{Content, Entry, HardState, LoggedEvent, Message, Snapshot, SoftState};
 use crate::members;
 use raft::VoteRefusal;
 use raft::{
-    AppendReply, Entries, Envelope, Event, LogId, Message as Said, Node, NodeId, Payload, Role, Term,
+    AppendReply, Entries, Envelope, Event, LogId, Message as CoreMessage, Node, NodeId, Payload, Role, Term,
 };
 
 /// Converts the term of a node or a message.
@@ -72,23 +72,23 @@ pub(crate) fn message(envelope: &Envelope) -> Message {
         message.index = id.index.get();
     };
     let kind = match &envelope.message {
-        Said::PreVote { last } => {
+        CoreMessage::PreVote { last } => {
             log(*last);
             "MsgPreVote"
         }
-        Said::RequestVote { last, .. } => {
+        CoreMessage::RequestVote { last, .. } => {
             log(*last);
             "MsgVote"
         }
-        Said::PreVoteReply { granted } => {
+        CoreMessage::PreVoteReply { granted } => {
             message.refused = (!granted).then_some(0);
             "MsgPreVoteResp"
         }
-        Said::RequestVoteReply { granted } => {
+        CoreMessage::RequestVoteReply { granted } => {
             message.refused = (!granted).then_some(0);
             "MsgVoteResp"
         }
-        Said::AppendEntries {
+        CoreMessage::AppendEntries {
             previous,
             entries: list,
             commit,
@@ -98,28 +98,28 @@ pub(crate) fn message(envelope: &Envelope) -> Message {
             message.commit = commit.get();
             "MsgApp"
         }
-        Said::AppendEntriesReply(AppendReply::Accepted { matched }) => {
+        CoreMessage::AppendEntriesReply(AppendReply::Accepted { matched }) => {
             message.index = matched.get();
             "MsgAppResp"
         }
-        Said::AppendEntriesReply(AppendReply::Refused { previous, hint }) => {
+        CoreMessage::AppendEntriesReply(AppendReply::Refused { previous, hint }) => {
             message.log_term = entry_term(hint.term);
             message.index = previous.get();
             message.refused = Some(hint.index.get());
             "MsgAppResp"
         }
-        Said::InstallSnapshot(covers) => {
+        CoreMessage::InstallSnapshot(covers) => {
             message.snapshot = Some(snapshot(covers));
             "MsgSnap"
         }
-        Said::TimeoutNow => "MsgTimeoutNow",
-        Said::Heartbeat { commit, .. } => {
+        CoreMessage::TimeoutNow => "MsgTimeoutNow",
+        CoreMessage::Heartbeat { commit, .. } => {
             message.commit = commit.get();
             "MsgHeartbeat"
         }
-        Said::HeartbeatReply { .. } | Said::HeartbeatPromise { .. } => "MsgHeartbeatResp",
+        CoreMessage::HeartbeatReply { .. } | CoreMessage::HeartbeatPromise { .. } => "MsgHeartbeatResp",
         // etcd forwards the entry without a term.
-        Said::Propose { command, .. } => {
+        CoreMessage::Propose { command, .. } => {
             message.term = 0;
             message.entries.push(Entry {
                 term: 0,
@@ -128,8 +128,8 @@ pub(crate) fn message(envelope: &Envelope) -> Message {
             });
             "MsgProp"
         }
-        Said::ReadIndex { .. } => "MsgReadIndex",
-        Said::ReadIndexReply { .. } => "MsgReadIndexResp",
+        CoreMessage::ReadIndex { .. } => "MsgReadIndex",
+        CoreMessage::ReadIndexReply { .. } => "MsgReadIndexResp",
         other => {
             message.kind = format!("{:?}", other.kind());
             return message;
@@ -143,36 +143,38 @@ pub(crate) fn message(envelope: &Envelope) -> Message {
 pub(crate) const fn waits_at_etcd(envelope: &Envelope) -> bool {
     matches!(
         envelope.message,
-        Said::AppendEntriesReply(_) | Said::RequestVoteReply { .. } | Said::PreVoteReply { .. }
+        CoreMessage::AppendEntriesReply(_)
+            | CoreMessage::RequestVoteReply { .. }
+            | CoreMessage::PreVoteReply { .. }
     )
 }
 
-pub(crate) fn hard(of: &Node) -> Hard {
-    Hard {
+pub(crate) fn hard(of: &Node) -> HardState {
+    HardState {
         term: term(of.term()),
         vote: of.vote().map_or(0, node),
         commit: of.commit_index().get(),
     }
 }
 
-pub(crate) fn soft(of: &Node) -> Soft {
-    Soft {
+pub(crate) fn soft(of: &Node) -> SoftState {
+    SoftState {
         role: role(of.role()).to_owned(),
         leader: of.leader().map_or(0, node),
     }
 }
 
 /// Returns what etcd prints for an event, or `None` if it prints nothing.
-pub(crate) fn happened(at: u64, event: &Event) -> Option<Happened> {
+pub(crate) fn happened(at: u64, event: &Event) -> Option<LoggedEvent> {
     let happened = match event {
         Event::RoleChanged {
             to, term: in_term, ..
-        } => Happened::Became {
+        } => LoggedEvent::Became {
             node: at,
             role: role(*to).to_owned(),
             term: term(*in_term),
         },
-        Event::VoteGranted { candidate, pre, .. } => Happened::Cast {
+        Event::VoteGranted { candidate, pre, .. } => LoggedEvent::VoteCast {
             node: at,
             to: node(*candidate),
             pre: *pre,
@@ -183,22 +185,22 @@ pub(crate) fn happened(at: u64, event: &Event) -> Option<Happened> {
             let (to, pre) = (node(*candidate), *pre);
             match why {
                 VoteRefusal::HearsLeader { .. } | VoteRefusal::JustStarted { .. } => {
-                    Happened::Ignored { node: at, to, pre }
+                    LoggedEvent::Ignored { node: at, to, pre }
                 }
-                _ => Happened::Rejected { node: at, to, pre },
+                _ => LoggedEvent::Rejected { node: at, to, pre },
             }
         }
-        Event::VoteCounted { pre, yes, no, .. } => Happened::Tally {
+        Event::VoteCounted { pre, yes, no, .. } => LoggedEvent::Tally {
             node: at,
             pre: *pre,
             yes: u64::from(*yes),
             no: u64::from(*no),
         },
-        Event::AppendRefused { previous, .. } => Happened::RefusedAppend {
+        Event::AppendRefused { previous, .. } => LoggedEvent::RefusedAppend {
             node: at,
             index: previous.index.get(),
         },
-        Event::SteppedBack { peer, to, .. } => Happened::SteppedBack {
+        Event::SteppedBack { peer, to, .. } => LoggedEvent::SteppedBack {
             node: at,
             peer: node(*peer),
             next: to.get(),

@@ -5,7 +5,7 @@
 //! module immediately reports to the core that the entries are applied, and stores them until the script
 //! applies them.
 
-use super::facts::{Entry, Happened, Hard, Shown, Soft};
+use super::facts::{CommandOutput, Entry, HardState, LoggedEvent, SoftState};
 use super::ours;
 use crate::members;
 use raft::{
@@ -33,7 +33,7 @@ pub(crate) struct AppendWork {
 /// A request that waits until the leader has committed an entry of its own term. Later requests wait behind
 /// it.
 #[derive(Clone, Debug)]
-pub(crate) enum Held {
+pub(crate) enum HeldRequest {
     Change(Change),
     Command(Vec<u8>),
 }
@@ -45,7 +45,7 @@ pub(crate) struct Peer {
     pub(crate) asynchronous: bool,
     /// True if a Ready contains at most one page of entries to apply.
     pub(crate) pages: bool,
-    pub(crate) held: VecDeque<Held>,
+    pub(crate) held: VecDeque<HeldRequest>,
     /// The last applied configuration.
     pub(crate) applied_members: Option<Configuration>,
     pub(crate) applied: u64,
@@ -64,10 +64,10 @@ pub(crate) struct Peer {
     /// An election timeout that a script has set. It lasts until the node's role changes.
     pub(crate) election_ticks: Option<u64>,
     /// The last time at which this leader checked that it reaches a majority.
-    pub(crate) looked: Option<Instant>,
+    pub(crate) last_quorum_check: Option<Instant>,
     /// The state that was printed last.
-    pub(crate) hard: Hard,
-    pub(crate) soft: Soft,
+    pub(crate) hard: HardState,
+    pub(crate) soft: SoftState,
     pub(super) writes: Vec<Write>,
     pub(super) sends: Vec<Envelope>,
     pub(super) to_apply: VecDeque<Page>,
@@ -84,14 +84,19 @@ pub(crate) struct Peer {
     pub(super) number: u64,
     /// A candidate's vote for itself. etcd counts it in the next Ready. With asynchronous writes, etcd counts
     /// it when the candidate's message to itself arrives.
-    pub(crate) own_vote: Option<Happened>,
+    pub(crate) own_vote: Option<LoggedEvent>,
     /// The line `became follower`, for a node that has entered a later term. It is printed only if the node's
     /// role stays the same, because etcd prints a single line if both term and role change.
-    raised: Option<Happened>,
+    term_raised_event: Option<LoggedEvent>,
 }
 
 impl Peer {
-    pub(crate) fn new(id: u64, node: Node, members: Option<Configuration>, shown: &mut Shown) -> Self {
+    pub(crate) fn new(
+        id: u64,
+        node: Node,
+        members: Option<Configuration>,
+        shown: &mut CommandOutput,
+    ) -> Self {
         let base = node.log().base().index.get();
         let mut peer = Self {
             id,
@@ -112,7 +117,7 @@ impl Peer {
             replaced: Vec::new(),
             stale: Vec::new(),
             election_ticks: None,
-            looked: None,
+            last_quorum_check: None,
             writes: Vec::new(),
             sends: Vec::new(),
             to_apply: VecDeque::new(),
@@ -123,7 +128,7 @@ impl Peer {
             replied_early: Vec::new(),
             number: 0,
             own_vote: None,
-            raised: None,
+            term_raised_event: None,
         };
         shown
             .members
@@ -138,7 +143,7 @@ impl Peer {
         self.now
     }
 
-    pub(crate) fn handle(&mut self, input: Input, shown: &mut Shown) -> Result<(), InputError> {
+    pub(crate) fn handle(&mut self, input: Input, shown: &mut CommandOutput) -> Result<(), InputError> {
         let now = self.moment();
         self.node.handle(now, input)?;
         self.poll(shown);
@@ -147,7 +152,7 @@ impl Peer {
 
     /// Collects the node's outputs. Must be called after every input, because etcd creates its messages at
     /// that time.
-    pub(crate) fn poll(&mut self, shown: &mut Shown) {
+    pub(crate) fn poll(&mut self, shown: &mut CommandOutput) {
         self.poll_with(shown, 0, &mut Vec::new());
         while let Some(held) = self.held.pop_front() {
             if self.node.role() != Role::Leader {
@@ -164,7 +169,12 @@ impl Peer {
     }
 
     /// Collects the node's outputs. The first `released` messages go into `out`, and the others into `sends`.
-    pub(super) fn poll_with(&mut self, shown: &mut Shown, mut released: usize, out: &mut Vec<Envelope>) {
+    pub(super) fn poll_with(
+        &mut self,
+        shown: &mut CommandOutput,
+        mut released: usize,
+        out: &mut Vec<Envelope>,
+    ) {
         let mut reply_waits_for = None;
         while let Some((output, _)) = self.node.poll_output() {
             match output {
@@ -210,8 +220,8 @@ impl Peer {
         if let Some(write) = reply_waits_for {
             self.reply_early(write);
         }
-        if let Some(raised) = self.raised.take() {
-            shown.happened.push(raised);
+        if let Some(term_raised_event) = self.term_raised_event.take() {
+            shown.happened.push(term_raised_event);
         }
     }
 
@@ -237,11 +247,11 @@ impl Peer {
         let _ = self.node.handle(now, Input::Applied { upto });
     }
 
-    fn event(&mut self, event: &Event, shown: &mut Shown) {
+    fn event(&mut self, event: &Event, shown: &mut CommandOutput) {
         match event {
             Event::TermRaised { to, by, .. } if *by != self.node.id() => {
                 self.election_ticks = None;
-                self.raised = Some(Happened::Became {
+                self.term_raised_event = Some(LoggedEvent::Became {
                     node: self.id,
                     role: ours::role(Role::Follower).to_owned(),
                     term: ours::term(*to),
@@ -250,8 +260,8 @@ impl Peer {
             }
             Event::RoleChanged { to, .. } => {
                 self.election_ticks = None;
-                self.looked = (*to == Role::Leader).then_some(self.now);
-                self.raised = None;
+                self.last_quorum_check = (*to == Role::Leader).then_some(self.now);
+                self.term_raised_event = None;
             }
             Event::VoteCounted { from, pre, .. }
                 if *from == self.node.id() && (*pre || self.asynchronous) =>
@@ -279,14 +289,16 @@ impl Peer {
             Event::MessageDropped {
                 why: DropReason::NotAMember,
                 ..
-            } => shown.said.push("raft: cannot step as peer not found".to_owned()),
+            } => shown
+                .other_lines
+                .push("raft: cannot step as peer not found".to_owned()),
             _ => {}
         }
-        if self.raised.is_some()
+        if self.term_raised_event.is_some()
             && !matches!(event, Event::Discarded { .. } | Event::ElectionTimerReset { .. })
-            && let Some(raised) = self.raised.take()
+            && let Some(term_raised_event) = self.term_raised_event.take()
         {
-            shown.happened.push(raised);
+            shown.happened.push(term_raised_event);
         }
         shown.happened.extend(ours::happened(self.id, event));
     }

@@ -1,7 +1,7 @@
 //! Processes a node's outputs in batches, as etcd's scripts do. etcd calls such a batch a "Ready". With
 //! asynchronous writes, the disk and the state machine are threads, and the script decides when they run.
 
-use super::facts::{Content, Entry, Shown};
+use super::facts::{CommandOutput, Content, Entry};
 use super::ours;
 use super::peer::{AppendWork, Page, Peer};
 use crate::members;
@@ -18,7 +18,7 @@ impl Peer {
     }
 
     /// Processes all outputs of the node, and returns the messages to send.
-    pub(crate) fn ready(&mut self, shown: &mut Shown) -> Vec<Envelope> {
+    pub(crate) fn ready(&mut self, shown: &mut CommandOutput) -> Vec<Envelope> {
         let (hard, soft) = (ours::hard(&self.node), ours::soft(&self.node));
         if !self.asynchronous {
             shown.happened.extend(self.own_vote.take());
@@ -82,7 +82,7 @@ impl Peer {
     }
 
     /// Adds the combined result of all writes to the output.
-    fn show_writes(&mut self, writes: &[Write], shown: &mut Shown) {
+    fn show_writes(&mut self, writes: &[Write], shown: &mut CommandOutput) {
         let mut written = BTreeMap::new();
         for write in writes {
             if let Some(first) = write.truncate_from {
@@ -117,7 +117,7 @@ impl Peer {
 
     /// Reports all writes up to `upto` as finished. The messages that waited for them go into `out`, or into
     /// `early` with asynchronous writes.
-    fn persisted(&mut self, upto: Option<WriteId>, shown: &mut Shown, out: &mut Vec<Envelope>) {
+    fn persisted(&mut self, upto: Option<WriteId>, shown: &mut CommandOutput, out: &mut Vec<Envelope>) {
         let Some(upto) = upto else { return };
         let before = self.node.status().withheld;
         let now = self.moment();
@@ -146,7 +146,7 @@ impl Peer {
 
     /// Runs the next job of the append thread, and returns the messages that can then be sent. Returns `None`
     /// if there is no job.
-    pub(crate) fn append_thread(&mut self, shown: &mut Shown) -> Option<Vec<Envelope>> {
+    pub(crate) fn append_thread(&mut self, shown: &mut CommandOutput) -> Option<Vec<Envelope>> {
         let work = self.append_work.pop_front()?;
         let upto = self.save(&work.writes);
         let mut out = Vec::new();
@@ -162,7 +162,7 @@ impl Peer {
     }
 
     /// Runs the next job of the apply thread. Returns false if there is none.
-    pub(crate) fn apply_thread(&mut self, shown: &mut Shown) -> bool {
+    pub(crate) fn apply_thread(&mut self, shown: &mut CommandOutput) -> bool {
         let Some(page) = self.apply_work.pop_front() else {
             return false;
         };
@@ -203,7 +203,7 @@ impl Peer {
         all
     }
 
-    fn apply(&mut self, page: &Page, shown: &mut Shown) {
+    fn apply(&mut self, page: &Page, shown: &mut CommandOutput) {
         if let Some(last) = page.entries.last() {
             self.applied = self.applied.max(last.index);
         }

@@ -1,10 +1,10 @@
 //! Proposes commands and membership changes.
 
-use super::peer::{Held, Peer};
+use super::peer::{HeldRequest, Peer};
 use raft::{Change, ChangeError, ProposeError, Step, Ticket, Transition};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Taken {
+pub(crate) enum RequestOutcome {
     /// The request was appended or forwarded. This includes refused membership changes: like etcd, this
     /// module appends an empty entry for them, so that the log indexes match.
     Logged,
@@ -14,34 +14,34 @@ pub(crate) enum Taken {
 
 /// Passes a request to the node. Returns `None` if the request must be repeated later: our leaders change
 /// members only after they have committed an entry of their own term, but etcd's do not wait.
-pub(crate) fn make(peer: &mut Peer, request: Held) -> Option<Taken> {
+pub(crate) fn make(peer: &mut Peer, request: HeldRequest) -> Option<RequestOutcome> {
     let now = peer.moment();
     match request {
-        Held::Command(command) => Some(command_taken(&peer.node.propose_or_forward(
+        HeldRequest::Command(command) => Some(command_outcome(&peer.node.propose_or_forward(
             now,
             Ticket(0),
             &command,
         ))),
-        Held::Change(change) => match peer.node.force_membership(now, Ticket(0), &change) {
-            Ok(_) => Some(Taken::Logged),
+        HeldRequest::Change(change) => match peer.node.force_membership(now, Ticket(0), &change) {
+            Ok(_) => Some(RequestOutcome::Logged),
             Err(ChangeError::TermNotCommitted { .. }) => None,
             Err(
                 ChangeError::NotLeader { .. } | ChangeError::Transferring { .. } | ChangeError::Halted { .. },
-            ) => Some(Taken::Dropped),
+            ) => Some(RequestOutcome::Dropped),
             Err(_) => {
                 let result = peer.node.propose(now, Ticket(0), b"");
                 peer.replaced
                     .extend(result.as_ref().ok().map(|id| id.index.get()));
-                Some(command_taken(&result))
+                Some(command_outcome(&result))
             }
         },
     }
 }
 
-fn command_taken<T>(result: &Result<T, ProposeError>) -> Taken {
+fn command_outcome<T>(result: &Result<T, ProposeError>) -> RequestOutcome {
     match result {
-        Ok(_) => Taken::Logged,
-        Err(_) => Taken::Dropped,
+        Ok(_) => RequestOutcome::Logged,
+        Err(_) => RequestOutcome::Dropped,
     }
 }
 

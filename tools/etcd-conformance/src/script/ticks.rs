@@ -4,7 +4,7 @@
 //! The configured times are half a tick shorter, so that a timer that starts shortly after a tick does not
 //! expire one tick late.
 
-use super::facts::Shown;
+use super::facts::CommandOutput;
 use super::peer::Peer;
 use raft::{Config, Input, Instant, Micros, Role};
 
@@ -14,7 +14,7 @@ pub(crate) const ELECTION_TICKS: u64 = 3;
 
 /// Returns the default settings of etcd's scripts: no limits, no pre-vote and no check-quorum.
 pub(crate) fn config(id: raft::NodeId) -> Config {
-    let most = u64::MAX;
+    let max = u64::MAX;
     let mut config = Config::new(id, 1);
     config.heartbeat_interval = Micros(TICK / 2);
     config.election_timeout_min = Micros(ELECTION_TICKS * TICK - TICK / 2);
@@ -25,12 +25,12 @@ pub(crate) fn config(id: raft::NodeId) -> Config {
     config.pre_vote = false;
     config.check_quorum = false;
     config.inflight_messages_max = u32::MAX;
-    config.inflight_bytes_max = most;
-    config.append_bytes_max = most;
-    config.apply_bytes_max = most;
-    config.uncommitted_bytes_max = most;
-    config.disk_stall_max = Micros(most);
-    config.promotion_lag_max = most;
+    config.inflight_bytes_max = max;
+    config.append_bytes_max = max;
+    config.apply_bytes_max = max;
+    config.uncommitted_bytes_max = max;
+    config.disk_stall_max = Micros(max);
+    config.promotion_lag_max = max;
     config.clock_drift_max = Micros(0);
     config
 }
@@ -48,7 +48,7 @@ impl Clock {
     }
 
     /// Advances the clock by an election timeout without firing a timer.
-    pub(crate) fn skip(&mut self, peer: &mut Peer, shown: &mut Shown) {
+    pub(crate) fn skip(&mut self, peer: &mut Peer, shown: &mut CommandOutput) {
         self.ticks += ELECTION_TICKS;
         peer.now = peer.now.max(Instant(self.ticks * TICK));
         // A node restarts its election timer when it resumes after a pause, so the timer does not expire.
@@ -57,7 +57,7 @@ impl Clock {
         }
     }
 
-    pub(crate) fn tick(&mut self, peer: &mut Peer, shown: &mut Shown) {
+    pub(crate) fn tick(&mut self, peer: &mut Peer, shown: &mut CommandOutput) {
         self.ticks += 1;
         peer.now = peer.now.max(Instant(self.ticks * TICK));
         if peer.node.role() == Role::Leader {
@@ -82,19 +82,19 @@ impl Clock {
     /// Our leaders step down when they have not reached a majority for an election timeout. etcd's leaders
     /// check this only once per election timeout. So this function enables the check only at those times,
     /// with a timeout that covers the time since the previous check.
-    fn tick_leader(&mut self, peer: &mut Peer, shown: &mut Shown) {
-        let since = peer.looked.unwrap_or(peer.now);
-        let looks = self.config.check_quorum && self.ticks_since(since) >= ELECTION_TICKS;
+    fn tick_leader(&mut self, peer: &mut Peer, shown: &mut CommandOutput) {
+        let since = peer.last_quorum_check.unwrap_or(peer.now);
+        let checks_quorum = self.config.check_quorum && self.ticks_since(since) >= ELECTION_TICKS;
         let mut config = self.config.clone();
-        config.check_quorum = looks;
-        config.lease_reads &= looks;
-        if looks {
+        config.check_quorum = checks_quorum;
+        config.lease_reads &= checks_quorum;
+        if checks_quorum {
             // Adds two microseconds, because the timeout is the second input after this line, and each input
             // advances the clock by one.
             let span = peer.now.since(since).as_micros() + 2;
             config.election_timeout_min = Micros(span);
             config.election_timeout_max = Micros(span + TICK);
-            peer.looked = Some(peer.now);
+            peer.last_quorum_check = Some(peer.now);
         }
         let _ = peer.handle(Input::Reconfigure(Box::new(config)), shown);
         let _ = peer.handle(Input::Timeout, shown);

@@ -3,7 +3,7 @@
 use super::disks::failed;
 use crate::cluster::{LIMIT, Launch};
 use crate::redis::Reply;
-use crate::rounds::Rounds;
+use crate::rounds::Harness;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
@@ -25,22 +25,22 @@ pub(super) fn faketime() -> Option<&'static str> {
 }
 
 /// Lets the clock of a running node jump twice.
-pub(super) fn clock(scene: &mut Rounds<'_>) -> Result<bool, String> {
+pub(super) fn clock(harness: &mut Harness<'_>) -> Result<bool, String> {
     let mut offsets = OFFSETS;
-    scene.random.shuffle(&mut offsets);
-    with_clock(scene, &["+0", offsets[0], offsets[1]])
+    harness.random.shuffle(&mut offsets);
+    with_clock(harness, &["+0", offsets[0], offsets[1]])
 }
 
-pub(super) fn boot_clock(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let offset = OFFSETS[scene.random.usize(..OFFSETS.len())];
-    with_clock(scene, &[offset])
+pub(super) fn boot_clock(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let offset = OFFSETS[harness.random.usize(..OFFSETS.len())];
+    with_clock(harness, &[offset])
 }
 
 /// Restarts a node with the first offset, goes through the others, and restarts it with the right time. Returns
 /// true if the node has warned about its clock.
-fn with_clock(scene: &mut Rounds<'_>, offsets: &[&str]) -> Result<bool, String> {
-    let victim = scene.a_member();
-    let file = scene.cluster.directory().join(format!("clock-{victim}"));
+fn with_clock(harness: &mut Harness<'_>, offsets: &[&str]) -> Result<bool, String> {
+    let victim = harness.random_member();
+    let file = harness.cluster.directory().join(format!("clock-{victim}"));
     // The node reads the file whenever it reads its clock, so it must never see a half-written one.
     let set = |offset: &str| {
         let new = file.with_extension("new");
@@ -48,61 +48,65 @@ fn with_clock(scene: &mut Rounds<'_>, offsets: &[&str]) -> Result<bool, String> 
         written.and_then(|()| fs::rename(&new, &file)).map_err(failed)
     };
     let launch = Launch {
-        through: Vec::new(),
-        variables: vec![
+        wrapper: Vec::new(),
+        environment: vec![
             ("LD_PRELOAD", faketime().unwrap_or_default().into()),
             ("FAKETIME_TIMESTAMP_FILE", file.as_os_str().to_owned()),
             ("FAKETIME_NO_CACHE", "1".into()),
             ("FAKETIME_DONT_FAKE_MONOTONIC", "1".into()),
         ],
     };
-    let mut probes = vec![Probe::write(scene, victim)?];
-    let leads = scene.random.u32(..4) > 0;
+    let mut probes = vec![Probe::write(harness, victim)?];
+    let leads = harness.random.u32(..4) > 0;
     for (step, offset) in offsets.iter().enumerate() {
         set(offset)?;
         if step == 0 {
-            scene.restart_with(victim, &launch)?;
+            harness.restart_with(victim, &launch)?;
         }
         if leads {
-            make_leader(scene, victim)?;
+            make_leader(harness, victim)?;
         }
-        let checked = Probe::write(scene, victim).and_then(|probe| {
+        let checked = Probe::write(harness, victim).and_then(|probe| {
             probes.push(probe);
-            check(scene, victim, &probes)
+            check(harness, victim, &probes)
         });
         checked.map_err(|error| format!("with the clock of node {victim} at {offset}, {error}"))?;
     }
-    let warned = scene.wait_until("", Duration::from_secs(10), |scene| {
-        scene.cluster.report(victim).contains(WARNING)
+    let warned = harness.wait_until("", Duration::from_secs(10), |harness| {
+        harness.cluster.report(victim).contains(WARNING)
     });
-    scene.check_runs(victim)?;
-    scene.restart_with(victim, &Launch::default())?;
-    check(scene, victim, &probes)
+    harness.check_running(victim)?;
+    harness.restart_with(victim, &Launch::default())?;
+    check(harness, victim, &probes)
         .map_err(|error| format!("after the clock of node {victim} was at {offsets:?}, {error}"))?;
     Ok(warned.is_ok())
 }
 
-fn make_leader(scene: &mut Rounds<'_>, node: u32) -> Result<(), String> {
+fn make_leader(harness: &mut Harness<'_>, node: u32) -> Result<(), String> {
     let body = format!("{{\"to\":{node}}}");
-    scene.wait_until(&format!("node {node} did not become leader"), LIMIT, |scene| {
-        let leader = scene.cluster.leader();
+    harness.wait_until(&format!("node {node} did not become leader"), LIMIT, |harness| {
+        let leader = harness.cluster.leader();
         leader.is_some_and(|leader| {
-            leader == node || scene.cluster.operate(leader, "/v1/transfer", &body).is_ok()
+            leader == node
+                || harness
+                    .cluster
+                    .post_admin_command(leader, "/v1/transfer", &body)
+                    .is_ok()
         })
     })
 }
 
 /// Checks that a key with a short TTL, written at `node`, expires, and that all members still have the probes.
-fn check(scene: &mut Rounds<'_>, node: u32, probes: &[Probe]) -> Result<(), String> {
-    expect(scene, node, "SET clock-short 1 PX 1000", |reply| {
+fn check(harness: &mut Harness<'_>, node: u32, probes: &[Probe]) -> Result<(), String> {
+    expect(harness, node, "SET clock-short 1 PX 1000", |reply| {
         matches!(reply, Reply::Word(_))
     })?;
-    for member in scene.members.clone() {
+    for member in harness.members.clone() {
         let what = format!("a key with a TTL of 1 s did not expire at node {member}");
-        scene.wait_until(&what, LIMIT, |scene| {
-            scene.cluster.ask(member, "GET clock-short") == Some(Reply::Nothing)
+        harness.wait_until(&what, LIMIT, |harness| {
+            harness.cluster.ask(member, "GET clock-short") == Some(Reply::Nothing)
         })?;
-        probes.iter().try_for_each(|probe| probe.check(scene, member))?;
+        probes.iter().try_for_each(|probe| probe.check(harness, member))?;
     }
     Ok(())
 }
@@ -111,46 +115,46 @@ fn check(scene: &mut Rounds<'_>, node: u32, probes: &[Probe]) -> Result<(), Stri
 struct Probe(u64);
 
 impl Probe {
-    fn write(scene: &mut Rounds<'_>, node: u32) -> Result<Self, String> {
-        let probe = Self(scene.random.u64(..));
+    fn write(harness: &mut Harness<'_>, node: u32) -> Result<Self, String> {
+        let probe = Self(harness.random.u64(..));
         let set = format!("SET clock-long-{} 1 EX {LONG_TTL_SECONDS}", probe.0);
-        expect(scene, node, &set, |reply| matches!(reply, Reply::Word(_)))?;
-        probe.check(scene, node)?;
+        expect(harness, node, &set, |reply| matches!(reply, Reply::Word(_)))?;
+        probe.check(harness, node)?;
         Ok(probe)
     }
 
-    fn check(&self, scene: &mut Rounds<'_>, node: u32) -> Result<(), String> {
+    fn check(&self, harness: &mut Harness<'_>, node: u32) -> Result<(), String> {
         let Self(id) = self;
         let plausible = LONG_TTL_SECONDS - 600..LONG_TTL_SECONDS + 60;
         let ttl = format!("TTL clock-long-{id}");
         expect(
-            scene,
+            harness,
             node,
             &ttl,
             |reply| matches!(reply, Reply::Number(seconds) if plausible.contains(seconds)),
         )?;
         let once = format!("ONCE clock-{id} INCR clock-count-{id}");
-        expect(scene, node, &once, |reply| *reply == Reply::Number(1))
+        expect(harness, node, &once, |reply| *reply == Reply::Number(1))
     }
 }
 
 /// Sends a command that is safe to repeat until it gets a definite reply, which must be right.
 fn expect(
-    scene: &mut Rounds<'_>,
+    harness: &mut Harness<'_>,
     node: u32,
     line: &str,
-    is_right: impl Fn(&Reply) -> bool,
+    is_expected: impl Fn(&Reply) -> bool,
 ) -> Result<(), String> {
     let mut reply = None;
-    scene.wait_until(&format!("node {node} did not answer {line}"), LIMIT, |scene| {
-        reply = scene.cluster.ask(node, line);
+    harness.wait_until(&format!("node {node} did not answer {line}"), LIMIT, |harness| {
+        reply = harness.cluster.ask(node, line);
         match &reply {
             Some(Reply::Error(error)) => !error.starts_with("TRYAGAIN") && !error.starts_with("UNKNOWN"),
             other => other.is_some(),
         }
     })?;
     match reply {
-        Some(reply) if !is_right(&reply) => Err(format!("node {node} answered {line} with {reply:?}")),
+        Some(reply) if !is_expected(&reply) => Err(format!("node {node} answered {line} with {reply:?}")),
         _ => Ok(()),
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::cluster::{LIMIT, Launch};
 use crate::disk;
-use crate::rounds::Rounds;
+use crate::rounds::Harness;
 use rustix::process::Signal;
 use std::fs;
 use std::os::unix::process::ExitStatusExt;
@@ -13,12 +13,12 @@ use std::time::{Duration, Instant};
 
 /// Maximum time to wait for a fault. Some faults need a certain number of syncs or writes, and may not happen
 /// in this time.
-const HAPPENS: Duration = Duration::from_secs(8);
+const FAULT_TIMEOUT: Duration = Duration::from_secs(8);
 /// Exit status of a node whose disk failed.
 const DISK_FAILED: i32 = 4;
 
-fn log_of(scene: &Rounds<'_>, node: u32) -> Result<PathBuf, String> {
-    disk::log_file(&scene.cluster.data(node)).ok_or_else(|| format!("node {node} has no log"))
+fn log_of(harness: &Harness<'_>, node: u32) -> Result<PathBuf, String> {
+    disk::log_file(&harness.cluster.data(node)).ok_or_else(|| format!("node {node} has no log"))
 }
 
 #[allow(clippy::needless_pass_by_value, reason = "it is called by `map_err`")]
@@ -26,70 +26,70 @@ pub(super) fn failed(error: std::io::Error) -> String {
     format!("the fault could not be caused: {error}")
 }
 
-pub(super) fn torn_tail(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    scene.cluster.kill(&[victim]);
-    disk::tear(&log_of(scene, victim)?, &mut scene.random).map_err(failed)?;
-    scene.start(victim)?;
+pub(super) fn torn_tail(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
+    harness.cluster.kill(&[victim]);
+    disk::tear_tail(&log_of(harness, victim)?, &mut harness.random).map_err(failed)?;
+    harness.start(victim)?;
     Ok(true)
 }
 
-pub(super) fn damage(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    scene.cluster.kill(&[victim]);
-    let path = log_of(scene, victim)?;
+pub(super) fn damage(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
+    harness.cluster.kill(&[victim]);
+    let path = log_of(harness, victim)?;
     let length = disk::content_length(&path).map_err(failed)?;
     // The node must refuse the damaged log. It can do so only if enough valid writes follow the damage,
     // because damage at the end looks like an interrupted write.
     if length < 20_000 {
-        scene.start(victim)?;
+        harness.start(victim)?;
         return Ok(false);
     }
-    let offset = scene.random.usize(..length / 2);
-    disk::flip(&path, offset).map_err(failed)?;
-    scene.start(victim)?;
-    let status = scene.cluster.wait_for_end(victim, LIMIT);
-    let report = scene.cluster.report(victim);
+    let offset = harness.random.usize(..length / 2);
+    disk::flip_byte(&path, offset).map_err(failed)?;
+    harness.start(victim)?;
+    let status = harness.cluster.wait_for_exit(victim, LIMIT);
+    let report = harness.cluster.report(victim);
     let refused = status.is_some_and(|status| status.code().is_some_and(|code| code > 0));
     if !refused || !report.contains("damaged") {
         return Err(format!(
             "node {victim} must refuse a damaged log (byte {offset} of {length}) with a sentence, and not end with {status:?}:\n{report}"
         ));
     }
-    disk::flip(&path, offset).map_err(failed)?;
-    scene.start(victim)?;
+    disk::flip_byte(&path, offset).map_err(failed)?;
+    harness.start(victim)?;
     Ok(true)
 }
 
 /// Starts a node whose data was replaced with an empty directory or an old copy. The other nodes must refuse it,
 /// and must not count it towards a majority.
-fn refuse(scene: &mut Rounds<'_>, victim: u32) -> Result<(), String> {
-    scene.start(victim)?;
+fn check_node_is_refused(harness: &mut Harness<'_>, victim: u32) -> Result<(), String> {
+    harness.start(victim)?;
     let refusals = ["another disk", "old copy", "its disk was wiped"];
     let what = format!("node {victim} was not refused");
-    scene.wait_until(&what, Duration::from_secs(10), |scene| {
-        let report = scene.cluster.report(victim);
+    harness.wait_until(&what, Duration::from_secs(10), |harness| {
+        let report = harness.cluster.report(victim);
         refusals.iter().any(|refusal| report.contains(refusal))
     })?;
     // Kill other nodes, so that the remaining ones would need the refused node for a majority.
-    let others: Vec<_> = scene
+    let others: Vec<_> = harness
         .members
         .iter()
         .copied()
         .filter(|node| *node != victim)
         .collect();
-    let majority = scene.members.len() / 2 + 1;
+    let majority = harness.members.len() / 2 + 1;
     let (dead, alive) = others.split_at(others.len() + 1 - majority);
-    scene.cluster.kill(dead);
+    harness.cluster.kill(dead);
     // A write that was committed before the kill may be answered after it, because the node that received it
     // also waits for its own disk. That can take seconds on a busy machine. So only requests that begin after
     // the kill count.
-    scene.begin_phase();
-    scene.wait(1_500..2_500);
-    let written = scene.written_in_phase();
-    scene.cluster.kill(&[victim]);
+    harness.begin_phase();
+    harness.wait(1_500..2_500);
+    let written = harness.written_in_phase();
+    harness.cluster.kill(&[victim]);
     for node in dead {
-        scene.start(*node)?;
+        harness.start(*node)?;
     }
     if written > 0 {
         return Err(format!(
@@ -99,22 +99,22 @@ fn refuse(scene: &mut Rounds<'_>, victim: u32) -> Result<(), String> {
     Ok(())
 }
 
-pub(super) fn wipe(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
+pub(super) fn wipe(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
     // Soon after its first start, a node writes the id of its disk to the cluster's log. Before that, the
     // other nodes cannot recognize a wiped disk.
-    scene.wait(1_500..2_000);
-    scene.cluster.kill(&[victim]);
+    harness.wait(1_500..2_000);
+    harness.cluster.kill(&[victim]);
     let (data, aside) = (
-        scene.cluster.data(victim),
-        scene.cluster.directory().join("aside"),
+        harness.cluster.data(victim),
+        harness.cluster.directory().join("aside"),
     );
     fs::rename(&data, &aside).map_err(failed)?;
-    refuse(scene, victim)?;
+    check_node_is_refused(harness, victim)?;
     fs::remove_dir_all(&data)
         .and_then(|()| fs::rename(&aside, &data))
         .map_err(failed)?;
-    scene.start(victim)?;
+    harness.start(victim)?;
     Ok(true)
 }
 
@@ -135,58 +135,58 @@ fn shell(program: &str, words: &[&str], paths: &[&Path]) -> Result<(), String> {
 }
 
 /// Counts the entries after `last` in which a node has announced the id of its disk, or its progress.
-fn announcements(scene: &mut Rounds<'_>, node: u32, last: u64) -> Result<usize, String> {
-    let leader = scene.cluster.wait_for_leader()?;
-    let log = scene.cluster.print_log(leader, last + 1).map_err(failed)?;
+fn announcements(harness: &mut Harness<'_>, node: u32, last: u64) -> Result<usize, String> {
+    let leader = harness.cluster.wait_for_leader()?;
+    let log = harness.cluster.print_log(leader, last + 1).map_err(failed)?;
     let announced = format!("node {node} is at ");
     Ok(log.lines().filter(|line| line.contains(&announced)).count())
 }
 
-pub(super) fn old_copy(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    scene.cluster.kill(&[victim]);
+pub(super) fn old_copy(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
+    harness.cluster.kill(&[victim]);
     let (data, aside) = (
-        scene.cluster.data(victim),
-        scene.cluster.directory().join("aside"),
+        harness.cluster.data(victim),
+        harness.cluster.directory().join("aside"),
     );
-    let copy = scene.cluster.directory().join("copy");
+    let copy = harness.cluster.directory().join("copy");
     shell("cp", &["-a"], &[&data, &copy])?;
-    for _ in 0..scene.random.u32(1..3) {
-        let leader = scene.cluster.wait_for_leader()?;
-        let committed = scene.cluster.info(leader, "commit_index");
+    for _ in 0..harness.random.u32(1..3) {
+        let leader = harness.cluster.wait_for_leader()?;
+        let committed = harness.cluster.info(leader, "commit_index");
         let last = committed.and_then(|entry| entry.parse().ok()).unwrap_or(0);
-        scene.start(victim)?;
+        harness.start(victim)?;
         // After its start, a node reports the id of its disk in a log entry, and later its progress in
         // another one. From these entries, the other nodes recognize an old copy of its data.
         let what = format!("node {victim} did not announce its progress");
-        scene.wait_until(&what, LIMIT, |scene| {
-            scene.wait(300..500);
-            announcements(scene, victim, last).is_ok_and(|count| count >= 2)
+        harness.wait_until(&what, LIMIT, |harness| {
+            harness.wait(300..500);
+            announcements(harness, victim, last).is_ok_and(|count| count >= 2)
         })?;
-        scene.cluster.kill(&[victim]);
+        harness.cluster.kill(&[victim]);
     }
     fs::rename(&data, &aside)
         .and_then(|()| fs::rename(&copy, &data))
         .map_err(failed)?;
-    if scene.random.bool() {
+    if harness.random.bool() {
         // Restart the other nodes, too. They must still recognize the victim's old data, although they know
         // the log entries about the victim only from their disks.
-        let others: Vec<_> = scene
+        let others: Vec<_> = harness
             .members
             .iter()
             .copied()
             .filter(|node| *node != victim)
             .collect();
-        scene.cluster.kill(&others);
+        harness.cluster.kill(&others);
         for node in others {
-            scene.start(node)?;
+            harness.start(node)?;
         }
     }
-    refuse(scene, victim)?;
+    check_node_is_refused(harness, victim)?;
     fs::remove_dir_all(&data)
         .and_then(|()| fs::rename(&aside, &data))
         .map_err(failed)?;
-    scene.start(victim)?;
+    harness.start(victim)?;
     Ok(true)
 }
 
@@ -216,7 +216,7 @@ fn traces(path: &Path) -> Vec<String> {
 
 /// Overwrites part of the data that a killed node had written but not synced, as if a power failure had lost
 /// it. Returns true if data was lost.
-fn lose_unsynced(scene: &mut Rounds<'_>, trace: &Path) -> Result<bool, String> {
+fn lose_unsynced(harness: &mut Harness<'_>, trace: &Path) -> Result<bool, String> {
     let Some((path, part)) = disk::unsynced(&traces(trace)) else {
         return Ok(false);
     };
@@ -224,80 +224,80 @@ fn lose_unsynced(scene: &mut Rounds<'_>, trace: &Path) -> Result<bool, String> {
     if part.is_empty() || !name.starts_with("log-") || name.ends_with(".new") || !path.exists() {
         return Ok(false);
     }
-    disk::lose(&path, &part, &mut scene.random).map_err(failed)?;
+    disk::lose_sectors(&path, &part, &mut harness.random).map_err(failed)?;
     Ok(true)
 }
 
 /// Returns options that start a node under strace, and the common beginning of the trace files' paths. strace
 /// injects `change`, a signal or an error, into one random sync.
-fn at_a_sync(scene: &mut Rounds<'_>, change: &str) -> (Launch, PathBuf) {
+fn inject_at_sync(harness: &mut Harness<'_>, change: &str) -> (Launch, PathBuf) {
     // strace counts the syncs of each thread separately. The first few syncs happen while the node starts,
     // when it also syncs its data directory.
-    let (call, numbers) = match scene.random.u32(..4) {
+    let (call, numbers) = match harness.random.u32(..4) {
         0 => ("fsync", 1..3),
         1 => ("fdatasync", 1..5),
         _ => ("fdatasync", 5..60),
     };
-    let number = scene.random.u32(numbers);
-    scene.through_strace(&format!("{call}:{change}:when={number}"))
+    let number = harness.random.u32(numbers);
+    harness.under_strace(&format!("{call}:{change}:when={number}"))
 }
 
-pub(super) fn kill_at_sync(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
+pub(super) fn kill_at_sync(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
     let mut happened = false;
-    for _ in 0..scene.random.u32(1..4) {
-        let (launch, trace) = at_a_sync(scene, "signal=KILL");
-        scene.restart_with(victim, &launch)?;
-        if let Some(status) = scene.cluster.wait_for_end(victim, HAPPENS) {
+    for _ in 0..harness.random.u32(1..4) {
+        let (launch, trace) = inject_at_sync(harness, "signal=KILL");
+        harness.restart_with(victim, &launch)?;
+        if let Some(status) = harness.cluster.wait_for_exit(victim, FAULT_TIMEOUT) {
             if status.signal() != Some(Signal::KILL.as_raw()) {
                 return Err(format!(
                     "node {victim} has ended with {status}:\n{}",
-                    scene.cluster.report(victim)
+                    harness.cluster.report(victim)
                 ));
             }
             happened = true;
-            lose_unsynced(scene, &trace)?;
+            lose_unsynced(harness, &trace)?;
         }
     }
-    scene.restart_with(victim, &Launch::default())?;
+    harness.restart_with(victim, &Launch::default())?;
     Ok(happened)
 }
 
-pub(super) fn power_cut(scene: &mut Rounds<'_>) -> Result<bool, String> {
+pub(super) fn power_cut(harness: &mut Harness<'_>) -> Result<bool, String> {
     let mut traces = Vec::new();
-    for node in scene.members.clone() {
+    for node in harness.members.clone() {
         // A slow disk makes it likely that the power fails during a sync.
-        let (launch, trace) = scene.through_strace("fdatasync:delay_enter=40ms:when=8+");
-        scene.restart_with(node, &launch)?;
+        let (launch, trace) = harness.under_strace("fdatasync:delay_enter=40ms:when=8+");
+        harness.restart_with(node, &launch)?;
         traces.push(trace);
     }
-    let before = scene.written();
-    let loaded = scene.wait_until("", HAPPENS, |scene| scene.written() > before + 30);
-    scene.wait(0..500);
-    let all = scene.members.clone();
-    scene.cluster.kill(&all);
+    let before = harness.written();
+    let loaded = harness.wait_until("", FAULT_TIMEOUT, |harness| harness.written() > before + 30);
+    harness.wait(0..500);
+    let all = harness.members.clone();
+    harness.cluster.kill(&all);
     let mut lost = 0;
     for trace in traces {
-        lost += u32::from(lose_unsynced(scene, &trace)?);
+        lost += u32::from(lose_unsynced(harness, &trace)?);
     }
     for node in all {
-        scene.start(node)?;
+        harness.start(node)?;
     }
     Ok(loaded.is_ok() && lost > 0)
 }
 
-pub(super) fn sync_error(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    let (launch, trace) = at_a_sync(scene, "error=EIO");
-    scene.restart_with(victim, &launch)?;
-    let ended = scene.cluster.wait_for_end(victim, HAPPENS);
-    let report = scene.cluster.report(victim);
+pub(super) fn sync_error(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
+    let (launch, trace) = inject_at_sync(harness, "error=EIO");
+    harness.restart_with(victim, &launch)?;
+    let ended = harness.cluster.wait_for_exit(victim, FAULT_TIMEOUT);
+    let report = harness.cluster.report(victim);
     if ended.is_none() {
-        scene.cluster.kill(&[victim]);
+        harness.cluster.kill(&[victim]);
     }
     let failed = traces(&trace).iter().any(|trace| trace.contains("EIO"));
-    lose_unsynced(scene, &trace)?;
-    scene.restart_with(victim, &Launch::default())?;
+    lose_unsynced(harness, &trace)?;
+    harness.restart_with(victim, &Launch::default())?;
     match ended {
         None if failed => Err(format!("node {victim} continued after a failed sync:\n{report}")),
         None => Ok(false),
@@ -312,68 +312,68 @@ pub(super) fn sync_error(scene: &mut Rounds<'_>) -> Result<bool, String> {
     }
 }
 
-pub(super) fn slow_sync(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    let delay = scene.random.u32(50..1_500);
-    let (launch, trace) = scene.through_strace(&format!("fdatasync:delay_enter={delay}ms:when=8+"));
-    scene.restart_with(victim, &launch)?;
-    let before = scene.written();
+pub(super) fn slow_sync(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
+    let delay = harness.random.u32(50..1_500);
+    let (launch, trace) = harness.under_strace(&format!("fdatasync:delay_enter={delay}ms:when=8+"));
+    harness.restart_with(victim, &launch)?;
+    let before = harness.written();
     // The other nodes are a majority, so the cluster must continue to accept writes.
-    scene.wait_until("a slow disk stopped the cluster: no writes", LIMIT, |scene| {
-        scene.written() > before + 100
+    harness.wait_until("a slow disk stopped the cluster: no writes", LIMIT, |harness| {
+        harness.written() > before + 100
     })?;
-    scene.wait(500..2_000);
-    scene.restart_with(victim, &Launch::default())?;
+    harness.wait(500..2_000);
+    harness.restart_with(victim, &Launch::default())?;
     let traces = traces(&trace);
     // The fault happened if a sync was delayed. strace writes `DELAYED` only after the delay, so a sync that
     // was still delayed when the node was killed looks interrupted.
     Ok(disk::unsynced(&traces).is_some() || traces.iter().any(|trace| trace.contains("DELAYED")))
 }
 
-pub(super) fn full_disk(scene: &mut Rounds<'_>) -> Result<bool, String> {
-    let victim = scene.a_member();
-    scene.cluster.kill(&[victim]);
+pub(super) fn full_disk(harness: &mut Harness<'_>) -> Result<bool, String> {
+    let victim = harness.random_member();
+    harness.cluster.kill(&[victim]);
     let (data, aside) = (
-        scene.cluster.data(victim),
-        scene.cluster.directory().join("aside"),
+        harness.cluster.data(victim),
+        harness.cluster.directory().join("aside"),
     );
     fs::rename(&data, &aside)
         .and_then(|()| fs::create_dir(&data))
         .map_err(failed)?;
     shell("mount", &["-t", "tmpfs", "-o", "size=1g", "tmpfs"], &[&data])?;
     shell("cp", &["-a"], &[&aside.join("."), &data])?;
-    scene.start(victim)?;
+    harness.start(victim)?;
     let what = format!("node {victim} did not answer");
-    scene.wait_until(&what, LIMIT, |scene| {
-        scene.cluster.info(victim, "state").is_some()
+    harness.wait_until(&what, LIMIT, |harness| {
+        harness.cluster.info(victim, "state").is_some()
     })?;
     // Shrink the file system while the node uses it. Try again if the node has written more in the meantime.
-    scene.wait_until("the disk did not shrink", LIMIT, |scene| {
+    harness.wait_until("the disk did not shrink", LIMIT, |harness| {
         let files = fs::read_dir(&data).into_iter().flatten().flatten();
         let used: u64 = files.filter_map(|file| Some(file.metadata().ok()?.len())).sum();
-        let size = format!("remount,size={}", used + scene.random.u64(200_000..3_000_000));
+        let size = format!("remount,size={}", used + harness.random.u64(200_000..3_000_000));
         shell("mount", &["-o", &size], &[&data]).is_ok()
     })?;
     let value = "x".repeat(100_000);
     let mut ended = None;
     for number in 0..300 {
-        let other = scene.a_member();
-        let _ = scene.cluster.ask_within(
+        let other = harness.random_member();
+        let _ = harness.cluster.ask_within(
             other,
             &format!("SET filler-{} {value}", number % 4),
             Duration::from_secs(2),
         );
-        ended = scene.cluster.ended(victim);
+        ended = harness.cluster.ended(victim);
         if ended.is_some() {
             break;
         }
     }
-    let report = scene.cluster.report(victim);
+    let report = harness.cluster.report(victim);
     // The node may start on the full disk, or refuse to start, but it must not panic.
-    scene.restart_with(victim, &Launch::default())?;
-    scene.wait(300..1_000);
-    let again = scene.cluster.report(victim);
-    scene.cluster.kill(&[victim]);
+    harness.restart_with(victim, &Launch::default())?;
+    harness.wait(300..1_000);
+    let again = harness.cluster.report(victim);
+    harness.cluster.kill(&[victim]);
     fs::remove_dir_all(&aside)
         .and_then(|()| fs::create_dir(&aside))
         .map_err(failed)?;
@@ -387,7 +387,7 @@ pub(super) fn full_disk(scene: &mut Rounds<'_>) -> Result<bool, String> {
             "node {victim} panicked when it started on a full disk:\n{again}"
         ));
     }
-    scene.start(victim)?;
+    harness.start(victim)?;
     match ended {
         None => Ok(false),
         Some(status) if status.code() == Some(DISK_FAILED) => Ok(true),

@@ -23,7 +23,7 @@ fn matches(source: &Source, patterns: &[(Regex, &str)]) -> Vec<String> {
     findings
 }
 
-fn is_of_the_page(source: &Source) -> bool {
+fn is_page_source(source: &Source) -> bool {
     source.name.starts_with("web/") || source.name == "index.html"
 }
 
@@ -40,7 +40,7 @@ fn page_has_no_inline_styles_and_no_raw_markup() {
         ),
     ]);
     assert_clean(|source| {
-        let applies = is_of_the_page(source) && !source.name.ends_with(".css");
+        let applies = is_page_source(source) && !source.name.ends_with(".css");
         matches(source, if applies { &blocked } else { &[] })
     });
 }
@@ -59,7 +59,7 @@ fn colours(source: &Source) -> Vec<String> {
         patterns(&[(&css, advice), (&other, advice)])
     });
     match &source.name {
-        name if !is_of_the_page(source) || name == "web/styles/tokens.css" => Vec::new(),
+        name if !is_page_source(source) || name == "web/styles/tokens.css" => Vec::new(),
         name if name.ends_with(".css") => matches(source, &PATTERNS[..1]),
         _ => matches(source, &PATTERNS[1..]),
     }
@@ -84,16 +84,16 @@ fn colours_in_page_sources_are_distinguished_from_other_text() {
     for colour in ["\"#0072b2\"", "set(\"fill\", \"rgb(0, 0, 0)\")", "'#fff'"] {
         assert!(has_colour("web/a.rs", colour), "{colour}");
     }
-    for innocent in [
+    for not_a_colour in [
         "#app {",
         "#add .row {",
         "fill: url(#arrow)",
         "color: var(--ink)",
         "width: calc(2px)",
     ] {
-        assert!(!has_colour("web/a.css", innocent), "{innocent}");
+        assert!(!has_colour("web/a.css", not_a_colour), "{not_a_colour}");
     }
-    for innocent in [
+    for not_a_colour in [
         "#[cfg(test)]",
         "// see #123",
         "\"see #123\"",
@@ -101,7 +101,7 @@ fn colours_in_page_sources_are_distinguished_from_other_text() {
         "let x = lab();",
         "grab(\"a\")",
     ] {
-        assert!(!has_colour("web/a.rs", innocent), "{innocent}");
+        assert!(!has_colour("web/a.rs", not_a_colour), "{not_a_colour}");
     }
 }
 

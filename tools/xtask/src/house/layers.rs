@@ -53,12 +53,12 @@ fn upward_imports(source: &Source) -> Vec<String> {
             continue;
         }
         if let Some(layer) = above.iter().find(|layer| imports(line, layer)) {
-            let said = format!("`{layer}` is a higher layer: move the item down, or this code up");
-            findings.push(source.finding(at, &said));
+            let problem = format!("`{layer}` is a higher layer: move the item down, or this code up");
+            findings.push(source.finding(at, &problem));
         }
         if !above.is_empty() && extends_app(line) {
-            let said = "`impl App` outside app/: write a function that takes what it changes";
-            findings.push(source.finding(at, said));
+            let problem = "`impl App` outside app/: write a function that takes what it changes";
+            findings.push(source.finding(at, problem));
         }
     }
     findings
@@ -87,7 +87,7 @@ fn extends_app(line: &str) -> bool {
 }
 
 fn words(code: &str) -> impl Iterator<Item = &str> {
-    code.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+    code.split(|char: char| !char.is_alphanumeric() && char != '_')
         .filter(|word| !word.is_empty())
 }
 

@@ -9,10 +9,10 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use super::assert_clean;
 
 /// Attributes whose values users see or hear.
-const READ_OUT: &str =
+const USER_FACING_ATTRIBUTES: &str =
     "aria-label aria-description aria-roledescription aria-valuetext title placeholder alt label";
 /// What comes before a string that is for programmers.
-const FOR_PROGRAMMERS: [&str; 6] = [
+const DEVELOPER_TEXT_PREFIXES: [&str; 6] = [
     "reason =",
     "expect(",
     "panic!(",
@@ -28,7 +28,7 @@ fn texts_of_the_page_are_where_translators_find_them() {
         let Some(path) = path.filter(|_| source.is_rust() && !source.is_test() && !source.has_texts()) else {
             return Vec::new();
         };
-        let draws = ["app", "features", "stage", "ui"]
+        let renders = ["app", "features", "stage", "ui"]
             .iter()
             .any(|layer| path.starts_with(layer));
         let finding = |string| {
@@ -37,12 +37,15 @@ fn texts_of_the_page_are_where_translators_find_them() {
                 source.name
             )
         };
-        shown(&source.text, draws).into_iter().map(finding).collect()
+        user_visible_strings(&source.text, renders)
+            .into_iter()
+            .map(finding)
+            .collect()
     });
 }
 
-/// Returns the strings that users see: sentences, and even single words if the code `draws` the page.
-fn shown(code: &str, draws: bool) -> Vec<&str> {
+/// Returns the strings that users see: sentences, and even single words if the code `renders` the page.
+fn user_visible_strings(code: &str, renders: bool) -> Vec<&str> {
     let end = code.find("#[cfg(test)]").unwrap_or(code.len());
     let mut found = Vec::new();
     each_string(
@@ -50,7 +53,7 @@ fn shown(code: &str, draws: bool) -> Vec<&str> {
         code,
         false,
         false,
-        &mut |before, string, is_read_out| {
+        &mut |before, string, is_user_facing| {
             let (words, before) = (plain(string), before.trim_end());
             let has_word = words
                 .split(|char: char| !char.is_alphabetic())
@@ -60,8 +63,8 @@ fn shown(code: &str, draws: bool) -> Vec<&str> {
             let in_html =
                 in_html.is_some_and(|before| before.ends_with(['>', '}', '{']) && !before.ends_with("=>"));
             let is_for_users =
-                is_sentence(&words) && !FOR_PROGRAMMERS.iter().any(|call| before.ends_with(call));
-            if before.len() < end && (is_for_users || (draws && has_word && (in_html || is_read_out))) {
+                is_sentence(&words) && !DEVELOPER_TEXT_PREFIXES.iter().any(|call| before.ends_with(call));
+            if before.len() < end && (is_for_users || (renders && has_word && (in_html || is_user_facing))) {
                 found.push(string);
             }
         },
@@ -75,10 +78,10 @@ fn each_string<'a>(
     tokens: TokenStream,
     code: &'a str,
     in_call: bool,
-    mut is_read_out: bool,
+    mut is_user_facing: bool,
     visit: &mut dyn FnMut(&'a str, &'a str, bool),
 ) {
-    let is_attribute = |name: &str| READ_OUT.split(' ').any(|known| known == name);
+    let is_attribute = |name: &str| USER_FACING_ATTRIBUTES.split(' ').any(|known| known == name);
     for token in tokens {
         let range = token.span().byte_range();
         let (before, text) = (&code[..range.start], &code[range]);
@@ -87,12 +90,12 @@ fn each_string<'a>(
         match token {
             TokenTree::Group(group) => {
                 let in_call = group.delimiter() == Delimiter::Parenthesis;
-                each_string(group.stream(), code, in_call, is_read_out || is_value, visit);
+                each_string(group.stream(), code, in_call, is_user_facing || is_value, visit);
             }
             TokenTree::Literal(_) if text.starts_with(['"', 'r']) => {
-                visit(before, text, is_read_out || is_value);
+                visit(before, text, is_user_facing || is_value);
                 // Such as `set(&node, "title", "so")`.
-                is_read_out |= in_call && is_attribute(text.trim_matches('"'));
+                is_user_facing |= in_call && is_attribute(text.trim_matches('"'));
             }
             _ => {}
         }
@@ -137,7 +140,7 @@ fn hard_coded_ui_text_is_reported() {
         ("set(&node, \"aria-label\", \"the stage\")", "\"the stage\""),
         ("let notice = \"No majority here\";", "\"No majority here\""),
     ] {
-        assert_eq!(shown(text, true), [word], "{text}");
+        assert_eq!(user_visible_strings(text, true), [word], "{text}");
     }
 }
 
@@ -156,11 +159,14 @@ fn text_check_ignores_strings_that_users_never_see() {
         "for name in [\"role\", \"aria-label\", \"aria-pressed\"] {}",
         "fn x() {} #[cfg(test)] mod tests { const A: &str = \"Nothing is said\"; }",
     ] {
-        assert_eq!(shown(text, true), Vec::<&str>::new(), "{text}");
+        assert_eq!(user_visible_strings(text, true), Vec::<&str>::new(), "{text}");
     }
 }
 
 #[test]
 fn text_check_allows_single_words_in_files_that_render_nothing() {
-    assert_eq!(shown("let a = \"close\"; let b = \"It is so\";", false).len(), 1);
+    assert_eq!(
+        user_visible_strings("let a = \"close\"; let b = \"It is so\";", false).len(),
+        1
+    );
 }

@@ -121,8 +121,8 @@ mod tests {
             (mistake.changes[0].old.len(), mistake.changes[0].new.len()),
             (1, 2)
         );
-        let strange = Mistake::parse(Path::new("x"), "trap: 1\nwhat\n");
-        assert!(strange.is_err_and(|error| error.to_string().contains("line 2")));
+        let invalid = Mistake::parse(Path::new("x"), "trap: 1\nwhat\n");
+        assert!(invalid.is_err_and(|error| error.to_string().contains("line 2")));
         assert!(Mistake::parse(Path::new("x"), "trap: 1\n").is_err());
     }
 }

@@ -3,12 +3,12 @@
 use anyhow::Result;
 use xshell::Cmd;
 
-use super::check_that;
+use super::run_checked;
 use crate::shell::{cmd, root, sh};
 use crate::tools::{self, pinned, system};
 
 /// The first tier runs all tests of these crates ...
-const FIRST_CRATES: [&str; 6] = [
+const FIRST_TIER_CRATES: [&str; 6] = [
     "raftarium-core",
     "raft-tape",
     "raft-sim",
@@ -17,7 +17,8 @@ const FIRST_CRATES: [&str; 6] = [
     "raftarium-tests",
 ];
 /// ... and these of the nodes. The second tier runs the simulation again, with scripts.
-const FIRST_OF_NODES: &str = "(binary_id(raft-node) & test(/^simulation::/)) | test(/^without_features::/)";
+const FIRST_TIER_NODE_TESTS: &str =
+    "(binary_id(raft-node) & test(/^simulation::/)) | test(/^without_features::/)";
 
 fn nextest() -> Result<Cmd<'static>> {
     pinned::install(&[&pinned::NEXTEST])?;
@@ -26,21 +27,23 @@ fn nextest() -> Result<Cmd<'static>> {
 
 /// Selects the crates of the first tier, without the features that need C++.
 pub(super) fn first_build() -> Vec<String> {
-    let crates = FIRST_CRATES.iter().chain(&["raft-node", "raftarium"]);
+    let crates = FIRST_TIER_CRATES.iter().chain(&["raft-node", "raftarium"]);
     let options = crates.map(|name| format!("--package={name}"));
     options.chain(["--no-default-features".to_owned()]).collect()
 }
 
-/// Returns a filter for the tests of [`FIRST_CRATES`].
-fn of_first_crates() -> String {
-    FIRST_CRATES.map(|name| format!("package({name})")).join(" | ")
+/// Returns a filter for the tests of [`FIRST_TIER_CRATES`].
+fn first_tier_filter() -> String {
+    FIRST_TIER_CRATES
+        .map(|name| format!("package({name})"))
+        .join(" | ")
 }
 
 pub(super) fn first() -> Result<()> {
     // Naming the test programs spares the build of the nodes' other ones. A test checks that none is missing.
     let programs = PROGRAMS.split(' ');
-    let filter = format!("{} | {FIRST_OF_NODES}", of_first_crates());
-    check_that(
+    let filter = format!("{} | {FIRST_TIER_NODE_TESTS}", first_tier_filter());
+    run_checked(
         nextest()?
             .args(first_build())
             .args(programs)
@@ -59,27 +62,27 @@ fn workspace(filter: &str) -> Result<Cmd<'static>> {
 }
 
 pub(super) fn second() -> Result<()> {
-    check_that(workspace(&format!(
+    run_checked(workspace(&format!(
         "not ({} | package(xtask))",
-        of_first_crates()
+        first_tier_filter()
     ))?)
 }
 
 /// Builds target/debug/raftarium for the browser tests. As a part of the tests' build, it is usually there already.
 pub(super) fn build_binary() -> Result<()> {
     system::programs(&[("c++", "g++")])?;
-    check_that(cmd!("cargo build --workspace --test operations"))
+    run_checked(cmd!("cargo build --workspace --test operations"))
 }
 
 /// For `cargo xtask check`.
 pub(super) fn quick() -> Result<()> {
     let programs = "--lib --bins --test=core --test=codec --test=codec_memory --test=compatibility";
-    check_that(workspace("not package(xtask)")?.args(programs.split(' ')))
+    run_checked(workspace("not package(xtask)")?.args(programs.split(' ')))
 }
 
 pub(super) fn house() -> Result<()> {
     system::programs(&[("curl", "curl")])?;
-    check_that(nextest()?.args(["--package", "xtask", "--run-ignored", "all"]))
+    run_checked(nextest()?.args(["--package", "xtask", "--run-ignored", "all"]))
 }
 
 /// The tests of `raftarium` that are ignored because they need other programs.
@@ -95,7 +98,7 @@ pub(super) fn clients() -> Result<()> {
     pinned::install(&[&pinned::GRPCURL])?;
     tools::npm_packages()?;
     let tests = workspace("package(raftarium) - test(/^tapes::/)")?.args(["--run-ignored", "only"]);
-    check_that(tests.env("RAFTARIUM_PYTHON", system::python_with_clients()?))
+    run_checked(tests.env("RAFTARIUM_PYTHON", system::python_with_clients()?))
 }
 
 /// Uses the checkout of etcd's raft in RAFTARIUM_PEERS, or else clones one.
@@ -110,21 +113,21 @@ pub(super) fn etcd() -> Result<()> {
         cmd!("git -C {data} checkout --quiet {COMMIT}").run()?;
     }
     let tests = nextest()?.args(["--package", "etcd-conformance", "--run-ignored", "only"]);
-    check_that(tests.env("RAFTARIUM_PEERS", data))
+    run_checked(tests.env("RAFTARIUM_PEERS", data))
 }
 
 /// The first tier tests the core with all its features.
 pub(super) fn core_without_features() -> Result<()> {
     // Without optimisation, these tests compile in a fifth of the time, which outweighs their slower run.
     let quick = "--config=profile.dev.package.raftarium-core.opt-level=0";
-    check_that(nextest()?.args(["--package", "raftarium-core", quick]))
+    run_checked(nextest()?.args(["--package", "raftarium-core", quick]))
 }
 
 /// A recording must give the same run in debug builds, which check for overflow, and in release builds, which
 /// do not. In the second tier, `e2e` checks this with the published page.
 pub(super) fn release() -> Result<()> {
     let options = "--cargo-profile release-tests --package raft-sim --package raftarium-tests --test replay --test cluster fingerprint";
-    check_that(nextest()?.args(options.split(' ')))
+    run_checked(nextest()?.args(options.split(' ')))
 }
 
 #[cfg(test)]
@@ -133,7 +136,7 @@ mod tests {
 
     #[test]
     fn first_tier_builds_every_test_program_of_its_crates() -> Result<()> {
-        for name in FIRST_CRATES {
+        for name in FIRST_TIER_CRATES {
             // Without a name, `--test` lists the names.
             let listed = cmd!("cargo test --package {name} --test")
                 .ignore_status()

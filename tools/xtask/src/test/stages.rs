@@ -6,20 +6,20 @@ use std::thread;
 use anyhow::{Result, ensure};
 use xshell::Cmd;
 
-use super::{Stage, check_that, native, output_of};
+use super::{Stage, native, output_of, run_checked};
 use crate::shell::{self, cmd, target};
 use crate::tools::{self, WASM, pinned, system};
-use crate::visit::Visit;
+use crate::visit::BrowserSession;
 use crate::{bench, dist, mistakes, package, page, serve};
 
 pub(super) const TIERS: [(&str, &[Stage]); 3] = [
-    ("cargo xtask test", FIRST),
-    ("cargo xtask test --rest (.ci/run runs both)", SECOND),
-    ("only with --all", LONG),
+    ("cargo xtask test", FIRST_TIER),
+    ("cargo xtask test --rest (.ci/run runs both)", SECOND_TIER),
+    ("only with --all", LONG_TIER),
 ];
 
 #[rustfmt::skip]
-const FIRST: &[Stage] = &[
+const FIRST_TIER: &[Stage] = &[
     ("tools", install_tools, "the tools for this tier are installed"),
     ("unit", native::first, "core, simulator, lessons, checker, simulated nodes, and one cluster of processes"),
     ("wasm", wasm, "`wasm-pack test`: the page, the simulator and the core in Chromium"),
@@ -28,7 +28,7 @@ const FIRST: &[Stage] = &[
 
 /// `e2e` comes last, because some of its tests need an idle machine.
 #[rustfmt::skip]
-const SECOND: &[Stage] = &[
+const SECOND_TIER: &[Stage] = &[
     ("format", format, "rustfmt would change nothing"),
     ("house", native::house, "this project's own lints, and the tests of xtask"),
     ("spelling", spelling, "typos finds no spelling mistakes"),
@@ -36,7 +36,7 @@ const SECOND: &[Stage] = &[
     ("scripts", scripts, "shellcheck finds nothing in the shell scripts"),
     ("prebuild", prebuild, "starts the builds of `dist` and `benches`, in the time that other stages leave idle"),
     ("clippy", clippy, "clippy finds nothing, natively and for the browser"),
-    ("types", || check_that(package::type_check()?), "the TypeScript checker accepts the element"),
+    ("types", || run_checked(package::type_check()?), "the TypeScript checker accepts the element"),
     ("core", core, "the core alone: with no feature, with each, and for bare metal"),
     ("nodes", native::second, "nodes with all transports and scripts, the commands, the page's logic, and the tools"),
     ("clients", native::clients, "Go, Python, Node.js, Redis's clients, curl and grpcurl work with `raftarium`"),
@@ -49,7 +49,7 @@ const SECOND: &[Stage] = &[
 ];
 
 #[rustfmt::skip]
-const LONG: &[Stage] = &[
+const LONG_TIER: &[Stage] = &[
     ("systems", systems, "xtask and the binary type-check for macOS and Windows"),
     ("etcd", native::etcd, "the core passes the published tests of etcd's raft"),
     ("release", native::release, "recordings replay to the same fingerprints in a release build"),
@@ -57,7 +57,7 @@ const LONG: &[Stage] = &[
     ("measure", || playwright(system::browser()?, "measure"), "the page's CPU time stays within its limits"),
     ("firefox", firefox, "the published page in Firefox ESR, except for tests that need Chromium"),
     ("webkit", webkit, "a smoke test of the published page in WebKitGTK"),
-    ("install", || check_that(cmd!("bash tests/install.sh")), "the last commit installs from its packages and from git"),
+    ("install", || run_checked(cmd!("bash tests/install.sh")), "the last commit installs from its packages and from git"),
     ("mistakes", || mistakes::check(&[]), "each known mistake in the core makes a test fail"),
 ];
 
@@ -99,24 +99,25 @@ fn wasm() -> Result<()> {
 /// tests/e2e/trunk.check.ts starts the servers.
 fn trunk() -> Result<()> {
     page::install_tools()?;
-    let mut playwright = Visit::of(&target().join("site"), system::headless_browser()?)?.playwright("trunk");
+    let mut playwright =
+        BrowserSession::of(&target().join("site"), system::headless_browser()?)?.playwright("trunk");
     let port = serve::listen(Some(0))?.local_addr()?.port();
     playwright
         .args(["--grep-invert", "@release"])
         .env("RAFTARIUM_TRUNK_PORT", port.to_string());
-    check_that(playwright)
+    run_checked(playwright)
 }
 
 fn unsplit() -> Result<()> {
     page::install_tools()?;
     let built = target().join("unsplit");
-    let mut playwright = Visit::of(&built, system::headless_browser()?)?.playwright("trunk");
+    let mut playwright = BrowserSession::of(&built, system::headless_browser()?)?.playwright("trunk");
     playwright
         .args(["--grep", "@release"])
         .env("RAFTARIUM_TRUNK_BUILD", built);
     // With the flags of `dist`, Cargo reuses that build.
     playwright.envs(page::without_local_paths()?);
-    check_that(playwright)
+    run_checked(playwright)
 }
 
 /// Crates with dependencies that the main workspace should not have.
@@ -127,9 +128,9 @@ const OTHER_MANIFESTS: [&str; 3] = [
 ];
 
 fn format() -> Result<()> {
-    check_that(cmd!("cargo fmt --all --check -- --files-with-diff"))?;
+    run_checked(cmd!("cargo fmt --all --check -- --files-with-diff"))?;
     let check = |manifest| {
-        check_that(cmd!(
+        run_checked(cmd!(
             "cargo fmt --manifest-path {manifest} --check -- --files-with-diff"
         ))
     };
@@ -138,37 +139,37 @@ fn format() -> Result<()> {
 
 fn spelling() -> Result<()> {
     pinned::install(&[&pinned::TYPOS, &pinned::CARGO_DENY])?;
-    check_that(cmd!("typos"))
+    run_checked(cmd!("typos"))
 }
 
 /// Leaves out `advisories`, for which cargo-deny would download a list from GitHub.
 fn licences() -> Result<()> {
     pinned::install(&[&pinned::CARGO_DENY])?;
-    check_that(cmd!("cargo deny check --show-stats licenses bans sources"))
+    run_checked(cmd!("cargo deny check --show-stats licenses bans sources"))
 }
 
 fn scripts() -> Result<()> {
     system::programs(&[("shellcheck", "shellcheck")])?;
-    check_that(cmd!("shellcheck docs/sharding/array.sh tests/install.sh .ci/run"))
+    run_checked(cmd!("shellcheck docs/sharding/array.sh tests/install.sh .ci/run"))
 }
 
 fn native_clippy() -> Result<()> {
-    check_that(cmd!("cargo clippy --workspace --all-targets -- -D warnings"))
+    run_checked(cmd!("cargo clippy --workspace --all-targets -- -D warnings"))
 }
 
 fn clippy() -> Result<()> {
     native_clippy()?;
     // The code that stands in for missing features.
     let first = native::first_build();
-    check_that(cmd!("cargo clippy {first...} --all-targets -- -D warnings"))?;
-    check_that(cmd!(
+    run_checked(cmd!("cargo clippy {first...} --all-targets -- -D warnings"))?;
+    run_checked(cmd!(
         "cargo clippy --package raft-node --no-default-features -- -D warnings"
     ))?;
-    check_that(cmd!(
+    run_checked(cmd!(
         "cargo clippy --package raftarium-core --all-targets -- -D warnings"
     ))?;
     tools::target(WASM)?;
-    check_that(cmd!(
+    run_checked(cmd!(
         "cargo clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM} -- -D warnings"
     ))
 }
@@ -183,7 +184,7 @@ fn lint_other_workspaces() -> Result<[Cmd<'static>; 3]> {
 }
 
 fn benches() -> Result<()> {
-    lint_other_workspaces()?.into_iter().try_for_each(check_that)
+    lint_other_workspaces()?.into_iter().try_for_each(run_checked)
 }
 
 /// The stages that need these builds run them again: they wait for Cargo's lock, and report the errors.
@@ -203,7 +204,7 @@ fn prebuild() -> Result<()> {
 fn core() -> Result<()> {
     native::core_without_features()?;
     for feature in ["codec", "mutants", "serde", "digest"] {
-        check_that(cmd!(
+        run_checked(cmd!(
             "cargo check --quiet --package raftarium-core --lib --tests --features {feature}"
         ))?;
     }
@@ -211,15 +212,15 @@ fn core() -> Result<()> {
     const BARE_ARM: &str = "thumbv7em-none-eabi";
     tools::target(BARE_ARM)?;
     ["--no-default-features", "--all-features"].into_iter().try_for_each(|features| {
-        check_that(cmd!("cargo build --package raftarium-core --target {BARE_ARM} {features} --config profile.dev.package.raftarium-core.opt-level=0"))
+        run_checked(cmd!("cargo build --package raftarium-core --target {BARE_ARM} {features} --config profile.dev.package.raftarium-core.opt-level=0"))
     })
 }
 
 fn docs() -> Result<()> {
     // With the features of the tests, Cargo does not build Luau a second time.
     let doc = cmd!("cargo doc --workspace --no-deps --document-private-items --features raft-node/testing");
-    check_that(doc.env("RUSTDOCFLAGS", "-D warnings"))?;
-    check_that(cmd!("cargo test --workspace --doc"))
+    run_checked(doc.env("RUSTDOCFLAGS", "-D warnings"))?;
+    run_checked(cmd!("cargo test --workspace --doc"))
 }
 
 /// The saved numbers are those of x86-64 Linux.
@@ -241,7 +242,7 @@ fn systems() -> Result<()> {
     };
     const MACOS: &str = "aarch64-apple-darwin";
     let no_compiler = ["CC", "AR"].map(|tool| (format!("{tool}_{MACOS}"), "true"));
-    check_that(
+    run_checked(
         clippy(MACOS)?
             .args(["--all-targets", "--", "-Dwarnings"])
             .envs(no_compiler),
@@ -250,13 +251,13 @@ fn systems() -> Result<()> {
     const WINDOWS: &str = "x86_64-pc-windows-msvc";
     let no_scripts = ["ring_core_0_17_14_", "mimalloc"]
         .map(|library| format!("--config=target.{WINDOWS}.{library}.rustc-cfg=[]"));
-    check_that(clippy(WINDOWS)?.args(no_scripts).args(["--", "-Dwarnings"]))
+    run_checked(clippy(WINDOWS)?.args(no_scripts).args(["--", "-Dwarnings"]))
 }
 
 /// Runs a part of the browser tests. tests/e2e/playwright.config.ts defines the parts.
 fn playwright(browser: PathBuf, part: &str) -> Result<()> {
     let is_firefox = browser.to_string_lossy().contains("firefox");
-    let mut playwright = Visit::of(&dist::published()?, browser)?.playwright("playwright");
+    let mut playwright = BrowserSession::of(&dist::published()?, browser)?.playwright("playwright");
     playwright
         .env("RAFTARIUM_PART", part)
         .env(
@@ -264,11 +265,11 @@ fn playwright(browser: PathBuf, part: &str) -> Result<()> {
             if is_firefox { "firefox" } else { "chromium" },
         )
         .env("RAFTARIUM_PROGRAM", target().join("debug/raftarium"));
-    check_that(playwright)
+    run_checked(playwright)
 }
 
 /// Runs the tests that can share the machine, and then, even after a failure, those that need it idle.
-fn together_then_alone(together: PathBuf, alone: PathBuf) -> Result<()> {
+fn parallel_then_serial(together: PathBuf, alone: PathBuf) -> Result<()> {
     match (playwright(together, "together"), playwright(alone, "alone")) {
         (Err(first), Err(second)) => Err(second.context(first)),
         (first, second) => first.and(second),
@@ -277,13 +278,13 @@ fn together_then_alone(together: PathBuf, alone: PathBuf) -> Result<()> {
 
 fn e2e() -> Result<()> {
     native::build_binary()?;
-    together_then_alone(system::headless_browser()?, system::browser()?)
+    parallel_then_serial(system::headless_browser()?, system::browser()?)
 }
 
 fn firefox() -> Result<()> {
     native::build_binary()?;
     package::build()?;
-    together_then_alone(system::firefox()?, system::firefox()?)
+    parallel_then_serial(system::firefox()?, system::firefox()?)
 }
 
 fn stops() -> Result<()> {
@@ -296,5 +297,5 @@ fn webkit() -> Result<()> {
     let (browser, driver) = system::webkit()?;
     // WebKitGTK needs a screen.
     let smoke = cmd!("xvfb-run -a node tests/e2e/webkit.mjs").env("RAFTARIUM_DRIVER", driver);
-    check_that(Visit::of(&dist::published()?, browser)?.with(smoke))
+    run_checked(BrowserSession::of(&dist::published()?, browser)?.with(smoke))
 }

@@ -24,7 +24,7 @@ pub(crate) struct Tool {
     options: &'static str,
 }
 
-const USUAL: Tool = Tool {
+const DEFAULTS: Tool = Tool {
     package: "",
     programs: &[],
     version: "",
@@ -47,7 +47,7 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
               --config=profile.release.package.wasmparser.opt-level=1 \
               --config=profile.release.package.wasm-encoder.opt-level=1 \
               --config=profile.release.package.wasm-bindgen-cli-support.opt-level=1",
-    ..USUAL
+    ..DEFAULTS
 };
 
 /// Trunk 0.22 needs a later rustc.
@@ -57,7 +57,7 @@ pub(crate) const TRUNK: Tool = Tool {
     version: "0.21.14",
     archive: "trunk-rs/trunk/releases/download/v{version}/trunk-{target}.{tar.gz or zip}",
     options: "--no-default-features",
-    ..USUAL
+    ..DEFAULTS
 };
 
 pub(crate) const WASM_PACK: Tool = Tool {
@@ -65,7 +65,7 @@ pub(crate) const WASM_PACK: Tool = Tool {
     programs: &["wasm-pack"],
     version: "0.14.0",
     archive: "drager/wasm-pack/releases/download/v{version}/wasm-pack-v{version}-{target}.tar.gz",
-    ..USUAL
+    ..DEFAULTS
 };
 
 pub(crate) const NEXTEST: Tool = Tool {
@@ -74,7 +74,7 @@ pub(crate) const NEXTEST: Tool = Tool {
     version: "0.9.132",
     or_later: true,
     archive: "nextest-rs/nextest/releases/download/cargo-nextest-{version}/cargo-nextest-{version}-{universal}.tar.gz",
-    ..USUAL
+    ..DEFAULTS
 };
 
 pub(crate) const TYPOS: Tool = Tool {
@@ -82,7 +82,7 @@ pub(crate) const TYPOS: Tool = Tool {
     programs: &["typos"],
     version: "1.45.0",
     archive: "crate-ci/typos/releases/download/v{version}/typos-v{version}-{target}.{tar.gz or zip}",
-    ..USUAL
+    ..DEFAULTS
 };
 
 pub(crate) const CARGO_DENY: Tool = Tool {
@@ -90,7 +90,7 @@ pub(crate) const CARGO_DENY: Tool = Tool {
     programs: &["cargo-deny"],
     version: "0.19.0",
     archive: "EmbarkStudios/cargo-deny/releases/download/{version}/cargo-deny-{version}-{target}.tar.gz",
-    ..USUAL
+    ..DEFAULTS
 };
 
 pub(crate) const CARGO_FUZZ: Tool = Tool {
@@ -99,7 +99,7 @@ pub(crate) const CARGO_FUZZ: Tool = Tool {
     version: "0.13.2",
     on_conda: false,
     archive: "rust-fuzz/cargo-fuzz/releases/download/{version}/cargo-fuzz-{version}-{target}.{tar.gz or zip}",
-    ..USUAL
+    ..DEFAULTS
 };
 
 /// It is written in Go, so Cargo cannot compile it.
@@ -108,7 +108,7 @@ pub(crate) const GRPCURL: Tool = Tool {
     version: "1.9.3",
     or_later: true,
     archive: "fullstorydev/grpcurl/releases/download/v{version}/grpcurl_{version}_{os_cpu}.tar.gz",
-    ..USUAL
+    ..DEFAULTS
 };
 
 pub(crate) fn install(tools: &[&Tool]) -> Result<()> {

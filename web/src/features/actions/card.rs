@@ -45,11 +45,11 @@ pub fn Card(props: &CardProps) -> Html {
                 let mut around = around;
                 if around.target == Rect::default() {
                     let mut found = found.borrow_mut();
-                    around.target = found.or_else(|| seen(&card, &of)).unwrap_or_default();
+                    around.target = found.or_else(|| element_bounds(&card, &of)).unwrap_or_default();
                     *found = Some(around.target);
                 }
                 let size = Size::new(f64::from(card.offset_width()), f64::from(card.offset_height()));
-                put(&card, around.place(size));
+                set_position(&card, around.place(size));
                 // Take the buttons out of the normal tab order, because `key` moves the focus between them.
                 for button in buttons(&card) {
                     let _ = button.set_attribute("tabindex", "-1");
@@ -62,7 +62,7 @@ pub fn Card(props: &CardProps) -> Html {
         use_effect_with(props.of.clone(), move |of| {
             let of = of.clone();
             // Not the first button: a key that is held down would press it.
-            let dismissal = card.cast::<Element>().filter(|_| menu).map(|card| {
+            let outside_click_listeners = card.cast::<Element>().filter(|_| menu).map(|card| {
                 focus(&card);
                 close_on_click_outside(close.clone())
             });
@@ -71,7 +71,7 @@ pub fn Card(props: &CardProps) -> Html {
                     key(&event, &card, &of, menu, &close);
                 }
             });
-            move || drop((keys, dismissal))
+            move || drop((keys, outside_click_listeners))
         });
     }
     html! {
@@ -100,14 +100,14 @@ fn close_on_click_outside(close: Callback<()>) -> [Listener<Event>; 2] {
 }
 
 /// Moves an element to a point in its offset parent.
-pub(super) fn put(element: &HtmlElement, at: Point) {
+pub(super) fn set_position(element: &HtmlElement, at: Point) {
     for (name, value) in [("left", at.x), ("top", at.y)] {
         let _ = element.style().set_property(name, &(decimal(value, 0) + "px"));
     }
 }
 
 /// Bounds of a stage element, relative to the card's offset parent.
-fn seen(card: &HtmlElement, of: &str) -> Option<Rect> {
+fn element_bounds(card: &HtmlElement, of: &str) -> Option<Rect> {
     let element = window().document()?.query_selector(of).ok()??;
     let corner = card.offset_parent()?.get_bounding_client_rect();
     let bounds = element.get_bounding_client_rect();

@@ -11,7 +11,7 @@ pub fn on_selected_node(command: Command, lab: &mut Lab) -> Reply {
         return Reply::RENDER;
     };
     on_node(command, node, lab);
-    Request::Acted.into()
+    Request::RunChanged.into()
 }
 
 /// Runs a command of the group `Node` on this node.

@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 /// Areas on the stage for the command form, in pixels relative to the stage's top left corner.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct FormRoom {
+pub struct FormArea {
     /// Area for the command field.
     pub field: Rect,
     /// Area for the text next to the client's icon.
-    pub words: Rect,
+    pub label: Rect,
     /// Scale of the stage; 1 is the normal size.
     pub scale: f64,
 }
@@ -20,7 +20,7 @@ pub struct FormRoom {
 #[derive(Properties, PartialEq)]
 pub struct FormPositionProps {
     /// `None` if the form is hidden or does not fit on the stage.
-    pub room: Option<FormRoom>,
+    pub room: Option<FormArea>,
 }
 
 /// Writes the form's position to CSS variables. Renders nothing.
@@ -33,7 +33,7 @@ pub fn FormPosition(props: &FormPositionProps) -> Html {
     html! {}
 }
 
-fn write(room: Option<FormRoom>) {
+fn write(room: Option<FormArea>) {
     let stage = window()
         .document()
         .and_then(|document| document.query_selector("#stage").ok().flatten());
@@ -41,7 +41,7 @@ fn write(room: Option<FormRoom>) {
         return;
     };
     let _ = stage.toggle_attribute_with_force("data-form-placed", room.is_some());
-    let Some(FormRoom { field, words, scale }) = room else {
+    let Some(FormArea { field, label, scale }) = room else {
         return;
     };
     let pixels = |value| decimal(value, 0) + "px";
@@ -49,8 +49,8 @@ fn write(room: Option<FormRoom>) {
         ("--form-left", pixels(field.left)),
         ("--form-top", pixels(field.top)),
         ("--form-width", pixels(field.width())),
-        ("--words-left", pixels(words.left - field.left)),
-        ("--words-width", pixels(words.width())),
+        ("--words-left", pixels(label.left - field.left)),
+        ("--words-width", pixels(label.width())),
         ("--form-scale", decimal(scale, 2)),
     ] {
         let _ = stage.style().set_property(name, &value);

@@ -2,10 +2,10 @@
 
 use crate::browser::listen::Listener;
 use crate::browser::{storage, window};
-use crate::features::actions::card::put;
+use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::lab::Selection;
-use crate::stage::pointer::{Target, aimed};
+use crate::stage::pointer::{Target, hit_test};
 use crate::stage::svg::set_flag;
 use crate::ui::geometry::Point;
 use crate::ui::keys::target;
@@ -14,16 +14,16 @@ use web_sys::{Element, Event, HtmlElement, PointerEvent};
 use yew::prelude::*;
 
 /// Storage key of the gestures that were used: `node`, `link`, or `yes` for both.
-const CLICKED: &str = "raftarium.clicked";
+const CLICKED_KEY: &str = "raftarium.clicked";
 /// Horizontal and vertical distance between the pointer and the hint, in pixels.
-const BESIDE: Point = Point::new(14.0, 16.0);
+const POINTER_OFFSET: Point = Point::new(14.0, 16.0);
 
 #[derive(Properties, PartialEq)]
 pub struct HintsProps {
     /// Directions in which links are cut, as pairs of sender and receiver.
     pub cut: Vec<(NodeId, NodeId)>,
     /// True if the user can currently cut links.
-    pub cuts: bool,
+    pub can_cut: bool,
     /// True if a hint should explain what can be clicked. It stays until both gestures have been used.
     pub first: bool,
     /// True if the page uses its layout for phones.
@@ -31,7 +31,7 @@ pub struct HintsProps {
 }
 
 /// Returns the hint for a link, which describes the effect of a click; `None` for other targets.
-fn says(target: Target, cut: &[(NodeId, NodeId)]) -> Option<String> {
+fn hint_text(target: Target, cut: &[(NodeId, NodeId)]) -> Option<String> {
     let Target::Link(a, b) = target else { return None };
     let is_cut = cut.contains(&(a, b)) || cut.contains(&(b, a));
     Some(texts::click_link(node_name(a), node_name(b), is_cut))
@@ -43,7 +43,7 @@ fn says(target: Target, cut: &[(NodeId, NodeId)]) -> Option<String> {
 pub fn Hints(props: &HintsProps) -> Html {
     let hint = use_node_ref();
     let at = use_state_eq(|| None::<(Target, Point)>);
-    let clicked = use_state_eq(|| storage::read(CLICKED).as_deref() == Some("yes"));
+    let clicked = use_state_eq(|| storage::read(CLICKED_KEY).as_deref() == Some("yes"));
     {
         let (at, clicked) = (at.clone(), clicked.clone());
         use_effect_with((), move |()| {
@@ -52,22 +52,22 @@ pub fn Hints(props: &HintsProps) -> Html {
             move || drop(listeners)
         });
     }
-    let said = at
-        .filter(|_| props.cuts)
-        .and_then(|(target, _)| says(target, &props.cut));
+    let text = at
+        .filter(|_| props.can_cut)
+        .and_then(|(target, _)| hint_text(target, &props.cut));
     {
         let hint = hint.clone();
         // Place the hint after rendering, because its position depends on the width of its text.
-        use_effect_with((*at, said.clone()), move |(at, _)| {
+        use_effect_with((*at, text.clone()), move |(at, _)| {
             if let (Some(hint), Some((_, point))) = (hint.cast::<HtmlElement>(), *at) {
-                beside(&hint, point);
+                place_beside(&hint, point);
             }
         });
     }
     html! {
         <>
-            if let Some(said) = said { <p ref={hint} class="hint" aria-hidden="true" data-hint="">{ said }</p> }
-            if props.first && props.cuts && !*clicked {
+            if let Some(text) = text { <p ref={hint} class="hint" aria-hidden="true" data-hint="">{ text }</p> }
+            if props.first && props.can_cut && !*clicked {
                 <p class="first-click" data-first-click="">
                     { if props.compact { texts::FIRST_TAP } else { texts::FIRST_CLICK } }
                 </p>
@@ -107,7 +107,7 @@ fn listen(
             let point = Point::new(event.client_x().into(), event.client_y().into());
             // A finger cannot hover.
             let over = target(&event).filter(|_| event.pointer_type() != "touch" && event.buttons() == 0);
-            show(over.map(|over| aimed(&over, point)), point);
+            show(over.map(|over| hit_test(&over, point)), point);
         })
     };
     let focused = {
@@ -137,8 +137,11 @@ fn listen(
             show(None, Point::default());
         }
     });
-    let used = {
-        let (clicked, first) = (clicked.clone(), std::cell::RefCell::new(storage::read(CLICKED)));
+    let click_listener = {
+        let (clicked, first) = (
+            clicked.clone(),
+            std::cell::RefCell::new(storage::read(CLICKED_KEY)),
+        );
         Listener::new(stage, "click", move |event: Event| {
             let gesture = match target(&event).as_ref().map(Target::of) {
                 Some(Target::Selection(Selection::Node(_))) => "node",
@@ -146,31 +149,31 @@ fn listen(
                 _ => return,
             };
             let has_both = first.borrow_mut().get_or_insert_with(|| gesture.to_owned()) != gesture;
-            let has_both = has_both || storage::read(CLICKED).as_deref() == Some("yes");
-            storage::write(CLICKED, Some(if has_both { "yes" } else { gesture }));
+            let has_both = has_both || storage::read(CLICKED_KEY).as_deref() == Some("yes");
+            storage::write(CLICKED_KEY, Some(if has_both { "yes" } else { gesture }));
             clicked.set(has_both);
         })
     };
-    (moved, [focused, left, unfocused, used])
+    (moved, [focused, left, unfocused, click_listener])
 }
 
 /// Places the hint next to a point, on the side where it fits on the stage.
-fn beside(hint: &HtmlElement, at: Point) {
+fn place_beside(hint: &HtmlElement, at: Point) {
     let (width, height) = (f64::from(hint.offset_width()), f64::from(hint.offset_height()));
     let room = hint.offset_parent().map(|stage| stage.get_bounding_client_rect());
-    let (most_x, most_y) = room.map_or((f64::MAX, f64::MAX), |room| (room.width(), room.height()));
-    let fit = |at: f64, aside: f64, length: f64, most: f64| {
-        if at + aside + length <= most {
-            at + aside
+    let (max_x, max_y) = room.map_or((f64::MAX, f64::MAX), |room| (room.width(), room.height()));
+    let fit = |at: f64, offset: f64, length: f64, max: f64| {
+        if at + offset + length <= max {
+            at + offset
         } else {
-            (at - aside - length).max(0.0)
+            (at - offset - length).max(0.0)
         }
     };
-    put(
+    set_position(
         hint,
         Point::new(
-            fit(at.x, BESIDE.x, width, most_x),
-            fit(at.y, BESIDE.y, height, most_y),
+            fit(at.x, POINTER_OFFSET.x, width, max_x),
+            fit(at.y, POINTER_OFFSET.y, height, max_y),
         ),
     );
 }
@@ -185,15 +188,15 @@ mod tests {
     #[test]
     fn link_hint_offers_to_cut_or_heal_the_link() {
         let link = Target::Link(A, B);
-        let said = |cut: &[(NodeId, NodeId)]| says(link, cut).unwrap().replace('\u{a0}', " ");
-        assert_eq!(said(&[]), "Click to cut A \u{2013} B");
+        let text = |cut: &[(NodeId, NodeId)]| hint_text(link, cut).unwrap().replace('\u{a0}', " ");
+        assert_eq!(text(&[]), "Click to cut A \u{2013} B");
         for cut in [vec![(A, B)], vec![(B, A)], vec![(A, B), (B, A)]] {
-            assert_eq!(said(&cut), "Click to heal A \u{2013} B", "{cut:?}");
+            assert_eq!(text(&cut), "Click to heal A \u{2013} B", "{cut:?}");
         }
     }
 
     #[test]
     fn stage_background_has_no_link_hint() {
-        assert_eq!(says(Target::Paper, &[]), None);
+        assert_eq!(hint_text(Target::Background, &[]), None);
     }
 }

@@ -70,10 +70,10 @@ pub(super) fn details_button(of: Selection, send: &Callback<Msg>) -> Html {
 fn links(page: &Page, node: NodeId, send: &Callback<Msg>) -> Html {
     let cluster = page.lab.cluster();
     let button = |other: NodeId| {
-        let ways = [(node, other), (other, node)];
+        let directions = [(node, other), (other, node)];
         let is_cut = cluster
             .links()
-            .any(|link| link.cut && ways.contains(&(link.from, link.to)));
+            .any(|link| link.cut && directions.contains(&(link.from, link.to)));
         html! {
             <button type="button" class="button" key={other.0} data-command="cut-to" data-to={letter(other).to_string()}
                     aria-label={texts::cut_link_to(node_name(other))} aria-pressed={is_cut.to_string()}

@@ -1,8 +1,8 @@
 //! The button that opens a node's menu. It appears beside the node that is hovered, focused or last tapped.
 
 use crate::browser::listen::Listener;
-use crate::browser::{later, window};
-use crate::features::actions::card::put;
+use crate::browser::{set_timeout, window};
+use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::lab::Selection;
 use crate::stage::pointer::{self, Target};
@@ -57,9 +57,9 @@ pub fn MenuButton(props: &MenuButtonProps) -> Html {
                 let width = button
                     .offset_parent()
                     .map_or(f64::MAX, |stage| stage.client_width().into());
-                put(&button, corner(disc, &discs, button.offset_width().into(), width));
+                set_position(&button, corner(disc, &discs, button.offset_width().into(), width));
                 if let Some(stale) = stale {
-                    later(60, move || stale.emit(()));
+                    set_timeout(60, move || stale.emit(()));
                 }
             }
         });
@@ -83,11 +83,11 @@ fn corner(disc: Rect, all: &[Rect], size: f64, width: f64) -> Point {
         )
     };
     let (own, middle) = (centre(disc), centre(all.iter().copied().fold(disc, Rect::and)));
-    let away = (disc.width() + size) / 2.0 * FRAC_1_SQRT_2;
-    let left = |side: f64| own.x + side * away - size / 2.0;
+    let offset = (disc.width() + size) / 2.0 * FRAC_1_SQRT_2;
+    let left = |side: f64| own.x + side * offset - size / 2.0;
     let outwards = if own.x < middle.x - 1.0 { -1.0 } else { 1.0 };
     let fits = (0.0..=width - size).contains(&left(outwards));
-    let down = if own.y > middle.y + 1.0 { away } else { -away };
+    let down = if own.y > middle.y + 1.0 { offset } else { -offset };
     Point::new(
         left(if fits { outwards } else { -outwards }),
         own.y + down - size / 2.0,
@@ -110,17 +110,18 @@ fn node_of(event: &Event) -> Option<NodeId> {
 
 /// A finger causes no `pointerover` when it lifts, so the button stays until the next touch.
 fn follow_pointer(hovered: UseStateSetter<Option<NodeId>>) -> Listener<PointerEvent> {
-    let (visits, inside) = (Rc::new(Cell::new(0_u32)), Cell::new(false));
+    let (hover_count, inside) = (Rc::new(Cell::new(0_u32)), Cell::new(false));
     Listener::new(&window(), "pointerover", move |event: PointerEvent| {
         let node = node_of(&event);
         let was_inside = inside.replace(node.is_some());
         if node.is_some() {
-            visits.set(visits.get().wrapping_add(1));
+            hover_count.set(hover_count.get().wrapping_add(1));
             hovered.set(node);
         } else if was_inside {
-            let (visit, visits, hovered) = (visits.get(), Rc::clone(&visits), hovered.clone());
-            later(LINGER_MILLIS, move || {
-                if visits.get() == visit {
+            let (count_at_leave, hover_count, hovered) =
+                (hover_count.get(), Rc::clone(&hover_count), hovered.clone());
+            set_timeout(LINGER_MILLIS, move || {
+                if hover_count.get() == count_at_leave {
                     hovered.set(None);
                 }
             });

@@ -5,7 +5,7 @@ use crate::ui::geometry::{Point, Rect, Size};
 /// Distance between a card and its target, in pixels.
 const GAP: f64 = 12.0;
 /// Minimum distance between a card and the edge of the stage, in pixels.
-const EDGE: f64 = 8.0;
+const EDGE_MARGIN: f64 = 8.0;
 /// Distance between two candidate positions, in pixels.
 const STEP: f64 = 12.0;
 
@@ -62,7 +62,7 @@ impl Surroundings {
     /// Moves a card into `room`. A card that is larger than `room` starts at the top left corner of `room`.
     fn inside(&self, at: Point, size: Size) -> Point {
         let room = self.room;
-        let fit = |at: f64, from: f64, to: f64| at.min(to - EDGE).max(from + EDGE);
+        let fit = |at: f64, from: f64, to: f64| at.min(to - EDGE_MARGIN).max(from + EDGE_MARGIN);
         Point::new(
             fit(at.x, room.left, room.right - size.width),
             fit(at.y, room.top, room.bottom - size.height),
@@ -72,21 +72,21 @@ impl Surroundings {
     /// Cost of a position. It grows with the area that the card covers and with its distance from the target.
     fn cost(&self, at: Point, size: Size) -> f64 {
         let card = Rect::new(at.x, at.y, at.x + size.width, at.y + size.height);
-        let hidden = |things: &[Rect]| things.iter().map(|thing| shared(card, *thing)).sum::<f64>();
+        let hidden = |areas: &[Rect]| areas.iter().map(|area| overlap_area(card, *area)).sum::<f64>();
         let middle = |rect: Rect| {
             Point::new(
                 f64::midpoint(rect.left, rect.right),
                 f64::midpoint(rect.top, rect.bottom),
             )
         };
-        let far = middle(card).distance(middle(self.target));
-        let discs = 10_000.0 * shared(card, self.target) + 1_000.0 * hidden(&self.nodes);
-        discs + 100.0 * hidden(&self.own) + hidden(&self.others) + far
+        let distance = middle(card).distance(middle(self.target));
+        let discs = 10_000.0 * overlap_area(card, self.target) + 1_000.0 * hidden(&self.nodes);
+        discs + 100.0 * hidden(&self.own) + hidden(&self.others) + distance
     }
 }
 
 /// Area of the intersection.
-fn shared(a: Rect, b: Rect) -> f64 {
+fn overlap_area(a: Rect, b: Rect) -> f64 {
     let width = a.right.min(b.right) - a.left.max(b.left);
     let height = a.bottom.min(b.bottom) - a.top.max(b.top);
     width.max(0.0) * height.max(0.0)
@@ -163,8 +163,8 @@ mod tests {
             Rect::new(520.0, 330.0, 880.0, 500.0),
         ];
         let card = card(&around);
-        for thing in around.own.iter().chain(&around.others) {
-            assert!(!card.overlaps(*thing), "{card:?} hides {thing:?}");
+        for area in around.own.iter().chain(&around.others) {
+            assert!(!card.overlaps(*area), "{card:?} hides {area:?}");
         }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::browser::listen::Listener;
 use crate::browser::window;
-use crate::features::actions::card::put;
+use crate::features::actions::card::set_position;
 use crate::features::actions::texts;
 use crate::ui::geometry::{Point, decimal};
 use raft_sim::{NodeId, node_name};
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 /// A node's position, in pixels relative to the stage's top left corner.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Seat {
+pub struct NodeCircle {
     pub node: NodeId,
     pub centre: Point,
     pub radius: f64,
@@ -22,7 +22,7 @@ pub struct Seat {
 
 #[derive(Properties, PartialEq)]
 pub struct SidesProps {
-    pub seats: Vec<Seat>,
+    pub circles: Vec<NodeCircle>,
     pub leader: Option<NodeId>,
     /// Called with the nodes of one side when the user confirms the partition.
     pub onsplit: Callback<Vec<NodeId>>,
@@ -31,7 +31,7 @@ pub struct SidesProps {
 
 /// Proposes one side: the leader and as many neighbors as possible, while a majority remains on the other
 /// side. That majority can then elect a new leader.
-pub fn proposed(nodes: &[NodeId], leader: Option<NodeId>) -> Vec<NodeId> {
+pub fn proposed_side(nodes: &[NodeId], leader: Option<NodeId>) -> Vec<NodeId> {
     let first = nodes.iter().position(|node| Some(*node) == leader).unwrap_or(0);
     let count = (nodes.len().saturating_sub(1) / 2).max(1);
     let mut side: Vec<NodeId> = nodes.iter().copied().cycle().skip(first).take(count).collect();
@@ -43,13 +43,13 @@ pub fn proposed(nodes: &[NodeId], leader: Option<NodeId>) -> Vec<NodeId> {
 #[component]
 pub fn Sides(props: &SidesProps) -> Html {
     let dialog = use_node_ref();
-    let nodes: Vec<NodeId> = props.seats.iter().map(|seat| seat.node).collect();
-    let side = use_state(|| proposed(&nodes, props.leader));
+    let nodes: Vec<NodeId> = props.circles.iter().map(|circle| circle.node).collect();
+    let side = use_state(|| proposed_side(&nodes, props.leader));
     {
         let dialog = dialog.clone();
-        use_effect_with(props.seats.clone(), move |seats| {
+        use_effect_with(props.circles.clone(), move |circles| {
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
-                cover_stage(&dialog, seats);
+                cover_stage(&dialog, circles);
             }
         });
     }
@@ -89,27 +89,29 @@ pub fn Sides(props: &SidesProps) -> Html {
         props.onsplit.reform(move |_: MouseEvent| chosen.clone())
     };
     let oncancel = props.oncancel.reform(|_: Event| ());
-    let (these, others): (Vec<Seat>, Vec<Seat>) =
-        props.seats.iter().partition(|seat| side.contains(&seat.node));
-    let voters = props.seats.iter().filter(|seat| seat.votes).count();
-    let empty = these.is_empty() || others.is_empty();
+    let (this_side, others): (Vec<NodeCircle>, Vec<NodeCircle>) = props
+        .circles
+        .iter()
+        .partition(|circle| side.contains(&circle.node));
+    let voters = props.circles.iter().filter(|circle| circle.votes).count();
+    let empty = this_side.is_empty() || others.is_empty();
     html! {
         <dialog ref={dialog} class="sides-choice" data-dialog="partition" aria-labelledby="sides-title" {oncancel}>
-            { for props.seats.iter().map(|seat| {
-                let name = node_name(seat.node);
-                let pressed = side.contains(&seat.node);
+            { for props.circles.iter().map(|circle| {
+                let name = node_name(circle.node);
+                let pressed = side.contains(&circle.node);
                 html! {
-                    <button type="button" key={seat.node.0} class="side-node" data-side={raft_sim::letter(seat.node).to_string()}
+                    <button type="button" key={circle.node.0} class="side-node" data-side={raft_sim::letter(circle.node).to_string()}
                             aria-label={texts::on_this_side(name)} aria-pressed={if pressed { "true" } else { "false" }}
-                            onclick={toggle(seat.node)}></button>
+                            onclick={toggle(circle.node)}></button>
                 }
             }) }
             <div class="sides-panel">
-                <h2 id="sides-title">{ texts::PRESS_NODES }</h2>
+                <h2 id="sides-title">{ texts::SELECT_ONE_SIDE }</h2>
                 <p class="quiet sides-leader">{ props.leader.map_or_else(|| texts::NO_LEADER.to_owned(), |leader| texts::leader_is(node_name(leader))) }</p>
                 <p class="sides-groups" role="status">
-                    if empty { { texts::BOTH_SIDES } } else {
-                        { group(&these, voters, "this") }{ " " }{ group(&others, voters, "other") }
+                    if empty { { texts::EMPTY_SIDE_ERROR } } else {
+                        { group(&this_side, voters, "this") }{ " " }{ group(&others, voters, "other") }
                     }
                 </p>
                 <div class="sides-buttons">
@@ -124,12 +126,12 @@ pub fn Sides(props: &SidesProps) -> Html {
 }
 
 /// Lists the nodes of a side and their number of votes.
-fn group(seats: &[Seat], voters: usize, name: &'static str) -> Html {
-    let names: Vec<String> = seats
+fn group(circles: &[NodeCircle], voters: usize, name: &'static str) -> Html {
+    let names: Vec<String> = circles
         .iter()
-        .map(|seat| node_name(seat.node).to_string())
+        .map(|circle| node_name(circle.node).to_string())
         .collect();
-    let votes = seats.iter().filter(|seat| seat.votes).count();
+    let votes = circles.iter().filter(|circle| circle.votes).count();
     html! {
         <span class="sides-group" data-group={name}>
             <b>{ names.join("\u{a0}") }</b>{ " " }<small>{ texts::votes(votes, voters, votes * 2 > voters) }</small>
@@ -138,7 +140,7 @@ fn group(seats: &[Seat], voters: usize, name: &'static str) -> Html {
 }
 
 /// Places the dialog over the stage, and its buttons over the nodes.
-fn cover_stage(dialog: &HtmlDialogElement, seats: &[Seat]) {
+fn cover_stage(dialog: &HtmlDialogElement, circles: &[NodeCircle]) {
     let pixels = |value: f64| decimal(value, 0) + "px";
     let size = |element: &HtmlElement, width: f64, height: f64| {
         for (name, value) in [("width", width), ("height", height)] {
@@ -149,19 +151,19 @@ fn cover_stage(dialog: &HtmlDialogElement, seats: &[Seat]) {
         .document()
         .and_then(|document| document.query_selector("#stage").ok().flatten());
     if let Some(bounds) = stage.map(|stage| stage.get_bounding_client_rect()) {
-        put(dialog, Point::new(bounds.left(), bounds.top()));
+        set_position(dialog, Point::new(bounds.left(), bounds.top()));
         size(dialog, bounds.width(), bounds.height());
     }
     let Ok(buttons) = dialog.query_selector_all(".side-node") else {
         return;
     };
-    for (at, seat) in (0..).zip(seats) {
+    for (at, circle) in (0..).zip(circles) {
         let button = buttons
             .item(at)
             .and_then(|button| button.dyn_into::<HtmlElement>().ok());
         if let Some(button) = button {
-            let Seat { centre, radius, .. } = *seat;
-            put(&button, Point::new(centre.x - radius, centre.y - radius));
+            let NodeCircle { centre, radius, .. } = *circle;
+            set_position(&button, Point::new(centre.x - radius, centre.y - radius));
             size(&button, 2.0 * radius, 2.0 * radius);
         }
     }
@@ -180,7 +182,7 @@ mod tests {
         for count in 2..=11 {
             let nodes = nodes(count);
             for leader in &nodes {
-                let side = proposed(&nodes, Some(*leader));
+                let side = proposed_side(&nodes, Some(*leader));
                 assert!(side.contains(leader), "{leader:?} of {count}");
                 assert!(side.is_sorted(), "{side:?}");
                 let rest = nodes.len() - side.len();
@@ -191,6 +193,6 @@ mod tests {
 
     #[test]
     fn proposed_partition_isolates_first_nodes_if_there_is_no_leader() {
-        assert_eq!(proposed(&nodes(5), None), [NodeId(1), NodeId(2)]);
+        assert_eq!(proposed_side(&nodes(5), None), [NodeId(1), NodeId(2)]);
     }
 }

@@ -1,6 +1,6 @@
 //! UI state for actions on the stage: the open menu or card, the command form, and the chosen sides of a partition.
 
-use crate::browser::{self, later, window};
+use crate::browser::{self, set_timeout, window};
 use crate::features::actions::commands::on_node;
 use crate::features::actions::menu;
 use crate::features::layout::{Layout, Overlay, Panel};
@@ -15,10 +15,10 @@ use web_sys::Document;
 use yew::prelude::*;
 
 /// Minimum radius at which nodes are large enough to click, in stage coordinates.
-const PRESSED_LEAST: f64 = 13.0;
+const CLICKABLE_RADIUS_MIN: f64 = 13.0;
 /// Minimum window height for choosing partition sides on the stage, in pixels. In a smaller window, the stage
 /// scrolls, but the buttons over its nodes do not.
-const WINDOW_LEAST: f64 = 560.0;
+const WINDOW_HEIGHT_MIN: f64 = 560.0;
 
 /// Yew messages of the actions on the stage.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,11 +38,11 @@ pub enum Msg {
     /// Pause the run while a message's card is open (`true`), or resume it (`false`).
     Hold(bool),
     /// Apply this command to the selected message.
-    Treat(Command),
+    MessageCommand(Command),
     /// Draw the page again, because the nodes were moving when it was last drawn.
-    Settled,
+    Redraw,
     /// Split the network with these nodes on one side, or cancel if `None`.
-    Chosen(Option<Vec<NodeId>>),
+    SidesChosen(Option<Vec<NodeId>>),
 }
 
 #[derive(Debug)]
@@ -53,7 +53,7 @@ pub struct Popovers {
     /// not choosing them.
     pub(super) choosing: Option<bool>,
     /// The seed and the instant of the run that opening a message's card has paused.
-    holds: Option<(u64, Instant)>,
+    paused_run: Option<(u64, Instant)>,
     pub(super) send: Callback<Msg>,
 }
 
@@ -62,20 +62,20 @@ impl Popovers {
         Self {
             menu: None,
             choosing: None,
-            holds: None,
+            paused_run: None,
             send,
         }
     }
 
     /// Called when a message's card opens. `run` is the seed and the instant of the run if it is playing.
     const fn hold(&mut self, run: Option<(u64, Instant)>) {
-        self.holds = run;
+        self.paused_run = run;
     }
 
     /// Called when the card closes. Returns true if the run must continue. Does not continue another run, or
     /// one that the user has moved in time while the card was open.
     fn release(&mut self, run: (u64, Instant)) -> bool {
-        self.holds.take() == Some(run)
+        self.paused_run.take() == Some(run)
     }
 
     pub const fn open_menu(&mut self, node: NodeId) {
@@ -101,11 +101,11 @@ impl Popovers {
     #[inline(never)]
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, layout: &Layout) -> Reply {
         let run = (lab.cluster().seed(), lab.now());
-        let inspects = layout.shows(Panel::Inspector);
+        let inspector_open = layout.shows(Panel::Inspector);
         if let Msg::Details(_) = msg {
-            follow_into_panel();
+            focus_side_panel();
         }
-        if !matches!(msg, Msg::Settled | Msg::Hold(_)) {
+        if !matches!(msg, Msg::Redraw | Msg::Hold(_)) {
             self.close_menu();
         }
         match msg {
@@ -116,13 +116,13 @@ impl Popovers {
                     return Reply::RENDER;
                 }
                 on_node(command, node, lab);
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Msg::ToggleLink(a, b) => {
                 lab.toggle_link(a.min(b), a.max(b));
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
-            Msg::Close if inspects => return Request::Select(None).into(),
+            Msg::Close if inspector_open => return Request::Select(None).into(),
             Msg::Close => lab.select(None),
             Msg::Details(of) => return details(of),
             Msg::Write(node) => return Request::Write(Some(node)).into(),
@@ -135,12 +135,12 @@ impl Popovers {
                     lab.play(true);
                 }
             }
-            Msg::Treat(command) if self.holds.is_some() || !inspects => {
+            Msg::MessageCommand(command) if self.paused_run.is_some() || !inspector_open => {
                 return Reply::from(Request::Command(command)).and(Request::Select(None));
             }
-            Msg::Treat(command) => return Request::Command(command).into(),
-            Msg::CloseMenu | Msg::Settled => {}
-            Msg::Chosen(side) => {
+            Msg::MessageCommand(command) => return Request::Command(command).into(),
+            Msg::CloseMenu | Msg::Redraw => {}
+            Msg::SidesChosen(side) => {
                 let resume = Request::Play(self.choosing.take().unwrap_or_default());
                 return side
                     .map_or(Reply::RENDER, |side| Request::Partition(side).into())
@@ -153,8 +153,8 @@ impl Popovers {
     /// Lets the user choose the two sides of a partition: on the stage if its nodes are large enough,
     /// otherwise in a dialog. `stage` is `None` if its nodes cannot be clicked.
     pub fn choose_sides(&mut self, lab: &mut Lab, stage: Option<&Stage>) -> Reply {
-        if stage.is_none_or(|stage| stage.layout().rim < PRESSED_LEAST)
-            || browser::window_height() < WINDOW_LEAST
+        if stage.is_none_or(|stage| stage.layout().rim < CLICKABLE_RADIUS_MIN)
+            || browser::window_height() < WINDOW_HEIGHT_MIN
         {
             return Request::Open(Overlay::Partition).into();
         }
@@ -169,13 +169,13 @@ impl Popovers {
 
 /// Moves the focus to the side panel if the button that opens it was pressed with the keyboard. After a mouse
 /// click, that button does not have the focus.
-fn follow_into_panel() {
+fn focus_side_panel() {
     let document = window().document();
     let focused = document.as_ref().and_then(Document::active_element);
     if focused.is_none_or(|focused| focused.get_attribute("data-command").as_deref() != Some("details")) {
         return;
     }
-    later(0, move || {
+    set_timeout(0, move || {
         let first = document.and_then(|document| document.query_selector("[data-inspector] button").ok()?);
         if let Some(first) = first {
             focus(&first);

@@ -51,10 +51,11 @@ pub fn click_link(a: Letter, b: Letter, is_cut: bool) -> String {
 
 // ---- choice of sides --------------------------------------------------------------------------------------
 
-pub const PRESS_NODES: Text = Text::new("Select the nodes of one side", "Wähle die Knoten der einen Seite");
+pub const SELECT_ONE_SIDE: Text =
+    Text::new("Select the nodes of one side", "Wähle die Knoten der einen Seite");
 pub const SPLIT: Text = Text::new("Split", "Trennen");
 pub const CANCEL: Text = Text::new("Cancel", "Abbrechen");
-pub const BOTH_SIDES: Text = Text::new(
+pub const EMPTY_SIDE_ERROR: Text = Text::new(
     "Each side needs at least one node.",
     "Jede Seite braucht mindestens einen Knoten.",
 );

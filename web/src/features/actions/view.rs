@@ -3,11 +3,11 @@
 use crate::browser;
 use crate::features::actions::card::Card;
 use crate::features::actions::form::FormPosition;
-use crate::features::actions::geometry::{around, around_all, form_room, seen};
+use crate::features::actions::geometry::{around, form_area, stage_surroundings, to_pixels};
 use crate::features::actions::hint::Hints;
 use crate::features::actions::menu_button::MenuButton;
 use crate::features::actions::place::Surroundings;
-use crate::features::actions::sides::{Seat, Sides};
+use crate::features::actions::sides::{NodeCircle, Sides};
 use crate::features::actions::state::{Msg, Popovers};
 use crate::features::actions::{menu, texts};
 use crate::features::command_button::CommandButton;
@@ -31,17 +31,17 @@ impl Popovers {
     /// Renders the cards, hints and forms on the stage.
     pub fn view(&self, page: &Page, stage: &Stage) -> Html {
         if self.choosing.is_some() {
-            return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_room(page, stage)} /></> };
+            return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_area(page, stage)} /></> };
         }
-        let acts = !is_narrated(page.lab);
+        let can_act = !is_narrated(page.lab);
         let cut = page.lab.cluster().links().filter(|link| link.cut);
-        let cuts = acts && page.facts.allowed.refusal(&[Kind::Cut]).is_none();
+        let can_cut = can_act && page.facts.allowed.refusal(&[Kind::Cut]).is_none();
         html! {
             <>
-                if acts { { self.actions_view(page, stage) } }
-                <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {cuts}
+                if can_act { { self.actions_view(page, stage) } }
+                <Hints cut={cut.map(|link| (link.from, link.to)).collect::<Vec<_>>()} {can_cut}
                        first={page.lab.followed().is_none() && !page.newcomer && !page.lab.controls_real_cluster()} compact={page.layout.compact} />
-                <FormPosition room={form_room(page, stage)} />
+                <FormPosition room={form_area(page, stage)} />
             </>
         }
     }
@@ -53,20 +53,20 @@ impl Popovers {
             .cluster()
             .node_ids()
             .filter_map(|node| layout.position(node));
-        let discs = positions.map(|position| seen(stage, Rect::around(position.centre, layout.rim)));
+        let discs = positions.map(|position| to_pixels(stage, Rect::around(position.centre, layout.rim)));
         let menu = self.menu.and_then(|node| Some((node, layout.position(node)?)));
         let message = page.lab.message().filter(|_| !page.layout.compact);
-        let settled = self.send.reform(|()| Msg::Settled);
+        let redraw = self.send.reform(|()| Msg::Redraw);
         html! {
             <>
                 <MenuButton discs={discs.collect::<Vec<_>>()} hidden={menu.is_some()} moves={stage.moves()}
-                            onopen={self.send.reform(Msg::OpenMenu)} onstale={settled.clone()} />
+                            onopen={self.send.reform(Msg::OpenMenu)} onstale={redraw.clone()} />
                 if let Some((node, position)) = menu {
                     { menu::view(page, node, around(stage, position), stage.moves(), &self.send) }
                 } else if let Some(name) = message {
                     { self.message_card(page, stage, name) }
                 }
-                if menu.is_some() && stage.moves() { <Later onlater={settled} /> }
+                if menu.is_some() && stage.moves() { <AfterRender onrendered={redraw} /> }
             </>
         }
     }
@@ -77,17 +77,17 @@ impl Popovers {
         let commands = commands.filter(|command| *command != Command::DelayMessageMore);
         let around = Surroundings {
             target: Rect::default(),
-            ..around_all(stage, |_| true)
+            ..stage_surroundings(stage, |_| true)
         };
         html! {
             <Card key={format!("message {name}")} label={texts::MESSAGE_ACTIONS} of={format!("[data-message=\"{name}\"]")}
                   {around} onclose={self.send.reform(|()| Msg::Close)}>
-                { for commands.map(|command| card_button(page, command, self.send.reform(Msg::Treat))) }
+                { for commands.map(|command| card_button(page, command, self.send.reform(Msg::MessageCommand))) }
                 if !page.layout.shows(Panel::Inspector) || page.newcomer {
                     { menu::details_button(Selection::Message(message), &self.send) }
                 }
                 if page.lab.followed().is_none() {
-                    <Held onhold={self.send.reform(Msg::Hold)} />
+                    <HoldWhileMounted onhold={self.send.reform(Msg::Hold)} />
                 }
             </Card>
         }
@@ -96,9 +96,9 @@ impl Popovers {
     fn sides_view(&self, page: &Page, stage: &Stage) -> Html {
         let layout = stage.layout();
         let members = page.lab.members();
-        let seats = (1..).map(NodeId).zip(&layout.nodes).map(|(node, position)| {
-            let disc = seen(stage, Rect::around(position.centre, layout.rim));
-            Seat {
+        let circles = (1..).map(NodeId).zip(&layout.nodes).map(|(node, position)| {
+            let disc = to_pixels(stage, Rect::around(position.centre, layout.rim));
+            NodeCircle {
                 node,
                 centre: Point::new(
                     f64::midpoint(disc.left, disc.right),
@@ -109,9 +109,9 @@ impl Popovers {
             }
         });
         html! {
-            <Sides seats={seats.collect::<Vec<_>>()} leader={page.lab.cluster().leader()}
-                   onsplit={self.send.reform(|side| Msg::Chosen(Some(side)))}
-                   oncancel={self.send.reform(|()| Msg::Chosen(None))} />
+            <Sides circles={circles.collect::<Vec<_>>()} leader={page.lab.cluster().leader()}
+                   onsplit={self.send.reform(|side| Msg::SidesChosen(Some(side)))}
+                   oncancel={self.send.reform(|()| Msg::SidesChosen(None))} />
         }
     }
 }
@@ -123,7 +123,7 @@ fn card_button(page: &Page, command: Command, onclick: Callback<Command>) -> Htm
 }
 
 #[derive(Properties, PartialEq)]
-struct HeldProps {
+struct HoldWhileMountedProps {
     /// Called with `true` when the component appears, and with `false` when it is removed.
     onhold: Callback<bool>,
 }
@@ -131,7 +131,7 @@ struct HeldProps {
 /// Pauses the run while this component is mounted. Otherwise a message in flight would arrive before the user
 /// can choose an action. Renders nothing.
 #[component]
-fn Held(props: &HeldProps) -> Html {
+fn HoldWhileMounted(props: &HoldWhileMountedProps) -> Html {
     let hold = props.onhold.clone();
     use_effect_with((), move |()| {
         hold.emit(true);
@@ -141,14 +141,14 @@ fn Held(props: &HeldProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct LaterProps {
-    onlater: Callback<()>,
+struct AfterRenderProps {
+    onrendered: Callback<()>,
 }
 
-/// Calls `onlater` 60 ms after each render. Renders nothing itself.
+/// Calls `onrendered` 60 ms after each render. Renders nothing itself.
 #[component]
-fn Later(props: &LaterProps) -> Html {
-    let later = props.onlater.clone();
-    use_effect(move || browser::later(60, move || later.emit(())));
+fn AfterRender(props: &AfterRenderProps) -> Html {
+    let on_timeout = props.onrendered.clone();
+    use_effect(move || browser::set_timeout(60, move || on_timeout.emit(())));
     html! {}
 }

@@ -1,6 +1,6 @@
 //! Saves the current run and the recent runs in the browser's storage.
 
-use crate::browser::{self, crash, later, saved_runs};
+use crate::browser::{self, crash, saved_runs, set_timeout};
 use crate::features::branches::recent::RecentRuns;
 use crate::features::branches::texts as branches_texts;
 use crate::features::page::Page;
@@ -15,14 +15,14 @@ use yew::prelude::*;
 /// Delay between a change of the run and saving the run.
 const DELAY_MILLIS: i32 = 1_000;
 /// Time after which a restored run is considered safe, because it has not crashed the page.
-const TRIAL_MILLIS: i32 = 1_500;
+const CRASH_MARK_MILLIS: i32 = 1_500;
 
 #[derive(Clone, Copy, Debug)]
 pub enum Msg {
     /// Save the current run.
     Write,
     /// Allow the next visit to restore the run, because it has not crashed the page.
-    Survived,
+    RestoreSucceeded,
     /// Open a recent run, identified by its start time.
     Open(u64),
     /// Remove a recent run, identified by its start time.
@@ -39,9 +39,9 @@ pub struct Autosave {
     /// Start time of the current run, which identifies it among the recent runs.
     begun: u64,
     /// While a lesson or a gallery card is shown: start time of the run to which the user returns afterwards.
-    own: Option<u64>,
+    own_start_time: Option<u64>,
     /// `true` while a save is scheduled.
-    due: bool,
+    save_scheduled: bool,
     /// `true` once the page has reported that it cannot save runs.
     warned: bool,
     /// `false` in an embedded page and in a page that watches a real cluster.
@@ -53,28 +53,28 @@ impl Autosave {
     /// Loads the run from the last visit, unless this run crashed the page. If the address asks for a run,
     /// the saved run is loaded only after a reload of the same address.
     pub fn load(requested: bool, speed: Option<Speed>, lab: &mut Lab, send: Callback<Msg>) -> Self {
-        let crashed = saved_runs::take_trial();
+        let crashed = saved_runs::take_crash_mark();
         let text = saved_runs::run();
         let last = text.as_deref().and_then(SavedRun::read);
         if crashed && text.is_some() {
             lab.notify(branches_texts::SAVED_AFTER_CRASH, Some(Command::RecentRuns));
         } else if text.is_some() && last.is_none() {
             saved_runs::save_run(None);
-            lab.complain(i18n::SAVED_UNREADABLE);
+            lab.show_error(i18n::SAVED_UNREADABLE);
         }
-        let reloads = |last: &SavedRun| saved_runs::is_reload() && last.address == browser::query();
-        let mut last = last.filter(|last| !crashed && (!requested || reloads(last)));
+        let is_reload_of = |last: &SavedRun| saved_runs::is_reload() && last.address == browser::query();
+        let mut last = last.filter(|last| !crashed && (!requested || is_reload_of(last)));
         // After a reload, the speed chosen on the page is kept. Otherwise, the speed in the address applies.
         if let (Some(last), Some(speed)) = (&mut last, speed)
-            && !reloads(last)
+            && !is_reload_of(last)
         {
             last.speed = speed;
         }
         Self {
             last: last.map(Box::new),
             begun: saved_runs::clock(),
-            own: None,
-            due: false,
+            own_start_time: None,
+            save_scheduled: false,
             warned: false,
             enabled: true,
             send,
@@ -93,8 +93,8 @@ impl Autosave {
     /// Handles a message, but leaves saving and opening to `Runs`, which knows when they are safe.
     pub fn update(&mut self, msg: Msg) {
         match msg {
-            Msg::Write => self.due = false,
-            Msg::Survived => saved_runs::set_trial(false),
+            Msg::Write => self.save_scheduled = false,
+            Msg::RestoreSucceeded => saved_runs::set_crash_mark(false),
             Msg::Forget(begun) => {
                 let mut list = recent();
                 list.retain(|run| run.begun != begun);
@@ -108,31 +108,33 @@ impl Autosave {
     /// Must be called after each change of the run: schedules saving it, and stores its recording for the
     /// error page.
     pub fn changed(&mut self, lab: &Lab) {
-        crash::keep(lab.useful_recording());
+        crash::keep(lab.replayable_recording());
         self.schedule();
     }
 
     pub fn schedule(&mut self) {
-        if self.enabled && !std::mem::replace(&mut self.due, true) {
+        if self.enabled && !std::mem::replace(&mut self.save_scheduled, true) {
             let send = self.send.clone();
-            later(DELAY_MILLIS, move || send.emit(Msg::Write));
+            set_timeout(DELAY_MILLIS, move || send.emit(Msg::Write));
         }
     }
 
     /// Gives a new run its own entry in the list of recent runs.
     pub fn new_run(&mut self, lab: &Lab) {
-        self.own = lab.visits().then_some(self.own.unwrap_or(self.begun));
+        self.own_start_time = lab
+            .is_in_lesson()
+            .then_some(self.own_start_time.unwrap_or(self.begun));
         self.begun = saved_runs::clock().max(self.begun.saturating_add(1));
     }
 
     /// Continues the entry of the user's own run, after a lesson or a gallery card.
     pub fn return_to_own(&mut self) {
-        self.begun = self.own.take().unwrap_or(self.begun);
+        self.begun = self.own_start_time.take().unwrap_or(self.begun);
     }
 
     /// Makes the run of a lesson or a gallery card the user's own.
     pub fn adopt(&mut self) {
-        self.own = None;
+        self.own_start_time = None;
         self.forget_last();
         self.schedule();
     }
@@ -141,11 +143,11 @@ impl Autosave {
     pub fn save(&mut self, lab: &mut Lab) -> bool {
         // Until the run from the last visit is restored, its saved copy must not be overwritten.
         let has_failed = self.last.is_none() && !self.write(lab);
-        let warns = has_failed && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
-        if warns {
+        let should_warn = has_failed && !std::mem::replace(&mut self.warned, true) && lab.notice().is_none();
+        if should_warn {
             lab.notify(branches_texts::NOT_SAVED, Some(Command::Save));
         }
-        warns
+        should_warn
     }
 
     /// Returns `false` if the run is worth keeping and could not be stored.
@@ -153,9 +155,9 @@ impl Autosave {
         if !lab.is_worth_keeping() || lab.cluster().is_real() {
             return true;
         }
-        let own = self.own.unwrap_or(self.begun);
-        let text = lab.to_saved(own, &browser::query());
-        let done = text.map_or_else(|| lab.visits(), |text| saved_runs::save_run(Some(&text)));
+        let own_start_time = self.own_start_time.unwrap_or(self.begun);
+        let text = lab.to_saved(own_start_time, &browser::query());
+        let done = text.map_or_else(|| lab.is_in_lesson(), |text| saved_runs::save_run(Some(&text)));
         if let Some(run) = Recent::of(&lab.recording(), self.begun) {
             let mut list = recent();
             remember(&mut list, run);
@@ -166,10 +168,10 @@ impl Autosave {
 
     /// Returns the run from the last visit and its event. If the page crashes from now on, the next visit
     /// does not restore this run.
-    pub fn try_last(&self) -> Option<(Recording, Option<EventId>)> {
+    pub fn begin_restore(&self) -> Option<(Recording, Option<EventId>)> {
         let last = self.last.as_ref()?;
         let recording = last.recording()?.clone();
-        saved_runs::set_trial(true);
+        saved_runs::set_crash_mark(true);
         Some((recording, last.event))
     }
 
@@ -182,16 +184,16 @@ impl Autosave {
         self.begun = last.begun;
         // If the page shows an error message, for example about an invalid address, keep this message instead
         // of reporting that the run was restored.
-        let mistake = lab.notice().filter(|notice| notice.mistake).cloned();
+        let error_notice = lab.notice().filter(|notice| notice.is_error).cloned();
         lab.restore(*last, run);
-        match mistake {
-            Some(notice) => lab.complain(notice.text),
-            None => lab.notify(branches_texts::RUN_IS_BACK, Some(Command::StartFresh)),
+        match error_notice {
+            Some(notice) => lab.show_error(notice.text),
+            None => lab.notify(branches_texts::RUN_RESTORED, Some(Command::StartFresh)),
         }
-        crash::keep(lab.useful_recording());
+        crash::keep(lab.replayable_recording());
         let send = self.send.clone();
-        later(TRIAL_MILLIS, move || {
-            send.emit(Msg::Survived);
+        set_timeout(CRASH_MARK_MILLIS, move || {
+            send.emit(Msg::RestoreSucceeded);
         });
         None
     }

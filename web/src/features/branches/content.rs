@@ -3,7 +3,7 @@
 use crate::features::branches::texts;
 use crate::i18n;
 use crate::lab::Lab;
-use crate::lab::branches::{Branch, BranchId, parting_so_far};
+use crate::lab::branches::{Branch, BranchId, divergence_so_far};
 use crate::ui::format::seconds;
 use raft_sim::Run;
 
@@ -39,7 +39,7 @@ pub fn rows(lab: &Lab) -> Vec<BranchRow> {
                 .parent
                 .map(|(parent, at)| (branches.name(parent), seconds(at.at)));
             let parent = parent.as_ref().filter(|(name, _)| !name.is_empty());
-            let against = if here {
+            let baseline = if here {
                 branch.parent.and_then(|(parent, _)| of(parent))
             } else {
                 Some(current)
@@ -52,7 +52,7 @@ pub fn rows(lab: &Lab) -> Vec<BranchRow> {
                     parent.map(|(name, at)| (name.as_str(), at.as_str())),
                     &seconds(branch_run.end()),
                 ),
-                differs: against.map_or_else(String::new, |other| differs(branch_run, other)),
+                differs: baseline.map_or_else(String::new, |other| differs(branch_run, other)),
             })
         })
         .collect()
@@ -61,19 +61,19 @@ pub fn rows(lab: &Lab) -> Vec<BranchRow> {
 /// Describes how `run` differs from `other`. If their settings or seeds differ, names the number of nodes and
 /// the seed of `run`. Otherwise names the first action that differs, or states that the runs are the same.
 pub fn differs(run: &Run, other: &Run) -> String {
-    if let Some(parting) = parting_so_far(run, other) {
-        let at = seconds(parting.at.at);
-        return match (parting.first, parting.second) {
+    if let Some(divergence) = divergence_so_far(run, other) {
+        let at = seconds(divergence.at.at);
+        return match (divergence.first, divergence.second) {
             (Some(action), _) => texts::branch_differs(&at, &i18n::action(action)),
             (None, Some(action)) => texts::branch_lacks(&at, &i18n::action(action)),
             (None, None) => String::new(),
         };
     }
-    let (mine, its) = (run.cluster(), other.cluster());
-    if mine.settings() == its.settings() && mine.seed() == its.seed() {
+    let (cluster, other_cluster) = (run.cluster(), other.cluster());
+    if cluster.settings() == other_cluster.settings() && cluster.seed() == other_cluster.seed() {
         return texts::BRANCH_SAME.into();
     }
-    texts::branch_cluster(mine.nodes(), mine.seed())
+    texts::branch_cluster(cluster.nodes(), cluster.seed())
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use crate::features::branches::content::differs;
 use crate::features::branches::texts;
 use crate::lab::Lab;
-use crate::lab::branches::{Branch, BranchId, Branches, parting_so_far};
+use crate::lab::branches::{Branch, BranchId, Branches, divergence_so_far};
 use crate::lab::walk::Difference;
 use crate::ui::format::shortened;
 use raft_sim::{Instant, Run, sort_few};
@@ -12,9 +12,9 @@ use raft_sim::{Instant, Run, sort_few};
 /// Maximum number of lanes. The other branches have no lane, and the page shows how many there are.
 pub const LANES_MAX: usize = 2;
 /// If a lane ends after this position, there is no space for its name to the right.
-const LATE: f64 = 0.7;
+const NAME_RIGHT_LIMIT: f64 = 0.7;
 /// If a lane starts before this position, there is no space for its name to the left.
-const EARLY: f64 = 0.3;
+const NAME_LEFT_LIMIT: f64 = 0.3;
 /// Maximum length of a name, in characters.
 const NAME_CHARS_MAX: usize = 18;
 
@@ -22,18 +22,18 @@ const NAME_CHARS_MAX: usize = 18;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NamePosition {
     /// To the right of the lane.
-    Behind,
+    Right,
     /// To the left of the lane.
-    Before,
+    Left,
     /// On the lane, because there is no space on either side.
     On,
 }
 
 impl NamePosition {
     fn of(from: f64, to: f64) -> Self {
-        match (to > LATE, from >= EARLY) {
-            (false, _) => Self::Behind,
-            (true, true) => Self::Before,
+        match (to > NAME_RIGHT_LIMIT, from >= NAME_LEFT_LIMIT) {
+            (false, _) => Self::Right,
+            (true, true) => Self::Left,
             (true, false) => Self::On,
         }
     }
@@ -60,8 +60,8 @@ pub struct Lane {
     /// Position of the branch's end.
     pub to: f64,
     /// True if the branch separates from the current one at `from`.
-    pub parts: bool,
-    pub named: NamePosition,
+    pub diverges: bool,
+    pub name_position: NamePosition,
     /// True if the branch is being compared with the current one.
     pub beside: bool,
     /// Tooltip.
@@ -99,16 +99,16 @@ impl LanesView {
         let more = others.len().saturating_sub(LANES_MAX);
         let lanes = others.into_iter().take(LANES_MAX).filter_map(|branch| {
             let run = branch.run()?;
-            let parting = parting_so_far(run, current).map(|parting| parting.at.at);
-            let from = position(parting.unwrap_or(Instant::ZERO));
+            let divergence = divergence_so_far(run, current).map(|divergence| divergence.at.at);
+            let from = position(divergence.unwrap_or(Instant::ZERO));
             let to = position(run.end()).max(from);
             Some(Lane {
                 id: branch.id,
                 name: shortened(&branch.name(), NAME_CHARS_MAX),
                 from,
                 to,
-                parts: parting.is_some(),
-                named: NamePosition::of(from, to),
+                diverges: divergence.is_some(),
+                name_position: NamePosition::of(from, to),
                 beside: beside == Some(branch.id),
                 title: texts::branch_button(&branch.name(), &differs(run, current)),
             })
@@ -145,11 +145,11 @@ mod tests {
         assert!(
             view.lanes
                 .iter()
-                .all(|lane| lane.parts && (lane.from - 0.1).abs() < 1e-6)
+                .all(|lane| lane.diverges && (lane.from - 0.1).abs() < 1e-6)
         );
         lab.begin(Settings::plain(), 8);
         let view = lanes(&lab);
-        assert!(view.lanes.iter().all(|lane| !lane.parts && lane.from == 0.0));
+        assert!(view.lanes.iter().all(|lane| !lane.diverges && lane.from == 0.0));
     }
 
     #[test]
@@ -164,13 +164,13 @@ mod tests {
         let [lane] = view.lanes.as_slice() else {
             panic!("{view:?}")
         };
-        assert_eq!((lane.from, lane.to, lane.parts), (0.0, 1.0, false));
+        assert_eq!((lane.from, lane.to, lane.diverges), (0.0, 1.0, false));
     }
 
     #[test]
     fn branch_name_is_placed_where_its_lane_has_room() {
-        assert_eq!(NamePosition::of(0.1, 0.5), NamePosition::Behind);
-        assert_eq!(NamePosition::of(0.9, 1.0), NamePosition::Before);
+        assert_eq!(NamePosition::of(0.1, 0.5), NamePosition::Right);
+        assert_eq!(NamePosition::of(0.9, 1.0), NamePosition::Left);
         assert_eq!(NamePosition::of(0.1, 0.95), NamePosition::On);
     }
 }

@@ -56,7 +56,7 @@ fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
     let id = lane.id;
     let middle = HEIGHT * (at as f64 + 0.5);
     let y = decimal(middle, 1);
-    let presses = |what: &Callback<BranchId>| {
+    let handlers = |what: &Callback<BranchId>| {
         let pressed = what.clone();
         let onkeydown = Callback::from(move |event: KeyboardEvent| {
             if matches!(event.key().as_str(), "Enter" | " ") {
@@ -66,13 +66,13 @@ fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
         });
         (what.reform(move |_: MouseEvent| id), onkeydown)
     };
-    let (onclick, onkeydown) = presses(&props.onswitch);
-    let (oncompare, oncomparekey) = presses(&props.oncompare);
+    let (onclick, onkeydown) = handlers(&props.onswitch);
+    let (oncompare, oncomparekey) = handlers(&props.oncompare);
     let curve = format!("M-12 0C-12 {y} -8 {y} 0 {y}");
     // The compare button is between the lane and its name.
-    let (anchor, dx, sign, by) = match lane.named {
-        NamePosition::Behind => ("start", "30", "translate(3)", lane.to),
-        NamePosition::Before => ("end", "-30", "translate(-27)", lane.from),
+    let (anchor, dx, icon_transform, by) = match lane.name_position {
+        NamePosition::Right => ("start", "30", "translate(3)", lane.to),
+        NamePosition::Left => ("end", "-30", "translate(-27)", lane.from),
         NamePosition::On => ("end", "-27", "translate(-24)", lane.to),
     };
     html! {
@@ -80,11 +80,11 @@ fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
         <g class="lane" data-lane={id.0.to_string()} data-beside={lane.beside.then_some("true")} role="button" tabindex="0"
            aria-label={texts::branch_button(&texts::BRANCH_SWITCH, &lane.name)} {onclick} {onkeydown}>
             <title>{ &lane.title }</title>
-            if lane.parts {
+            if lane.diverges {
                 <svg x={percent(lane.from)} y="0" overflow="visible"><path class="lane-line" d={curve} transform="translate(12)" /></svg>
             }
             <svg x={percent(lane.from)} width={percent(lane.to - lane.from)} y="0" height="100%" overflow="hidden">
-                <line class="lane-line" x1={if lane.parts { "12" } else { "0" }} x2="100%" y1={y.clone()} y2={y.clone()} />
+                <line class="lane-line" x1={if lane.diverges { "12" } else { "0" }} x2="100%" y1={y.clone()} y2={y.clone()} />
                 <rect class="lane-room" x="0" width="100%" y={decimal(middle - HEIGHT / 2.0, 1)} height={decimal(HEIGHT, 1)} />
             </svg>
             <svg x={percent(by)} y={y.clone()} overflow="visible">
@@ -92,7 +92,7 @@ fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
             </svg>
         </g>
         <svg x={percent(by)} {y} overflow="visible">
-            <g class="lane-compare" data-command="lane-compare" role="button" tabindex="0" transform={sign}
+            <g class="lane-compare" data-command="lane-compare" role="button" tabindex="0" transform={icon_transform}
                aria-pressed={if lane.beside { "true" } else { "false" }} aria-label={texts::branch_button(&Command::Compare.label(), &lane.name)} onclick={oncompare} onkeydown={oncomparekey}>
                 <title>{ Command::Compare.label() }</title>
                 <path class="lane-room" d="M0 -7.5h24v15h-24z" />

@@ -31,7 +31,7 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
             <ul class="branch-list">
                 { for props.list.iter().map(|run| {
                     let begun = run.begun;
-                    let when = saved_runs::written(begun, locale);
+                    let when = saved_runs::format_date(begun, locale);
                     let button = |name: &'static str, does: i18n::Text, onclick: Callback<u64>| html! {
                         <button type="button" class="button" data-command={name} aria-label={texts::branch_button(&does, &when)}
                                 onclick={onclick.reform(move |_: MouseEvent| begun)}>{ does }</button>

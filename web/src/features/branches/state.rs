@@ -1,11 +1,11 @@
 //! Switching between branches, and comparing two of them side by side.
 
-use crate::browser::{later, stage_height_most};
+use crate::browser::{max_stage_height, set_timeout};
 use crate::features::branches::content::rows;
 use crate::features::branches::lanes::LanesView;
 use crate::features::branches::lanes_view::Lanes;
 use crate::features::branches::texts;
-use crate::features::branches::view::{BranchList, Wish};
+use crate::features::branches::view::{BranchAction, BranchList};
 use crate::features::command_button::CommandButton;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
@@ -13,7 +13,7 @@ use crate::features::runs::Runs;
 use crate::i18n;
 use crate::lab::branches::BranchId;
 use crate::lab::command::Command;
-use crate::lab::compare::{First, Side};
+use crate::lab::compare::{FirstDifference, Side};
 use crate::lab::texts as lab_texts;
 use crate::lab::{Lab, Selection};
 use crate::stage::Stage;
@@ -43,34 +43,34 @@ pub enum Msg {
     /// The user clicked this element in the picture of the other branch.
     Click(Element),
     /// Continue the search for the first difference.
-    Seek,
+    SearchStep,
 }
 
 /// Second stage, which shows the other branch during a comparison.
-struct Beside {
+struct SecondStage {
     stage: Stage,
     host: NodeRef,
 }
 
 pub struct Comparison {
-    beside: Option<Beside>,
+    second_stage: Option<SecondStage>,
     /// `true` while a step of the search for the first difference is scheduled.
-    seeking: bool,
+    search_scheduled: bool,
     send: Callback<Msg>,
 }
 
 impl Comparison {
     pub const fn new(send: Callback<Msg>) -> Self {
         Self {
-            beside: None,
-            seeking: false,
+            second_stage: None,
+            search_scheduled: false,
             send,
         }
     }
 
     /// Returns `true` while there is a second stage.
     pub const fn is_open(&self) -> bool {
-        self.beside.is_some()
+        self.second_stage.is_some()
     }
 
     #[inline(never)]
@@ -78,7 +78,7 @@ impl Comparison {
         match msg {
             Msg::Switch(id) => {
                 lab.switch(id);
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Msg::Rename(id, name) => {
                 lab.rename_branch(id, &name);
@@ -86,7 +86,7 @@ impl Comparison {
             }
             Msg::Delete(id) => {
                 lab.delete_branch(id);
-                return Request::Acted.into();
+                return Request::RunChanged.into();
             }
             Msg::Compare(id) => {
                 if lab.compared().is_some_and(|compare| compare.other == id) {
@@ -100,16 +100,16 @@ impl Comparison {
             // The other branch is read-only, so every click only selects.
             Msg::Click(element) => {
                 let selection = match Target::of(&element) {
-                    Target::Paper => return Reply::NOTHING,
+                    Target::Background => return Reply::NOTHING,
                     Target::Selection(selection) => selection,
                     Target::Link(a, b) => Selection::Link(a, b),
                 };
                 lab.show_side(Side::Other);
                 return Request::Select(Some(selection)).into();
             }
-            Msg::Seek => {
-                self.seeking = false;
-                return Reply::render_if(!lab.seek_difference());
+            Msg::SearchStep => {
+                self.search_scheduled = false;
+                return Reply::render_if(!lab.advance_difference_search());
             }
         }
         Reply::RENDER
@@ -117,24 +117,24 @@ impl Comparison {
 
     /// Schedules the next step of the search for the first difference, so that the browser can redraw the
     /// page between two steps.
-    pub fn seek_on(&mut self, lab: &Lab) {
-        if !self.seeking && lab.seeks_difference() {
-            self.seeking = true;
+    pub fn schedule_search_step(&mut self, lab: &Lab) {
+        if !self.search_scheduled && lab.is_searching_difference() {
+            self.search_scheduled = true;
             let send = self.send.clone();
-            later(0, move || send.emit(Msg::Seek));
+            set_timeout(0, move || send.emit(Msg::SearchStep));
         }
     }
 
     /// Draws the other branch, if two branches are compared.
     pub fn paint(&mut self, lab: &Lab, motion: Motion) {
         let Some(run) = lab.other_run() else {
-            self.beside = None;
+            self.second_stage = None;
             return;
         };
         let chosen = lab.side() == Side::Other;
         let selection = lab.selection().filter(|_| chosen);
-        if let Some(beside) = &mut self.beside {
-            beside
+        if let Some(second_stage) = &mut self.second_stage {
+            second_stage
                 .stage
                 .paint(run.cluster(), &Scene::of_run(lab, run, motion), selection, None);
         }
@@ -142,20 +142,22 @@ impl Comparison {
 
     /// Resizes the second stage to fit the element that contains it.
     pub fn measure(&mut self, insets: Insets) {
-        if let Some(beside) = &mut self.beside
-            && let Some(host) = beside.host.cast::<Element>()
+        if let Some(second_stage) = &mut self.second_stage
+            && let Some(host) = second_stage.host.cast::<Element>()
         {
             let bounds = host.get_bounding_client_rect();
-            let height = bounds.height().min(stage_height_most());
-            beside.stage.resize(Size::new(bounds.width(), height), insets);
+            let height = bounds.height().min(max_stage_height());
+            second_stage
+                .stage
+                .resize(Size::new(bounds.width(), height), insets);
         }
     }
 
     /// Creates the second stage when a comparison starts, and removes it when the comparison ends.
     pub fn prepare(&mut self, lab: &Lab) {
-        let compares = lab.compared().is_some();
-        if compares != self.beside.is_some() {
-            self.beside = compares.then(|| Beside {
+        let is_comparing = lab.compared().is_some();
+        if is_comparing != self.second_stage.is_some() {
+            self.second_stage = is_comparing.then(|| SecondStage {
                 stage: Stage::new(),
                 host: NodeRef::default(),
             });
@@ -169,9 +171,9 @@ impl Comparison {
             return html! {};
         };
         let other = compare.other;
-        let (id, name, says) = match side {
-            Side::Current => (page.lab.branches().current(), "current", texts::ACTS_HERE),
-            Side::Other => (other, "other", texts::LOOKED_AT),
+        let (id, name, status) = match side {
+            Side::Current => (page.lab.branches().current(), "current", texts::ACTIVE),
+            Side::Other => (other, "other", texts::VIEW_ONLY),
         };
         let shown = compare.side == side;
         html! {
@@ -180,7 +182,7 @@ impl Comparison {
                         aria-pressed={if shown { "true" } else { "false" }}
                         onclick={self.send.reform(move |_| Msg::Show(side))}>
                     <b>{ page.lab.branches().name(id) }</b>
-                    <small>{ says }{ if shown { format!(" \u{b7} {}", texts::SHOWN_IN_PANELS) } else { String::new() } }</small>
+                    <small>{ status }{ if shown { format!(" \u{b7} {}", texts::SHOWN_IN_PANELS) } else { String::new() } }</small>
                 </button>
                 if side == Side::Other {
                     <button type="button" class="button" data-command="act-here"
@@ -194,8 +196,8 @@ impl Comparison {
 
     /// Renders the second stage during a comparison.
     #[inline(never)]
-    pub fn beside_view(&self, page: &Page) -> Html {
-        let Some(beside) = &self.beside else {
+    pub fn second_stage_view(&self, page: &Page) -> Html {
+        let Some(second_stage) = &self.second_stage else {
             return html! {};
         };
         let onclick = filtered(&self.send, |event: MouseEvent| {
@@ -207,22 +209,22 @@ impl Comparison {
         html! {
             <section class="pane" data-side="other" aria-label={texts::OTHER_STAGE}>
                 { self.pane_head(page, Side::Other) }
-                <div class="stage-host" ref={beside.host.clone()} {onclick}>
-                    { Html::VRef(beside.stage.element().clone().into()) }
+                <div class="stage-host" ref={second_stage.host.clone()} {onclick}>
+                    { Html::VRef(second_stage.stage.element().clone().into()) }
                 </div>
             </section>
         }
     }
 
     pub fn dialog(&self, page: &Page) -> Html {
-        let onwish = self.send.reform(|(id, wish)| match wish {
-            Wish::Switch => Msg::Switch(id),
-            Wish::Rename(name) => Msg::Rename(id, name),
-            Wish::Compare => Msg::Compare(id),
-            Wish::Delete => Msg::Delete(id),
+        let onaction = self.send.reform(|(id, action)| match action {
+            BranchAction::Switch => Msg::Switch(id),
+            BranchAction::Rename(name) => Msg::Rename(id, name),
+            BranchAction::Compare => Msg::Compare(id),
+            BranchAction::Delete => Msg::Delete(id),
         });
         html! {
-            <BranchList rows={rows(page.lab)} facts={page.facts} {onwish}
+            <BranchList rows={rows(page.lab)} facts={page.facts} {onaction}
                         oncommand={page.on(Request::Command)} onclose={page.onclose()} />
         }
     }
@@ -253,12 +255,12 @@ pub fn difference_view(page: &Page) -> Html {
     html! {
         <div class="difference" data-first-difference={if compare.first.found().is_some() { "found" } else { "" }}>
             { match &compare.first {
-                First::Sought(_) => html! { <p>{ texts::DIFFERENCE_SOUGHT }</p> },
-                First::None => html! { <p>{ lab_texts::NO_DIFFERENCE }</p> },
-                First::Found(difference) => html! {
+                FirstDifference::Searching(_) => html! { <p>{ texts::SEARCHING_FOR_DIFFERENCE }</p> },
+                FirstDifference::None => html! { <p>{ lab_texts::NO_DIFFERENCE }</p> },
+                FirstDifference::Found(difference) => html! {
                     <>
                         <div>
-                        <p>{ texts::alike_until(&seconds(difference.at())) }</p>
+                        <p>{ texts::identical_until(&seconds(difference.at())) }</p>
                         <dl>
                             { for names.iter().zip(&difference.sides).map(|(name, record)| html! {
                                 <div><dt>{ name }</dt><dd>{ label(record) }</dd></div>
@@ -281,5 +283,5 @@ pub fn elsewhere(page: &Page) -> Html {
         return html! {};
     }
     let name = page.lab.branches().name(page.lab.branches().current());
-    html! { <p class="elsewhere" data-elsewhere="">{ texts::acts_elsewhere(&name) }</p> }
+    html! { <p class="elsewhere" data-elsewhere="">{ texts::view_only_notice(&name) }</p> }
 }

@@ -9,7 +9,7 @@ pub const BRANCHES_HELP: Text = Text::new(
     "If you change the past, the run continues on a new branch, and the old one is kept.",
     "Wenn du die Vergangenheit änderst, geht der Lauf auf einem neuen Zweig weiter, und der alte bleibt.",
 );
-pub const BRANCH_HERE: Text = Text::new("current", "aktuell");
+pub const BRANCH_CURRENT: Text = Text::new("current", "aktuell");
 pub const BRANCH_SWITCH: Text = Text::new("Open", "Öffnen");
 pub const BRANCH_DELETE: Text = Text::new("Delete", "Löschen");
 pub fn branch_name_field(name: &str) -> String {
@@ -17,8 +17,8 @@ pub fn branch_name_field(name: &str) -> String {
 }
 
 /// Button label for screen readers.
-pub fn branch_button(does: &str, name: &str) -> String {
-    format!("{does}: {name}")
+pub fn branch_button(verb: &str, name: &str) -> String {
+    format!("{verb}: {name}")
 }
 
 pub fn branch_span(parent: Option<(&str, &str)>, end: &str) -> String {
@@ -59,11 +59,11 @@ pub fn lanes_more(count: usize) -> String {
 
 // ---- comparing --------------------------------------------------------------------------------------------
 
-pub const DIFFERENCE_SOUGHT: Text = Text::new(
+pub const SEARCHING_FOR_DIFFERENCE: Text = Text::new(
     "Looking for the first difference \u{2026}",
     "Der erste Unterschied wird gesucht \u{2026}",
 );
-pub fn alike_until(at: &str) -> String {
+pub fn identical_until(at: &str) -> String {
     say!(
         "Both are the same up to {at}. Then:",
         "Beide sind gleich bis {at}. Dann:"
@@ -71,13 +71,13 @@ pub fn alike_until(at: &str) -> String {
 }
 
 pub const NOTHING_MORE: Text = Text::new("nothing more happens", "es geschieht nichts mehr");
-pub const ACTS_HERE: Text = Text::new("active", "aktiv");
-pub const LOOKED_AT: Text = Text::new("view only", "nur Ansicht");
+pub const ACTIVE: Text = Text::new("active", "aktiv");
+pub const VIEW_ONLY: Text = Text::new("view only", "nur Ansicht");
 pub const SHOWN_IN_PANELS: Text = Text::new("shown in the side panel", "in der Seitenleiste gezeigt");
 pub const LEAVE_COMPARE: Text = Text::new("Close", "Schließen");
 pub const SWAP_COMPARED: Text = Text::new("Make active", "Aktivieren");
 pub const OTHER_STAGE: Text = Text::new("The other branch", "Der andere Zweig");
-pub fn acts_elsewhere(name: &str) -> String {
+pub fn view_only_notice(name: &str) -> String {
     say!(
         "View only. Your actions apply to \u{201c}{name}\u{201d}.",
         "Nur Ansicht. Deine Aktionen gelten für \u{201e}{name}\u{201c}."
@@ -86,7 +86,7 @@ pub fn acts_elsewhere(name: &str) -> String {
 
 // ---- stored runs ------------------------------------------------------------------------------------------
 
-pub const RUN_IS_BACK: Text = Text::new(
+pub const RUN_RESTORED: Text = Text::new(
     "Your last run is open again, as you left it.",
     "Dein letzter Lauf ist wieder offen, so wie du ihn verlassen hast.",
 );

@@ -8,5 +8,5 @@ use yew::prelude::*;
 
 pub fn dialog(page: &Page, onpress: &Callback<Press>) -> Html {
     let solved = Callback::from(|name: String| storage::solved(&name));
-    html! { <Challenges {solved} onbegin={onpress.reform(Press::Challenge)} onclose={page.onclose()} /> }
+    html! { <Challenges {solved} onstart={onpress.reform(Press::Challenge)} onclose={page.onclose()} /> }
 }

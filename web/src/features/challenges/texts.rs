@@ -5,7 +5,7 @@ use crate::i18n::Text;
 use crate::say;
 
 pub const TITLE: Text = Text::new("Challenges", "Aufgaben");
-pub const SAYS: Text = Text::new(
+pub const DESCRIPTION: Text = Text::new(
     "Break the cluster, or repair it, in as few moves as you can.",
     "Mach den Cluster kaputt oder repariere ihn, mit so wenigen Zügen wie möglich.",
 );

@@ -15,7 +15,7 @@ pub struct ChallengesProps {
     /// Returns the user's best number of moves for the named challenge; `None` if it is not solved.
     pub solved: Callback<String, Option<u32>>,
     /// Called with the number of the challenge to start.
-    pub onbegin: Callback<usize>,
+    pub onstart: Callback<usize>,
     pub onclose: Callback<()>,
 }
 
@@ -27,18 +27,18 @@ pub fn Challenges(props: &ChallengesProps) -> Html {
     });
     let card = |(number, challenge): &(usize, Challenge)| {
         let best = props.solved.emit(challenge.name.clone());
-        card_view(*number, challenge, best, &props.onbegin)
+        card_view(*number, challenge, best, &props.onstart)
     };
     let onopen = Callback::from(|name: &'static str| address::set_fragment(Some(name)));
     html! {
-        <CardsPage name="challenges" title={words::TITLE} says={words::SAYS} {onopen} onclose={props.onclose.clone()}>
+        <CardsPage name="challenges" title={words::TITLE} says={words::DESCRIPTION} {onopen} onclose={props.onclose.clone()}>
             <ol class="cards">{ for all.iter().map(card) }</ol>
         </CardsPage>
     }
 }
 
-fn card_view(number: usize, challenge: &Challenge, best: Option<u32>, onbegin: &Callback<usize>) -> Html {
-    let onclick = onbegin.reform(move |_: MouseEvent| number);
+fn card_view(number: usize, challenge: &Challenge, best: Option<u32>, onstart: &Callback<usize>) -> Html {
+    let onclick = onstart.reform(move |_: MouseEvent| number);
     let difficulty = Difficulty::of(challenge);
     html! {
         <li key={challenge.name.clone()}>

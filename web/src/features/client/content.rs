@@ -62,7 +62,7 @@ pub fn describe_submissions(cluster: &Cluster) -> Vec<Submission> {
     let mut all = submissions(cluster);
     let read = |submission: &SubmissionView<'_>| matches!(submission.state, SubmissionState::Read { .. });
     let reads: Vec<SubmissionId> = cluster.submissions().filter(read).map(|read| read.id).collect();
-    for (id, how) in reading::rights(cluster, &reads) {
+    for (id, how) in reading::explain_reads(cluster, &reads) {
         for submission in all.iter_mut().filter(|submission| submission.id == id) {
             submission.how = Some(how.clone());
         }
@@ -74,7 +74,7 @@ pub fn describe_submissions(cluster: &Cluster) -> Vec<Submission> {
 #[inline(never)]
 fn row(cluster: &Cluster, submission: &SubmissionView<'_>) -> Submission {
     let (state, mood) = silent(cluster, submission)
-        .map_or_else(|| standing(cluster, submission), |silent| (silent, Mood::Open));
+        .map_or_else(|| progress(cluster, submission), |silent| (silent, Mood::Open));
     Submission {
         id: submission.id,
         command: submission.command.to_string(),
@@ -106,7 +106,7 @@ fn brief(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<String> {
     })
 }
 
-fn standing(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood) {
+fn progress(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood) {
     let node = node_name(submission.node);
     match submission.state {
         SubmissionState::Travelling => (i18n::travelling(node, submission.attempts), Mood::Open),
@@ -119,7 +119,7 @@ fn standing(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood
         SubmissionState::Reading => (i18n::reading(node), Mood::Open),
         SubmissionState::Read { upto, answer, .. } => (i18n::read(upto.0, &answer_text(answer)), Mood::Good),
         SubmissionState::Answering => (i18n::answering(node), Mood::Open),
-        SubmissionState::Refused { hint } => (i18n::sent_away(node, hint.map(node_name)), Mood::Open),
+        SubmissionState::Refused { hint } => (i18n::redirected(node, hint.map(node_name)), Mood::Open),
         SubmissionState::Done { entry, answer, .. } => {
             (i18n::done(entry.index.0, &answer_text(answer)), Mood::Good)
         }
@@ -134,7 +134,7 @@ fn answer_text(answer: &Answer) -> String {
         Answer::Deleted { key, existed: true } => i18n::deleted(key),
         Answer::Missing { key } | Answer::Deleted { key, existed: false } => i18n::was_not_there(key),
         Answer::Overflow { key, value } => i18n::overflow(key, *value),
-        Answer::Unequal { key, value } => i18n::unequal(key, *value),
+        Answer::Unequal { key, value } => i18n::value_mismatch(key, *value),
         Answer::Ignored => i18n::IGNORED.to_owned(),
     }
 }

@@ -7,7 +7,7 @@ use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::i18n;
 use crate::lab::command::Command;
-use crate::lab::{Lab, Whom};
+use crate::lab::{Lab, Recipient};
 use raft_sim::{Action, NodeId, letter};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlSelectElement};
@@ -15,13 +15,13 @@ use yew::prelude::*;
 
 #[derive(Debug)]
 pub enum Msg {
-    Submit(String, Whom),
+    Submit(String, Recipient),
 }
 
 pub struct CommandForm {
     field: NodeRef,
     /// Number of commands that the cluster has taken.
-    taken: u32,
+    accepted_count: u32,
     refused: bool,
     send: Callback<Msg>,
 }
@@ -30,23 +30,23 @@ impl CommandForm {
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             field: NodeRef::default(),
-            taken: 0,
+            accepted_count: 0,
             refused: false,
             send,
         }
     }
 
-    pub fn update(&mut self, Msg::Submit(command, whom): Msg, lab: &mut Lab) -> Reply {
+    pub fn update(&mut self, Msg::Submit(command, recipient): Msg, lab: &mut Lab) -> Reply {
         // Reject `delete` without a key, because the cluster would treat it as `delete x`.
         if command.trim().eq_ignore_ascii_case("delete") {
-            lab.complain(i18n::DELETE_WHAT);
+            lab.show_error(i18n::DELETE_WHAT);
             self.refused = true;
             return Reply::RENDER;
         }
-        let node = lab.asked_first(whom);
+        let node = lab.recipient_node(recipient);
         self.refused = !lab.act(Action::Submit { node, command });
-        self.taken += u32::from(!self.refused);
-        Request::Acted.into()
+        self.accepted_count += u32::from(!self.refused);
+        Request::RunChanged.into()
     }
 
     pub fn focus(&self) {
@@ -58,7 +58,7 @@ impl CommandForm {
         };
         // Until the next render, the menu or the palette still holds the focus, and the introduction has no field.
         if browser::has_dialog() || self.field.get().is_none() {
-            browser::later(0, focus);
+            browser::set_timeout(0, focus);
         } else {
             focus();
         }
@@ -68,7 +68,7 @@ impl CommandForm {
     pub fn focus_for(&self, node: Option<NodeId>) {
         // Wait until the page is rendered again: during the introduction, it has no command field.
         let field = self.field.clone();
-        browser::later(0, move || write_to(&field, node));
+        browser::set_timeout(0, move || focus_with_recipient(&field, node));
     }
 
     pub fn view(&self, page: &Page, last: Option<&Submission>) -> Html {
@@ -77,10 +77,10 @@ impl CommandForm {
             return html! {};
         }
         // The input field is marked as invalid only while the page shows a notice that gives the reason.
-        let says_why = page.lab.notice().is_some_and(|notice| notice.mistake);
+        let shows_error = page.lab.notice().is_some_and(|notice| notice.is_error);
         html! {
-            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} taken={self.taken}
-                        refused={self.refused && says_why} field={self.field.clone()}
+            <SubmitForm nodes={page.facts.nodes} last={last.cloned()} accepted_count={self.accepted_count}
+                        refused={self.refused && shows_error} field={self.field.clone()}
                         onsubmit={self.send.reform(|(command, node)| Msg::Submit(command, node))} />
         }
     }
@@ -88,7 +88,7 @@ impl CommandForm {
 
 /// Moves the focus to the command field and selects the receiver: this node, or the leader if `node` is
 /// `None`.
-fn write_to(field: &NodeRef, node: Option<NodeId>) {
+fn focus_with_recipient(field: &NodeRef, node: Option<NodeId>) {
     let Some(field) = field.cast::<HtmlElement>() else {
         return;
     };

@@ -3,7 +3,7 @@
 use crate::features::client::content::Submission;
 use crate::features::client::texts;
 use crate::i18n;
-use crate::lab::Whom;
+use crate::lab::Recipient;
 use raft_sim::{NodeId, node_name};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -14,13 +14,13 @@ pub struct SubmitFormProps {
     pub nodes: u32,
     pub last: Option<Submission>,
     /// Number of accepted commands. When this number increases, the command field is cleared.
-    pub taken: u32,
+    pub accepted_count: u32,
     /// True if the last command was invalid.
     pub refused: bool,
     /// Reference to the command field, so that a keyboard shortcut can focus it.
     pub field: NodeRef,
     /// Called with the command and its receiver: a certain node, the leader or a follower.
-    pub onsubmit: Callback<(String, Whom)>,
+    pub onsubmit: Callback<(String, Recipient)>,
 }
 
 #[component]
@@ -28,8 +28,8 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
     let node = use_node_ref();
     {
         let field = props.field.clone();
-        use_effect_with(props.taken, move |taken| {
-            if let (Some(field), true) = (field.cast::<HtmlInputElement>(), *taken > 0) {
+        use_effect_with(props.accepted_count, move |accepted_count| {
+            if let (Some(field), true) = (field.cast::<HtmlInputElement>(), *accepted_count > 0) {
                 field.set_value("");
             }
         });
@@ -45,13 +45,16 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
                 .cast::<HtmlSelectElement>()
                 .map(|select| select.value())
                 .unwrap_or_default();
-            let whom = match chosen.as_str() {
-                "follower" => Whom::Follower,
-                name => crate::stage::pointer::node(name).map_or(Whom::Leader, Whom::Node),
+            let recipient = match chosen.as_str() {
+                "follower" => Recipient::Follower,
+                name => crate::stage::pointer::node(name).map_or(Recipient::Leader, Recipient::Node),
             };
             // If the field is empty, send the example from its placeholder.
             let written = Some(field.value()).filter(|text| !text.trim().is_empty());
-            submit.emit((asked(&written.unwrap_or_else(|| field.placeholder())), whom));
+            submit.emit((
+                expand_command(&written.unwrap_or_else(|| field.placeholder())),
+                recipient,
+            ));
         })
     };
     html! {
@@ -81,7 +84,7 @@ pub fn SubmitForm(props: &SubmitFormProps) -> Html {
     }
 }
 
-fn asked(text: &str) -> String {
+fn expand_command(text: &str) -> String {
     from_short_notation(text.trim()).unwrap_or_else(|| text.to_owned())
 }
 
@@ -99,16 +102,16 @@ fn from_short_notation(text: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::asked;
+    use super::expand_command;
 
     #[test]
     fn command_may_be_written_as_the_board_shows_it() {
-        assert_eq!(asked("x=5"), "set x 5");
-        assert_eq!(asked(" x = -5 "), "set x -5");
-        assert_eq!(asked("x+2"), "add x 2");
-        assert_eq!(asked("my-key-2"), "add my-key -2");
+        assert_eq!(expand_command("x=5"), "set x 5");
+        assert_eq!(expand_command(" x = -5 "), "set x -5");
+        assert_eq!(expand_command("x+2"), "add x 2");
+        assert_eq!(expand_command("my-key-2"), "add my-key -2");
         for unchanged in ["add x -2", "set -5", "get a=b", "=5", "my-key"] {
-            assert_eq!(asked(unchanged), unchanged);
+            assert_eq!(expand_command(unchanged), unchanged);
         }
     }
 }

@@ -66,9 +66,9 @@ pub fn read_alone(node: Letter) -> String {
     )
 }
 
-pub fn read_once_applied(right: &str) -> String {
+pub fn read_once_applied(explanation: &str) -> String {
     say!(
-        "{right}; the answer came once the node had applied everything that was committed before the read",
-        "{right}; die Antwort kam, sobald alles angewendet war, was vor der Leseanfrage committet war"
+        "{explanation}; the answer came once the node had applied everything that was committed before the read",
+        "{explanation}; die Antwort kam, sobald alles angewendet war, was vor der Leseanfrage committet war"
     )
 }

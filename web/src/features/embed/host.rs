@@ -4,7 +4,7 @@
 
 use crate::browser::listen::Listener;
 use crate::browser::window;
-use crate::features::embed::talk::{Ask, Fault, Message, Outgoing};
+use crate::features::embed::talk::{HostRequest, HostRequestError, Message, Outgoing};
 use serde::Serialize;
 use serde_wasm_bindgen::{Serializer, from_value};
 use wasm_bindgen::JsValue;
@@ -12,38 +12,41 @@ use web_sys::{MessageEvent, Window};
 
 /// Connection to the host page.
 pub struct Host {
-    around: Window,
+    parent: Window,
     origin: String,
-    _heard: Listener<MessageEvent>,
+    _listener: Listener<MessageEvent>,
 }
 
 impl Host {
-    /// Listens to the host page. `heard` is called with each request, or with the reason why it is invalid.
+    /// Listens to the host page. `on_request` is called with each request, or with the reason why it is invalid.
     /// Returns `None` if this page is not embedded.
-    pub fn of(origin: &str, heard: impl Fn(Result<Ask, Fault>) + 'static) -> Option<Self> {
-        let around = window().parent().ok().flatten()?;
+    pub fn of(
+        origin: &str,
+        on_request: impl Fn(Result<HostRequest, HostRequestError>) + 'static,
+    ) -> Option<Self> {
+        let parent = window().parent().ok().flatten()?;
         // The parent of a page that is not embedded is the page itself.
-        if JsValue::from(&around) == JsValue::from(window()) {
+        if JsValue::from(&parent) == JsValue::from(window()) {
             return None;
         }
-        let (source, named) = (JsValue::from(&around), origin.to_owned());
+        let (source, expected_origin) = (JsValue::from(&parent), origin.to_owned());
         let listener = Listener::new(&window(), "message", move |event: MessageEvent| {
             let from = event.source().map(JsValue::from);
-            if from.as_ref() != Some(&source) || event.origin() != named {
+            if from.as_ref() != Some(&source) || event.origin() != expected_origin {
                 return;
             }
             // Data that is not an object counts as a message without fields.
             let message: Message = from_value(event.data()).unwrap_or_default();
-            match Ask::read(message) {
-                Ok(ask) => heard(Ok(ask)),
-                Err(Some(fault)) => heard(Err(fault)),
+            match HostRequest::read(message) {
+                Ok(request) => on_request(Ok(request)),
+                Err(Some(error)) => on_request(Err(error)),
                 Err(None) => {}
             }
         });
         Some(Self {
-            around,
+            parent,
             origin: origin.to_owned(),
-            _heard: listener,
+            _listener: listener,
         })
     }
 
@@ -51,7 +54,7 @@ impl Host {
     pub fn post(&self, outgoing: &Outgoing) {
         let fields = Serializer::new().serialize_missing_as_null(true);
         if let Ok(message) = outgoing.serialize(&fields) {
-            let _ = self.around.post_message(&message, &self.origin);
+            let _ = self.parent.post_message(&message, &self.origin);
         }
     }
 }

@@ -11,16 +11,16 @@ use raft_lessons::{Kind, LessonAction, Progress};
 
 /// Handles a button of the lesson's panel. Ignores those that leave the lesson.
 pub fn press(press: Press, tour: &Tour, lab: &mut Lab, runs: &mut Runs) -> Reply {
-    let stays = match press {
+    let stays_in_lesson = match press {
         Press::Continue => !has_ended(lab),
         Press::Back | Press::Again | Press::Show | Press::Hint | Press::Guess(_) => true,
         _ => false,
     };
-    if !stays {
+    if !stays_in_lesson {
         return Reply::NOTHING;
     }
     // A frame shares its history with the host page, whose Back button must not walk through the steps.
-    address::arriving(|| tour.update(tour::Msg::Press(press), lab, runs, false))
+    address::without_history_entry(|| tour.update(tour::Msg::Press(press), lab, runs, false))
 }
 
 /// Returns `true` if the last step of a chapter is complete.

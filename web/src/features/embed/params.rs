@@ -24,7 +24,7 @@ pub const fn allows(command: Command) -> bool {
 
 /// Returns true if browsers scroll when this key is pressed. In a frame that cannot scroll, the host page
 /// would scroll instead.
-pub fn scrolls(key: &str) -> bool {
+pub fn is_scroll_key(key: &str) -> bool {
     matches!(
         key,
         " " | "ArrowUp" | "ArrowDown" | "ArrowLeft" | "ArrowRight" | "PageUp" | "PageDown" | "Home" | "End"
@@ -50,10 +50,10 @@ mod tests {
     #[test]
     fn keys_that_scroll_a_page_are_recognized() {
         for key in [" ", "PageDown", "End", "ArrowUp"] {
-            assert!(scrolls(key));
+            assert!(is_scroll_key(key));
         }
         for key in ["Tab", "a", "Escape", "Enter"] {
-            assert!(!scrolls(key));
+            assert!(!is_scroll_key(key));
         }
     }
 }

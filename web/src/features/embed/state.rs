@@ -1,10 +1,10 @@
 //! State of an embedded page: its controls, and messages to and from the host page.
 
 use crate::browser::listen::VisibilityObserver;
-use crate::browser::{address, later, now};
+use crate::browser::{address, now, set_timeout};
 use crate::features::command_button::CommandButton;
 use crate::features::embed::host::Host;
-use crate::features::embed::talk::{Ask, Fault, Outgoing, Pace, State, Turn};
+use crate::features::embed::talk::{HostRequest, HostRequestError, Outgoing, SendTime, State, Throttle};
 use crate::features::embed::texts;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
@@ -13,7 +13,7 @@ use crate::features::table::content::Row;
 use crate::features::timeline::content::TimelineView;
 use crate::features::timeline::state as timeline;
 use crate::features::timeline::transport::play_button;
-use crate::features::timeline::view::Head;
+use crate::features::timeline::view::Playhead;
 use crate::features::timeline::view::Timeline;
 use crate::lab::Lab;
 use crate::lab::command::Command;
@@ -28,11 +28,11 @@ use yew::prelude::*;
 #[derive(Debug)]
 pub enum Msg {
     /// The frame was scrolled into or out of view.
-    Seen(bool),
+    InView(bool),
     /// Update the link to the full page, because the user is about to open it.
-    PointOut,
+    UpdateFullPageLink,
     /// The host page sent a message, which may be invalid.
-    Heard(Result<Ask, Fault>),
+    Received(Result<HostRequest, HostRequestError>),
     /// The timer for sending the next state to the host page has ended.
     SendState,
 }
@@ -40,13 +40,13 @@ pub enum Msg {
 pub struct Embedded {
     /// True if the caption, the timeline and the buttons are shown.
     pub controls: bool,
-    way_out: NodeRef,
+    full_page_link: NodeRef,
     /// True if the frame is in view. The run plays only then.
-    pub seen: bool,
+    pub in_view: bool,
     watch: Option<VisibilityObserver>,
     /// Connection to the host page; `None` if the address names no host.
     host: Option<Host>,
-    pace: Pace,
+    throttle: Throttle,
     /// Last state sent to the host page; `None` if none was sent.
     last_sent: Option<State>,
     send: Callback<Msg>,
@@ -55,18 +55,18 @@ pub struct Embedded {
 impl Embedded {
     /// Starts to listen to the host page if the address names its origin.
     pub fn new(embed: &Embed, send: Callback<Msg>) -> Self {
-        let heard = send.reform(Msg::Heard);
+        let on_request = send.reform(Msg::Received);
         let host = embed
             .host
             .as_deref()
-            .and_then(|host| Host::of(host, move |ask| heard.emit(ask)));
+            .and_then(|host| Host::of(host, move |request| on_request.emit(request)));
         Self {
             controls: embed.controls,
-            way_out: NodeRef::default(),
-            seen: true,
+            full_page_link: NodeRef::default(),
+            in_view: true,
             watch: None,
             host,
-            pace: Pace::default(),
+            throttle: Throttle::default(),
             last_sent: None,
             send,
         }
@@ -76,34 +76,34 @@ impl Embedded {
     #[inline(never)]
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, ready: bool) -> Reply {
         match msg {
-            Msg::Seen(seen) => self.seen = seen,
-            Msg::PointOut => self.point_out(lab),
+            Msg::InView(in_view) => self.in_view = in_view,
+            Msg::UpdateFullPageLink => self.update_full_page_link(lab),
             Msg::SendState => {
-                self.pace.woken();
+                self.throttle.timer_fired();
                 self.notify_host(lab, ready);
             }
-            Msg::Heard(Err(fault)) => self.post(&Outgoing::Error(fault)),
-            Msg::Heard(Ok(_)) if !ready => self.post(&Outgoing::Error(Fault::NotReady)),
-            Msg::Heard(Ok(ask)) => match self.do_ask(ask, lab) {
+            Msg::Received(Err(error)) => self.post(&Outgoing::Error(error)),
+            Msg::Received(Ok(_)) if !ready => self.post(&Outgoing::Error(HostRequestError::NotReady)),
+            Msg::Received(Ok(request)) => match self.handle_request(request, lab) {
                 Ok(render) => return Reply::render_if(render),
-                Err(fault) => self.post(&Outgoing::Error(fault)),
+                Err(error) => self.post(&Outgoing::Error(error)),
             },
         }
         Reply::NOTHING
     }
 
-    fn do_ask(&self, ask: Ask, lab: &mut Lab) -> Result<bool, Fault> {
-        match ask {
-            Ask::Play => lab.play(true),
-            Ask::Pause => lab.play(false),
-            Ask::SeekTime(at) => lab.seek(at),
-            Ask::SeekEvent(event) => {
+    fn handle_request(&self, request: HostRequest, lab: &mut Lab) -> Result<bool, HostRequestError> {
+        match request {
+            HostRequest::Play => lab.play(true),
+            HostRequest::Pause => lab.play(false),
+            HostRequest::SeekTime(at) => lab.seek(at),
+            HostRequest::SeekEvent(event) => {
                 if !lab.go_to_event(event) {
-                    return Err(Fault::NoSuchEvent(event.0));
+                    return Err(HostRequestError::NoSuchEvent(event.0));
                 }
             }
-            Ask::Speed(speed) => lab.set_speed(speed),
-            Ask::State => {
+            HostRequest::Speed(speed) => lab.set_speed(speed),
+            HostRequest::State => {
                 self.post(&Outgoing::State(state(lab)));
                 return Ok(false);
             }
@@ -126,29 +126,29 @@ impl Embedded {
         if self.last_sent.as_ref() == Some(&state) {
             return;
         }
-        match self.pace.turn(now()) {
-            Turn::Now => {
+        match self.throttle.poll(now()) {
+            SendTime::Now => {
                 let first = self.last_sent.replace(state.clone()).is_none();
                 if first {
                     self.post(&Outgoing::Ready);
                 }
                 self.post(&Outgoing::State(state));
             }
-            Turn::In(millis) => {
+            SendTime::In(millis) => {
                 let send = self.send.clone();
                 #[allow(clippy::cast_possible_truncation, reason = "a tenth of a second at most")]
-                later(millis.ceil() as i32, move || {
+                set_timeout(millis.ceil() as i32, move || {
                     send.emit(Msg::SendState);
                 });
             }
-            Turn::Waits => {}
+            SendTime::AlreadyScheduled => {}
         }
     }
 
     /// Updates the link to the full page, so that it opens the same run at the current event, or the same
     /// step of a lesson.
-    fn point_out(&self, lab: &Lab) {
-        let Some(link) = self.way_out.cast::<Element>() else {
+    fn update_full_page_link(&self, lab: &Lab) {
+        let Some(link) = self.full_page_link.cast::<Element>() else {
             return;
         };
         if lab.followed().is_some() {
@@ -169,7 +169,7 @@ impl Embedded {
     pub fn watch(&mut self, stage: &Element) {
         if self.watch.is_none() {
             let send = self.send.clone();
-            self.watch = VisibilityObserver::new(stage, move |seen| send.emit(Msg::Seen(seen)));
+            self.watch = VisibilityObserver::new(stage, move |in_view| send.emit(Msg::InView(in_view)));
         }
     }
 
@@ -177,13 +177,13 @@ impl Embedded {
         &self,
         page: &Page,
         view: &Rc<TimelineView>,
-        head: &Head,
+        head: &Playhead,
         time: &Callback<timeline::Msg>,
     ) -> Html {
         let oncommand = page.on(Request::Command);
         let button = |command, icon| {
             html! {
-                <CommandButton {command} icon={Some(icon)} bare=true facts={page.facts} class="round"
+                <CommandButton {command} icon={Some(icon)} icon_only=true facts={page.facts} class="round"
                                onclick={oncommand.clone()} />
             }
         };
@@ -198,20 +198,20 @@ impl Embedded {
                 <Timeline view={view.clone()} head={head.clone()} onseek={time.reform(timeline::Msg::Seek)}
                         onnudge={time.reform(timeline::Msg::Nudge)} onevent={page.on(Request::SeekEvent)}
                         onaction={time.reform(timeline::Msg::SeekAction)} onzoom={time.reform(timeline::Msg::Zoom)} />
-                { self.way_out() }
+                { self.full_page_link() }
             </div>
         }
     }
 
     /// The link to the full page.
-    pub fn way_out(&self) -> Html {
+    pub fn full_page_link(&self) -> Html {
         html! {
-            <a class="way-out" href={address::page()} target="_blank" rel="noopener" ref={self.way_out.clone()}
+            <a class="way-out" href={address::page()} target="_blank" rel="noopener" ref={self.full_page_link.clone()}
                data-command="way-out" title={texts::OPEN_HELP}
-               onpointerdown={self.send.reform(|_: PointerEvent| Msg::PointOut)}
-               onclick={self.send.reform(|_: MouseEvent| Msg::PointOut)}
-               oncontextmenu={self.send.reform(|_: MouseEvent| Msg::PointOut)}>
-                <span>{ texts::OPEN }</span>{ Icon::Out.html() }
+               onpointerdown={self.send.reform(|_: PointerEvent| Msg::UpdateFullPageLink)}
+               onclick={self.send.reform(|_: MouseEvent| Msg::UpdateFullPageLink)}
+               oncontextmenu={self.send.reform(|_: MouseEvent| Msg::UpdateFullPageLink)}>
+                <span>{ texts::OPEN }</span>{ Icon::OpenExternal.html() }
             </a>
         }
     }

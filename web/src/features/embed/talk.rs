@@ -1,7 +1,7 @@
 //! Messages between a frame and its host page, as documented in docs/embed.md. `browser::host` sends and
 //! receives them.
 //!
-//! serde only parses a message. `Ask::read` validates it, because serde's errors would not help the author of
+//! serde only parses a message. `HostRequest::read` validates it, because serde's errors would not help the author of
 //! the host page.
 
 use crate::features::embed::texts;
@@ -12,9 +12,9 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 /// Minimum time between two state messages, except for those that the host page requests.
-const GAP_MILLIS: f64 = 100.0;
+const STATE_INTERVAL_MILLIS: f64 = 100.0;
 /// JavaScript's `Number.MAX_SAFE_INTEGER`.
-const WHOLE_MAX: f64 = 9_007_199_254_740_991.0;
+const MAX_SAFE_INTEGER: f64 = 9_007_199_254_740_991.0;
 
 /// Value of a message field, before validation.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
@@ -44,7 +44,7 @@ pub struct Message {
 
 /// A request of the host page.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Ask {
+pub enum HostRequest {
     Play,
     Pause,
     /// Jump to a simulated time.
@@ -55,14 +55,14 @@ pub enum Ask {
     State,
 }
 
-impl Ask {
+impl HostRequest {
     /// Validates a message from the host page.
     ///
     /// # Errors
     /// Returns the fault to report, or `None` if the frame must not reply.
-    pub fn read(message: Message) -> Result<Self, Option<Fault>> {
+    pub fn read(message: Message) -> Result<Self, Option<HostRequestError>> {
         let Value::Text(kind) = message.kind else {
-            return Err(Some(Fault::NoMessage));
+            return Err(Some(HostRequestError::NoMessage));
         };
         match kind.as_str() {
             "play" => Ok(Self::Play),
@@ -72,21 +72,25 @@ impl Ask {
             "speed" => speed(message.speed).map_err(Some),
             // Never reply to an error: two pages that answer errors with errors would never stop.
             "error" => Err(None),
-            _ => Err(Some(Fault::UnknownMessage(shown(&kind)))),
+            _ => Err(Some(HostRequestError::UnknownMessage(shown(&kind)))),
         }
     }
 }
 
-fn seek(millis: Value, event: Value) -> Result<Ask, Fault> {
-    let ask = match (millis, event) {
-        (Value::Number(millis), Value::Nothing) => micros(millis).map(|at| Ask::SeekTime(Instant(at))),
-        (Value::Nothing, Value::Number(event)) => whole(event).map(|event| Ask::SeekEvent(EventId(event))),
+fn seek(millis: Value, event: Value) -> Result<HostRequest, HostRequestError> {
+    let request = match (millis, event) {
+        (Value::Number(millis), Value::Nothing) => {
+            micros(millis).map(|at| HostRequest::SeekTime(Instant(at)))
+        }
+        (Value::Nothing, Value::Number(event)) => {
+            to_integer(event).map(|event| HostRequest::SeekEvent(EventId(event)))
+        }
         _ => None,
     };
-    ask.ok_or(Fault::BadPosition)
+    request.ok_or(HostRequestError::BadPosition)
 }
 
-fn speed(speed: Value) -> Result<Ask, Fault> {
+fn speed(speed: Value) -> Result<HostRequest, HostRequestError> {
     let (text, speed) = match speed {
         Value::Number(number) => (number.to_string(), Speed::parse(&fraction(number)).ok()),
         Value::Text(text) => {
@@ -99,16 +103,18 @@ fn speed(speed: Value) -> Result<Ask, Fault> {
             });
             (text, speed)
         }
-        _ => return Err(Fault::BadSpeed(String::new())),
+        _ => return Err(HostRequestError::BadSpeed(String::new())),
     };
-    speed.map(Ask::Speed).ok_or_else(|| Fault::BadSpeed(shown(&text)))
+    speed
+        .map(HostRequest::Speed)
+        .ok_or_else(|| HostRequestError::BadSpeed(shown(&text)))
 }
 
 /// Parses a number such as 0.5. The standard library's parser would add 14 KB to the download.
 fn decimal(text: &str) -> Option<f64> {
-    let (whole, parts) = text.split_once('.')?;
-    let digits: u32 = format!("{whole}{parts}").parse().ok()?;
-    let scale = 10_u32.checked_pow(u32::try_from(parts.len()).ok()?)?;
+    let (whole, decimals) = text.split_once('.')?;
+    let digits: u32 = format!("{whole}{decimals}").parse().ok()?;
+    let scale = 10_u32.checked_pow(u32::try_from(decimals.len()).ok()?)?;
     Some(f64::from(digits) / f64::from(scale))
 }
 
@@ -116,31 +122,31 @@ fn decimal(text: &str) -> Option<f64> {
 /// than 1000, rounds to thousandths.
 fn fraction(number: f64) -> String {
     // Tolerance for rounding errors. For example, JavaScript sends 1/3 as 0.3333333333333333.
-    const EQUAL: f64 = 1e-9;
+    const EPSILON: f64 = 1e-9;
     // A speed below 1/1000 is invalid and must not be rounded up to 1/1000.
     if !(0.001..=10.0).contains(&number) {
         return number.to_string();
     }
-    let equals = |parts: &i32| {
-        let count = number * f64::from(*parts);
-        (count - count.round()).abs() < EQUAL
+    let equals = |denominator: &i32| {
+        let count = number * f64::from(*denominator);
+        (count - count.round()).abs() < EPSILON
     };
-    let parts = (1..=1_000).find(equals).unwrap_or(1_000);
-    format!("{}/{parts}", (number * f64::from(parts)).round())
+    let denominator = (1..=1_000).find(equals).unwrap_or(1_000);
+    format!("{}/{denominator}", (number * f64::from(denominator)).round())
 }
 
-fn whole(number: f64) -> Option<u64> {
-    let fine = number.fract() == 0.0 && (0.0..=WHOLE_MAX).contains(&number);
+fn to_integer(number: f64) -> Option<u64> {
+    let is_valid = number.fract() == 0.0 && (0.0..=MAX_SAFE_INTEGER).contains(&number);
     #[allow(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         reason = "whole, and in its range"
     )]
-    fine.then_some(number as u64)
+    is_valid.then_some(number as u64)
 }
 
 fn micros(millis: f64) -> Option<u64> {
-    whole((millis * 1_000.0).round())
+    to_integer((millis * 1_000.0).round())
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -150,7 +156,7 @@ pub enum Outgoing {
     Ready,
     State(State),
     /// The last message from the host page had no effect.
-    Error(Fault),
+    Error(HostRequestError),
 }
 
 /// State of the run, with the fields and units of docs/embed.md.
@@ -194,7 +200,7 @@ impl State {
 /// Reason why a message from the host page had no effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(into = "Complaint")]
-pub enum Fault {
+pub enum HostRequestError {
     /// The field `raftarium` is missing or not a string.
     NoMessage,
     /// The type of the message is unknown.
@@ -209,7 +215,7 @@ pub enum Fault {
     NotReady,
 }
 
-impl Fault {
+impl HostRequestError {
     /// Error code for programs.
     pub const fn code(&self) -> &'static str {
         match self {
@@ -225,7 +231,7 @@ impl Fault {
     /// Error text for people.
     pub fn says(&self) -> String {
         match self {
-            Self::NoMessage => texts::NO_MESSAGE.to_owned(),
+            Self::NoMessage => texts::NOT_A_MESSAGE.to_owned(),
             Self::UnknownMessage(kind) => texts::unknown_message(kind),
             Self::BadPosition => texts::BAD_POSITION.to_owned(),
             Self::BadSpeed(speed) => texts::bad_speed(speed),
@@ -242,50 +248,50 @@ struct Complaint {
     says: String,
 }
 
-impl From<Fault> for Complaint {
-    fn from(fault: Fault) -> Self {
+impl From<HostRequestError> for Complaint {
+    fn from(error: HostRequestError) -> Self {
         Self {
-            code: fault.code(),
-            says: fault.says(),
+            code: error.code(),
+            says: error.says(),
         }
     }
 }
 
 /// Limits how often the frame sends its state.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Pace {
+pub struct Throttle {
     last: Option<f64>,
-    due: bool,
+    timer_running: bool,
 }
 
-/// Result of [`Pace::turn`]: when to send a new state.
+/// Result of [`Throttle::poll`]: when to send a new state.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Turn {
+pub enum SendTime {
     /// Send the new state immediately.
     Now,
-    /// Call [`Pace::turn`] again after this many milliseconds.
+    /// Call [`Throttle::poll`] again after this many milliseconds.
     In(f64),
     /// Do nothing: the timer is already running.
-    Waits,
+    AlreadyScheduled,
 }
 
-impl Pace {
+impl Throttle {
     /// Decides what to do with a new state. `now` is in milliseconds.
-    pub fn turn(&mut self, now: f64) -> Turn {
-        let waits = self.last.map_or(0.0, |last| last + GAP_MILLIS - now);
-        if waits <= 0.0 {
+    pub fn poll(&mut self, now: f64) -> SendTime {
+        let wait_millis = self.last.map_or(0.0, |last| last + STATE_INTERVAL_MILLIS - now);
+        if wait_millis <= 0.0 {
             self.last = Some(now);
-            Turn::Now
-        } else if std::mem::replace(&mut self.due, true) {
-            Turn::Waits
+            SendTime::Now
+        } else if std::mem::replace(&mut self.timer_running, true) {
+            SendTime::AlreadyScheduled
         } else {
-            Turn::In(waits.min(GAP_MILLIS))
+            SendTime::In(wait_millis.min(STATE_INTERVAL_MILLIS))
         }
     }
 
-    /// Must be called when the time of [`Turn::In`] has passed, before the next call of [`Pace::turn`].
-    pub fn woken(&mut self) {
-        self.due = false;
+    /// Must be called when the time of [`SendTime::In`] has passed, before the next call of [`Throttle::poll`].
+    pub fn timer_fired(&mut self) {
+        self.timer_running = false;
     }
 }
 

@@ -19,7 +19,7 @@ pub fn node(name: &str, role: &str, term: &str, state: &str) -> String {
 
 // ---- errors sent to the host page -------------------------------------------------------------------------
 
-pub const NO_MESSAGE: Text = Text::new(
+pub const NOT_A_MESSAGE: Text = Text::new(
     "A message must be an object whose field \u{201c}raftarium\u{201d} names the command.",
     "Eine Nachricht muss ein Objekt sein, dessen Feld \u{201e}raftarium\u{201c} den Befehl nennt.",
 );

@@ -14,12 +14,12 @@ use yew::prelude::*;
 const SIZE: (f64, f64) = (280.0, 124.0);
 const RADIUS: f64 = 13.0;
 /// The logs are drawn in this area, which has the proportions of `SIZE`, and then scaled down.
-const LOGS: (f64, f64) = (336.0, 149.0);
+const LOGS_SIZE: (f64, f64) = (336.0, 149.0);
 
 /// Draws a picture. If `picture` is `None`, draws an empty frame of the same size.
 pub fn drawing(picture: Option<&Picture>) -> Html {
     let is_logs = matches!(picture, Some(Picture::Logs(_)));
-    let (width, height) = if is_logs { LOGS } else { SIZE };
+    let (width, height) = if is_logs { LOGS_SIZE } else { SIZE };
     let view_box = format!("0 0 {width} {height}");
     let (kind, drawn) = match picture {
         None => ("none", html! {}),
@@ -41,7 +41,7 @@ struct LogsProps {
 /// A component, so that the logs are not drawn again whenever another card gets its picture.
 #[component]
 fn Logs(props: &LogsProps) -> Html {
-    let area = Rect::new(2.0, 0.0, LOGS.0 - 2.0, LOGS.1 - 2.0);
+    let area = Rect::new(2.0, 0.0, LOGS_SIZE.0 - 2.0, LOGS_SIZE.1 - 2.0);
     Html::VRef(props.logs.draw(area).into())
 }
 
@@ -64,28 +64,28 @@ fn disc(node: &Disc, at: Point) -> Html {
 /// Draws the nodes on an ellipse, as on the stage: the first at the top, the others clockwise.
 fn ring(nodes: &[Disc], links: &[(NodeId, NodeId)]) -> Html {
     #[allow(clippy::cast_precision_loss, reason = "a cluster has few nodes")]
-    let seat = |at: usize| {
+    let centre = |at: usize| {
         let angle = TAU * (at as f64 / nodes.len() as f64 - 0.25);
         Point::new(SIZE.0 / 2.0 + 84.0 * angle.cos(), 68.0 + 39.0 * angle.sin())
     };
-    let position = |id: NodeId| nodes.iter().position(|node| node.id == id).map(seat);
+    let position = |id: NodeId| nodes.iter().position(|node| node.id == id).map(centre);
     let line = |(from, to): &(NodeId, NodeId)| {
         let (from, to) = (position(*from)?, position(*to)?);
         Some(html! { <path class="sketch-link" d={path(from, to)} /> })
     };
     let differ = nodes.iter().any(|node| node.term != nodes[0].term);
     let term = |(at, node): (usize, &Disc)| {
-        let seat = seat(at);
-        let (x, side) = if seat.x > SIZE.0 / 2.0 - 1.0 {
-            (seat.x + RADIUS + 6.0, "start")
+        let centre = centre(at);
+        let (x, side) = if centre.x > SIZE.0 / 2.0 - 1.0 {
+            (centre.x + RADIUS + 6.0, "start")
         } else {
-            (seat.x - RADIUS - 6.0, "end")
+            (centre.x - RADIUS - 6.0, "end")
         };
-        html! { <text class="sketch-term" data-side={side} x={number(x)} y={number(seat.y)}>{ i18n::term(node.term) }</text> }
+        html! { <text class="sketch-term" data-side={side} x={number(x)} y={number(centre.y)}>{ i18n::term(node.term) }</text> }
     };
     html! { <>
         { for links.iter().filter_map(line) }
-        { for nodes.iter().enumerate().map(|(at, node)| disc(node, seat(at))) }
+        { for nodes.iter().enumerate().map(|(at, node)| disc(node, centre(at))) }
         if differ { { for nodes.iter().enumerate().map(term) } }
     </> }
 }

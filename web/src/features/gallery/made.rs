@@ -1,7 +1,7 @@
 //! Cache of the cards' pictures. Each takes a few milliseconds to create, so the page creates them one by
 //! one, and the browser can redraw the page after each of them.
 
-use crate::browser::later;
+use crate::browser::set_timeout;
 use crate::features::gallery::picture::Picture;
 use crate::i18n::language;
 use std::cell::RefCell;
@@ -12,11 +12,11 @@ use yew::prelude::*;
 /// Pause between creating two pictures.
 const PAUSE_MILLIS: i32 = 12;
 
-type Made = BTreeMap<(usize, String), Option<Rc<Picture>>>;
+type PictureCache = BTreeMap<(usize, String), Option<Rc<Picture>>>;
 
 thread_local! {
     /// Pictures by language and card name. They are kept after the gallery is closed.
-    static MADE: RefCell<Made> = const { RefCell::new(BTreeMap::new()) };
+    static MADE: RefCell<PictureCache> = const { RefCell::new(BTreeMap::new()) };
 }
 
 fn key(name: &str) -> (usize, String) {
@@ -36,9 +36,9 @@ pub fn use_pictures(names: Vec<String>, make: impl Fn(usize) -> Option<Picture> 
         let missing = MADE.with_borrow(|made| names.iter().position(|name| !made.contains_key(&key(name))));
         let alive = Rc::new(());
         if let Some(at) = missing {
-            let (name, still) = (names[at].clone(), Rc::downgrade(&alive));
-            later(PAUSE_MILLIS, move || {
-                if still.upgrade().is_some() {
+            let (name, weak_alive) = (names[at].clone(), Rc::downgrade(&alive));
+            set_timeout(PAUSE_MILLIS, move || {
+                if weak_alive.upgrade().is_some() {
                     let picture = make(at).map(Rc::new);
                     MADE.with_borrow_mut(|made| made.insert(key(&name), picture));
                     count.set(*count + 1);

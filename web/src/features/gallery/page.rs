@@ -11,7 +11,7 @@ use web_sys::{Element, Event, HtmlDialogElement, KeyboardEvent};
 use yew::prelude::*;
 
 /// CSS selector of the elements that can still be used while the page is open.
-const STAYS: &str = "header, .notices, dialog, [aria-live]";
+const INTERACTIVE_SELECTOR: &str = "header, .notices, dialog, [aria-live]";
 
 #[derive(Properties, PartialEq)]
 pub struct CardsPageProps {
@@ -39,7 +39,7 @@ pub fn CardsPage(props: &CardsPageProps) -> Html {
                 let _ = dialog.focus();
             }
             onopen.emit(name);
-            let listeners = leaves(&onclose);
+            let listeners = close_listeners(&onclose);
             move || {
                 drop(listeners);
                 for element in covered {
@@ -68,15 +68,16 @@ pub fn CardsPage(props: &CardsPageProps) -> Html {
     }
 }
 
-/// Makes everything behind the page inert, except for the elements in `STAYS`. Returns the inert elements.
+/// Makes everything behind the page inert, except for the elements in `INTERACTIVE_SELECTOR`. Returns the inert elements.
 fn cover(dialog: &HtmlDialogElement) -> Vec<Element> {
     let parent = dialog.parent_element();
     let mut next = parent.and_then(|parent| parent.first_element_child());
     let mut covered = Vec::new();
     while let Some(element) = next {
         next = element.next_element_sibling();
-        let stays = element.matches(STAYS).unwrap_or(true) || element.has_attribute("inert");
-        if !stays && element.set_attribute("inert", "").is_ok() {
+        let stays_interactive =
+            element.matches(INTERACTIVE_SELECTOR).unwrap_or(true) || element.has_attribute("inert");
+        if !stays_interactive && element.set_attribute("inert", "").is_ok() {
             covered.push(element);
         }
     }
@@ -84,7 +85,7 @@ fn cover(dialog: &HtmlDialogElement) -> Vec<Element> {
 }
 
 /// Closes the page when Escape is pressed, or when a button opens another page.
-fn leaves(onclose: &Callback<()>) -> (Listener<KeyboardEvent>, Listener<Event>) {
+fn close_listeners(onclose: &Callback<()>) -> (Listener<KeyboardEvent>, Listener<Event>) {
     let (escaped, left) = (onclose.clone(), onclose.clone());
     let escape = Listener::new(&window(), "keydown", move |event: KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() {

@@ -1,6 +1,6 @@
 //! Pictures for the gallery's cards: the logs or the nodes at the moment of the bet, before any damage.
 
-use crate::lab::gallery::{Card, Off};
+use crate::lab::gallery::{Card, DisabledRule};
 use crate::stage::board::thumbnail::Thumbnail;
 use crate::stage::scene::{Cut, links};
 use raft_lessons::Guide;
@@ -36,13 +36,13 @@ impl Picture {
             guide.next(&mut run).ok()?;
         }
         let cluster = run.cluster();
-        if card.breaks != Some(Invariant::ElectionSafety) && card.off != Off::PreVote {
+        if card.breaks != Some(Invariant::ElectionSafety) && card.off != DisabledRule::PreVote {
             return Some(Self::Logs(Thumbnail::of(cluster)));
         }
         let views = cluster.node_ids().filter_map(|node| cluster.node(node));
         Some(Self::Ring {
             nodes: views.map(|node| Disc::of(&node)).collect(),
-            links: whole_links(cluster),
+            links: connected_links(cluster),
         })
     }
 }
@@ -59,7 +59,7 @@ impl Disc {
 }
 
 /// Links that carry messages in both directions.
-fn whole_links(cluster: &Cluster) -> Vec<(NodeId, NodeId)> {
+fn connected_links(cluster: &Cluster) -> Vec<(NodeId, NodeId)> {
     let whole = links(cluster.links())
         .into_iter()
         .filter(|link| link.cut == Cut::None);

@@ -1,7 +1,7 @@
 //! State of the gallery: loads the cards, shows them, and opens them.
 
 use crate::browser::{address, gallery};
-use crate::features::gallery::view::{self, CardDialog, GalleryCache, Pressed};
+use crate::features::gallery::view::{self, CardDialog, GalleryAction, GalleryCache};
 use crate::features::layout::Overlay;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 #[derive(Debug)]
 pub enum Msg {
-    Press(Pressed),
+    Press(GalleryAction),
     /// Text of the card file; `None` if loading failed.
     Fetched(Option<String>),
     /// Open a run that the search found for a card, and go to this event.
@@ -41,20 +41,20 @@ impl Gallery {
                 let cards = text.and_then(|text| Card::read_all(&text).ok());
                 self.cache = cards.map_or(GalleryCache::Failed, GalleryCache::Loaded);
                 if let Some(Overlay::Gallery(Some(name))) = overlay {
-                    return address::arriving(|| self.open_at_address(name, lab, runs));
+                    return address::without_history_entry(|| self.open_at_address(name, lab, runs));
                 }
             }
             Msg::Found(recording, event) => {
                 runs.take_over(lab);
-                return Reply::from(Request::Uncover).and(Request::OpenRun(recording, Some(event)));
+                return Reply::from(Request::RevealStage).and(Request::OpenRun(recording, Some(event)));
             }
-            Msg::Press(Pressed::Show(name)) => return self.show(name.as_deref(), lab, runs),
-            Msg::Press(Pressed::Fetch) => self.fetch(),
-            Msg::Press(Pressed::Begin(card)) => return begin(card, 0, lab, runs),
-            Msg::Press(Pressed::Compare(card)) => {
+            Msg::Press(GalleryAction::Show(name)) => return self.show(name.as_deref(), lab, runs),
+            Msg::Press(GalleryAction::Fetch) => self.fetch(),
+            Msg::Press(GalleryAction::Begin(card)) => return begin(card, 0, lab, runs),
+            Msg::Press(GalleryAction::Compare(card)) => {
                 lab.compare_card(&card);
                 runs.take_over(lab);
-                return Request::Uncover.into();
+                return Request::RevealStage.into();
             }
         }
         Reply::RENDER
@@ -66,9 +66,9 @@ impl Gallery {
         address::set_fragment(Some(&fragment));
         // If the card's run is already on the stage, its dialog stays open instead.
         let is_new = |name: &&str| lab.card().is_none_or(|card| card.name != *name);
-        let begun = name.filter(is_new);
+        let new_name = name.filter(is_new);
         self.open_dialog(name)
-            .and(begun.map_or(Reply::RENDER, |name| self.open_at_address(name, lab, runs)))
+            .and(new_name.map_or(Reply::RENDER, |name| self.open_at_address(name, lab, runs)))
     }
 
     fn open_dialog(&mut self, name: Option<&str>) -> Reply {
@@ -141,7 +141,7 @@ fn begin(card: Rc<Card>, step: usize, lab: &mut Lab, runs: &mut Runs) -> Reply {
         runs.after_new_run(lab);
     }
     address::set_fragment(lab.card_address().as_deref());
-    Request::Uncover.into()
+    Request::RevealStage.into()
 }
 
 /// Removes the card's name from the URL after its run is closed.

@@ -17,8 +17,8 @@ pub const NOT_LOADED: Text = Text::new(
 pub const TRY_AGAIN: Text = Text::new("Try again", "Noch einmal versuchen");
 pub const THE_RULE: Text = Text::new("The rule", "Die Regel");
 pub const THE_EXTENSION: Text = Text::new("The extension", "Die Erweiterung");
-pub const WHY_IT_IS_THERE: Text = Text::new("Why it exists", "Wozu es sie gibt");
-pub const WITHOUT_IT: Text = Text::new(
+pub const RULE_PURPOSE: Text = Text::new("Why it exists", "Wozu es sie gibt");
+pub const INVARIANTS_AT_RISK: Text = Text::new(
     "Invariants that can be broken without it",
     "Invarianten, die ohne sie verletzt werden können",
 );
@@ -26,7 +26,7 @@ pub const NO_INVARIANT: Text = Text::new("none", "keine");
 pub const FIND_A_RUN: Text = Text::new("Find a run", "Lauf suchen");
 pub const WATCH_RUN: Text = Text::new("Watch from the start", "Von vorn ansehen");
 pub const ALL_CARDS: Text = Text::new("All cards", "Alle Karten");
-pub const BESIDE: Text = Text::new("Compare with correct Raft", "Mit korrektem Raft vergleichen");
+pub const COMPARE_WITH_RAFT: Text = Text::new("Compare with correct Raft", "Mit korrektem Raft vergleichen");
 pub const WATCH: Text = Text::new("Watch", "Ansehen");
 
 pub fn broken(invariant: &str) -> String {

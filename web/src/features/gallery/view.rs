@@ -6,10 +6,10 @@ use crate::features::gallery::page::CardsPage;
 use crate::features::gallery::picture::Picture;
 use crate::features::gallery::texts as words;
 use crate::features::invariants::content::InvariantsView;
-use crate::features::search::hunt::{Hunt, HuntMsg};
+use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n::{self, Text};
 use crate::lab::Lab;
-use crate::lab::gallery::{Card, Off};
+use crate::lab::gallery::{Card, DisabledRule};
 use crate::ui::dialogs::Dialog;
 use crate::ui::format::with_capital;
 use raft_sim::goal::Goal;
@@ -31,7 +31,7 @@ pub enum GalleryCache {
 
 /// A button or card that was pressed in the gallery.
 #[derive(Clone, Debug)]
-pub enum Pressed {
+pub enum GalleryAction {
     /// Show this card, or all cards.
     Show(Option<String>),
     /// Load the cards again.
@@ -45,7 +45,7 @@ pub enum Pressed {
 #[derive(Properties, PartialEq)]
 pub struct GalleryProps {
     pub cache: GalleryCache,
-    pub onpress: Callback<Pressed>,
+    pub onpress: Callback<GalleryAction>,
     pub onclose: Callback<()>,
 }
 
@@ -64,7 +64,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
             <div role="alert">
                 <p>{ words::NOT_LOADED }</p>
                 <button type="button" class="button" data-command="gallery-again"
-                        onclick={onpress.reform(|_: MouseEvent| Pressed::Fetch)}>{ words::TRY_AGAIN }</button>
+                        onclick={onpress.reform(|_: MouseEvent| GalleryAction::Fetch)}>{ words::TRY_AGAIN }</button>
             </div>
         },
         GalleryCache::Loaded(cards) => {
@@ -79,9 +79,9 @@ pub fn Gallery(props: &GalleryProps) -> Html {
 }
 
 /// A card in the list: picture, title, question and source of the rule. None of them answers the bet.
-fn card_view(card: &Rc<Card>, onpress: &Callback<Pressed>) -> Html {
+fn card_view(card: &Rc<Card>, onpress: &Callback<GalleryAction>) -> Html {
     let (shared, picture) = (Rc::clone(card), made(&card.name));
-    let onclick = onpress.reform(move |_: MouseEvent| Pressed::Begin(Rc::clone(&shared)));
+    let onclick = onpress.reform(move |_: MouseEvent| GalleryAction::Begin(Rc::clone(&shared)));
     html! {
         <li key={card.name.clone()}>
             <button type="button" class="run-card" data-card={card.name.clone()} {onclick}>
@@ -100,7 +100,7 @@ fn card_view(card: &Rc<Card>, onpress: &Callback<Pressed>) -> Html {
 #[derive(Properties, PartialEq)]
 pub struct CardProps {
     pub card: Rc<Card>,
-    pub onpress: Callback<Pressed>,
+    pub onpress: Callback<GalleryAction>,
     /// Called with a run that the search found and the event at which it violates an invariant.
     pub onopen: Callback<(Recording, EventId)>,
     pub onclose: Callback<()>,
@@ -111,19 +111,19 @@ pub enum CardMsg {
     Cancel,
     /// Show the run that was found.
     Open,
-    Hunt(HuntMsg),
+    SearchTask(SearchMsg),
 }
 
-impl From<HuntMsg> for CardMsg {
-    fn from(msg: HuntMsg) -> Self {
-        Self::Hunt(msg)
+impl From<SearchMsg> for CardMsg {
+    fn from(msg: SearchMsg) -> Self {
+        Self::SearchTask(msg)
     }
 }
 
 /// A single card, with a search for a run that violates an invariant because the card's rule is disabled.
 /// Closing the card ends the search.
 pub struct CardDialog {
-    hunt: Hunt,
+    task: SearchTask,
 }
 
 impl Component for CardDialog {
@@ -132,11 +132,11 @@ impl Component for CardDialog {
 
     fn create(ctx: &Context<Self>) -> Self {
         let rule = match ctx.props().card.off {
-            Off::Rule(rule) => rule.name,
-            Off::PreVote | Off::KeepDisk => "",
+            DisabledRule::Rule(rule) => rule.name,
+            DisabledRule::PreVote | DisabledRule::KeepDisk => "",
         };
         Self {
-            hunt: Hunt::new(SearchRequest {
+            task: SearchTask::new(SearchRequest {
                 goal: Goal::AnyLaw.to_string(),
                 rule: rule.to_owned(),
                 first: "0".to_owned(),
@@ -146,14 +146,14 @@ impl Component for CardDialog {
 
     fn update(&mut self, ctx: &Context<Self>, msg: CardMsg) -> bool {
         match msg {
-            CardMsg::Begin => self.hunt.begin(ctx),
-            CardMsg::Cancel => self.hunt.stop(),
+            CardMsg::Begin => self.task.begin(ctx),
+            CardMsg::Cancel => self.task.stop(),
             CardMsg::Open => {
-                let found = self.hunt.found();
+                let found = self.task.found();
                 found.into_iter().for_each(|found| ctx.props().onopen.emit(found));
                 return false;
             }
-            CardMsg::Hunt(msg) => return self.hunt.hear(msg),
+            CardMsg::SearchTask(msg) => return self.task.handle(msg),
         }
         true
     }
@@ -161,8 +161,8 @@ impl Component for CardDialog {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let (link, card) = (ctx.link(), &props.card);
-        let (found, running) = (self.hunt.has_found(), self.hunt.running());
-        let searched = card.no_search().is_none();
+        let (found, running) = (self.task.has_found(), self.task.running());
+        let is_searchable = card.no_search_reason().is_none();
         let (shared, compared) = (Rc::clone(card), Rc::clone(card));
         let invariants = invariants(card);
         let button = |name: &'static str, label: Text, strong: bool, onclick: Callback<MouseEvent>| {
@@ -171,28 +171,28 @@ impl Component for CardDialog {
         html! {
             <Dialog name="card" title={card.title()} onclose={props.onclose.clone()}>
                 <dl class="gallery-says" data-shown-card={card.name.clone()}>
-                    <dt>{ if card.off == Off::PreVote { words::THE_EXTENSION } else { words::THE_RULE } }</dt>
+                    <dt>{ if card.off == DisabledRule::PreVote { words::THE_EXTENSION } else { words::THE_RULE } }</dt>
                     <dd>{ with_capital(card.off.says()) }{ " (" }{ i18n::section(card.off.section()) }{ ")." }</dd>
-                    <dt>{ words::WHY_IT_IS_THERE }</dt>
+                    <dt>{ words::RULE_PURPOSE }</dt>
                     <dd>{ card.why() }</dd>
-                    <dt>{ words::WITHOUT_IT }</dt>
+                    <dt>{ words::INVARIANTS_AT_RISK }</dt>
                     <dd>{ invariants.join(", ") }{ "." }</dd>
                 </dl>
-                { for card.no_search().map(|why| html! { <p class="quiet" data-no-search="">{ why }</p> }) }
-                if searched { { self.hunt.view() } }
+                { for card.no_search_reason().map(|why| html! { <p class="quiet" data-no-search="">{ why }</p> }) }
+                if is_searchable { { self.task.view() } }
                 <div class="actions">
                     if found { { button("card-open", i18n::OPEN_IT, true, link.callback(|_| CardMsg::Open)) } }
                     if running {
                         { button("card-cancel", i18n::CANCEL, false, link.callback(|_| CardMsg::Cancel)) }
-                    } else if searched {
+                    } else if is_searchable {
                         { button("card-find", if found { i18n::FIND_ANOTHER } else { words::FIND_A_RUN }, !found,
                                  link.callback(|_| CardMsg::Begin)) }
                     }
-                    { button("card-kept", words::WATCH_RUN, !searched,
-                             props.onpress.reform(move |_| Pressed::Begin(Rc::clone(&shared)))) }
-                    { button("card-compare", words::BESIDE, false,
-                             props.onpress.reform(move |_| Pressed::Compare(Rc::clone(&compared)))) }
-                    { button("card-all", words::ALL_CARDS, false, props.onpress.reform(|_| Pressed::Show(None))) }
+                    { button("card-kept", words::WATCH_RUN, !is_searchable,
+                             props.onpress.reform(move |_| GalleryAction::Begin(Rc::clone(&shared)))) }
+                    { button("card-compare", words::COMPARE_WITH_RAFT, false,
+                             props.onpress.reform(move |_| GalleryAction::Compare(Rc::clone(&compared)))) }
+                    { button("card-all", words::ALL_CARDS, false, props.onpress.reform(|_| GalleryAction::Show(None))) }
                 </div>
             </Dialog>
         }
@@ -202,9 +202,9 @@ impl Component for CardDialog {
 /// Names the invariants that can be violated without the card's rule, the card's own first.
 fn invariants(card: &Card) -> Vec<&'static str> {
     let possible: &[Invariant] = match card.off {
-        Off::Rule(rule) => rule.laws,
-        Off::PreVote => return vec![words::NO_INVARIANT.now()],
-        Off::KeepDisk => &[Invariant::LeaderCompleteness, Invariant::ElectionSafety],
+        DisabledRule::Rule(rule) => rule.laws,
+        DisabledRule::PreVote => return vec![words::NO_INVARIANT.now()],
+        DisabledRule::KeepDisk => &[Invariant::LeaderCompleteness, Invariant::ElectionSafety],
     };
     let others = possible
         .iter()
@@ -219,7 +219,7 @@ fn invariants(card: &Card) -> Vec<&'static str> {
 
 /// The line above the stage that names the card's invariant, once the run has violated it. It waits until the
 /// bet is decided, because it would give the answer away.
-pub fn broken_line(lab: &Lab, invariants: &InvariantsView) -> Option<Html> {
+pub fn violation_line(lab: &Lab, invariants: &InvariantsView) -> Option<Html> {
     let invariant = lab.card()?.breaks.filter(|_| !lab.has_open_bet())?;
     let mut rows = invariants.rows.iter();
     rows.any(|row| row.invariant == invariant && row.is_broken())

@@ -26,14 +26,14 @@ pub const WAIT_FOR_DISK: Text = Text::new(
     "Messages waiting for the disk",
     "Nachrichten, die auf die Platte warten",
 );
-pub const OPEN_COMMANDS: Text = Text::new("Uncommitted commands", "Noch nicht committete Befehle");
+pub const PENDING_COMMANDS: Text = Text::new("Uncommitted commands", "Noch nicht committete Befehle");
 pub const SENT_TO_LEADER: Text = Text::new(
     "Commands forwarded to the leader",
     "An den Leader weitergeleitete Befehle",
 );
-pub const OPEN_READS: Text = Text::new("Unanswered reads", "Noch nicht beantwortete Leseanfragen");
+pub const PENDING_READS: Text = Text::new("Unanswered reads", "Noch nicht beantwortete Leseanfragen");
 pub const WAITING_MESSAGES: Text = Text::new("Unprocessed messages", "Noch nicht bearbeitete Nachrichten");
-pub const DISK_HANGS: Text = Text::new("Disk stalled", "Platte hängt");
+pub const DISK_STALLED: Text = Text::new("Disk stalled", "Platte hängt");
 pub const MORE_ACTIONS: Text = Text::new("More actions", "Weitere Aktionen");
 pub const OTHERS: Text = Text::new(
     "What the leader knows about the others",
@@ -46,12 +46,12 @@ pub const OTHERS_COLUMNS: [Text; 5] = [
     Text::new("In flight", "Unter\u{ad}wegs"),
     Text::new("Silent for", "Stumm seit"),
 ];
-pub const OTHERS_KEY: Text = Text::new(
+pub const OTHERS_LEGEND: Text = Text::new(
     "matchIndex: the last entry that the node has confirmed. nextIndex: the next entry to send, a guess that goes back when the node refuses.",
     "matchIndex: der letzte Eintrag, den der Knoten bestätigt hat. nextIndex: der nächste Eintrag, der gesendet wird; eine Vermutung, die sinkt, wenn der Knoten ablehnt.",
 );
 pub const ENTRIES: Text = Text::new("entries", "Einträge");
-pub const TESTS: Text = Text::new("probes", "testweise");
+pub const PROBES: Text = Text::new("probes", "testweise");
 
 pub fn within(span: &str) -> String {
     say!("within {span}", "binnen {span}")
@@ -90,8 +90,8 @@ pub const DISK_CLOCK_TIMEOUTS: Text = Text::new("Disk, clock and timeouts", "Pla
 pub const TIMEOUTS: Text = Text::same("Timeouts");
 pub const WRITE_TIME: Text = Text::new("Write time", "Dauer eines Schreibvorgangs");
 pub const WRITE_JITTER: Text = Text::new("Random variation (\u{b1})", "Zufällige Abweichung (\u{b1})");
-pub const HANG_DISK: Text = Text::new("Stall the disk", "Platte hängen lassen");
-pub const FREE_DISK: Text = Text::new("Resume the disk", "Platte weiterschreiben lassen");
+pub const STALL_DISK: Text = Text::new("Stall the disk", "Platte hängen lassen");
+pub const RESUME_DISK: Text = Text::new("Resume the disk", "Platte weiterschreiben lassen");
 pub const FAIL_DISK: Text = Text::new("Break the disk", "Platte ausfallen lassen");
 pub const CRASH_IN_WRITE: Text = Text::new("Crash during a write", "Beim Schreiben abstürzen");
 pub const CLOCK_SPEED: Text = Text::new("Clock speed", "Tempo der Uhr");
@@ -132,7 +132,7 @@ pub const PREVIOUS: Text = Text::new("Previous entry", "Voriger Eintrag");
 pub const LEADER_COMMIT: Text = Text::new("Leader's commit index", "Commit-Index des Leaders");
 pub const SENDER_LAST: Text = Text::new("Sender's last entry", "Letzter Eintrag des Absenders");
 pub const GRANTED: Text = Text::new("Granted", "Gewährt");
-pub const HANDED_OVER: Text = Text::new("Leadership transfer", "Übergabe der Führung");
+pub const LEADERSHIP_TRANSFER: Text = Text::new("Leadership transfer", "Übergabe der Führung");
 pub const ACCEPTED: Text = Text::new("Accepted", "Angenommen");
 pub const ROUND: Text = Text::new("Heartbeat number", "Nummer des Heartbeats");
 pub const READ_NUMBER: Text = Text::new("Read number", "Nummer der Leseanfrage");
@@ -141,8 +141,8 @@ pub const COMMAND: Text = Text::new("Command", "Befehl");
 pub const ATTEMPT: Text = Text::new("Attempt", "Versuch");
 pub const ANSWER: Text = Text::new("Answer", "Antwort");
 pub const AS_ENTRY: Text = Text::new("Entry", "Eintrag");
-pub const LEADS: Text = Text::new("Known leader", "Bekannter Leader");
-pub const TAKEN: Text = Text::new("Accepted", "Angenommen");
+pub const KNOWN_LEADER: Text = Text::new("Known leader", "Bekannter Leader");
+pub const PROPOSAL_ACCEPTED: Text = Text::new("Accepted", "Angenommen");
 pub const FROM: Text = Text::new("From", "Von");
 pub const TO: Text = Text::new("To", "An");
 pub const SENT_AT: Text = Text::new("Sent", "Gesendet");
@@ -156,10 +156,10 @@ pub const ANSWER_UNKNOWN: Text = Text::new("unknown", "unbekannt");
 pub const REPLACED: Text = Text::new("replaced by another entry", "durch einen anderen Eintrag ersetzt");
 pub const BLANK_ENTRY: Text = Text::new("empty", "leer");
 pub const WHY_SENT: Text = Text::new("Why it was sent", "Warum sie gesendet wurde");
-pub const IF_NOW: Text = Text::new("If it arrived now", "Wenn sie jetzt ankäme");
+pub const IF_ARRIVED_NOW: Text = Text::new("If it arrived now", "Wenn sie jetzt ankäme");
 pub const AT_ONCE: Text = Text::new("at once", "sofort");
 pub const GO_TO_CAUSE: Text = Text::new("Go to this moment", "Zu diesem Zeitpunkt gehen");
-pub const MESSAGE_OVER: Text = Text::new(
+pub const NOT_IN_FLIGHT: Text = Text::new(
     "This message is no longer in flight.",
     "Diese Nachricht ist nicht mehr unterwegs.",
 );
@@ -202,8 +202,8 @@ pub fn later(by: &str) -> String {
     say!("after {by}", "nach {by}")
 }
 
-pub const WHICH_WAY: Text = Text::new("Direction", "Richtung");
-pub const BOTH_WAYS: Text = Text::new("Both directions", "Beide Richtungen");
+pub const DIRECTION: Text = Text::new("Direction", "Richtung");
+pub const BOTH_DIRECTIONS: Text = Text::new("Both directions", "Beide Richtungen");
 pub const LINK_LATENCY: Text = Text::new("Latency", "Latenz");
 pub const DISK: Text = Text::new("Disk", "Platte");
 pub const CLOCK: Text = Text::new("Clock", "Uhr");
@@ -220,8 +220,8 @@ pub const TRANSFER_TO: Text = Text::new("Transfers leadership to", "Übergibt di
 pub const HALTED_WHY: Text = Text::new("Halted", "Außer Betrieb");
 pub const SNAPSHOT_UPTO: Text = Text::new("Snapshot up to", "Snapshot bis");
 pub const LOG_BEGINS: Text = Text::new("Log starts at", "Log beginnt bei");
-pub const SNAPSHOT_COMES: Text = Text::new("Snapshot received", "Snapshot empfangen");
-pub const SNAPSHOT_INSTALLS: Text = Text::new("Installing snapshot", "Snapshot wird installiert");
+pub const SNAPSHOT_RECEIVED: Text = Text::new("Snapshot received", "Snapshot empfangen");
+pub const INSTALLING_SNAPSHOT: Text = Text::new("Installing snapshot", "Snapshot wird installiert");
 pub const UNCOMMITTED_BYTES: Text = Text::new("Uncommitted", "Nicht committet");
 pub const VOTERS: Text = Text::new("Voters", "Stimmberechtigte");
 pub const OLD_VOTERS: Text = Text::new("Old voters", "Alte Stimmberechtigte");
@@ -231,9 +231,9 @@ pub const LEARNERS_NEXT: Text = Text::new("Future learners", "Künftige Lernende
 pub const SINCE_ENTRY: Text = Text::new("Since entry", "Seit Eintrag");
 pub const SESSIONS: Text = Text::new("Sessions", "Sitzungen");
 pub const YES: Text = Text::new("yes", "ja");
-pub const HAND_OVER_TO: Text = Text::new("Transfer leadership to", "Führung übergeben an");
+pub const TRANSFER_LEADERSHIP_TO: Text = Text::new("Transfer leadership to", "Führung übergeben an");
 
-pub fn hand_over_to(name: &str) -> String {
+pub fn transfer_leadership_to(name: &str) -> String {
     say!("Transfer leadership to {name}", "Führung an {name} übergeben")
 }
 
@@ -269,7 +269,7 @@ pub const COMMAND_ROW: Text = Text::new("Content", "Inhalt");
 pub const WRITTEN_FIRST: Text = Text::new("Written", "Geschrieben");
 pub const COMMITTED_FIRST: Text = Text::new("Committed", "Committet");
 pub const APPLIED_FIRST: Text = Text::new("Applied", "Angewendet");
-pub const ASKED_FOR: Text = Text::new("Requested by", "Angefragt von");
+pub const REQUESTED_BY: Text = Text::new("Requested by", "Angefragt von");
 pub const IN_SESSION: Text = Text::new("Session", "Sitzung");
 pub const ANSWERED: Text = Text::new("Answered", "Beantwortet");
 pub const COPY_NODE: Text = Text::new("Node", "Knoten");

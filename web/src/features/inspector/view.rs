@@ -67,18 +67,18 @@ pub fn title(view: &Inspector) -> String {
 }
 
 /// Maximum total length of a name and its value that share a line, in characters. Longer rows take two lines.
-const CHARS_BESIDE: usize = 24;
+const ONE_LINE_CHARS_MAX: usize = 24;
 
 fn rows(rows: &[Row], onask: &Callback<Question>) -> Html {
     let chars = |row: &Row| {
         let name = row.name.chars().count().max(row.in_paper.map_or(0, str::len));
         name + row.value.chars().count()
     };
-    let asks = rows.iter().any(|row| row.why.is_some());
+    let has_questions = rows.iter().any(|row| row.why.is_some());
     html! {
-        <dl class={classes!("rows", asks.then_some("asking"))}>
+        <dl class={classes!("rows", has_questions.then_some("asking"))}>
             { for rows.iter().map(|row| html! {
-                <div key={row.name} class={(chars(row) > CHARS_BESIDE).then_some("long")}>
+                <div key={row.name} class={(chars(row) > ONE_LINE_CHARS_MAX).then_some("long")}>
                     <dt>{ row.name }{ for row.in_paper.map(|name| html! { <code>{ name }</code> }) }</dt>
                     <dd>{ match row.why {
                         Some(question) => ask(row.name, row.value.clone(), question, onask),

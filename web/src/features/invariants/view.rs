@@ -23,7 +23,7 @@ pub struct InvariantsProps {
 pub fn rule_off(mutant: &'static Mutant, onenable: Option<&Callback<MouseEvent>>) -> Html {
     html! {
         <>
-            { i18n::rule_off(i18n::rule_says(mutant), mutant.section) }
+            { i18n::rule_off(i18n::rule_description(mutant), mutant.section) }
             { for onenable.map(|onclick| html! {
                 <>{ " " }<button type="button" class="rule-on" data-command="switch-on" {onclick}>{ i18n::SWITCH_ON }</button></>
             }) }
@@ -47,23 +47,23 @@ pub fn InvariantsPanel(props: &InvariantsProps) -> Html {
 }
 
 /// A summary such as "12 invariants hold" or "1 invariant broken".
-pub fn standing(view: &InvariantsView) -> String {
+pub fn invariant_status(view: &InvariantsView) -> String {
     match view.broken() {
         0 => i18n::invariants_hold(view.rows.len()),
         broken => i18n::invariants_broken(broken),
     }
 }
 
-/// A shorter summary, shown next to the tick or cross of [`sign`].
-pub fn short_standing(view: &InvariantsView) -> String {
+/// A shorter summary, shown next to the tick or cross of [`status_icon`].
+pub fn short_invariant_status(view: &InvariantsView) -> String {
     match view.broken() {
         0 => texts::invariants(view.rows.len()),
-        broken => i18n::so_many_broken(broken),
+        broken => i18n::broken_count(broken),
     }
 }
 
 /// A cross if `broken` is true, otherwise a tick.
-pub fn sign(broken: bool) -> Html {
+pub fn status_icon(broken: bool) -> Html {
     let (icon, class) = if broken {
         (Icon::Cross, "sign-broken")
     } else {
@@ -82,27 +82,27 @@ fn invariant(row: &InvariantRow, onseek: &Callback<EventId>) -> Html {
     };
     html! {
         <li key={invariant.name()} class="law" data-law={invariant.name()} data-state={state}>
-            { sign(row.is_broken()) }
+            { status_icon(row.is_broken()) }
             <div>
                 <h3>{ i18n::invariant_name(invariant) }{ " " }<span class="law-word">{ word }</span></h3>
-                <p class="law-says">{ i18n::invariant_says(invariant) }{ " (" }{ i18n::section(invariant.section()) }{ ")" }</p>
-                { for broken.map(|row| how(row, onseek)) }
+                <p class="law-says">{ i18n::invariant_description(invariant) }{ " (" }{ i18n::section(invariant.section()) }{ ")" }</p>
+                { for broken.map(|row| violation_view(row, onseek)) }
             </div>
         </li>
     }
 }
 
 /// A description of the first violation, with buttons to see the event and to ask why it happened.
-fn how(row: &BrokenRow, onseek: &Callback<EventId>) -> Html {
+fn violation_view(row: &BrokenRow, onseek: &Callback<EventId>) -> Html {
     let event = row.event;
-    let mut says = with_capital(&row.what);
+    let mut text = with_capital(&row.what);
     if let Some(by) = &row.by {
-        says.push_str(", ");
-        says.push_str(&i18n::broken_by(by));
+        text.push_str(", ");
+        text.push_str(&i18n::broken_by(by));
     }
     html! {
         <div class="law-how">
-            <p>{ says }{ "." }</p>
+            <p>{ text }{ "." }</p>
             <p class="quiet">
                 <button type="button" class="button" data-command="see-event" data-event={event.0.to_string()}
                         onclick={onseek.reform(move |_| event)}>

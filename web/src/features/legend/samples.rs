@@ -1,12 +1,14 @@
 //! The pictures of the legend, drawn by the same code as the stage.
 
-use crate::stage::board::signs::{self, CellArt};
+use crate::stage::board::signs::{self, CellSvg};
 use crate::stage::board::table::{Cell, Status};
 use crate::stage::layout::Layout;
-use crate::stage::link::LinkArt;
+use crate::stage::link::LinkSvg;
 use crate::stage::message;
-use crate::stage::node::NodeArt;
-use crate::stage::scene::{Cargo, CargoKind, Cut, Fact, LinkMark, Membership, MessageMark, NodeMark, Votes};
+use crate::stage::node::NodeSvg;
+use crate::stage::scene::{
+    Cut, Fact, LinkMark, Membership, MessageMark, NodeMark, Payload, PayloadKind, Votes,
+};
 use crate::stage::svg::{add, add_text, make, move_to, set, set_line, set_number};
 use crate::ui::geometry::{Point, Rect};
 use raft_sim::{MessageKind, NodeId, PacketKind, Role, Running};
@@ -108,8 +110,8 @@ const fn slot(x: f64) -> Rect {
     Rect::new(x, -19.0, x + 54.0, 19.0)
 }
 
-fn cell(svg: &Element, x: f64, text: &str, status: Status) -> CellArt {
-    let art = CellArt::new(svg);
+fn cell(svg: &Element, x: f64, text: &str, status: Status) -> CellSvg {
+    let art = CellSvg::new(svg);
     art.draw(&Cell::new(1, 1, text.to_owned(), status), slot(x));
     art
 }
@@ -121,7 +123,7 @@ fn at(svg: &Element, x: f64) -> Element {
 }
 
 fn node(svg: &Element, x: f64, mark: &NodeMark) {
-    let mut art = NodeArt::new(mark, &at(svg, x), &make("g", ""));
+    let mut art = NodeSvg::new(mark, &at(svg, x), &make("g", ""));
     let layout = Layout::sample(16.0);
     art.place(&layout, &layout.nodes[0]);
     art.paint(mark, false, false);
@@ -170,9 +172,9 @@ fn candidate(svg: &Element) {
 
 fn messages(svg: &Element) {
     let mark = |kind| MessageMark::sample(PacketKind::Raft(kind), false);
-    let entry = Cargo {
+    let entry = Payload {
         text: "x=5".to_owned(),
-        kind: CargoKind::Uncommitted,
+        kind: PayloadKind::Uncommitted,
         term: 1,
     };
     message::sample(&at(svg, 8.0), &mark(MessageKind::Heartbeat), None);
@@ -183,7 +185,7 @@ fn messages(svg: &Element) {
 fn cut_link(svg: &Element) {
     let (a, b, cut) = (NodeId(1), NodeId(2), Cut::Both);
     let mark = LinkMark { a, b, cut };
-    let mut art = LinkArt::new(&mark, svg);
+    let mut art = LinkSvg::new(&mark, svg);
     art.place(
         &Layout::sample(0.0),
         Point::new(-10.0, 0.0),

@@ -1,29 +1,29 @@
 //! The connection to the program that serves the page. The page requests new events of the real cluster and
 //! sends the user's actions.
 
-use crate::browser::ask::{self, AskError};
-use crate::browser::later;
+use crate::browser::ask::{self, RequestError};
+use crate::browser::set_timeout;
 use crate::features::live::texts;
 use crate::features::live::view::LiveView;
 use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
 use crate::features::trace;
 use crate::lab::Lab;
-use crate::lab::live::Errand;
+use crate::lab::live::RealAction;
 use raft_lessons::{Lesson, LessonLink};
 use raft_tape::{Feed, Incident, Trace};
 use yew::Callback;
 
 /// Time between two requests for events while the page follows the real cluster's current state.
-const OFTEN_MILLIS: i32 = 250;
+const FAST_POLL_MILLIS: i32 = 250;
 /// Time between two requests while the page shows something else, such as the past or a simulation.
-const SELDOM_MILLIS: i32 = 2_000;
+const SLOW_POLL_MILLIS: i32 = 2_000;
 /// Time between two requests while the tab is hidden.
-const HIDDEN_MILLIS: i32 = 5_000;
+const HIDDEN_POLL_MILLIS: i32 = 5_000;
 /// Time until the next request if the last one failed.
 const RETRY_MILLIS: i32 = 1_000;
 /// A replay is prepared in steps of this many events. The browser can update the page between two steps.
-const SLICE: u64 = 20_000;
+const EVENTS_PER_STEP: u64 = 20_000;
 
 /// Yew messages about real clusters.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,13 +31,13 @@ pub enum Msg {
     /// The timer with this number has expired: request new events.
     Ask(u32),
     /// The new events, encoded, or the reason why the request failed.
-    News(Result<Vec<u8>, AskError>),
+    Report(Result<Vec<u8>, RequestError>),
     /// Compute the next part of a replay. The replay is shown when it is complete.
     Prepare,
     /// Apply the user's actions to the real nodes (`true`), or only to a simulation (`false`).
     Act(bool),
     /// An action on the real nodes has ended: its description, and its outcome.
-    Done(String, Result<Option<String>, AskError>),
+    Done(String, Result<Option<String>, RequestError>),
     /// Return from a simulation to the incident from which it was started.
     ToIncident,
 }
@@ -49,11 +49,11 @@ struct Connection {
     /// The reason why the page receives no events, if there is one.
     problem: Option<String>,
     /// `true` while a request is under way.
-    asks: bool,
+    request_pending: bool,
     /// The number of the latest timer. Earlier ones are ignored.
     timer: u32,
     /// The duration of the latest timer, in milliseconds.
-    waits: i32,
+    delay_millis: i32,
 }
 
 impl Connection {
@@ -61,9 +61,9 @@ impl Connection {
         Self {
             token,
             problem: None,
-            asks: false,
+            request_pending: false,
             timer: 0,
-            waits: 0,
+            delay_millis: 0,
         }
     }
 }
@@ -106,7 +106,7 @@ impl Live {
     #[inline(never)]
     pub fn start(&mut self, lab: &mut Lab, visibility: Visibility) {
         lab.begin_live();
-        self.ask_for_news(lab, visibility);
+        self.next_feed_request(lab, visibility);
     }
 
     #[inline(never)]
@@ -114,18 +114,18 @@ impl Live {
         match msg {
             Msg::Ask(timer) => {
                 if self.connection.as_ref().is_some_and(|live| live.timer == timer) {
-                    self.ask_for_news(lab, visibility);
+                    self.next_feed_request(lab, visibility);
                 }
                 return Reply::NOTHING;
             }
-            Msg::News(news) => return self.take_news(news, lab, runs, visibility),
+            Msg::Report(response) => return self.take_report(response, lab, runs, visibility),
             Msg::Prepare => return Reply::render_if(self.prepare(lab, runs)),
-            Msg::Act(acts) => lab.set_acting(acts),
+            Msg::Act(acts) => lab.set_controls_real_cluster(acts),
             Msg::Done(what, Ok(None)) => return Request::Confirm(format!("{what}.")).into(),
             Msg::Done(what, Ok(Some(answer))) => return Request::Confirm(format!("{what}: {answer}")).into(),
-            Msg::Done(_, Err(AskError::Refused(why))) => lab.complain(why),
-            Msg::Done(_, Err(AskError::OldToken)) => lab.complain(texts::OLD_ADDRESS),
-            Msg::Done(_, Err(AskError::Unreachable)) => lab.complain(texts::NO_CONNECTION),
+            Msg::Done(_, Err(RequestError::Refused(why))) => lab.show_error(why),
+            Msg::Done(_, Err(RequestError::StaleToken)) => lab.show_error(texts::ADDRESS_EXPIRED),
+            Msg::Done(_, Err(RequestError::Unreachable)) => lab.show_error(texts::NO_CONNECTION),
             Msg::ToIncident => lab.return_to_incident(),
         }
         Reply::RENDER
@@ -134,102 +134,106 @@ impl Live {
     /// Sends the user's actions to the real nodes. Requests new events immediately if the time between
     /// requests has become shorter, for example because the user returned to the present.
     #[inline(never)]
-    pub fn tend(&mut self, lab: &mut Lab, visibility: Visibility) {
-        for errand in lab.take_errands() {
-            self.perform(errand, lab);
+    pub fn flush_and_poll(&mut self, lab: &mut Lab, visibility: Visibility) {
+        for real_action in lab.take_pending_actions() {
+            self.perform(real_action, lab);
         }
-        let pause = self.pause(lab, visibility);
-        if self.connection.as_ref().is_some_and(|live| live.waits > pause) {
-            self.ask_for_news(lab, visibility);
+        let interval = self.poll_interval(lab, visibility);
+        if self
+            .connection
+            .as_ref()
+            .is_some_and(|live| live.delay_millis > interval)
+        {
+            self.next_feed_request(lab, visibility);
         }
     }
 
     /// Returns the time until the next request for events, in milliseconds.
-    fn pause(&self, lab: &Lab, visibility: Visibility) -> i32 {
+    fn poll_interval(&self, lab: &Lab, visibility: Visibility) -> i32 {
         let has_problem = self
             .connection
             .as_ref()
             .is_some_and(|live| live.problem.is_some());
-        match (visibility.visible, lab.needs_news() && !visibility.covered) {
+        match (visibility.visible, lab.needs_report() && !visibility.covered) {
             _ if has_problem => RETRY_MILLIS,
-            (false, _) => HIDDEN_MILLIS,
-            (true, true) => OFTEN_MILLIS,
-            (true, false) => SELDOM_MILLIS,
+            (false, _) => HIDDEN_POLL_MILLIS,
+            (true, true) => FAST_POLL_MILLIS,
+            (true, false) => SLOW_POLL_MILLIS,
         }
     }
 
-    fn ask_for_news(&mut self, lab: &mut Lab, visibility: Visibility) {
-        let Some(live) = self.connection.as_mut().filter(|live| !live.asks) else {
+    fn next_feed_request(&mut self, lab: &mut Lab, visibility: Visibility) {
+        let Some(live) = self.connection.as_mut().filter(|live| !live.request_pending) else {
             return;
         };
-        let Some(request) = lab.ask_for_news() else {
-            return self.ask_later(lab, visibility);
+        let Some(request) = lab.next_feed_request() else {
+            return self.schedule_poll(lab, visibility);
         };
-        live.asks = true;
+        live.request_pending = true;
         live.timer += 1;
         let token = live.token.clone();
         let send = self.send.clone();
-        yew::platform::spawn_local(async move { send.emit(Msg::News(ask::feed(&token, &request).await)) });
+        yew::platform::spawn_local(async move { send.emit(Msg::Report(ask::feed(&token, &request).await)) });
     }
 
-    fn ask_later(&mut self, lab: &Lab, visibility: Visibility) {
-        let pause = self.pause(lab, visibility);
+    fn schedule_poll(&mut self, lab: &Lab, visibility: Visibility) {
+        let interval = self.poll_interval(lab, visibility);
         let Some(live) = &mut self.connection else { return };
         live.timer += 1;
-        live.waits = pause;
+        live.delay_millis = interval;
         let (send, timer) = (self.send.clone(), live.timer);
-        later(pause, move || send.emit(Msg::Ask(timer)));
+        set_timeout(interval, move || send.emit(Msg::Ask(timer)));
     }
 
-    fn take_news(
+    fn take_report(
         &mut self,
-        news: Result<Vec<u8>, AskError>,
+        response: Result<Vec<u8>, RequestError>,
         lab: &mut Lab,
         runs: &mut Runs,
         visibility: Visibility,
     ) -> Reply {
-        if let Ok(file) = &news
+        if let Ok(file) = &response
             && Incident::is_incident(file)
         {
             return Reply::render_if(self.show_served_incident(file, lab, runs));
         }
-        if let Some(file) = news.as_ref().ok().filter(|file| Trace::is_trace(file)) {
+        if let Some(file) = response.as_ref().ok().filter(|file| Trace::is_trace(file)) {
             self.connection = None;
             lab.end_live();
-            let opened = trace::open(file).map_err(|error| lab.complain(error));
+            let opened = trace::open(file).map_err(|error| lab.show_error(error));
             return opened.map_or(Reply::RENDER, |request| {
                 Reply::from(Request::ShowAll).and(request)
             });
         }
-        if let Some(text) = news.as_deref().ok().and_then(served_lesson) {
+        if let Some(text) = response.as_deref().ok().and_then(served_lesson) {
             self.connection = None;
             lab.end_live();
             return Reply::from(Request::ShowAll).and(Request::OpenLesson(LessonLink { text, stop: None }));
         }
-        let was_preparing = lab.prepares();
-        let taken = news.map(|bytes| Feed::decode(&bytes).and_then(|feed| lab.take_news(&feed)));
+        let was_preparing = lab.is_preparing();
+        let taken = response.map(|bytes| Feed::decode(&bytes).and_then(|feed| lab.take_report(&feed)));
         let Some(live) = &mut self.connection else {
             return Reply::NOTHING;
         };
-        live.asks = false;
+        live.request_pending = false;
         let (problem, is_final) = match taken {
             Ok(Ok(())) => (None, false),
-            Ok(Err(error)) => (Some(texts::unreadable_news(&error.to_string())), true),
-            Err(AskError::OldToken) => (Some(texts::OLD_ADDRESS.to_owned()), true),
-            Err(AskError::Unreachable) => (Some(texts::NO_CONNECTION.to_owned()), false),
-            Err(AskError::Refused(why)) => (Some(why), false),
+            Ok(Err(error)) => (Some(texts::unreadable_report(&error.to_string())), true),
+            Err(RequestError::StaleToken) => (Some(texts::ADDRESS_EXPIRED.to_owned()), true),
+            Err(RequestError::Unreachable) => (Some(texts::NO_CONNECTION.to_owned()), false),
+            Err(RequestError::Refused(why)) => (Some(why), false),
         };
-        let differs = live.problem != problem;
+        let problem_changed = live.problem != problem;
         live.problem = problem;
         if is_final {
-            live.waits = 0;
+            live.delay_millis = 0;
         } else {
-            self.ask_later(lab, visibility);
+            self.schedule_poll(lab, visibility);
         }
-        let prepared = !was_preparing && lab.prepares() && self.prepare(lab, runs);
+        let prepared = !was_preparing && lab.is_preparing() && self.prepare(lab, runs);
         // While the run plays, every animation frame updates the panels, so an update is needed only if the
         // run is paused.
-        let reply = Reply::render_if(prepared || differs);
+        let reply = Reply::render_if(prepared || problem_changed);
         if !lab.playing() && visibility.visible {
             reply.and(Request::Refresh)
         } else {
@@ -240,33 +244,33 @@ impl Live {
     /// Computes the next part of a replay, which is shown when it is complete. Returns `true` if the page
     /// must be rendered again.
     fn prepare(&self, lab: &mut Lab, runs: &mut Runs) -> bool {
-        lab.prepare(SLICE);
-        if lab.prepares() {
+        lab.prepare(EVENTS_PER_STEP);
+        if lab.is_preparing() {
             let send = self.send.clone();
-            later(0, move || send.emit(Msg::Prepare));
+            set_timeout(0, move || send.emit(Msg::Prepare));
             return self.connection.is_none();
         }
-        runs.opening.another_run(false);
+        runs.opening.reset_for_run(false);
         true
     }
 
     /// Sends an action to the real nodes.
-    fn perform(&self, errand: Errand, lab: &mut Lab) {
+    fn perform(&self, real_action: RealAction, lab: &mut Lab) {
         let Some(live) = &self.connection else { return };
         let token = live.token.clone();
-        if errand.takes_long() {
-            lab.notify(texts::starting(&errand.says), None);
+        if real_action.takes_long() {
+            lab.notify(texts::starting(&real_action.says), None);
         }
         let send = self.send.clone();
         yew::platform::spawn_local(async move {
             let mut outcome = Ok(None);
-            for order in &errand.orders {
+            for order in &real_action.orders {
                 outcome = ask::act(&token, order).await;
                 if outcome.is_err() {
                     break;
                 }
             }
-            send.emit(Msg::Done(errand.says, outcome));
+            send.emit(Msg::Done(real_action.says, outcome));
         });
     }
 
@@ -279,7 +283,7 @@ impl Live {
         lab.end_live();
         runs.autosave.enabled = true;
         if lab.open_incident(file).is_err() {
-            lab.complain(texts::UNREADABLE_INCIDENT);
+            lab.show_error(texts::UNREADABLE_INCIDENT);
             return true;
         }
         self.prepare(lab, runs)
@@ -296,7 +300,7 @@ impl Live {
             Ok(()) => {
                 self.prepare(lab, runs);
             }
-            Err(_) => lab.complain(texts::UNREADABLE_INCIDENT),
+            Err(_) => lab.show_error(texts::UNREADABLE_INCIDENT),
         }
     }
 
@@ -305,11 +309,11 @@ impl Live {
         if self.connection.is_none() && !lab.cluster().is_real() {
             return None;
         }
-        self.strip_view(lab)
+        self.banner_view(lab)
     }
 
     #[inline(never)]
-    fn strip_view(&self, lab: &Lab) -> Option<LiveView> {
+    fn banner_view(&self, lab: &Lab) -> Option<LiveView> {
         let moment = lab.moment()?;
         Some(LiveView {
             moment,

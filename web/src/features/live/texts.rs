@@ -46,12 +46,12 @@ pub const NO_CONNECTION: Text = Text::new(
     "No connection: the program that shows this cluster does not answer.",
     "Keine Verbindung: Das Programm, das diesen Cluster zeigt, antwortet nicht.",
 );
-pub const OLD_ADDRESS: Text = Text::new(
+pub const ADDRESS_EXPIRED: Text = Text::new(
     "This address has expired. Open the one that the program printed at its last start.",
     "Diese Adresse ist abgelaufen. Öffne die, die das Programm bei seinem letzten Start ausgegeben hat.",
 );
 
-pub fn unreadable_news(error: &str) -> String {
+pub fn unreadable_report(error: &str) -> String {
     say!(
         "This page cannot read the updates from the cluster. Reload it. ({error})",
         "Diese Seite kann die Daten des Clusters nicht lesen. Lade sie neu. ({error})"
@@ -71,8 +71,8 @@ pub const ACTING_HELP: Text = Text::new(
     "Your actions change the real cluster: they stop, start and pause nodes, cut links and send commands.",
     "Deine Aktionen ändern den echten Cluster: Sie stoppen und starten Knoten, halten sie an, trennen Verbindungen und senden Befehle.",
 );
-pub const ACTS: Text = Text::new("You change the real cluster", "Du änderst den echten Cluster");
-pub const ACTS_SHORT: Text = Text::new("Real cluster!", "Echter Cluster!");
+pub const ACTING_WARNING: Text = Text::new("You change the real cluster", "Du änderst den echten Cluster");
+pub const ACTING_WARNING_SHORT: Text = Text::new("Real cluster!", "Echter Cluster!");
 
 pub fn starting(what: &str) -> String {
     say!(

@@ -36,7 +36,7 @@ impl LiveView {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct StripProps {
+pub struct LiveBannerProps {
     pub view: LiveView,
     pub facts: Facts,
     pub compact: bool,
@@ -45,7 +45,7 @@ pub struct StripProps {
 }
 
 #[component]
-pub fn Strip(props: &StripProps) -> Html {
+pub fn LiveBanner(props: &LiveBannerProps) -> Html {
     let LiveView {
         moment,
         problem,
@@ -59,7 +59,7 @@ pub fn Strip(props: &StripProps) -> Html {
     let (time, date) = match *moment {
         Moment::Past { at, .. } | Moment::Incident { at } => (
             time_of_day(at),
-            Some(texts::local_time(&saved_runs::written(at, code))),
+            Some(texts::local_time(&saved_runs::format_date(at, code))),
         ),
         Moment::Opening | Moment::Present | Moment::WhatIf => (String::new(), None),
     };
@@ -67,9 +67,9 @@ pub fn Strip(props: &StripProps) -> Html {
         Some(problem) => problem.clone(),
         None if *acts && *moment == Moment::Present => {
             let says = if props.compact {
-                texts::ACTS_SHORT
+                texts::ACTING_WARNING_SHORT
             } else {
-                texts::ACTS
+                texts::ACTING_WARNING
             };
             says.to_owned()
         }

@@ -18,7 +18,7 @@ pub enum Msg {
 
 pub fn update(Msg::Change(change): Msg, lab: &mut Lab) -> Reply {
     lab.change_members(change);
-    Reply::from(Request::CloseOverlay).and(Request::Acted)
+    Reply::from(Request::CloseOverlay).and(Request::RunChanged)
 }
 
 /// Runs a command about members, leadership or snapshots.
@@ -28,7 +28,7 @@ pub fn command(command: Command, lab: &mut Lab) -> Reply {
             if lab.act(Action::AddNode) {
                 // Select the new node, because the inspector then offers to add it to the cluster.
                 let added = Selection::Node(NodeId(lab.cluster().nodes()));
-                return Reply::from(Request::Select(Some(added))).and(Request::Acted);
+                return Reply::from(Request::Select(Some(added))).and(Request::RunChanged);
             }
         }
         (Command::LeaveJoint, _) => lab.change_members(Change::LeaveJoint),
@@ -36,7 +36,7 @@ pub fn command(command: Command, lab: &mut Lab) -> Reply {
         (command, Some(Selection::Node(node))) => node_command(command, node, lab),
         _ => return Reply::RENDER,
     }
-    Request::Acted.into()
+    Request::RunChanged.into()
 }
 
 pub fn node_command(command: Command, node: NodeId, lab: &mut Lab) {

@@ -9,8 +9,8 @@ pub const MEMBERS_HELP: Text = Text::new(
     "Choose a role for each node. If more than one voter changes, every decision needs majorities of both the old and the new voters until the change is complete.",
     "Wähle für jeden Knoten eine Rolle. Wechselt mehr als ein Stimmberechtigter, braucht jede Entscheidung eine Mehrheit der alten und eine der neuen, bis die Änderung abgeschlossen ist.",
 );
-pub const VOTES_CHOICE: Text = Text::new("voter", "stimmt ab");
-pub const LEARNS_CHOICE: Text = Text::new("learner", "lernt");
+pub const VOTER_CHOICE: Text = Text::new("voter", "stimmt ab");
+pub const LEARNER_CHOICE: Text = Text::new("learner", "lernt");
 pub const STAY_JOINT: Text = Text::new(
     "Stay in the joint configuration",
     "In der gemeinsamen Konfiguration bleiben",

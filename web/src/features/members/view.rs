@@ -3,7 +3,7 @@
 use crate::features::members::texts;
 use crate::i18n;
 use crate::lab::command::Command;
-use crate::lab::{JointManner, change};
+use crate::lab::{JointMode, change};
 use crate::stage::scene::Membership;
 use crate::ui::dialogs::Dialog;
 use crate::ui::widgets::Switch;
@@ -26,7 +26,7 @@ pub fn Members(props: &MembersProps) -> Html {
         let all = props.nodes.iter().map(|node| (*node, now(*node)));
         all.collect::<Vec<_>>()
     });
-    let manner = use_state(JointManner::default);
+    let joint_mode = use_state(JointMode::default);
     let choose = |node: NodeId, to: Membership| {
         let wanted = wanted.clone();
         Callback::from(move |_: Event| {
@@ -43,22 +43,22 @@ pub fn Members(props: &MembersProps) -> Html {
     let changed = wanted.iter().any(|(node, membership)| now(*node) != *membership);
     let voters = count(Membership::Voter);
     let onapply = {
-        let change = change(&props.members, &wanted, *manner);
+        let change = change(&props.members, &wanted, *joint_mode);
         props.onchange.reform(move |_: MouseEvent| change.clone())
     };
-    let onmanner = {
-        let manner = manner.clone();
+    let onjointmode = {
+        let joint_mode = joint_mode.clone();
         Callback::from(move |on| {
-            manner.set(if on {
-                JointManner::Manual
+            joint_mode.set(if on {
+                JointMode::Manual
             } else {
-                JointManner::WhereNeeded
+                JointMode::WhereNeeded
             });
         })
     };
     let choices = [
-        (Membership::Voter, texts::VOTES_CHOICE),
-        (Membership::Learner, texts::LEARNS_CHOICE),
+        (Membership::Voter, texts::VOTER_CHOICE),
+        (Membership::Learner, texts::LEARNER_CHOICE),
         (Membership::Outside, i18n::OUTSIDE),
     ];
     html! {
@@ -82,7 +82,7 @@ pub fn Members(props: &MembersProps) -> Html {
                 }) }
             </div>
             <Switch name="stay-joint" label={texts::STAY_JOINT} help={texts::STAY_JOINT_HELP}
-                    on={*manner == JointManner::Manual} onchange={onmanner} />
+                    on={*joint_mode == JointMode::Manual} onchange={onjointmode} />
             <p class="quiet" role="status">{ if voters == 0 { texts::NO_VOTERS.into() } else { texts::members_chosen(voters, count(Membership::Learner)) } }</p>
             <button type="button" class="button strong" data-command="members-apply" disabled={voters == 0 || !changed}
                     onclick={onapply}>{ texts::MEMBERS_APPLY }</button>

@@ -42,9 +42,9 @@ pub fn Header(props: &HeaderProps) -> Html {
                 <p class="unseen">{ i18n::SEED }{ " " }<code data-seed="">{ format!("{:x}", props.seed) }</code></p>
             }
             <div class="top-right">
-                <CommandButton command={Command::Palette} icon={Some(Icon::Glass)} bare={props.compact} label={(!props.compact).then(|| AttrValue::from(texts::SEARCH))}
+                <CommandButton command={Command::Palette} icon={Some(Icon::Search)} icon_only={props.compact} label={(!props.compact).then(|| AttrValue::from(texts::SEARCH))}
                                class="quiet-button" facts={props.facts} onclick={props.oncommand.clone()} />
-                <CommandButton command={Command::Share} icon={props.compact.then_some(Icon::Share)} bare={props.compact}
+                <CommandButton command={Command::Share} icon={props.compact.then_some(Icon::Share)} icon_only={props.compact}
                                class={classes!("share", props.compact.then_some("quiet-button"))}
                                facts={props.facts} onclick={props.oncommand.clone()} />
                 <MenuButton open={props.menu} oncommand={props.oncommand.clone()} />

@@ -26,14 +26,14 @@ pub struct MenuProps {
 
 /// The user can type the first letters of a menu item to focus it. After a pause longer than this, the next
 /// letter starts a new search.
-const TYPED_MILLIS: f64 = 700.0;
+const TYPEAHEAD_MILLIS: f64 = 700.0;
 const PAPER: &str = "https://raft.github.io/raft.pdf";
 /// The address of the repository, which the release workflow knows.
 const SOURCE: Option<&str> = option_env!("RAFTARIUM_SOURCE");
 /// The commands that open the main parts of the page.
 const SECTIONS: [Command; 4] = [Command::Tour, Command::Lab, Command::Gallery, Command::Challenges];
 /// The most used commands, in groups.
-const SHORT: [&[Command]; 3] = [
+const COMMON_COMMANDS: [&[Command]; 3] = [
     &[
         Command::NewSeed,
         Command::Reset,
@@ -61,7 +61,7 @@ pub fn Menu(props: &MenuProps) -> Html {
             let Some(menu) = menu.cast::<Element>() else {
                 return;
             };
-            if moves(&menu, &event, &mut typed.borrow_mut()) {
+            if move_focus(&menu, &event, &mut typed.borrow_mut()) {
                 event.prevent_default();
                 event.stop_propagation();
             }
@@ -116,7 +116,7 @@ pub fn Menu(props: &MenuProps) -> Html {
     } else {
         let sections = (props.compact && !props.facts.real.live).then_some(SECTIONS.as_slice());
         let fits = |command: &&Command| props.facts.real.refusal(**command).is_none();
-        let groups = sections.into_iter().chain(SHORT);
+        let groups = sections.into_iter().chain(COMMON_COMMANDS);
         let groups = groups.filter(|commands| commands.iter().any(|command| fits(&command)));
         let group = |commands: &[Command]| {
             html! {
@@ -189,7 +189,7 @@ fn listed(command: Command) -> bool {
 }
 
 /// Moves the focus in response to a key. Returns false if the menu does not use that key.
-fn moves(menu: &Element, event: &KeyboardEvent, typed: &mut (f64, String)) -> bool {
+fn move_focus(menu: &Element, event: &KeyboardEvent, typed: &mut (f64, String)) -> bool {
     let (items, at) = focused_among(menu, "[role=menuitem]");
     let (Some(at), count) = (at, items.len()) else {
         return false;
@@ -214,7 +214,7 @@ fn moves(menu: &Element, event: &KeyboardEvent, typed: &mut (f64, String)) -> bo
         }
         _ if key.chars().count() == 1 && (key != " " || !typed.1.is_empty()) => {
             let now = event.time_stamp();
-            if now - typed.0 > TYPED_MILLIS {
+            if now - typed.0 > TYPEAHEAD_MILLIS {
                 typed.1.clear();
                 if key == " " {
                     return false;
@@ -222,14 +222,14 @@ fn moves(menu: &Element, event: &KeyboardEvent, typed: &mut (f64, String)) -> bo
             }
             typed.0 = now;
             typed.1.push_str(&key.to_ascii_lowercase());
-            let begins = |other: &usize| {
+            let starts_with_typed = |other: &usize| {
                 let words = items[*other].text_content().unwrap_or_default();
                 words.to_ascii_lowercase().starts_with(&typed.1)
             };
             // After the first letter, search from the next item. After more letters, search from the current
             // item, because it may still match.
             let from = at + usize::from(typed.1.len() == 1);
-            let found = (from..count).chain(0..from.min(count)).find(begins);
+            let found = (from..count).chain(0..from.min(count)).find(starts_with_typed);
             found.unwrap_or(at)
         }
         _ => return false,

@@ -20,7 +20,7 @@ pub struct PaletteProps {
 }
 
 /// Calls `onchoose` with a result, if the result is available.
-fn give(hit: &Hit, onchoose: &Callback<Choice>) {
+fn choose_if_available(hit: &Hit, onchoose: &Callback<Choice>) {
     if hit.available {
         onchoose.emit(hit.choice);
     }
@@ -59,7 +59,7 @@ pub fn Palette(props: &PaletteProps) -> Html {
                     let typed = input(&event).map(|field| field.value()).unwrap_or_default();
                     let first = if typed == *words { here } else { 0 };
                     if let Some(hit) = search(&typed, &facts).get(first) {
-                        give(hit, &onchoose);
+                        choose_if_available(hit, &onchoose);
                     }
                     here
                 }
@@ -88,9 +88,9 @@ pub fn Palette(props: &PaletteProps) -> Html {
         html! {
             <li role="option" class="palette-hit" id={format!("hit-{index}")} data-item={name}
                 aria-selected={if on { "true" } else { "false" }} aria-disabled={(!hit.available).then_some("true")}
-                onclick={move |_: MouseEvent| give(&chosen, &onchoose)}>
+                onclick={move |_: MouseEvent| choose_if_available(&chosen, &onchoose)}>
                 <b>{ &hit.label }</b>
-                if !hit.available { <i>{ disabled_reason.unwrap_or_else(|| texts::NOT_NOW.to_string()) }</i> }
+                if !hit.available { <i>{ disabled_reason.unwrap_or_else(|| texts::UNAVAILABLE.to_string()) }</i> }
                 { for hit.key.map(|key| html! { <kbd>{ key_name(key) }</kbd> }) }
                 <small>{ hit.help }</small>
             </li>

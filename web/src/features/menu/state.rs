@@ -9,7 +9,7 @@ use web_sys::CustomEvent;
 /// The event that boot.js sends when a new version of the page is ready.
 pub(crate) const VERSION_EVENT: &str = "raftarium:version";
 /// The event that asks boot.js to load the new version.
-const TAKE_VERSION_EVENT: &str = "raftarium:take-version";
+const UPDATE_PAGE_EVENT: &str = "raftarium:take-version";
 
 #[derive(Clone, Copy, Debug)]
 pub enum Msg {
@@ -25,13 +25,13 @@ pub struct Menu {
 impl Menu {
     pub fn update(&mut self, Msg::NewVersion: Msg, lab: &mut Lab) {
         self.new_version = true;
-        lab.notify(texts::NEW_VERSION, Some(Command::TakeVersion));
+        lab.notify(texts::NEW_VERSION, Some(Command::UpdatePage));
     }
 }
 
 /// Asks boot.js to load the new version of the page.
-pub fn take_version() {
-    if let Ok(event) = CustomEvent::new(TAKE_VERSION_EVENT) {
+pub fn update_page() {
+    if let Ok(event) = CustomEvent::new(UPDATE_PAGE_EVENT) {
         let _ = window().dispatch_event(&event);
     }
 }

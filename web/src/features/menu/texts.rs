@@ -14,7 +14,7 @@ pub const PALETTE_FIELD: Text = Text::new(
 );
 pub const PALETTE_LIST: Text = Text::new("Commands", "Befehle");
 pub const PALETTE_NOTHING: Text = Text::new("No match.", "Kein Treffer.");
-pub const NOT_NOW: Text = Text::new("unavailable", "nicht möglich");
+pub const UNAVAILABLE: Text = Text::new("unavailable", "nicht möglich");
 pub const SKIP_TO_STAGE: Text = Text::new("Skip to the stage", "Zur Bühne springen");
 
 pub const NEW_VERSION: Text = Text::new(

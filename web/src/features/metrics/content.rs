@@ -24,7 +24,7 @@ const END_MIN: u64 = 1_000;
 /// If the maximum is more than this many times the 90th percentile, the largest values are counted in a
 /// separate column. Otherwise, a few large values would stretch the scale so much that all other values would
 /// be in one column.
-const TAIL: u64 = 4;
+const OUTLIER_FACTOR: u64 = 4;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MetricsView {
@@ -39,18 +39,18 @@ pub struct MetricsView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Metric {
     pub count: u64,
-    pub median: Number,
+    pub median: Measurement,
     /// 90th percentile.
-    pub ninety: Number,
+    pub p90: Measurement,
     /// Maximum.
-    pub worst: Number,
-    pub latest: Number,
+    pub worst: Measurement,
+    pub latest: Measurement,
     pub plot: Plot,
 }
 
 /// A measured value and the event that completed the measurement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Number {
+pub struct Measurement {
     pub value: u64,
     pub event: EventId,
 }
@@ -84,10 +84,10 @@ pub fn metrics_of(lab: &Lab) -> MetricsView {
 impl MetricsView {
     /// Computes the metrics from samples in chronological order.
     pub fn of<'a>(samples: impl Iterator<Item = &'a Sample>, dropped: u64) -> Self {
-        let mut kinds: [Vec<Number>; SHOWN.len()] = Default::default();
+        let mut kinds: [Vec<Measurement>; SHOWN.len()] = Default::default();
         for sample in samples {
             if let Some(position) = SHOWN.iter().position(|kind| *kind == sample.kind) {
-                kinds[position].push(Number {
+                kinds[position].push(Measurement {
                     value: sample.value,
                     event: sample.event,
                 });
@@ -101,28 +101,32 @@ impl MetricsView {
 }
 
 impl Metric {
-    fn of(mut numbers: Vec<Number>) -> Option<Self> {
+    fn of(mut numbers: Vec<Measurement>) -> Option<Self> {
         let latest = *numbers.last()?;
         numbers.sort_unstable();
         // Percentiles by nearest rank, as `raftarium measure` computes them.
-        let tenths = |part: usize| numbers[(numbers.len() * part).div_ceil(10) - 1];
-        let (ninety, worst) = (tenths(9), tenths(10));
+        let decile = |part: usize| numbers[(numbers.len() * part).div_ceil(10) - 1];
+        let (p90, worst) = (decile(9), decile(10));
         Some(Self {
             count: numbers.len() as u64,
-            median: tenths(5),
-            ninety,
+            median: decile(5),
+            p90,
             worst,
             latest,
-            plot: Plot::of(&numbers, ninety.value, worst.value),
+            plot: Plot::of(&numbers, p90.value, worst.value),
         })
     }
 }
 
 impl Plot {
     /// Expects the numbers in ascending order.
-    fn of(numbers: &[Number], ninety: u64, worst: u64) -> Self {
-        let tail = worst > ninety.saturating_mul(TAIL);
-        let end = round(if tail { ninety.saturating_mul(2) } else { worst });
+    fn of(numbers: &[Measurement], p90: u64, worst: u64) -> Self {
+        let has_outliers = worst > p90.saturating_mul(OUTLIER_FACTOR);
+        let end = round(if has_outliers {
+            p90.saturating_mul(2)
+        } else {
+            worst
+        });
         let mut columns: Vec<Column> = Vec::new();
         for number in numbers {
             let bucket = bucket_of(number.value, end);
@@ -142,14 +146,14 @@ impl Plot {
     }
 
     /// Number of values above [`Plot::end`].
-    pub fn beyond(&self) -> u64 {
+    pub fn overflow_count(&self) -> u64 {
         let last = self.columns.last().filter(|column| column.bucket == COLUMNS);
         last.map_or(0, |column| column.count)
     }
 
     /// Total width in columns, including the gap and the column beyond the end.
     pub fn width(&self) -> u64 {
-        if self.beyond() == 0 {
+        if self.overflow_count() == 0 {
             COLUMNS
         } else {
             COLUMNS + GAP + 1
@@ -157,7 +161,7 @@ impl Plot {
     }
 
     /// Highest count of any column.
-    pub fn tallest(&self) -> u64 {
+    pub fn max_count(&self) -> u64 {
         let counts = self.columns.iter().map(|column| column.count);
         counts.max().unwrap_or_default()
     }
@@ -187,8 +191,11 @@ impl Plot {
     #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
     pub fn nearest(&self, part: f64) -> Option<EventId> {
         let x = part * self.width() as f64;
-        let away = |column: &Column| (left(column) + 0.5 - x).abs();
-        let nearest = self.columns.iter().min_by(|a, b| away(a).total_cmp(&away(b)))?;
+        let distance = |column: &Column| (left(column) + 0.5 - x).abs();
+        let nearest = self
+            .columns
+            .iter()
+            .min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
         Some(nearest.event)
     }
 }
@@ -213,8 +220,8 @@ fn bucket_of(value: u64, end: u64) -> u64 {
 fn round(number: u64) -> u64 {
     let mut unit = END_MIN;
     loop {
-        for many in [1, 2, 3, 4, 5, 6, 8] {
-            let end = unit.saturating_mul(many);
+        for multiple in [1, 2, 3, 4, 5, 6, 8] {
+            let end = unit.saturating_mul(multiple);
             if end >= number {
                 return end;
             }

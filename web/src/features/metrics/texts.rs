@@ -6,7 +6,7 @@ use crate::say;
 use raft_sim::measure::Kind;
 
 pub const METRICS: Text = Text::new("Metrics", "Metriken");
-pub const NINETY: Text = Text::new("90% up to", "90 % bis");
+pub const P90: Text = Text::new("90% up to", "90 % bis");
 pub const MEDIAN: Text = Text::new("median", "Median");
 pub const WORST: Text = Text::new("worst", "Maximum");
 pub const LATEST: Text = Text::new("latest", "zuletzt");
@@ -82,7 +82,7 @@ fn thousandths(value: u64) -> String {
 }
 
 /// Description of a histogram for screen readers.
-pub fn plotted(kind: Kind, numbers: &[(Text, String)], count: u64) -> String {
+pub fn histogram_description(kind: Kind, numbers: &[(Text, String)], count: u64) -> String {
     let count = grouped(count);
     let title = title(kind);
     let mut text = say!("{title}: {count} measured", "{title}: {count} gemessen");
@@ -103,7 +103,7 @@ pub fn column(kind: Kind, from: u64, to: Option<u64>, count: u64) -> String {
     }
 }
 
-pub fn forgotten(count: u64) -> String {
+pub fn discarded(count: u64) -> String {
     let count = grouped(count);
     say!(
         "The oldest {count} values were discarded.",
@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn histogram_has_a_description_for_screen_readers() {
-        let label = plotted(
+        let label = histogram_description(
             Kind::Commit,
             &[(MEDIAN, "21 ms".into()), (WORST, "3 s".into())],
             1_204,

@@ -1,7 +1,7 @@
 //! Metrics panel: a histogram per metric, with statistics below it that link to the measured events.
 
 use crate::features::command_button::CommandButton;
-use crate::features::metrics::content::{Column, Metric, MetricsView, Number, Plot, SHOWN, left};
+use crate::features::metrics::content::{Column, Measurement, Metric, MetricsView, Plot, SHOWN, left};
 use crate::features::metrics::texts;
 use crate::i18n::Text;
 use crate::lab::command::{Command, Facts};
@@ -13,7 +13,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 /// Vertical position of the baseline, in pixels from the top.
-const BASE: f64 = 34.0;
+const BASELINE_Y: f64 = 34.0;
 /// Maximum height of a column, in pixels.
 const HEIGHT: f64 = 30.0;
 /// Maximum height that one measured value adds to its column, in pixels.
@@ -28,7 +28,7 @@ pub fn metrics(
     html! {
         <div class="figures" data-figures="">
             { for SHOWN.iter().zip(&view.metrics).map(|(kind, metric)| part(*kind, metric.as_ref(), onseek)) }
-            if view.dropped > 0 { <p class="quiet">{ texts::forgotten(view.dropped) }</p> }
+            if view.dropped > 0 { <p class="quiet">{ texts::discarded(view.dropped) }</p> }
             <CommandButton command={Command::SaveMetrics} {facts} class="small" onclick={oncommand.clone()} />
         </div>
     }
@@ -61,12 +61,12 @@ fn part(kind: Kind, metric: Option<&Metric>, onseek: &Callback<EventId>) -> Html
 fn metric_view(kind: Kind, metric: &Metric, onseek: &Callback<EventId>) -> Html {
     let numbers = [
         ("median", texts::MEDIAN, metric.median),
-        ("ninety", texts::NINETY, metric.ninety),
+        ("ninety", texts::P90, metric.p90),
         ("worst", texts::WORST, metric.worst),
         ("latest", texts::LATEST, metric.latest),
     ];
-    let spoken = numbers.map(|(_, what, at)| (what, texts::number(kind, at.value)));
-    let way = |(sign, what, at): (&'static str, Text, Number)| {
+    let labelled_values = numbers.map(|(_, what, at)| (what, texts::number(kind, at.value)));
+    let number_button = |(sign, what, at): (&'static str, Text, Measurement)| {
         let event = at.event;
         html! {
             <button type="button" class="figure-number" data-command="see-number" data-number={sign} data-value={at.value.to_string()}
@@ -77,9 +77,9 @@ fn metric_view(kind: Kind, metric: &Metric, onseek: &Callback<EventId>) -> Html 
         }
     };
     html! { <>
-        { drawn(kind, metric, texts::plotted(kind, &spoken, metric.count), onseek) }
+        { histogram(kind, metric, texts::histogram_description(kind, &labelled_values, metric.count), onseek) }
         <div class="figure-numbers">
-            { for numbers.into_iter().map(way) }
+            { for numbers.into_iter().map(number_button) }
             <p class="figure-number" data-number="count" data-value={metric.count.to_string()}>
                 <small>{ texts::COUNT }</small>{ " " }<b>{ crate::i18n::grouped(metric.count) }</b>
             </p>
@@ -89,17 +89,17 @@ fn metric_view(kind: Kind, metric: &Metric, onseek: &Callback<EventId>) -> Html 
 
 /// Renders the histogram. A click jumps to the latest event of the nearest column. Keyboard users can use the
 /// buttons below the histogram instead.
-fn drawn(kind: Kind, metric: &Metric, spoken: String, onseek: &Callback<EventId>) -> Html {
+fn histogram(kind: Kind, metric: &Metric, aria_label: String, onseek: &Callback<EventId>) -> Html {
     let plot = &metric.plot;
     let scale = Scale::of(plot);
     let onclick = {
         let (plot, onseek) = (plot.clone(), onseek.clone());
         Callback::from(move |event: MouseEvent| {
-            let event = part_of_width(&event).and_then(|part| plot.nearest(part));
+            let event = fraction_of_width(&event).and_then(|part| plot.nearest(part));
             event.into_iter().for_each(|event| onseek.emit(event));
         })
     };
-    let mark = |class: &'static str, at: Number, path: &'static str| {
+    let mark = |class: &'static str, at: Measurement, path: &'static str| {
         html! { <svg x={scale.percent(plot.x(at.value))} y="0" overflow="visible"><path {class} d={path} /></svg> }
     };
     let tick = |anchor: &'static str, value: u64| {
@@ -108,16 +108,16 @@ fn drawn(kind: Kind, metric: &Metric, spoken: String, onseek: &Callback<EventId>
         }
     };
     html! {
-        <svg class="figure-plot" role="img" aria-label={spoken} width="100%" height="53" {onclick}>
+        <svg class="figure-plot" role="img" aria-label={aria_label} width="100%" height="53" {onclick}>
             { for plot.columns.iter().map(|column| bar(kind, plot, column, &scale)) }
             <line class="figure-base" x1="0" x2={scale.percent(plot.x(plot.end))} y1="34" y2="34" />
-            if plot.beyond() > 0 { <line class="figure-base" x1={scale.percent(plot.x(plot.end) + 2.0)} x2="100%" y1="34" y2="34" /> }
-            { mark("figure-ninety", metric.ninety, "M0 1V34") }
+            if plot.overflow_count() > 0 { <line class="figure-base" x1={scale.percent(plot.x(plot.end) + 2.0)} x2="100%" y1="34" y2="34" /> }
+            { mark("figure-ninety", metric.p90, "M0 1V34") }
             { mark("figure-median", metric.median, "M0 1V34") }
             { mark("figure-latest", metric.latest, "M0 35l4.5 6h-9z") }
             { tick("start", 0) }
             { tick("middle", plot.end / 2) }
-            { tick(if plot.beyond() > 0 { "middle" } else { "end" }, plot.end) }
+            { tick(if plot.overflow_count() > 0 { "middle" } else { "end" }, plot.end) }
         </svg>
     }
 }
@@ -127,14 +127,14 @@ fn bar(kind: Kind, plot: &Plot, column: &Column, scale: &Scale) -> Html {
     let height = scale.height(column.count);
     html! {
         <rect class="figure-bar" x={scale.percent(left(column))} width={scale.percent(1.0)}
-              y={decimal(BASE - height, 1)} height={decimal(height, 1)}>
+              y={decimal(BASELINE_Y - height, 1)} height={decimal(height, 1)}>
             <title>{ texts::column(kind, from, to, column.count) }</title>
         </rect>
     }
 }
 
 /// Horizontal position of a click, as a fraction of the plot's width.
-fn part_of_width(event: &MouseEvent) -> Option<f64> {
+fn fraction_of_width(event: &MouseEvent) -> Option<f64> {
     let target = event.target()?.dyn_into::<Element>().ok()?;
     let bounds = target.closest(".figure-plot").ok()??.get_bounding_client_rect();
     Some((f64::from(event.client_x()) - bounds.left()) / bounds.width())
@@ -151,7 +151,7 @@ impl Scale {
     fn of(plot: &Plot) -> Self {
         Self {
             width: plot.width() as f64,
-            step: (HEIGHT / plot.tallest() as f64).min(STEP),
+            step: (HEIGHT / plot.max_count() as f64).min(STEP),
         }
     }
 

@@ -6,7 +6,7 @@ pub mod texts;
 pub mod view;
 
 use crate::browser::{crash, storage};
-use crate::features::opening::reading::Reading;
+use crate::features::opening::reading::ReadingPause;
 use crate::lab::Lab;
 use crate::lab::clock::Speed;
 use crate::lab::command::Command;
@@ -16,7 +16,7 @@ use raft_sim::EventId;
 
 /// Storage key of the introduction's state: `yes` from the first visit on, `no` after the introduction has
 /// ended.
-const NEWCOMER: &str = "raftarium.newcomer";
+const NEWCOMER_KEY: &str = "raftarium.newcomer";
 
 #[derive(Debug, Default)]
 pub struct Opening {
@@ -24,40 +24,40 @@ pub struct Opening {
     newcomer: bool,
     /// `None` unless the lab has the run of the opening.
     intro: Option<Intro>,
-    reading: Reading,
+    reading: ReadingPause,
     /// The latest event when the caption was last looked at.
     last_seen: Option<EventId>,
 }
 
 impl Opening {
-    /// Returns the state at the start of a visit. `names` is `true` if the address names a run or a part of
+    /// Returns the state at the start of a visit. `has_address_params` is `true` if the address names a run or a part of
     /// the page. `is_fresh` is `true` if no earlier run is restored.
-    pub fn new(names: bool, is_fresh: bool) -> Self {
-        if names {
+    pub fn new(has_address_params: bool, is_fresh: bool) -> Self {
+        if has_address_params {
             return Self::default();
         }
-        let newcomer = storage::is_new() || storage::read(NEWCOMER).as_deref() == Some("yes");
+        let newcomer = storage::is_new() || storage::read(NEWCOMER_KEY).as_deref() == Some("yes");
         if newcomer {
-            storage::write(NEWCOMER, Some("yes"));
+            storage::write(NEWCOMER_KEY, Some("yes"));
         }
         let mut opening = Self {
             newcomer,
             ..Self::default()
         };
-        opening.another_run(is_fresh);
+        opening.reset_for_run(is_fresh);
         opening
     }
 
     /// Returns `true` if the lab has the run of the opening.
-    pub const fn opens(&self) -> bool {
+    pub const fn is_intro(&self) -> bool {
         self.intro.is_some()
     }
 
-    /// Resets the state for another run. `opens` is `true` for the run of the opening. Any other run gets
+    /// Resets the state for another run. `is_intro` is `true` for the run of the opening. Any other run gets
     /// the full page.
-    pub fn another_run(&mut self, opens: bool) {
-        self.intro = opens.then(Intro::default);
-        if !opens {
+    pub fn reset_for_run(&mut self, is_intro: bool) {
+        self.intro = is_intro.then(Intro::default);
+        if !is_intro {
             self.end();
         }
     }
@@ -69,7 +69,7 @@ impl Opening {
     /// Shows the full page, in this visit and all later ones.
     pub fn end(&mut self) {
         if std::mem::take(&mut self.newcomer) {
-            storage::write(NEWCOMER, Some("no"));
+            storage::write(NEWCOMER_KEY, Some("no"));
         }
     }
 
@@ -82,10 +82,10 @@ impl Opening {
 
     /// Advances the run by one frame. `wall_micros` is the real time since the previous frame.
     pub fn advance(&mut self, lab: &mut Lab, loading: bool, wall_micros: u64) {
-        if lab.visits() || loading {
+        if lab.is_in_lesson() || loading {
             lab.frame(wall_micros);
         } else if self.play(lab, wall_micros) {
-            crash::keep(lab.useful_recording());
+            crash::keep(lab.replayable_recording());
         }
     }
 
@@ -111,7 +111,10 @@ impl Opening {
 
     /// Returns the caption of the script, which first-time visitors see until they act.
     pub fn caption(&self, lab: &Lab) -> Option<Caption> {
-        let intro = self.intro.as_ref().filter(|_| self.newcomer && !lab.visits())?;
+        let intro = self
+            .intro
+            .as_ref()
+            .filter(|_| self.newcomer && !lab.is_in_lesson())?;
         let (says, why) = match intro.step(lab)? {
             intro::Step::Waiting => texts::first_step(),
             step => texts::step(step),
@@ -131,7 +134,7 @@ impl Opening {
     }
 
     /// Returns `true` if the run contains only the script. Every visit starts with it, so it is not saved.
-    pub fn has_only_opened(&self, lab: &Lab) -> bool {
+    pub fn is_untouched_intro(&self, lab: &Lab) -> bool {
         self.intro.as_ref().is_some_and(|intro| intro.is_untouched(lab))
     }
 }

@@ -10,13 +10,13 @@ const HOLD_MAX_MICROS: u64 = 4_000_000;
 const FRAME_MAX_MICROS: u64 = 250_000;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reading {
+pub(super) struct ReadingPause {
     /// The sentences that the visitor has read, without their names and numbers.
     read: Vec<String>,
-    left_micros: u64,
+    remaining_micros: u64,
 }
 
-impl Reading {
+impl ReadingPause {
     /// Begins to hold if the visitor has not seen such a sentence yet.
     pub(super) fn show(&mut self, caption: &Caption) {
         let words = caption.says.split([' ', ',', '.']);
@@ -24,18 +24,20 @@ impl Reading {
         let kind: String = words.filter(is_general).collect();
         if !self.read.contains(&kind) {
             self.read.push(kind);
-            self.left_micros = (words_of(caption) * WORD_MICROS).min(HOLD_MAX_MICROS);
+            self.remaining_micros = (word_count(caption) * WORD_MICROS).min(HOLD_MAX_MICROS);
         }
     }
 
     /// Returns `true` if time holds in a frame of this length.
     pub(super) fn holds(&mut self, wall_micros: u64) -> bool {
-        let holds = self.left_micros > 0;
-        self.left_micros = self.left_micros.saturating_sub(wall_micros.min(FRAME_MAX_MICROS));
+        let holds = self.remaining_micros > 0;
+        self.remaining_micros = self
+            .remaining_micros
+            .saturating_sub(wall_micros.min(FRAME_MAX_MICROS));
         holds
     }
 }
 
-pub(super) fn words_of(caption: &Caption) -> u64 {
+pub(super) fn word_count(caption: &Caption) -> u64 {
     (caption.says.split_whitespace().count() + caption.why.split_whitespace().count()) as u64
 }

@@ -1,7 +1,7 @@
 //! A sweep over what visitors do in the opening: any stop, cut or partition, at moments that a seed chooses.
 
 use super::Opening;
-use super::reading::words_of;
+use super::reading::word_count;
 use crate::lab::Lab;
 use crate::lab::clock::Speed;
 use crate::lab::entry::short_content;
@@ -34,7 +34,7 @@ fn runs(cluster: &Cluster, node: NodeId) -> bool {
 }
 
 /// The running nodes that `from` can talk to, with itself.
-fn reach(cluster: &Cluster, from: NodeId) -> Vec<NodeId> {
+fn reachable_nodes(cluster: &Cluster, from: NodeId) -> Vec<NodeId> {
     let is_cut = |to| (cluster.links()).any(|link| link.cut && (link.from, link.to) == (from, to));
     let reached = NODES.into_iter();
     reached.filter(|to| runs(cluster, *to) && !is_cut(*to)).collect()
@@ -50,7 +50,8 @@ fn term(cluster: &Cluster, node: NodeId) -> u64 {
 
 /// A leader that a majority can hear.
 fn working_leader(cluster: &Cluster) -> Option<NodeId> {
-    let works = |node: &NodeId| has_role(cluster, *node, Role::Leader) && reach(cluster, *node).len() >= 3;
+    let works =
+        |node: &NodeId| has_role(cluster, *node, Role::Leader) && reachable_nodes(cluster, *node).len() >= 3;
     NODES.into_iter().find(works)
 }
 
@@ -67,14 +68,17 @@ fn is_true(clause: &str, cluster: &Cluster) -> Option<bool> {
     let is = |node: &NodeId, role| has_role(cluster, *node, role);
     let together = who
         .iter()
-        .all(|node| reach(cluster, first).contains(node) || !runs(cluster, *node));
+        .all(|node| reachable_nodes(cluster, first).contains(node) || !runs(cluster, *node));
     let copies = |node: NodeId| {
         let last = cluster.node(node).unwrap().status.last.index.0;
         let entries = (1..=last).filter_map(move |index| cluster.entry(node, Index(index)));
         entries.filter(|entry| short_content(entry) == "x=5")
     };
     let vote = |node| cluster.node(node).and_then(|node| node.status.vote);
-    let is_walled = || reach(cluster, first).len() < 3 || who.iter().any(|to| reach(cluster, *to).len() < 3);
+    let is_partitioned = || {
+        reachable_nodes(cluster, first).len() < 3
+            || who.iter().any(|to| reachable_nodes(cluster, *to).len() < 3)
+    };
     Some(if has("is leader of term") || has("is still leader of term") {
         let said = clause
             .split("term ")
@@ -86,15 +90,15 @@ fn is_true(clause: &str, cluster: &Cluster) -> Option<bool> {
     } else if has("is the leader") || has("takes over") || has("sends heartbeats") || has("copies x=5") {
         is(&first, Role::Leader)
     } else if has("an election") && !who.is_empty() || has("for votes") || has("for their votes") {
-        who.iter().any(|node| is(node, Role::Candidate)) && (together || !is_walled())
+        who.iter().any(|node| is(node, Role::Candidate)) && (together || !is_partitioned())
     } else if has("and needs") {
         let votes = cluster.node(first)?.status.votes;
         let count = ["one", "two"].get(votes.iter().filter(|(_, yes)| *yes).count().checked_sub(1)?);
         is(&first, Role::Candidate) && count.is_some_and(|count| has(&format!("has {count} vote")))
     } else if has(" got ") {
-        !is_walled()
+        !is_partitioned()
     } else if has("Only") && (has("can vote") || has("can store")) {
-        reach(cluster, first) == who
+        reachable_nodes(cluster, first) == who
     } else if has("x=5 is committed") {
         NODES
             .iter()
@@ -116,11 +120,11 @@ fn is_true(clause: &str, cluster: &Cluster) -> Option<bool> {
             .iter()
             .any(|node| *node != first && vote(*node) == Some(first))
     } else if has("cannot reach each other") || has("You cut the link") {
-        !reach(cluster, first).contains(who.last()?)
+        !reachable_nodes(cluster, first).contains(who.last()?)
     } else if has("on one side") || has("on the other") {
-        reach(cluster, first) == who
+        reachable_nodes(cluster, first) == who
     } else if has("You split the network") {
-        reach(cluster, first).len() < NODES.len()
+        reachable_nodes(cluster, first).len() < NODES.len()
     } else if has("x=5 is stuck") || has("x=5 will be replaced") {
         NODES
             .iter()
@@ -145,11 +149,11 @@ struct Findings {
     elections: Vec<u64>,
     checked: usize,
     /// False clauses, each with the first case in which it stood.
-    untrue: BTreeMap<String, String>,
-    untrue_cases: BTreeSet<String>,
+    false_clauses: BTreeMap<String, String>,
+    false_cases: BTreeSet<String>,
     unknown: BTreeSet<String>,
     /// Runs after which x=5 was not committed.
-    unwritten: Vec<String>,
+    uncommitted_cases: Vec<String>,
 }
 
 fn first_visit() -> (Opening, Lab) {
@@ -159,7 +163,7 @@ fn first_visit() -> (Opening, Lab) {
         ..Opening::default()
     };
     let mut lab = intro::lab(Speed::default());
-    lab.pass_the_silence();
+    lab.skip_initial_wait();
     (opening, lab)
 }
 
@@ -198,8 +202,11 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
                 match is_true(clause, cluster) {
                     Some(true) => findings.checked += 1,
                     Some(false) => {
-                        findings.untrue.entry(clause.to_owned()).or_insert(case.clone());
-                        findings.untrue_cases.insert(case.clone());
+                        findings
+                            .false_clauses
+                            .entry(clause.to_owned())
+                            .or_insert(case.clone());
+                        findings.false_cases.insert(case.clone());
                     }
                     // The reasons below a sentence are often about the past, which the cluster no longer shows.
                     None if !clause.is_empty() && caption.says.contains(clause) => {
@@ -216,7 +223,7 @@ fn visit(action: &Action, at: Instant, findings: &mut Findings) {
         (findings.elections).push(elected.map_or(u64::MAX, |term| term.saturating_sub(before)));
     }
     if is_true("x=5 is committed", lab.cluster()) != Some(true) {
-        findings.unwritten.push(case);
+        findings.uncommitted_cases.push(case);
     }
 }
 
@@ -237,17 +244,17 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
         findings.cases,
         findings.checked,
         elections.len(),
-        findings.untrue_cases.len(),
-        findings.unwritten.len()
+        findings.false_cases.len(),
+        findings.uncommitted_cases.len()
     );
     assert_eq!(
         findings.unknown,
         BTreeSet::new(),
         "sentences that `is_true` must learn"
     );
-    assert_eq!(findings.untrue, BTreeMap::new());
+    assert_eq!(findings.false_clauses, BTreeMap::new());
     assert!(slow * 10 <= elections.len() && !elections.contains(&u64::MAX));
-    assert_eq!(findings.unwritten, [""; 0]);
+    assert_eq!(findings.uncommitted_cases, [""; 0]);
 }
 
 #[test]
@@ -278,23 +285,26 @@ fn visitor_who_only_watches_can_read_each_sentence_and_sees_a_failover_within_90
     /// 240 words a minute.
     const WORD_MICROS: u64 = 250_000;
     let (mut opening, mut lab) = first_visit();
-    let mut film: Vec<(Caption, u64)> = Vec::new();
+    let mut captions: Vec<(Caption, u64)> = Vec::new();
     for now in (0..90_000_000 / FRAME_MICROS).map(|frame| frame * FRAME_MICROS) {
         let caption = opening.caption(&lab).unwrap();
         assert_ne!(is_true(&caption.says, lab.cluster()), Some(false), "{caption:?}");
-        if film.last().is_none_or(|(last, _)| *last != caption) {
-            film.push((caption, now));
+        if captions.last().is_none_or(|(last, _)| *last != caption) {
+            captions.push((caption, now));
         }
         frame(&mut opening, &mut lab);
     }
-    for ((caption, begins), (_, ends)) in film.iter().zip(&film[1..]) {
+    for ((caption, begins), (_, ends)) in captions.iter().zip(&captions[1..]) {
         println!("{:5.1} s  {} {}", *begins as f64 / 1e6, caption.says, caption.why);
         assert!(
-            ends - begins >= words_of(caption) * WORD_MICROS,
+            ends - begins >= word_count(caption) * WORD_MICROS,
             "{caption:?}: {begins} to {ends}"
         );
     }
-    let said: Vec<_> = film.iter().map(|(caption, _)| caption.says.as_str()).collect();
+    let said: Vec<_> = captions
+        .iter()
+        .map(|(caption, _)| caption.says.as_str())
+        .collect();
     let expected = [
         "First, the nodes elect a leader.",
         "A asks the others for their votes.",

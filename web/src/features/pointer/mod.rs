@@ -1,14 +1,14 @@
 //! Gestures on the stage. A click stops a node or cuts a link, a right click or a long press asks for more, and
 //! a drag draws a wall that splits the network.
 
-use crate::browser::later;
+use crate::browser::set_timeout;
 use crate::features::layout::Panel;
 use crate::features::request::{Reply, Request};
 use crate::features::tour::state as tour;
 use crate::lab::command::Command;
 use crate::lab::{Lab, Selection, intro};
 use crate::stage::Stage;
-use crate::stage::pointer::{Target, aimed};
+use crate::stage::pointer::{Target, hit_test};
 use crate::ui::geometry::{Line, Point};
 use crate::ui::keys::target;
 use crate::ui::widgets::filtered;
@@ -20,7 +20,7 @@ use yew::prelude::*;
 const LONG_PRESS_MILLIS: i32 = 500;
 
 /// A drag that is shorter than this number of pixels counts as a click on the background.
-const SHORTEST: f64 = 24.0;
+const DRAG_DISTANCE_MIN: f64 = 24.0;
 
 #[derive(Clone, Debug)]
 struct Drag {
@@ -32,7 +32,7 @@ struct Drag {
 
 /// What is under the pointer. Messages catch clicks only while time is paused, and heartbeats never do.
 #[derive(Debug)]
-pub struct Aim {
+pub struct Hit {
     target: Target,
     /// In pixels relative to the stage's top left corner.
     point: Point,
@@ -40,13 +40,13 @@ pub struct Aim {
 
 #[derive(Debug)]
 pub enum Msg {
-    Click(Aim),
+    Click(Hit),
     /// A right click, or the browser's equivalent for keys and fingers.
-    More(Aim),
+    ContextMenu(Hit),
     /// A button or a finger went down. The flag is `true` for a finger or a pen.
-    Down(Aim, bool),
+    Down(Hit, bool),
     /// The press with this number has lasted long enough for a long press, if it has not ended.
-    Held(u32),
+    LongPress(u32),
     /// The pointer moved to this point while it was down.
     Move(Point),
     /// The pointer was released (`true`) or cancelled (`false`).
@@ -58,10 +58,10 @@ pub struct Pointer {
     pub host: NodeRef,
     drag: Option<Drag>,
     /// The touch that may become a long press.
-    press: Option<Aim>,
-    presses: u32,
+    press: Option<Hit>,
+    press_count: u32,
     /// True if the latest press was a drag or a long press. The click that ends it is ignored.
-    spent: bool,
+    ignore_click: bool,
     send: Callback<Msg>,
 }
 
@@ -71,8 +71,8 @@ impl Pointer {
             host: NodeRef::default(),
             drag: None,
             press: None,
-            presses: 0,
-            spent: false,
+            press_count: 0,
+            ignore_click: false,
             send,
         }
     }
@@ -80,25 +80,26 @@ impl Pointer {
     #[inline(never)]
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, stage: &mut Stage, newcomer: bool) -> Reply {
         match msg {
-            Msg::Click(_) if std::mem::take(&mut self.spent) => Reply::NOTHING,
-            Msg::Click(aim) => click(aim.target, lab, newcomer),
-            Msg::More(aim) => {
-                self.spent |= self.press.take().is_some();
-                more(aim.target, lab)
+            Msg::Click(_) if std::mem::take(&mut self.ignore_click) => Reply::NOTHING,
+            Msg::Click(hit) => click(hit.target, lab, newcomer),
+            Msg::ContextMenu(hit) => {
+                self.ignore_click |= self.press.take().is_some();
+                more(hit.target, lab)
             }
-            Msg::Down(aim, touches) => {
-                self.down(aim, touches, stage);
+            Msg::Down(hit, is_touch) => {
+                self.down(hit, is_touch, stage);
                 Reply::NOTHING
             }
-            Msg::Held(press) => match self.press.take_if(|_| press == self.presses) {
-                Some(aim) => {
-                    self.spent = true;
-                    more(aim.target, lab)
+            Msg::LongPress(press) => match self.press.take_if(|_| press == self.press_count) {
+                Some(hit) => {
+                    self.ignore_click = true;
+                    more(hit.target, lab)
                 }
                 None => Reply::NOTHING,
             },
             Msg::Move(point) => {
-                self.press.take_if(|aim| aim.point.distance(point) >= SHORTEST);
+                self.press
+                    .take_if(|hit| hit.point.distance(point) >= DRAG_DISTANCE_MIN);
                 self.drag_to(stage.inside(point), lab, stage)
             }
             Msg::Up(done) => {
@@ -107,7 +108,7 @@ impl Pointer {
                     return Reply::NOTHING;
                 };
                 stage.drag_wall(None, names);
-                self.spent = drag.from.distance(drag.to) >= SHORTEST;
+                self.ignore_click = drag.from.distance(drag.to) >= DRAG_DISTANCE_MIN;
                 if done {
                     end_drag(drag, lab, stage)
                 } else {
@@ -117,21 +118,21 @@ impl Pointer {
         }
     }
 
-    fn down(&mut self, aim: Aim, touches: bool, stage: &Stage) {
-        self.spent = false;
-        self.presses = self.presses.wrapping_add(1);
-        if aim.target == Target::Paper {
-            let point = stage.inside(aim.point);
+    fn down(&mut self, hit: Hit, is_touch: bool, stage: &Stage) {
+        self.ignore_click = false;
+        self.press_count = self.press_count.wrapping_add(1);
+        if hit.target == Target::Background {
+            let point = stage.inside(hit.point);
             self.drag = Some(Drag {
                 from: point,
                 to: point,
                 right: Vec::new(),
             });
-        } else if touches {
+        } else if is_touch {
             // Safari sends no `contextmenu` event for a long press.
-            self.press = Some(aim);
-            let (send, press) = (self.send.clone(), self.presses);
-            later(LONG_PRESS_MILLIS, move || send.emit(Msg::Held(press)));
+            self.press = Some(hit);
+            let (send, press) = (self.send.clone(), self.press_count);
+            set_timeout(LONG_PRESS_MILLIS, move || send.emit(Msg::LongPress(press)));
         }
     }
 
@@ -140,7 +141,7 @@ impl Pointer {
             return Reply::NOTHING;
         };
         drag.to = to;
-        let drawn = refuses_walls(lab).is_none() && drag.from.distance(to) >= SHORTEST;
+        let drawn = partition_refusal(lab).is_none() && drag.from.distance(to) >= DRAG_DISTANCE_MIN;
         drag.right = stage.drag_wall(drawn.then_some(Line { a: drag.from, b: to }), names);
         Request::Paint.into()
     }
@@ -156,31 +157,31 @@ impl Pointer {
                 f64::from(event.client_y()) - top,
             )
         };
-        let aim = {
+        let hit = {
             let point_of = point_of.clone();
             move |event: &MouseEvent| {
                 let at = Point::new(event.client_x().into(), event.client_y().into());
-                let target = Target::of(&aimed(&target(event)?, at));
-                Some(Aim {
+                let target = Target::of(&hit_test(&target(event)?, at));
+                Some(Hit {
                     target,
                     point: point_of(event),
                 })
             }
         };
-        let (aim_down, aim_more) = (aim.clone(), aim.clone());
+        let (hit_on_down, hit_on_menu) = (hit.clone(), hit.clone());
         let onpointerdown = filtered(&self.send, move |event: PointerEvent| {
-            let aim = aim_down(&event).filter(|_| event.button() == 0 && event.is_primary())?;
-            if aim.target == Target::Paper {
+            let hit = hit_on_down(&event).filter(|_| event.button() == 0 && event.is_primary())?;
+            if hit.target == Target::Background {
                 let _ = target(&event)?.set_pointer_capture(event.pointer_id());
             }
-            Some(Msg::Down(aim, touches(&event)))
+            Some(Msg::Down(hit, is_touch(&event)))
         });
         let oncontextmenu = filtered(&self.send, move |event: MouseEvent| {
-            let aim = aim_more(&event).filter(|aim| aim.target != Target::Paper)?;
+            let hit = hit_on_menu(&event).filter(|hit| hit.target != Target::Background)?;
             event.prevent_default();
-            Some(Msg::More(aim))
+            Some(Msg::ContextMenu(hit))
         });
-        let onclick = filtered(&self.send, move |event: MouseEvent| aim(&event).map(Msg::Click));
+        let onclick = filtered(&self.send, move |event: MouseEvent| hit(&event).map(Msg::Click));
         let dragged = self.drag.is_some();
         let onpointermove = filtered(&self.send, move |event: PointerEvent| {
             // Ignore a pointer that moves without a pressed button.
@@ -197,7 +198,7 @@ impl Pointer {
 }
 
 /// Returns `true` if the event comes from a finger or a pen.
-fn touches(event: &MouseEvent) -> bool {
+fn is_touch(event: &MouseEvent) -> bool {
     let event = event.dyn_ref::<PointerEvent>();
     event.is_some_and(|event| matches!(event.pointer_type().as_str(), "touch" | "pen"))
 }
@@ -205,7 +206,7 @@ fn touches(event: &MouseEvent) -> bool {
 /// Handles a click on an element of the stage, or its keyboard equivalent.
 pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
     match target {
-        Target::Paper => return Reply::NOTHING,
+        Target::Background => return Reply::NOTHING,
         Target::Selection(Selection::Node(node)) => return click_node(node, lab),
         // Selecting a message opens its card, and leaves the side panel as it is.
         Target::Selection(message @ Selection::Message(_)) => {
@@ -219,7 +220,7 @@ pub fn click(target: Target, lab: &mut Lab, newcomer: bool) -> Reply {
         Target::Selection(selection) => return details(selection),
         Target::Link(a, b) => lab.toggle_link(a, b),
     }
-    Request::Acted.into()
+    Request::RunChanged.into()
 }
 
 /// Stops or starts a node. Opens its menu instead if a challenge forbids that, or if the node is a real
@@ -237,14 +238,14 @@ fn click_node(node: NodeId, lab: &mut Lab) -> Reply {
         return Request::NodeMenu(node).into();
     }
     lab.act(action);
-    Request::Acted.into()
+    Request::RunChanged.into()
 }
 
 /// Handles a right click, a long press or Shift+Enter: opens the menu of a node, or the details of anything else.
 pub fn more(target: Target, lab: &Lab) -> Reply {
     match target {
         _ if is_narrated(lab) => Reply::NOTHING,
-        Target::Paper => Reply::NOTHING,
+        Target::Background => Reply::NOTHING,
         Target::Selection(Selection::Node(node)) => Request::NodeMenu(node).into(),
         Target::Selection(selection) => details(selection),
         Target::Link(a, b) => details(Selection::Link(a, b)),
@@ -266,32 +267,32 @@ pub fn is_narrated(lab: &Lab) -> bool {
 /// Splits the network if there are nodes on both sides of the wall. A very short drag counts as a click on the
 /// background, which clears the selection.
 fn end_drag(Drag { from, to, right }: Drag, lab: &mut Lab, stage: &Stage) -> Reply {
-    if from.distance(to) < SHORTEST {
+    if from.distance(to) < DRAG_DISTANCE_MIN {
         return Request::Select(None).into();
     }
-    if let Some(why) = refuses_walls(lab) {
+    if let Some(why) = partition_refusal(lab) {
         lab.notify(why, None);
     } else if !right.is_empty() && right.len() < stage.layout().nodes.len() {
-        lab.partition(&right, Some(in_parts(stage, Line { a: from, b: to })));
-        return Request::Acted.into();
+        lab.partition(&right, Some(to_fractions(stage, Line { a: from, b: to })));
+        return Request::RunChanged.into();
     }
     Reply::RENDER
 }
 
 /// Returns the reason why the current challenge forbids partitions, if it does.
-fn refuses_walls(lab: &Lab) -> Option<String> {
+fn partition_refusal(lab: &Lab) -> Option<String> {
     Command::Partition.refusal(&lab.facts())
 }
 
 /// Returns a straight wall with exactly these nodes on one side, if one exists.
 pub fn wall_around(stage: &Stage, group: &[NodeId]) -> Option<Line> {
     let line = stage.layout().wall_around(group)?;
-    Some(in_parts(stage, line))
+    Some(to_fractions(stage, line))
 }
 
 /// Converts a line to fractions of the stage's size, so that it stays between the same nodes when the
 /// stage is resized.
-fn in_parts(stage: &Stage, line: Line) -> Line {
+fn to_fractions(stage: &Stage, line: Line) -> Line {
     let size = stage.layout().size;
     let part = |point: Point| Point::new(point.x / size.width, point.y / size.height);
     Line {

@@ -9,7 +9,7 @@ use crate::features::layout::Layout;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
 use crate::features::timeline::texts as timeline_texts;
-use crate::features::timeline::view::Head;
+use crate::features::timeline::view::Playhead;
 use crate::features::tour::state as tour;
 use crate::features::tour::texts as tour_texts;
 use crate::i18n::Text;
@@ -38,7 +38,7 @@ pub fn toggle(lab: &mut Lab, layout: &mut Layout) -> Reply {
     if lab.followed().is_none() {
         lab.play(false);
     }
-    Reply::from(Request::Uncover).and(Request::Select(None))
+    Reply::from(Request::RevealStage).and(Request::Select(None))
 }
 
 /// Returns true if the stage ignores clicks.
@@ -49,7 +49,7 @@ pub const fn is_inert(page: &Page) -> bool {
 /// The clock, and buttons for users without a keyboard. Empty in a chapter of the tour, which has its own
 /// buttons.
 #[inline(never)]
-pub fn bar(page: &Page, head: &Head) -> Html {
+pub fn bar(page: &Page, head: &Playhead) -> Html {
     let step = |direction, label: Text, class: &'static str| {
         html! {
             <CommandButton command={Command::GoToStop(direction)} label={Some(AttrValue::from(label))} facts={page.facts} {class}

@@ -19,7 +19,7 @@ impl Runs {
                 self.open(recording, event, lab)
             }
             Err(error) => {
-                self.fail(&i18n::complaint(&error), lab);
+                self.fail(&i18n::error_text(&error), lab);
                 Reply::RENDER
             }
         }
@@ -31,12 +31,12 @@ impl Runs {
         let Ok(Link { recording, event }) = Link::from_fragment(fragment) else {
             return false;
         };
-        let there = !self.is_loading() && lab.has_run_of(&recording);
-        if let (true, Some(event)) = (there, event) {
+        let is_open = !self.is_loading() && lab.has_run_of(&recording);
+        if let (true, Some(event)) = (is_open, event) {
             lab.go_to_event(event);
         }
-        self.linked |= there;
-        there
+        self.linked |= is_open;
+        is_open
     }
 
     /// Removes the run from the address. Called when another run is opened or the current one has changed.
@@ -45,7 +45,7 @@ impl Runs {
             lab.set_note(String::new());
             // The user may have opened a chapter, a challenge or a card since then, which the address names.
             if address::fragment().contains("run=") {
-                address::arriving(|| self.update_fragment(lab));
+                address::without_history_entry(|| self.update_fragment(lab));
             }
         }
     }
@@ -68,7 +68,7 @@ impl Runs {
             return;
         };
         let Some(fragment) = lesson.address() else {
-            self.name_lesson(lab);
+            self.put_lesson_in_address(lab);
             return;
         };
         match lesson {
@@ -84,7 +84,7 @@ impl Runs {
 
     /// Puts the lesson and its current step into the address, so that users can share it. If the lesson is
     /// too long for a link, clears the fragment of the address.
-    fn name_lesson(&self, lab: &Lab) {
+    fn put_lesson_in_address(&self, lab: &Lab) {
         let stop = match lab.followed() {
             Some(OpenLesson::Tour {
                 guide, number: None, ..

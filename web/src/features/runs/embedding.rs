@@ -33,8 +33,8 @@ impl Embed {
     pub fn take(&mut self, name: &str, value: &str) -> Result<(), String> {
         let bad = || i18n::bad_choice(name, &shown(value));
         match name {
-            "controls" => self.controls = switch(value).ok_or_else(bad)?,
-            "autoplay" => self.autoplay = switch(value).ok_or_else(bad)?,
+            "controls" => self.controls = parse_flag(value).ok_or_else(bad)?,
+            "autoplay" => self.autoplay = parse_flag(value).ok_or_else(bad)?,
             // Only check the value, because theme.js has already applied the theme.
             "theme" if !matches!(value, "light" | "dark") => {
                 return Err(i18n::bad_theme(&shown(value)));
@@ -47,7 +47,7 @@ impl Embed {
     }
 }
 
-fn switch(value: &str) -> Option<bool> {
+fn parse_flag(value: &str) -> Option<bool> {
     match value {
         "0" => Some(false),
         "1" => Some(true),
@@ -69,21 +69,21 @@ fn is_origin(text: &str) -> bool {
     let inner = name
         .strip_prefix('[')
         .and_then(|name| name.strip_suffix(']'))
-        .map_or(name, |six| if six.contains(':') { six } else { "" });
-    let six = inner.len() != name.len();
+        .map_or(name, |ipv6| if ipv6.contains(':') { ipv6 } else { "" });
+    let ipv6 = inner.len() != name.len();
     let is_allowed = |byte: u8| {
         byte.is_ascii_lowercase()
             || byte.is_ascii_digit()
             || matches!(byte, b'.' | b'-' | b'_')
-            || (six && byte == b':')
+            || (ipv6 && byte == b':')
     };
     let named = !inner.is_empty() && inner.bytes().all(is_allowed);
-    let usual = if text.starts_with("https") { 443 } else { 80 };
-    let fine = |port: &str| {
+    let default_port = if text.starts_with("https") { 443 } else { 80 };
+    let is_valid = |port: &str| {
         let number = port.parse::<u16>().ok();
-        number.is_some_and(|number| number != usual && number.to_string() == port)
+        number.is_some_and(|number| number != default_port && number.to_string() == port)
     };
-    text.len() <= 256 && named && port.is_none_or(fine)
+    text.len() <= 256 && named && port.is_none_or(is_valid)
 }
 
 #[cfg(test)]

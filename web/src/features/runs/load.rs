@@ -1,6 +1,6 @@
 //! Loads a recording by replaying it in steps.
 
-use crate::browser::{crash, later, saved_runs};
+use crate::browser::{crash, saved_runs, set_timeout};
 use crate::features::request::{Reply, Request};
 use crate::features::runs::{Msg, Runs};
 use crate::i18n::{self, language};
@@ -12,7 +12,7 @@ use raft_lessons::Verdict;
 use raft_sim::{DifferenceCause, EventId, Recording, Run};
 
 /// A run is opened in steps of this many events. The browser can update the page between two steps.
-const SLICE: u64 = 20_000;
+const EVENTS_PER_STEP: u64 = 20_000;
 
 impl Runs {
     pub const fn is_loading(&self) -> bool {
@@ -31,14 +31,14 @@ impl Runs {
         self.autosave.forget_last();
         match Opening::new(recording, event) {
             Ok(replay) => self.loading = Some(replay),
-            Err(error) => self.fail(&i18n::complaint(&error), lab),
+            Err(error) => self.fail(&i18n::error_text(&error), lab),
         }
         self.load_more(lab)
     }
 
     /// Starts loading the run from the last visit, if there is one.
     pub fn restore_last(&mut self, lab: &mut Lab) {
-        let Some((recording, event)) = self.autosave.try_last() else {
+        let Some((recording, event)) = self.autosave.begin_restore() else {
             return;
         };
         match Opening::new(recording, event) {
@@ -60,12 +60,12 @@ impl Runs {
         let Some(replay) = self.loading.take() else {
             return Reply::RENDER;
         };
-        match replay.step(SLICE) {
+        match replay.step(EVENTS_PER_STEP) {
             Ok(Opened::NotYet(replay)) => {
                 lab.notify(i18n::opening(replay.percent()), None);
                 self.loading = Some(replay);
                 let send = self.send.clone();
-                later(0, move || send.emit(Msg::LoadMore));
+                set_timeout(0, move || send.emit(Msg::LoadMore));
             }
             Ok(Opened::Ready(run, recorded)) => {
                 self.starting = false;
@@ -75,7 +75,7 @@ impl Runs {
                 }
             }
             Err(_) if self.autosave.has_last() => self.drop_last(lab),
-            Err(error) => self.fail(&i18n::complaint(&error), lab),
+            Err(error) => self.fail(&i18n::error_text(&error), lab),
         }
         Reply::RENDER
     }
@@ -86,13 +86,13 @@ impl Runs {
             difference,
         } = recorded;
         let cause = difference.as_ref().map(|difference| difference.cause);
-        lab.take_up(run, cause == Some(DifferenceCause::OtherVersion));
+        lab.show_opened_run(run, cause == Some(DifferenceCause::OtherVersion));
         if let Some(difference) = difference.filter(|_| cause == Some(DifferenceCause::Edited)) {
             let offers = lab.notice().and_then(|notice| notice.offers);
-            let text = with_capital(&i18n::complaint(&difference));
+            let text = with_capital(&i18n::error_text(&difference));
             lab.notify(text + ".", offers);
         }
-        notify_proof(&recording, lab);
+        notify_if_solved(&recording, lab);
         if let Some(autoplay) = self.autoplay {
             lab.play(autoplay);
         }
@@ -110,7 +110,7 @@ impl Runs {
 
     pub(super) fn fail(&mut self, error: &str, lab: &mut Lab) {
         self.cancel(lab);
-        lab.complain(error);
+        lab.show_error(error);
     }
 
     /// Continues with the current run. At the start of a visit, lets it play.
@@ -129,17 +129,17 @@ impl Runs {
         saved_runs::save_run(None);
         self.starting = false;
         lab.play(true);
-        lab.complain(i18n::SAVED_UNREADABLE);
+        lab.show_error(i18n::SAVED_UNREADABLE);
     }
 }
 
 /// Informs the user if an opened run solves a challenge.
-fn notify_proof(recording: &Recording, lab: &mut Lab) {
-    let Some((number, Verdict::Solved { moves, .. })) = Lab::judged(recording) else {
+fn notify_if_solved(recording: &Recording, lab: &mut Lab) {
+    let Some((number, Verdict::Solved { moves, .. })) = Lab::judge_recording(recording) else {
         return;
     };
     if let Some(challenge) = OpenLesson::challenge(number) {
         let title = challenge.title.plain(language());
-        lab.notify(i18n::proves(&title, moves, challenge.par), None);
+        lab.notify(i18n::solves_challenge(&title, moves, challenge.par), None);
     }
 }

@@ -43,14 +43,14 @@ impl Runs {
     /// address asks for, or the run of the opening. If a run from the last visit can be restored, that run later
     /// replaces this one.
     pub(crate) fn start(start: &Start, send: Callback<Msg>) -> (Self, Lab) {
-        let names = start.names() || !browser::address::fragment().is_empty();
+        let has_params = start.has_params() || !browser::address::fragment().is_empty();
         if start.embed.is_some() {
-            browser::storage::shut();
+            browser::storage::disable();
         }
         let stored = || Speed::parse(&browser::storage::speed()?).ok();
         let speed = start.speed.or_else(stored).unwrap_or_default();
         let seed = start.seed.unwrap_or(raft_sim::OPENING_SEED);
-        let mut lab = if names {
+        let mut lab = if has_params {
             Lab::new(start.settings.clone(), seed, speed)
                 .or_else(|_| Lab::new(Settings::plain(), seed, speed))
                 .expect("the usual settings are valid")
@@ -58,21 +58,21 @@ impl Runs {
             intro::lab(speed)
         };
         let reopened = browser::storage::take_reopened();
-        let asks = start.asks || start.live.is_some() || reopened.is_some();
-        let mut autosave = Autosave::load(asks, start.speed, &mut lab, send.reform(Msg::Autosave));
+        let requests_run = start.requests_run || start.live.is_some() || reopened.is_some();
+        let mut autosave = Autosave::load(requests_run, start.speed, &mut lab, send.reform(Msg::Autosave));
         autosave.enabled = start.embed.is_none() && start.live.is_none();
-        let opening = Opening::new(names, reopened.is_none() && !autosave.has_last());
+        let opening = Opening::new(has_params, reopened.is_none() && !autosave.has_last());
         if let Some(text) = reopened {
             autosave.forget_last();
             let opened = Recording::from_json(&text).and_then(|recording| lab.open(&recording));
             match opened {
                 Ok(()) => lab.notify(i18n::REOPENED, None),
-                Err(error) => lab.complain(i18n::complaint(&error)),
+                Err(error) => lab.show_error(i18n::error_text(&error)),
             }
-        } else if !start.faults.is_empty() {
-            lab.complain(start.faults.join(" "));
+        } else if !start.errors.is_empty() {
+            lab.show_error(start.errors.join(" "));
         }
-        crash::keep(lab.useful_recording());
+        crash::keep(lab.replayable_recording());
         let autoplay = start.embed.as_ref().map(|embed| embed.autoplay);
         let runs = Self {
             autosave,
@@ -96,12 +96,12 @@ impl Runs {
         self.autosave.update(msg);
         match msg {
             autosave::Msg::Write => Reply::render_if(self.save(lab)),
-            autosave::Msg::Survived => Reply::NOTHING,
+            autosave::Msg::RestoreSucceeded => Reply::NOTHING,
             autosave::Msg::Forget(_) | autosave::Msg::ForgetAll => Reply::RENDER,
             autosave::Msg::Open(begun) => {
                 let close = Reply::from(Request::CloseOverlay);
                 let Some(recording) = autosave::recent_run(begun) else {
-                    lab.complain(i18n::SAVED_UNREADABLE);
+                    lab.show_error(i18n::SAVED_UNREADABLE);
                     return close;
                 };
                 self.save(lab);
@@ -117,16 +117,17 @@ impl Runs {
         }
         // The user has left the chapter with which the page was opened, and works in a run of their own. This
         // run replaces the one from the last visit.
-        if !self.is_loading() && !lab.visits() {
+        if !self.is_loading() && !lab.is_in_lesson() {
             self.autosave.forget_last();
         }
-        !self.opening.has_only_opened(lab) && self.autosave.save(lab)
+        !self.opening.is_untouched_intro(lab) && self.autosave.save(lab)
     }
 
     /// Saves the current run, because the page is about to close.
     pub fn save_before_leaving(&self, lab: &Lab) {
-        let waits_for_last = self.autosave.has_last() && (self.is_loading() || lab.visits());
-        if self.autosave.enabled && !self.starting && !waits_for_last && !self.opening.has_only_opened(lab) {
+        let waits_for_last = self.autosave.has_last() && (self.is_loading() || lab.is_in_lesson());
+        if self.autosave.enabled && !self.starting && !waits_for_last && !self.opening.is_untouched_intro(lab)
+        {
             self.autosave.write(lab);
         }
     }
@@ -144,20 +145,20 @@ impl Runs {
     /// Must be called when a new run has started.
     pub fn after_new_run(&mut self, lab: &Lab) {
         self.autosave.new_run(lab);
-        self.opening.another_run(false);
+        self.opening.reset_for_run(false);
     }
 
     /// Starts a run with these settings and this seed.
     pub fn restart(&mut self, settings: Settings, seed: u64, lab: &mut Lab) -> Reply {
         lab.begin(settings, seed);
         self.after_new_run(lab);
-        Request::Acted.into()
+        Request::RunChanged.into()
     }
 
     /// Starts a run with the same settings and a random seed.
     pub fn reseed(&mut self, lab: &mut Lab) -> Reply {
         let Some(seed) = browser::new_seed() else {
-            lab.complain(i18n::NO_ENTROPY);
+            lab.show_error(i18n::NO_ENTROPY);
             return Reply::RENDER;
         };
         self.restart(lab.cluster().settings().clone(), seed, lab)
@@ -165,13 +166,13 @@ impl Runs {
 
     /// Returns from a lesson or a gallery card to the run that the lab showed before.
     pub fn go_home(&mut self, lab: &mut Lab) {
-        if !lab.visits() {
+        if !lab.is_in_lesson() {
             return;
         }
         self.before_new_run(lab);
         lab.go_home();
         self.autosave.return_to_own();
-        crash::keep(lab.useful_recording());
+        crash::keep(lab.replayable_recording());
         // If the page was opened with a lesson, the run of the last visit must still be restored.
         if self.loading.is_none() {
             self.restore_last(lab);
@@ -194,8 +195,8 @@ impl Runs {
         self.linked = false;
         browser::address::clear();
         self.autosave.new_run(lab);
-        self.opening.another_run(true);
-        lab.pass_the_silence();
-        crash::keep(lab.useful_recording());
+        self.opening.reset_for_run(true);
+        lab.skip_initial_wait();
+        crash::keep(lab.replayable_recording());
     }
 }

@@ -11,7 +11,7 @@ pub struct Start {
     pub settings: Settings,
     pub seed: Option<u64>,
     /// `true` if the address contains a seed or a number of nodes, even if they equal the defaults.
-    pub asks: bool,
+    pub requests_run: bool,
     pub speed: Option<Speed>,
     /// The embedding options, if the page is embedded in another one.
     pub embed: Option<Embed>,
@@ -19,20 +19,20 @@ pub struct Start {
     /// requests.
     pub live: Option<String>,
     /// An error message for each invalid value.
-    pub faults: Vec<String>,
+    pub errors: Vec<String>,
 }
 
 /// Maximum number of characters of an invalid value that an error message quotes.
-const SHOWN_MAX: usize = 24;
+const QUOTED_CHARS_MAX: usize = 24;
 /// Maximum length of the address's query, in bytes. A longer query is ignored, with an error message.
 const QUERY_BYTES_MAX: usize = 8 * 1024;
 
 impl Start {
     /// Returns `true` if the address contains parameters for the run or the embedding. Language and theme do
     /// not count.
-    pub const fn names(&self) -> bool {
-        let runs = self.asks || self.live.is_some();
-        runs || self.speed.is_some() || self.embed.is_some() || !self.faults.is_empty()
+    pub const fn has_params(&self) -> bool {
+        let runs = self.requests_run || self.live.is_some();
+        runs || self.speed.is_some() || self.embed.is_some() || !self.errors.is_empty()
     }
 
     /// Parses the query of an address, with or without the question mark.
@@ -40,52 +40,52 @@ impl Start {
         let mut start = Self {
             settings: Settings::plain(),
             seed: None,
-            asks: false,
+            requests_run: false,
             speed: None,
             embed: None,
             live: None,
-            faults: Vec::new(),
+            errors: Vec::new(),
         };
         let mut embed = Embed::default();
-        let mut embeds = false;
-        let mut embed_faults = Vec::new();
+        let mut is_embedded = false;
+        let mut embed_errors = Vec::new();
         if query.len() > QUERY_BYTES_MAX {
-            start.faults.push(i18n::address_too_long(QUERY_BYTES_MAX));
+            start.errors.push(i18n::address_too_long(QUERY_BYTES_MAX));
             return start;
         }
         for (name, value) in pairs(query) {
             match name.as_str() {
                 "seed" => match parse_seed(&value) {
-                    Some(seed) => (start.seed, start.asks) = (Some(seed), true),
-                    None => start.faults.push(i18n::bad_seed(&shown(&value))),
+                    Some(seed) => (start.seed, start.requests_run) = (Some(seed), true),
+                    None => start.errors.push(i18n::bad_seed(&shown(&value))),
                 },
                 "nodes" => match value
                     .parse()
                     .ok()
                     .filter(|nodes| (1..=Settings::NODES_MAX).contains(nodes))
                 {
-                    Some(nodes) => (start.settings.nodes, start.asks) = (nodes, true),
+                    Some(nodes) => (start.settings.nodes, start.requests_run) = (nodes, true),
                     None => start
-                        .faults
+                        .errors
                         .push(i18n::bad_nodes(&shown(&value), Settings::NODES_MAX)),
                 },
                 "speed" => match Speed::parse(&value) {
                     Ok(speed) => start.speed = Some(speed),
-                    Err(SpeedError::Unreadable) => start.faults.push(i18n::bad_speed(&shown(&value))),
-                    Err(SpeedError::OutOfRange) => start.faults.push(i18n::speed_range(&shown(&value))),
+                    Err(SpeedError::Unreadable) => start.errors.push(i18n::bad_speed(&shown(&value))),
+                    Err(SpeedError::OutOfRange) => start.errors.push(i18n::speed_range(&shown(&value))),
                 },
-                "embed" => embeds = value == "1",
+                "embed" => is_embedded = value == "1",
                 "live" => start.live = Some(value),
                 // An embedding option, or a parameter that the page ignores, such as `utm_source`.
                 _ => {
-                    if let Err(fault) = embed.take(&name, &value) {
-                        embed_faults.push(fault);
+                    if let Err(error) = embed.take(&name, &value) {
+                        embed_errors.push(error);
                     }
                 }
             }
         }
-        if embeds {
-            start.faults.append(&mut embed_faults);
+        if is_embedded {
+            start.errors.append(&mut embed_errors);
             start.embed = Some(embed);
             start.live = None;
         }
@@ -97,9 +97,9 @@ impl Start {
 pub fn parse_seed(text: &str) -> Option<u64> {
     let digits = text.trim();
     let digits = digits.strip_prefix("0x").unwrap_or(digits);
-    let fine =
+    let is_valid =
         !digits.is_empty() && digits.len() <= 16 && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
-    fine.then(|| u64::from_str_radix(digits, 16).ok()).flatten()
+    is_valid.then(|| u64::from_str_radix(digits, 16).ok()).flatten()
 }
 
 /// Removes control characters from a value and shortens it for an error message.
@@ -107,7 +107,7 @@ pub(crate) fn shown(value: &str) -> String {
     value
         .chars()
         .filter(|ch| !ch.is_control())
-        .take(SHOWN_MAX)
+        .take(QUOTED_CHARS_MAX)
         .collect()
 }
 
@@ -148,25 +148,25 @@ mod tests {
         assert_eq!(start.seed, Some(0x7f3a));
         assert_eq!(start.settings.nodes, 7);
         assert_eq!(start.speed, Speed::parse("1/100").ok());
-        assert!(start.faults.is_empty());
+        assert!(start.errors.is_empty());
     }
 
     #[test]
     fn page_address_with_seed_or_node_count_requests_a_run() {
-        for (query, asks) in [
+        for (query, requests_run) in [
             ("?nodes=5", true),
             ("?seed=7", true),
             ("?nodes=99", false),
             ("?speed=1&lang=de", false),
         ] {
-            assert_eq!(Start::from_query(query).asks, asks, "{query}");
+            assert_eq!(Start::from_query(query).requests_run, requests_run, "{query}");
         }
     }
 
     #[test]
     fn invalid_parameter_is_reported_and_replaced_by_default() {
         let start = Start::from_query("?seed=xyz&nodes=12&speed=fast");
-        assert_eq!(start.faults.len(), 3, "{:?}", start.faults);
+        assert_eq!(start.errors.len(), 3, "{:?}", start.errors);
         assert_eq!(start.settings, Settings::plain());
         assert_eq!((start.seed, start.speed), (None, None));
     }
@@ -181,26 +181,26 @@ mod tests {
             host: Some("https://a.example".to_owned()),
         };
         assert_eq!(
-            (start.embed, start.seed, start.faults),
+            (start.embed, start.seed, start.errors),
             (Some(embed), Some(7), Vec::new())
         );
         for query in ["?seed=7", "?embed=0", "?embed", "?controls=maybe&theme=blue"] {
             let start = Start::from_query(query);
-            assert_eq!((start.embed, start.faults), (None, Vec::new()), "{query}");
+            assert_eq!((start.embed, start.errors), (None, Vec::new()), "{query}");
         }
     }
 
     #[test]
     fn page_with_token_in_address_watches_cluster_unless_embedded() {
         let start = Start::from_query("?live=7f3a");
-        assert_eq!((start.live.as_deref(), start.names()), (Some("7f3a"), true));
+        assert_eq!((start.live.as_deref(), start.has_params()), (Some("7f3a"), true));
         assert_eq!(Start::from_query("?live=7f3a&embed=1").live, None);
     }
 
     #[test]
     fn invalid_embedding_option_is_reported_and_replaced_by_default() {
         let start = Start::from_query("?embed=1&controls=no&autoplay=&theme=blue&host=a.example");
-        assert_eq!(start.faults.len(), 4, "{:?}", start.faults);
+        assert_eq!(start.errors.len(), 4, "{:?}", start.errors);
         assert_eq!(start.embed, Some(Embed::default()));
     }
 
@@ -218,7 +218,7 @@ mod tests {
             let _ = Start::from_query(query);
         }
         let long = format!("?seed={}", "f".repeat(100_000));
-        assert_eq!(Start::from_query(&long).faults.len(), 1);
+        assert_eq!(Start::from_query(&long).errors.len(), 1);
     }
 
     #[test]

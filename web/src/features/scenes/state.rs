@@ -6,41 +6,43 @@ use crate::features::request::{Reply, Request};
 use crate::features::runs::Runs;
 use crate::features::scenes::texts;
 use crate::lab::Lab;
-use crate::lab::control::Showing;
-use crate::lab::scenes::{Cast, Scene};
+use crate::lab::control::ShownScene;
+use crate::lab::scenes::{Scene, SceneNodes};
 use crate::stage::Stage;
 
 #[derive(Default)]
 pub struct ScenePlayer {
     /// The most recently started scene.
-    showing: Option<Showing>,
+    shown_scene: Option<ShownScene>,
     /// What to watch for in that scene, until the user closes it.
     hint: Option<String>,
 }
 
 impl ScenePlayer {
     pub fn play(&mut self, scene: Scene, lab: &mut Lab, runs: &mut Runs, stage: &Stage) -> Reply {
-        if lab.visits() {
+        if lab.is_in_lesson() {
             runs.go_home(lab);
             address::set_fragment(None);
         }
         runs.unlink(lab);
         runs.before_new_run(lab);
-        let reply = Reply::from(Request::Uncover).and(Request::ShowAll);
+        let reply = Reply::from(Request::RevealStage).and(Request::ShowAll);
         let nodes_before = lab.cluster().nodes();
-        let Some((showing, cast)) = lab.play_scene(scene, self.showing) else {
-            lab.complain(texts::FAILED);
+        let Some((shown_scene, scene_nodes)) = lab.play_scene(scene, self.shown_scene) else {
+            lab.show_error(texts::FAILED);
             return reply;
         };
-        self.showing = Some(showing);
-        let (nodes, watch) = (lab.cluster().nodes(), texts::watch(&cast));
+        self.shown_scene = Some(shown_scene);
+        let (nodes, watch) = (lab.cluster().nodes(), texts::watch(&scene_nodes));
         self.hint = Some(match nodes == nodes_before {
             true => watch,
             false => format!("{} {watch}", texts::other_size(nodes)),
         });
         runs.after_new_run(lab);
-        if let Cast::SplitNetwork { few, .. } | Cast::TwoLeaders { few, .. } = &cast {
-            lab.stand_wall(few, wall_around(stage, few));
+        if let SceneNodes::SplitNetwork { minority, .. } | SceneNodes::TwoLeaders { minority, .. } =
+            &scene_nodes
+        {
+            lab.show_wall(minority, wall_around(stage, minority));
         }
         // Close the card of the selected node, because it would hide a part of the scene.
         if lab.selection().is_some() {
@@ -52,8 +54,8 @@ impl ScenePlayer {
 
     /// Returns the current scene, and true if there is an earlier run to return to.
     pub fn current(&self, lab: &Lab) -> Option<(Scene, bool)> {
-        let showing = self.showing.filter(|showing| lab.shows(showing))?;
-        Some((showing.scene, showing.back.is_some()))
+        let shown_scene = self.shown_scene.filter(|shown_scene| lab.shows(shown_scene))?;
+        Some((shown_scene.scene, shown_scene.back.is_some()))
     }
 
     /// Returns the hint of the current scene.
@@ -67,8 +69,11 @@ impl ScenePlayer {
 
     /// Returns from a scene to the previous run, which continues where the user left it.
     pub fn go_back(&mut self, lab: &mut Lab) {
-        let back = self.showing.take().filter(|showing| lab.shows(showing));
-        if !back.is_some_and(|showing| lab.leave_scene(&showing)) {
+        let back = self
+            .shown_scene
+            .take()
+            .filter(|shown_scene| lab.shows(shown_scene));
+        if !back.is_some_and(|shown_scene| lab.leave_scene(&shown_scene)) {
             lab.switch_back();
         }
     }

@@ -1,7 +1,7 @@
 //! Texts for the scenes.
 
 use crate::i18n::Text;
-use crate::lab::scenes::{Cast, LOST_OF_TEN};
+use crate::lab::scenes::{LOST_OF_TEN, SceneNodes};
 use crate::say;
 use raft_sim::letter;
 
@@ -15,41 +15,41 @@ pub const FAILED: Text = Text::new(
     "Diese Szene ließ sich nicht abspielen.",
 );
 
-pub fn watch(cast: &Cast) -> String {
-    match *cast {
-        Cast::StopLeader { leader } => {
+pub fn watch(scene_nodes: &SceneNodes) -> String {
+    match *scene_nodes {
+        SceneNodes::StopLeader { leader } => {
             let leader = letter(leader);
             say!(
                 "Watch who takes over when {leader} stops, and whether x stays 5.",
                 "Achte darauf, wer übernimmt, wenn {leader} stoppt, und ob x 5 bleibt."
             )
         }
-        Cast::SplitNetwork { .. } => say!(
+        SceneNodes::SplitNetwork { .. } => say!(
             "Watch which side can still commit when the network splits.",
             "Achte darauf, welche Seite noch committen kann, wenn das Netz getrennt wird."
         ),
-        Cast::TwoLeaders { old, new, .. } => {
+        SceneNodes::TwoLeaders { old, new, .. } => {
             let [old, new] = [old, new].map(letter);
             say!(
                 "Check-quorum is off, so {old} stays leader: watch {new} become a second one.",
                 "Check-Quorum ist aus, daher bleibt {old} Leader: Achte darauf, wie {new} der zweite wird."
             )
         }
-        Cast::SplitVote { candidates } => {
+        SceneNodes::SplitVote { candidates } => {
             let [first, second] = candidates.map(letter);
             say!(
                 "Watch {first} and {second} ask for votes at the same time: each gets two of the three it needs.",
                 "{first} und {second} bitten gleichzeitig um Stimmen: Jeder bekommt nur zwei der drei nötigen."
             )
         }
-        Cast::UnevenLogs { leader, long, .. } => {
+        SceneNodes::UnevenLogs { leader, long, .. } => {
             let [leader, long] = [leader, long].map(letter);
             say!(
                 "Watch {leader} repair the other logs once the links are healed: entries that only {long} has are replaced.",
                 "Achte darauf, wie {leader} die anderen Logs angleicht, sobald alle wieder verbunden sind: Einträge, die nur {long} hat, werden ersetzt."
             )
         }
-        Cast::LoseMessages { leader } => {
+        SceneNodes::LoseMessages { leader } => {
             let leader = letter(leader);
             say!(
                 "{LOST_OF_TEN} of 10 messages are lost: watch {leader} resend them until a majority stores each entry.",

@@ -14,12 +14,12 @@ use crate::ui::icons::Icon;
 use yew::prelude::*;
 
 /// Number of scenes that have a button in the row on a desktop.
-const IN_ROW: usize = 2;
+const SCENES_IN_ROW: usize = 2;
 
 /// Renders the row. `shown` is the current scene, and `true` if there is an earlier run to return to.
 pub fn row(page: &Page, shown: Option<(Scene, bool)>) -> Html {
     let compact = page.layout.compact;
-    let scenes = &Scene::ALL[..if compact { 0 } else { IN_ROW }];
+    let scenes = &Scene::ALL[..if compact { 0 } else { SCENES_IN_ROW }];
     let scene = |scene: &Scene| {
         let here = shown.is_some_and(|(shown, _)| shown == *scene);
         let command = Command::Scene(*scene);

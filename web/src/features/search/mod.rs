@@ -1,4 +1,4 @@
 //! The search for a run in which a chosen situation occurs.
 
-pub mod hunt;
+pub mod task;
 pub mod view;

@@ -2,7 +2,7 @@
 //!
 //! The dialog has its own state, so that a progress report does not render the whole page again.
 
-use crate::features::search::hunt::{Hunt, HuntMsg};
+use crate::features::search::task::{SearchMsg, SearchTask};
 use crate::i18n;
 use crate::lab::command::Command;
 use crate::ui::dialogs::Dialog;
@@ -38,20 +38,20 @@ pub enum Msg {
     Goal(String),
     Rule(String),
     Begin,
-    Hunt(HuntMsg),
+    SearchTask(SearchMsg),
     Cancel,
     /// Open the run that was found.
     Open,
 }
 
-impl From<HuntMsg> for Msg {
-    fn from(msg: HuntMsg) -> Self {
-        Self::Hunt(msg)
+impl From<SearchMsg> for Msg {
+    fn from(msg: SearchMsg) -> Self {
+        Self::SearchTask(msg)
     }
 }
 
 pub struct Find {
-    hunt: Hunt,
+    task: SearchTask,
 }
 
 impl Component for Find {
@@ -59,9 +59,9 @@ impl Component for Find {
     type Properties = FindProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let order = ctx.props().search.0.borrow().clone();
+        let request = ctx.props().search.0.borrow().clone();
         Self {
-            hunt: Hunt::new(order.unwrap_or_else(|| SearchRequest {
+            task: SearchTask::new(request.unwrap_or_else(|| SearchRequest {
                 goal: Goal::SplitVote.to_string(),
                 rule: String::new(),
                 first: "0".to_owned(),
@@ -71,37 +71,37 @@ impl Component for Find {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Goal(goal) => self.hunt.choose(|order| order.goal = goal),
-            Msg::Rule(rule) => self.hunt.choose(|order| {
+            Msg::Goal(goal) => self.task.choose(|request| request.goal = goal),
+            Msg::Rule(rule) => self.task.choose(|request| {
                 // Users disable a rule to see which invariant is violated without it, so search for any
                 // violation.
                 if !rule.is_empty() {
-                    order.goal = Goal::AnyLaw.to_string();
+                    request.goal = Goal::AnyLaw.to_string();
                 }
-                order.rule = rule;
+                request.rule = rule;
             }),
-            Msg::Begin => self.hunt.begin(ctx),
-            Msg::Hunt(msg) => {
-                if !self.hunt.hear(msg) {
+            Msg::Begin => self.task.begin(ctx),
+            Msg::SearchTask(msg) => {
+                if !self.task.handle(msg) {
                     return false;
                 }
             }
-            Msg::Cancel => self.hunt.stop(),
+            Msg::Cancel => self.task.stop(),
             Msg::Open => {
-                self.hunt
+                self.task
                     .found()
                     .into_iter()
                     .for_each(|found| ctx.props().onopen.emit(found));
                 return false;
             }
         }
-        *ctx.props().search.0.borrow_mut() = Some(self.hunt.order.clone());
+        *ctx.props().search.0.borrow_mut() = Some(self.task.request.clone());
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
-        let (found, running) = (self.hunt.has_found(), self.hunt.running());
+        let (found, running) = (self.task.has_found(), self.task.running());
         let begin = if found {
             i18n::FIND_ANOTHER
         } else {
@@ -112,7 +112,7 @@ impl Component for Find {
                 <p class="quiet">{ i18n::FIND_HELP }</p>
                 { field("goal", i18n::FIND_GOAL.now(), running, &link.callback(Msg::Goal), self.goals()) }
                 { field("rule", i18n::FIND_RULE.now(), running, &link.callback(Msg::Rule), self.rules()) }
-                { self.hunt.view() }
+                { self.task.view() }
                 <div class="actions">
                     if found {
                         <button type="button" class="button strong" data-command="find-open"
@@ -138,7 +138,7 @@ impl Find {
                 .filter(move |goal| matches!(goal, Goal::Law(_)) == invariants)
                 .map(|goal| {
                     let name = goal.to_string();
-                    choice(&name, i18n::goal(goal), name == self.hunt.order.goal)
+                    choice(&name, i18n::goal(goal), name == self.task.request.goal)
                 })
         };
         html! {
@@ -165,14 +165,14 @@ impl Find {
                 .map(|mutant| {
                     choice(
                         mutant.name,
-                        i18n::rule_says(mutant),
-                        mutant.name == self.hunt.order.rule,
+                        i18n::rule_description(mutant),
+                        mutant.name == self.task.request.rule,
                     )
                 })
         };
         html! {
             <>
-                { choice("", i18n::ALL_RULES.now(), self.hunt.order.rule.is_empty()) }
+                { choice("", i18n::ALL_RULES.now(), self.task.request.rule.is_empty()) }
                 { for parts.into_iter().map(|(part, label)| html! {
                     <optgroup {label}>{ for rules(part) }</optgroup>
                 }) }
@@ -181,8 +181,8 @@ impl Find {
     }
 }
 
-fn choice(value: &str, says: &'static str, selected: bool) -> Html {
-    html! { <option value={value.to_owned()} {selected}>{ says }</option> }
+fn choice(value: &str, label: &'static str, selected: bool) -> Html {
+    html! { <option value={value.to_owned()} {selected}>{ label }</option> }
 }
 
 fn field(

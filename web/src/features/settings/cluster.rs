@@ -7,23 +7,23 @@ use raft_sim::Settings;
 use yew::prelude::*;
 
 /// The largest value of the sliders for snapshots, in log entries.
-const EVERY_MOST: u32 = 100;
+const SNAPSHOT_ENTRIES_MAX: u32 = 100;
 
 pub fn features(settings: &Settings, send: &Callback<Msg>) -> Html {
     let begin = |change: Change| send.reform(move |value| Msg::Begin(change, value));
     let on = |change: Change| begin(change).reform(u32::from);
-    let small = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
+    let saturate = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
     html! {
         <section class="settings-part" data-features="">
             <h3>{ texts::FEATURES }</h3>
             <Switch name="sessions" label={texts::SESSIONS_SWITCH} help={texts::SESSIONS_HELP} on={settings.client.sessions}
                     onchange={on(|settings, on| settings.client.sessions = on == 1)} />
-            <Slider name="snapshot-every" label={texts::SNAPSHOT_EVERY} unit="" value={small(settings.snapshots.every.unwrap_or(0))}
-                  most={EVERY_MOST} onchange={begin(|settings, every| {
+            <Slider name="snapshot-every" label={texts::SNAPSHOT_EVERY} unit="" value={saturate(settings.snapshots.every.unwrap_or(0))}
+                  max={SNAPSHOT_ENTRIES_MAX} onchange={begin(|settings, every| {
                       settings.snapshots.every = (every > 0).then_some(u64::from(every));
                   })} />
-            <Slider name="snapshot-keep" label={texts::SNAPSHOT_KEEP} unit="" value={small(settings.snapshots.keep)}
-                  most={EVERY_MOST} onchange={begin(|settings, keep| settings.snapshots.keep = u64::from(keep))} />
+            <Slider name="snapshot-keep" label={texts::SNAPSHOT_KEEP} unit="" value={saturate(settings.snapshots.keep)}
+                  max={SNAPSHOT_ENTRIES_MAX} onchange={begin(|settings, keep| settings.snapshots.keep = u64::from(keep))} />
         </section>
     }
 }

@@ -26,7 +26,7 @@ pub enum Msg {
     /// with: a second click can come before the next rendering.
     Replay(Change, u32),
     /// Replay the run with a rule switched on or off.
-    Flip(Rule),
+    ToggleRule(Rule),
     /// Start a new run with a change of the settings.
     Begin(Change, u32),
     /// Start a new run with this seed.
@@ -52,19 +52,19 @@ pub fn update(msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         Msg::Seed(seed) => return runs.restart(settings, seed, lab),
         Msg::Replay(change, value) => {
             change(&mut settings, value);
-            lab.play_under(settings);
+            lab.replay_with(settings);
         }
-        Msg::Flip(rule) => {
+        Msg::ToggleRule(rule) => {
             rule.flip(&mut settings);
-            lab.play_under(settings);
+            lab.replay_with(settings);
         }
-        Msg::PlayAgain(settings) => lab.play_under(*settings),
-        Msg::Links(dials) => lab.act_all([Action::SetAllLinks { dials }]),
-        Msg::Disks(dials) => lab.set_disks(dials),
+        Msg::PlayAgain(settings) => lab.replay_with(*settings),
+        Msg::Links(new_settings) => lab.act_all([Action::SetAllLinks { dials: new_settings }]),
+        Msg::Disks(new_settings) => lab.set_disks(new_settings),
         Msg::StallDisks(stall) => lab.stall_disks(stall),
         Msg::Timings(timing) => lab.set_timings(timing),
     }
-    Request::Acted.into()
+    Request::RunChanged.into()
 }
 
 /// Changes network conditions or timers, or replays the run with a rule switched on or off.
@@ -73,21 +73,21 @@ pub fn command(command: Command, lab: &mut Lab) -> Reply {
         Command::Preset(preset) => lab.choose_preset(preset),
         Command::SpreadTimers => lab.spread_timers(),
         Command::AlignTimers => lab.align_timers(),
-        Command::UsualTimers => lab.usual_timers(),
+        Command::DefaultTimers => lab.restore_default_timers(),
         Command::WhatIf(rule) => {
             lab.what_if(rule);
-            return Reply::from(Request::CloseOverlay).and(Request::Acted);
+            return Reply::from(Request::CloseOverlay).and(Request::RunChanged);
         }
         _ => {}
     }
-    Request::Acted.into()
+    Request::RunChanged.into()
 }
 
 pub fn view(
     page: &Page,
     preferences: &Preferences,
     send: &Callback<Msg>,
-    prefer: &Callback<preferences::Msg>,
+    onpreference: &Callback<preferences::Msg>,
 ) -> Html {
     let cluster = page.lab.cluster();
     let compact = page.layout.compact;
@@ -95,8 +95,8 @@ pub fn view(
         html! { <CommandButton {command} facts={page.facts} onclick={page.on(Request::Command)} /> }
     };
     let more = html! { <>
-        <Switch name="narration" label={texts::NARRATE} help={texts::NARRATE_HELP} on={preferences.narrates}
-                onchange={prefer.reform(preferences::Msg::Narrate)} />
+        <Switch name="narration" label={texts::NARRATE} help={texts::NARRATE_HELP} on={preferences.narration_on}
+                onchange={onpreference.reform(preferences::Msg::Narrate)} />
         if !page.facts.real.replays {
             <p class="row-field"><span>{ texts::FINGERPRINT }</span>
                 <code data-fingerprint="">{ page.lab.cluster().fingerprint().to_string() }</code></p>
@@ -114,8 +114,8 @@ pub fn view(
                         facts={page.facts} oncommand={page.on(Request::Command)}
                         send={send.clone()}
                         theme={preferences.theme} single_keys={preferences.single_keys}
-                        ontheme={prefer.reform(preferences::Msg::Theme)} onlanguage={page.on(Request::Language)}
-                        onsinglekeys={prefer.reform(preferences::Msg::SingleKeys)}
+                        ontheme={onpreference.reform(preferences::Msg::Theme)} onlanguage={page.on(Request::Language)}
+                        onsinglekeys={onpreference.reform(preferences::Msg::SingleKeys)}
                         page={more} />
     }
 }

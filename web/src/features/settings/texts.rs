@@ -30,7 +30,7 @@ pub const RULES_NOTE: Text = Text::new(
     "Changing a rule replays this run up to this moment, with the same seed and actions. The old run is kept as a branch.",
     "Änderst du eine Regel, wird dieser Lauf bis zu diesem Zeitpunkt noch einmal gespielt, mit demselben Seed und denselben Aktionen. Der alte Lauf bleibt als Zweig.",
 );
-pub const BEGINNING_NOTE: Text = Text::new(
+pub const START_SETTINGS_NOTE: Text = Text::new(
     "Changing these settings, or the sessions and snapshots below, restarts the run. Your settings for links, disks, clocks and timeouts are kept.",
     "Änderst du diese Einstellungen oder die Sitzungen und Snapshots darunter, beginnt der Lauf neu. Deine Einstellungen für Verbindungen, Platten, Uhren und Timeouts bleiben.",
 );

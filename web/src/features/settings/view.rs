@@ -20,9 +20,13 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The largest value of the slider for the assumed maximum clock drift, in milliseconds.
-const DRIFT_MOST: u32 = 140;
+const DRIFT_MAX: u32 = 140;
 
-const TIMERS: [Command; 3] = [Command::SpreadTimers, Command::AlignTimers, Command::UsualTimers];
+const TIMERS: [Command; 3] = [
+    Command::SpreadTimers,
+    Command::AlignTimers,
+    Command::DefaultTimers,
+];
 
 #[derive(Properties, PartialEq)]
 pub struct SettingsProps {
@@ -54,8 +58,8 @@ pub fn SettingsPanel(props: &SettingsProps) -> Html {
     html! {
         <div class="settings" data-settings="">
             if refusal.is_none() || !props.facts.real.replays { { conditions(props) } }
-            if let Some(why) = refusal { <p class="quiet">{ why }</p> } else { { behaviour(props) } }
-            if !props.facts.real.replays { { beginning(props) } }
+            if let Some(why) = refusal { <p class="quiet">{ why }</p> } else { { runtime_settings(props) } }
+            if !props.facts.real.replays { { start_settings(props) } }
             <section class="settings-part">
                 <h3>{ i18n::PAGE }</h3>
                 <ThemeChoice theme={props.theme} ontheme={props.ontheme.clone()} />
@@ -101,7 +105,7 @@ fn conditions(props: &SettingsProps) -> Html {
 }
 
 /// Controls that change all links, disks and nodes from the current moment on.
-fn behaviour(props: &SettingsProps) -> Html {
+fn runtime_settings(props: &SettingsProps) -> Html {
     let stalled = props.facts.stalled;
     html! {
         <>
@@ -130,10 +134,10 @@ fn behaviour(props: &SettingsProps) -> Html {
 
 /// Settings that apply from the start of a run. Changing a rule or the clock drift replays the run; any other
 /// change starts a new one.
-fn beginning(props: &SettingsProps) -> Html {
+fn start_settings(props: &SettingsProps) -> Html {
     let settings = &props.settings;
     let rule = |rule: Rule, name, label: Text, help: Text| {
-        let onchange = props.send.reform(move |_: bool| Msg::Flip(rule));
+        let onchange = props.send.reform(move |_: bool| Msg::ToggleRule(rule));
         html! { <Switch {name} {label} {help} on={rule.is_on(settings)} {onchange} /> }
     };
     let drift: Change =
@@ -151,13 +155,13 @@ fn beginning(props: &SettingsProps) -> Html {
                 { rule(Rule::LeaseReads, "lease-reads", words::LEASE_READS, words::LEASE_READS_HELP) }
                 if settings.reads.lease {
                     <Slider name="drift" label={words::DRIFT} unit="ms" value={millis(settings.reads.clock_drift_max)}
-                          most={DRIFT_MOST} onchange={ondrift} />
+                          max={DRIFT_MAX} onchange={ondrift} />
                 }
                 { rule(Rule::Forward, "forward", words::FORWARD, words::FORWARD_HELP) }
             </section>
             <section class="settings-part">
                 <h3>{ i18n::CLUSTER }</h3>
-                <p class="quiet">{ words::BEGINNING_NOTE }</p>
+                <p class="quiet">{ words::START_SETTINGS_NOTE }</p>
                 <SeedField seed={props.seed} onseed={props.send.reform(Msg::Seed)} />
                 <Switch name="all-stopped" label={i18n::ALL_STOPPED} on={settings.all_stopped_at_start} onchange={onstopped} />
             </section>
@@ -175,12 +179,12 @@ struct SeedFieldProps {
 #[component]
 fn SeedField(props: &SeedFieldProps) -> Html {
     let field = use_node_ref();
-    let wrong = use_state(|| false);
+    let is_invalid = use_state(|| false);
     let onchange = {
-        let (wrong, onseed) = (wrong.clone(), props.onseed.clone());
+        let (is_invalid, onseed) = (is_invalid.clone(), props.onseed.clone());
         Callback::from(move |event: Event| {
             let seed = input(&event).and_then(|input| parse_seed(&input.value()));
-            wrong.set(seed.is_none());
+            is_invalid.set(seed.is_none());
             if let Some(seed) = seed {
                 onseed.emit(seed);
             }
@@ -198,8 +202,8 @@ fn SeedField(props: &SeedFieldProps) -> Html {
         <label class="row-field">
             <span>{ i18n::SEED }</span>
             <input ref={field} class="field mono" data-field="seed" autocomplete="off" spellcheck="false" {onchange}
-                   aria-invalid={wrong.then_some("true")} aria-describedby="seed-fault" />
-            <small id="seed-fault" class="fault" role="alert">{ if *wrong { i18n::SEED_WRONG.now() } else { "" } }</small>
+                   aria-invalid={is_invalid.then_some("true")} aria-describedby="seed-fault" />
+            <small id="seed-fault" class="fault" role="alert">{ if *is_invalid { i18n::SEED_WRONG.now() } else { "" } }</small>
         </label>
     }
 }

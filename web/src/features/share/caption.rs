@@ -9,13 +9,13 @@ use crate::ui::geometry::{Rect, Size};
 /// On a stage that is narrower than this number of pixels, texts get more lines and a smaller font.
 const NARROW_BELOW: f64 = 640.0;
 /// The height of the empty space that the picture keeps above the network and the board, in pixels.
-const HEAD: f64 = 16.0;
+const TOP_MARGIN: f64 = 16.0;
 /// The space between the text and the edge of the picture, in pixels.
 const MARGIN: f64 = 16.0;
 /// An upper estimate of the average width of a character, relative to the font size.
 const CHAR_WIDTH: f64 = 0.56;
 /// The height of a line, relative to the font size.
-const LEADING: f64 = 1.35;
+const LINE_HEIGHT: f64 = 1.35;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineKind {
@@ -49,21 +49,21 @@ impl Caption {
     /// Lays out the texts below a stage. `drawn` is the part that contains the network and the log board.
     pub fn of(stage: Size, drawn: Rect, [what, why, when]: [&str; 3]) -> Self {
         let narrow = stage.width < NARROW_BELOW;
-        let (big, small, most) = if narrow { (16.0, 12.0, 2) } else { (19.0, 13.0, 1) };
+        let (big, small, max_lines) = if narrow { (16.0, 12.0, 2) } else { (19.0, 13.0, 1) };
         let parts = [
-            (LineKind::What, what, big, most),
-            (LineKind::Why, why, small, most),
+            (LineKind::What, what, big, max_lines),
+            (LineKind::Why, why, small, max_lines),
             (LineKind::When, when, 12.0, 1),
         ];
-        let top = (drawn.top - HEAD).max(0.0);
+        let top = (drawn.top - TOP_MARGIN).max(0.0);
         let mut y = drawn.bottom.max(top) + MARGIN / 2.0;
         let mut lines = Vec::new();
-        for (kind, text, size, most) in parts {
-            let broken = wrap(text, chars_per_line(stage.width - 2.0 * MARGIN, size), most);
+        for (kind, text, size, max_lines) in parts {
+            let wrapped = wrap(text, chars_per_line(stage.width - 2.0 * MARGIN, size), max_lines);
             // Reserve space for missing lines, so that all pictures have the same size.
-            for line in 0..most {
-                y += size * LEADING;
-                if let Some(text) = broken.get(line) {
+            for line in 0..max_lines {
+                y += size * LINE_HEIGHT;
+                if let Some(text) = wrapped.get(line) {
                     lines.push(Line {
                         kind,
                         text: text.clone(),
@@ -92,18 +92,18 @@ fn chars_per_line(width: f64, size: f64) -> usize {
     chars
 }
 
-/// Breaks a text into at most `most` lines of similar length. Text that does not fit ends in an ellipsis.
-fn wrap(text: &str, chars: usize, most: usize) -> Vec<String> {
-    let mut lines = broken(text, chars);
-    if lines.len() <= most {
+/// Breaks a text into at most `max_lines` lines of similar length. Text that does not fit ends in an ellipsis.
+fn wrap(text: &str, chars: usize, max_lines: usize) -> Vec<String> {
+    let mut lines = break_lines(text, chars);
+    if lines.len() <= max_lines {
         // Use the shortest line length that needs no additional line, to avoid a single word on the last
         // line.
-        let even = (1..chars).map(|narrower| broken(text, narrower));
+        let even = (1..chars).map(|narrower| break_lines(text, narrower));
         let mut even = even.filter(|narrower| narrower.len() == lines.len());
         lines = even.next().unwrap_or(lines);
     }
-    let cut = lines.len() > most;
-    lines.truncate(most);
+    let cut = lines.len() > max_lines;
+    lines.truncate(max_lines);
     if let Some(last) = lines.last_mut()
         && (cut || last.chars().count() > chars)
     {
@@ -115,7 +115,7 @@ fn wrap(text: &str, chars: usize, most: usize) -> Vec<String> {
 }
 
 /// Breaks a text between words into lines of at most `chars` characters.
-fn broken(text: &str, chars: usize) -> Vec<String> {
+fn break_lines(text: &str, chars: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         let length = word.chars().count();

@@ -16,9 +16,9 @@ use web_sys::{
     MediaStream, MediaStreamTrack, RecordingState,
 };
 
-const KIND: &str = "video/webm";
+const MIME_TYPE: &str = "video/webm";
 /// Pictures per second: enough for smooth movement, and few enough not to slow down the page.
-const RATE: f64 = 15.0;
+const FRAME_RATE: f64 = 15.0;
 /// Maximum length of a clip, in milliseconds.
 const LENGTH_MAX: f64 = 60_000.0;
 /// Maximum time that one frame adds to the length of the clip, in milliseconds. If more time has passed since
@@ -30,13 +30,13 @@ pub struct Clip {
     recorder: MediaRecorder,
     stream: MediaStream,
     canvas: HtmlCanvasElement,
-    draws: CanvasRenderingContext2d,
+    context: CanvasRenderingContext2d,
     /// `true` while the browser is loading a picture for the clip.
     busy: Rc<Cell<bool>>,
     /// Length of the clip, in milliseconds.
     length: f64,
     /// Value of `length` at the latest picture. Negative infinity before the first picture.
-    pictured: f64,
+    last_picture_at: f64,
     last: Option<f64>,
     _done: Listener<BlobEvent>,
 }
@@ -45,7 +45,7 @@ pub struct Clip {
 pub fn is_possible() -> bool {
     let has = |target: &JsValue, name: &str| Reflect::has(target, &name.into()).unwrap_or(false);
     let canvas = || picture::canvas((1, 1)).is_some_and(|(canvas, _)| has(&canvas, "captureStream"));
-    has(&window(), "MediaRecorder") && MediaRecorder::is_type_supported(KIND) && canvas()
+    has(&window(), "MediaRecorder") && MediaRecorder::is_type_supported(MIME_TYPE) && canvas()
 }
 
 impl Clip {
@@ -56,10 +56,10 @@ impl Clip {
             return None;
         }
         // Video encoders need even widths and heights.
-        let (canvas, draws) = picture::canvas((width & !1, height & !1))?;
-        let stream = canvas.capture_stream_with_frame_request_rate(RATE).ok()?;
+        let (canvas, context) = picture::canvas((width & !1, height & !1))?;
+        let stream = canvas.capture_stream_with_frame_request_rate(FRAME_RATE).ok()?;
         let options = MediaRecorderOptions::new();
-        options.set_mime_type(KIND);
+        options.set_mime_type(MIME_TYPE);
         let recorder =
             MediaRecorder::new_with_media_stream_and_media_recorder_options(&stream, &options).ok()?;
         let listener = Listener::new(&recorder, "dataavailable", move |event: BlobEvent| {
@@ -71,10 +71,10 @@ impl Clip {
             recorder,
             stream,
             canvas,
-            draws,
+            context,
             busy: Rc::default(),
             length: 0.0,
-            pictured: f64::NEG_INFINITY,
+            last_picture_at: f64::NEG_INFINITY,
             last: None,
             _done: listener,
         })
@@ -109,16 +109,16 @@ impl Clip {
         if let Some(last) = self.last.replace(millis) {
             self.length += (millis - last).clamp(0.0, FRAME_MAX);
         }
-        let due = self.length - self.pictured >= 1_000.0 / RATE && !self.busy.get();
+        let due = self.length - self.last_picture_at >= 1_000.0 / FRAME_RATE && !self.busy.get();
         if due {
-            self.pictured = self.length;
+            self.last_picture_at = self.length;
         }
         due
     }
 
     /// Returns `true` if the clip has no pictures yet.
     pub const fn is_empty(&self) -> bool {
-        self.pictured.is_infinite()
+        self.last_picture_at.is_infinite()
     }
 
     /// Returns `true` if the clip has reached its maximum length.
@@ -128,16 +128,22 @@ impl Clip {
 
     /// Draws a picture onto the canvas, scaled to fit, as soon as the browser has loaded it.
     pub fn draw(&self, svg: String) {
-        let (busy, canvas, draws) = (Rc::clone(&self.busy), self.canvas.clone(), self.draws.clone());
+        let (busy, canvas, context) = (Rc::clone(&self.busy), self.canvas.clone(), self.context.clone());
         busy.set(true);
         spawn_local(async move {
             if let Some(image) = picture::read(&svg).await {
                 let (width, height) = (f64::from(canvas.width()), f64::from(canvas.height()));
-                let (wide, high) = (f64::from(image.width()), f64::from(image.height()));
-                let scale = (width / wide).min(height / high);
-                let (wide, high) = (wide * scale, high * scale);
-                let (left, top) = ((width - wide) / 2.0, (height - high) / 2.0);
-                let _ = draws.draw_image_with_html_image_element_and_dw_and_dh(&image, left, top, wide, high);
+                let (image_width, image_height) = (f64::from(image.width()), f64::from(image.height()));
+                let scale = (width / image_width).min(height / image_height);
+                let (image_width, image_height) = (image_width * scale, image_height * scale);
+                let (left, top) = ((width - image_width) / 2.0, (height - image_height) / 2.0);
+                let _ = context.draw_image_with_html_image_element_and_dw_and_dh(
+                    &image,
+                    left,
+                    top,
+                    image_width,
+                    image_height,
+                );
             }
             busy.set(false);
         });

@@ -1,6 +1,6 @@
 //! Exports of a run: a link, a file, embed code, a Rust test, and pictures and clips of the stage.
 
-use crate::browser::{address, files, later};
+use crate::browser::{address, files, set_timeout};
 use crate::features::embed::html as embed;
 use crate::features::layout::Overlay;
 use crate::features::page::Page;
@@ -9,7 +9,7 @@ use crate::features::runs::Runs;
 use crate::features::share::caption::Caption;
 use crate::features::share::clip::{self, Clip};
 use crate::features::share::moments;
-use crate::features::share::moments::Remark;
+use crate::features::share::moments::Annotation;
 use crate::features::share::picture;
 use crate::features::share::texts;
 use crate::i18n;
@@ -31,7 +31,7 @@ use yew::prelude::*;
 const PNG_SCALE: f64 = 2.0;
 
 /// The time for which a confirmation is shown.
-const INFORM_MILLIS: i32 = 7_000;
+const CONFIRMATION_MILLIS: i32 = 7_000;
 
 /// The number of clip pixels per pixel of the stage: sharp enough for a slide, and fast enough to draw while
 /// the run plays.
@@ -45,20 +45,20 @@ pub enum Msg {
     /// The embed code, and true if it was copied.
     Embedded(String, bool),
     /// The file name and the picture; `None` if the browser could not create it.
-    Pictured(String, Option<Blob>),
+    PictureReady(String, Option<Blob>),
     /// The finished clip; `None` if the browser recorded nothing.
-    Filmed(Option<Blob>),
+    ClipReady(Option<Blob>),
     /// An action for the note or the moments.
-    Remark(Remark),
+    Annotation(Annotation),
     /// The time for showing the confirmation with this text has passed.
-    Informed(String),
+    ConfirmationExpired(String),
 }
 
 pub struct Export {
     /// The video clip that is being recorded.
     pub clip: Option<Clip>,
     /// True if the browser can record clips.
-    pub clips: bool,
+    pub can_record_clips: bool,
     send: Callback<Msg>,
 }
 
@@ -66,7 +66,7 @@ impl Export {
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
             clip: None,
-            clips: clip::is_possible(),
+            can_record_clips: clip::is_possible(),
             send,
         }
     }
@@ -75,7 +75,7 @@ impl Export {
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs) -> Reply {
         let left_out = lab.branches().others().count();
         match msg {
-            Msg::Remark(remark) => return moments::update(remark, lab),
+            Msg::Annotation(annotation) => return moments::update(annotation, lab),
             Msg::Copied(fragment, copied) => {
                 runs.linked = true;
                 address::set_fragment(Some(&fragment));
@@ -86,18 +86,18 @@ impl Export {
             }
             Msg::Embedded(_, true) => self.confirm(texts::embed_copied(left_out), lab),
             Msg::Embedded(code, false) => return Request::Open(Overlay::Embed(code)).into(),
-            Msg::Informed(text) => {
+            Msg::ConfirmationExpired(text) => {
                 if lab.notice().is_some_and(|notice| notice.text == text) {
                     lab.dismiss();
                 }
             }
-            Msg::Pictured(_, None) => lab.complain(texts::NO_PICTURE),
-            Msg::Pictured(name, blob) => self.download(&name, blob, lab),
-            Msg::Filmed(blob) => {
+            Msg::PictureReady(_, None) => lab.show_error(texts::NO_PICTURE),
+            Msg::PictureReady(name, blob) => self.download(&name, blob, lab),
+            Msg::ClipReady(blob) => {
                 let full = self.clip.take().is_some_and(|clip| !clip.is_empty());
                 match blob.filter(|_| full) {
                     Some(blob) => self.download(&file_name(lab, "webm"), Some(blob), lab),
-                    None => lab.complain(texts::EMPTY_CLIP),
+                    None => lab.show_error(texts::EMPTY_CLIP),
                 }
             }
         }
@@ -121,9 +121,11 @@ impl Export {
                         file_name(lab, "png"),
                         picture::pixels(&caption, PNG_SCALE),
                     );
-                    spawn_local(async move { send.emit(Msg::Pictured(name, picture::png(svg, size).await)) });
+                    spawn_local(
+                        async move { send.emit(Msg::PictureReady(name, picture::png(svg, size).await)) },
+                    );
                 }
-                None => lab.complain(texts::NO_PICTURE),
+                None => lab.show_error(texts::NO_PICTURE),
             },
             Command::SaveClip => self.toggle_clip(lab, stage, motion),
             _ => {}
@@ -179,7 +181,7 @@ impl Export {
             return clip.end();
         }
         let send = self.send.clone();
-        let done = move |blob| send.emit(Msg::Filmed(blob));
+        let done = move |blob| send.emit(Msg::ClipReady(blob));
         self.clip = picture(lab, stage, motion).and_then(|(svg, caption)| {
             let clip = Clip::new(picture::pixels(&caption, CLIP_SCALE), done)?;
             // Browsers load the first picture slowly, so draw one before the run plays.
@@ -187,13 +189,13 @@ impl Export {
             Some(clip)
         });
         if self.clip.is_none() {
-            lab.complain(texts::NO_CLIPS);
+            lab.show_error(texts::NO_CLIPS);
         }
     }
 
     /// Adds the current frame to the clip, if one is being recorded and the run plays. Ends the clip when it
     /// reaches its maximum length.
-    pub fn film(&mut self, millis: f64, lab: &Lab, stage: &Stage, motion: Motion) {
+    pub fn record_frame(&mut self, millis: f64, lab: &Lab, stage: &Stage, motion: Motion) {
         if !lab.playing() {
             return;
         }
@@ -214,7 +216,7 @@ impl Export {
         if blob.and_then(|blob| files::save(name, &blob)).is_some() {
             self.confirm(texts::saved(name), lab);
         } else {
-            lab.complain(i18n::NOT_SAVED);
+            lab.show_error(i18n::NOT_SAVED);
         }
     }
 
@@ -222,13 +224,13 @@ impl Export {
     pub fn confirm(&self, text: String, lab: &mut Lab) {
         lab.notify(text.clone(), None);
         let send = self.send.clone();
-        later(INFORM_MILLIS, move || {
-            send.emit(Msg::Informed(text));
+        set_timeout(CONFIRMATION_MILLIS, move || {
+            send.emit(Msg::ConfirmationExpired(text));
         });
     }
 
-    pub fn onremark(&self) -> Callback<Remark> {
-        self.send.reform(Msg::Remark)
+    pub fn onannotation(&self) -> Callback<Annotation> {
+        self.send.reform(Msg::Annotation)
     }
 }
 
@@ -265,9 +267,9 @@ fn picture(lab: &Lab, stage: &Stage, motion: Motion) -> Option<(String, Caption)
 }
 
 /// Returns a file name with the seed and the time of the run.
-fn file_name(lab: &Lab, ending: &str) -> String {
+fn file_name(lab: &Lab, extension: &str) -> String {
     let (seed, at) = (lab.cluster().seed(), lab.now().0 / 1_000);
-    format!("raftarium-{seed:x}-{at}ms.{ending}")
+    format!("raftarium-{seed:x}-{at}ms.{extension}")
 }
 
 /// Returns the run and the current event as the fragment of a link. If the run is too long for a link,
@@ -282,7 +284,7 @@ fn fragment(lab: &mut Lab) -> Option<String> {
         Err(LinkError::TooLong { most, .. }) => {
             lab.notify(i18n::link_too_long(most >> 10), Some(Command::Save));
         }
-        Err(error) => lab.complain(i18n::complaint(&error)),
+        Err(error) => lab.show_error(i18n::error_text(&error)),
     }
     None
 }

@@ -63,7 +63,7 @@ impl Import {
             Msg::FileRead(bytes) => {
                 match parse(bytes) {
                     Ok(request) => return Reply::from(Request::ShowAll).and(request),
-                    Err(error) => lab.complain(error),
+                    Err(error) => lab.show_error(error),
                 }
                 return Request::ShowAll.into();
             }
@@ -77,7 +77,7 @@ impl Import {
             .filter(|files| files.length() == 1)
             .and_then(|files| files.get(0))
         else {
-            return lab.complain(i18n::ONE_FILE);
+            return lab.show_error(i18n::ONE_FILE);
         };
         #[allow(
             clippy::cast_possible_truncation,
@@ -90,7 +90,7 @@ impl Import {
             return;
         }
         if bytes > FILE_BYTES_MAX {
-            lab.complain(i18n::file_too_large(bytes, FILE_BYTES_MAX));
+            lab.show_error(i18n::file_too_large(bytes, FILE_BYTES_MAX));
             return;
         }
         let send = self.send.clone();
@@ -132,7 +132,7 @@ fn parse(bytes: Option<Vec<u8>>) -> Result<Request, String> {
         ));
     }
     Ok(
-        match File::read(&bytes).map_err(|error| i18n::complaint(&error))? {
+        match File::read(&bytes).map_err(|error| i18n::error_text(&error))? {
             File::Lesson(text) => Request::OpenLesson(LessonLink { text, stop: None }),
             File::Recording(saved) => Request::OpenRun(Box::new(saved.recording), saved.event),
         },

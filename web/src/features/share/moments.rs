@@ -16,33 +16,33 @@ use yew::prelude::*;
 
 /// Actions for the note and the moments of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Remark {
+pub enum Annotation {
     /// Set the note that people see when they open the link.
     Note(String),
     /// Add the current moment to the lesson.
     Keep,
     /// Change the text of the moment with this index. An empty text removes the moment.
-    Say(usize, String),
+    SetText(usize, String),
     /// Play the moments as a lesson.
     Play,
     /// Save the moments as a lesson file.
     Save,
 }
 
-pub fn update(remark: Remark, lab: &mut Lab) -> Reply {
-    match remark {
-        Remark::Note(note) => lab.set_note(note),
-        Remark::Say(number, says) => lab.say_at_moment(number, &says),
-        Remark::Keep if lab.keep_moment() => {
+pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
+    match annotation {
+        Annotation::Note(note) => lab.set_note(note),
+        Annotation::SetText(number, says) => lab.set_moment_text(number, &says),
+        Annotation::Keep if lab.keep_moment() => {
             return Request::Confirm(words::moment_saved(lab.moments().len())).into();
         }
-        Remark::Keep if lab.keeps_moments() => {
+        Annotation::Keep if lab.keeps_moments() => {
             return Request::Confirm(words::MOMENT_IS_SAVED.to_owned()).into();
         }
-        Remark::Keep => lab.complain(words::no_more_moments(lab.moments().len())),
-        Remark::Play | Remark::Save => {
+        Annotation::Keep => lab.show_error(words::no_more_moments(lab.moments().len())),
+        Annotation::Play | Annotation::Save => {
             match lab.moments_as_lesson(&words::LESSON_TITLE, &words::LESSON_SUMMARY) {
-                Ok(text) if remark == Remark::Play => {
+                Ok(text) if annotation == Annotation::Play => {
                     return Request::OpenLesson(LessonLink { text, stop: None }).into();
                 }
                 Ok(text) => {
@@ -52,7 +52,7 @@ pub fn update(remark: Remark, lab: &mut Lab) -> Reply {
                     )
                     .into();
                 }
-                Err(error) => lab.complain(i18n::complaint(&error)),
+                Err(error) => lab.show_error(i18n::error_text(&error)),
             }
         }
     }
@@ -62,12 +62,12 @@ pub fn update(remark: Remark, lab: &mut Lab) -> Reply {
 /// Renders the note for people who open the link. The note takes room from the stage, so it has a button
 /// that closes it.
 #[inline(never)]
-pub fn note_view(page: &Page, send: &Callback<Remark>) -> Html {
+pub fn note_view(page: &Page, send: &Callback<Annotation>) -> Html {
     let note = page.lab.note();
     if note.is_empty() {
         return html! {};
     }
-    let close = send.reform(|_: MouseEvent| Remark::Note(String::new()));
+    let close = send.reform(|_: MouseEvent| Annotation::Note(String::new()));
     html! {
         <aside class="note" data-note="" aria-label={words::NOTE}>
             <p>{ note }</p>
@@ -80,38 +80,38 @@ pub fn note_view(page: &Page, send: &Callback<Remark>) -> Html {
 
 /// The part of the sharing dialog for notes and moments.
 #[inline(never)]
-pub fn remarks_view(page: &Page, send: &Callback<Remark>) -> Html {
-    let say = |remark: Remark| send.reform(move |_: MouseEvent| remark.clone());
+pub fn annotations_view(page: &Page, send: &Callback<Annotation>) -> Html {
+    let on_click = |annotation: Annotation| send.reform(move |_: MouseEvent| annotation.clone());
     let written =
-        |make: fn(usize, String) -> Remark, number: usize| send.reform(move |text| make(number, text));
+        |make: fn(usize, String) -> Annotation, number: usize| send.reform(move |text| make(number, text));
     let moments = page.lab.moments();
     html! {
         <>
-            <h3>{ words::FOR_OTHERS }</h3>
+            <h3>{ words::NOTE_AND_LESSON }</h3>
             <label class="note-field"><span>{ words::NOTE }</span>
                 <TextField name="note" max_length={Link::NOTE_MAX} value={page.lab.note().to_owned()}
-                           placeholder={words::NOTE_EXAMPLE} onchange={written(|_, text| Remark::Note(text), 0)} /></label>
+                           placeholder={words::NOTE_EXAMPLE} onchange={written(|_, text| Annotation::Note(text), 0)} /></label>
             <p class="quiet">{ words::MOMENTS_HELP }</p>
             if !moments.is_empty() {
                 <ol class="moments" data-moments={moments.len().to_string()}>
                     { for moments.iter().enumerate().map(|(number, moment)| html! {
                         <li key={moment.event.0}>
                             <span>{ seconds(moment.at) }</span>
-                            <TextField name="moment" label={AttrValue::from(words::said_at(&seconds(moment.at)))}
-                                       value={moment.says.clone()} onchange={written(Remark::Say, number)} />
+                            <TextField name="moment" label={AttrValue::from(words::text_at(&seconds(moment.at)))}
+                                       value={moment.says.clone()} onchange={written(Annotation::SetText, number)} />
                             <button type="button" class="button bare" data-command="drop-moment" aria-label={words::DROP_MOMENT}
-                                    onclick={say(Remark::Say(number, String::new()))}>{ Icon::Close.html() }</button>
+                                    onclick={on_click(Annotation::SetText(number, String::new()))}>{ Icon::Close.html() }</button>
                         </li>
                     }) }
                 </ol>
             }
             <div class="actions">
                 <button type="button" class="button" data-command="keep-moment" disabled={!page.lab.keeps_moments()}
-                        onclick={say(Remark::Keep)}>{ words::KEEP_MOMENT }</button>
+                        onclick={on_click(Annotation::Keep)}>{ words::KEEP_MOMENT }</button>
                 <button type="button" class="button" data-command="play-moments" disabled={moments.is_empty()}
-                        onclick={say(Remark::Play)}>{ words::PLAY_MOMENTS }</button>
+                        onclick={on_click(Annotation::Play)}>{ words::PLAY_MOMENTS }</button>
                 <button type="button" class="button" data-command="save-moments" disabled={moments.is_empty()}
-                        onclick={say(Remark::Save)}>{ words::SAVE_MOMENTS }</button>
+                        onclick={on_click(Annotation::Save)}>{ words::SAVE_MOMENTS }</button>
             </div>
         </>
     }

@@ -51,9 +51,9 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
     set(&picture, "role", "img");
     let sentences: Vec<&str> = caption.lines.iter().map(|line| line.text.as_str()).collect();
     add(&document, &picture, "title")?.set_text_content(Some(&sentences.join(" ")));
-    let paper = add(&document, &picture, "rect")?;
+    let background = add(&document, &picture, "rect")?;
     set_numbers(
-        &paper,
+        &background,
         &[
             ("x", view.left),
             ("y", view.top),
@@ -61,7 +61,7 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
             ("height", height),
         ],
     );
-    set(&paper, "fill", &token("--paper"));
+    set(&background, "fill", &token("--paper"));
     copy_children(&document, stage, &picture, false);
     for line in &caption.lines {
         let text = add(&document, &picture, "text")?;
@@ -86,14 +86,14 @@ pub fn svg(stage: &Element, caption: &Caption) -> Option<String> {
     XmlSerializer::new().ok()?.serialize_to_string(&picture).ok()
 }
 
-/// Copies the visible content of `from` into `to`. `defined` is `true` inside `defs`, whose elements are
+/// Copies the visible content of `from` into `to`. `in_defs` is `true` inside `defs`, whose elements are
 /// copied even if they are hidden, because other elements use them.
-fn copy_children(document: &Document, from: &Element, to: &Element, defined: bool) {
+fn copy_children(document: &Document, from: &Element, to: &Element, in_defs: bool) {
     let nodes = from.child_nodes();
     for child in (0..nodes.length()).filter_map(|at| nodes.item(at)) {
         match child.dyn_ref::<Element>() {
             Some(element) => {
-                if let Some(copied) = copy(document, element, defined) {
+                if let Some(copied) = copy(document, element, in_defs) {
                     let _ = to.append_child(&copied);
                 }
             }
@@ -106,10 +106,10 @@ fn copy_children(document: &Document, from: &Element, to: &Element, defined: boo
     }
 }
 
-fn copy(document: &Document, from: &Element, defined: bool) -> Option<Node> {
+fn copy(document: &Document, from: &Element, in_defs: bool) -> Option<Node> {
     let name = from.local_name();
     let name = name.as_str();
-    let defined = defined || name == "defs";
+    let in_defs = in_defs || name == "defs";
     let copied: Element = from.clone_node().ok()?.dyn_into().ok()?;
     for attribute in from
         .get_attribute_names()
@@ -126,30 +126,30 @@ fn copy(document: &Document, from: &Element, defined: bool) -> Option<Node> {
     if name != "title" {
         let style = style(from)?;
         let of = |property: &str| style.get_property_value(property).unwrap_or_default();
-        if !defined && (of("display") == "none" || of("opacity") == "0") {
+        if !in_defs && (of("display") == "none" || of("opacity") == "0") {
             return None;
         }
-        for (property, usual) in [("opacity", "1"), ("transform", "none")] {
+        for (property, default) in [("opacity", "1"), ("transform", "none")] {
             let value = of(property);
-            if !value.is_empty() && value != usual {
+            if !value.is_empty() && value != default {
                 set(&copied, property, &value);
             }
         }
-        let seen = match name {
-            "circle" | "line" | "path" | "rect" | "text" => dress(&copied, name, &of),
+        let is_visible = match name {
+            "circle" | "line" | "path" | "rect" | "text" => inline_styles(&copied, name, &of),
             _ => true,
         };
-        if !seen {
+        if !is_visible {
             return None;
         }
     }
-    copy_children(document, from, &copied, defined);
+    copy_children(document, from, &copied, in_defs);
     Some(copied.into())
 }
 
 /// Writes the computed colors, line styles and fonts into the attributes of a copied element. Returns `false`
 /// if neither its fill nor its outline is visible.
-fn dress(copied: &Element, name: &str, of: &impl Fn(&str) -> String) -> bool {
+fn inline_styles(copied: &Element, name: &str, of: &impl Fn(&str) -> String) -> bool {
     let colour = |property: &str| {
         let value = of(property);
         let clear = value.starts_with("rgba") && value.ends_with(", 0)");
@@ -165,14 +165,14 @@ fn dress(copied: &Element, name: &str, of: &impl Fn(&str) -> String) -> bool {
     }
     set(copied, "fill", &fill);
     if fill != "none" {
-        set_unless(copied, "fill-opacity", &of("fill-opacity"), "1");
+        set_unless_default(copied, "fill-opacity", &of("fill-opacity"), "1");
     }
     if stroked {
         set(copied, "stroke", &stroke);
-        for (property, usual) in STROKE.into_iter().zip(["1px", "1", "none", "butt", "miter"]) {
-            set_unless(copied, property, &of(property), usual);
+        for (property, default) in STROKE.into_iter().zip(["1px", "1", "none", "butt", "miter"]) {
+            set_unless_default(copied, property, &of(property), default);
         }
-        set_unless(copied, "paint-order", &of("paint-order"), "normal");
+        set_unless_default(copied, "paint-order", &of("paint-order"), "normal");
     }
     if name == "text" {
         for property in TEXT_PROPERTIES {
@@ -216,16 +216,16 @@ pub fn canvas((width, height): (u32, u32)) -> Option<(HtmlCanvasElement, CanvasR
         .ok()?;
     canvas.set_width(width);
     canvas.set_height(height);
-    let draws = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-    Some((canvas, draws))
+    let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
+    Some((canvas, context))
 }
 
 /// Converts the text of an SVG file to a PNG file of this size.
 pub async fn png(svg: String, size: (u32, u32)) -> Option<Blob> {
     let image = read(&svg).await?;
-    let (canvas, draws) = canvas(size)?;
+    let (canvas, context) = canvas(size)?;
     let (width, height) = (f64::from(size.0), f64::from(size.1));
-    draws
+    context
         .draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
         .ok()?;
     let made = Promise::new(&mut |resolve: Function, _| {
@@ -257,8 +257,8 @@ fn set(element: &Element, name: &str, value: &str) {
 
 /// Sets an attribute, or removes it if the value is the default. The element is a copy, so it may already
 /// have the attribute.
-fn set_unless(element: &Element, name: &str, value: &str, usual: &str) {
-    if value == usual || value.is_empty() {
+fn set_unless_default(element: &Element, name: &str, value: &str, default: &str) {
+    if value == default || value.is_empty() {
         let _ = element.remove_attribute(name);
     } else {
         set(element, name, value);

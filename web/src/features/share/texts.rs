@@ -3,14 +3,14 @@
 use crate::i18n::Text;
 use crate::say;
 
-pub const MORE_WAYS: Text = Text::new(
+pub const MORE_EXPORTS: Text = Text::new(
     "For a recording, a test, an SVG or a clip, search the commands for \u{201c}save\u{201d}.",
     "Aufzeichnung, Test, SVG und Clip findest du in der Befehlssuche unter \u{201e}sichern\u{201c}.",
 );
 
 // ---- branches ---------------------------------------------------------------------------------------------
 
-pub fn alone(others: usize) -> String {
+pub fn other_branches_note(others: usize) -> String {
     match others {
         0 => String::new(),
         1 => say!(
@@ -80,10 +80,10 @@ pub fn moment(seed: u64, at: &str, term: u64) -> String {
 // ---- embedding in another page ----------------------------------------------------------------------------
 
 pub fn embed_copied(others: usize) -> String {
-    let alone = alone(others);
+    let other_branches_note = other_branches_note(others);
     say!(
-        "Embed code copied. Paste it into a page to show this run at this event.{alone}",
-        "Einbettcode kopiert. Füge ihn in eine Seite ein, um diesen Lauf bei diesem Ereignis zu zeigen.{alone}"
+        "Embed code copied. Paste it into a page to show this run at this event.{other_branches_note}",
+        "Einbettcode kopiert. Füge ihn in eine Seite ein, um diesen Lauf bei diesem Ereignis zu zeigen.{other_branches_note}"
     )
 }
 pub const EMBED_TITLE: Text = Text::new(
@@ -108,7 +108,7 @@ pub const HEARTBEAT: Text = Text::same("Heartbeat");
 
 // ---- notes and lessons ------------------------------------------------------------------------------------
 
-pub const FOR_OTHERS: Text = Text::new("Note and lesson", "Notiz und Lektion");
+pub const NOTE_AND_LESSON: Text = Text::new("Note and lesson", "Notiz und Lektion");
 pub const NOTE: Text = Text::new("Note", "Notiz");
 pub const NOTE_EXAMPLE: Text = Text::new("Look at B and E.", "Achte auf B und E.");
 pub const MOMENTS_HELP: Text = Text::new(
@@ -148,14 +148,14 @@ pub fn no_more_moments(most: usize) -> String {
     )
 }
 
-pub fn said_at(at: &str) -> String {
+pub fn text_at(at: &str) -> String {
     say!("Text at {at}", "Text bei {at}")
 }
 
 pub fn link_copied(others: usize) -> String {
-    let alone = alone(others);
+    let other_branches_note = other_branches_note(others);
     say!(
-        "Link copied. It opens this run at this event.{alone}",
-        "Link kopiert. Er öffnet diesen Lauf bei diesem Ereignis.{alone}"
+        "Link copied. It opens this run at this event.{other_branches_note}",
+        "Link kopiert. Er öffnet diesen Lauf bei diesem Ereignis.{other_branches_note}"
     )
 }

@@ -6,12 +6,12 @@ use crate::lab::command::{Command, Facts};
 use crate::ui::dialogs::Dialog;
 use yew::prelude::*;
 
-/// Renders the dialog. `branch` is the name of the shared branch, and `remarks` contains the controls for
+/// Renders the dialog. `branch` is the name of the shared branch, and `annotations` contains the controls for
 /// notes and moments. `onchoose` must close the dialog before it runs the command.
 pub fn share(
     facts: Facts,
     branch: &str,
-    remarks: Html,
+    annotations: Html,
     onclose: Callback<()>,
     onchoose: &Callback<Command>,
 ) -> Html {
@@ -32,8 +32,8 @@ pub fn share(
                     </li>
                 }) }
             </ul>
-            if refusal.is_none() { { remarks } }
-            <p class="quiet share-more">{ texts::MORE_WAYS }</p>
+            if refusal.is_none() { { annotations } }
+            <p class="quiet share-more">{ texts::MORE_EXPORTS }</p>
         </Dialog>
     }
 }

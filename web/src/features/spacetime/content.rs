@@ -8,8 +8,8 @@ mod lanes;
 #[cfg(test)]
 mod tests;
 
-pub use crate::features::spacetime::content::chart::{Chart, Way};
-pub use crate::features::spacetime::content::lanes::{Manner, Stretch};
+pub use crate::features::spacetime::content::chart::{Chart, Direction};
+pub use crate::features::spacetime::content::lanes::{LaneState, Segment};
 
 use crate::stage::scene::{Shape, shape_of};
 use raft_sim::raft::{AppendSource, CommitReason};
@@ -23,23 +23,23 @@ use std::collections::BTreeMap;
 /// omits the oldest ones.
 const RECORDS_MAX: usize = 8_000;
 /// The maximum number of messages to draw.
-const TRAVELS_MAX: usize = 360;
+const MESSAGE_LINES_MAX: usize = 360;
 /// The maximum number of dots to draw.
 const DOTS_MAX: usize = 480;
 /// Messages sent up to this long before the window are included, because they may arrive in it.
-const UNDERWAY: Micros = Micros(400_000);
+const IN_FLIGHT_MARGIN: Micros = Micros(400_000);
 /// The length of the line for a message that was lost immediately, as a fraction of the distance between the
 /// lanes.
-const STUB: f64 = 0.35;
+const LOST_STUB_LENGTH: f64 = 0.35;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Spacetime {
     /// The lanes from left to right, starting with the client.
     pub lanes: Vec<Lane>,
     /// The states of the nodes over time.
-    pub stretches: Vec<Stretch>,
+    pub segments: Vec<Segment>,
     /// The messages, ordered by the time they were sent.
-    pub travels: Vec<Travel>,
+    pub message_lines: Vec<MessageLine>,
     /// One dot for all events of a lane at an instant, ordered by time and lane.
     pub dots: Vec<Dot>,
     /// The user's actions, which are drawn across all lanes.
@@ -47,9 +47,9 @@ pub struct Spacetime {
     pub now: Instant,
     /// The start of the diagram if earlier events are missing, because the journal has dropped them or there
     /// are too many. Otherwise zero.
-    pub begins: Instant,
+    pub start_time: Instant,
     /// True if heartbeats are hidden, because there are too many messages.
-    pub sparse: bool,
+    pub heartbeats_hidden: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub struct Lane {
 
 /// A message, drawn as a line between two lanes.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Travel {
+pub struct MessageLine {
     pub name: MessageId,
     pub kind: PacketKind,
     pub shape: Shape,
@@ -114,39 +114,39 @@ impl Spacetime {
         let journal = cluster.journal();
         let lanes = lanes_of(cluster);
         let (top, bottom) = window;
-        let first = begins_at(journal, Instant(top.0.saturating_sub(UNDERWAY.0)));
-        let after = begins_at(journal, bottom.plus(Micros(1)));
+        let first = first_event_from(journal, Instant(top.0.saturating_sub(IN_FLIGHT_MARGIN.0)));
+        let after = first_event_from(journal, bottom.plus(Micros(1)));
         let oldest = after.0.saturating_sub(RECORDS_MAX as u64).max(first.0);
-        let mut seen = Seen::default();
+        let mut collector = Collector::default();
         // A message can be sent inside the window and arrive after it, so examine later records, too.
-        let records = journal
-            .since(EventId(oldest))
-            .take_while(|record| record.id < after || record.at.0 <= bottom.0.saturating_add(UNDERWAY.0));
+        let records = journal.since(EventId(oldest)).take_while(|record| {
+            record.id < after || record.at.0 <= bottom.0.saturating_add(IN_FLIGHT_MARGIN.0)
+        });
         for record in records.take(2 * RECORDS_MAX) {
-            seen.look(record, &lanes, record.at >= top && record.at <= bottom);
+            collector.add_record(record, &lanes, record.at >= top && record.at <= bottom);
         }
-        let begins = match journal.get(EventId(oldest)) {
+        let start_time = match journal.get(EventId(oldest)) {
             Some(record) if oldest > 0 && record.at > top => record.at,
             _ => Instant::ZERO,
         };
-        let mut travels = seen.travels(cluster, window);
-        let sparse = thin(&mut travels);
-        let mut dots: Vec<Dot> = seen.dots.into_values().collect();
+        let mut message_lines = collector.message_lines(cluster, window);
+        let heartbeats_hidden = limit_messages(&mut message_lines);
+        let mut dots: Vec<Dot> = collector.dots.into_values().collect();
         dots.sort_unstable_by_key(|dot| (dot.at, dot.lane));
         if dots.len() > DOTS_MAX {
             dots.retain(|dot| dot.weight > Weight::Step);
         }
-        let spare = dots.len().saturating_sub(DOTS_MAX);
-        dots.drain(..spare);
+        let excess = dots.len().saturating_sub(DOTS_MAX);
+        dots.drain(..excess);
         Self {
-            stretches: lanes::stretches(cluster, &lanes, (top.max(begins), bottom)),
+            segments: lanes::segments(cluster, &lanes, (top.max(start_time), bottom)),
             lanes,
-            travels,
+            message_lines,
             dots,
-            acts: seen.acts,
+            acts: collector.acts,
             now: cluster.now(),
-            begins,
-            sparse,
+            start_time,
+            heartbeats_hidden,
         }
     }
 
@@ -159,7 +159,7 @@ impl Spacetime {
     /// Returns the event that an arrow key selects. Up and down move along the lane. Left and right follow a
     /// message in that direction; without a message, they select the dot on the neighbouring lane that is
     /// nearest in time. If no event is selected yet, every key selects the latest important one.
-    pub fn go(&self, from: Option<EventId>, way: Way) -> Option<EventId> {
+    pub fn go(&self, from: Option<EventId>, direction: Direction) -> Option<EventId> {
         let main = |dot: &&Dot| dot.weight >= Weight::Main;
         let Some(here) = from.and_then(|event| self.dot_of(event)) else {
             let newest = self.dots.iter().rev();
@@ -170,30 +170,36 @@ impl Spacetime {
                 .map(|dot| dot.event);
         };
         let on = |lane: usize| self.dots.iter().filter(move |dot| dot.lane == lane);
-        let found = match way {
-            Way::Up => on(here.lane).rfind(|dot| dot.at < here.at),
-            Way::Down => on(here.lane).find(|dot| dot.at > here.at),
-            Way::Left | Way::Right => {
-                let lies = |lane: usize| {
-                    if way == Way::Left {
+        let found = match direction {
+            Direction::Up => on(here.lane).rfind(|dot| dot.at < here.at),
+            Direction::Down => on(here.lane).find(|dot| dot.at > here.at),
+            Direction::Left | Direction::Right => {
+                let is_in_direction = |lane: usize| {
+                    if direction == Direction::Left {
                         lane < here.lane
                     } else {
                         lane > here.lane
                     }
                 };
-                let ends = self.travels.iter().filter_map(|travel| {
-                    let leaves = travel.from == here.lane && travel.sent == here.at;
-                    let comes = travel.to == here.lane && travel.until == here.at && travel.ended.is_some();
-                    match (leaves, comes) {
-                        (true, _) if lies(travel.to) => Some((travel.to, travel.until)),
-                        (_, true) if lies(travel.from) => Some((travel.from, travel.sent)),
+                let ends = self.message_lines.iter().filter_map(|message_line| {
+                    let is_departure = message_line.from == here.lane && message_line.sent == here.at;
+                    let is_arrival = message_line.to == here.lane
+                        && message_line.until == here.at
+                        && message_line.ended.is_some();
+                    match (is_departure, is_arrival) {
+                        (true, _) if is_in_direction(message_line.to) => {
+                            Some((message_line.to, message_line.until))
+                        }
+                        (_, true) if is_in_direction(message_line.from) => {
+                            Some((message_line.from, message_line.sent))
+                        }
                         _ => None,
                     }
                 });
                 let end = ends.min_by_key(|(lane, _)| lane.abs_diff(here.lane));
                 let along = end.and_then(|(lane, at)| on(lane).find(|dot| dot.at == at));
                 let beside = || {
-                    let lane = if way == Way::Left {
+                    let lane = if direction == Direction::Left {
                         here.lane.checked_sub(1)?
                     } else {
                         here.lane + 1
@@ -223,7 +229,7 @@ fn lanes_of(cluster: &Cluster) -> Vec<Lane> {
 }
 
 /// Returns the first event at or after an instant, or the end of the journal.
-fn begins_at(journal: &Journal, at: Instant) -> EventId {
+fn first_event_from(journal: &Journal, at: Instant) -> EventId {
     let (mut low, mut high) = (journal.start().0, journal.end().0);
     while low < high {
         let middle = low + (high - low) / 2;
@@ -237,30 +243,30 @@ fn begins_at(journal: &Journal, at: Instant) -> EventId {
 
 /// The messages, dots and user actions found in the records examined so far.
 #[derive(Default)]
-struct Seen {
-    travels: BTreeMap<MessageId, Travel>,
+struct Collector {
+    message_lines: BTreeMap<MessageId, MessageLine>,
     dots: BTreeMap<(usize, Instant), Dot>,
     acts: Vec<(EventId, Instant)>,
 }
 
-impl Seen {
-    fn look(&mut self, record: &Record, lanes: &[Lane], inside: bool) {
+impl Collector {
+    fn add_record(&mut self, record: &Record, lanes: &[Lane], inside: bool) {
         match &record.what {
-            EventKind::Sent(packet) => self.leaves(*packet, record, lanes),
+            EventKind::Sent(packet) => self.add_message(*packet, record, lanes),
             EventKind::Duplicated { original, copy } => {
                 let packet = Packet {
                     name: *copy,
                     ..*original
                 };
-                self.leaves(packet, record, lanes);
+                self.add_message(packet, record, lanes);
             }
             EventKind::Delivered(packet) | EventKind::Lost(packet, _) => {
                 let lost = matches!(record.what, EventKind::Lost(..));
-                if let Some(travel) = self.travels.get_mut(&packet.name) {
-                    travel.until = record.at;
-                    travel.ended = Some(record.id);
-                    travel.lost = lost;
-                    travel.along = 1.0;
+                if let Some(message_line) = self.message_lines.get_mut(&packet.name) {
+                    message_line.until = record.at;
+                    message_line.ended = Some(record.id);
+                    message_line.lost = lost;
+                    message_line.along = 1.0;
                 }
             }
             EventKind::Acted(_) if inside => self.acts.push((record.id, record.at)),
@@ -286,13 +292,13 @@ impl Seen {
         dot.events.push(record.id);
     }
 
-    fn leaves(&mut self, packet: Packet, record: &Record, lanes: &[Lane]) {
+    fn add_message(&mut self, packet: Packet, record: &Record, lanes: &[Lane]) {
         let lane = |end| lanes.iter().position(|lane| lane.end == end);
         let (Some(from), Some(to)) = (lane(packet.name.from), lane(packet.name.to)) else {
             return;
         };
         let (shape, reply) = shape_of(packet.kind);
-        let travel = Travel {
+        let message_line = MessageLine {
             name: packet.name,
             kind: packet.kind,
             shape,
@@ -308,58 +314,63 @@ impl Seen {
             left: record.id,
             ended: None,
         };
-        self.travels.insert(packet.name, travel);
+        self.message_lines.insert(packet.name, message_line);
     }
 
     /// Returns the messages that overlap the window. The lines of messages in flight end at the current time.
-    fn travels(&mut self, cluster: &Cluster, (top, bottom): (Instant, Instant)) -> Vec<Travel> {
+    fn message_lines(&mut self, cluster: &Cluster, (top, bottom): (Instant, Instant)) -> Vec<MessageLine> {
         let now = cluster.now();
-        let mut travels = std::mem::take(&mut self.travels);
+        let mut message_lines = std::mem::take(&mut self.message_lines);
         for message in cluster.messages().chain(cluster.lost_messages()) {
-            let Some(travel) = travels.get_mut(&message.name) else {
+            let Some(message_line) = message_lines.get_mut(&message.name) else {
                 continue;
             };
             let span = message.arrives.since(message.sent).0.max(1);
             match message.lost {
-                None if travel.ended.is_none() => {
-                    travel.until = now;
-                    travel.along = part(now.since(message.sent).0, span);
+                None if message_line.ended.is_none() => {
+                    message_line.until = now;
+                    message_line.along = part(now.since(message.sent).0, span);
                 }
                 Some((at, _)) => {
-                    travel.until = at;
-                    travel.along = part(at.since(message.sent).0, span);
+                    message_line.until = at;
+                    message_line.along = part(at.since(message.sent).0, span);
                 }
                 None => {}
             }
         }
-        let mut found: Vec<Travel> = travels
+        let mut found: Vec<MessageLine> = message_lines
             .into_values()
             // Skip messages without a known end: they wait for a paused node, or ended after the last
             // examined record.
-            .filter(|travel| {
-                travel.sent <= bottom && travel.until >= top && (travel.ended.is_some() || travel.along > 0.0)
+            .filter(|message_line| {
+                message_line.sent <= bottom
+                    && message_line.until >= top
+                    && (message_line.ended.is_some() || message_line.along > 0.0)
             })
             .collect();
-        for travel in found.iter_mut().filter(|travel| travel.lost) {
-            if travel.until.since(travel.sent).0 < 1_000 {
-                travel.along = STUB;
-                travel.until = travel.sent.plus(Micros(4_000)).min(now.max(travel.sent));
+        for message_line in found.iter_mut().filter(|message_line| message_line.lost) {
+            if message_line.until.since(message_line.sent).0 < 1_000 {
+                message_line.along = LOST_STUB_LENGTH;
+                message_line.until = message_line
+                    .sent
+                    .plus(Micros(4_000))
+                    .min(now.max(message_line.sent));
             }
         }
-        found.sort_unstable_by_key(|travel| (travel.sent, travel.left));
+        found.sort_unstable_by_key(|message_line| (message_line.sent, message_line.left));
         found
     }
 }
 
-/// If there are more than `TRAVELS_MAX` messages, removes all heartbeats. If there are still too many, also
+/// If there are more than `MESSAGE_LINES_MAX` messages, removes all heartbeats. If there are still too many, also
 /// removes the oldest messages. Returns true if there were too many at first.
-fn thin(travels: &mut Vec<Travel>) -> bool {
-    if travels.len() <= TRAVELS_MAX {
+fn limit_messages(message_lines: &mut Vec<MessageLine>) -> bool {
+    if message_lines.len() <= MESSAGE_LINES_MAX {
         return false;
     }
-    travels.retain(|travel| travel.shape != Shape::Heartbeat);
-    let spare = travels.len().saturating_sub(TRAVELS_MAX);
-    travels.drain(..spare);
+    message_lines.retain(|message_line| message_line.shape != Shape::Heartbeat);
+    let excess = message_lines.len().saturating_sub(MESSAGE_LINES_MAX);
+    message_lines.drain(..excess);
     true
 }
 
@@ -385,14 +396,16 @@ fn lane_of(record: &Record) -> Option<Endpoint> {
 
 /// Returns the importance of an event, or `None` for routine events.
 pub fn weight(what: &EventKind) -> Option<Weight> {
-    let beats = |packet: &Packet| {
+    let is_heartbeat = |packet: &Packet| {
         matches!(
             packet.kind,
             PacketKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply)
         )
     };
     match what {
-        EventKind::Sent(packet) | EventKind::Delivered(packet) => (!beats(packet)).then_some(Weight::Step),
+        EventKind::Sent(packet) | EventKind::Delivered(packet) => {
+            (!is_heartbeat(packet)).then_some(Weight::Step)
+        }
         EventKind::Lost(..) | EventKind::Waits(_) | EventKind::TimerFired => None,
         EventKind::Flushed { .. } | EventKind::Duplicated { .. } => Some(Weight::Step),
         EventKind::Broken(_) => Some(Weight::Broken),

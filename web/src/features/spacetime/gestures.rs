@@ -33,9 +33,9 @@ pub(super) fn touches(art: &Element, send: &Callback<Msg>) -> Vec<Listener<Point
     let fingers: Rc<RefCell<Vec<Finger>>> = Rc::default();
     let tapped: Rc<RefCell<Option<Element>>> = Rc::default();
     let down = {
-        let (fingers, tapped, art_of) = (Rc::clone(&fingers), Rc::clone(&tapped), art.clone());
+        let (fingers, tapped, capture_target) = (Rc::clone(&fingers), Rc::clone(&tapped), art.clone());
         Listener::new(art, "pointerdown", move |event: PointerEvent| {
-            let _ = art_of.set_pointer_capture(event.pointer_id());
+            let _ = capture_target.set_pointer_capture(event.pointer_id());
             let mut fingers = fingers.borrow_mut();
             let target = event
                 .target()
@@ -60,10 +60,10 @@ pub(super) fn touches(art: &Element, send: &Callback<Msg>) -> Vec<Listener<Point
             let before = fingers[at];
             let msg = match fingers.get(1 - at.min(1)).filter(|_| fingers.len() == 2) {
                 Some((_, other_x, other_y)) => {
-                    let apart = |x: f64, y: f64| (x - other_x).hypot(y - other_y).max(1.0);
+                    let distance = |x: f64, y: f64| (x - other_x).hypot(y - other_y).max(1.0);
                     let top = art.get_bounding_client_rect().top();
                     Msg::Zoom(
-                        apart(x, y) / apart(before.1, before.2),
+                        distance(x, y) / distance(before.1, before.2),
                         Some((y + other_y) / 2.0 - top),
                     )
                 }

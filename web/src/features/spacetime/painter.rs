@@ -3,10 +3,10 @@
 //!
 //! When time passes, these elements stay unchanged: only the group that contains them moves.
 
-use crate::features::spacetime::content::{Chart, Dot, Manner, Spacetime, Stretch, Travel, Weight};
+use crate::features::spacetime::content::{Chart, Dot, LaneState, MessageLine, Segment, Spacetime, Weight};
 use crate::features::spacetime::texts;
 use crate::i18n::message as message_text;
-use crate::lab::cause::{Lit, Picked};
+use crate::lab::cause::{Highlights, Picked};
 use crate::stage::message::{class, shape};
 use crate::stage::scene::hue;
 use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
@@ -17,7 +17,7 @@ use web_sys::Element;
 
 /// The maximum distance between the origin of the marks' coordinates and the visible part, in pixels. Beyond
 /// it, everything is redrawn from a new origin, because browsers blur shapes at large coordinates.
-const FAR: f64 = 60_000.0;
+const ORIGIN_DISTANCE_MAX: f64 = 60_000.0;
 
 pub struct Diagram {
     svg: Element,
@@ -27,7 +27,7 @@ pub struct Diagram {
     now: Element,
     lanes: Drawn<(Vec<(String, bool)>, i64)>,
     ticks: Vec<(Element, Drawn<(i64, String)>)>,
-    arts: BTreeMap<Key, Art>,
+    mark_svgs: BTreeMap<Key, MarkSvg>,
     /// The width, a hash of the scale and the origin, and the number of lanes. If one changes, every mark is
     /// redrawn.
     frame: Drawn<(i64, i64, usize)>,
@@ -42,17 +42,17 @@ type Key = (u8, u64, u64);
 
 #[derive(Clone, Debug, PartialEq)]
 enum Mark {
-    Stretch(Stretch),
-    Travel(Travel),
+    Segment(Segment),
+    MessageLine(MessageLine),
     Dot(usize, Instant, EventId, Weight),
     Act(Instant, EventId),
 }
 
-struct Art {
+struct MarkSvg {
     group: Element,
     paths: Vec<Element>,
     mark: Option<Mark>,
-    said: Drawn<(bool, bool, bool)>,
+    flags: Drawn<(bool, bool, bool)>,
     round: u64,
 }
 
@@ -80,7 +80,7 @@ impl Diagram {
             now,
             lanes: Drawn::nothing(),
             ticks,
-            arts: BTreeMap::new(),
+            mark_svgs: BTreeMap::new(),
             frame: Drawn::nothing(),
             origin: Instant::ZERO,
             round: 0,
@@ -93,7 +93,13 @@ impl Diagram {
     }
 
     /// Updates the diagram. Only elements that have changed are written.
-    pub fn paint(&mut self, view: &Spacetime, chart: &Chart, lit: &Lit, picked: Option<&Picked>) {
+    pub fn paint(
+        &mut self,
+        view: &Spacetime,
+        chart: &Chart,
+        highlights: &Highlights,
+        picked: Option<&Picked>,
+    ) {
         self.round += 1;
         set(&self.svg, "aria-label", &texts::SPACETIME_LABEL);
         set_number(&self.svg, "width", chart.size.width);
@@ -101,35 +107,41 @@ impl Diagram {
         set_flag(&self.svg, "data-past", picked.is_some());
         self.paint_frame(view, chart);
         let offset = chart.y(self.origin);
-        for stretch in &view.stretches {
-            let key = (0, stretch.lane as u64, stretch.from.0);
-            let shows = lane_lit(view, stretch.lane, lit);
-            self.mark(key, Mark::Stretch(*stretch), chart, offset, (shows, true, false));
+        for segment in &view.segments {
+            let key = (0, segment.lane as u64, segment.from.0);
+            let is_highlighted = is_lane_highlighted(view, segment.lane, highlights);
+            self.mark(
+                key,
+                Mark::Segment(*segment),
+                chart,
+                offset,
+                (is_highlighted, true, false),
+            );
         }
         for (event, at) in &view.acts {
-            let state = state(lit, picked, &[*event], *event);
+            let state = state(highlights, picked, &[*event], *event);
             self.mark((1, event.0, 0), Mark::Act(*at, *event), chart, offset, state);
         }
-        for travel in &view.travels {
-            let ends = [travel.left, travel.ended.unwrap_or(travel.left)];
-            let (mut shows, caused, _) = state(lit, picked, &ends, travel.left);
-            shows |= lit.messages.contains(&travel.name);
+        for message_line in &view.message_lines {
+            let ends = [message_line.left, message_line.ended.unwrap_or(message_line.left)];
+            let (mut is_highlighted, caused, _) = state(highlights, picked, &ends, message_line.left);
+            is_highlighted |= highlights.messages.contains(&message_line.name);
             let caused =
                 caused && picked.is_none_or(|picked| ends.iter().all(|end| picked.events.contains(end)));
             self.mark(
-                (2, travel.left.0, travel.name.count),
-                Mark::Travel(*travel),
+                (2, message_line.left.0, message_line.name.count),
+                Mark::MessageLine(*message_line),
                 chart,
                 offset,
-                (shows, caused, false),
+                (is_highlighted, caused, false),
             );
         }
         for dot in &view.dots {
-            let state = state(lit, picked, &dot.events, dot.event);
+            let state = state(highlights, picked, &dot.events, dot.event);
             self.dot(dot, chart, offset, state);
         }
         let round = self.round;
-        for (_, art) in self.arts.extract_if(.., |_, art| art.round != round) {
+        for (_, art) in self.mark_svgs.extract_if(.., |_, art| art.round != round) {
             art.group.remove();
         }
     }
@@ -141,7 +153,7 @@ impl Diagram {
 
     /// Draws the lane names, the time labels and the line for the current time, and scrolls the marks.
     fn paint_frame(&mut self, view: &Spacetime, chart: &Chart) {
-        if chart.y(self.origin).abs() > FAR {
+        if chart.y(self.origin).abs() > ORIGIN_DISTANCE_MAX {
             self.origin = chart.window().0;
         }
         let width = rounded(chart.size.width);
@@ -153,7 +165,7 @@ impl Diagram {
             view.lanes.len(),
         );
         if self.frame.changes_to(frame) {
-            self.arts.values_mut().for_each(|art| art.mark = None);
+            self.mark_svgs.values_mut().for_each(|art| art.mark = None);
         }
         self.text.clear();
         self.text.push_str("translate(0 ");
@@ -214,18 +226,21 @@ impl Diagram {
     }
 
     /// Draws a mark, if it is new or has changed.
-    fn mark(&mut self, key: Key, mark: Mark, chart: &Chart, offset: f64, said: (bool, bool, bool)) {
+    fn mark(&mut self, key: Key, mark: Mark, chart: &Chart, offset: f64, flags: (bool, bool, bool)) {
         let layer = &self.layers[usize::from(key.0)];
-        let art = self.arts.entry(key).or_insert_with(|| Art::new(layer, &mark));
+        let art = self
+            .mark_svgs
+            .entry(key)
+            .or_insert_with(|| MarkSvg::new(layer, &mark));
         art.round = self.round;
         if art.mark.as_ref() != Some(&mark) {
             art.draw(&mark, chart, offset);
             art.mark = Some(mark);
         }
-        if art.said.changes_to(said) {
-            set_flag(&art.group, "data-lit", said.0);
-            set_flag(&art.group, "data-caused", said.1);
-            set_flag(&art.group, "data-picked", said.2);
+        if art.flags.changes_to(flags) {
+            set_flag(&art.group, "data-lit", flags.0);
+            set_flag(&art.group, "data-caused", flags.1);
+            set_flag(&art.group, "data-picked", flags.2);
         }
     }
 }
@@ -238,26 +253,31 @@ impl Default for Diagram {
 
 /// Returns three flags for a mark: it is highlighted, it belongs to the causes or effects of the picked
 /// event, and it contains the picked event.
-fn state(lit: &Lit, picked: Option<&Picked>, events: &[EventId], main: EventId) -> (bool, bool, bool) {
+fn state(
+    highlights: &Highlights,
+    picked: Option<&Picked>,
+    events: &[EventId],
+    main: EventId,
+) -> (bool, bool, bool) {
     let any = |found: &std::collections::BTreeSet<EventId>| events.iter().any(|event| found.contains(event));
     (
-        any(&lit.events),
+        any(&highlights.events),
         picked.is_some_and(|picked| any(&picked.events)),
         picked.is_some_and(|picked| picked.event == main || events.contains(&picked.event)),
     )
 }
 
-fn lane_lit(view: &Spacetime, lane: usize, lit: &Lit) -> bool {
+fn is_lane_highlighted(view: &Spacetime, lane: usize, highlights: &Highlights) -> bool {
     let node = view.lanes.get(lane).and_then(|lane| lane.end.node());
-    node.is_some_and(|node| lit.nodes.contains(&node))
+    node.is_some_and(|node| highlights.nodes.contains(&node))
 }
 
-impl Art {
+impl MarkSvg {
     fn new(layer: &Element, mark: &Mark) -> Self {
         let group = add(layer, "g", "");
         let paths = match mark {
-            Mark::Stretch(_) => ["st-term", "st-line"].as_slice(),
-            Mark::Travel(_) => &["st-hit", "st-shaft", "st-tip"],
+            Mark::Segment(_) => ["st-term", "st-line"].as_slice(),
+            Mark::MessageLine(_) => &["st-hit", "st-shaft", "st-tip"],
             Mark::Dot(..) => &["st-hit", "st-dot-shape"],
             Mark::Act(..) => &["st-hit", "st-act-line", "st-act-shape"],
         };
@@ -266,7 +286,7 @@ impl Art {
             group,
             paths,
             mark: None,
-            said: Drawn::nothing(),
+            flags: Drawn::nothing(),
             round: 0,
         }
     }
@@ -274,20 +294,20 @@ impl Art {
     fn draw(&self, mark: &Mark, chart: &Chart, offset: f64) {
         let y = |at: Instant| chart.y(at) - offset;
         match mark {
-            Mark::Stretch(stretch) => {
-                let (name, manner) = match stretch.manner {
-                    Manner::Stopped => ("st-stretch", "stopped"),
-                    Manner::Paused => ("st-stretch", "paused"),
-                    Manner::Runs(Role::Leader) => ("st-stretch", "leader"),
-                    Manner::Runs(Role::Candidate) => ("st-stretch", "candidate"),
-                    Manner::Runs(Role::PreCandidate) => ("st-stretch", "pre-candidate"),
-                    Manner::Runs(Role::Follower) => ("st-stretch", "follower"),
+            Mark::Segment(segment) => {
+                let (name, lane_state) = match segment.lane_state {
+                    LaneState::Stopped => ("st-stretch", "stopped"),
+                    LaneState::Paused => ("st-stretch", "paused"),
+                    LaneState::Runs(Role::Leader) => ("st-stretch", "leader"),
+                    LaneState::Runs(Role::Candidate) => ("st-stretch", "candidate"),
+                    LaneState::Runs(Role::PreCandidate) => ("st-stretch", "pre-candidate"),
+                    LaneState::Runs(Role::Follower) => ("st-stretch", "follower"),
                 };
                 set(&self.group, "class", name);
-                set(&self.group, "data-manner", manner);
-                set(&self.group, "data-hue", &hue(stretch.term.0).to_string());
-                let (top, bottom) = (y(stretch.from), y(stretch.upto));
-                let (x, half) = (chart.x(stretch.lane), chart.lane_width() / 2.0 - 1.0);
+                set(&self.group, "data-manner", lane_state);
+                set(&self.group, "data-hue", &hue(segment.term.0).to_string());
+                let (top, bottom) = (y(segment.from), y(segment.upto));
+                let (x, half) = (chart.x(segment.lane), chart.lane_width() / 2.0 - 1.0);
                 self.path(
                     0,
                     &[
@@ -301,7 +321,7 @@ impl Art {
                 );
                 self.path(1, &[("M", x), (" ", top), ("V", bottom)]);
             }
-            Mark::Travel(travel) => self.travel(travel, chart, offset),
+            Mark::MessageLine(message_line) => self.message_line(message_line, chart, offset),
             Mark::Dot(lane, at, event, weight) => {
                 let size: f64 = match weight {
                     Weight::Step => 1.8,
@@ -332,15 +352,21 @@ impl Art {
         }
     }
 
-    fn travel(&self, travel: &Travel, chart: &Chart, offset: f64) {
-        let (from, to) = chart.along(travel.from, travel.to, travel.sent, travel.until, travel.along);
+    fn message_line(&self, message_line: &MessageLine, chart: &Chart, offset: f64) {
+        let (from, to) = chart.along(
+            message_line.from,
+            message_line.to,
+            message_line.sent,
+            message_line.until,
+            message_line.along,
+        );
         let [from, to] = [from, to].map(|at| Point::new(at.x, at.y - offset));
-        let mut text = format!("st-travel {}", class(travel.shape));
+        let mut text = format!("st-travel {}", class(message_line.shape));
         for (is, class) in [
-            (travel.reply, " reply"),
-            (travel.refusal, " refusal"),
-            (travel.lost, " lost"),
-            (travel.ended.is_none(), " underway"),
+            (message_line.reply, " reply"),
+            (message_line.refusal, " refusal"),
+            (message_line.lost, " lost"),
+            (message_line.ended.is_none(), " underway"),
         ] {
             if is {
                 text.push_str(class);
@@ -348,8 +374,8 @@ impl Art {
         }
         set(&self.group, "class", &text);
         let end = |end: Endpoint| end.node().map_or(0, |node| node.0);
-        let name = travel.name;
-        set(&self.group, "data-event", &travel.left.0.to_string());
+        let name = message_line.name;
+        set(&self.group, "data-event", &message_line.left.0.to_string());
         set(
             &self.group,
             "data-message",
@@ -360,16 +386,16 @@ impl Art {
         self.path(1, &line);
         // The symbol of a delivered message is a little before the end of its line, so that it does not hide
         // the dot there.
-        let at = if travel.ended.is_some() && !travel.lost {
+        let at = if message_line.ended.is_some() && !message_line.lost {
             to.step_towards(from, 9.0)
         } else {
             to
         };
         let tip = &self.paths[2];
-        let outline = if travel.lost {
+        let outline = if message_line.lost {
             "M-8 -8L8 8M8 -8L-8 8"
         } else {
-            shape(travel.shape, travel.reply, travel.refusal)
+            shape(message_line.shape, message_line.reply, message_line.refusal)
         };
         set(tip, "d", outline);
         set(
@@ -382,7 +408,12 @@ impl Art {
         set(
             &self.group,
             "aria-label",
-            &message_text(travel.kind, name, travel.refusal, travel.entries),
+            &message_text(
+                message_line.kind,
+                name,
+                message_line.refusal,
+                message_line.entries,
+            ),
         );
     }
 

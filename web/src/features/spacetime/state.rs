@@ -3,13 +3,13 @@
 use crate::browser::listen::Listener;
 use crate::features::page::Page;
 use crate::features::request::Request;
-use crate::features::spacetime::content::{Chart, Spacetime, Way};
+use crate::features::spacetime::content::{Chart, Direction, Spacetime};
 use crate::features::spacetime::gestures;
 use crate::features::spacetime::painter::Diagram;
 use crate::features::spacetime::view::{PickedView, SpacetimePanel};
 use crate::i18n;
 use crate::lab::Lab;
-use crate::lab::cause::Look;
+use crate::lab::cause::DiagramViewport;
 use crate::lab::story::feed::Line;
 use crate::lab::why::Question;
 use crate::ui::geometry::Size;
@@ -94,8 +94,11 @@ impl DiagramPanel {
                 lab.look(self.chart(lab).zoomed(factor, around, now));
             }
             Msg::Follow => {
-                let look = lab.cause().look;
-                lab.look(Look { until: None, ..look });
+                let viewport = lab.cause().look;
+                lab.look(DiagramViewport {
+                    until: None,
+                    ..viewport
+                });
             }
             Msg::Wide => self.wide = !self.wide,
         }
@@ -115,7 +118,7 @@ impl DiagramPanel {
         self.view = Spacetime::of(lab.cluster(), chart.window());
         let cause = lab.cause();
         self.diagram
-            .paint(&self.view, &chart, cause.lit(), cause.picked());
+            .paint(&self.view, &chart, cause.highlights(), cause.picked());
     }
 
     /// Adapts the diagram to the size of its panel.
@@ -145,11 +148,11 @@ impl DiagramPanel {
 
     /// Picks the next event in the direction of an arrow key.
     fn pick_next(&mut self, key: &str, lab: &mut Lab) {
-        let way = match key {
-            "ArrowUp" => Way::Up,
-            "ArrowDown" => Way::Down,
-            "ArrowLeft" => Way::Left,
-            "ArrowRight" => Way::Right,
+        let direction = match key {
+            "ArrowUp" => Direction::Up,
+            "ArrowDown" => Direction::Down,
+            "ArrowLeft" => Direction::Left,
+            "ArrowRight" => Direction::Right,
             _ => return,
         };
         let picked = lab.cause().picked();
@@ -158,16 +161,16 @@ impl DiagramPanel {
             picked.is_some_and(|picked| picked.effects),
         );
         // The next event may be outside the visible part of the diagram, so scroll and search again.
-        let event = self.view.go(from, way).or_else(|| {
-            let by = match way {
-                Way::Up => -0.5,
-                Way::Down => 0.5,
+        let event = self.view.go(from, direction).or_else(|| {
+            let by = match direction {
+                Direction::Up => -0.5,
+                Direction::Down => 0.5,
                 _ => return None,
             };
-            let look = self.chart(lab).moved(by * self.size.height, lab.now());
-            lab.look(look);
+            let viewport = self.chart(lab).moved(by * self.size.height, lab.now());
+            lab.look(viewport);
             self.view = Spacetime::of(lab.cluster(), self.chart(lab).window());
-            self.view.go(from, way)
+            self.view.go(from, direction)
         });
         if let Some(event) = event {
             lab.pick(Some(event), effects);
@@ -179,8 +182,8 @@ impl DiagramPanel {
     pub fn scroll_to(&self, event: EventId, lab: &mut Lab) {
         let at = lab.cluster().journal().get(event).map(|record| record.at);
         if let Some(at) = at {
-            let look = self.chart(lab).showing(lab.cause().look, at, lab.now());
-            lab.look(look);
+            let viewport = self.chart(lab).showing(lab.cause().look, at, lab.now());
+            lab.look(viewport);
         }
     }
 
@@ -216,17 +219,17 @@ impl DiagramPanel {
     }
 
     pub fn view(&self, page: &Page, picked: &Rc<PickedView>) -> Html {
-        let said = |msg: fn() -> Msg| self.send.reform(move |()| msg());
+        let emit = |msg: fn() -> Msg| self.send.reform(move |()| msg());
         html! {
             <SpacetimePanel
                 art={self.diagram.element().clone()} host={self.host.clone()}
                 picked={picked.clone()} follows={page.lab.cause().look.until.is_none()}
-                sparse={self.view.sparse} wide={(!page.layout.compact).then_some(self.wide)}
+                heartbeats_hidden={self.view.heartbeats_hidden} wide={(!page.layout.compact).then_some(self.wide)}
                 onzoom={self.send.reform(|factor| Msg::Zoom(factor, None))}
-                onfollow={said(|| Msg::Follow)} onwide={said(|| Msg::Wide)}
+                onfollow={emit(|| Msg::Follow)} onwide={emit(|| Msg::Wide)}
                 oneffects={self.send.reform(Msg::Effects)}
                 onwhy={page.on(|event| Request::Ask(Question::Event(event)))}
-                onclose={said(|| Msg::Pick(None))} />
+                onclose={emit(|| Msg::Pick(None))} />
         }
     }
 }

@@ -15,7 +15,7 @@ pub const FOLLOW: Text = Text::new("Now", "Jetzt");
 pub const FOLLOW_HELP: Text = Text::new("Follow the current time", "Der aktuellen Zeit folgen");
 pub const WIDEN: Text = Text::new("Enlarge", "Größer");
 pub const NARROW: Text = Text::new("Shrink", "Kleiner");
-pub const SPARSE: Text = Text::new(
+pub const HEARTBEATS_HIDDEN: Text = Text::new(
     "Heartbeats are hidden. Zoom in to see them.",
     "Heartbeats sind ausgeblendet. Vergrößere, um sie zu sehen.",
 );
@@ -37,7 +37,7 @@ pub fn tick(micros: u64, step: u64) -> String {
     }
 }
 
-pub fn so_many_lit(count: usize, effects: bool) -> String {
+pub fn highlighted_count(count: usize, effects: bool) -> String {
     match (count, effects) {
         (1, true) => say!("1 effect", "1 Folge"),
         (_, true) => say!("{count} effects", "{count} Folgen"),

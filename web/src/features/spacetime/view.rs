@@ -30,7 +30,7 @@ pub struct SpacetimeProps {
     /// True if the diagram follows the current time.
     pub follows: bool,
     /// True if heartbeats are hidden.
-    pub sparse: bool,
+    pub heartbeats_hidden: bool,
     /// True if the diagram is wide; `None` if the page has no room for a wide diagram.
     pub wide: Option<bool>,
     /// Called with the factor by which to zoom.
@@ -64,15 +64,15 @@ pub fn SpacetimePanel(props: &SpacetimeProps) -> Html {
                         { if wide { texts::NARROW } else { texts::WIDEN } }
                     </button>
                 }
-                if props.sparse { <span class="quiet">{ texts::SPARSE }</span> }
+                if props.heartbeats_hidden { <span class="quiet">{ texts::HEARTBEATS_HIDDEN }</span> }
             </div>
             <div class="st-host" ref={props.host.clone()}>{ Html::VRef(props.art.clone().into()) }</div>
-            <div class="st-said" aria-live="polite" data-picked="">{ said(props) }</div>
+            <div class="st-said" aria-live="polite" data-picked="">{ picked_details(props) }</div>
         </div>
     }
 }
 
-fn said(props: &SpacetimeProps) -> Html {
+fn picked_details(props: &SpacetimeProps) -> Html {
     let Some(picked) = &props.picked.picked else {
         return html! { <p class="quiet">{ texts::PICK_HELP }</p> };
     };
@@ -86,7 +86,7 @@ fn said(props: &SpacetimeProps) -> Html {
                 </button>
                 <button type="button" class="button small" data-command="effects" aria-pressed={if effects { "true" } else { "false" }}
                         onclick={props.oneffects.reform(move |_| !effects)}>{ texts::EFFECTS }</button>
-                <span class="quiet">{ texts::so_many_lit(picked.events.len().saturating_sub(1), effects) }</span>
+                <span class="quiet">{ texts::highlighted_count(picked.events.len().saturating_sub(1), effects) }</span>
                 <button type="button" class="button bare" data-command="unpick" aria-label={i18n::CLOSE}
                         onclick={props.onclose.reform(|_| ())}>{ Icon::Close.html() }</button>
             </div>

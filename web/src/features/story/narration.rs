@@ -8,18 +8,18 @@ use raft_sim::EventId;
 use std::rc::Rc;
 
 /// The minimum time between two sentences, in milliseconds.
-const EVERY_MILLIS: f64 = 1_000.0;
+const INTERVAL_MILLIS: f64 = 1_000.0;
 /// The period in which recent events are counted, in milliseconds.
-const COUNTED_MILLIS: f64 = 5_000.0;
+const RATE_WINDOW_MILLIS: f64 = 5_000.0;
 /// The maximum number of events in that period. If there are more, they are not narrated.
-const MOST: usize = 5;
+const EVENTS_MAX: usize = 5;
 /// The maximum number of events in one sentence.
-const MERGED: usize = 3;
+const EVENTS_PER_SENTENCE: usize = 3;
 
 #[derive(Debug, Default)]
 pub struct Narrator {
     /// The last event that was processed.
-    heard: Option<EventId>,
+    last_event: Option<EventId>,
     /// The texts that have not been narrated yet.
     waiting: Vec<String>,
     /// The times of the recent events in milliseconds, oldest first.
@@ -30,43 +30,43 @@ pub struct Narrator {
     too_fast: bool,
     /// The latest caption if it describes a state, such as a missing majority. `None` if it describes an
     /// event.
-    lost: Option<String>,
+    state_caption: Option<String>,
 }
 
 impl Narrator {
     /// Processes the story, newest line first, and the caption. Returns the next sentence, if enough time has
     /// passed since the last one.
-    pub fn hear(&mut self, lines: &[Rc<Line>], caption: &Caption, now: f64) -> Option<String> {
+    pub fn narrate(&mut self, lines: &[Rc<Line>], caption: &Caption, now: f64) -> Option<String> {
         let mut new = Vec::new();
         let mut newest = None;
         // When a line reports something new, it gets a newer event. The line is then narrated again.
-        for line in lines.iter().take(2 * MOST) {
+        for line in lines.iter().take(2 * EVENTS_MAX) {
             newest = newest.max(Some(line.event));
-            if Some(line.event) > self.heard {
+            if Some(line.event) > self.last_event {
                 new.push(line.title());
             }
         }
         // The user went back in time: narrate the current state, and skip the events in between.
-        if newest < self.heard {
+        if newest < self.last_event {
             new = vec![caption.says.trim_end_matches('.').to_owned()];
             self.waiting.clear();
             self.recent.clear();
         }
-        self.heard = newest;
-        self.recent.retain(|at| now - at < COUNTED_MILLIS);
+        self.last_event = newest;
+        self.recent.retain(|at| now - at < RATE_WINDOW_MILLIS);
         self.recent.extend(new.iter().map(|_| now));
         self.waiting.extend(new.into_iter().rev());
-        let lost = caption.event.is_none().then(|| caption.says.clone());
-        if lost != self.lost {
-            if let Some(says) = &lost {
+        let state_caption = caption.event.is_none().then(|| caption.says.clone());
+        if state_caption != self.state_caption {
+            if let Some(says) = &state_caption {
                 self.waiting.push(says.trim_end_matches('.').to_owned());
             }
-            self.lost = lost;
+            self.state_caption = state_caption;
         }
-        if self.said.is_some_and(|said| now - said < EVERY_MILLIS) {
+        if self.said.is_some_and(|said| now - said < INTERVAL_MILLIS) {
             return None;
         }
-        if self.recent.len() > MOST {
+        if self.recent.len() > EVENTS_MAX {
             self.waiting.clear();
             if std::mem::replace(&mut self.too_fast, true) {
                 return None;
@@ -79,7 +79,7 @@ impl Narrator {
             return None;
         }
         // If there are more texts than fit into a sentence, take the newest.
-        let first = self.waiting.len().saturating_sub(MERGED);
+        let first = self.waiting.len().saturating_sub(EVENTS_PER_SENTENCE);
         let mut sentence = self.waiting[first..].join("; ");
         sentence.push('.');
         self.waiting.clear();
@@ -117,39 +117,39 @@ mod tests {
         }
     }
 
-    fn hear(narrator: &mut Narrator, ids: std::ops::RangeInclusive<u64>, now: f64) -> Option<String> {
+    fn narrate(narrator: &mut Narrator, ids: std::ops::RangeInclusive<u64>, now: f64) -> Option<String> {
         let newest = *ids.end();
         let lines: Vec<_> = ids.rev().map(line).collect();
-        narrator.hear(&lines, &caption(newest), now)
+        narrator.narrate(&lines, &caption(newest), now)
     }
 
     #[test]
     fn narrator_combines_simultaneous_events_and_delays_later_ones() {
         let mut narrator = Narrator::default();
-        let said = hear(&mut narrator, 1..=2, 0.0).unwrap();
+        let said = narrate(&mut narrator, 1..=2, 0.0).unwrap();
         assert!(
             said.starts_with("B commits entry 1; ") && said.ends_with("entry 2."),
             "{said}"
         );
-        assert_eq!(hear(&mut narrator, 1..=3, 400.0), None);
+        assert_eq!(narrate(&mut narrator, 1..=3, 400.0), None);
         assert_eq!(
-            hear(&mut narrator, 1..=3, 1_100.0).as_deref(),
+            narrate(&mut narrator, 1..=3, 1_100.0).as_deref(),
             Some("B commits entry 3.")
         );
-        assert_eq!(hear(&mut narrator, 1..=3, 2_200.0), None);
+        assert_eq!(narrate(&mut narrator, 1..=3, 2_200.0), None);
     }
 
     #[test]
     fn narrator_does_not_repeat_that_events_are_too_fast() {
         let mut narrator = Narrator::default();
         assert_eq!(
-            hear(&mut narrator, 1..=7, 0.0).as_deref(),
+            narrate(&mut narrator, 1..=7, 0.0).as_deref(),
             Some(reach::TOO_FAST.now())
         );
-        assert_eq!(hear(&mut narrator, 1..=14, 2_000.0), None);
-        assert_eq!(hear(&mut narrator, 1..=14, 9_000.0), None);
+        assert_eq!(narrate(&mut narrator, 1..=14, 2_000.0), None);
+        assert_eq!(narrate(&mut narrator, 1..=14, 9_000.0), None);
         assert_eq!(
-            hear(&mut narrator, 1..=15, 9_100.0).as_deref(),
+            narrate(&mut narrator, 1..=15, 9_100.0).as_deref(),
             Some("B commits entry 15.")
         );
     }
@@ -157,9 +157,9 @@ mod tests {
     #[test]
     fn narrator_describes_displayed_state_after_going_back_in_time() {
         let mut narrator = Narrator::default();
-        hear(&mut narrator, 1..=3, 0.0);
+        narrate(&mut narrator, 1..=3, 0.0);
         assert_eq!(
-            hear(&mut narrator, 1..=2, 5_000.0).as_deref(),
+            narrate(&mut narrator, 1..=2, 5_000.0).as_deref(),
             Some("B commits entry 2.")
         );
     }
@@ -168,19 +168,19 @@ mod tests {
     fn narrator_keeps_the_case_of_a_key() {
         let mut line = Line::clone(&line(1));
         line.content.subject = "x=5".to_owned();
-        let said = Narrator::default().hear(&[Rc::new(line)], &caption(1), 0.0);
+        let said = Narrator::default().narrate(&[Rc::new(line)], &caption(1), 0.0);
         assert!(said.unwrap().starts_with("x=5 "));
     }
 
     #[test]
     fn loss_of_majority_is_narrated() {
         let mut narrator = Narrator::default();
-        hear(&mut narrator, 1..=1, 0.0);
-        let lost = Caption {
+        narrate(&mut narrator, 1..=1, 0.0);
+        let state_caption = Caption {
             says: "No majority.".to_owned(),
             ..Caption::default()
         };
-        let said = narrator.hear(&[line(1)], &lost, 3_000.0);
+        let said = narrator.narrate(&[line(1)], &state_caption, 3_000.0);
         assert_eq!(said.as_deref(), Some("No majority."));
     }
 }

@@ -83,10 +83,10 @@ fn StoryLine(props: &StoryLineProps) -> Html {
     let line = &props.line;
     let (event, content) = (line.event, &line.content);
     let onclick = props.onseek.reform(move |_| event);
-    let goes_on = content.state == State::GoesOn;
+    let is_ongoing = content.state == State::InProgress;
     let state = match content.state {
-        State::Still => "still",
-        State::GoesOn => "goes-on",
+        State::Idle => "still",
+        State::InProgress => "goes-on",
         State::Stuck => "stuck",
         State::Bad => "bad",
     };
@@ -95,7 +95,7 @@ fn StoryLine(props: &StoryLineProps) -> Html {
         <li class="story-line" data-state={state} data-hue={hue} data-in-caption={props.is_in_caption.then_some("true")} data-event={event.0.to_string()}>
             <button type="button" class="story-go" {onclick} title={i18n::GO_THERE}>
                 <span class="story-time">
-                    { if goes_on && props.newest { texts::NOW.to_owned() } else { seconds(line.at) } }
+                    { if is_ongoing && props.newest { texts::NOW.to_owned() } else { seconds(line.at) } }
                 </span>
                 <span class="story-title"><b>{ &content.subject }</b>{ " " }{ &content.says }{ "." }</span>
                 { for content.disks.map(disks) }

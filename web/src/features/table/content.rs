@@ -15,7 +15,7 @@ pub struct Row {
 }
 
 pub fn table(cluster: &Cluster) -> Vec<Row> {
-    let someone =
+    let name_or_none =
         |node: Option<NodeId>| node.map_or(texts::NONE.to_owned(), |node| node_name(node).to_string());
     cluster
         .node_ids()
@@ -23,7 +23,7 @@ pub fn table(cluster: &Cluster) -> Vec<Row> {
         .map(|node| {
             let status = &node.status;
             let state = match node.running {
-                Running::Running => texts::RUNS,
+                Running::Running => texts::IS_RUNNING,
                 Running::Paused => texts::IS_PAUSED,
                 Running::Stopped => texts::IS_STOPPED,
             };
@@ -45,8 +45,8 @@ pub fn table(cluster: &Cluster) -> Vec<Row> {
                 cells: [
                     role(status.role).into(),
                     status.term.to_string(),
-                    someone(status.vote),
-                    someone(status.leader),
+                    name_or_none(status.vote),
+                    name_or_none(status.leader),
                     status.last.index.to_string(),
                     status.commit.to_string(),
                     status.applied.to_string(),

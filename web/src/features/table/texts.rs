@@ -18,7 +18,7 @@ pub const COLUMNS: [Text; 11] = [
     Text::new("Actions", "Aktionen"),
 ];
 
-pub const RUNS: Text = Text::new("running", "läuft");
+pub const IS_RUNNING: Text = Text::new("running", "läuft");
 pub const IS_PAUSED: Text = Text::new("paused", "angehalten");
 pub const IS_STOPPED: Text = Text::new("stopped", "gestoppt");
 

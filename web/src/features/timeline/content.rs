@@ -16,7 +16,7 @@ const LANES_MAX: usize = 3;
 const FORK_MIN: u64 = 10_000;
 /// The minimum length of a fork (a period with several leaders), as a fraction of the timeline. Shorter forks
 /// are not drawn, because their bars would consist only of bends.
-const FORK_SEEN: f64 = 0.04;
+const FORK_WIDTH_MIN: f64 = 0.04;
 /// The largest value of [`Bar::reached`]. That value only decides how much room a label has, and every label
 /// fits into a quarter of the timeline. The limit and the rounding to `REACHED_STEPS` keep `reached` constant
 /// for many frames while the run plays, so that the timeline is not redrawn in every frame.
@@ -26,7 +26,7 @@ const REACHED_STEPS: f64 = 64.0;
 const DRAWN_MAX: usize = 400;
 /// The number of leaders to check that were elected before the visible part of the timeline. Their bars may
 /// extend into the visible part. The latest ones are checked.
-const EARLIER: usize = 16;
+const EARLIER_LEADERS_MAX: usize = 16;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TimelineView {
@@ -68,7 +68,7 @@ impl Bar {
     /// Returns the position up to which the bar has room for its label: the end of the bar or of the run,
     /// whichever is earlier. If `reached` is `REACHED_MAX`, every label fits, so the exact end of the run
     /// does not matter.
-    pub fn seen_to(&self) -> f64 {
+    pub fn label_limit(&self) -> f64 {
         if self.reached < REACHED_MAX {
             self.from + self.reached
         } else {
@@ -111,18 +111,18 @@ pub struct Flag {
     pub title: String,
 }
 
-/// Returns the indices of the items to draw. `things` must be sorted by time. If too many items are
+/// Returns the indices of the items to draw. `items` must be sorted by time. If too many items are
 /// visible, some are skipped at regular intervals.
-fn drawn<T>(shown: Span, things: &[T], at: impl Fn(&T) -> Instant) -> Vec<usize> {
-    let first = things.partition_point(|thing| at(thing) < shown.from);
-    let last = things.partition_point(|thing| at(thing) <= shown.to);
+fn drawn<T>(shown: Span, items: &[T], at: impl Fn(&T) -> Instant) -> Vec<usize> {
+    let first = items.partition_point(|item| at(item) < shown.from);
+    let last = items.partition_point(|item| at(item) <= shown.to);
     if last - first <= DRAWN_MAX {
         return (first..last).collect();
     }
     let width = shown.to.0 - shown.from.0;
     let mut drawn: Vec<usize> = (0..=DRAWN_MAX as u64)
         .map(|step| Instant(shown.from.0 + width / DRAWN_MAX as u64 * step))
-        .map(|from| things.partition_point(|thing| at(thing) < from))
+        .map(|from| items.partition_point(|item| at(item) < from))
         .filter(|number| *number < last)
         .collect();
     drawn.dedup();
@@ -138,7 +138,7 @@ impl TimelineView {
     /// Creates the visible part of the timeline, for a run that has reached `end`.
     pub fn of(timeline: &Timeline, shown: Span, end: Instant) -> Self {
         let at = |instant| shown.position(instant);
-        let seen = |instant| at(instant).clamp(0.0, 1.0);
+        let clamped = |instant| at(instant).clamp(0.0, 1.0);
         // Add the last term that began before the visible part, because it lasts into that part.
         let mut terms = drawn(shown, &timeline.terms, |(from, _)| *from);
         let before = timeline.terms.partition_point(|(from, _)| *from < shown.from);
@@ -149,7 +149,7 @@ impl TimelineView {
         let bands = terms.iter().enumerate().map(|(position, number)| {
             let (from, term) = timeline.terms[*number];
             let next = terms.get(position + 1).map(|next| timeline.terms[*next].0);
-            let (from, to) = (seen(from), next.map_or(1.0, seen));
+            let (from, to) = (clamped(from), next.map_or(1.0, clamped));
             Band {
                 from,
                 to,
@@ -157,7 +157,7 @@ impl TimelineView {
             }
         });
         let begun = timeline.reigns.partition_point(|reign| reign.from < shown.from);
-        let earlier = (begun.saturating_sub(EARLIER)..begun).filter(|number| {
+        let earlier = (begun.saturating_sub(EARLIER_LEADERS_MAX)..begun).filter(|number| {
             let reign = &timeline.reigns[*number];
             reign.to.is_none_or(|to| to > shown.from)
         });
@@ -168,17 +168,20 @@ impl TimelineView {
         let forks = forks(&reigns, &timeline.terms, end);
         let forks: Vec<Fork> = forks
             .into_iter()
-            .filter(|fork| seen(fork.to.min(end)) - seen(fork.from) >= FORK_SEEN)
+            .filter(|fork| clamped(fork.to.min(end)) - clamped(fork.from) >= FORK_WIDTH_MIN)
             .collect();
         let bars = reigns.iter().enumerate().map(|(number, reign)| {
-            let (from, to) = (seen(reign.from), reign.to.map_or(1.0, seen));
-            let reached = (to.min(seen(end)) - from).clamp(0.0, REACHED_MAX);
+            let (from, to) = (clamped(reign.from), reign.to.map_or(1.0, clamped));
+            let reached = (to.min(clamped(end)) - from).clamp(0.0, REACHED_MAX);
             let lanes = lanes(number, reign, &forks);
             Bar {
                 from,
                 to,
                 reached: (reached * REACHED_STEPS).floor() / REACHED_STEPS,
-                lanes: lanes.into_iter().map(|(from, lane)| (seen(from), lane)).collect(),
+                lanes: lanes
+                    .into_iter()
+                    .map(|(from, lane)| (clamped(from), lane))
+                    .collect(),
                 term: reign.term.0,
                 name: node_name(reign.leader).to_string(),
                 title: i18n::reign(node_name(reign.leader), reign.term.0),
@@ -244,7 +247,7 @@ struct Fork {
 /// from then on.
 fn forks(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<Fork> {
     let until = |reign: &Reign| reign.to.unwrap_or(end).min(end);
-    let begins = |term: Term| {
+    let term_start = |term: Term| {
         let position = terms.partition_point(|(_, other)| *other < term);
         terms.get(position).map(|(at, _)| *at)
     };
@@ -258,7 +261,7 @@ fn forks(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<Fork
             if to.since(reign.from).0 >= FORK_MIN {
                 let open = earlier.to.is_none() && reign.to.is_none();
                 let to = if open { Instant(u64::MAX) } else { to };
-                let from = begins(reign.term).map_or(reign.from, |at| at.min(reign.from));
+                let from = term_start(reign.term).map_or(reign.from, |at| at.min(reign.from));
                 let from = from.max(earlier.from);
                 match forks.last_mut().filter(|last| from <= last.to) {
                     Some(last) => last.to = last.to.max(to),

@@ -13,7 +13,7 @@ pub const INDENT: f64 = 7.0;
 
 /// The timeline's labels, shortened if there is little room. A label that still does not fit is empty.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Fitting {
+pub struct FittedLabels {
     /// The label of the band of each term: `term 2`, or only the number.
     pub bands: Vec<String>,
     /// For each leader's bar: the index in `Bar::lanes` of the lane that contains the label, and the label,
@@ -23,11 +23,12 @@ pub struct Fitting {
     pub ticks: Vec<bool>,
 }
 
-impl Fitting {
+impl FittedLabels {
     pub fn of(view: &TimelineView, width: f64) -> Self {
         let bands = view.bands.iter().map(|band| {
             let names = [i18n::term(band.term), band.term.to_string()];
-            let fits = |name: &String| band.term > 0 && wide(name) + GAP <= (band.to - band.from) * width;
+            let fits =
+                |name: &String| band.term > 0 && text_width(name) + GAP <= (band.to - band.from) * width;
             names.into_iter().find(fits).unwrap_or_default()
         });
         Self {
@@ -45,7 +46,7 @@ fn marks(ticks: &[Tick], width: f64) -> Vec<bool> {
     let mut fits = vec![false; ticks.len()];
     for splits in [true, false] {
         for (tick, fits) in ticks.iter().zip(&mut fits) {
-            let (middle, half) = (tick.at * width, wide(&tick.text) / 2.0);
+            let (middle, half) = (tick.at * width, text_width(&tick.text) / 2.0);
             let (from, to) = (middle - half, middle + half);
             let free = || {
                 taken
@@ -65,19 +66,20 @@ fn marks(ticks: &[Tick], width: f64) -> Vec<bool> {
 /// the label.
 fn name(bar: &Bar, width: f64) -> (usize, String) {
     let ends = bar.lanes.iter().skip(1).map(|(from, _)| *from);
-    let rooms = bar.lanes.iter().zip(ends.chain([bar.to]));
-    let rooms = rooms.map(|((from, _), to)| (to.min(bar.seen_to()) - from) * width - INDENT - GAP);
-    let rooms: Vec<f64> = rooms.collect();
+    let lane_widths = bar.lanes.iter().zip(ends.chain([bar.to]));
+    let lane_widths =
+        lane_widths.map(|((from, _), to)| (to.min(bar.label_limit()) - from) * width - INDENT - GAP);
+    let lane_widths: Vec<f64> = lane_widths.collect();
     let names = [texts::leads(&bar.name), bar.name.clone()];
     let mut fitting = names.into_iter().filter_map(|name| {
-        let lane = rooms.iter().position(|room| wide(&name) <= *room)?;
+        let lane = lane_widths.iter().position(|room| text_width(&name) <= *room)?;
         Some((lane, name))
     });
     fitting.next().unwrap_or_default()
 }
 
 #[allow(clippy::cast_precision_loss, reason = "a few letters")]
-fn wide(text: &str) -> f64 {
+fn text_width(text: &str) -> f64 {
     text.chars().count() as f64 * CHAR_WIDTH
 }
 
@@ -117,8 +119,8 @@ mod tests {
             ],
             ..TimelineView::default()
         };
-        assert_eq!(Fitting::of(&view, 600.0).bands, ["", "term 1", "2", ""]);
-        assert_eq!(Fitting::of(&view, 300.0).bands, ["", "1", "", ""]);
+        assert_eq!(FittedLabels::of(&view, 600.0).bands, ["", "term 1", "2", ""]);
+        assert_eq!(FittedLabels::of(&view, 300.0).bands, ["", "1", "", ""]);
     }
 
     #[test]
@@ -140,8 +142,14 @@ mod tests {
             ],
             ..TimelineView::default()
         };
-        assert_eq!(Fitting::of(&view, 600.0).ticks, [true, false, false, false, true]);
-        assert_eq!(Fitting::of(&view, 1800.0).ticks, [true, true, false, false, true]);
+        assert_eq!(
+            FittedLabels::of(&view, 600.0).ticks,
+            [true, false, false, false, true]
+        );
+        assert_eq!(
+            FittedLabels::of(&view, 1800.0).ticks,
+            [true, true, false, false, true]
+        );
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::features::command_button::CommandButton;
 use crate::features::timeline::content::TimelineView;
 use crate::features::timeline::texts;
-use crate::features::timeline::view::{Head, Timeline};
+use crate::features::timeline::view::{Playhead, Timeline};
 use crate::features::tour::texts as tour_texts;
 use crate::i18n;
 use crate::lab::clock::Speed;
@@ -21,7 +21,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct TransportProps {
     pub view: Rc<TimelineView>,
-    pub head: Head,
+    pub head: Playhead,
     pub speed: Speed,
     pub facts: Facts,
     pub oncommand: Callback<Command>,
@@ -47,8 +47,8 @@ pub fn play_button(facts: Facts, oncommand: &Callback<Command>) -> Html {
         (false, false) => None,
     };
     html! {
-        <CommandButton command={Command::Play} bare=true {facts} class={classes!("round", "play")}
-                       icon={Some(if facts.lost { Icon::Again } else if facts.playing { Icon::Pause } else { Icon::Play })}
+        <CommandButton command={Command::Play} icon_only=true {facts} class={classes!("round", "play")}
+                       icon={Some(if facts.lost { Icon::Retry } else if facts.playing { Icon::Pause } else { Icon::Play })}
                        label={label.map(AttrValue::from)} onclick={oncommand.clone()} />
     }
 }
@@ -57,7 +57,7 @@ pub fn play_button(facts: Facts, oncommand: &Callback<Command>) -> Html {
 pub fn Transport(props: &TransportProps) -> Html {
     let step = |command, icon| {
         html! {
-            <CommandButton {command} icon={Some(icon)} bare=true facts={props.facts} class="round step" onclick={props.oncommand.clone()} />
+            <CommandButton {command} icon={Some(icon)} icon_only=true facts={props.facts} class="round step" onclick={props.oncommand.clone()} />
         }
     };
     html! {

@@ -3,7 +3,7 @@
 
 use crate::browser::listen::SizeWatch;
 use crate::features::timeline::content::{Band, Bar, Flag, Lane, Tick, TimelineView};
-use crate::features::timeline::room::{Fitting, INDENT};
+use crate::features::timeline::room::{FittedLabels, INDENT};
 use crate::i18n;
 use crate::lab::span::Span;
 use crate::lab::time::Zoom;
@@ -19,7 +19,7 @@ use yew::prelude::*;
 
 /// The moving elements of the timeline, and the clock. They are updated without the virtual DOM.
 #[derive(Clone, Default, PartialEq)]
-pub struct Head {
+pub struct Playhead {
     pub slider: NodeRef,
     /// The playhead, a vertical line at the current time.
     pub line: NodeRef,
@@ -43,7 +43,7 @@ struct Positions {
     beyond: RefCell<Position>,
 }
 
-impl Head {
+impl Playhead {
     /// Moves the playhead to `now`, and the shading of the time after the run to `end`.
     pub fn place(&self, now: Instant, end: Instant, shown: Span) {
         // `transform` moves an element without repainting the page. An element whose position has not changed
@@ -93,7 +93,7 @@ impl Head {
     }
 
     /// Updates the time for screen readers. Called less often than [`Self::show_time`].
-    pub fn say(&self, now: Instant, end: Instant) {
+    pub fn update_aria(&self, now: Instant, end: Instant) {
         let Some(slider) = self.slider.cast::<Element>() else {
             return;
         };
@@ -107,7 +107,7 @@ impl Head {
 #[derive(Properties, PartialEq)]
 pub struct TimelineProps {
     pub view: Rc<TimelineView>,
-    pub head: Head,
+    pub head: Playhead,
     pub onseek: Callback<Instant>,
     /// Called with the number of milliseconds by which to move the current time. A negative number moves it
     /// back.
@@ -121,17 +121,17 @@ pub struct TimelineProps {
 
 /// The pointers that are pressed on the timeline (fingers, or the mouse), and what moving them does.
 #[derive(Default)]
-struct Hand {
+struct Gesture {
     /// The id of each pointer, and its position as a fraction of the width.
     fingers: Vec<(i32, f64)>,
     /// True if a single pointer scrolls the timeline instead of moving the playhead.
-    pans: bool,
+    is_panning: bool,
     /// True if the pointer drags the strip below the timeline.
     strip: bool,
 }
 
 /// The zoom factor for one notch of the mouse wheel.
-const NOTCH: f64 = 1.25;
+const WHEEL_ZOOM_FACTOR: f64 = 1.25;
 /// The upper edge of the area in which a pointer drags the strip below the timeline, in pixels. While the
 /// timeline is zoomed in, the strip shows which part of the run is visible.
 const STRIP_TOP: f64 = 67.0;
@@ -140,11 +140,11 @@ const STRIP_TOP: f64 = 67.0;
 const TOP: f64 = 16.0;
 const HEIGHT: f64 = 32.0;
 /// The horizontal distance over which a bar bends on each side of a lane change, in pixels.
-const BEND: f64 = 8.0;
+const BEND_WIDTH: f64 = 8.0;
 
 #[component]
 pub fn Timeline(props: &TimelineProps) -> Html {
-    let hand = use_mut_ref(Hand::default);
+    let gesture = use_mut_ref(Gesture::default);
     let width = use_state_eq(|| 0.0);
     {
         let (slider, width) = (props.head.slider.clone(), width.setter());
@@ -168,7 +168,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 .map(|slider| slider.get_bounding_client_rect())
         }
     };
-    let part_of = {
+    let fraction_of = {
         let bounds = bounds.clone();
         move |x: i32| {
             let bounds = bounds()?;
@@ -176,11 +176,12 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         }
     };
     let onpointerdown = {
-        let (hand, part_of, slider) = (hand.clone(), part_of.clone(), props.head.slider.clone());
+        let (gesture, fraction_of, slider) =
+            (gesture.clone(), fraction_of.clone(), props.head.slider.clone());
         let (onevent, onaction) = (props.onevent.clone(), props.onaction.clone());
         let (onseek, onzoom) = (props.onseek.clone(), props.onzoom.clone());
         Callback::from(move |event: PointerEvent| {
-            let Some(part) = part_of(event.client_x()).filter(|_| event.button() == 0) else {
+            let Some(part) = fraction_of(event.client_x()).filter(|_| event.button() == 0) else {
                 return;
             };
             if let Some(broken) = named(&event, "data-flag") {
@@ -193,33 +194,34 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 let _ = slider.set_pointer_capture(event.pointer_id());
             }
             let low = bounds().is_some_and(|bounds| f64::from(event.client_y()) - bounds.top() >= STRIP_TOP);
-            let mut hand = hand.borrow_mut();
-            hand.fingers.push((event.pointer_id(), part));
-            if hand.fingers.len() == 1 {
-                (hand.strip, hand.pans) = (zoomed && low, event.shift_key());
-                if hand.strip {
+            let mut gesture = gesture.borrow_mut();
+            gesture.fingers.push((event.pointer_id(), part));
+            if gesture.fingers.len() == 1 {
+                (gesture.strip, gesture.is_panning) = (zoomed && low, event.shift_key());
+                if gesture.strip {
                     onzoom.emit(Zoom::At(part));
-                } else if !hand.pans {
+                } else if !gesture.is_panning {
                     onseek.emit(shown.moment(part));
                 }
             }
         })
     };
     let onpointermove = {
-        let (hand, part_of) = (hand.clone(), part_of.clone());
+        let (gesture, fraction_of) = (gesture.clone(), fraction_of.clone());
         let (onseek, onzoom) = (props.onseek.clone(), props.onzoom.clone());
         Callback::from(move |event: PointerEvent| {
-            let mut hand = hand.borrow_mut();
+            let mut gesture = gesture.borrow_mut();
             let (Some(part), Some(which)) = (
-                part_of(event.client_x()),
-                hand.fingers
+                fraction_of(event.client_x()),
+                gesture
+                    .fingers
                     .iter()
                     .position(|(finger, _)| *finger == event.pointer_id()),
             ) else {
                 return;
             };
-            let before = std::mem::replace(&mut hand.fingers[which].1, part);
-            match *hand.fingers {
+            let before = std::mem::replace(&mut gesture.fingers[which].1, part);
+            match *gesture.fingers {
                 // Pinch zoom: each finger stays on the same instant of the run.
                 [(_, one), (_, two)] => {
                     let other = if which == 0 { two } else { one };
@@ -229,18 +231,20 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                         times,
                     });
                 }
-                [_] if hand.strip => onzoom.emit(Zoom::At(part)),
-                [_] if hand.pans => onzoom.emit(Zoom::Pan(before - part)),
+                [_] if gesture.strip => onzoom.emit(Zoom::At(part)),
+                [_] if gesture.is_panning => onzoom.emit(Zoom::Pan(before - part)),
                 [_] => onseek.emit(shown.moment(part)),
                 _ => {}
             }
         })
     };
     let release = Callback::from(move |event: PointerEvent| {
-        let mut hand = hand.borrow_mut();
-        hand.fingers.retain(|(finger, _)| *finger != event.pointer_id());
+        let mut gesture = gesture.borrow_mut();
+        gesture
+            .fingers
+            .retain(|(finger, _)| *finger != event.pointer_id());
         // After a pinch, the finger that is still down does not move the playhead.
-        hand.pans |= !hand.fingers.is_empty();
+        gesture.is_panning |= !gesture.fingers.is_empty();
     });
     let onwheel = {
         let onzoom = props.onzoom.clone();
@@ -249,9 +253,13 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             if x.abs() > y.abs() || event.shift_key() {
                 onzoom.emit(Zoom::Pan((x + y).signum() / 10.0));
             } else if y != 0.0
-                && let Some(position) = part_of(event.client_x())
+                && let Some(position) = fraction_of(event.client_x())
             {
-                let times = if y > 0.0 { NOTCH } else { 1.0 / NOTCH };
+                let times = if y > 0.0 {
+                    WHEEL_ZOOM_FACTOR
+                } else {
+                    1.0 / WHEEL_ZOOM_FACTOR
+                };
                 onzoom.emit(Zoom::About { position, times });
             }
         })
@@ -299,7 +307,7 @@ struct TimelineArtProps {
 #[component]
 fn TimelineArt(props: &TimelineArtProps) -> Html {
     let (view, width) = (&props.view, props.width);
-    let fitting = Fitting::of(view, width);
+    let fitting = FittedLabels::of(view, width);
     let x = |position: f64| pixels(position * width);
     let band = |(band, name): (&Band, &String)| {
         html! {
@@ -374,31 +382,35 @@ fn lanes(bar: &Bar, width: f64) -> Html {
 /// A leader's bar with its name. The bar bends where it changes lanes.
 fn bar(bar: &Bar, named: usize, name: &str, width: f64) -> Html {
     let many = bar.lanes.iter().any(|(_, lane)| lane.count > 2);
-    let thick: f64 = if many { 8.0 } else { 12.0 };
+    let thickness: f64 = if many { 8.0 } else { 12.0 };
     let (from, to) = (bar.from * width, (bar.to * width).max(bar.from * width + 1.5));
     // The ends are round, unless the bar is too short for that.
-    let short = to - from <= thick;
-    let round = if short { 0.0 } else { thick / 2.0 };
+    let short = to - from <= thickness;
+    let round = if short { 0.0 } else { thickness / 2.0 };
     let mut path = String::new();
     for (number, (at, lane)) in bar.lanes.iter().enumerate() {
         let (at, y) = (at * width, pixels(lane.middle()));
         if number == 0 {
             path = format!("M{} {y}", pixels(from + round));
         } else {
-            let begin = (at - BEND).max(from + round);
-            path += &format!("H{}L{} {y}", pixels(begin), pixels((at + BEND).min(to - round)));
+            let begin = (at - BEND_WIDTH).max(from + round);
+            path += &format!(
+                "H{}L{} {y}",
+                pixels(begin),
+                pixels((at + BEND_WIDTH).min(to - round))
+            );
         }
     }
     path += &format!("H{}", pixels(to - round));
     let (at, lane) = bar.lanes.get(named).copied().unwrap_or((bar.from, Lane::WHOLE));
-    let bent = if named > 0 { BEND / 2.0 } else { 0.0 };
+    let bend_offset = if named > 0 { BEND_WIDTH / 2.0 } else { 0.0 };
     html! {
         <g data-hue={hue(bar.term).to_string()}>
-            <path class="bar" d={path} stroke-width={pixels(thick)} stroke-linecap={if short { "butt" } else { "round" }}>
+            <path class="bar" d={path} stroke-width={pixels(thickness)} stroke-linecap={if short { "butt" } else { "round" }}>
                 <title>{ &bar.title }</title>
             </path>
             if !name.is_empty() {
-                <text class="bar-name" x={pixels(at * width + INDENT + bent)} y={pixels(lane.middle() + 3.5)}>{ name }</text>
+                <text class="bar-name" x={pixels(at * width + INDENT + bend_offset)} y={pixels(lane.middle() + 3.5)}>{ name }</text>
             }
         </g>
     }

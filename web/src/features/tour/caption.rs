@@ -6,9 +6,9 @@ use raft_lessons::{Caption, GLOSSARY, Piece};
 use yew::prelude::*;
 
 /// Renders the text in the language of the page.
-pub(crate) fn said(caption: &Caption, onpress: &Callback<Press>) -> Html {
+pub(crate) fn rich_text(caption: &Caption, onpress: &Callback<Press>) -> Html {
     let piece = |piece: Piece<'_>| match piece {
-        Piece::Plain(text) => html! { { unbroken(text) } },
+        Piece::Plain(text) => html! { { with_nonbreaking_numbers(text) } },
         Piece::Word { shown, word } => {
             let Some(known) = GLOSSARY.iter().find(|known| known.name == word) else {
                 return html! { { shown } };
@@ -36,7 +36,7 @@ pub(crate) fn said(caption: &Caption, onpress: &Callback<Press>) -> Html {
 }
 
 /// Keeps a number on the line of the word before it, as in "term 4".
-fn unbroken(text: &str) -> String {
+fn with_nonbreaking_numbers(text: &str) -> String {
     let mut joined = String::new();
     for (position, word) in text.split(' ').enumerate() {
         if position > 0 {

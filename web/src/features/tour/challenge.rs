@@ -1,10 +1,10 @@
 //! The panel for a challenge, below the stage: the task, whether it is solved, and the buttons.
 
-use crate::features::tour::caption::said;
+use crate::features::tour::caption::rich_text;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::{Press, button};
 use crate::i18n::{self, language};
-use crate::lab::lesson::{self, Where};
+use crate::lab::lesson::{self, LessonPosition};
 use crate::lab::texts as lab_texts;
 use crate::ui::icons::Icon;
 use raft_lessons::{Challenge, Kind, Verdict};
@@ -15,7 +15,7 @@ pub(crate) fn challenge_view(
     challenge: &Challenge,
     hints: usize,
     next: Option<usize>,
-    at: &Where,
+    at: &LessonPosition,
     playing: bool,
     onpress: &Callback<Press>,
 ) -> Html {
@@ -46,7 +46,7 @@ pub(crate) fn challenge_view(
                 }
                 <p class="course-caption" data-caption="">
                     if learned.is_none() { <b>{ challenge.title.plain(language()) }{ ": " }</b> }
-                    { said(learned.unwrap_or(&challenge.task), onpress) }
+                    { rich_text(learned.unwrap_or(&challenge.task), onpress) }
                 </p>
                 { match verdict {
                     Verdict::Open => html! { <>
@@ -56,14 +56,14 @@ pub(crate) fn challenge_view(
                     Verdict::Solved { .. } => html! {},
                     Verdict::Foul(foul) => html! { <p class="course-judged mistake"><b>{ lesson::foul(foul) }</b></p> },
                 } }
-                { for challenge.hints.iter().take(hints).filter(|_| !solved).map(|hint| html! { <p class="quiet course-hint">{ said(hint, onpress) }</p> }) }
+                { for challenge.hints.iter().take(hints).filter(|_| !solved).map(|hint| html! { <p class="quiet course-hint">{ rich_text(hint, onpress) }</p> }) }
             </div>
             </div>
             <div class="course-buttons">
                 if !solved { <span class="course-moves">{ words::moves(moves, challenge.par) }</span> }
                 { button("course-again", words::AGAIN, if lost { "strong" } else { "quiet-button" }, Press::Again, onpress) }
                 if solved {
-                    { button("course-proof", words::PROOF, if next.is_some() { "quiet-button" } else { "strong" }, Press::Proof, onpress) }
+                    { button("course-proof", words::COPY_SOLUTION, if next.is_some() { "quiet-button" } else { "strong" }, Press::CopySolution, onpress) }
                 } else if hints < challenge.hints.len() {
                     { button("course-hint", words::HINT, "quiet-button", Press::Hint, onpress) }
                 } else {
@@ -83,8 +83,8 @@ pub(crate) fn challenge_view(
 /// Tells the user what to do next in a challenge that is neither solved nor lost.
 fn standing(moves: u32, par: u32, playing: bool) -> AttrValue {
     match (moves < par, playing) {
-        (true, true) => words::RUNS.into(),
-        (true, false) => words::HELD.into(),
+        (true, true) => words::TIME_RUNNING.into(),
+        (true, false) => words::TIME_PAUSED.into(),
         (false, _) => words::at_par(moves, par).into(),
     }
 }

@@ -3,12 +3,12 @@
 //!
 //! The area for the texts has a fixed height, so that the button to continue is always in the same place.
 
-use crate::features::tour::caption::said;
+use crate::features::tour::caption::rich_text;
 use crate::features::tour::texts as words;
 use crate::features::tour::view::{Press, button};
 use crate::i18n::{Text, language};
 use crate::lab::command::Command;
-use crate::lab::lesson::Where;
+use crate::lab::lesson::LessonPosition;
 use crate::lab::tour;
 use crate::ui::swipe::Swipe;
 use raft_lessons::{Exercise, Guide, Prediction, Progress};
@@ -45,7 +45,7 @@ pub(crate) fn tools(guide: &Guide, cluster: &Cluster) -> Vec<Command> {
 pub(crate) fn chapter_view(
     guide: &Guide,
     number: Option<usize>,
-    at: &Where,
+    at: &LessonPosition,
     buttons: Buttons,
     swipe: &Swipe,
     onpress: &Callback<Press>,
@@ -58,7 +58,7 @@ pub(crate) fn chapter_view(
         <div class="course" {onpointerdown} {onpointerup} {onpointercancel} data-tour={guide.chapter().name.clone()} data-stop={stop.name.clone()}
              data-progress={match at.progress { Progress::Waits => "waits", Progress::Tries => "tries", Progress::Done => "done" }}>
             <div class="course-says" aria-live="polite">
-                <p class="course-caption" data-caption="">{ said(stop.says(done), onpress) }</p>
+                <p class="course-caption" data-caption="">{ rich_text(stop.says(done), onpress) }</p>
                 { for stop.exercise.as_ref().map(|exercise| exercise_view(exercise, at, buttons.tools, onpress)) }
                 { for stop.predict.as_ref().map(|predict| question_view(predict, at, onpress)) }
                 { for at.focus.loops.iter().map(|group| {
@@ -71,14 +71,14 @@ pub(crate) fn chapter_view(
                 { main_button(guide, number, at, onpress) }
                 { buttons.leave }
             </div>
-            { length_view(guide, number, at, onpress) }
+            { progress_view(guide, number, at, onpress) }
         </div>
     }
 }
 
 /// The button that shows the solution, skips ahead or continues. It is highlighted when the current step of
 /// the chapter is complete.
-fn main_button(guide: &Guide, number: Option<usize>, at: &Where, onpress: &Callback<Press>) -> Html {
+fn main_button(guide: &Guide, number: Option<usize>, at: &LessonPosition, onpress: &Callback<Press>) -> Html {
     let follows = number.is_some_and(tour::has_next);
     let (name, label, class, press): (_, Text, _, _) = match at.progress {
         Progress::Tries if !at.showing => ("course-show", words::SHOW_ME, "", Press::Show),
@@ -95,25 +95,25 @@ fn main_button(guide: &Guide, number: Option<usize>, at: &Where, onpress: &Callb
     button(name, label, class, press, onpress)
 }
 
-fn exercise_view(exercise: &Exercise, at: &Where, tools: Html, onpress: &Callback<Press>) -> Html {
+fn exercise_view(exercise: &Exercise, at: &LessonPosition, tools: Html, onpress: &Callback<Press>) -> Html {
     let done = at.progress == Progress::Done;
     let hint = exercise.hint.as_ref().filter(|_| !done && !at.showing);
     html! {
         <div class="course-task">
-            <p>{ said(&exercise.task, onpress) }
+            <p>{ rich_text(&exercise.task, onpress) }
                 { " " }
                 if done { <b>{ words::DONE }</b> } else if at.showing { <b data-showing="">{ words::SHOWING }</b> } else { { tools } }
                 if hint.is_some() && !at.hinted { { " " }{ button("course-hint", words::HINT, "quiet-button", Press::Hint, onpress) } }
             </p>
-            { for hint.filter(|_| at.hinted).map(|hint| html! { <p class="quiet">{ said(hint, onpress) }</p> }) }
+            { for hint.filter(|_| at.hinted).map(|hint| html! { <p class="quiet">{ rich_text(hint, onpress) }</p> }) }
         </div>
     }
 }
 
 /// A question with its possible answers. Once the run has shown the correct answer, the text also says
 /// whether the user's answer was right.
-fn question_view(predict: &Prediction, at: &Where, onpress: &Callback<Press>) -> Html {
-    let judged = at
+fn question_view(predict: &Prediction, at: &LessonPosition, onpress: &Callback<Press>) -> Html {
+    let is_correct = at
         .guessed
         .zip(at.answer)
         .map(|(guessed, answer)| guessed == answer);
@@ -132,8 +132,8 @@ fn question_view(predict: &Prediction, at: &Where, onpress: &Callback<Press>) ->
     html! {
         <div class="course-ask" role="group" aria-label={predict.question.plain(language())}>
             <p>
-                { said(&predict.question, onpress) }
-                { for judged.map(|right| html! { <>{ " " }<b class="course-judged">{ if right { words::RIGHT } else { words::WRONG } }</b></> }) }
+                { rich_text(&predict.question, onpress) }
+                { for is_correct.map(|right| html! { <>{ " " }<b class="course-judged">{ if right { words::RIGHT } else { words::WRONG } }</b></> }) }
             </p>
             <span class="course-answers">{ for predict.answers.iter().enumerate().map(answer) }</span>
         </div>
@@ -141,7 +141,12 @@ fn question_view(predict: &Prediction, at: &Where, onpress: &Callback<Press>) ->
 }
 
 /// The name of the chapter, a bar for each step, and the number of the current step.
-fn length_view(guide: &Guide, number: Option<usize>, at: &Where, onpress: &Callback<Press>) -> Html {
+fn progress_view(
+    guide: &Guide,
+    number: Option<usize>,
+    at: &LessonPosition,
+    onpress: &Callback<Press>,
+) -> Html {
     let stops = guide.chapter().stops.len();
     let chapter = number.map(|number| words::chapter_of(number + 1));
     html! {

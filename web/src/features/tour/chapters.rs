@@ -9,15 +9,15 @@ use crate::ui::dialogs::Dialog;
 use raft_lessons::CORE_CHAPTERS;
 use yew::prelude::*;
 
-/// Lists all chapters. `was` contains the indices of the last visited chapter and step. `here` is true if a
+/// Lists all chapters. `last_visited` contains the indices of the last visited chapter and step. `here` is true if a
 /// chapter is open.
 pub(crate) fn chapters(
-    was: Option<(usize, usize)>,
+    last_visited: Option<(usize, usize)>,
     here: bool,
     onpress: &Callback<Press>,
     onclose: Callback<()>,
 ) -> Html {
-    let go_on = was.filter(|_| !here).and_then(|(number, stop)| {
+    let continue_button = last_visited.filter(|_| !here).and_then(|(number, stop)| {
         let chapter = OpenLesson::chapter(number)?;
         let position = format!(
             "{}. {}, {}",
@@ -34,7 +34,9 @@ pub(crate) fn chapters(
     });
     let card = |number: usize| {
         let chapter = OpenLesson::chapter(number)?;
-        let stop = was.filter(|(last, _)| *last == number).map(|(_, stop)| stop);
+        let stop = last_visited
+            .filter(|(last, _)| *last == number)
+            .map(|(_, stop)| stop);
         let past = stop.map_or(0, |stop| stop + 1);
         Some(html! {
             <li>
@@ -51,7 +53,7 @@ pub(crate) fn chapters(
     html! {
         <Dialog name="chapters" title={words::CHAPTERS_TITLE} {onclose}>
             <p class="quiet">{ words::CHAPTERS_HELP }</p>
-            { for go_on }
+            { for continue_button }
             <ol class="chapter-cards">{ for (0..CORE_CHAPTERS).filter_map(card) }</ol>
             <h3 class="chapter-extras">{ words::EXTRAS }</h3>
             <ol class="chapter-cards">{ for (CORE_CHAPTERS..TOUR.len()).filter_map(card) }</ol>

@@ -10,8 +10,8 @@ use raft_lessons::{Chapter, GLOSSARY, Word};
 use raft_sim::sort_few;
 use yew::prelude::*;
 
-/// Lists all words in alphabetical order. The word `sought` is marked and has the focus.
-pub fn glossary(sought: Option<&'static str>, onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
+/// Lists all words in alphabetical order. The word `selected` is marked and has the focus.
+pub fn glossary(selected: Option<&'static str>, onpress: &Callback<Press>, onclose: Callback<()>) -> Html {
     let chapters: Vec<Chapter> = (0..TOUR.len()).filter_map(OpenLesson::chapter).collect();
     let mut all: Vec<&Word> = GLOSSARY.iter().collect();
     sort_few(&mut all, |word| word.called(language()).to_lowercase());
@@ -20,22 +20,22 @@ pub fn glossary(sought: Option<&'static str>, onpress: &Callback<Press>, onclose
             .iter()
             .enumerate()
             .find_map(|(number, chapter)| Some((number, chapter, chapter.first_with(word.name)?)));
-        let door = first.map(|(number, chapter, stop)| {
+        let chapter_link = first.map(|(number, chapter, stop)| {
             let onclick = onpress.reform(move |_: MouseEvent| Press::Chapter(number, stop));
             let title = chapter.title.plain(language());
             html! {
-                <button type="button" class="button quiet-button" autofocus={sought == Some(word.name)} {onclick}>
+                <button type="button" class="button quiet-button" autofocus={selected == Some(word.name)} {onclick}>
                     { words::first_in(number + 1, &title) }
                 </button>
             }
         });
-        let sought = sought == Some(word.name);
+        let selected = selected == Some(word.name);
         // If the word has no link to focus, focus the word itself.
-        let alone = sought && door.is_none();
+        let alone = selected && chapter_link.is_none();
         html! {
-            <div data-word={word.name} aria-current={sought.then_some("true")} tabindex={alone.then_some("-1")} autofocus={alone}>
+            <div data-word={word.name} aria-current={selected.then_some("true")} tabindex={alone.then_some("-1")} autofocus={alone}>
                 <dt>{ word.called(language()) }</dt>
-                <dd>{ word.means(language()) }{ " " }<span class="quiet">{ format!("({})", i18n::section(word.section)) }</span>{ for door }</dd>
+                <dd>{ word.means(language()) }{ " " }<span class="quiet">{ format!("({})", i18n::section(word.section)) }</span>{ for chapter_link }</dd>
             </div>
         }
     };

@@ -14,7 +14,10 @@ pub fn open(lesson: LessonLink, lab: &mut Lab, runs: &mut Runs) -> Reply {
     let checked = match Lesson::check(&lesson.text) {
         Ok(checked) => checked,
         Err(faults) => {
-            return Request::Open(Overlay::Faults(faults.iter().map(ToString::to_string).collect())).into();
+            return Request::Open(Overlay::LessonErrors(
+                faults.iter().map(ToString::to_string).collect(),
+            ))
+            .into();
         }
     };
     runs.before_new_run(lab);
@@ -29,14 +32,14 @@ pub fn open(lesson: LessonLink, lab: &mut Lab, runs: &mut Runs) -> Reply {
     }
     runs.after_new_run(lab);
     runs.save_progress(lab);
-    Request::Uncover.into()
+    Request::RevealStage.into()
 }
 
 /// The dialog that lists the errors in a lesson.
-pub fn faults_view(faults: &[String], onclose: Callback<()>) -> Html {
+pub fn errors_view(faults: &[String], onclose: Callback<()>) -> Html {
     html! {
-        <Dialog name="faults" title={words::FAULTS} {onclose}>
-            <p>{ words::FAULTS_HELP }</p>
+        <Dialog name="faults" title={words::LESSON_ERRORS} {onclose}>
+            <p>{ words::LESSON_ERRORS_HELP }</p>
             <ol class="faults" lang="en">{ for faults.iter().map(|fault| html! { <li>{ fault }</li> }) }</ol>
         </Dialog>
     }

@@ -13,7 +13,7 @@ use crate::features::tour::texts;
 use crate::features::tour::view as lesson;
 use crate::features::tour::view::{Press, Section};
 use crate::lab::command::Command;
-use crate::lab::lesson::{CHALLENGES, OpenLesson, Where};
+use crate::lab::lesson::{CHALLENGES, LessonPosition, OpenLesson};
 use crate::lab::{Lab, tour};
 use crate::stage::layout::Insets;
 use crate::ui::swipe::Swipe;
@@ -24,12 +24,12 @@ use yew::prelude::*;
 pub enum Msg {
     Press(Press),
     /// The text of the chapters, if it could be loaded, and the action that waits for it.
-    Chapters(Option<String>, Then),
+    Chapters(Option<String>, PendingAction),
 }
 
 /// An action that waits until the chapters are loaded.
 #[derive(Clone, Copy, Debug)]
-pub enum Then {
+pub enum PendingAction {
     /// Open the address with which the page was loaded.
     Begin,
     /// Open the address after it has changed, for example because the user followed a link.
@@ -55,12 +55,14 @@ impl Tour {
     /// `in_dialog` is true if a dialog is open.
     #[inline(never)]
     pub fn update(&self, msg: Msg, lab: &mut Lab, runs: &mut Runs, in_dialog: bool) -> Reply {
-        let then = match msg {
-            Msg::Press(press) => Then::Press(press),
-            Msg::Chapters(file, then) if tour::is_here() || file.as_deref().is_some_and(tour::keep) => then,
-            Msg::Chapters(_, then) => {
-                lab.complain(texts::NOT_LOADED);
-                if matches!(then, Then::Press(_)) {
+        let pending = match msg {
+            Msg::Press(press) => PendingAction::Press(press),
+            Msg::Chapters(file, pending) if tour::is_loaded() || file.as_deref().is_some_and(tour::keep) => {
+                pending
+            }
+            Msg::Chapters(_, pending) => {
+                lab.show_error(texts::NOT_LOADED);
+                if matches!(pending, PendingAction::Press(_)) {
                     return Reply::RENDER;
                 }
                 address::set_fragment(None);
@@ -68,23 +70,25 @@ impl Tour {
                 if !runs.starting {
                     return Reply::RENDER;
                 }
-                Then::Begin
+                PendingAction::Begin
             }
         };
-        match then {
-            Then::Begin => Request::StartAtAddress.into(),
-            Then::Follow => Request::FollowAddress.into(),
+        match pending {
+            PendingAction::Begin => Request::StartAtAddress.into(),
+            PendingAction::Follow => Request::FollowAddress.into(),
             // Below a card, the button with the title explains the card's rule.
-            Then::Press(Press::Chapters) if lab.card().is_some() => {
+            PendingAction::Press(Press::Chapters) if lab.card().is_some() => {
                 Request::Open(Overlay::Gallery(lab.card().map(|card| card.name.clone()))).into()
             }
-            Then::Press(press) if needs_chapters(press) && self.awaits_chapters(then) => Reply::RENDER,
-            Then::Press(press) => {
+            PendingAction::Press(press) if needs_chapters(press) && self.awaits_chapters(pending) => {
+                Reply::RENDER
+            }
+            PendingAction::Press(press) => {
                 let request = handle(press, lab, runs);
                 // While a dialog is open, the address stays the same, because it may be that of the dialog.
                 let in_dialog = match request {
                     Some(Request::Open(_) | Request::Command(Command::Gallery)) => true,
-                    Some(Request::CloseOverlay | Request::Uncover) => false,
+                    Some(Request::CloseOverlay | Request::RevealStage) => false,
                     _ => in_dialog,
                 };
                 if !in_dialog {
@@ -96,13 +100,15 @@ impl Tour {
     }
 
     /// Returns false if the chapters are already loaded. Otherwise starts loading them and returns true. The
-    /// caller must then do nothing more, because the action `then` runs after the chapters are loaded.
-    pub fn awaits_chapters(&self, then: Then) -> bool {
-        if tour::is_here() {
+    /// caller must then do nothing more, because the action `pending` runs after the chapters are loaded.
+    pub fn awaits_chapters(&self, pending: PendingAction) -> bool {
+        if tour::is_loaded() {
             return false;
         }
         let send = self.send.clone();
-        yew::platform::spawn_local(async move { send.emit(Msg::Chapters(gallery::chapters().await, then)) });
+        yew::platform::spawn_local(
+            async move { send.emit(Msg::Chapters(gallery::chapters().await, pending)) },
+        );
         true
     }
 
@@ -113,7 +119,7 @@ impl Tour {
     /// The panel that replaces the caption during a chapter or a challenge. `leave_slides` renders the button
     /// that ends a presentation.
     #[inline(never)]
-    pub fn view(&self, page: &Page, at: &Where, leave_slides: fn(&Page) -> Html) -> Option<Html> {
+    pub fn view(&self, page: &Page, at: &LessonPosition, leave_slides: fn(&Page) -> Html) -> Option<Html> {
         let onpress = self.onpress();
         Some(match page.lab.followed()? {
             OpenLesson::Tour { guide, number, .. } => {
@@ -158,12 +164,12 @@ impl Tour {
 
     pub fn chapters_view(&self, page: &Page) -> Html {
         let onclose = page.onclose();
-        chapters(was(), in_chapter(page.lab), &self.onpress(), onclose)
+        chapters(last_visited(), in_chapter(page.lab), &self.onpress(), onclose)
     }
 }
 
 /// Returns the indices of the chapter and the step that the user visited last.
-fn was() -> Option<(usize, usize)> {
+fn last_visited() -> Option<(usize, usize)> {
     let remembered = storage::tour()?;
     let (name, stop) = remembered.strip_prefix("tour/")?.split_once('/')?;
     tour::find(name, Some(stop))
@@ -191,16 +197,16 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
         }
         Press::Back => lab.go_back(),
         Press::Again => lab.try_again(),
-        Press::Show => lab.show_how(),
+        Press::Show => lab.show_solution(),
         Press::Hint => lab.hint(),
         Press::Guess(answer) => lab.guess(answer),
         Press::Lab => {
             runs.go_home(lab);
             address::set_fragment(None);
-            return Some(Request::Uncover);
+            return Some(Request::RevealStage);
         }
         Press::TakeOver => runs.take_over(lab),
-        Press::Tour if section(lab, None) != Section::Tour && was().is_none() => {
+        Press::Tour if section(lab, None) != Section::Tour && last_visited().is_none() => {
             return begin_chapter(0, 0, lab, runs);
         }
         Press::Tour | Press::Chapters => return Some(Request::Open(Overlay::Chapters)),
@@ -213,7 +219,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
             return Some(Request::CloseOverlay);
         }
         Press::Recap => return Some(Request::Open(Overlay::Recap)),
-        Press::Proof => return Some(Request::Command(Command::CopyLink)),
+        Press::CopySolution => return Some(Request::Command(Command::CopyLink)),
         Press::Challenges => return Some(Request::Open(Overlay::Challenges)),
         Press::Gallery => return Some(Request::Command(Command::Gallery)),
         Press::Glossary(word) => return Some(Request::Open(Overlay::Glossary(word))),
@@ -232,7 +238,7 @@ fn begin_chapter(number: usize, stop: usize, lab: &mut Lab, runs: &mut Runs) -> 
     if is_new {
         runs.after_new_run(lab);
     }
-    Some(Request::Uncover)
+    Some(Request::RevealStage)
 }
 
 const fn chapter_number(lab: &Lab) -> Option<usize> {
@@ -257,7 +263,7 @@ pub fn route(fragment: &str) -> Option<Press> {
     let mut parts = fragment.split('/');
     Some(match (parts.next()?, parts.next(), parts.next()) {
         ("tour", None, _) => {
-            let (number, stop) = was().unwrap_or_default();
+            let (number, stop) = last_visited().unwrap_or_default();
             Press::Chapter(number, stop)
         }
         ("tour", Some(name), stop) => {

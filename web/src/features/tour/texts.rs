@@ -40,11 +40,11 @@ pub const GLOSSARY_SOURCES: Text = Text::new(
     "\u{a7} is a section of the Raft paper; the dissertation is Diego Ongaro's.",
     "\u{a7} steht für einen Abschnitt des Raft-Papers; die Dissertation ist die von Diego Ongaro.",
 );
-pub const HELD: Text = Text::new(
+pub const TIME_PAUSED: Text = Text::new(
     "Time is paused: make a move, or press Play first.",
     "Die Zeit ist angehalten: Mach einen Zug oder lass sie erst laufen.",
 );
-pub const RUNS: Text = Text::new(
+pub const TIME_RUNNING: Text = Text::new(
     "Time is running: make a move whenever you like.",
     "Die Zeit läuft: Mach einen Zug, wann du willst.",
 );
@@ -53,15 +53,15 @@ pub const CUTS_COST: Text = Text::new(
     "jede Verbindung zählt als ein Zug",
 );
 pub const ALLOWED: Text = Text::new("Allowed", "Erlaubt");
-pub const FAULTS: Text = Text::new(
+pub const LESSON_ERRORS: Text = Text::new(
     "This lesson cannot be opened",
     "Diese Lektion lässt sich nicht öffnen",
 );
-pub const FAULTS_HELP: Text = Text::new(
+pub const LESSON_ERRORS_HELP: Text = Text::new(
     "Correct these lines, then open the file again:",
     "Korrigiere diese Zeilen und öffne die Datei dann noch einmal:",
 );
-pub const PROOF: Text = Text::new("Copy solution", "Lösung kopieren");
+pub const COPY_SOLUTION: Text = Text::new("Copy solution", "Lösung kopieren");
 
 pub fn stop_of(stop: usize, stops: usize) -> String {
     say!("{stop} of {stops}", "{stop} von {stops}")

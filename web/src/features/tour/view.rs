@@ -27,7 +27,7 @@ pub enum Press {
     Chapter(usize, usize),
     Challenge(usize),
     /// Copy a link to the run that solves the challenge.
-    Proof,
+    CopySolution,
     /// Open the list of chapters.
     Chapters,
     /// Open the summary that ends the tour.

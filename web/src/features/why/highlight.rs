@@ -1,7 +1,7 @@
 //! Highlights everything on the page that is related to the element under the pointer.
 
 use crate::browser::window;
-use crate::lab::cause::{Lit, Pointed};
+use crate::lab::cause::{Highlights, Hovered};
 use crate::stage::pointer;
 use raft_sim::{EventId, Index, letter};
 use wasm_bindgen::JsCast;
@@ -9,7 +9,7 @@ use web_sys::Element;
 
 /// Highlights elements outside the diagram; the diagram's painter highlights those inside. Attributes are
 /// set without the virtual DOM, so that the page is not rendered again whenever the pointer moves.
-pub(super) fn highlight(lit: &Lit) {
+pub(super) fn highlight(highlights: &Highlights) {
     let Some(document) = window().document() else {
         return;
     };
@@ -23,7 +23,7 @@ pub(super) fn highlight(lit: &Lit) {
             }
         }
     };
-    let wanted = selectors(lit);
+    let wanted = selectors(highlights);
     each("[data-lit]:not(.spacetime-svg *)", &|element| {
         if wanted.is_empty() || !element.matches(&wanted).unwrap_or(false) {
             let _ = element.remove_attribute("data-lit");
@@ -37,15 +37,15 @@ pub(super) fn highlight(lit: &Lit) {
 }
 
 /// Returns a CSS selector for the elements to highlight outside the diagram.
-fn selectors(lit: &Lit) -> String {
+fn selectors(highlights: &Highlights) -> String {
     let mut found: Vec<String> = Vec::new();
-    found.extend(lit.nodes.iter().map(|node| {
+    found.extend(highlights.nodes.iter().map(|node| {
         format!(
             ".stage :is([data-node=\"{0}\"], [data-log=\"{0}\"])",
             letter(*node)
         )
     }));
-    found.extend(lit.messages.iter().map(|name| {
+    found.extend(highlights.messages.iter().map(|name| {
         let end = |end: raft_sim::Endpoint| end.node().map_or(0, |node| node.0);
         format!(
             ".stage [data-message=\"{}-{}-{}\"]",
@@ -54,16 +54,18 @@ fn selectors(lit: &Lit) -> String {
             name.count
         )
     }));
-    let ends = lit.messages.iter().flat_map(|name| [name.from, name.to]);
+    let ends = highlights.messages.iter().flat_map(|name| [name.from, name.to]);
     let rows = ends.filter_map(raft_sim::Endpoint::node);
     found.extend(rows.map(|node| format!(".stage [data-log=\"{}\"]", letter(node))));
     found.extend(
-        lit.events
+        highlights
+            .events
             .iter()
             .map(|event| format!("li[data-event=\"{}\"]", event.0)),
     );
     found.extend(
-        lit.entries
+        highlights
+            .entries
             .iter()
             .map(|(node, index)| format!("[data-log=\"{}\"] [data-index=\"{}\"]", letter(*node), index.0)),
     );
@@ -71,7 +73,7 @@ fn selectors(lit: &Lit) -> String {
 }
 
 /// Returns the node, message, event or entry that an element represents.
-pub(super) fn pointed(element: &Element) -> Option<Pointed> {
+pub(super) fn hovered(element: &Element) -> Option<Hovered> {
     let named = |name: &str| {
         element
             .closest(&format!("[{name}]"))
@@ -80,16 +82,16 @@ pub(super) fn pointed(element: &Element) -> Option<Pointed> {
             .get_attribute(name)
     };
     if let Some(name) = named("data-message") {
-        return pointer::message(&name).map(Pointed::Message);
+        return pointer::message(&name).map(Hovered::Message);
     }
     if let Some(event) = named("data-event") {
-        return event.parse().ok().map(|event| Pointed::Event(EventId(event)));
+        return event.parse().ok().map(|event| Hovered::Event(EventId(event)));
     }
     if let (Some(name), Some(index)) = (named("data-log"), named("data-index")) {
-        return Some(Pointed::Entry(pointer::node(&name)?, Index(index.parse().ok()?)));
+        return Some(Hovered::Entry(pointer::node(&name)?, Index(index.parse().ok()?)));
     }
     let node = ["data-node", "data-log", "data-node-lane"]
         .into_iter()
         .find_map(named)?;
-    pointer::node(&node).map(Pointed::Node)
+    pointer::node(&node).map(Hovered::Node)
 }

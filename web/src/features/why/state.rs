@@ -5,9 +5,9 @@ use crate::browser::window;
 use crate::features::layout::{Layout, Panel};
 use crate::features::request::{Reply, Request};
 use crate::features::spacetime::state::DiagramPanel;
-use crate::features::why::highlight::{highlight, pointed};
+use crate::features::why::highlight::{highlight, hovered};
 use crate::features::why::view::WhyPanel;
-use crate::lab::cause::Pointed;
+use crate::lab::cause::Hovered;
 use crate::lab::why::Question;
 use crate::lab::{Lab, Selection};
 use crate::ui::keys::target;
@@ -22,22 +22,22 @@ use yew::prelude::*;
 pub enum Msg {
     /// The pointer or the focus has moved to another element. `None` if the element shows no event, message,
     /// node or log entry.
-    Point(Option<Pointed>),
+    Point(Option<Hovered>),
     /// Ask a "Why?" question.
     Ask(Question),
     /// Go to the answer's step with this index, and to the time of its event.
-    Walk(usize),
+    GoToStep(usize),
     /// Close the answer.
-    Answered,
+    Close,
 }
 
 pub struct Why {
     /// True if anything on the page is highlighted.
-    lit: bool,
+    highlights: bool,
     /// The element that had the focus when the question was asked.
-    asker: Option<HtmlElement>,
+    previous_focus: Option<HtmlElement>,
     /// The CSS selector of the part of the answer that gets the focus after rendering.
-    goes_to: Option<&'static str>,
+    focus_selector: Option<&'static str>,
     send: Callback<Msg>,
     _listeners: [Listener<Event>; 3],
 }
@@ -45,9 +45,9 @@ pub struct Why {
 impl Why {
     pub fn new(send: Callback<Msg>) -> Self {
         Self {
-            lit: false,
-            asker: None,
-            goes_to: None,
+            highlights: false,
+            previous_focus: None,
+            focus_selector: None,
             _listeners: listen(&send),
             send,
         }
@@ -56,8 +56,8 @@ impl Why {
     #[inline(never)]
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, diagram: &mut DiagramPanel, layout: &Layout) -> Reply {
         match msg {
-            Msg::Point(pointed) => {
-                if lab.point(pointed) {
+            Msg::Point(hovered) => {
+                if lab.point(hovered) {
                     self.highlight(lab);
                     if layout.shows(Panel::Spacetime) {
                         diagram.paint(lab);
@@ -70,28 +70,32 @@ impl Why {
                 // After a question about a log entry, the focus stays in the log board, so that the user can
                 // continue with the arrow keys.
                 if !matches!(question, Question::Entry(..)) {
-                    self.asker = focused();
-                    self.goes_to = Some("h3");
+                    self.previous_focus = focused();
+                    self.focus_selector = Some("h3");
                 }
                 return Reply::from(Request::ShowAll).and(Request::Show(Panel::Inspector));
             }
-            Msg::Walk(to) => {
+            Msg::GoToStep(to) => {
                 lab.walk(to);
                 if let Some(event) = lab.event() {
                     diagram.scroll_to(event, lab);
                 }
-                self.goes_to = Some("[aria-current] button");
+                self.focus_selector = Some("[aria-current] button");
             }
-            Msg::Answered => {
+            Msg::Close => {
                 lab.forget_why();
                 // Return the focus to the element that had it before the question, unless the page has
                 // removed that element.
-                if let Some(asker) = self.asker.take().filter(|asker| asker.is_connected()) {
-                    let _ = asker.focus();
+                if let Some(previous_focus) = self
+                    .previous_focus
+                    .take()
+                    .filter(|previous_focus| previous_focus.is_connected())
+                {
+                    let _ = previous_focus.focus();
                 }
                 // Return to the details from which the question was asked, or else to the story.
                 if matches!(lab.selection(), None | Some(Selection::Entry(..))) {
-                    return Reply::from(Request::Select(None)).and(Request::Uncover);
+                    return Reply::from(Request::Select(None)).and(Request::RevealStage);
                 }
             }
         }
@@ -99,15 +103,15 @@ impl Why {
     }
 
     pub fn highlight(&mut self, lab: &Lab) {
-        let lit = lab.cause().lit();
-        if std::mem::replace(&mut self.lit, !lit.is_empty()) || self.lit {
-            highlight(lit);
+        let highlights = lab.cause().highlights();
+        if std::mem::replace(&mut self.highlights, !highlights.is_empty()) || self.highlights {
+            highlight(highlights);
         }
     }
 
     /// Moves the focus to the requested part of the answer.
     pub fn focus_answer(&mut self) {
-        let Some(selector) = self.goes_to.take() else {
+        let Some(selector) = self.focus_selector.take() else {
             return;
         };
         let document = window().document();
@@ -128,8 +132,8 @@ impl Why {
     pub fn view(&self, lab: &Lab) -> Html {
         html! {
             if let Some(view) = &lab.cause().why {
-                <WhyPanel view={view.clone()} onstep={self.send.reform(Msg::Walk)}
-                          onclose={self.send.reform(|()| Msg::Answered)} />
+                <WhyPanel view={view.clone()} onstep={self.send.reform(Msg::GoToStep)}
+                          onclose={self.send.reform(|()| Msg::Close)} />
             }
         }
     }
@@ -165,18 +169,18 @@ fn focused() -> Option<HtmlElement> {
 }
 
 /// Returns the question for a click on a "why" button or on a cell of the log table.
-fn asked(element: &Element) -> Option<Question> {
+fn question_for(element: &Element) -> Option<Question> {
     if let Some(button) = element.closest("[data-why]").ok().flatten() {
         let event = button.get_attribute("data-why")?.parse().ok()?;
         return Some(Question::Event(EventId(event)));
     }
-    match pointed(
+    match hovered(
         &element
             .closest("[data-log] [data-index]:not([data-quiet])")
             .ok()
             .flatten()?,
     )? {
-        Pointed::Entry(node, index) => Some(Question::Entry(node, index)),
+        Hovered::Entry(node, index) => Some(Question::Entry(node, index)),
         _ => None,
     }
 }
@@ -186,7 +190,7 @@ fn listen(send: &Callback<Msg>) -> [Listener<Event>; 3] {
     let over = |kind: &'static str| {
         let (send, last) = (send.clone(), Rc::clone(&last));
         Listener::new(&window(), kind, move |event: Event| {
-            let found = target(&event).as_ref().and_then(pointed);
+            let found = target(&event).as_ref().and_then(hovered);
             // Send nothing while the pointer moves within the same element.
             if last.replace(found) != found {
                 send.emit(Msg::Point(found));
@@ -195,7 +199,7 @@ fn listen(send: &Callback<Msg>) -> [Listener<Event>; 3] {
     };
     let ask = send.reform(Msg::Ask);
     let click = Listener::new(&window(), "click", move |event: Event| {
-        if let Some(question) = target(&event).as_ref().and_then(asked) {
+        if let Some(question) = target(&event).as_ref().and_then(question_for) {
             ask.emit(question);
         }
     });

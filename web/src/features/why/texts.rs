@@ -17,7 +17,7 @@ pub const MORE_BEFORE: Text = Text::new(
 );
 
 /// Label for screen readers.
-pub fn why_so(name: &str, state: &str) -> String {
+pub fn why_label(name: &str, state: &str) -> String {
     say!("{name}: {state}. Why?", "{name}: {state}. Warum?")
 }
 

@@ -83,7 +83,7 @@ fn shown(step: &Step, number: usize, at: usize, onclick: Callback<MouseEvent>) -
 
 /// A button that shows a value, such as a node's role. Pressing the button asks why the value is as it is.
 pub fn ask(name: &str, state: String, question: Question, onask: &Callback<Question>) -> Html {
-    let label = texts::why_so(name, &state);
+    let label = texts::why_label(name, &state);
     let onclick = onask.reform(move |_: MouseEvent| question);
     html! {
         <button type="button" class="ask" data-command="ask" data-ask={question.name()} aria-label={label} {onclick}>{ state }</button>

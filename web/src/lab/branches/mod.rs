@@ -26,7 +26,7 @@ pub struct Branch {
     pub id: BranchId,
     pub kind: Kind,
     /// Name chosen by the user.
-    pub given: Option<String>,
+    pub custom_name: Option<String>,
     /// Parent branch, and the point where this branch split off.
     pub parent: Option<(BranchId, Stamp)>,
     /// Value of `Branches::changes` when this branch was last shown. The branch with the highest value was
@@ -34,14 +34,14 @@ pub struct Branch {
     used: u64,
     /// `true` if this branch was playing when another run was opened. It then continues to play when the user
     /// returns to it.
-    played: bool,
+    was_playing: bool,
     /// `None` for the current branch, because the lab stores its run.
     run: Option<Box<Run>>,
 }
 
 impl Branch {
     pub fn name(&self) -> String {
-        self.given.clone().unwrap_or_else(|| match self.kind {
+        self.custom_name.clone().unwrap_or_else(|| match self.kind {
             Kind::Run(number) => texts::run_number(number),
             Kind::WhatIf(number) => texts::what_if(number),
         })
@@ -71,7 +71,7 @@ pub struct Branches {
     deleted: Vec<Branch>,
     /// Branches that are set aside: they are hidden while a chapter, a challenge or a gallery card is open.
     aside: Vec<Branch>,
-    made: u32,
+    next_id: u32,
     changes: u64,
 }
 
@@ -94,7 +94,7 @@ impl Default for Branches {
             previous: None,
             deleted: Vec::new(),
             aside: Vec::new(),
-            made: 0,
+            next_id: 0,
             changes: 0,
         };
         branches.add(Kind::Run(1), None);
@@ -150,22 +150,22 @@ impl Branches {
     }
 
     fn add(&mut self, kind: Kind, parent: Option<(BranchId, Stamp)>) -> BranchId {
-        let id = BranchId(self.made);
-        self.made += 1;
+        let id = BranchId(self.next_id);
+        self.next_id += 1;
         self.all.push(Branch {
             id,
             kind,
-            given: None,
+            custom_name: None,
             parent,
             used: 0,
-            played: false,
+            was_playing: false,
             run: None,
         });
-        self.look_at(id);
+        self.set_current(id);
         id
     }
 
-    fn look_at(&mut self, id: BranchId) {
+    fn set_current(&mut self, id: BranchId) {
         self.changes += 1;
         let changes = self.changes;
         if self.current != id {
@@ -185,7 +185,7 @@ impl Branches {
 
     /// Stores `old` as the run of the current branch, and starts a new branch that splits off at `at`.
     /// Returns the name of a branch that was deleted to make room, if any.
-    pub(crate) fn grow(&mut self, old: Run, at: Stamp) -> Option<String> {
+    pub(crate) fn fork(&mut self, old: Run, at: Stamp) -> Option<String> {
         let number = self.number(|kind| match kind {
             Kind::WhatIf(number) => Some(number),
             Kind::Run(_) => None,
@@ -195,19 +195,19 @@ impl Branches {
             branch.run = Some(Box::new(old));
         }
         self.add(Kind::WhatIf(number), Some((parent, at)));
-        self.forget()
+        self.evict_excess()
     }
 
     /// Starts a branch without a parent. `old` is the previous run, or `None` if it was idle; the new run
     /// then takes over the branch of the idle run. Returns the name of a branch that was deleted to make
     /// room, if any.
-    pub(crate) fn plant(&mut self, old: Option<Run>, played: bool) -> Option<String> {
+    pub(crate) fn start_root_branch(&mut self, old: Option<Run>, was_playing: bool) -> Option<String> {
         let number = self.number(|kind| match kind {
             Kind::Run(number) => Some(number),
             Kind::WhatIf(_) => None,
         });
         if let Some(old) = old {
-            self.leave(&old, played);
+            self.leave(&old, was_playing);
             self.add(Kind::Run(number), None);
         } else {
             // The old run was idle, so the new one reuses its branch.
@@ -219,7 +219,7 @@ impl Branches {
                 }
             }
         }
-        self.forget()
+        self.evict_excess()
     }
 
     /// Sets all branches aside, and starts one with this name for a chapter or a challenge. `old` is the
@@ -241,10 +241,10 @@ impl Branches {
     }
 
     /// Restores the branches that were set aside.
-    pub(crate) fn bring_back(&mut self) {
+    pub(crate) fn restore_set_aside(&mut self) {
         self.all.append(&mut self.aside);
         sort_few(&mut self.all, |branch| branch.id);
-        self.forget();
+        self.evict_excess();
     }
 
     /// Drops all branches, shown or set aside, except the current one and those in `ids`.
@@ -260,13 +260,13 @@ impl Branches {
         let run = self.get_mut(id)?.run.take()?;
         let left = self.current;
         self.all.retain(|branch| branch.id != left);
-        self.look_at(id);
+        self.set_current(id);
         self.previous = None;
         Some(*run)
     }
 
     /// Removes the name and the parent of the current branch before another run replaces its run.
-    pub(crate) fn begin_anew(&mut self) {
+    pub(crate) fn reset_current(&mut self) {
         let others = self.others().map(|branch| branch.kind);
         let runs = others.filter_map(|kind| match kind {
             Kind::Run(number) => Some(number),
@@ -274,7 +274,7 @@ impl Branches {
         });
         let (current, number) = (self.current, runs.max().unwrap_or(0) + 1);
         if let Some(branch) = self.get_mut(current) {
-            (branch.kind, branch.given, branch.parent) = (Kind::Run(number), None, None);
+            (branch.kind, branch.custom_name, branch.parent) = (Kind::Run(number), None, None);
         }
         self.previous = None;
     }
@@ -285,7 +285,7 @@ impl Branches {
     }
 
     /// Adds a branch to compare with, without switching to it.
-    pub(crate) fn stand_beside(&mut self, run: Run, name: &str) -> BranchId {
+    pub(crate) fn add_for_comparison(&mut self, run: Run, name: &str) -> BranchId {
         let (current, previous) = (self.current, self.previous);
         let number = self.number(|kind| match kind {
             Kind::Run(number) => Some(number),
@@ -294,10 +294,10 @@ impl Branches {
         let id = self.add(Kind::Run(number), None);
         (self.current, self.previous) = (current, previous);
         if let Some(branch) = self.get_mut(id) {
-            branch.given = Some(plain(name));
+            branch.custom_name = Some(plain(name));
             branch.run = Some(Box::new(run));
         }
-        self.forget();
+        self.evict_excess();
         id
     }
 
@@ -307,22 +307,22 @@ impl Branches {
         let Some(branch) = self.get_mut(id) else {
             return false;
         };
-        let played = std::mem::take(&mut branch.played);
+        let was_playing = std::mem::take(&mut branch.was_playing);
         let Some(run) = branch.run.take() else {
             return false;
         };
         let old = present(*run);
         self.leave(&old, false);
-        self.look_at(id);
-        played
+        self.set_current(id);
+        was_playing
     }
 
     /// Stores the run of the current branch before another one is shown. Keeps only a few checkpoints, to
     /// save memory.
-    fn leave(&mut self, old: &Run, played: bool) {
+    fn leave(&mut self, old: &Run, was_playing: bool) {
         let current = self.current;
         if let Some(branch) = self.get_mut(current) {
-            branch.played = played;
+            branch.was_playing = was_playing;
             branch.run = Some(Box::new(old.thinned(CHECKPOINTS)));
         }
     }
@@ -333,7 +333,7 @@ impl Branches {
     }
 
     /// Drops most checkpoints of a branch that is not shown, to save memory.
-    pub(crate) fn thin(&mut self, id: BranchId) {
+    pub(crate) fn thin_checkpoints(&mut self, id: BranchId) {
         if let Some(run) = self.run_mut(id) {
             *run = run.thinned(CHECKPOINTS);
         }
@@ -343,7 +343,7 @@ impl Branches {
     pub(crate) fn rename(&mut self, id: BranchId, name: &str) {
         let name = plain(name);
         if let Some(branch) = self.get_mut(id) {
-            branch.given = Some(name).filter(|name| !name.is_empty());
+            branch.custom_name = Some(name).filter(|name| !name.is_empty());
         }
     }
 
@@ -373,12 +373,12 @@ impl Branches {
 
     /// Deletes branches beyond the limit. The user can restore them. Returns the name of the branch that was
     /// deleted last, or `None` if no branch was deleted.
-    fn forget(&mut self) -> Option<String> {
+    fn evict_excess(&mut self) -> Option<String> {
         let mut gone = None;
         while self.all.len() > BRANCHES_MAX {
             let oldest = self
                 .others()
-                .min_by_key(|branch| (branch.given.is_some(), branch.used))?;
+                .min_by_key(|branch| (branch.custom_name.is_some(), branch.used))?;
             gone = self.delete(oldest.id);
         }
         gone
@@ -390,19 +390,21 @@ impl Branches {
             all: Vec::new(),
             ..Self::default()
         };
-        branches.made = 0;
+        branches.next_id = 0;
         let mut current = BranchId(0);
-        for (kind, given, parent, run) in saved {
+        for (kind, custom_name, parent, run) in saved {
             let id = branches.add(kind, parent);
             if run.is_none() {
                 current = id;
             }
             if let Some(branch) = branches.get_mut(id) {
-                branch.given = given.map(|name| plain(&name)).filter(|name| !name.is_empty());
+                branch.custom_name = custom_name
+                    .map(|name| plain(&name))
+                    .filter(|name| !name.is_empty());
                 branch.run = run.map(Box::new);
             }
         }
-        branches.look_at(current);
+        branches.set_current(current);
         branches
     }
 }
@@ -420,7 +422,7 @@ fn plain(name: &str) -> String {
 
 /// The point where the actions of two runs of the same cluster diverge.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Parting<'a> {
+pub struct Divergence<'a> {
     pub at: Stamp,
     /// Next action of the first run, if it has one.
     pub first: Option<&'a Action>,
@@ -428,27 +430,27 @@ pub struct Parting<'a> {
     pub second: Option<&'a Action>,
 }
 
-/// Like [`parting`], but returns `None` if the actions are equal up to the end of the shorter run.
-pub fn parting_so_far<'a>(first: &'a Run, second: &'a Run) -> Option<Parting<'a>> {
+/// Like [`divergence`], but returns `None` if the actions are equal up to the end of the shorter run.
+pub fn divergence_so_far<'a>(first: &'a Run, second: &'a Run) -> Option<Divergence<'a>> {
     let end = first.end().min(second.end());
-    parting(first, second).filter(|parting| parting.at.at <= end)
+    divergence(first, second).filter(|divergence| divergence.at.at <= end)
 }
 
 /// Finds the first action that differs between two runs. `None` if they have different settings or seeds, or
 /// if all their actions are equal.
-pub fn parting<'a>(first: &'a Run, second: &'a Run) -> Option<Parting<'a>> {
+pub fn divergence<'a>(first: &'a Run, second: &'a Run) -> Option<Divergence<'a>> {
     let same = |run: &'a Run| (run.cluster().settings(), run.cluster().seed());
     if same(first) != same(second) {
         return None;
     }
-    let (mine, other) = (first.actions(), second.actions());
-    let alike = mine.iter().zip(other).take_while(|(a, b)| a == b).count();
-    let (mine, other) = (mine.get(alike), other.get(alike));
-    let at = mine.iter().chain(&other).map(|stamped| stamped.stamp).min()?;
-    let there = |stamped: Option<&'a raft_sim::Stamped>| stamped.map(|stamped| &stamped.action);
-    Some(Parting {
+    let (own, other) = (first.actions(), second.actions());
+    let common_len = own.iter().zip(other).take_while(|(a, b)| a == b).count();
+    let (own, other) = (own.get(common_len), other.get(common_len));
+    let at = own.iter().chain(&other).map(|stamped| stamped.stamp).min()?;
+    let action_of = |stamped: Option<&'a raft_sim::Stamped>| stamped.map(|stamped| &stamped.action);
+    Some(Divergence {
         at,
-        first: there(mine),
-        second: there(other),
+        first: action_of(own),
+        second: action_of(other),
     })
 }

@@ -32,65 +32,65 @@ impl Lab {
 
     /// Keeps `before`, the run without the last action, as a branch, and tells the user about it. `before` is
     /// `None` if the action has only extended the run.
-    pub(in crate::lab) fn grow(&mut self, before: Option<Run>, at: Stamp) {
+    pub(in crate::lab) fn fork(&mut self, before: Option<Run>, at: Stamp) {
         if let Some(before) = before {
             let was_real = before.cluster().follows_tapes();
             let old = self.branches.name(self.branches.current());
-            let gone = self.branches.grow(before, at);
+            let gone = self.branches.fork(before, at);
             let new = self.branches.name(self.branches.current());
             // In a chapter or a challenge, going back to try again is normal, so no notice appears.
             if was_real {
                 self.begin_what_if();
             } else if self.lesson.is_none() {
-                self.notify(texts::branch_grown(&old, &new), Some(Command::PreviousBranch));
+                self.notify(texts::branch_forked(&old, &new), Some(Command::PreviousBranch));
                 if let Some(notice) = &mut self.notice {
                     notice.also = Some(Command::Compare);
                 }
             }
-            self.notify_forgotten(gone);
+            self.notify_evicted(gone);
         }
-        self.compare_anew();
+        self.restart_comparison();
     }
 
     /// Starts another run as a new branch. It gets the conditions that the user has set for links, disks,
     /// clocks and timeouts.
     pub fn begin(&mut self, settings: Settings, seed: u64) {
-        self.begin_under(settings, seed, true);
+        self.begin_with(settings, seed, true);
     }
 
     /// Restarts the run with its original settings and seed, without the conditions that the user has set
     /// during the run.
     pub fn reset(&mut self) {
         let (settings, seed) = (self.cluster().settings().clone(), self.cluster().seed());
-        self.begin_under(settings, seed, false);
+        self.begin_with(settings, seed, false);
     }
 
-    fn begin_under(&mut self, settings: Settings, seed: u64, keeps: bool) {
+    fn begin_with(&mut self, settings: Settings, seed: u64, keeps_conditions: bool) {
         let same_seed = seed == self.cluster().seed();
         match Run::new(settings, seed) {
             Ok(mut run) => {
-                let set = conditions::carried(self.cluster(), run.cluster());
-                let kept = (!set.is_empty()).then_some(keeps);
+                let set = conditions::copy_actions(self.cluster(), run.cluster());
+                let conditions_kept = (!set.is_empty()).then_some(keeps_conditions);
                 // `act` fails for a condition that the new settings do not allow. Such a condition is
                 // skipped.
-                let set = set.into_iter().filter(|_| keeps);
+                let set = set.into_iter().filter(|_| keeps_conditions);
                 set.for_each(|action| drop(run.act(action)));
-                if self.plant(run) {
+                if self.start_root_branch(run) {
                     let old = self.branches.previous().map(|id| self.branches.name(id));
-                    let text = texts::run_begun(Some(&old.unwrap_or_default()), same_seed, kept);
+                    let text = texts::run_begun(Some(&old.unwrap_or_default()), same_seed, conditions_kept);
                     self.notify(text, Some(Command::PreviousBranch));
-                } else if kept.is_some() {
-                    self.notify(texts::run_begun(None, same_seed, kept), None);
+                } else if conditions_kept.is_some() {
+                    self.notify(texts::run_begun(None, same_seed, conditions_kept), None);
                 }
             }
-            Err(error) => self.complain(i18n::complaint(&error)),
+            Err(error) => self.show_error(i18n::error_text(&error)),
         }
     }
 
     /// Opens a recording as a new branch, paused. If the recording is invalid, the lab does not change.
     pub fn open(&mut self, recording: &Recording) -> Result<(), raft_sim::ReplayError> {
         let run = Run::open(recording)?;
-        self.plant(run);
+        self.start_root_branch(run);
         self.playing = false;
         Ok(())
     }
@@ -98,31 +98,33 @@ impl Lab {
     /// Shows an opened run as a new branch, paused at its current instant. `of_another_core` is `true` if
     /// another version of the Raft core made the recording, and the run differs from the original one. A
     /// notice then says so.
-    pub fn take_up(&mut self, run: Run, of_another_core: bool) {
-        let kept = self.plant(run);
+    pub fn show_opened_run(&mut self, run: Run, of_another_core: bool) {
+        let is_old_run_saved = self.start_root_branch(run);
         self.playing = false;
-        let offers = kept.then_some(Command::PreviousBranch);
+        let offers = is_old_run_saved.then_some(Command::PreviousBranch);
         if of_another_core {
             self.notify(i18n::OPENED_OF_ANOTHER_CORE, offers);
-        } else if kept {
+        } else if is_old_run_saved {
             self.notify(i18n::OPENED, offers);
         }
     }
 
     /// Replaces the current run with one that has no parent branch. Returns `true` if the old run was kept as
     /// a branch. Idle runs are not kept.
-    pub(in crate::lab) fn plant(&mut self, run: Run) -> bool {
+    pub(in crate::lab) fn start_root_branch(&mut self, run: Run) -> bool {
         // If a gallery card is open, `home` is the lab's own run. Keep it, because the new run may belong to
         // another card, and closing that card must also lead back to the lab's own run.
-        let visited = self.home.take().filter(|_| self.visits());
+        let visited = self.home.take().filter(|_| self.is_in_lesson());
         self.stop_comparing();
         self.leave_lesson();
         let idle = self.is_idle();
         let home = self.home(idle.then(|| self.run.thinned(CHECKPOINTS)));
         let before = self.replace(run);
         self.home = visited.or(Some(home));
-        let gone = self.branches.plant((!idle).then_some(before), self.playing);
-        self.notify_forgotten(gone);
+        let gone = self
+            .branches
+            .start_root_branch((!idle).then_some(before), self.playing);
+        self.notify_evicted(gone);
         !idle
     }
 
@@ -131,14 +133,14 @@ impl Lab {
     fn is_idle(&self) -> bool {
         let mut actions = self.run.actions().iter();
         let has_begun = !self.run.timeline().reigns.is_empty() || self.cluster().is_real();
-        !has_begun && actions.all(|done| conditions::sets(&done.action))
+        !has_begun && actions.all(|done| conditions::sets_conditions(&done.action))
     }
 
     /// Starts the run of a chapter or a challenge, and sets the lab's branches aside. If another chapter or
     /// challenge was open, its run is dropped, because it can be started again and is in the list of recent
     /// runs.
-    pub(in crate::lab) fn set_out(&mut self, run: Run, name: &str) {
-        let visited = self.home.take().filter(|_| self.visits());
+    pub(in crate::lab) fn begin_lesson_run(&mut self, run: Run, name: &str) {
+        let visited = self.home.take().filter(|_| self.is_in_lesson());
         self.stop_comparing();
         let stays = visited.is_none() && self.is_worth_keeping() && !self.is_idle();
         let home = self.home((!stays).then(|| self.run.thinned(CHECKPOINTS)));
@@ -151,9 +153,9 @@ impl Lab {
         self.branches.set_aside(stays.then_some(before), name);
     }
 
-    fn notify_forgotten(&mut self, gone: Option<String>) {
+    fn notify_evicted(&mut self, gone: Option<String>) {
         if let Some(name) = gone {
-            self.notify(texts::branch_forgotten(&name), Some(Command::UndoDelete));
+            self.notify(texts::branch_evicted(&name), Some(Command::UndoDelete));
         }
     }
 
@@ -229,7 +231,7 @@ impl Lab {
         let before = std::mem::replace(&mut self.run, run);
         self.feed.clear();
         self.cause.clear();
-        self.feed_most = FEED_LINES;
+        self.feed_limit = FEED_LINES;
         self.wall = None;
         self.zoom_out();
         self.invariants = Invariants::default();

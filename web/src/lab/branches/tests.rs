@@ -36,8 +36,8 @@ fn action_in_the_past_starts_a_branch_and_keeps_the_old_one() {
     lab.seek(Instant(300_000));
     lab.act(Action::Stop { node: A });
     assert_eq!(names(&lab), ["run 1", "what if 1"]);
-    let grown = lab.branches().get(lab.branches().current()).unwrap();
-    let (parent, at) = grown.parent.unwrap();
+    let forked = lab.branches().get(lab.branches().current()).unwrap();
+    let (parent, at) = forked.parent.unwrap();
     assert_eq!(
         (lab.branches().name(parent), at.at),
         ("run 1".to_owned(), Instant(300_000))
@@ -115,8 +115,8 @@ fn oldest_unnamed_branch_is_deleted_if_there_are_too_many_branches() {
         pass(&mut lab, 400);
     }
     assert_eq!(lab.branches().all().len(), BRANCHES_MAX);
-    let kept = names(&lab);
-    assert!(kept.contains(&"mine".to_owned()) && !kept.contains(&"what if 1".to_owned()));
+    let remaining = names(&lab);
+    assert!(remaining.contains(&"mine".to_owned()) && !remaining.contains(&"what if 1".to_owned()));
     assert!(lab.notice().unwrap().text.contains("what if 1"));
     lab.undo_delete();
     assert!(names(&lab).contains(&"what if 1".to_owned()));
@@ -152,7 +152,7 @@ fn compared_branches_stay_at_the_same_instant() {
     assert_eq!(lab.other().unwrap().now(), lab.now());
     lab.step();
     assert_eq!(lab.other().unwrap().now(), lab.now());
-    while lab.seek_difference() {}
+    while lab.advance_difference_search() {}
     lab.seek_first_difference();
     assert_eq!(lab.now(), Instant(300_000));
     let found = lab.compared().unwrap().first.found().unwrap();
@@ -209,7 +209,7 @@ fn actions() -> impl Strategy<Value = Vec<UserAction>> {
 }
 
 /// Returns the number of actions in each branch.
-fn courses(lab: &Lab) -> BTreeMap<BranchId, usize> {
+fn action_counts(lab: &Lab) -> BTreeMap<BranchId, usize> {
     let all = lab.branches().all().iter();
     all.map(|branch| (branch.id, lab.run_of(branch.id).unwrap().actions().len()))
         .collect()
@@ -222,7 +222,7 @@ proptest! {
     fn branch_is_lost_only_when_deleted_and_can_always_be_replayed(actions in actions()) {
         let mut lab = lab();
         for action in actions {
-            let before = courses(&lab);
+            let before = action_counts(&lab);
             let pick = |lab: &Lab, at: usize| {
                 let all = lab.branches().all();
                 all[at % all.len()].id
@@ -251,7 +251,7 @@ proptest! {
                     lab.stop_comparing();
                 }
             }
-            let after = courses(&lab);
+            let after = action_counts(&lab);
             for (id, actions) in &before {
                 if deleted == Some(*id) {
                     prop_assert!(!after.contains_key(id));

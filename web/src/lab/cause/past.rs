@@ -11,9 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Maximum number of events that `past` and `effects` return, including the event itself.
 pub(crate) const EVENTS_MAX: usize = 600;
 /// Maximum number of journal records that are searched for the causes or the effects of one event.
-pub(crate) const BACK_MAX: usize = 6_000;
-/// `beside` ignores causes that are more than this number of records before the event.
-const BESIDE_MAX: u64 = 400;
+pub(crate) const LOOK_BACK_MAX: usize = 6_000;
+/// `siblings` ignores causes that are more than this number of records before the event.
+const SIBLING_DISTANCE_MAX: u64 = 400;
 
 /// Returns an event with its direct and indirect causes. Beyond `EVENTS_MAX`, the earliest are omitted.
 pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
@@ -28,7 +28,7 @@ pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
         };
         if found.insert(event) {
             open.extend(
-                grounds(journal, record)
+                direct_causes(journal, record)
                     .into_iter()
                     .filter(|cause| *cause < event),
             );
@@ -40,7 +40,7 @@ pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
 /// Returns an event with its direct and indirect effects. Beyond `EVENTS_MAX`, the latest are omitted.
 pub fn effects(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
     let mut found = BTreeSet::from([event]);
-    for record in journal.since(EventId(event.0 + 1)).take(BACK_MAX) {
+    for record in journal.since(EventId(event.0 + 1)).take(LOOK_BACK_MAX) {
         if found.len() >= EVENTS_MAX {
             break;
         }
@@ -53,31 +53,35 @@ pub fn effects(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
 
 /// Returns the direct causes of an event: its trigger, earlier events on its node with the same trigger, and
 /// the events on which the node based its decision.
-pub(crate) fn grounds(journal: &Journal, record: &Record) -> BTreeSet<EventId> {
+pub(crate) fn direct_causes(journal: &Journal, record: &Record) -> BTreeSet<EventId> {
     let mut found: BTreeSet<EventId> = record.causes.as_slice().iter().copied().collect();
     // An election timer expires because no message arrived from the leader. The only cause is therefore the
     // reason why no message arrived.
     if matches!(record.what, EventKind::TimerFired) {
         found.clear();
-        found.extend(silence(journal, record));
+        found.extend(silence_causes(journal, record));
         return found;
     }
     if let Some(node) = record.node {
-        found.extend(beside(journal, record, node));
-        found.extend(learnt(journal, record, node));
+        found.extend(siblings(journal, record, node));
+        found.extend(decision_inputs(journal, record, node));
     }
     if let EventKind::Broken(violation) = &record.what {
-        found.extend(against(journal, record, violation));
+        found.extend(conflicting_event(journal, record, violation));
     }
     found
 }
 
 /// Returns earlier events on the same node with the same trigger.
-fn beside<'a>(journal: &'a Journal, record: &'a Record, node: NodeId) -> impl Iterator<Item = EventId> + 'a {
+fn siblings<'a>(
+    journal: &'a Journal,
+    record: &'a Record,
+    node: NodeId,
+) -> impl Iterator<Item = EventId> + 'a {
     let causes = record.causes.as_slice();
     let first = causes
         .iter()
-        .filter(|cause| record.id.0 - cause.0 <= BESIDE_MAX)
+        .filter(|cause| record.id.0 - cause.0 <= SIBLING_DISTANCE_MAX)
         .min();
     let records = first.into_iter().flat_map(|first| journal.since(*first));
     let before = records.take_while(|other| other.id < record.id);
@@ -104,10 +108,12 @@ const fn can_cause(what: &EventKind) -> bool {
 }
 
 /// Returns earlier events on which the node based this one, such as counted votes.
-fn learnt(journal: &Journal, record: &Record, node: NodeId) -> Vec<EventId> {
+fn decision_inputs(journal: &Journal, record: &Record, node: NodeId) -> Vec<EventId> {
     let own = || {
         let before = journal.iter().rev().skip_while(|other| other.id >= record.id);
-        before.take(BACK_MAX).filter(|other| other.node == Some(node))
+        before
+            .take(LOOK_BACK_MAX)
+            .filter(|other| other.node == Some(node))
     };
     match &record.what {
         EventKind::Node(Event::RoleChanged { to, why, .. }) => match why {
@@ -120,7 +126,7 @@ fn learnt(journal: &Journal, record: &Record, node: NodeId) -> Vec<EventId> {
             }
             RoleReason::NoQuorum { .. } => {
                 let before = journal.iter().rev().skip_while(|other| other.id >= record.id);
-                silent_peers(before.take(BACK_MAX), node)
+                silent_peers(before.take(LOOK_BACK_MAX), node)
             }
             _ if *to == Role::Leader => campaign(own(), false, true),
             _ => Vec::new(),
@@ -168,8 +174,8 @@ fn campaign<'a>(own: impl Iterator<Item = &'a Record>, asked: bool, yes: bool) -
 
 /// Returns the event that put an entry into the node's log.
 fn stored<'a>(mut own: impl Iterator<Item = &'a Record>, index: Index) -> Option<EventId> {
-    let puts = |record: &&Record| matches!(&record.what, EventKind::Node(Event::Appended { first, last, .. }) if first.index <= index && index <= last.index);
-    own.find(puts).map(|record| record.id)
+    let appends_entry = |record: &&Record| matches!(&record.what, EventKind::Node(Event::Appended { first, last, .. }) if first.index <= index && index <= last.index);
+    own.find(appends_entry).map(|record| record.id)
 }
 
 /// Returns the events from which the leader learned that an entry is stored: the first one for each other
@@ -199,7 +205,7 @@ fn holders<'a>(own: impl Iterator<Item = &'a Record>, index: Index) -> Vec<Event
 
 /// Returns the reason why a follower received no message from its leader until the timer expired: the leader
 /// was stopped or paused, its events are not known, or a message was lost.
-fn silence(journal: &Journal, record: &Record) -> Vec<EventId> {
+fn silence_causes(journal: &Journal, record: &Record) -> Vec<EventId> {
     let Some(node) = record.node else {
         return Vec::new();
     };
@@ -221,7 +227,7 @@ fn silence(journal: &Journal, record: &Record) -> Vec<EventId> {
             .iter()
             .rev()
             .skip_while(|other| other.id >= record.id)
-            .take(BACK_MAX)
+            .take(LOOK_BACK_MAX)
     };
     let leader = before().find_map(|other| match &other.what {
         EventKind::Node(
@@ -301,7 +307,7 @@ fn silent_peers<'a>(before: impl Iterator<Item = &'a Record>, leader: NodeId) ->
 
 /// Returns the earlier event that conflicts with a violation, such as the election of the other leader, or
 /// the commit that was undone.
-fn against(journal: &Journal, record: &Record, violation: &Violation) -> Option<EventId> {
+fn conflicting_event(journal: &Journal, record: &Record, violation: &Violation) -> Option<EventId> {
     let mut before = journal.iter().rev().skip_while(|other| other.id >= record.id);
     let leads = |other: &&Record, node: NodeId, in_term| {
         other.node == Some(node)

@@ -1,6 +1,6 @@
 //! Tests of the causes and effects of an event, and of the nodes, messages and entries that it highlights.
 
-use crate::lab::cause::past::{BACK_MAX, EVENTS_MAX, grounds};
+use crate::lab::cause::past::{EVENTS_MAX, LOOK_BACK_MAX, direct_causes};
 use crate::lab::cause::*;
 use raft_sim::faults::FaultRun;
 use raft_sim::{Action, Cluster, Instant, Micros, Observed, Settings, generate};
@@ -30,10 +30,10 @@ fn causes_come_before_their_event() {
         }
         for event in sampled(journal) {
             let record = journal.get(event).unwrap();
-            let grounds = grounds(journal, record);
+            let direct_causes = direct_causes(journal, record);
             assert!(
-                grounds.iter().all(|ground| *ground < event),
-                "{event:?}: {grounds:?}"
+                direct_causes.iter().all(|ground| *ground < event),
+                "{event:?}: {direct_causes:?}"
             );
         }
     }
@@ -58,9 +58,9 @@ fn causal_history_contains_the_causes_of_each_of_its_events() {
                 }
                 for cause in record.causes.as_slice() {
                     let known = journal.get(*cause).is_some();
-                    let spared = past.len() == EVENTS_MAX && *cause < first;
+                    let is_truncated = past.len() == EVENTS_MAX && *cause < first;
                     assert!(
-                        past.contains(cause) || !known || spared,
+                        past.contains(cause) || !known || is_truncated,
                         "{cause:?} of {:?}",
                         record.id
                     );
@@ -89,7 +89,7 @@ fn each_effect_of_an_event_is_caused_by_it_or_by_another_effect() {
                         .iter()
                         .any(|cause| effects.contains(cause))
                 );
-                assert!(effect.0 - event.0 <= BACK_MAX as u64);
+                assert!(effect.0 - event.0 <= LOOK_BACK_MAX as u64);
             }
         }
     }
@@ -133,20 +133,20 @@ fn pointing_at_an_event_message_or_entry_highlights_related_items() {
             && matches!(&record.what, EventKind::Node(Event::Appended { first, .. }) if first.index == Index(2))
     };
     let record = find(journal, stores);
-    let lit = Lit::of(Pointed::Event(record.id), journal);
+    let highlights = Highlights::of(Hovered::Event(record.id), journal);
     let at = record.node.unwrap();
-    assert_eq!(lit.nodes, BTreeSet::from([at]));
-    assert_eq!(lit.entries, BTreeSet::from([(at, Index(2))]));
-    let message = *lit.messages.first().unwrap();
+    assert_eq!(highlights.nodes, BTreeSet::from([at]));
+    assert_eq!(highlights.entries, BTreeSet::from([(at, Index(2))]));
+    let message = *highlights.messages.first().unwrap();
     assert_eq!((message.from.node(), message.to.node()), (Some(node), Some(at)));
     // The message highlights its sender and its receiver.
-    let lit = Lit::of(Pointed::Message(message), journal);
-    assert_eq!(lit.nodes, BTreeSet::from([node, at]));
-    assert_eq!(lit.events.len(), 2);
+    let highlights = Highlights::of(Hovered::Message(message), journal);
+    assert_eq!(highlights.nodes, BTreeSet::from([node, at]));
+    assert_eq!(highlights.events.len(), 2);
     // The entry highlights the events that stored and committed it, and the node that sent it.
-    let lit = Lit::of(Pointed::Entry(at, Index(2)), journal);
-    assert!(lit.events.contains(&record.id) && lit.events.len() == 2);
-    assert_eq!(lit.nodes, BTreeSet::from([node, at]));
+    let highlights = Highlights::of(Hovered::Entry(at, Index(2)), journal);
+    assert!(highlights.events.contains(&record.id) && highlights.events.len() == 2);
+    assert_eq!(highlights.nodes, BTreeSet::from([node, at]));
 }
 
 /// A node missed a hundred commands while its link to the leader was cut. Afterwards, it stores all their
@@ -165,8 +165,8 @@ fn event_highlights_a_limited_number_of_entries() {
     cluster.run_until(Instant(2_000_000));
     let journal = cluster.journal();
     let stores = |record: &raft_sim::Record| matches!(&record.what, EventKind::Node(Event::Appended { first, last, .. }) if last.index.0 - first.index.0 > 90);
-    let lit = Lit::of(Pointed::Event(find(journal, stores).id), journal);
-    assert_eq!(lit.entries.len(), LIT_MAX);
+    let highlights = Highlights::of(Hovered::Event(find(journal, stores).id), journal);
+    assert_eq!(highlights.entries.len(), HIGHLIGHTED_MAX);
 }
 
 #[test]
@@ -174,12 +174,12 @@ fn pointing_at_the_same_node_again_changes_nothing() {
     let (cluster, node) = submitted();
     let journal = cluster.journal();
     let mut cause = Cause::default();
-    assert!(cause.point(Some(Pointed::Node(node)), journal));
-    assert!(!cause.point(Some(Pointed::Node(node)), journal));
-    assert!(cause.point(None, journal) && cause.lit().is_empty());
+    assert!(cause.point(Some(Hovered::Node(node)), journal));
+    assert!(!cause.point(Some(Hovered::Node(node)), journal));
+    assert!(cause.point(None, journal) && cause.highlights().is_empty());
     // An unknown event highlights no node.
     let unknown = EventId(u64::MAX);
-    assert!(Lit::of(Pointed::Event(unknown), journal).nodes.is_empty());
+    assert!(Highlights::of(Hovered::Event(unknown), journal).nodes.is_empty());
 }
 
 #[test]
@@ -199,5 +199,5 @@ fn picked_event_is_cleared_if_time_goes_back_before_it() {
     cause.follow(begun.journal());
     assert!(cause.picked().is_none());
     cause.clear();
-    assert!(cause.why.is_none() && cause.look == Look::default());
+    assert!(cause.why.is_none() && cause.look == DiagramViewport::default());
 }

@@ -101,7 +101,7 @@ impl Command {
             | Self::DelayMessage
             | Self::DelayMessageMore
             | Self::DuplicateMessage => &[Kind::Message],
-            Self::Preset(_) | Self::SpreadTimers | Self::AlignTimers | Self::UsualTimers => &[Kind::Dials],
+            Self::Preset(_) | Self::SpreadTimers | Self::AlignTimers | Self::DefaultTimers => &[Kind::Dials],
             // A scene is available only if all these kinds are allowed.
             Self::Scene(_) => &[
                 Kind::Cut,
@@ -178,10 +178,10 @@ mod tests {
         let offered = |command: Command| command.available(&facts);
         assert!(offered(Command::Partition) && offered(Command::Write) && offered(Command::Play));
         assert!(!offered(Command::Stop) && !offered(Command::Scene(Scene::SplitVote)));
-        let said = Command::Stop.refusal(&facts).expect("it says why");
+        let text = Command::Stop.refusal(&facts).expect("it says why");
         assert!(
-            said.contains("cut and heal links") && !said.contains("stop"),
-            "{said}"
+            text.contains("cut and heal links") && !text.contains("stop"),
+            "{text}"
         );
         // `of_key` still returns the command, so that the page can show the reason.
         assert_eq!(Command::of_key("s", true, &facts), Some(Command::Stop));

@@ -11,9 +11,9 @@ use raft_sim::Running;
 impl Facts {
     /// Returns the reason why members cannot be changed and leadership cannot be transferred, if there is
     /// one.
-    pub fn no_change(&self) -> Option<String> {
+    pub fn change_refusal(&self) -> Option<String> {
         let member = &self.member;
-        Some(if !member.led {
+        Some(if !member.has_leader {
             let times_out = self.allowed.refusal(&[Kind::TimeOut]).is_none();
             texts::no_leader_to_ask(member.followed, times_out)
         } else if member.hands_over {
@@ -38,18 +38,18 @@ impl Command {
         let why: Text = match self {
             _ if self.possible(facts) => return None,
             Self::AddLearner | Self::Promote | Self::Demote | Self::Remove | Self::ChangeMembers => {
-                let picks = self != Self::ChangeMembers && facts.node.is_none();
+                let needs_selection = self != Self::ChangeMembers && facts.node.is_none();
                 return facts
-                    .no_change()
-                    .or_else(|| picks.then(|| texts::SELECT_A_NODE.into()));
+                    .change_refusal()
+                    .or_else(|| needs_selection.then(|| texts::SELECT_A_NODE.into()));
             }
             Self::MakeLeader if facts.leads => texts::LEADS_ALREADY,
             Self::MakeLeader if matches!(facts.node, Some(Running::Running)) => {
                 let votes = facts.member.selected == Some(Membership::Voter);
-                if facts.member.led && !facts.member.hands_over && !votes {
+                if facts.member.has_leader && !facts.member.hands_over && !votes {
                     texts::MUST_VOTE
                 } else {
-                    return facts.no_change();
+                    return facts.change_refusal();
                 }
             }
             Self::Stop
@@ -137,14 +137,14 @@ mod tests {
             why.contains("Let time run until a leader is elected") && !why.contains("Start an election"),
             "{why}"
         );
-        facts.member.led = true;
+        facts.member.has_leader = true;
         assert_eq!(Command::MakeLeader.disabled_reason(&facts), None);
     }
 
     #[test]
     fn membership_command_asks_for_a_node_if_none_is_selected() {
         let mut facts = Facts::default();
-        facts.member.led = true;
+        facts.member.has_leader = true;
         for command in [
             Command::AddLearner,
             Command::Promote,
@@ -159,7 +159,7 @@ mod tests {
     #[test]
     fn non_voter_error_takes_precedence_over_pending_change_error() {
         let mut facts = selected(Running::Running);
-        (facts.member.led, facts.member.pending) = (true, true);
+        (facts.member.has_leader, facts.member.pending) = (true, true);
         facts.member.selected = Some(Membership::Learner);
         let why = Command::MakeLeader.disabled_reason(&facts).unwrap();
         assert!(why.contains("Only a voter can become leader"), "{why}");

@@ -19,7 +19,7 @@ pub struct MemberFacts {
     /// The selected node's membership, if a node is selected.
     pub selected: Option<Membership>,
     /// `true` if a running node is the leader.
-    pub led: bool,
+    pub has_leader: bool,
     /// The node with the most followers, if no running node is the leader.
     pub followed: Option<Followed>,
     /// `true` if the cluster is in a joint configuration.
@@ -40,7 +40,7 @@ pub struct MemberFacts {
 
 impl MemberFacts {
     pub const fn can_change(&self) -> bool {
-        self.led && !self.joint && !self.pending && !self.hands_over
+        self.has_leader && !self.joint && !self.pending && !self.hands_over
     }
 
     pub const fn voter(&self) -> bool {
@@ -61,7 +61,7 @@ pub(crate) fn can_take_over(facts: &Facts) -> bool {
     let member = &facts.member;
     matches!(facts.node, Some(Running::Running))
         && !facts.leads
-        && member.led
+        && member.has_leader
         && member.voter()
         && !member.hands_over
 }
@@ -80,7 +80,7 @@ mod tests {
         };
         facts.member.selected = Some(Membership::Outside);
         assert!(!Command::AddLearner.available(&facts) && !Command::ChangeMembers.available(&facts));
-        facts.member.led = true;
+        facts.member.has_leader = true;
         assert!(Command::AddLearner.available(&facts) && Command::ChangeMembers.available(&facts));
         assert!(!Command::Promote.available(&facts) && !Command::Remove.available(&facts));
         facts.member.joint = true;
@@ -93,7 +93,7 @@ mod tests {
             node: Some(Running::Running),
             ..Facts::default()
         };
-        facts.member.led = true;
+        facts.member.has_leader = true;
         facts.member.selected = Some(Membership::Learner);
         assert!(!Command::MakeLeader.available(&facts));
         facts.member.selected = Some(Membership::Voter);

@@ -82,7 +82,7 @@ pub enum Command {
     Preset(Preset),
     SpreadTimers,
     AlignTimers,
-    UsualTimers,
+    DefaultTimers,
     Scene(Scene),
     /// Switch this rule of Raft on or off, and replay the run.
     WhatIf(Rule),
@@ -137,7 +137,7 @@ pub enum Command {
     /// Start or end a presentation, which shows only the stage and its caption.
     Slides,
     /// Reload the page to get its new version.
-    TakeVersion,
+    UpdatePage,
     /// Return to the lab and its run.
     Lab,
     Tour,
@@ -176,9 +176,9 @@ pub struct Facts {
     /// `true` if there is more than one branch.
     pub branched: bool,
     /// `true` if a deleted branch can be restored.
-    pub undeletes: bool,
+    pub can_undo_delete: bool,
     /// `true` if two branches are compared.
-    pub compares: bool,
+    pub is_comparing: bool,
     /// `true` if the explanation has a step before the current one.
     pub step_before: bool,
     /// `true` if the explanation has a step after the current one.
@@ -186,9 +186,9 @@ pub struct Facts {
     pub slowest: bool,
     pub fastest: bool,
     /// `true` if there are any metrics to save.
-    pub measured: bool,
+    pub has_metrics: bool,
     /// `true` if the browser can record video clips.
-    pub clips: bool,
+    pub can_record_clips: bool,
     /// `true` if a new version of the page is available.
     pub new_version: bool,
     /// `true` if a presentation is shown.
@@ -366,8 +366,8 @@ mod tests {
             let facts = Facts {
                 node,
                 branched: true,
-                undeletes: true,
-                compares: true,
+                can_undo_delete: true,
+                is_comparing: true,
                 step_before: true,
                 step_after: true,
                 cut: true,

@@ -106,7 +106,7 @@ const fn need(command: Command) -> Need {
         | Command::Preset(_)
         | Command::SpreadTimers
         | Command::AlignTimers
-        | Command::UsualTimers
+        | Command::DefaultTimers
         | Command::Partition
         | Command::HealAll
         | Command::Write
@@ -133,7 +133,7 @@ const fn need(command: Command) -> Need {
         | Command::Palette
         | Command::TableView
         | Command::Slides
-        | Command::TakeVersion
+        | Command::UpdatePage
         | Command::Glossary
         | Command::Escape => Need::Nothing,
     }
@@ -155,14 +155,14 @@ mod tests {
             },
             ..Facts::default()
         };
-        let said = |command: Command| command.refusal(&facts).unwrap_or_default();
-        assert!(said(Command::CopyLink).contains("raftarium incident save"));
+        let text = |command: Command| command.refusal(&facts).unwrap_or_default();
+        assert!(text(Command::CopyLink).contains("raftarium incident save"));
         for command in [
             Command::Reset,
             Command::Gallery,
             Command::Scene(Scene::StopLeader),
         ] {
-            assert_eq!(said(command), texts::NO_OTHER_RUNS.now(), "{command:?}");
+            assert_eq!(text(command), texts::NO_OTHER_RUNS.now(), "{command:?}");
         }
         for command in [
             Command::Partition,

@@ -8,7 +8,7 @@ use raft_lessons::GLOSSARY;
 use raft_sim::{NodeId, node_name, sort_few};
 
 /// Maximum number of results.
-const MOST: usize = 40;
+const RESULTS_MAX: usize = 40;
 
 /// A command, node, link or word that matches the search.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub enum Choice {
 
 /// Synonyms that people use to search for a command.
 #[rustfmt::skip]
-const ALSO: [(Command, Text); 17] = [
+const SYNONYMS: [(Command, Text); 17] = [
     (Command::Play, Text::new("pause hold freeze run", "pause anhalten laufen")),
     (Command::GoLive, Text::new("now present", "jetzt gegenwart")),
     (Command::Stop, Text::new("kill crash", "absturz abstürzen")),
@@ -61,12 +61,15 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
     let words: Vec<&str> = wanted.split_whitespace().collect();
     let mut found: Vec<((u8, bool, u8), Hit)> = Vec::new();
     let mut offer = |hit: Hit| {
-        let also = ALSO
+        let synonyms = SYNONYMS
             .iter()
             .find(|(command, _)| hit.choice == Choice::Command(*command));
-        let also = also.map_or("", |(_, also)| also.now());
-        if let Some(rank) = rank(&words, &folded(&hit.label), also, hit.help) {
-            found.push(((rank.saturating_sub(CALLED_SO), !hit.available, rank), hit));
+        let synonyms = synonyms.map_or("", |(_, synonyms)| synonyms.now());
+        if let Some(rank) = rank(&words, &folded(&hit.label), synonyms, hit.help) {
+            found.push((
+                (rank.saturating_sub(RANK_STRONG_MATCH), !hit.available, rank),
+                hit,
+            ));
         }
     };
     for entry in TABLE {
@@ -114,32 +117,39 @@ pub fn search(words: &str, facts: &Facts) -> Vec<Hit> {
                 key: None,
                 available: Command::Glossary.available(facts),
             };
-            found.push(((IN_NAME - CALLED_SO, true, IN_NAME + 1 + rank), hit));
+            found.push((
+                (RANK_IN_NAME - RANK_STRONG_MATCH, true, RANK_IN_NAME + 1 + rank),
+                hit,
+            ));
         }
     }
     sort_few(&mut found, |(rank, _)| *rank);
-    found.into_iter().map(|(_, hit)| hit).take(MOST).collect()
+    found.into_iter().map(|(_, hit)| hit).take(RESULTS_MAX).collect()
 }
 
 /// Rank of the worst matches in the first group of [`search`]. Better matches have smaller ranks.
-const CALLED_SO: u8 = 3;
+const RANK_STRONG_MATCH: u8 = 3;
 /// Rank of the other matches in the name.
-const IN_NAME: u8 = 4;
+const RANK_IN_NAME: u8 = 4;
 
-fn rank(words: &[&str], label: &str, also: &str, help: &str) -> Option<u8> {
+fn rank(words: &[&str], label: &str, synonyms: &str, help: &str) -> Option<u8> {
     let whole = words.join(" ");
-    let begins = |text: &str, word: &str| text.split([' ', '\u{2013}']).any(|part| part.starts_with(word));
+    let has_word_prefix =
+        |text: &str, word: &str| text.split([' ', '\u{2013}']).any(|part| part.starts_with(word));
     let in_label = |word: &&str| label.contains(*word);
     if label == whole {
         Some(0)
     } else if label.starts_with(&whole) {
         Some(1)
-    } else if words.iter().all(|word| begins(label, word)) {
+    } else if words.iter().all(|word| has_word_prefix(label, word)) {
         Some(2)
-    } else if words.iter().all(|word| begins(label, word) || begins(also, word)) {
-        Some(CALLED_SO)
+    } else if words
+        .iter()
+        .all(|word| has_word_prefix(label, word) || has_word_prefix(synonyms, word))
+    {
+        Some(RANK_STRONG_MATCH)
     } else if words.iter().all(in_label) {
-        Some(IN_NAME)
+        Some(RANK_IN_NAME)
     } else {
         let help = folded(help);
         let found = |word: &&str| in_label(word) || help.contains(*word);
@@ -197,8 +207,8 @@ mod tests {
         let hits = search("", &facts());
         assert!(hits.iter().map(|hit| !hit.available).is_sorted());
         let hits = search("re", &facts());
-        let called_so = |hit: &&Hit| folded(&hit.label).split(' ').any(|part| part.starts_with("re"));
-        let count = hits.iter().filter(called_so).count();
+        let has_name_match = |hit: &&Hit| folded(&hit.label).split(' ').any(|part| part.starts_with("re"));
+        let count = hits.iter().filter(has_name_match).count();
         assert!(hits[..count].iter().map(|hit| !hit.available).is_sorted());
     }
 
@@ -288,8 +298,8 @@ mod tests {
 
     #[test]
     fn every_search_synonym_belongs_to_a_listed_command() {
-        for (command, also) in ALSO {
-            assert_eq!(command.entry().command, command, "{}", also.now());
+        for (command, synonyms) in SYNONYMS {
+            assert_eq!(command.entry().command, command, "{}", synonyms.now());
         }
     }
 }

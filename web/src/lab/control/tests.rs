@@ -30,7 +30,7 @@ fn election_timeouts_can_be_spread_out_or_aligned_and_then_reset() {
     assert!(lab.facts().custom_timeouts);
     lab.align_timers();
     assert_eq!(timings(&lab), 1);
-    lab.usual_timers();
+    lab.restore_default_timers();
     assert!(!lab.facts().custom_timeouts);
     lab.run.advance_to(Instant(3_000_000));
     replays(&lab);
@@ -63,18 +63,18 @@ fn new_timeouts_are_announced_and_apply_at_once() {
     let leader = lab.cluster().leader().unwrap();
     let follower = lab.cluster().node_ids().find(|node| *node != leader).unwrap();
     lab.choose_preset(Preset::Wan);
-    let said = lab.notice().unwrap().text.clone();
+    let text = lab.notice().unwrap().text.clone();
     let expected = "1000 ms\u{a0}\u{2013} 2000 ms, previously 150 ms\u{a0}\u{2013} 300 ms";
-    assert!(said.contains(expected), "{said}");
+    assert!(text.contains(expected), "{text}");
     lab.choose_preset(Preset::Flaky);
-    let said = lab.notice().unwrap().text.clone();
+    let text = lab.notice().unwrap().text.clone();
     assert!(
-        said.contains("150 ms\u{a0}\u{2013} 300 ms, previously 1000 ms"),
-        "{said}"
+        text.contains("150 ms\u{a0}\u{2013} 300 ms, previously 1000 ms"),
+        "{text}"
     );
     lab.choose_preset(Preset::Lan);
-    let said = lab.notice().unwrap().text.clone();
-    assert!(!said.contains("before"), "no other timeouts: {said}");
+    let text = lab.notice().unwrap().text.clone();
+    assert!(!text.contains("before"), "no other timeouts: {text}");
     let usual = lab.cluster().settings().timing();
     lab.set_timings(Timing {
         heartbeat_interval: usual.heartbeat_interval,
@@ -143,7 +143,7 @@ fn toggling_a_raft_rule_twice_returns_to_the_same_run() {
     let switched = |rule: Rule, lab: &mut Lab| {
         let mut settings = lab.cluster().settings().clone();
         rule.flip(&mut settings);
-        lab.play_under(settings);
+        lab.replay_with(settings);
     };
     for rule in Rule::ALL {
         switched(rule, &mut lab);
@@ -195,7 +195,7 @@ fn leaving_a_scene_returns_to_the_previous_run() {
     for scene in Scene::ALL {
         let (showing, _) = lab.play_scene(scene, shown).unwrap();
         shown = Some(showing);
-        assert!(lab.playing() && lab.speed() == WATCHED, "{scene:?}");
+        assert!(lab.playing() && lab.speed() == SCENE_SPEED_MAX, "{scene:?}");
         assert!(showing.back.is_some());
         assert_eq!(
             lab.branches().all().len(),

@@ -1,6 +1,6 @@
 //! A card of Break Raft, as `web/gallery/cards.txt` describes it.
 
-use super::script::{self, Beat};
+use super::script::{self, ScriptLine};
 use crate::i18n::{self, Language, language};
 use crate::lab::focus::Note;
 use crate::lab::texts;
@@ -15,7 +15,7 @@ const DEFAULTS: &str = "nodes: 3\nspeed: 1/30\ncluster: retry never, jitter 0ms,
 
 /// The rule or feature that a card disables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Off {
+pub enum DisabledRule {
     Rule(&'static Mutant),
     /// Pre-vote is a feature, not a rule: no invariant is violated without it.
     PreVote,
@@ -23,10 +23,10 @@ pub enum Off {
     KeepDisk,
 }
 
-impl Off {
+impl DisabledRule {
     pub fn says(self) -> &'static str {
         match self {
-            Self::Rule(rule) => i18n::rule_says(rule),
+            Self::Rule(rule) => i18n::rule_description(rule),
             Self::PreVote => texts::PRE_VOTE_RULE.now(),
             Self::KeepDisk => texts::KEEP_DISK_RULE.now(),
         }
@@ -88,20 +88,20 @@ impl Loss {
 pub struct Card {
     /// The name in the page's address.
     pub name: String,
-    pub off: Off,
+    pub off: DisabledRule,
     /// The invariant that the card is about. Its run may violate others too, even earlier.
     pub breaks: Option<Invariant>,
     /// The texts and the settings, without a run.
     pub(super) chapter: Chapter,
     /// The script of each step.
-    pub(super) steps: Vec<Vec<Beat>>,
+    pub(super) steps: Vec<Vec<ScriptLine>>,
     /// Index of the step from whose beginning the last step replays the run with the rule on.
     pub(super) replay_from: usize,
     /// Index of the step with the bet. The step after it explains the result.
     pub bet: usize,
     pub(super) loss: Loss,
     why: Translated,
-    no_search: Translated,
+    no_search_reason: Translated,
 }
 
 impl Card {
@@ -133,8 +133,8 @@ impl Card {
     }
 
     /// Returns the reason why the page offers no search for other runs, or `None` if it offers one.
-    pub fn no_search(&self) -> Option<&str> {
-        Some(self.no_search.now()).filter(|words| !words.is_empty())
+    pub fn no_search_reason(&self) -> Option<&str> {
+        Some(self.no_search_reason.now()).filter(|words| !words.is_empty())
     }
 
     /// Returns the card as two chapters: without the rule, and with it.
@@ -165,25 +165,25 @@ impl Card {
     /// Takes the lines that only cards have, and parses the others as a lesson.
     fn read(name: &str, text: &str) -> Result<Self, String> {
         let mut lesson = format!("chapter: {name}\n{DEFAULTS}");
-        let (mut off, mut replay_from, mut steps) = (None, None, Vec::<Vec<Beat>>::new());
-        let (mut why, mut no_search) = (Translated::default(), Translated::default());
+        let (mut off, mut replay_from, mut steps) = (None, None, Vec::<Vec<ScriptLine>>::new());
+        let (mut why, mut no_search_reason) = (Translated::default(), Translated::default());
         let (mut breaks, mut loss) = (None, Loss::default());
         for line in text.lines() {
             let (key, value) = line.split_once(": ").unwrap_or_default();
             let translation = usize::from(key.ends_with(" de"));
             match key {
-                "off" if value == "pre-vote" => off = Some(Off::PreVote),
-                "off" if value == "keep-disk" => off = Some(Off::KeepDisk),
-                "off" => off = Mutant::named(value).map(Off::Rule),
+                "off" if value == "pre-vote" => off = Some(DisabledRule::PreVote),
+                "off" if value == "keep-disk" => off = Some(DisabledRule::KeepDisk),
+                "off" => off = Mutant::named(value).map(DisabledRule::Rule),
                 "breaks" => breaks = Some(invariant(value)?),
                 "why" | "why de" => value.clone_into(&mut why.0[translation]),
-                "no-search" | "no-search de" => value.clone_into(&mut no_search.0[translation]),
+                "no-search" | "no-search de" => value.clone_into(&mut no_search_reason.0[translation]),
                 "loss" => loss.read(value)?,
                 "loss de" => value.clone_into(&mut loss.text.0[1]),
                 "from" => replay_from = Some(value),
                 "do" | "and" | "wait" => {
                     let step = steps.last_mut().ok_or("a script needs a `stop`")?;
-                    step.push(Beat::read(key, value)?);
+                    step.push(ScriptLine::read(key, value)?);
                 }
                 "stop" => {
                     steps.push(Vec::new());
@@ -207,7 +207,7 @@ impl Card {
             chapter,
             steps,
             why,
-            no_search,
+            no_search_reason,
         })
     }
 }

@@ -11,7 +11,7 @@ const WAIT_MAX: Micros = Micros::from_millis(3_000);
 
 /// A line of a script.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Beat {
+pub(super) enum ScriptLine {
     Act {
         action: LessonAction,
         /// `true` if the action happens without the gap after the previous one.
@@ -22,7 +22,7 @@ pub(super) enum Beat {
     Wait(Condition),
 }
 
-impl Beat {
+impl ScriptLine {
     pub(super) fn read(key: &str, value: &str) -> Result<Self, String> {
         let wiped = value.strip_suffix(" with an empty disk");
         Ok(match key {
@@ -72,9 +72,9 @@ pub(super) fn chapters(card: &Card) -> Result<[Chapter; 2], String> {
 fn chapter(card: &Card, run: &Run, ends: &[Mark]) -> Result<Chapter, String> {
     let mut chapter = card.chapter.clone();
     for (step, (stop, (next, _))) in chapter.stops.iter_mut().zip(ends).enumerate() {
-        let is_still = card.steps[step].is_empty() && step + 1 < card.steps.len();
+        let is_static = card.steps[step].is_empty() && step + 1 < card.steps.len();
         let end = format!("event {}", next.0.saturating_sub(1)).parse()?;
-        stop.wait = (!is_still).then_some(end);
+        stop.wait = (!is_static).then_some(end);
     }
     let recording = run.recording();
     chapter.settings = recording.settings.clone();
@@ -83,12 +83,12 @@ fn chapter(card: &Card, run: &Run, ends: &[Mark]) -> Result<Chapter, String> {
 }
 
 /// Plays one step. A `wait` counts the events since the line before it.
-fn play(run: &mut Run, beats: &[Beat]) -> Result<(), String> {
+fn play(run: &mut Run, lines: &[ScriptLine]) -> Result<(), String> {
     let names = NodeNames::default();
     let mut since = mark(run);
-    for beat in beats {
-        match beat {
-            Beat::Act {
+    for line in lines {
+        match line {
+            ScriptLine::Act {
                 action,
                 at_once,
                 wipes,
@@ -106,7 +106,7 @@ fn play(run: &mut Run, beats: &[Beat]) -> Result<(), String> {
                     run.act(action).map_err(|error| error.to_string())?;
                 }
             }
-            Beat::Wait(condition) => {
+            ScriptLine::Wait(condition) => {
                 while !condition.is_met(run.cluster(), since, &names) {
                     if run.cluster().now() > since.1.plus(WAIT_MAX) || !run.step_event() {
                         return Err(format!("\"{condition}\" does not happen"));

@@ -73,11 +73,11 @@ fn named(name: &str) -> Rc<Card> {
 
 /// Plays the current step event by event, and calls `visit` at its first moment and after each event.
 fn watch(lab: &mut Lab, mut visit: impl FnMut(&Lab)) {
-    lab.lesson_looks();
+    lab.check_lesson_progress();
     visit(lab);
     while guide(lab).progress() != Progress::Done {
         assert!(lab.run.step_event());
-        lab.lesson_looks();
+        lab.check_lesson_progress();
         visit(lab);
     }
 }
@@ -122,9 +122,9 @@ fn every_bet_has_one_right_answer_and_no_button_is_right_in_half_of_them() {
         let since = (lab.cluster().journal().end(), lab.now());
         lab.go_on();
         let answers = guide(&lab).stop().predict.iter().flat_map(|bet| &bet.answers);
-        let true_ones =
+        let true_answers =
             answers.filter(|(_, answer)| answer.is_met(lab.cluster(), since, &NodeNames::default()));
-        assert_eq!(true_ones.count(), 1, "{} at {}", card.name, state(&lab));
+        assert_eq!(true_answers.count(), 1, "{} at {}", card.name, state(&lab));
         right[guide(&lab).answer(&lab.run).unwrap()] += 1;
     }
     assert!(right.iter().all(|count| 2 * count < cards().len()), "{right:?}");
@@ -229,9 +229,9 @@ fn every_card_has_five_to_eight_steps_one_bet_and_short_texts_in_both_languages(
             .chain(asks)
             .chain([&card.chapter.title, &card.chapter.summary])
         {
-            for (language, most) in [(Language::English, 110), (Language::German, 125)] {
+            for (language, max) in [(Language::English, 110), (Language::German, 125)] {
                 let plain = text.plain(language);
-                assert!(text.has(language) && plain.chars().count() <= most, "{plain}");
+                assert!(text.has(language) && plain.chars().count() <= max, "{plain}");
             }
         }
     }
@@ -262,7 +262,7 @@ fn comparing_closes_the_card_and_shows_both_runs() {
     let card = &cards()[0];
     let mut lab = opened(card, 2);
     lab.compare_card(card);
-    assert!(!lab.visits() && lab.compare.is_some());
+    assert!(!lab.is_in_lesson() && lab.compare.is_some());
 }
 
 #[test]

@@ -9,7 +9,7 @@ const FRAME: u64 = 50_000;
 
 fn start() -> (Intro, Lab) {
     let mut lab = lab(Speed::default());
-    lab.pass_the_silence();
+    lab.skip_initial_wait();
     lab.play(true);
     (Intro::default(), lab)
 }

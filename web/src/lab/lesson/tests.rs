@@ -8,8 +8,8 @@ fn lab() -> Lab {
     Lab::new(Settings::plain(), 7, Speed::default()).expect("the settings are valid")
 }
 
-fn at(lab: &Lab) -> Where {
-    lab.whereabouts().expect("a course is followed")
+fn at(lab: &Lab) -> LessonPosition {
+    lab.lesson_position().expect("a course is followed")
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn chapter_or_challenge_hides_other_branches_until_it_is_closed() {
     let mut lab = lab();
     lab.frame(1_000_000);
     lab.act(Action::MendAll);
-    let mine = lab.recording();
+    let own_recording = lab.recording();
     let names = |lab: &Lab| -> Vec<String> {
         lab.branches()
             .all()
@@ -94,13 +94,13 @@ fn chapter_or_challenge_hides_other_branches_until_it_is_closed() {
     let saved = crate::lab::autosave::SavedRun::read(&lab.to_saved(1, "").unwrap()).unwrap();
     assert_eq!(
         saved.recording(),
-        Some(&mine),
+        Some(&own_recording),
         "the lab's own run outlasts the visit"
     );
     lab.leave_lesson();
     assert_eq!(names(&lab).len(), 2);
     lab.switch_back();
-    assert_eq!(lab.recording(), mine);
+    assert_eq!(lab.recording(), own_recording);
     assert_eq!(
         names(&lab)[1],
         OpenLesson::chapter(1).unwrap().title.plain(i18n::language())
@@ -159,7 +159,7 @@ fn exercise_can_be_completed_by_the_user_or_by_showing_the_solution() {
     assert_eq!(at(&lab).progress, Progress::Done);
     lab.try_again();
     assert_eq!(at(&lab).progress, Progress::Tries);
-    lab.show_how();
+    lab.show_solution();
     (0..300).for_each(|_| lab.frame(100_000));
     assert_eq!(at(&lab).progress, Progress::Done);
 }
@@ -170,12 +170,12 @@ fn solution_that_is_playing_is_marked_and_can_be_skipped() {
     let chapter = OpenLesson::chapter(3).unwrap();
     let stop = chapter.stop("stop-leader").unwrap();
     lab.begin_chapter(chapter, Some(3), stop);
-    lab.show_how();
+    lab.show_solution();
     lab.frame(16_000);
     assert!(at(&lab).showing);
     lab.try_again();
     assert!(!at(&lab).showing);
-    lab.show_how();
+    lab.show_solution();
     lab.go_on();
     assert_eq!((at(&lab).stop, at(&lab).progress), (stop, Progress::Done));
 }
@@ -209,7 +209,7 @@ fn recording_of_a_solved_challenge_is_accepted_as_a_solution() {
     ));
     assert!(!lab.playing());
     assert!(matches!(
-        Lab::judged(&lab.recording()),
+        Lab::judge_recording(&lab.recording()),
         Some((0, Verdict::Solved { .. }))
     ));
 }
@@ -223,8 +223,8 @@ fn challenge_refuses_forbidden_actions_and_names_allowed_ones() {
     lab.spread_timers();
     assert_eq!(lab.recording(), before);
     assert!(matches!(at(&lab).verdict, Some((Verdict::Open, 0))));
-    let said = &lab.notice().expect("it says why").text;
-    assert!(said.contains("cut and heal links"), "{said}");
+    let text = &lab.notice().expect("it says why").text;
+    assert!(text.contains("cut and heal links"), "{text}");
     lab.toggle_link(NodeId(1), NodeId(2));
     assert_eq!(lab.notice(), None);
     assert!(matches!(at(&lab).verdict, Some((Verdict::Open, 1))));
@@ -310,7 +310,7 @@ fn restarted_challenge_moves_old_actions_to_a_branch() {
 fn run_can_continue_after_a_challenge_is_solved() {
     let mut lab = lab();
     lab.begin_challenge(OpenLesson::challenge(0).unwrap(), Some(0));
-    lab.show_how();
+    lab.show_solution();
     let solved = lab.now();
     assert!(!lab.playing());
     lab.play(true);

@@ -35,7 +35,7 @@ impl Lab {
         match self.read_incident(bytes) {
             // The file is not damaged, so these errors explain more than the caller's message.
             Err(error @ (TapeError::HighNumber { .. } | TapeError::TooLarge { .. })) => {
-                self.complain(error.to_string());
+                self.show_error(error.to_string());
                 Ok(())
             }
             read => read,
@@ -53,7 +53,7 @@ impl Lab {
         tapes.close();
         let nodes = pieces.iter().map(|piece| piece.life.node).max();
         let Some(NodeId(nodes)) = nodes else {
-            self.complain(texts::EMPTY_INCIDENT);
+            self.show_error(texts::EMPTY_INCIDENT);
             return Ok(());
         };
         let run = Run::of_tapes(&tapes, nodes.clamp(1, Settings::NODES_MAX));
@@ -78,12 +78,13 @@ impl Lab {
             run.seek_event(event);
         }
         run.recollect();
-        let kept = self.plant(run);
+        let is_old_run_saved = self.start_root_branch(run);
         self.playing = false;
         incident.branch = self.branches.current();
         self.branches.rename(incident.branch, &texts::INCIDENT);
-        let says = texts::incident_opened(broken.is_some(), &incident.missing, incident.is_of_another_core);
-        self.notify(says, kept.then_some(Command::PreviousBranch));
+        let message =
+            texts::incident_opened(broken.is_some(), &incident.missing, incident.is_of_another_core);
+        self.notify(message, is_old_run_saved.then_some(Command::PreviousBranch));
         self.real.incidents.push(incident);
     }
 

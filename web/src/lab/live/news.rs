@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 const EVENTS_MAX: usize = 400_000;
 
 #[derive(Debug)]
-pub(crate) struct News {
+pub(crate) struct Reports {
     tapes: Tapes,
     /// The highest node number.
     nodes: u32,
-    readings: BTreeMap<NodeId, Reading>,
+    cursors: BTreeMap<NodeId, TapeCursor>,
     absences: Vec<Absence>,
     /// The tapes are complete up to this time.
     now: Instant,
@@ -22,7 +22,7 @@ pub(crate) struct News {
 
 /// How far a node's tape has been read, and when the node last answered.
 #[derive(Clone, Copy, Debug)]
-struct Reading {
+struct TapeCursor {
     /// The position on the tape where the next report must continue.
     next: Place,
     contact: Contact,
@@ -50,7 +50,7 @@ pub(crate) enum Reason {
     NoTape,
 }
 
-impl News {
+impl Reports {
     /// Starts with the first report, which contains the states of all nodes.
     pub(crate) fn begin(feed: &Feed) -> Result<Self, TapeError> {
         let pieces: Vec<Chunk> = pieces(feed).cloned().collect();
@@ -58,7 +58,7 @@ impl News {
         let nodes = feed.nodes.iter().map(|watched| watched.node.0).max();
         let mut news = Self {
             nodes: nodes.unwrap_or(1).clamp(1, Settings::NODES_MAX),
-            readings: BTreeMap::new(),
+            cursors: BTreeMap::new(),
             absences: Vec::new(),
             now: Instant::ZERO,
             events_max: EVENTS_MAX.max(2 * tapes.events()),
@@ -82,7 +82,7 @@ impl News {
         Some(Self {
             tapes: self.tapes.in_order()?,
             nodes: self.nodes,
-            readings: self.readings.clone(),
+            cursors: self.cursors.clone(),
             absences: absences.copied().collect(),
             now: self.now,
             events_max: self.events_max,
@@ -95,9 +95,9 @@ impl News {
     }
 
     pub(crate) fn request(&self) -> FeedRequest {
-        let read = self.readings.iter();
+        let read = self.cursors.iter();
         FeedRequest {
-            after: read.map(|(node, reading)| (*node, reading.next)).collect(),
+            after: read.map(|(node, cursor)| (*node, cursor.next)).collect(),
         }
     }
 
@@ -135,12 +135,12 @@ impl News {
         self.now = before.max(at(feed.now));
         for watched in &feed.nodes {
             let (node, contact) = (watched.node, watched.contact);
-            let known = self.readings.get(&node).copied();
+            let known = self.cursors.get(&node).copied();
             if let Some(known) = known {
                 // The node has not restarted, but the new chunk of its tape begins with the node's state
                 // instead of the next step. This means that the steps in between were lost.
-                let goes_on = |chunk: &&Chunk| chunk.state.is_some() && chunk.life.run == known.next.run;
-                if let Some(chunk) = watched.pieces.iter().find(goes_on) {
+                let is_after_gap = |chunk: &&Chunk| chunk.state.is_some() && chunk.life.run == known.next.run;
+                if let Some(chunk) = watched.pieces.iter().find(is_after_gap) {
                     self.absences.push(Absence {
                         node,
                         why: Reason::NoTape,
@@ -162,20 +162,20 @@ impl News {
                     (Contact::Silent | Contact::Ended, Some(known)) => known.answered,
                     _ => self.now,
                 };
-                let reading = Reading {
+                let cursor = TapeCursor {
                     next,
                     contact,
                     answered,
                 };
-                self.readings.insert(node, reading);
+                self.cursors.insert(node, cursor);
             }
             let why = match contact {
                 Contact::Silent => Some(Reason::Silent),
-                Contact::Answers if !self.readings.contains_key(&node) => Some(Reason::NoTape),
+                Contact::Answers if !self.cursors.contains_key(&node) => Some(Reason::NoTape),
                 Contact::Answers | Contact::Ended => None,
             };
-            let goes_on = watched.pieces.iter().all(|chunk| chunk.state.is_none());
-            self.set_absent(node, why, before, goes_on);
+            let is_after_gap = watched.pieces.iter().all(|chunk| chunk.state.is_none());
+            self.set_absent(node, why, before, is_after_gap);
         }
     }
 

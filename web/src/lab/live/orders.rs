@@ -7,13 +7,13 @@ use raft_tape::LiveAction;
 
 /// An action of the user on the real nodes. It may need several requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Errand {
+pub struct RealAction {
     /// A description of the action. For a client's command, this is the command itself.
     pub says: String,
     pub orders: Vec<LiveAction>,
 }
 
-impl Errand {
+impl RealAction {
     /// Converts an action to requests. Returns `None` if the action is impossible on real nodes. `cluster` is
     /// the current state of the real cluster.
     pub fn of(action: &Action, cluster: &Cluster) -> Option<Self> {

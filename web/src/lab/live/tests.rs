@@ -39,7 +39,7 @@ impl Watched {
             contacts: BTreeMap::new(),
         };
         watched.feed();
-        while watched.lab.prepares() {
+        while watched.lab.is_preparing() {
             watched.lab.prepare(500);
         }
         watched
@@ -47,9 +47,9 @@ impl Watched {
 
     /// Answers the lab's request for the next report, if it has one.
     fn feed(&mut self) {
-        if let Some(request) = self.lab.ask_for_news() {
+        if let Some(request) = self.lab.next_feed_request() {
             let feed = self.answer(request);
-            self.lab.take_news(&feed).unwrap();
+            self.lab.take_report(&feed).unwrap();
         }
     }
 
@@ -93,7 +93,7 @@ impl Watched {
             if frame % 10 == 0 {
                 self.feed();
             }
-            if self.lab.prepares() {
+            if self.lab.is_preparing() {
                 self.lab.prepare(20_000);
             }
             self.lab.frame(25_000);
@@ -193,9 +193,9 @@ fn action_while_watching_starts_a_simulation_and_keeps_the_real_run() {
     let leader = watched.lab.cluster().leader().unwrap();
     assert!(watched.lab.act(Action::Stop { node: leader }));
     assert_eq!(watched.lab.moment(), Some(Moment::WhatIf));
-    assert_eq!(watched.lab.take_errands(), []);
+    assert_eq!(watched.lab.take_pending_actions(), []);
     assert_eq!(watched.lab.branches().all().len(), 2);
-    assert_eq!(watched.lab.useful_recording(), None);
+    assert_eq!(watched.lab.replayable_recording(), None);
     watched.lab.set_speed(REAL_TIME);
     watched.watch_for(2_000);
     let next = watched.lab.cluster().leader().expect("the others elect a leader");
@@ -217,7 +217,7 @@ fn running_cluster_can_be_shown_again_after_its_branch_was_deleted() {
     watched.lab.go_live();
     assert_eq!(watched.lab.moment(), Some(Moment::Opening));
     watched.feed();
-    while watched.lab.prepares() {
+    while watched.lab.is_preparing() {
         watched.lab.prepare(u64::MAX);
     }
     watched.watch_for(100);
@@ -227,14 +227,14 @@ fn running_cluster_can_be_shown_again_after_its_branch_was_deleted() {
 #[test]
 fn actions_are_sent_to_real_nodes_only_while_the_present_is_shown() {
     let mut watched = Watched::new();
-    watched.lab.set_acting(true);
+    watched.lab.set_controls_real_cluster(true);
     watched.watch_for(500);
     assert!(watched.lab.act(FIRST));
     let (a, b) = (NodeId(1), NodeId(2));
     assert!(watched.lab.act(Action::CutBoth { a, b }));
     let orders: Vec<_> = watched
         .lab
-        .take_errands()
+        .take_pending_actions()
         .into_iter()
         .flat_map(|errand| errand.orders)
         .collect();
@@ -253,14 +253,14 @@ fn actions_are_sent_to_real_nodes_only_while_the_present_is_shown() {
     watched.lab.follow();
     assert!(!watched.lab.act(FIRST));
     assert_eq!(watched.lab.notice().unwrap().offers, Some(Command::GoLive));
-    assert_eq!(watched.lab.take_errands(), []);
+    assert_eq!(watched.lab.take_pending_actions(), []);
 }
 
 #[test]
 fn partition_of_real_nodes_cuts_each_link_between_the_groups() {
     let watched = Watched::new();
     let groups = vec![vec![NodeId(1)], vec![NodeId(2), NodeId(3)]];
-    let errand = Errand::of(&Action::Partition { groups }, watched.lab.cluster()).unwrap();
+    let errand = RealAction::of(&Action::Partition { groups }, watched.lab.cluster()).unwrap();
     let cuts = [(1, 2), (1, 3), (2, 1), (3, 1)].map(|(from, to)| LiveAction::Cut(from, to));
     assert_eq!(errand.orders, cuts);
 }
@@ -361,7 +361,7 @@ fn caption_does_not_count_nodes_without_a_tape_as_stopped() {
         .extend(silent.map(|node| (node, Contact::Silent)));
     watched.lab.begin_live();
     watched.feed();
-    while watched.lab.prepares() {
+    while watched.lab.is_preparing() {
         watched.lab.prepare(500);
     }
     watched.watch_for(500);
@@ -402,11 +402,11 @@ fn new_run_starts_if_the_replay_has_too_many_events() {
     watched.fill_memory();
     watched.lab.play(false);
     watched.lab.follow();
-    assert_eq!(watched.lab.ask_for_news(), None, "the past stays as it is");
+    assert_eq!(watched.lab.next_feed_request(), None, "the past stays as it is");
     watched.host.run_for(100_000);
     watched.lab.go_live();
     watched.feed();
-    while watched.lab.prepares() {
+    while watched.lab.is_preparing() {
         watched.lab.prepare(1_000);
     }
     watched.watch_for(200);
@@ -431,13 +431,13 @@ fn report_requested_during_run_preparation_does_not_start_new_run() {
     watched.watch_for(500);
     watched.fill_memory();
     watched.feed();
-    let request = watched.lab.ask_for_news().unwrap();
+    let request = watched.lab.next_feed_request().unwrap();
     watched.lab.prepare(u64::MAX);
-    assert!(!watched.lab.prepares());
+    assert!(!watched.lab.is_preparing());
     watched.host.run_for(250);
     let late = watched.answer(request);
-    watched.lab.take_news(&late).unwrap();
-    assert!(!watched.lab.prepares(), "the news do not begin another run");
+    watched.lab.take_report(&late).unwrap();
+    assert!(!watched.lab.is_preparing(), "the news do not begin another run");
     watched.watch_for(1_000);
     assert_eq!(watched.lab.moment(), Some(Moment::Present));
     assert_eq!(watched.lab.cluster().leader(), watched.host.leader());
@@ -449,17 +449,20 @@ fn new_run_is_not_shown_while_the_user_is_looking_at_the_past() {
     watched.watch_for(500);
     let past = Instant(300_000);
     watched.fill_memory();
-    let request = watched.lab.ask_for_news().unwrap();
+    let request = watched.lab.next_feed_request().unwrap();
     watched.lab.seek(past);
     let late = watched.answer(request);
-    watched.lab.take_news(&late).unwrap();
-    assert!(!watched.lab.prepares(), "the user left before the news arrived");
+    watched.lab.take_report(&late).unwrap();
+    assert!(
+        !watched.lab.is_preparing(),
+        "the user left before the news arrived"
+    );
     watched.lab.go_live();
     watched.feed();
-    assert!(watched.lab.prepares());
+    assert!(watched.lab.is_preparing());
     watched.lab.seek(past);
     watched.lab.prepare(u64::MAX);
-    assert!(!watched.lab.prepares());
+    assert!(!watched.lab.is_preparing());
     assert_eq!(watched.lab.now(), past);
 }
 
@@ -483,7 +486,7 @@ fn open(host: &Host, missing: &[u32]) -> Lab {
     let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
     lab.run.advance_to(Instant(1_000_000));
     lab.open_incident(&incident(host, missing)).unwrap();
-    while lab.prepares() {
+    while lab.is_preparing() {
         lab.prepare(300);
         lab.follow();
     }
@@ -541,7 +544,7 @@ fn damaged_incident_file_is_rejected() {
     bytes.truncate(bytes.len() / 2);
     let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
     assert!(lab.open_incident(&bytes).is_err());
-    assert!(!lab.prepares());
+    assert!(!lab.is_preparing());
 }
 
 #[test]
@@ -550,7 +553,7 @@ fn cluster_with_too_high_a_node_number_is_refused_with_the_reason() {
     host.run_for(500);
     let mut lab = Lab::new(Settings::plain(), 7, Speed::default()).unwrap();
     lab.open_incident(&incident(&host, &[])).unwrap();
-    assert!(!lab.prepares());
+    assert!(!lab.is_preparing());
     let text = &lab.notice().unwrap().text;
     assert!(text.contains("node 12") && text.contains("up to 11"), "{text}");
 }

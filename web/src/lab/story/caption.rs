@@ -38,7 +38,7 @@ impl Caption {
         {
             why = [why, texts::still_leads(older, term)]
                 .into_iter()
-                .filter(|said| !said.is_empty())
+                .filter(|text| !text.is_empty())
                 .collect::<Vec<_>>()
                 .join(". ");
         }
@@ -54,7 +54,7 @@ impl Caption {
     /// Describes the state of the cluster. Used if the story has no lines.
     fn without_story(cluster: &Cluster) -> Self {
         let (says, why) = match cluster.leader() {
-            Some(leader) => (i18n::leads_on(node_name(leader)), i18n::LEADS_ON_WHY),
+            Some(leader) => (i18n::still_leader(node_name(leader)), i18n::STILL_LEADER_WHY),
             None => (i18n::CAPTION_START.to_owned(), i18n::CAPTION_START_WHY),
         };
         Self {
@@ -103,7 +103,7 @@ fn no_majority(cluster: &Cluster) -> Option<Caption> {
     let says = if u64::from(running) + (possible as u64) < u64::from(majority) {
         i18n::no_majority(running, &group, majority)
     } else {
-        let reach = widest_reach(cluster);
+        let reach = most_reachable(cluster);
         if reach >= majority {
             return None;
         }
@@ -125,7 +125,7 @@ fn may_run(cluster: &Cluster, node: NodeId) -> bool {
 
 /// Returns the largest number of running nodes that one node can exchange messages with, including itself.
 /// Links that are cut in one direction do not count.
-fn widest_reach(cluster: &Cluster) -> u32 {
+fn most_reachable(cluster: &Cluster) -> u32 {
     let cut: std::collections::BTreeSet<_> = cluster
         .links()
         .filter(|link| link.cut)
@@ -136,8 +136,8 @@ fn widest_reach(cluster: &Cluster) -> u32 {
         .filter(|node| may_run(cluster, *node))
         .collect();
     let reach = |from| {
-        let speaks = |to: &&_| !cut.contains(&(from, **to)) && !cut.contains(&(**to, from));
-        nodes.iter().filter(speaks).count()
+        let is_connected = |to: &&_| !cut.contains(&(from, **to)) && !cut.contains(&(**to, from));
+        nodes.iter().filter(is_connected).count()
     };
     let widest = nodes.iter().map(|node| reach(*node)).max().unwrap_or(0);
     u32::try_from(widest).unwrap_or(u32::MAX)
@@ -180,7 +180,7 @@ mod tests {
         run.advance_to(raft_sim::Instant(3_000_000));
         let leader = run.cluster().leader().unwrap();
         let caption = Caption::of(run.cluster(), &Feed::default());
-        assert_eq!(caption.says, i18n::leads_on(node_name(leader)));
+        assert_eq!(caption.says, i18n::still_leader(node_name(leader)));
     }
 
     #[test]

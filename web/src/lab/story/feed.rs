@@ -30,7 +30,7 @@ pub struct Feed {
     next: EventId,
     /// True if the feed also creates a sentence for every event. That takes longer than creating only the
     /// story.
-    every: bool,
+    all_events: bool,
     story: Lines,
     /// The actions of the user, in every branch.
     by_user: Vec<Record>,
@@ -50,9 +50,9 @@ pub struct FeedView {
 
 impl Feed {
     /// Creates a feed for every event, or only for the story.
-    pub fn description(every: bool) -> Self {
+    pub fn description(all_events: bool) -> Self {
         Self {
-            every,
+            all_events,
             ..Self::default()
         }
     }
@@ -62,7 +62,7 @@ impl Feed {
         let by_user = std::mem::take(&mut self.by_user);
         *self = Self {
             by_user,
-            ..Self::description(self.every)
+            ..Self::description(self.all_events)
         };
     }
 
@@ -72,12 +72,12 @@ impl Feed {
     }
 
     /// Switches the list of all events on or off.
-    pub fn list_every_event(&mut self, every: bool, journal: &Journal) {
-        if std::mem::replace(&mut self.every, every) != every {
+    pub fn list_every_event(&mut self, all_events: bool, journal: &Journal) {
+        if std::mem::replace(&mut self.all_events, all_events) != all_events {
             self.lines.clear();
             self.next = EventId(0);
-            if every {
-                self.follow_every(journal);
+            if all_events {
+                self.update_event_list(journal);
             }
         }
     }
@@ -85,14 +85,14 @@ impl Feed {
     /// Processes the new records of the journal.
     pub fn follow(&mut self, cluster: &Cluster) {
         self.story.follow(cluster, &self.by_user);
-        if self.every {
-            self.follow_every(cluster.journal());
+        if self.all_events {
+            self.update_event_list(cluster.journal());
         }
     }
 
     /// Updates the list of all events. Not inlined, because most visitors never need it.
     #[inline(never)]
-    fn follow_every(&mut self, journal: &Journal) {
+    fn update_event_list(&mut self, journal: &Journal) {
         let end = journal.end();
         while self.lines.back().is_some_and(|line| line.id >= end) {
             self.lines.pop_back();
@@ -127,19 +127,19 @@ impl Feed {
         self.story.newest_first().first()
     }
 
-    /// Returns at most `most` lines, newest first: the story, or all events if `details` is true.
-    pub fn view(&self, details: bool, most: usize) -> FeedView {
+    /// Returns at most `max_lines` lines, newest first: the story, or all events if `details` is true.
+    pub fn view(&self, details: bool, max_lines: usize) -> FeedView {
         if !details {
             let story = self.story.newest_first();
             return FeedView {
-                story: story.iter().take(most).cloned().collect(),
-                more: story.len() > most,
+                story: story.iter().take(max_lines).cloned().collect(),
+                more: story.len() > max_lines,
                 ..FeedView::default()
             };
         }
         let mut events = self.lines.iter().rev();
         FeedView {
-            lines: events.by_ref().take(most).cloned().collect(),
+            lines: events.by_ref().take(max_lines).cloned().collect(),
             more: events.next().is_some(),
             details,
             ..FeedView::default()
@@ -152,7 +152,7 @@ mod tests {
     use super::*;
     use raft_sim::{Observed, Run, Settings};
 
-    fn every() -> Feed {
+    fn all_events() -> Feed {
         Feed::description(true)
     }
 
@@ -164,7 +164,7 @@ mod tests {
         feed.follow(&cluster);
         assert!(feed.lines.is_empty() && !feed.story().is_empty());
         feed.list_every_event(true, cluster.journal());
-        let mut fresh = every();
+        let mut fresh = all_events();
         fresh.follow(&cluster);
         assert_eq!(ids(&feed), ids(&fresh));
         feed.list_every_event(false, cluster.journal());
@@ -178,13 +178,13 @@ mod tests {
     #[test]
     fn story_feed_lines_do_not_depend_on_the_number_of_updates() {
         let mut cluster = Cluster::new(Settings::plain(), 7).unwrap();
-        let mut feed = every();
+        let mut feed = all_events();
         for step in 1..=10 {
             cluster.run_until(Instant(step * 100_000));
             feed.follow(&cluster);
         }
         let followed = ids(&feed);
-        let mut fresh = every();
+        let mut fresh = all_events();
         fresh.follow(&cluster);
         assert_eq!(followed, ids(&fresh));
         assert!(followed.is_sorted_by(|a, b| a < b));
@@ -194,7 +194,7 @@ mod tests {
     #[test]
     fn going_back_in_time_removes_later_lines_from_the_feed() {
         let mut run = Run::new(Settings::plain(), 7).unwrap();
-        let mut feed = every();
+        let mut feed = all_events();
         run.advance_to(Instant(400_000));
         feed.follow(run.cluster());
         let early = ids(&feed);

@@ -17,7 +17,7 @@ mod retry;
 mod tests;
 
 use action::UserAction;
-use around::Happening;
+use around::ClusterEvent;
 use command::Command;
 use election::Election;
 use network::Network;
@@ -31,10 +31,10 @@ const LINES_MAX: usize = 300;
 /// unknown, and its line would then never be finished.
 const OPEN_MAX: usize = 200;
 /// The number of events between two saved states. Going back in time starts from a saved state.
-const EVENTS_PER_MARK: u64 = 2_000;
+const EVENTS_PER_CHECKPOINT: u64 = 2_000;
 /// The maximum number of saved states. If the user goes back to a time before the oldest one, the journal is
 /// read from its beginning.
-const MARKS_MAX: usize = 16;
+const CHECKPOINTS_MAX: usize = 16;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
@@ -78,9 +78,9 @@ pub struct Disks {
 pub enum State {
     /// Nothing is in progress.
     #[default]
-    Still,
+    Idle,
     /// A command, an election or another change is in progress.
-    GoesOn,
+    InProgress,
     /// A command makes no progress, for example because its leader cannot reach a majority.
     Stuck,
     /// An invariant is violated, or a command is lost.
@@ -99,7 +99,7 @@ impl Line {
 pub struct Lines {
     story: Story,
     /// Saved states at earlier events, oldest first.
-    marks: Vec<Story>,
+    checkpoints: Vec<Story>,
     /// The lines to show, newest first.
     shown: Vec<Rc<Line>>,
 }
@@ -114,25 +114,29 @@ impl Lines {
             return;
         }
         if end < self.story.next {
-            while self.marks.last().is_some_and(|mark| mark.next > end) {
-                self.marks.pop();
+            while self
+                .checkpoints
+                .last()
+                .is_some_and(|checkpoint| checkpoint.next > end)
+            {
+                self.checkpoints.pop();
             }
-            self.story = self.marks.last().cloned().unwrap_or_default();
+            self.story = self.checkpoints.last().cloned().unwrap_or_default();
         }
         // The journal has dropped events that were not processed yet. They may have finished open lines, so
         // start again.
         if self.story.next < journal.start() {
             self.story = Story::default();
-            self.marks.clear();
+            self.checkpoints.clear();
         }
         self.story.network.reads_skip_apply = !settings.rules.reads_wait_for_apply;
         for record in journal.since(self.story.next.max(journal.start())) {
-            let marked = self.marks.last().map_or(0, |mark| mark.next.0);
-            if record.id.0 >= marked + EVENTS_PER_MARK {
+            let last_checkpoint = self.checkpoints.last().map_or(0, |checkpoint| checkpoint.next.0);
+            if record.id.0 >= last_checkpoint + EVENTS_PER_CHECKPOINT {
                 self.story.next = record.id;
-                self.marks.push(self.story.clone());
-                if self.marks.len() > MARKS_MAX {
-                    self.marks.remove(0);
+                self.checkpoints.push(self.story.clone());
+                if self.checkpoints.len() > CHECKPOINTS_MAX {
+                    self.checkpoints.remove(0);
                 }
             }
             self.story.network.measure(record, journal);
@@ -149,8 +153,8 @@ impl Lines {
 
     /// Updates `shown`. Unchanged lines keep their `Rc`, so that they are not rendered again.
     fn show(&mut self) {
-        let open = self.story.open.iter().map(|tale| {
-            let line = tale.line(&self.story.network, self.story.newest);
+        let open = self.story.open.iter().map(|open_line| {
+            let line = open_line.line(&self.story.network, self.story.newest);
             let old = self.shown.iter().find(|old| old.id == line.id && ***old == line);
             old.map_or_else(|| Rc::new(line), Rc::clone)
         });
@@ -171,74 +175,74 @@ struct Story {
     /// True once a line has explained the election timers.
     has_explained_timers: bool,
     /// The lines that may still change, oldest first.
-    open: Vec<Tale>,
+    open: Vec<OpenLine>,
     /// Finished lines, oldest first.
     finished: Vec<Rc<Line>>,
 }
 
 /// A line that may still change.
 #[derive(Clone, Debug)]
-struct Tale {
+struct OpenLine {
     id: EventId,
     event: EventId,
     at: Instant,
     has_causes: bool,
-    about: About,
+    topic: Topic,
     /// The text when the line was last at the top. Only for lines whose text depends on the present network.
-    written: Option<LineContent>,
+    frozen_content: Option<LineContent>,
 }
 
 #[derive(Clone, Debug)]
-enum About {
+enum Topic {
     Command(Command),
     Election(Election),
     Action(UserAction),
-    Happening(Happening),
+    ClusterEvent(ClusterEvent),
 }
 
 /// The effect of a record on a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Effect {
     /// The line keeps its position in the story, although its text may change.
-    Grows,
+    StaysInPlace,
     /// The line reports something new, so it moves to the top of the story.
-    News,
+    MovesToTop,
 }
 
-impl Tale {
+impl OpenLine {
     fn line(&self, network: &Network, newest: EventId) -> Line {
-        let written = self.written.clone().filter(|_| self.id != newest);
+        let frozen_content = self.frozen_content.clone().filter(|_| self.id != newest);
         Line {
             id: self.id,
             event: self.event,
             at: self.at,
-            is_request: matches!(self.about, About::Command(_)),
+            is_request: matches!(self.topic, Topic::Command(_)),
             has_causes: self.has_causes,
-            content: written.unwrap_or_else(|| self.content(network)),
+            content: frozen_content.unwrap_or_else(|| self.content(network)),
         }
     }
 
     fn content(&self, network: &Network) -> LineContent {
-        match &self.about {
-            About::Command(command) => command.content(network),
-            About::Election(election) => election.content(network),
-            About::Action(action) => action.content(),
-            About::Happening(happening) => happening.content(),
+        match &self.topic {
+            Topic::Command(command) => command.content(network),
+            Topic::Election(election) => election.content(network),
+            Topic::Action(action) => action.content(),
+            Topic::ClusterEvent(cluster_event) => cluster_event.content(),
         }
     }
 
     fn write(&mut self, network: &Network) {
-        if matches!(self.about, About::Command(_) | About::Election(_)) {
-            self.written = Some(self.content(network));
+        if matches!(self.topic, Topic::Command(_) | Topic::Election(_)) {
+            self.frozen_content = Some(self.content(network));
         }
     }
 
     fn is_over(&self) -> bool {
-        match &self.about {
-            About::Command(command) => command.is_over(),
-            About::Election(election) => election.is_over(),
-            About::Action(action) => action.is_over(),
-            About::Happening(happening) => happening.is_over(),
+        match &self.topic {
+            Topic::Command(command) => command.is_over(),
+            Topic::Election(election) => election.is_over(),
+            Topic::Action(action) => action.is_over(),
+            Topic::ClusterEvent(cluster_event) => cluster_event.is_over(),
         }
     }
 }
@@ -249,30 +253,30 @@ impl Story {
         if !matches!(
             record.what,
             EventKind::Sent(_) | EventKind::Delivered(_) | EventKind::TimerFired
-        ) && let Some(tale) = self.open.iter_mut().find(|tale| tale.id == self.newest)
+        ) && let Some(open_line) = self.open.iter_mut().find(|open_line| open_line.id == self.newest)
         {
-            tale.write(&self.network);
+            open_line.write(&self.network);
         }
         self.network.take(record);
         let mut taken = false;
-        for tale in &mut self.open {
-            let effect = match &mut tale.about {
-                About::Command(command) => command.take(record, &self.network, &mut taken),
-                About::Election(election) => election.take(record, &self.network, &mut taken),
-                About::Action(action) => action.take(record, is_by_user, &self.network, &mut taken),
-                About::Happening(happening) => happening.take(record, &self.network, &mut taken),
+        for open_line in &mut self.open {
+            let effect = match &mut open_line.topic {
+                Topic::Command(command) => command.take(record, &self.network, &mut taken),
+                Topic::Election(election) => election.take(record, &self.network, &mut taken),
+                Topic::Action(action) => action.take(record, is_by_user, &self.network, &mut taken),
+                Topic::ClusterEvent(cluster_event) => cluster_event.take(record, &self.network, &mut taken),
             };
-            if effect == Effect::News {
-                tale.event = record.id;
-                tale.at = record.at;
-                tale.has_causes = !record.causes.as_slice().is_empty();
-                tale.write(&self.network);
-                self.newest = tale.id;
+            if effect == Effect::MovesToTop {
+                open_line.event = record.id;
+                open_line.at = record.at;
+                open_line.has_causes = !record.causes.as_slice().is_empty();
+                open_line.write(&self.network);
+                self.newest = open_line.id;
             }
         }
         self.close();
-        if !taken && let Some(about) = self.begins(record, is_by_user) {
-            self.open_line(record, about);
+        if !taken && let Some(topic) = self.from_record(record, is_by_user) {
+            self.open_line(record, topic);
         }
         for line in self.retries.take(record, &self.network, deduplicates) {
             self.newest = line.id;
@@ -280,13 +284,13 @@ impl Story {
         }
     }
 
-    fn open_line(&mut self, record: &Record, mut about: About) {
-        for tale in &mut self.open {
-            if let About::Action(action) = &mut tale.about {
+    fn open_line(&mut self, record: &Record, mut topic: Topic) {
+        for open_line in &mut self.open {
+            if let Topic::Action(action) = &mut open_line.topic {
                 action.close();
             }
         }
-        if let About::Action(action) = &mut about
+        if let Topic::Action(action) = &mut topic
             && !self.has_explained_timers
         {
             self.has_explained_timers = action.explain_timers();
@@ -294,46 +298,46 @@ impl Story {
         if self.open.len() >= OPEN_MAX {
             self.open.remove(0);
         }
-        let mut tale = Tale {
+        let mut open_line = OpenLine {
             id: record.id,
             event: record.id,
             at: record.at,
             has_causes: !record.causes.as_slice().is_empty(),
-            about,
-            written: None,
+            topic,
+            frozen_content: None,
         };
-        tale.write(&self.network);
-        self.newest = tale.id;
-        self.open.push(tale);
+        open_line.write(&self.network);
+        self.newest = open_line.id;
+        self.open.push(open_line);
     }
 
     /// If a record begins a new line, returns what that line is about. The record must not belong to an open
     /// line.
-    fn begins(&self, record: &Record, is_by_user: bool) -> Option<About> {
+    fn from_record(&self, record: &Record, is_by_user: bool) -> Option<Topic> {
         if self.retries.is_retry(record) {
             return None;
         }
         if let EventKind::Acted(action) = &record.what {
             return Some(match Command::submitted(action, record.id) {
-                Some(command) => About::Command(command),
-                None => About::Action(UserAction::of(record.at, action, is_by_user, &self.network)?),
+                Some(command) => Topic::Command(command),
+                None => Topic::Action(UserAction::of(record.at, action, is_by_user, &self.network)?),
             });
         }
-        None.or_else(|| Command::begins(record).map(About::Command))
-            .or_else(|| Election::begins(record).map(About::Election))
-            .or_else(|| Happening::begins(record, &self.network).map(About::Happening))
+        None.or_else(|| Command::from_record(record).map(Topic::Command))
+            .or_else(|| Election::from_record(record).map(Topic::Election))
+            .or_else(|| ClusterEvent::from_record(record, &self.network).map(Topic::ClusterEvent))
     }
 
     /// Moves finished lines from `open` to `finished`.
     fn close(&mut self) {
-        if !self.open.iter().any(Tale::is_over) {
+        if !self.open.iter().any(OpenLine::is_over) {
             return;
         }
         let (network, newest, finished) = (&self.network, self.newest, &mut self.finished);
-        self.open.retain(|tale| {
-            let over = tale.is_over();
+        self.open.retain(|open_line| {
+            let over = open_line.is_over();
             if over {
-                finished.push(Rc::new(tale.line(network, newest)));
+                finished.push(Rc::new(open_line.line(network, newest)));
             }
             !over
         });

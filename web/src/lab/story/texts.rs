@@ -40,8 +40,8 @@ pub(super) fn plural(nodes: usize, one: Text, more: Text) -> &'static str {
     if nodes == 1 { one.now() } else { more.now() }
 }
 
-pub(super) const CAN_ONE: Text = Text::new("can", "kann");
-pub(super) const CAN_MORE: Text = Text::new("can", "können");
+pub(super) const CAN_SINGULAR: Text = Text::new("can", "kann");
+pub(super) const CAN_PLURAL: Text = Text::new("can", "können");
 
 pub(super) fn gets_no_answer(node: NodeId, from: &[NodeId]) -> String {
     let (node, from) = (node_name(node), names(from));

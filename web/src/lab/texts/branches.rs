@@ -11,7 +11,7 @@ pub fn run_number(number: u32) -> String {
     say!("run {number}", "Lauf {number}")
 }
 
-pub fn branch_grown(old: &str, new: &str) -> String {
+pub fn branch_forked(old: &str, new: &str) -> String {
     say!(
         "You changed the past, so the run continues on a new branch, \u{201c}{new}\u{201d}. \u{201c}{old}\u{201d} is unchanged.",
         "Du hast die Vergangenheit geändert, deshalb geht der Lauf auf einem neuen Zweig weiter: \u{201e}{new}\u{201c}. \u{201e}{old}\u{201c} bleibt unverändert."
@@ -19,9 +19,9 @@ pub fn branch_grown(old: &str, new: &str) -> String {
 }
 
 /// Message after a new run has started. `old` is the name of the previous run, if it is still available.
-/// `kept` is true if the new run keeps the changed settings, and `None` if no settings were changed.
-pub fn run_begun(old: Option<&str>, same_seed: bool, kept: Option<bool>) -> String {
-    let begins = match (same_seed, kept) {
+/// `conditions_kept` is true if the new run keeps the changed settings, and `None` if no settings were changed.
+pub fn run_begun(old: Option<&str>, same_seed: bool, conditions_kept: Option<bool>) -> String {
+    let begins = match (same_seed, conditions_kept) {
         (true, None) => Text::new(
             "The run starts again with the same seed.",
             "Der Lauf beginnt neu, mit demselben Seed.",
@@ -73,7 +73,7 @@ pub fn branch_restored(name: &str) -> String {
     )
 }
 
-pub fn branch_forgotten(name: &str) -> String {
+pub fn branch_evicted(name: &str) -> String {
     say!(
         "\u{201c}{name}\u{201d} was deleted to make room. Branches that you have not named are deleted first.",
         "\u{201e}{name}\u{201c} wurde gelöscht, um Platz zu schaffen. Zweige, die du nicht selbst benannt hast, werden zuerst gelöscht."

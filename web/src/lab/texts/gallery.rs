@@ -10,4 +10,4 @@ pub const KEEP_DISK_RULE: Text = Text::new(
     "a node returns with its disk, or it joins as a new member under a new id",
     "ein Knoten kehrt mit seiner Platte zurück, oder er tritt unter neuer ID als neues Mitglied bei",
 );
-pub const SOUND: Text = Text::new("correct Raft", "korrektes Raft");
+pub const CORRECT_RAFT: Text = Text::new("correct Raft", "korrektes Raft");

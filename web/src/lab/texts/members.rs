@@ -111,7 +111,7 @@ pub fn commit_behind(commit: u64) -> String {
 pub const SESSION_SHORT: Text = Text::new("session", "Sitzung");
 
 /// The cell of a configuration that adds `count` learners.
-pub fn learn(who: &str, count: usize) -> String {
+pub fn adds_learners(who: &str, count: usize) -> String {
     if count == 1 {
         say!("+{who} learns", "+{who} lernt")
     } else {

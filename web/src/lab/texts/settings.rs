@@ -52,7 +52,7 @@ pub fn timers_aligned(leader: Option<NodeId>) -> String {
     }
 }
 
-pub fn timers_usual() -> String {
+pub fn timers_restored() -> String {
     say!(
         "All nodes get random election timeouts again.",
         "Alle Knoten bekommen wieder zufällige Wahl-Timeouts."

@@ -19,7 +19,7 @@ pub const fn jump_to(to: JumpTo) -> Text {
     }
 }
 
-pub fn none_there(to: JumpTo, direction: Direction) -> String {
+pub fn no_jump_target(to: JumpTo, direction: Direction) -> String {
     let what = jump_to(to);
     let no = match to {
         JumpTo::Election | JumpTo::Action | JumpTo::Message => "keine",

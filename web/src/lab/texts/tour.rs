@@ -7,7 +7,7 @@ pub const NOT_ALLOWED: Text = Text::new(
     "That is not allowed in this challenge. Try again.",
     "Das ist in dieser Aufgabe nicht erlaubt. Versuche es noch einmal.",
 );
-pub const NEVER: Text = Text::new(
+pub const MUST_NOT_HAPPEN: Text = Text::new(
     "That must not happen in this challenge. Try again.",
     "Das darf in dieser Aufgabe nicht geschehen. Versuche es noch einmal.",
 );

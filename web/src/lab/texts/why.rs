@@ -8,7 +8,7 @@ use crate::say;
 use raft_sim::raft::{AppendSource, VoteRefusal};
 use raft_sim::{Event, EventId, EventKind, Index, Letter, MessageKind, Packet, PacketKind, Role, node_name};
 
-pub const FORGOTTEN: Text = Text::new(
+pub const TOO_LONG_AGO: Text = Text::new(
     "This happened too long ago to explain it from here. Go back in time and ask again.",
     "Das ist zu lange her, um es von hier aus zu erklären. Geh in der Zeit zurück und frag dort noch einmal.",
 );
@@ -20,7 +20,7 @@ pub const NOBODY_CAMPAIGNS: Text = Text::new(
     "No election is running. The next node whose election timer runs out starts one.",
     "Es läuft keine Wahl. Der nächste Knoten, dessen Wahl-Timer abläuft, startet eine.",
 );
-pub const VOLATILE: Text = Text::new(
+pub const COMMIT_INDEX_IS_VOLATILE: Text = Text::new(
     "A node does not store its commit index on disk. After a restart it begins at its snapshot, or at 0, and learns from the leader what is committed.",
     "Ein Knoten speichert seinen Commit-Index nicht auf der Platte. Nach einem Neustart beginnt er bei seinem Snapshot oder bei 0 und erfährt vom Leader, was committet ist.",
 );

@@ -78,7 +78,7 @@ fn commit_explanation_includes_the_command_and_a_majority() {
         "{found:#?}"
     );
     assert!(
-        why.numbers.iter().any(|said| said.contains("3 of 5")),
+        why.numbers.iter().any(|text| text.contains("3 of 5")),
         "{:?}",
         why.numbers
     );
@@ -292,7 +292,7 @@ fn explanations_in_the_inspector_cite_a_rule_and_a_paper_section() {
             if why
                 .numbers
                 .iter()
-                .any(|said| *said == texts::FROM_THE_START.now())
+                .any(|text| *text == texts::FROM_THE_START.now())
             {
                 since_the_start += 1;
                 continue;
@@ -347,7 +347,7 @@ fn violated_invariant_is_explained_by_its_definition_and_paper_section() {
     let cluster = Recording::from_json(text).unwrap().replay().unwrap();
     let (event, violation) = cluster.violations().next().unwrap();
     let why = Why::of(&cluster, Question::Event(event));
-    assert_eq!(why.rule, i18n::invariant_says(violation.invariant()));
+    assert_eq!(why.rule, i18n::invariant_description(violation.invariant()));
     assert_eq!(why.section, Some(violation.invariant().section()));
 }
 
@@ -364,7 +364,7 @@ fn commit_index_lost_in_a_crash_is_explained_as_volatile_state() {
             let why = Why::of(&cluster, question);
             assert_eq!(
                 (why.rule.as_str(), why.section),
-                (texts::VOLATILE.now(), Some("figure 2"))
+                (texts::COMMIT_INDEX_IS_VOLATILE.now(), Some("figure 2"))
             );
         }
     }
@@ -375,7 +375,7 @@ fn commit_index_lost_in_a_crash_is_explained_as_volatile_state() {
     let commit = rows.into_iter().find(|row| row.name == i18n::COMMIT_INDEX.now());
     assert_eq!(commit.unwrap().value, texts::commit_behind(0));
     let why = Why::of(&cluster, Question::Entry(node, Index(2)));
-    let unheard = i18n::committed_unheard(node_name(node), 0);
+    let unheard = i18n::committed_unknown_to_node(node_name(node), 0);
     assert!(
         why.numbers[0].eq_ignore_ascii_case(&(unheard + ".")),
         "{:?}",

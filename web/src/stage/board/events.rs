@@ -179,7 +179,7 @@ pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &E
         let indices = (first..=last).take(SEARCHED_MAX);
         indices.filter_map(move |index| cluster.entry(node, Index(index)))
     };
-    let is_users = |entry: &EntryView| !entry::is_bookkeeping(entry);
+    let is_user_entry = |entry: &EntryView| !entry::is_bookkeeping(entry);
     let done = recent.iter().find_map(|(node, event)| match **event {
         Event::Committed {
             from,
@@ -191,7 +191,7 @@ pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &E
                     entry,
                     ..
                 },
-        } if entries(*node, from.0 + 1, upto.0).any(|entry| is_users(&entry)) => Some(Count {
+        } if entries(*node, from.0 + 1, upto.0).any(|entry| is_user_entry(&entry)) => Some(Count {
             counted: Counted {
                 entry: upto.0,
                 stored: holders as usize,
@@ -206,7 +206,8 @@ pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &E
         let leader = cluster.leader()?;
         let leader = nodes.iter().find(|node| node.id == leader)?;
         let (term, last) = (leader.status.term, leader.status.last);
-        let waiting = entries(leader.id, next_to_commit(cluster, leader).0, last.index.0).find(is_users)?;
+        let waiting =
+            entries(leader.id, next_to_commit(cluster, leader).0, last.index.0).find(is_user_entry)?;
         // Only the copies of an entry of its own term count for a leader (§5.4.2).
         let mut own = entries(leader.id, waiting.id.index.0, last.index.0).map(|entry| entry.id);
         let own = own.find(|id| id.term == term).unwrap_or(last);
@@ -251,14 +252,14 @@ pub(crate) fn overwritten(recent: &[(NodeId, &Event)], node: NodeId) -> Option<R
 #[inline(never)]
 pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index: u64) -> (u64, String) {
     let (first, last) = (*lost.start(), *lost.end());
-    let is_it = |id: LogId| {
+    let is_match = |id: LogId| {
         let is_end = [first, last].into_iter().find(|end| end.index == id.index);
         id.index.0 == index && is_end.map_or((first.term..=last.term).contains(&id.term), |end| end == id)
     };
     let mut copies = cluster
         .node_ids()
         .filter_map(|node| cluster.entry(node, Index(index)));
-    if let Some(entry) = copies.find(|entry| is_it(entry.id)) {
+    if let Some(entry) = copies.find(|entry| is_match(entry.id)) {
         return (entry.id.term.0, entry::label(cluster, &entry));
     }
     let written = cluster
@@ -266,7 +267,7 @@ pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index:
         .iter()
         .rev()
         .find_map(|record| match record.what {
-            EventKind::Accepted { submission, entry } if is_it(entry) => {
+            EventKind::Accepted { submission, entry } if is_match(entry) => {
                 let asked = cluster.submissions().find(|asked| asked.id == submission)?;
                 Some((entry.term.0, asked_for(asked.command)))
             }
@@ -274,7 +275,7 @@ pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index:
                 first,
                 source: AppendSource::TermStart,
                 ..
-            }) if is_it(first) => Some((first.term.0, entry::short(&EntryText::Blank))),
+            }) if is_match(first) => Some((first.term.0, entry::short(&EntryText::Blank))),
             _ => None,
         });
     let nearest = if index == first.index.0 { first } else { last };

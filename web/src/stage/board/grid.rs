@@ -45,9 +45,9 @@ impl Grid {
         let rows_height = free.min(PITCH_MAX * count_as_f64(rows));
         let left = area.left + if narrow { 30.0 } else { 42.0 };
         let state = (area.right - if narrow { 46.0 } else { 66.0 }).max(left);
-        let least = if narrow { 56.0 } else { 66.0 };
+        let min_slot_width = if narrow { 56.0 } else { 66.0 };
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
-        let slots = (((state - left) / least) as u32).clamp(3, 12);
+        let slots = (((state - left) / min_slot_width) as u32).clamp(3, 12);
         Self {
             area,
             top: area.top + header + (free - rows_height) / 2.0,

@@ -3,7 +3,7 @@
 use crate::stage::board::Geometry;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::grid::Grid;
-use crate::stage::board::signs::{self, CellArt};
+use crate::stage::board::signs::{self, CellSvg};
 use crate::stage::board::table::{Cell, Head, Row, Status};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
@@ -14,15 +14,15 @@ use raft_sim::{NodeId, letter};
 use std::collections::BTreeMap;
 use web_sys::Element;
 
-pub(super) struct RowArt {
+pub(super) struct RowSvg {
     pub(super) group: Element,
     backdrop: Element,
     head: Drawn<(Head, bool)>,
     /// The cells by index. A folded column has the key 0 or `u64::MAX`.
-    cells: BTreeMap<u64, (CellArt, Cell)>,
+    cells: BTreeMap<u64, (CellSvg, Cell)>,
 }
 
-impl RowArt {
+impl RowSvg {
     pub(super) fn new(parent: &Element, node: NodeId) -> Self {
         let group = add(parent, "g", "log-row");
         set(&group, "data-log", &letter(node).to_string());
@@ -36,7 +36,7 @@ impl RowArt {
     }
 
     pub(super) fn cells(&self) -> impl Iterator<Item = (&Element, &Cell)> {
-        self.cells.values().map(|(art, cell)| (&art.group, cell))
+        self.cells.values().map(|(shapes, cell)| (&shapes.group, cell))
     }
 
     /// Draws what has changed, or everything if the cells have `moved`.
@@ -52,38 +52,38 @@ impl RowArt {
             Kind::Entry | Kind::Bookkeeping => cell.index,
         };
         let is_gone = |at: &u64| row.cells.iter().all(|cell| key(cell) != *at);
-        for (_, (art, _)) in self.cells.extract_if(.., |at, _| is_gone(at)) {
-            art.group.remove();
+        for (_, (shapes, _)) in self.cells.extract_if(.., |at, _| is_gone(at)) {
+            shapes.group.remove();
         }
         for cell in &row.cells {
             let Some(rect) = geometry.area(row.head.node, cell) else {
                 continue;
             };
             let mut is_new = false;
-            let (art, drawn) = self.cells.entry(key(cell)).or_insert_with(|| {
+            let (shapes, drawn) = self.cells.entry(key(cell)).or_insert_with(|| {
                 is_new = true;
-                let art = CellArt::new(&self.group);
-                set(&art.group, "role", "button");
-                set(&art.group, "tabindex", "-1");
-                (art, cell.clone())
+                let shapes = CellSvg::new(&self.group);
+                set(&shapes.group, "role", "button");
+                set(&shapes.group, "tabindex", "-1");
+                (shapes, cell.clone())
             });
             let look = |cell: &Cell| {
                 (
                     cell.term,
                     cell.kind,
                     cell.serial,
-                    cell.shares,
+                    cell.shares_column,
                     cell.status == Status::Lost,
                 )
             };
             if is_new || moved || look(drawn) != look(cell) || drawn.text != cell.text {
-                art.draw(cell, rect);
+                shapes.draw(cell, rect);
             } else if drawn == cell {
                 continue;
             }
-            art.set_status(cell);
-            set(&art.group, "data-index", &cell.index.to_string());
-            set(&art.group, "aria-label", &cell.title);
+            shapes.set_status(cell);
+            set(&shapes.group, "data-index", &cell.index.to_string());
+            set(&shapes.group, "aria-label", &cell.title);
             *drawn = cell.clone();
         }
     }
@@ -127,18 +127,21 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, geomet
     }
     for cell in &head.replaced {
         if let Some(rect) = geometry.area(head.node, cell) {
-            CellArt::new(backdrop).draw(cell, rect);
+            CellSvg::new(backdrop).draw(cell, rect);
         }
     }
 }
 
 /// Draws the keys that fit, and after the last one the number of the others.
 fn draw_state(backdrop: &Element, head: &Head, grid: &Grid, band: Rect) {
-    let shown = head.state.len().min(if band.height() >= signs::TWO_LINES_FROM {
-        2
-    } else {
-        1
-    });
+    let shown = head
+        .state
+        .len()
+        .min(if band.height() >= signs::TWO_LINES_MIN_HEIGHT {
+            2
+        } else {
+            1
+        });
     let first = band.centre().y - if shown == 2 { 8.0 } else { 0.0 };
     let (font, left) = (grid.font.min(band.height() * 0.8), grid.state + 6.0);
     for (line, text) in head.state.iter().take(shown).enumerate() {

@@ -19,9 +19,9 @@ const FONT_MIN: f64 = 8.0;
 /// A command that does not fit at this font size loses the end of its key.
 const FONT_READABLE: f64 = 10.0;
 /// From this height, a cell has one line for the command and one for the term.
-pub(crate) const TWO_LINES_FROM: f64 = 31.0;
+pub(crate) const TWO_LINES_MIN_HEIGHT: f64 = 31.0;
 /// A narrower cell with one line has no room for its term.
-const TERM_FROM: f64 = 42.0;
+const TERM_MIN_WIDTH: f64 = 42.0;
 /// The distance between the centres of two dots.
 pub(crate) const DOT_STEP: f64 = 14.0;
 
@@ -34,13 +34,13 @@ pub(crate) fn fitted(parent: &Element, class: &str, at: Point, (font, room): (f6
 /// Returns the font size and the text that fit. A long text gets a smaller font, and is then cut.
 fn fit(text: &str, font: f64, room: f64) -> (f64, String) {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
-    let most = |size: f64| (room / size / CHAR_WIDTH + 0.01) as usize;
-    let is_cut = text.chars().nth(most(FONT_MIN.min(font))).is_some();
+    let max_chars = |size: f64| (room / size / CHAR_WIDTH + 0.01) as usize;
+    let is_cut = text.chars().nth(max_chars(FONT_MIN.min(font))).is_some();
     let text = if is_cut { short_configuration(text) } else { text };
-    let text = with_short_key(text, most(FONT_READABLE.min(font)));
+    let text = with_short_key(text, max_chars(FONT_READABLE.min(font)));
     let chars = count_as_f64(text.chars().take(64).count().max(1));
     let size = (room / chars / CHAR_WIDTH).clamp(FONT_MIN.min(font), font);
-    (size, shortened(&text, most(size).max(2)))
+    (size, shortened(&text, max_chars(size).max(2)))
 }
 
 /// Shortens `+D learns` to `+D`, and `ABC→ABCD` to `→ABCD`. Cutting off the end would name the wrong voters.
@@ -53,7 +53,7 @@ fn short_configuration(text: &str) -> &str {
 }
 
 /// Shortens the key of a command such as `temperature=21` or `count+2`, so that its value stays visible.
-fn with_short_key(text: &str, most: usize) -> String {
+fn with_short_key(text: &str, max_chars: usize) -> String {
     // A key may end in digits and hyphens too.
     let words = text.trim_end_matches(|c: char| c.is_ascii_digit() || "+-:\u{2192}".contains(c));
     let end = &text[words.len()..];
@@ -64,18 +64,21 @@ fn with_short_key(text: &str, most: usize) -> String {
     let (key, value) = text.split_at(operator);
     shortened(
         key,
-        most.saturating_sub(value.chars().count()).max(most / 3).max(2),
+        max_chars
+            .saturating_sub(value.chars().count())
+            .max(max_chars / 3)
+            .max(2),
     ) + value
 }
 
 /// A cell of the board. Its elements stay while its status changes, so that CSS can animate the commit.
-pub(crate) struct CellArt {
+pub(crate) struct CellSvg {
     pub(crate) group: Element,
     body: Element,
     content: Element,
 }
 
-impl CellArt {
+impl CellSvg {
     pub(crate) fn new(parent: &Element) -> Self {
         let group = add(parent, "g", "entry");
         Self {
@@ -87,7 +90,7 @@ impl CellArt {
 
     pub(crate) fn set_status(&self, cell: &Cell) {
         set(&self.group, "data-status", cell.status.name());
-        set_flag(&self.group, "data-hovers", cell.hovers);
+        set_flag(&self.group, "data-hovers", cell.unflushed);
     }
 
     pub(crate) fn draw(&self, cell: &Cell, rect: Rect) {
@@ -101,9 +104,9 @@ impl CellArt {
         set_rect(&self.body, rect, (rect.height() * 0.17).min(7.0));
         clear(&self.content);
         let (middle, font) = (rect.centre(), (rect.height() * 0.85).min(12.0));
-        let is_narrow = rect.width() < TERM_FROM;
+        let is_narrow = rect.width() < TERM_MIN_WIDTH;
         let room = rect.width() - if is_narrow { 2.0 } else { 6.0 };
-        let two_lines = rect.height() >= TWO_LINES_FROM;
+        let two_lines = rect.height() >= TWO_LINES_MIN_HEIGHT;
         let serial = cell
             .serial
             .map_or_else(String::new, |serial| format!("#{serial} "));

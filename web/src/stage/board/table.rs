@@ -78,9 +78,9 @@ pub(crate) struct Cell {
     pub(crate) text: String,
     pub(crate) status: Status,
     pub(crate) kind: Kind,
-    pub(crate) hovers: bool,
+    pub(crate) unflushed: bool,
     /// True for an overwritten entry and its replacement, which share a column.
-    pub(crate) shares: bool,
+    pub(crate) shares_column: bool,
     /// The command's serial number in its session, if the lesson is about sessions.
     pub(crate) serial: Option<u64>,
     /// The whole entry in words.
@@ -119,7 +119,7 @@ impl Status {
 
 /// What the user is looking at.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Reader {
+pub(crate) struct Viewport {
     pub(crate) slots: u32,
     pub(crate) selected: Option<u64>,
     /// The selected node.
@@ -129,15 +129,15 @@ pub(crate) struct Reader {
 }
 
 impl Table {
-    pub(crate) fn of(cluster: &Cluster, scene: &Scene, focus: &Focus, reader: Reader) -> Self {
+    pub(crate) fn of(cluster: &Cluster, scene: &Scene, focus: &Focus, viewport: Viewport) -> Self {
         let nodes: Vec<NodeView> = cluster.node_ids().filter_map(|id| cluster.node(id)).collect();
         let recent = events::recent(cluster, scene.fade);
         let comparison = focus
             .notes
             .is_empty()
-            .then(|| events::comparison(cluster, &nodes, &recent, focus.compares));
+            .then(|| events::comparison(cluster, &nodes, &recent, focus.shows_every_check));
         let comparison = comparison.flatten();
-        let interest = (reader.selected)
+        let interest = (viewport.selected)
             .or_else(|| focus.notes.iter().find_map(|note| note.index))
             .or(scene.broken_entry)
             .or_else(|| comparison.as_ref().map(|compared| compared.cells[1].1))
@@ -157,7 +157,7 @@ impl Table {
             }
         };
         let window = Window {
-            slots: reader.slots,
+            slots: viewport.slots,
             longest: nodes
                 .iter()
                 .map(|node| node.status.last.index.0)
@@ -167,7 +167,7 @@ impl Table {
             // The slots of a real cluster are wider.
             narrow: if cluster.is_real() { 1 } else { 2 },
         };
-        let columns = columns(&window, interest, reader);
+        let columns = columns(&window, interest, viewport);
         let matters = |node| has_slow_disk(cluster, node) || durable(cluster, node) < confirmed(node);
         let disks = focus.disks || nodes.iter().any(matters);
         let source = Source {
@@ -183,10 +183,10 @@ impl Table {
         let leads = |node: &&NodeView| node.status.role == Role::Leader && node.running != Running::Stopped;
         // A selected leader shows its own view, even if it has been replaced.
         let leader = nodes.iter().filter(leads);
-        let leader = leader.max_by_key(|node| (Some(node.id) == reader.node, node.status.term));
+        let leader = leader.max_by_key(|node| (Some(node.id) == viewport.node, node.status.term));
         let progress = |node: NodeId| {
             let is_asked =
-                focus.progress || focus.next_index || [Some(node), Some(leader?.id)].contains(&reader.node);
+                focus.progress || focus.next_index || [Some(node), Some(leader?.id)].contains(&viewport.node);
             let peer = leader?.status.progress.iter().find(|peer| peer.peer == node)?;
             is_asked.then_some((peer.matched.0, peer.next.0))
         };
@@ -196,8 +196,14 @@ impl Table {
             for column in &columns {
                 match (source.cell(node, column), source.struck(node, column)) {
                     (Some(new), Some(old)) => {
-                        cells.push(Cell { shares: true, ..new });
-                        head.replaced.push(Cell { shares: true, ..old });
+                        cells.push(Cell {
+                            shares_column: true,
+                            ..new
+                        });
+                        head.replaced.push(Cell {
+                            shares_column: true,
+                            ..old
+                        });
                     }
                     (new, old) => cells.extend(new.or(old)),
                 }
@@ -287,15 +293,15 @@ fn room(cluster: &Cluster, nodes: &[NodeView], index: u64) -> Room {
     }
 }
 
-fn columns(window: &Window, interest: Option<u64>, reader: Reader) -> Vec<Column> {
-    if let Some(first) = reader.held.filter(|first| *first <= window.longest) {
+fn columns(window: &Window, interest: Option<u64>, viewport: Viewport) -> Vec<Column> {
+    if let Some(first) = viewport.held.filter(|first| *first <= window.longest) {
         let columns = window.columns(first);
         let shows = |index| {
             columns
                 .iter()
                 .any(|at| !at.is_folded() && at.indices.contains(&index))
         };
-        if reader.selected.is_none_or(shows) {
+        if viewport.selected.is_none_or(shows) {
             return columns;
         }
     }
@@ -360,7 +366,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> Head {
         .iter()
         .position(|island| island.nodes.contains(&node.id));
     let named = |node| scene.nodes.iter().any(|mark| mark.id == node && mark.breaks);
-    let anyone = scene.nodes.iter().any(|mark| mark.breaks);
+    let has_violation = scene.nodes.iter().any(|mark| mark.breaks);
     let base = status.base.index.0;
     Head {
         node: node.id,
@@ -381,7 +387,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> Head {
             .machine(node.id)
             .map_or(0, |machine| machine.iter().count()),
         broken: (scene.broken_entry)
-            .filter(|index| named(node.id) || !anyone && *index <= status.last.index.0),
+            .filter(|index| named(node.id) || !has_violation && *index <= status.last.index.0),
         progress: None,
         replaced: Vec::new(),
     }
@@ -451,7 +457,8 @@ impl Source<'_> {
         let is_claimed = entry.durable && entry.id.index > durable(self.cluster, node);
         Some(Cell {
             kind: column.kind,
-            hovers: is_claimed || self.disks && !entry.durable && Status::of(&entry) == Status::Uncommitted,
+            unflushed: is_claimed
+                || self.disks && !entry.durable && Status::of(&entry) == Status::Uncommitted,
             serial: self.sessions.then(|| self.serial(entry.id)).flatten(),
             title: i18n::entry(index, term, &entry::content(&entry), &entry::state(&entry, node)),
             ..Cell::new(
@@ -515,8 +522,8 @@ impl Cell {
             text,
             status,
             kind: Kind::Entry,
-            hovers: false,
-            shares: false,
+            unflushed: false,
+            shares_column: false,
             serial: None,
             title: String::new(),
         }

@@ -3,10 +3,10 @@
 use crate::lab::focus::Focus;
 use crate::stage::board::columns::{Column, Kind, WIDE};
 use crate::stage::board::grid::Grid;
-use crate::stage::board::signs::CellArt;
-use crate::stage::board::table::{Cell, Head, Reader, Row, Status, Table};
+use crate::stage::board::signs::CellSvg;
+use crate::stage::board::table::{Cell, Head, Row, Status, Table, Viewport};
 use crate::stage::board::{Geometry, remarks, row};
-use crate::stage::scene::{Manner, Motion, Scene};
+use crate::stage::scene::{DisplayOptions, Motion, Scene};
 use crate::stage::svg::{add, make, set};
 use crate::ui::geometry::Rect;
 use raft_sim::{Cluster, Micros, NodeId, Observed, letter};
@@ -23,15 +23,15 @@ impl Thumbnail {
     /// The logs of a cluster.
     pub(crate) fn of(cluster: &Cluster) -> Self {
         let (motion, fade) = (Motion::Stepped, Micros(1));
-        let scene = Scene::at(cluster, Manner { motion, fade });
+        let scene = Scene::at(cluster, DisplayOptions { motion, fade });
         let nodes = cluster.node_ids().filter_map(|node| cluster.node(node));
         let longest = nodes.map(|node| node.status.last.index.0).max();
         let slots = u32::try_from(longest.unwrap_or(0).clamp(4, 6)).unwrap_or(6);
-        let reader = Reader {
+        let viewport = Viewport {
             slots,
-            ..Reader::default()
+            ..Viewport::default()
         };
-        let mut table = Table::of(cluster, &scene, &Focus::default(), reader);
+        let mut table = Table::of(cluster, &scene, &Focus::default(), viewport);
         table.rows.iter_mut().for_each(|row| row.head.state.clear());
         Self { table, slots }
     }
@@ -82,7 +82,7 @@ impl Thumbnail {
             row::draw_head(&group, &add(&group, "g", ""), head, &geometry);
             for cell in cells {
                 if let Some(rect) = geometry.area(head.node, cell) {
-                    CellArt::new(&group).draw(cell, rect);
+                    CellSvg::new(&group).draw(cell, rect);
                 }
             }
             remarks::frame_broken(&group, &geometry, head);

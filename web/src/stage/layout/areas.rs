@@ -5,7 +5,7 @@ use crate::stage::layout::Insets;
 use crate::ui::geometry::{Rect, Size};
 
 /// The board is next to the network if the free area is at least this wide, and this much wider than high.
-const BESIDE_FROM: (f64, f64) = (460.0, 1.3);
+const SIDE_BY_SIDE_MIN: (f64, f64) = (460.0, 1.3);
 /// Free space between the board and its neighbours.
 const MARGIN: f64 = 10.0;
 
@@ -33,8 +33,10 @@ impl Areas {
     /// The height of a board above the side panel, if both together have `height`. It is `share` of that, as far
     /// as its `count` rows can use it and can be read.
     pub fn board_height(count: usize, height: f64, share: f64) -> f64 {
-        let least = Grid::height_for(count).min(height * 0.6);
-        (height * share).min(Grid::height_max(count) + MARGIN).max(least)
+        let min_height = Grid::height_for(count).min(height * 0.6);
+        (height * share)
+            .min(Grid::height_max(count) + MARGIN)
+            .max(min_height)
     }
 
     /// Moves the network to the middle, for a lesson that hides the board.
@@ -69,7 +71,7 @@ impl Areas {
                 has_form,
             };
         }
-        if size.width >= BESIDE_FROM.0 && size.width >= free.height() * BESIDE_FROM.1 {
+        if size.width >= SIDE_BY_SIDE_MIN.0 && size.width >= free.height() * SIDE_BY_SIDE_MIN.1 {
             let (split, edge) = (size.width * 0.48, (size.width * 0.025).max(MARGIN));
             return Self {
                 network: Rect { right: split, ..free },

@@ -27,18 +27,18 @@ const TITLE: f64 = 30.0;
 const TITLE_COMPACT: f64 = 19.0;
 /// The distance from a wall at which a message to another island stops. The message also keeps half this
 /// distance from the title of its own island.
-const BEFORE_WALL: f64 = 12.0;
+const WALL_CLEARANCE: f64 = 12.0;
 /// Free space inside the edge of an island.
 const EDGE: f64 = 4.0;
 /// The size of an island is proportional to its number of nodes plus this constant, so that an island with a
 /// single node is large enough.
-const ALONE: f64 = 1.2;
+const BASE_WEIGHT: f64 = 1.2;
 /// The maximum number of islands on the stage.
-const MOST: usize = 3;
+const ISLANDS_MAX: usize = 3;
 
-/// Returns true if the groups can be drawn as islands: there are at least two, and at most `MOST`.
-pub(crate) fn may_be(groups: &[Vec<usize>]) -> bool {
-    (2..=MOST).contains(&groups.len())
+/// Returns true if the groups can be drawn as islands: there are at least two, and at most `ISLANDS_MAX`.
+pub(crate) fn can_draw(groups: &[Vec<usize>]) -> bool {
+    (2..=ISLANDS_MAX).contains(&groups.len())
 }
 
 /// The height of an island's title.
@@ -53,7 +53,7 @@ impl Plan {
         let wall = if compact { WALL_COMPACT } else { WALL };
         let title = title(compact);
         let stacked = self.stacked;
-        let weight = |group: &Vec<usize>| count_as_f64(group.len()) + ALONE;
+        let weight = |group: &Vec<usize>| count_as_f64(group.len()) + BASE_WEIGHT;
         let whole: f64 = groups.iter().map(weight).sum();
         let room = if stacked { area.height() } else { area.width() } - wall * count_as_f64(groups.len() - 1);
         let mut from = if stacked { area.top } else { area.left };
@@ -126,12 +126,12 @@ impl Layout {
     /// island's title.
     pub fn stops_at_wall(&self, from: Point, to: Point) -> Option<Point> {
         let wall = self.meets_wall(from, to)?;
-        let at = wall.step_towards(from, BEFORE_WALL);
+        let at = wall.step_towards(from, WALL_CLEARANCE);
         let island = self
             .islands
             .iter()
             .find(|island| island.ground.holds(Rect::around(from, 0.0)));
-        let below_title = island?.ground.top + title(self.compact) + BEFORE_WALL / 2.0;
+        let below_title = island?.ground.top + title(self.compact) + WALL_CLEARANCE / 2.0;
         if at.y >= below_title || from.y <= below_title {
             return Some(at);
         }
@@ -170,7 +170,7 @@ mod tests {
                 assert!(at.y > lower.ground.top + TITLE_COMPACT, "{at:?}");
                 assert!(at.y <= from.y, "{at:?}");
                 let back = layout.stops_at_wall(to, from).unwrap();
-                assert!(upper.ground.bottom - back.y < 2.0 * BEFORE_WALL, "{back:?}");
+                assert!(upper.ground.bottom - back.y < 2.0 * WALL_CLEARANCE, "{back:?}");
             }
         }
     }

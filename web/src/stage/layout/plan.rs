@@ -1,7 +1,7 @@
 //! A single attempt at a layout, for a given node radius and style of the labels.
 
 use crate::stage::layout::ring::Ring;
-use crate::stage::layout::{CROWN, GAP, MARGIN, Position, RIM, Says, Side, count_as_f64};
+use crate::stage::layout::{CROWN, GAP, LabelDetail, MARGIN, Position, RIM, Side, count_as_f64};
 use crate::ui::geometry::{Point, Rect, sin_cos};
 use std::f64::consts::{FRAC_PI_2, TAU};
 
@@ -16,7 +16,7 @@ const TUCKED_BELOW: f64 = 560.0;
 pub(crate) struct Plan {
     pub(crate) count: usize,
     pub(crate) compact: bool,
-    pub(crate) says: Says,
+    pub(crate) label_detail: LabelDetail,
     pub(crate) radius: f64,
     /// True if the islands are stacked, false if they are side by side.
     pub(crate) stacked: bool,
@@ -70,17 +70,17 @@ impl Plan {
             };
             let wide = fit(area.width(), |(at, _, extent)| [at.x, extent.left, extent.right]);
             let high = fit(area.height(), |(at, _, extent)| [at.y, extent.top, extent.bottom]);
-            let flattest = match (self.says, count >= MANY || self.compact) {
-                (Says::All, false) => 1.35,
-                (Says::All, true) => 1.9,
+            let max_aspect_ratio = match (self.label_detail, count >= MANY || self.compact) {
+                (LabelDetail::All, false) => 1.35,
+                (LabelDetail::All, true) => 1.9,
                 // In a low area, a flat ring is better than one without labels.
                 _ if area.height() < 170.0 => 3.7,
                 _ => 1.9,
             };
-            let most = self.rim().max(28.0) * (1.6 + 0.75 * count_as_f64(count));
+            let max = self.rim().max(28.0) * (1.6 + 0.75 * count_as_f64(count));
             (rx, ry) = (
-                wide.min(high * flattest).min(most),
-                high.min(wide * 1.5).min(most),
+                wide.min(high * max_aspect_ratio).min(max),
+                high.min(wide * 1.5).min(max),
             );
             let on_ring = |at: Point| Point::new(at.x * rx, at.y * ry);
             let extents = nodes.iter().map(|(at, _, extent)| extent.moved(on_ring(*at)));
@@ -112,11 +112,11 @@ impl Plan {
     }
 
     const fn label_width(&self, side: Side) -> f64 {
-        match self.says {
-            Says::All if matches!(side, Side::Left | Side::Right) => self.font() * 5.6,
-            Says::All => self.font() * 9.0,
-            Says::Term => self.font() * 3.0,
-            Says::Nothing => 0.0,
+        match self.label_detail {
+            LabelDetail::All if matches!(side, Side::Left | Side::Right) => self.font() * 5.6,
+            LabelDetail::All => self.font() * 9.0,
+            LabelDetail::Term => self.font() * 3.0,
+            LabelDetail::Nothing => 0.0,
         }
     }
 
@@ -128,9 +128,9 @@ impl Plan {
 
     fn position(&self, centre: Point, side: Side, tucked: bool) -> Position {
         let (rim, width) = (self.rim(), self.label_width(side));
-        let lines = match (self.says, side) {
-            (Says::Nothing, _) => 0.0,
-            (Says::All, Side::Left | Side::Right) => 2.0,
+        let lines = match (self.label_detail, side) {
+            (LabelDetail::Nothing, _) => 0.0,
+            (LabelDetail::All, Side::Left | Side::Right) => 2.0,
             _ => 1.0,
         };
         let (height, Point { x, y }) = (lines * (self.font() + 2.0), centre);

@@ -50,10 +50,10 @@ fn nothing_overlaps_on_any_common_screen_size() {
 
 #[test]
 fn five_nodes_have_large_discs_and_full_labels() {
-    for (window, least) in [(LAB, 32.0), (TOUR, 32.0), (PHONE, 18.0)] {
+    for (window, min_radius) in [(LAB, 32.0), (TOUR, 32.0), (PHONE, 18.0)] {
         let layout = layout(5, window, &[]);
         assert!(
-            layout.radius >= least && layout.says == Says::All,
+            layout.radius >= min_radius && layout.label_detail == LabelDetail::All,
             "{window:?}: {layout:?}"
         );
     }
@@ -73,7 +73,11 @@ fn five_nodes_show_their_terms_on_a_low_stage() {
         (320.0, 264.0, 2.0, 2.0, 0.0),
         (390.0, 548.0, 52.0, 264.0, 0.0),
     ] {
-        assert_ne!(layout(5, window, &[]).says, Says::Nothing, "{window:?}");
+        assert_ne!(
+            layout(5, window, &[]).label_detail,
+            LabelDetail::Nothing,
+            "{window:?}"
+        );
     }
 }
 

@@ -6,11 +6,11 @@ use crate::ui::geometry::{Line, Point, Rect};
 use raft_sim::NodeId;
 
 /// Distance of the text from the wall.
-pub const ASIDE: f64 = 12.0;
+pub const TEXT_OFFSET: f64 = 12.0;
 /// Approximate width of a character of the text.
 const CHAR_WIDTH: f64 = 8.5;
 /// Half the height of the text.
-const HALF_HIGH: f64 = 9.0;
+const HALF_HEIGHT: f64 = 9.0;
 /// Distance between the positions along the wall that are tried for the text.
 const STEP: f64 = 14.0;
 
@@ -50,16 +50,17 @@ impl Layout {
     /// lengths of the two texts, in characters.
     pub fn beside_wall(&self, from: Point, to: Point, chars: [usize; 2]) -> Point {
         let (upper, lower) = if from.y < to.y { (from, to) } else { (to, from) };
-        let [left, right] = chars.map(|chars| ASIDE + crate::stage::layout::count_as_f64(chars) * CHAR_WIDTH);
+        let [left, right] =
+            chars.map(|chars| TEXT_OFFSET + crate::stage::layout::count_as_f64(chars) * CHAR_WIDTH);
         let within = |at: Point| {
-            let most = (self.areas.network.right - right).max(left);
-            Point::new(at.x.clamp(left, most), at.y)
+            let max_x = (self.areas.network.right - right).max(left);
+            Point::new(at.x.clamp(left, max_x), at.y)
         };
         let length = upper.distance(lower);
         let mut way = STEP;
         while way < length {
             let at = within(upper.step_towards(lower, way));
-            let words = Rect::new(at.x - left, at.y - HALF_HIGH, at.x + right, at.y + HALF_HIGH);
+            let words = Rect::new(at.x - left, at.y - HALF_HEIGHT, at.x + right, at.y + HALF_HEIGHT);
             if self.is_free(words) {
                 return at;
             }
@@ -126,8 +127,8 @@ mod tests {
             for x in (12..=86).map(|tenth| f64::from(tenth) * 10.0) {
                 let at = layout.beside_wall(Point::new(x, 58.0), Point::new(x + 20.0, 442.0), chars);
                 let [left, right] =
-                    chars.map(|chars| ASIDE + crate::stage::layout::count_as_f64(chars) * CHAR_WIDTH);
-                let words = Rect::new(at.x - left, at.y - HALF_HIGH, at.x + right, at.y + HALF_HIGH);
+                    chars.map(|chars| TEXT_OFFSET + crate::stage::layout::count_as_f64(chars) * CHAR_WIDTH);
+                let words = Rect::new(at.x - left, at.y - HALF_HEIGHT, at.x + right, at.y + HALF_HEIGHT);
                 assert!(layout.is_free(words), "{count} nodes, a wall at {x}: {at:?}");
             }
         }

@@ -11,26 +11,26 @@ use crate::ui::geometry::{Point, Rect};
 const STEP: (f64, f64) = (12.0, 8.0);
 /// Distance by which the nodes' labels move outwards to make room for outlines. Must equal the value in
 /// islands.css.
-const ASIDE: f64 = 10.0;
+const NODE_LABEL_SHIFT: f64 = 10.0;
 /// Free space around a label.
 const ROOM: f64 = 4.0;
 /// The labels of loops may extend this far below the lowest node or node label.
-const BELOW: f64 = 24.0;
+const BOTTOM_OVERHANG: f64 = 24.0;
 /// The largest distance between neighbouring points of an outline. Distances to the outline are measured to
 /// these points.
-const POINTS_APART: f64 = 12.0;
+const POINT_SPACING: f64 = 12.0;
 /// A label that is closer than this to a point of an outline may overlap the outline.
-const CLEAR: f64 = POINTS_APART / 2.0 + 1.0;
+const CLEARANCE: f64 = POINT_SPACING / 2.0 + 1.0;
 /// The largest horizontal distance between a label and its outline.
-const NEXT_TO: f64 = 30.0;
+const SIDE_DISTANCE_MAX: f64 = 30.0;
 /// Subtracted from the cost of a position inside the label's loop.
-const INSIDE: f64 = 60.0;
+const INSIDE_BONUS: f64 = 60.0;
 /// The cost of each pixel between a label and the middle of its loop.
-const NEARNESS: f64 = 0.2;
+const COST_PER_PIXEL: f64 = 0.2;
 /// The cost of each link under a label. It is low, because a label on a link can still be read.
-const ON_LINK: f64 = 25.0;
+const LINK_COST: f64 = 25.0;
 /// The cost of a label on an outline or in another loop, where it seems to belong to the wrong loop.
-const MISTAKABLE: f64 = 600.0;
+const AMBIGUITY_COST: f64 = 600.0;
 
 /// The height of a character, and the width of a wide one.
 const fn char_size(layout: &Layout) -> (f64, f64) {
@@ -43,8 +43,8 @@ pub(super) fn taken(layout: &Layout) -> Vec<Rect> {
     let client = [layout.client.label, layout.client_body()];
     let labels = layout.nodes.iter().map(|position| {
         let aside = match position.side {
-            Side::Left => -ASIDE,
-            Side::Right => ASIDE,
+            Side::Left => -NODE_LABEL_SHIFT,
+            Side::Right => NODE_LABEL_SHIFT,
             Side::Above | Side::Below => 0.0,
         };
         let Rect { left, right, .. } = position.label;
@@ -96,7 +96,7 @@ fn even(outline: &[Point]) -> Vec<Point> {
         let mut way = 0.0;
         while way < length {
             points.push(from.step_towards(*to, way));
-            way += POINTS_APART;
+            way += POINT_SPACING;
         }
     }
     points
@@ -105,7 +105,7 @@ fn even(outline: &[Point]) -> Vec<Point> {
 /// Returns the area of a loop's label at the free position with the lowest cost, or in the middle of the loop
 /// if no position is free. `half` contains half the label's width and half its height.
 fn best(layout: &Layout, taken: &[Rect], outlines: &[Vec<Point>], own: usize, half: (f64, f64)) -> Rect {
-    let area = area(layout, &outlines[own], half.0 * 2.0 + NEXT_TO);
+    let area = area(layout, &outlines[own], half.0 * 2.0 + SIDE_DISTANCE_MAX);
     let around = |at: Point| Rect::new(at.x - half.0, at.y - half.1, at.x + half.0, at.y + half.1);
     let middle = crate::stage::middle(outlines[own].iter().copied());
     let mut best = (f64::MAX, around(middle));
@@ -113,8 +113,8 @@ fn best(layout: &Layout, taken: &[Rect], outlines: &[Vec<Point>], own: usize, ha
     while at.y + half.1 <= area.bottom {
         while at.x + half.0 <= area.right {
             let rect = around(at);
-            let near = at.distance(middle) * NEARNESS;
-            if near - INSIDE < best.0 && is_free(layout, taken, rect) {
+            let near = at.distance(middle) * COST_PER_PIXEL;
+            if near - INSIDE_BONUS < best.0 && is_free(layout, taken, rect) {
                 let cost = near + cost(layout, outlines, own, rect, at, best.0 - near);
                 if cost < best.0 {
                     best = (cost, rect);
@@ -128,18 +128,18 @@ fn best(layout: &Layout, taken: &[Rect], outlines: &[Vec<Point>], own: usize, ha
 }
 
 /// The area in which an outline's label may be: near the outline, not above the highest node or node label,
-/// and at most `BELOW` under the lowest one.
-fn area(layout: &Layout, outline: &[Point], far: f64) -> Rect {
+/// and at most `BOTTOM_OVERHANG` under the lowest one.
+fn area(layout: &Layout, outline: &[Point], max_distance: f64) -> Rect {
     let positions = || layout.nodes.iter();
     let left = outline.iter().map(|corner| corner.x).fold(f64::MAX, f64::min);
     let right = outline.iter().map(|corner| corner.x).fold(0.0, f64::max);
     let highest = positions().map(|position| position.label.top.min(position.centre.y - layout.rim - 16.0));
     let lowest = positions().map(|position| position.label.bottom.max(position.centre.y + layout.rim));
     Rect::new(
-        ROOM.max(left - far),
+        ROOM.max(left - max_distance),
         highest.fold(f64::MAX, f64::min),
-        (layout.areas.network.right - ROOM).min(right + far),
-        (lowest.fold(0.0, f64::max) + BELOW).min(layout.areas.network.bottom),
+        (layout.areas.network.right - ROOM).min(right + max_distance),
+        (lowest.fold(0.0, f64::max) + BOTTOM_OVERHANG).min(layout.areas.network.bottom),
     )
 }
 
@@ -149,27 +149,34 @@ fn is_free(layout: &Layout, taken: &[Rect], rect: Rect) -> bool {
 }
 
 /// The cost of a position for a label. It is high far from the label's own loop, on links, and on or near the
-/// other loops. The calculation may stop as soon as the cost exceeds `most`.
-fn cost(layout: &Layout, outlines: &[Vec<Point>], own: usize, rect: Rect, middle: Point, most: f64) -> f64 {
+/// other loops. The calculation may stop as soon as the cost exceeds `max_cost`.
+fn cost(
+    layout: &Layout,
+    outlines: &[Vec<Point>],
+    own: usize,
+    rect: Rect,
+    middle: Point,
+    max_cost: f64,
+) -> f64 {
     let away = away(&outlines[own], rect);
-    let mut cost = match (away < CLEAR, holds(&outlines[own], middle)) {
-        (true, _) => MISTAKABLE,
-        (false, true) => -INSIDE,
+    let mut cost = match (away < CLEARANCE, holds(&outlines[own], middle)) {
+        (true, _) => AMBIGUITY_COST,
+        (false, true) => -INSIDE_BONUS,
         (false, false) => away,
     };
     for (at, a) in layout.nodes.iter().enumerate() {
         let others = layout.nodes.iter().skip(at + 1);
         let crossed = others.filter(|b| rect.crossed_by(a.centre, b.centre));
-        cost += crossed.map(|_| ON_LINK).sum::<f64>();
+        cost += crossed.map(|_| LINK_COST).sum::<f64>();
     }
     let others = outlines.iter().enumerate().filter(|(at, _)| *at != own);
     for (_, outline) in others {
-        if cost > most {
+        if cost > max_cost {
             break;
         }
         let away = self::away(outline, rect);
-        cost += if away < CLEAR || holds(outline, middle) {
-            MISTAKABLE
+        cost += if away < CLEARANCE || holds(outline, middle) {
+            AMBIGUITY_COST
         } else {
             (40.0 - away).max(0.0)
         };
@@ -190,7 +197,7 @@ fn away(outline: &[Point], rect: Rect) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::super::tests::{groups, stages};
-    use super::super::{APART, BEYOND, outline_of};
+    use super::super::{OUTLINE_OFFSET, OUTLINE_SPACING, outline_of};
     use super::*;
 
     #[test]
@@ -201,8 +208,8 @@ mod tests {
                 let all: Vec<_> = groups(count).collect();
                 for pair in all.iter().step_by(5).zip(all.iter().rev().step_by(3)) {
                     let outlines = [
-                        outline_of(pair.0, layout, BEYOND),
-                        outline_of(pair.1, layout, BEYOND + APART),
+                        outline_of(pair.0, layout, OUTLINE_OFFSET),
+                        outline_of(pair.1, layout, OUTLINE_OFFSET + OUTLINE_SPACING),
                     ];
                     let positions = positions(layout, &outlines, &texts);
                     let (high, wide) = char_size(layout);

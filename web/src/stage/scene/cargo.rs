@@ -11,20 +11,20 @@ use raft_sim::{Cluster, EntryText, MessageContent, MessageView, Observed, Packet
 /// The longest text of one command, in characters.
 const CHARS_MAX: usize = 11;
 /// The number of entries that an append names. It counts the others.
-const NAMED: usize = 2;
+const NAMED_ENTRIES_MAX: usize = 2;
 /// With this many nodes, the envelopes of an election would cover each other, so its requests are dots.
-const CROWDED_FROM: u32 = 7;
+const CROWDED_NODE_COUNT: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Cargo {
+pub struct Payload {
     pub text: String,
-    pub kind: CargoKind,
+    pub kind: PayloadKind,
     /// The term of the last entry, or else of the message.
     pub term: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CargoKind {
+pub enum PayloadKind {
     Uncommitted,
     Committed,
     Snapshot,
@@ -32,7 +32,7 @@ pub enum CargoKind {
     Request,
 }
 
-impl CargoKind {
+impl PayloadKind {
     /// The value of the `data-cargo` attribute.
     pub const fn name(self) -> &'static str {
         match self {
@@ -44,17 +44,17 @@ impl CargoKind {
     }
 }
 
-impl Cargo {
+impl Payload {
     /// Returns `None` for heartbeats and replies, which have signs of their own.
     pub(crate) fn of(cluster: &Cluster, message: &MessageView) -> Option<Self> {
         let cargo = |kind, text| {
             let term = message.term.0;
             Some(Self { text, kind, term })
         };
-        let request = |text: String| cargo(CargoKind::Request, text);
+        let request = |text: String| cargo(PayloadKind::Request, text);
         let snapshot = |upto| {
             let text = format!("{} {}", texts::SNAPSHOT, texts::range(1, upto));
-            cargo(CargoKind::Snapshot, text)
+            cargo(PayloadKind::Snapshot, text)
         };
         if let PacketKind::Request(id) = message.kind {
             let asked = cluster.submissions().find(|submission| submission.id == id);
@@ -68,7 +68,7 @@ impl Cargo {
             MessageContent::Read(_, answer) => request(shortened(&i18n::answered(answer), CHARS_MAX)),
             MessageContent::Raft(Message::InstallSnapshot(sent)) => snapshot(sent.last.index.0),
             MessageContent::Raft(Message::RequestVote { .. } | Message::PreVote { .. })
-                if cluster.nodes() >= CROWDED_FROM =>
+                if cluster.nodes() >= CROWDED_NODE_COUNT =>
             {
                 None
             }
@@ -81,7 +81,7 @@ impl Cargo {
                 entries,
                 commit,
             }) => {
-                let named = cluster.views(entries, if message.entries > 2 { 1 } else { NAMED });
+                let named = cluster.views(entries, if message.entries > 2 { 1 } else { NAMED_ENTRIES_MAX });
                 let term = named.last()?.id.term.0;
                 let mut words: Vec<_> = named
                     .iter()
@@ -94,9 +94,9 @@ impl Cargo {
                 Some(Self {
                     text: words.join(" "),
                     kind: if is_committed {
-                        CargoKind::Committed
+                        PayloadKind::Committed
                     } else {
-                        CargoKind::Uncommitted
+                        PayloadKind::Uncommitted
                     },
                     term,
                 })
@@ -130,12 +130,12 @@ mod tests {
         for _ in 0..40 {
             let cargo = cluster
                 .messages()
-                .filter_map(|message| Cargo::of(&cluster, &message));
+                .filter_map(|message| Payload::of(&cluster, &message));
             seen.extend(cargo.map(|cargo| (cargo.text, cargo.kind)));
             assert!(cluster.step());
         }
         seen.dedup();
-        let kinds = [CargoKind::Request, CargoKind::Uncommitted];
+        let kinds = [PayloadKind::Request, PayloadKind::Uncommitted];
         assert_eq!(seen, kinds.map(|kind| ("x+2".to_owned(), kind)));
     }
 }

@@ -17,10 +17,10 @@ pub struct IslandMark {
 }
 
 impl IslandMark {
-    /// `knows` is the node whose configuration the island uses.
-    pub(crate) fn of(group: &[NodeId], nodes: &[NodeView], knows: Option<&NodeView>) -> Self {
+    /// `authority_node` is the node whose configuration the island uses.
+    pub(crate) fn of(group: &[NodeId], nodes: &[NodeView], authority_node: Option<&NodeView>) -> Self {
         let here = || nodes.iter().filter(|node| group.contains(&node.id));
-        let votes = |node: &&NodeView| Membership::of(knows, node.id) == Membership::Voter;
+        let votes = |node: &&NodeView| Membership::of(authority_node, node.id) == Membership::Voter;
         let runs = |node: &&NodeView| node.running == Running::Running;
         Self {
             voters: here().filter(votes).filter(runs).count(),

@@ -66,15 +66,15 @@ impl Counted {
 }
 
 impl Joint {
-    /// Returns the two sets of voters if the configuration of `knows` is joint.
-    pub fn of(knows: &NodeView) -> Option<Self> {
-        let status = &knows.status;
+    /// Returns the two sets of voters if the configuration of `authority_node` is joint.
+    pub fn of(authority_node: &NodeView) -> Option<Self> {
+        let status = &authority_node.status;
         if !status.configuration.is_joint() {
             return None;
         }
-        let leads = knows.running == Running::Running && status.role == Role::Leader;
+        let leads = authority_node.running == Running::Running && status.role == Role::Leader;
         let entry = Index((status.commit.0 + 1).min(status.last.index.0));
-        let has = |voter: &NodeId| stores(knows, *voter, entry);
+        let has = |voter: &NodeId| stores(authority_node, *voter, entry);
         let quorum = |voters: &[NodeId]| Quorum {
             voters: voters.to_vec(),
             have: voters.iter().filter(|voter| leads && has(voter)).count(),
@@ -90,11 +90,11 @@ impl Joint {
 
 #[cfg(test)]
 mod tests {
-    use crate::stage::scene::{Fact, Manner, Membership, Motion, Scene};
+    use crate::stage::scene::{DisplayOptions, Fact, Membership, Motion, Scene};
     use raft_sim::raft::{Change, Step, Transition};
     use raft_sim::{Action, Cluster, Instant, Micros, NodeId, Settings};
 
-    const MANNER: Manner = Manner {
+    const OPTIONS: DisplayOptions = DisplayOptions {
         motion: Motion::Smooth,
         fade: Micros(10_000),
     };
@@ -118,13 +118,13 @@ mod tests {
     fn added_node_is_not_a_member_until_membership_changes() {
         let (mut cluster, _) = changed(vec![Step::AddLearner(NodeId(4))], Transition::Auto);
         cluster.run_until(Instant(2_000_000));
-        let scene = Scene::at(&cluster, MANNER);
+        let scene = Scene::at(&cluster, OPTIONS);
         let memberships: Vec<_> = scene.nodes.iter().map(|node| node.membership).collect();
         let [voter, learner, outside] = [Membership::Voter, Membership::Learner, Membership::Outside];
         assert_eq!(memberships, [voter, voter, voter, learner, outside]);
         assert_eq!(
             (scene.nodes[3].fact, scene.nodes[4].fact),
-            (Fact::Learns, Fact::Outside)
+            (Fact::Learner, Fact::Outside)
         );
         assert_eq!(scene.joint, None);
     }
@@ -142,13 +142,13 @@ mod tests {
         };
         let gone = others(changed(Vec::from([Step::AddLearner(NodeId(4))]), Transition::Auto).1).unwrap();
         let (mut cluster, leader) = changed(steps(gone), Transition::Joint { auto_leave: false });
-        let joint = Scene::at(&cluster, MANNER).joint.unwrap();
+        let joint = Scene::at(&cluster, OPTIONS).joint.unwrap();
         assert_eq!(joint.old.voters, [1, 2, 3].map(NodeId));
         assert!(joint.new.voters.contains(&NodeId(4)) && !joint.new.voters.contains(&gone));
         assert_eq!((joint.old.needed, joint.new.needed), (2, 3));
         assert_eq!((joint.old.have, joint.new.have), (0, 0), "nobody has flushed it");
         cluster.run_until(Instant(2_000_000));
-        let joint = Scene::at(&cluster, MANNER).joint.unwrap();
+        let joint = Scene::at(&cluster, OPTIONS).joint.unwrap();
         assert_eq!((joint.old.have, joint.new.have), (3, 4), "{leader:?} {joint:?}");
     }
 }

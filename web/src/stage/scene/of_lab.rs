@@ -4,7 +4,7 @@ use crate::lab::clock::Speed;
 use crate::lab::islands::islands;
 use crate::lab::live::Reason;
 use crate::lab::{Lab, last_broken};
-use crate::stage::scene::{Cargo, Fact, Manner, MessageMark, Motion, Scene, fraction};
+use crate::stage::scene::{DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction};
 use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, Record, Run, Violation};
 
 /// Wall time in which a lost message or an overwritten entry fades out.
@@ -17,7 +17,7 @@ const RECORDS_MAX: usize = 400;
 /// nodes.
 const FAST: Speed = Speed::new(1, 5);
 /// Below this speed, the user has time to read what the messages contain.
-const READ: Speed = Speed::new(1, 14);
+const READABLE_SPEED: Speed = Speed::new(1, 14);
 
 /// Speed of simulated time on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -51,7 +51,7 @@ impl Scene {
     pub fn of_run(lab: &Lab, run: &Run, motion: Motion) -> Self {
         let (cluster, speed) = (run.cluster(), lab.speed());
         let fade = Micros(lab.span_of(FADE_MICROS).0.max(10_000));
-        let mut scene = Self::with_islands(cluster, Manner { motion, fade }, &islands(run));
+        let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
         scene.pace = match lab.playing() {
             false => Pace::Held,
             true if speed.slower_than(FAST) => Pace::Slow,
@@ -65,8 +65,8 @@ impl Scene {
         if let Some(violation) = last_broken(run).filter(|_| !lab.has_open_bet()) {
             scene.mark_broken(violation);
         }
-        if !lab.playing() || speed.slower_than(READ) {
-            let cargo = |message| Some((Cargo::of(cluster, &message)?, message.name));
+        if !lab.playing() || speed.slower_than(READABLE_SPEED) {
+            let cargo = |message| Some((Payload::of(cluster, &message)?, message.name));
             scene.cargo = cluster
                 .messages()
                 .filter_map(cargo)

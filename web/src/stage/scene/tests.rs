@@ -3,7 +3,7 @@
 use super::*;
 use raft_sim::{LinkSettings, Term};
 
-const SMOOTH: Manner = Manner {
+const SMOOTH: DisplayOptions = DisplayOptions {
     motion: Motion::Smooth,
     fade: Micros(10_000),
 };
@@ -30,7 +30,7 @@ fn message_moves_at_constant_speed() {
 
 #[test]
 fn message_jumps_from_sender_to_receiver_with_reduced_motion() {
-    let stepped = Manner {
+    let stepped = DisplayOptions {
         motion: Motion::Stepped,
         ..SMOOTH
     };
@@ -43,12 +43,12 @@ fn lost_message_stops_before_the_cut_and_fades() {
     let lost = message(Some((Instant(6_000), LossReason::Cut)));
     let mark = |now| MessageMark::lost(&lost, Instant(now), SMOOTH);
     assert_eq!(
-        mark(6_000).map(|mark| (mark.along, mark.strength)),
+        mark(6_000).map(|mark| (mark.along, mark.opacity)),
         Some((0.25, 1.0))
     );
     assert_eq!(
-        mark(11_000).map(|mark| (mark.along, mark.strength)),
-        Some((MessageMark::AT_CUT, 0.5))
+        mark(11_000).map(|mark| (mark.along, mark.opacity)),
+        Some((MessageMark::CUT_FRACTION, 0.5))
     );
     assert_eq!(mark(16_000), None);
 }
@@ -79,7 +79,7 @@ fn link_shows_in_which_directions_it_is_cut() {
         cut,
         dials: LinkSettings::default(),
     };
-    let cut = |forth, back| links([way(1, 2, forth), way(2, 1, back)].into_iter())[0].cut;
+    let cut = |forward, back| links([way(1, 2, forward), way(2, 1, back)].into_iter())[0].cut;
     assert_eq!(cut(false, false), Cut::None);
     assert_eq!(cut(true, false), Cut::AToB);
     assert_eq!(cut(false, true), Cut::BToA);

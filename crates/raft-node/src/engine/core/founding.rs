@@ -27,7 +27,7 @@ impl Core {
         let versions = members.into_iter().filter_map(|node| self.peers.version(node));
         let version = versions.fold(self.own.version, u32::min);
         if version > self.members.version() && self.is_new_cluster() {
-            self.propose_own(Body::Raise(&version.to_le_bytes()), self.clock.now_ms());
+            self.propose_own(Body::RaiseVersion(&version.to_le_bytes()), self.clock.now_ms());
         }
     }
 
@@ -63,7 +63,7 @@ impl Core {
             #[allow(clippy::cast_possible_truncation, reason = "the lower half is random enough")]
             let cluster = raft::draw::mix(self.own.disk as u64, time_ms).max(1);
             let body = Announcement::of_identity(Identity { cluster, ..known }).encode();
-            if !self.propose_own(Body::Introduce(&body), time_ms) {
+            if !self.propose_own(Body::Announce(&body), time_ms) {
                 return;
             }
         }

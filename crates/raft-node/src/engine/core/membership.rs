@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 /// How long the promotion of a learner waits for its first answer.
-const FIRST_ANSWER: Duration = Duration::from_secs(2);
+const FIRST_ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 pub(crate) struct Membership {
@@ -26,16 +26,16 @@ pub(crate) struct Membership {
 impl Core {
     pub(super) fn change_members(&mut self, change: Change, force: bool, sender: Sender<()>) {
         if !force && self.silent_learner(&change).is_some() {
-            let deadline = after(self.host.now(), FIRST_ANSWER);
+            let deadline = after(self.host.now(), FIRST_ANSWER_TIMEOUT);
             return self.membership.waiting.push((change, sender, deadline));
         }
         let (ticket, now) = (self.own_ticket(), self.now());
-        let asked = if force {
+        let result = if force {
             self.node.force_membership(now, ticket, &change)
         } else {
             self.node.change_membership(now, ticket, &change)
         };
-        match asked {
+        match result {
             Ok(_) => drop(self.membership.proposed.insert(ticket, sender)),
             Err(error) => drop(sender.send(Err(RequestError::Members(error)))),
         }
@@ -76,12 +76,12 @@ impl Core {
     pub(super) fn ask_to_add(&mut self, node: NodeId) {
         match self.node.leader() {
             Some(leader) if leader != self.own.node => self.peers.ask_to_add(leader, node),
-            _ => self.add_step(node),
+            _ => self.propose_add_step(node),
         }
     }
 
     /// Ignores errors, because the caller asks again until the node votes.
-    pub(super) fn add_step(&mut self, node: NodeId) {
+    pub(super) fn propose_add_step(&mut self, node: NodeId) {
         let change = Change::one(if self.node.configuration().is_member(node) {
             Step::AddVoter(node)
         } else {

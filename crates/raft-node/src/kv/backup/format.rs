@@ -10,7 +10,7 @@ use crate::kv::backup::{Stamp, Summary};
 use crate::kv::{KeyValue, count_keys};
 use std::io::{self, Write};
 
-const MARK: &[u8] = b"raftbak";
+const MAGIC: &[u8] = b"raftbak";
 const WITHOUT_CHECKSUM: u8 = 1;
 const WITHOUT_STAMP: u8 = 2;
 const FORMAT: u8 = 3;
@@ -18,13 +18,13 @@ const FORMAT: u8 = 3;
 pub const HEADER_BYTES: usize = 128;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Invalid {
+pub(super) enum FormatError {
     #[error("it is not a backup")]
-    NoMark,
+    BadMagic,
     #[error("it has format {0}: it is damaged, or a newer version of raftarium wrote it")]
     Format(u8),
     #[error("it is cut off")]
-    CutOff,
+    Truncated,
     #[error("it is damaged: its checksum does not match. Use another copy or an earlier backup")]
     Checksum,
 }
@@ -57,42 +57,42 @@ impl Backup {
 }
 
 /// Returns the format, the stamp, and what follows them.
-fn split_header(file: &[u8]) -> Result<(u8, Stamp, &[u8]), Invalid> {
-    let rest = file.strip_prefix(MARK).ok_or(Invalid::NoMark)?;
-    match rest.split_first().ok_or(Invalid::CutOff)? {
+fn split_header(file: &[u8]) -> Result<(u8, Stamp, &[u8]), FormatError> {
+    let rest = file.strip_prefix(MAGIC).ok_or(FormatError::BadMagic)?;
+    match rest.split_first().ok_or(FormatError::Truncated)? {
         (&format @ (WITHOUT_CHECKSUM | WITHOUT_STAMP), rest) => Ok((format, Stamp::default(), rest)),
         (&FORMAT, rest) => {
-            let (term, rest) = rest.split_first_chunk().ok_or(Invalid::CutOff)?;
-            let (cluster, rest) = rest.split_first_chunk().ok_or(Invalid::CutOff)?;
+            let (term, rest) = rest.split_first_chunk().ok_or(FormatError::Truncated)?;
+            let (cluster, rest) = rest.split_first_chunk().ok_or(FormatError::Truncated)?;
             let (term, cluster) = (u64::from_le_bytes(*term), u64::from_le_bytes(*cluster));
             Ok((FORMAT, Stamp { term, cluster }, rest))
         }
-        (&format, _) => Err(Invalid::Format(format)),
+        (&format, _) => Err(FormatError::Format(format)),
     }
 }
 
 /// Checks a whole backup. Returns its format, its stamp, and the offset and the length of its snapshot.
-fn check(file: &[u8]) -> Result<(u8, Stamp, usize, usize), Invalid> {
+fn check(file: &[u8]) -> Result<(u8, Stamp, usize, usize), FormatError> {
     let (format, stamp, rest) = split_header(file)?;
     let start = file.len() - rest.len();
     let (rest, checksum) = if format == WITHOUT_CHECKSUM {
         (rest, None)
     } else {
-        let (rest, checksum) = rest.split_last_chunk().ok_or(Invalid::CutOff)?;
+        let (rest, checksum) = rest.split_last_chunk().ok_or(FormatError::Truncated)?;
         (rest, Some(u32::from_le_bytes(*checksum)))
     };
-    let (snapshot, length) = rest.split_last_chunk().ok_or(Invalid::CutOff)?;
+    let (snapshot, length) = rest.split_last_chunk().ok_or(FormatError::Truncated)?;
     if u64::from_le_bytes(*length) != snapshot.len() as u64 {
-        return Err(Invalid::CutOff);
+        return Err(FormatError::Truncated);
     }
     if checksum.is_some_and(|checksum| checksum != crc32c::crc32c(&file[..start + rest.len()])) {
-        return Err(Invalid::Checksum);
+        return Err(FormatError::Checksum);
     }
     Ok((format, stamp, start, snapshot.len()))
 }
 
 /// Reads the summary from the first [`HEADER_BYTES`] of a backup.
-pub(super) fn summary(header: &[u8]) -> Result<Summary, Invalid> {
+pub(super) fn summary(header: &[u8]) -> Result<Summary, FormatError> {
     let (_, stamp, snapshot) = split_header(header)?;
     let read = || {
         let mut numbers = snapshot.get(1..)?;
@@ -103,7 +103,7 @@ pub(super) fn summary(header: &[u8]) -> Result<Summary, Invalid> {
             keys: count_keys(snapshot)?,
         })
     };
-    read().ok_or(Invalid::CutOff)
+    read().ok_or(FormatError::Truncated)
 }
 
 /// Takes a snapshot of the store, and writes it as a backup.
@@ -125,7 +125,7 @@ impl<W: Write> Writer<W> {
             length: 0,
         };
         let (term, cluster) = (stamp.term.to_le_bytes(), stamp.cluster.to_le_bytes());
-        writer.write_all(&[MARK, &[FORMAT], &term, &cluster].concat())?;
+        writer.write_all(&[MAGIC, &[FORMAT], &term, &cluster].concat())?;
         writer.length = 0;
         Ok(writer)
     }

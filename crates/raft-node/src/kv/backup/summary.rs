@@ -2,7 +2,7 @@
 
 use crate::kv::KeyValue;
 use crate::kv::backup::Stamp;
-use crate::kv::backup::format::{self, Invalid};
+use crate::kv::backup::format::{self, FormatError};
 use crate::kv::restore::INDEX_STEP;
 
 /// What is known about a backup or a salvaged disk without its keys.
@@ -91,7 +91,7 @@ pub fn check_replacement(header: &[u8], new: &Summary) -> Result<(), Refusal> {
     let old = match format::summary(header) {
         Ok(old) => old,
         // Such a file holds nothing. `mktemp` makes an empty one.
-        Err(invalid) if invalid == Invalid::CutOff || header.is_empty() => return Ok(()),
+        Err(invalid) if invalid == FormatError::Truncated || header.is_empty() => return Ok(()),
         Err(invalid) => return Err(Refusal::Unreadable(invalid.to_string())),
     };
     if new.keys == 0 && old.keys > 0 {

@@ -1,6 +1,6 @@
 //! The conditions of a request: `If-Match` and `If-None-Match` (RFC 9110, section 13).
 
-use crate::server::http::{Failure, bad};
+use crate::server::http::{Failure, bad_request};
 use axum::http::header::{IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderMap, HeaderName};
 
@@ -50,7 +50,7 @@ impl Tags {
         if text.trim() == "*" {
             return Ok(Some(Self::Any));
         }
-        let malformed = || bad(format!("{name} needs * or the ETag of the key, such as \"42\""));
+        let malformed = || bad_request(format!("{name} needs * or the ETag of the key, such as \"42\""));
         let (mut versions, mut rest) = (Vec::new(), text.as_str());
         loop {
             let (tag, is_weak, after) = split_tag(rest).ok_or_else(malformed)?;

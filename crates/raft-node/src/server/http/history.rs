@@ -2,7 +2,7 @@
 
 use crate::StateMachine;
 use crate::server::http::Failure;
-use crate::server::http::monitor::Shown;
+use crate::server::http::monitor::MonitorState;
 use axum::Json;
 use axum::extract::State;
 use raft::{Configuration, Role, RoleReason, TransitionRecord, Transitioned};
@@ -12,20 +12,20 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Responds with the latest changes, oldest first. Times are in milliseconds since 1970.
 pub(super) async fn history<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
 ) -> Result<Json<Value>, Failure> {
-    let changes = shown.node.history().await?;
+    let changes = monitor.node.history().await?;
     let now = SystemTime::now();
     let changes = changes.iter().map(|(age, record)| {
         let at = now.checked_sub(*age).unwrap_or(UNIX_EPOCH);
         let at = at.duration_since(UNIX_EPOCH).unwrap_or_default();
         let at = u64::try_from(at.as_millis()).unwrap_or(u64::MAX);
-        json!({ "at": at, "term": record.term.0, "change": described(record) })
+        json!({ "at": at, "term": record.term.0, "change": describe(record) })
     });
     Ok(Json(changes.collect()))
 }
 
-fn described(record: &TransitionRecord) -> String {
+fn describe(record: &TransitionRecord) -> String {
     match &record.what {
         Transitioned::Role { to, why, .. } => {
             let role = match to {

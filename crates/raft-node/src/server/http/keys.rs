@@ -3,7 +3,7 @@
 use crate::kv::{ID_WAS_USED, KeyValue, Reply, Request, Watched};
 use crate::server::http::conditions::{Conditions, Tags};
 use crate::server::http::memory::Upload;
-use crate::server::http::{Failure, Served, bad};
+use crate::server::http::{ApiState, Failure, bad_request};
 use axum::extract::{Path, Query, State};
 use axum::http::header::{CONTENT_RANGE, CONTENT_TYPE, ETAG, IF_MATCH};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
@@ -15,7 +15,7 @@ use serde_json::json;
 const INDEX: HeaderName = HeaderName::from_static("raft-index");
 const ONCE: HeaderName = HeaderName::from_static("idempotency-key");
 /// Maximum number of keys in one page of a list.
-const PAGE: usize = 1_000;
+const PAGE_KEYS: usize = 1_000;
 /// A page also ends with the key that takes it past this size.
 const PAGE_BYTES: usize = 1 << 20;
 /// How often a write whose conditions need a read is tried while others change the key.
@@ -27,34 +27,34 @@ fn tag(version: u64) -> (HeaderName, HeaderValue) {
 }
 
 pub(super) async fn get_key(
-    State(served): State<Served>,
+    State(api): State<ApiState>,
     Path(key): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Failure> {
     let conditions = Conditions::parse(&headers)?;
-    let (value, version) = read(&served, &key).await?.ok_or_else(|| not_found(&key))?;
+    let (value, version) = read(&api, &key).await?.ok_or_else(|| not_found(&key))?;
     if !conditions.passes_if_match(Some(version)) {
         return Err(has_changed(&key));
     }
     if !conditions.passes_if_none_match(Some(version)) {
         return Ok((StatusCode::NOT_MODIFIED, [tag(version)]).into_response());
     }
-    let value = served.downloads.reserve(value.bytes().len()).await?.attach(value);
+    let value = api.downloads.reserve(value.bytes().len()).await?.attach(value);
     let kind = HeaderValue::from_static("application/octet-stream");
     Ok(([tag(version), (CONTENT_TYPE, kind)], value).into_response())
 }
 
 /// Returns the value of a key and its version.
-async fn read(served: &Served, key: &str) -> Result<Option<(crate::kv::Value, u64)>, Failure> {
+async fn read(api: &ApiState, key: &str) -> Result<Option<(crate::kv::Value, u64)>, Failure> {
     let key = key.to_owned();
     let read = move |store: &KeyValue| store.shared_value(key.as_bytes());
-    Ok(served.requests.read(read).await?)
+    Ok(api.requests.read(read).await?)
 }
 
 /// Runs the commands if the conditions in the headers are met. Returns their replies. The caller ensures that
 /// the commands do nothing if the request has `If-Match` and the key does not exist.
 async fn change(
-    served: &Served,
+    api: &ApiState,
     headers: &HeaderMap,
     key: &str,
     commands: &[Vec<&[u8]>],
@@ -62,7 +62,7 @@ async fn change(
     let conditions = Conditions::parse(headers)?;
     let id = headers.get(ONCE).map(HeaderValue::as_bytes);
     if matches!(id, Some(b"" | b"\"\"")) {
-        return Err(bad(
+        return Err(bad_request(
             "Idempotency-Key is empty: send a new value for each request, such as a UUID",
         ));
     }
@@ -73,29 +73,29 @@ async fn change(
         (Some(Tags::Versions(versions)), None) if versions.is_empty() => return Err(has_changed(key)),
         // A retry would read another version, and so be another request for the store.
         _ if id.is_some() => {
-            return Err(bad(
+            return Err(bad_request(
                 "with Idempotency-Key, use If-Match with one ETag or *, or If-None-Match with *",
             ));
         }
-        _ => return read_and_change(served, &conditions, key, commands).await,
+        _ => return read_and_change(api, &conditions, key, commands).await,
     };
-    let replies = submit(served, id, key, version, commands).await?;
+    let replies = submit(api, id, key, version, commands).await?;
     replies.ok_or_else(|| has_changed(key))
 }
 
 /// Checks conditions that the store cannot check, and runs the commands if the key has not changed since.
 async fn read_and_change(
-    served: &Served,
+    api: &ApiState,
     conditions: &Conditions,
     key: &str,
     commands: &[Vec<&[u8]>],
 ) -> Result<Vec<Reply>, Failure> {
     for _ in 0..ATTEMPTS {
-        let version = read(served, key).await?.map(|(_, version)| version);
+        let version = read(api, key).await?.map(|(_, version)| version);
         if !conditions.passes_if_match(version) || !conditions.passes_if_none_match(version) {
             return Err(has_changed(key));
         }
-        if let Some(replies) = submit(served, None, key, version.or(Some(0)), commands).await? {
+        if let Some(replies) = submit(api, None, key, version.or(Some(0)), commands).await? {
             return Ok(replies);
         }
     }
@@ -106,7 +106,7 @@ async fn read_and_change(
 /// Runs the commands as a transaction. Returns `None` if the key does not have `version`, where 0 means that
 /// it does not exist.
 async fn submit(
-    served: &Served,
+    api: &ApiState,
     id: Option<&[u8]>,
     key: &str,
     version: Option<u64>,
@@ -126,7 +126,7 @@ async fn submit(
             request: Box::new(request),
         };
     }
-    match served.requests.submit(&request).await? {
+    match api.requests.submit(&request).await? {
         Reply::List(replies) => match replies.iter().find(|reply| matches!(reply, Reply::Error(_))) {
             Some(Reply::Error(text)) => Err(refused(text)),
             _ => Ok(Some(replies)),
@@ -144,7 +144,7 @@ fn refused(text: &str) -> Failure {
     } else if text.starts_with("OOM") {
         Failure(StatusCode::INSUFFICIENT_STORAGE, text.to_owned())
     } else {
-        bad(text)
+        bad_request(text)
     }
 }
 
@@ -164,14 +164,16 @@ pub(super) struct Lifetime {
 }
 
 pub(super) async fn set_key(
-    State(served): State<Served>,
+    State(api): State<ApiState>,
     Path(key): Path<String>,
     Query(Lifetime { ttl }): Query<Lifetime>,
     headers: HeaderMap,
     Upload(value): Upload,
 ) -> Result<Response, Failure> {
     if headers.contains_key(CONTENT_RANGE) {
-        return Err(bad("PUT replaces the whole value: send it without Content-Range"));
+        return Err(bad_request(
+            "PUT replaces the whole value: send it without Content-Range",
+        ));
     }
     let ttl = ttl.map(|ttl| ttl.to_string());
     let mut command = vec![&b"SET"[..], key.as_bytes(), &value];
@@ -183,7 +185,7 @@ pub(super) async fn set_key(
         command.push(b"XX");
     }
     let commands = [command, vec![b"VERSION", key.as_bytes()]];
-    match change(&served, &headers, &key, &commands).await?[..] {
+    match change(&api, &headers, &key, &commands).await?[..] {
         [Reply::Word(_), Reply::Number(version)] => {
             Ok((StatusCode::NO_CONTENT, [tag(version.unsigned_abs())]).into_response())
         }
@@ -192,11 +194,11 @@ pub(super) async fn set_key(
 }
 
 pub(super) async fn delete_key(
-    State(served): State<Served>,
+    State(api): State<ApiState>,
     Path(key): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Failure> {
-    match change(&served, &headers, &key, &[vec![b"DEL", key.as_bytes()]]).await?[..] {
+    match change(&api, &headers, &key, &[vec![b"DEL", key.as_bytes()]]).await?[..] {
         [Reply::Number(0)] => Err(not_found(&key)),
         _ => Ok(StatusCode::NO_CONTENT.into_response()),
     }
@@ -211,7 +213,7 @@ pub(super) struct Page {
 }
 
 pub(super) async fn list(
-    State(served): State<Served>,
+    State(api): State<ApiState>,
     Query(Page { prefix, after }): Query<Page>,
 ) -> Result<Response, Failure> {
     let read = move |store: &KeyValue| {
@@ -219,17 +221,19 @@ pub(super) async fn list(
         for key in store.shared_keys(prefix.as_bytes(), after.as_bytes()) {
             bytes += key.len();
             keys.push(key.clone());
-            if keys.len() == PAGE || bytes >= PAGE_BYTES {
+            if keys.len() == PAGE_KEYS || bytes >= PAGE_BYTES {
                 break;
             }
         }
         (keys, bytes, store.index())
     };
-    let (keys, bytes, index) = served.requests.read(read).await?;
+    let (keys, bytes, index) = api.requests.read(read).await?;
     // JSON needs six bytes for a control character.
-    let reservation = served.downloads.reserve(6 * bytes).await?;
+    let reservation = api.downloads.reserve(6 * bytes).await?;
     let keys: Vec<_> = keys.iter().map(|key| String::from_utf8_lossy(key)).collect();
-    let after = keys.last().filter(|_| keys.len() == PAGE || bytes >= PAGE_BYTES);
+    let after = keys
+        .last()
+        .filter(|_| keys.len() == PAGE_KEYS || bytes >= PAGE_BYTES);
     let page = json!({ "keys": keys, "after": after, "index": index }).to_string();
     let kind = HeaderValue::from_static("application/json");
     Ok((

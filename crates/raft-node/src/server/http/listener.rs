@@ -83,7 +83,7 @@ impl Connection {
         tokio::time::timeout(timeout, stream.peek(&mut first)).await??;
         let refusal = match first {
             [b'*'] => NOT_REDIS,
-            [tls::HANDSHAKE] => NOT_TLS,
+            [tls::TLS_HANDSHAKE] => NOT_TLS,
             _ => return self.run(stream).await,
         };
         stream.write_all(refusal).await?;
@@ -108,14 +108,14 @@ impl Connection {
                 }))
             }
         });
-        let served = http1::Builder::new()
+        let result = http1::Builder::new()
             .timer(TokioTimer::new())
             // This timer also runs while a connection is idle.
             .header_read_timeout(timeout)
             .max_buf_size(BUFFER)
             .serve_connection(TokioIo::new(&mut stream), service)
             .await;
-        match served {
+        match result {
             Err(error) if !error.is_parse() => Err(io::Error::other(error)),
             // The last response may be a refusal of a request that the client is still sending.
             _ => close(stream).await,

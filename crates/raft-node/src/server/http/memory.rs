@@ -1,8 +1,8 @@
 //! Limits the memory that large bodies take, for all HTTP clients together.
 
 use crate::StateMachine;
-use crate::server::http::monitor::Shown;
-use crate::server::http::{Failure, Served, bad};
+use crate::server::http::monitor::MonitorState;
+use crate::server::http::{ApiState, Failure, bad_request};
 use axum::body::{Body, Bytes, HttpBody};
 use axum::extract::{FromRequest, Request, State};
 use axum::http::header::EXPECT;
@@ -19,9 +19,9 @@ use tokio::time::{Instant, timeout};
 /// Maximum size of a value.
 const VALUE_MAX: usize = 16 << 20;
 /// Bodies up to this size need no reservation, so that large ones cannot delay them.
-pub(super) const SMALL: usize = 16 << 10;
+pub(super) const SMALL_BYTES: usize = 16 << 10;
 /// Bodies up to this size have a pool of their own, which a few large ones cannot exhaust.
-const MEDIUM: usize = 1 << 20;
+const MEDIUM_BYTES: usize = 1 << 20;
 const MEDIUM_POOL: u32 = 16 << 20;
 const LARGE_POOL: u32 = 64 << 20;
 /// A client that sends a body has the HTTP timeout, and one more second for each time it sends this much.
@@ -51,10 +51,10 @@ impl Budget {
 
     /// Waits until there is room for a body, or until the timeout has passed.
     pub(super) async fn reserve(&self, bytes: usize) -> Result<Reservation, Failure> {
-        if bytes <= SMALL {
+        if bytes <= SMALL_BYTES {
             return Ok(Reservation { _permit: None });
         }
-        let pool = if bytes <= MEDIUM {
+        let pool = if bytes <= MEDIUM_BYTES {
             &self.medium
         } else {
             &self.large
@@ -94,15 +94,15 @@ impl Reservation {
 /// Extracts the body of a request within the limits of time and memory.
 pub(super) struct Upload(pub(super) Bytes);
 
-impl FromRequest<Served> for Upload {
+impl FromRequest<ApiState> for Upload {
     type Rejection = Failure;
 
-    async fn from_request(request: Request, served: &Served) -> Result<Self, Failure> {
-        let awaits_permission = request.headers().contains_key(EXPECT);
-        let mut reader = Reader::new(request.into_body(), served.settings.http_timeout);
-        let read = reader.read_all(&served.uploads).await;
+    async fn from_request(request: Request, api: &ApiState) -> Result<Self, Failure> {
+        let expects_continue = request.headers().contains_key(EXPECT);
+        let mut reader = Reader::new(request.into_body(), api.settings.http_timeout);
+        let read = reader.read_all(&api.uploads).await;
         // Most clients read the response only after they have sent the whole request.
-        if read.is_err() && !awaits_permission {
+        if read.is_err() && !expects_continue {
             while reader.received <= VALUE_MAX && matches!(reader.next().await, Ok(Some(_))) {}
         }
         read.map(Self)
@@ -111,7 +111,7 @@ impl FromRequest<Served> for Upload {
 
 /// Reads the body of a POST request, so that the JSON of operators has the same timeouts as a value.
 pub(super) async fn read_posted<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
     request: Request,
     next: Next,
 ) -> Result<Response, Failure> {
@@ -119,8 +119,8 @@ pub(super) async fn read_posted<M: StateMachine>(
         return Ok(next.run(request).await);
     }
     let (head, body) = request.into_parts();
-    let mut reader = Reader::new(body, shown.settings.http_timeout);
-    let body = reader.read_all(&shown.uploads).await?;
+    let mut reader = Reader::new(body, monitor.settings.http_timeout);
+    let body = reader.read_all(&monitor.uploads).await?;
     Ok(next.run(Request::from_parts(head, body.into())).await)
 }
 
@@ -153,9 +153,9 @@ impl Reader {
         while let Some(chunk) = self.next().await? {
             check_length(self.received)?;
             // The length of a chunked body is known only at its end.
-            if self.received > room.max(SMALL) {
-                room = if self.received <= MEDIUM {
-                    MEDIUM
+            if self.received > room.max(SMALL_BYTES) {
+                room = if self.received <= MEDIUM_BYTES {
+                    MEDIUM_BYTES
                 } else {
                     VALUE_MAX
                 };
@@ -167,14 +167,14 @@ impl Reader {
     }
 
     async fn next(&mut self) -> Result<Option<Bytes>, Failure> {
-        let earned = Duration::from_secs((self.received / BYTES_PER_SECOND) as u64);
-        let late = self.started.elapsed().saturating_sub(earned);
+        let time_credit = Duration::from_secs((self.received / BYTES_PER_SECOND) as u64);
+        let late = self.started.elapsed().saturating_sub(time_credit);
         let frame = poll_fn(|context| Pin::new(&mut self.body).poll_frame(context));
         if !self.has_timed_out
             && let Ok(frame) = timeout(self.timeout.saturating_sub(late), frame).await
         {
             let frame = frame.transpose();
-            let frame = frame.map_err(|error| bad(format!("cannot read the body: {error}")))?;
+            let frame = frame.map_err(|error| bad_request(format!("cannot read the body: {error}")))?;
             let chunk = frame.map(|frame| frame.into_data().unwrap_or_default());
             self.received += chunk.as_ref().map_or(0, Bytes::len);
             return Ok(chunk);

@@ -3,7 +3,7 @@
 use crate::StateMachine;
 use crate::metrics::Histogram;
 use crate::server::http::Failure;
-use crate::server::http::monitor::Shown;
+use crate::server::http::monitor::MonitorState;
 use axum::extract::State;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
@@ -13,11 +13,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::UNIX_EPOCH;
 
 pub(super) async fn metrics<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
 ) -> Result<Response, Failure> {
-    let node = &shown.node;
+    let node = &monitor.node;
     let (status, metrics) = (node.status().await?, node.metrics());
-    let certificate_end = shown.settings.certificate_end;
+    let certificate_end = monitor.settings.certificate_end;
     let certificate_end = certificate_end.map(|end| end.duration_since(UNIX_EPOCH).unwrap_or_default());
     let count = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
     #[rustfmt::skip]
@@ -30,12 +30,12 @@ pub(super) async fn metrics<M: StateMachine>(
         ("raft_log_entries", "Entries in the log.", status.last.index.since(status.base.index)),
         ("raft_log_ahead_seconds", "How far the time of the log is ahead of the clocks.", node.clock().log_ahead().as_secs()),
         ("raft_waiting_requests", "Requests that wait for an answer.", node.waiting() as u64),
-        ("raft_client_connections", "Open Redis and HTTP connections.", shown.clients.connected() as u64),
+        ("raft_client_connections", "Open Redis and HTTP connections.", monitor.clients.connected() as u64),
         ("raft_writes_total", "Log writes synced to disk.", count(&metrics.writes)),
         ("raft_applied_total", "Entries that were applied.", count(&metrics.applied)),
         ("raft_snapshots_total", "Snapshots that were taken.", count(&metrics.snapshots)),
     ];
-    if let Some(feed) = &shown.feed {
+    if let Some(feed) = &monitor.feed {
         let store = &feed.gauges;
         #[rustfmt::skip]
         values.extend([

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
-pub(super) struct Shown<M: StateMachine> {
+pub(super) struct MonitorState<M: StateMachine> {
     pub(super) node: Node<M>,
     /// `None` unless the state machine is our store.
     pub(super) feed: Option<Arc<Feed>>,
@@ -27,7 +27,7 @@ pub(super) struct Shown<M: StateMachine> {
     pub(super) tape_reads: Semaphore,
 }
 
-impl<M: StateMachine> Shown<M> {
+impl<M: StateMachine> MonitorState<M> {
     pub(super) fn new(
         node: Node<M>,
         feed: Option<Arc<Feed>>,
@@ -63,7 +63,7 @@ impl<M: StateMachine> Shown<M> {
             .merge(open)
             .merge(guarded)
             // This limits the JSON of operators. Values have their own limit.
-            .layer(DefaultBodyLimit::max(memory::SMALL));
+            .layer(DefaultBodyLimit::max(memory::SMALL_BYTES));
         listener::serve(listener, self.clients.clone(), all, self.settings.clone()).await;
     }
 }
@@ -73,14 +73,14 @@ pub(in crate::server) async fn serve<M: StateMachine>(
     node: Node<M>,
     settings: Arc<Settings>,
 ) {
-    let shown = Shown::new(node, None, settings, Arc::new(Clients::new()));
+    let monitor = MonitorState::new(node, None, settings, Arc::new(Clients::new()));
     let ready = Router::new().route("/readyz", get(state::can_read::<M>)).fallback(async || {
         let text = "this is the monitor of a node with its own state machine, which only shows the node: use the API of \
                     `raft-node` in that program";
         Failure(StatusCode::NOT_FOUND, text.to_owned())
     });
-    shown
+    monitor
         .clone()
-        .serve(listener, ready.with_state(shown), Router::new())
+        .serve(listener, ready.with_state(monitor), Router::new())
         .await;
 }

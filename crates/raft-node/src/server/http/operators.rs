@@ -1,7 +1,7 @@
 //! HTTP API for operators: members, leadership, pauses, snapshots, backups.
 
 use crate::kv::backup::Stamp;
-use crate::server::http::{Failure, Served, bad};
+use crate::server::http::{ApiState, Failure, bad_request};
 use crate::{RequestError, StateMachine};
 use axum::Json;
 use axum::body::{Body, Bytes};
@@ -41,8 +41,8 @@ pub(super) struct ChangeMembers {
 
 /// Returns the status of this node if it is the leader. If not, returns the response for the client: a
 /// redirect to the leader, or an error if the leader or its address is unknown.
-async fn leader_only(served: &Served, path: &str) -> Result<Status, Response> {
-    let node = served.requests.node();
+async fn leader_only(api: &ApiState, path: &str) -> Result<Status, Response> {
+    let node = api.requests.node();
     let status = node
         .status()
         .await
@@ -71,7 +71,7 @@ async fn leader_only(served: &Served, path: &str) -> Result<Status, Response> {
     }
     let text = format!("node {leader} is the leader: send the request to {address}");
     let mut response = Failure(StatusCode::TEMPORARY_REDIRECT, text).into_response();
-    let scheme = if served.settings.tls.is_some() {
+    let scheme = if api.settings.tls.is_some() {
         "https"
     } else {
         "http"
@@ -83,14 +83,14 @@ async fn leader_only(served: &Served, path: &str) -> Result<Status, Response> {
 }
 
 pub(super) async fn change_members(
-    State(served): State<Served>,
-    Json(asked): Json<ChangeMembers>,
+    State(api): State<ApiState>,
+    Json(request): Json<ChangeMembers>,
 ) -> Response {
-    let status = match leader_only(&served, "/v1/members").await {
+    let status = match leader_only(&api, "/v1/members").await {
         Ok(status) => status,
         Err(response) => return response,
     };
-    if let Some(node) = asked
+    if let Some(node) = request
         .add
         .filter(|node| status.configuration.is_voter(NodeId(*node)))
     {
@@ -100,18 +100,20 @@ pub(super) async fn change_members(
     }
     let step = |node: Option<u32>, step: fn(NodeId) -> Step| node.map(|node| step(NodeId(node)));
     let steps = [
-        step(asked.add, Step::AddLearner),
-        step(asked.promote, Step::AddVoter),
-        step(asked.demote, Step::AddLearner),
-        step(asked.remove, Step::Remove),
+        step(request.add, Step::AddLearner),
+        step(request.promote, Step::AddVoter),
+        step(request.demote, Step::AddLearner),
+        step(request.remove, Step::Remove),
     ];
     let steps: Vec<_> = steps.into_iter().flatten().collect();
     if steps.is_empty() {
-        return bad("say what to change: add, promote, demote or remove, each with the number of a node")
-            .into_response();
+        return bad_request(
+            "say what to change: add, promote, demote or remove, each with the number of a node",
+        )
+        .into_response();
     }
-    let node = served.requests.node();
-    if let (Some(added), Some(address)) = (asked.add, &asked.address)
+    let node = api.requests.node();
+    if let (Some(added), Some(address)) = (request.add, &request.address)
         && let Err(error) = node.introduce_node(NodeId(added), address).await
     {
         return Failure::from(error).into_response();
@@ -128,11 +130,11 @@ pub(super) struct To {
     to: u32,
 }
 
-pub(super) async fn transfer(State(served): State<Served>, Json(To { to }): Json<To>) -> Response {
-    if let Err(response) = leader_only(&served, "/v1/transfer").await {
+pub(super) async fn transfer(State(api): State<ApiState>, Json(To { to }): Json<To>) -> Response {
+    if let Err(response) = leader_only(&api, "/v1/transfer").await {
         return response;
     }
-    match served.requests.node().transfer_leadership(NodeId(to)).await {
+    match api.requests.node().transfer_leadership(NodeId(to)).await {
         Ok(()) => StatusCode::ACCEPTED.into_response(),
         Err(error) => Failure::from(error).into_response(),
     }
@@ -144,25 +146,25 @@ pub(super) struct Paused {
     paused: bool,
 }
 
-pub(super) async fn snapshot(State(served): State<Served>) -> Result<StatusCode, Failure> {
-    served.requests.node().take_snapshot().await?;
+pub(super) async fn snapshot(State(api): State<ApiState>) -> Result<StatusCode, Failure> {
+    api.requests.node().take_snapshot().await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Responds with a consistent copy of all data, in the format of the store's snapshots. The headers name its term
 /// and its cluster.
-pub(super) async fn backup(State(served): State<Served>) -> Result<Response, Failure> {
-    let permit = served.backups.clone().try_acquire_owned().map_err(|_| {
+pub(super) async fn backup(State(api): State<ApiState>) -> Result<Response, Failure> {
+    let permit = api.backups.clone().try_acquire_owned().map_err(|_| {
         let text =
             format!("this node is sending {BACKUPS_MAX} backups: use another node, or try again later");
         Failure(StatusCode::SERVICE_UNAVAILABLE, text)
     })?;
-    let freeze = || served.requests.read(StateMachine::freeze);
-    let (stamp, frozen) = Stamp::read(served.requests.node(), freeze).await?;
+    let freeze = || api.requests.read(StateMachine::freeze);
+    let (stamp, frozen) = Stamp::read(api.requests.node(), freeze).await?;
     let (sender, mut parts) = tokio::sync::mpsc::channel::<io::Result<Bytes>>(8);
     tokio::task::spawn_blocking(move || {
         let _permit = permit;
-        let mut parts = io::BufWriter::with_capacity(BACKUP_CHUNK, Parts(sender.clone()));
+        let mut parts = io::BufWriter::with_capacity(BACKUP_CHUNK, ChunkWriter(sender.clone()));
         if let Err(error) = frozen(&mut parts).and_then(|()| io::Write::flush(&mut parts)) {
             let _ = sender.blocking_send(Err(error));
         }
@@ -176,9 +178,9 @@ pub(super) async fn backup(State(served): State<Served>) -> Result<Response, Fai
 }
 
 /// A writer whose output is sent to the client chunk by chunk, as the body of a response.
-struct Parts(tokio::sync::mpsc::Sender<io::Result<Bytes>>);
+struct ChunkWriter(tokio::sync::mpsc::Sender<io::Result<Bytes>>);
 
-impl io::Write for Parts {
+impl io::Write for ChunkWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let bytes = &bytes[..bytes.len().min(BACKUP_CHUNK)];
         let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
@@ -192,10 +194,10 @@ impl io::Write for Parts {
 }
 
 pub(super) async fn pause(
-    State(served): State<Served>,
+    State(api): State<ApiState>,
     Json(Paused { paused }): Json<Paused>,
 ) -> Result<StatusCode, Failure> {
-    let node = served.requests.node();
+    let node = api.requests.node();
     if paused {
         node.pause().await
     } else {

@@ -1,8 +1,8 @@
 //! HTTP API for the state of a node: its status and its health checks.
 
-use crate::server::http::monitor::Shown;
-use crate::server::http::{Failure, Served};
-use crate::server::requests::READY;
+use crate::server::http::monitor::MonitorState;
+use crate::server::http::{ApiState, Failure};
+use crate::server::requests::READINESS_TIMEOUT;
 use crate::{Member, RequestError, StateMachine};
 use axum::Json;
 use axum::extract::State;
@@ -13,7 +13,7 @@ use serde_json::json;
 use std::sync::Arc;
 
 #[derive(Serialize)]
-struct ShownMember {
+struct MemberInfo {
     node: u32,
     #[serde(flatten)]
     member: Addresses,
@@ -27,14 +27,14 @@ struct Addresses {
 }
 
 pub(super) async fn cluster<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
 ) -> Result<Response, Failure> {
-    let node = &shown.node;
+    let node = &monitor.node;
     let status = node.status().await?;
-    let difference = shown.feed.as_ref().and_then(|feed| feed.difference());
+    let difference = monitor.feed.as_ref().and_then(|feed| feed.difference());
     let member = |id: NodeId| {
         let Member { address, service, .. } = node.members().get(id).unwrap_or_default();
-        ShownMember {
+        MemberInfo {
             node: id.0,
             member: Addresses {
                 address,
@@ -72,23 +72,23 @@ const fn role(status: &Status) -> &'static str {
 /// Liveness check: succeeds if the process responds, even without a leader, because restarting the node would
 /// not help.
 pub(super) async fn live<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
 ) -> Result<&'static str, Failure> {
-    shown.node.status().await?;
+    monitor.node.status().await?;
     Ok("alive\n")
 }
 
 /// Readiness check: succeeds if this node can read the latest data at once, which needs a leader.
-pub(super) async fn ready(State(served): State<Served>) -> Result<&'static str, Failure> {
-    served.requests.is_ready().await?;
+pub(super) async fn ready(State(api): State<ApiState>) -> Result<&'static str, Failure> {
+    api.requests.is_ready().await?;
     Ok("ready\n")
 }
 
 /// Like [`ready`], for any state machine.
 pub(super) async fn can_read<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
 ) -> Result<&'static str, Failure> {
-    let read = tokio::time::timeout(READY, shown.node.barrier()).await;
+    let read = tokio::time::timeout(READINESS_TIMEOUT, monitor.node.barrier()).await;
     read.unwrap_or(Err(RequestError::NoLeader))?;
     Ok("ready\n")
 }

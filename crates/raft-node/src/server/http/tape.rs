@@ -3,7 +3,7 @@
 
 use crate::StateMachine;
 use crate::server::http::Failure;
-use crate::server::http::monitor::Shown;
+use crate::server::http::monitor::MonitorState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -31,15 +31,15 @@ pub(super) enum Since {
 /// chunks did not all fit into the response: send another request for the rest. Otherwise, the response is
 /// complete until the time in the header `x-now`, in microseconds since 1970 by the clock of this node.
 pub(super) async fn read<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
     Json(since): Json<Since>,
 ) -> Result<Response, Failure> {
-    let node = &shown.node;
+    let node = &monitor.node;
     let Some(tape) = node.tape().cloned() else {
         let text = "this node records no tape: set the size of its tape in its settings, then restart it";
         return Err(Failure(StatusCode::NOT_FOUND, text.to_owned()));
     };
-    let _permit = shown.tape_reads.acquire().await;
+    let _permit = monitor.tape_reads.acquire().await;
     let until = node.recorded_until();
     let now = tape.life().epoch.saturating_add(until.0);
     let encode = move || {
@@ -57,7 +57,7 @@ pub(super) async fn read<M: StateMachine>(
     let encoded = tokio::task::spawn_blocking(encode).await;
     let (bytes, has_more) =
         encoded.map_err(|error| Failure(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))?;
-    let bytes = shown.downloads.reserve(bytes.len()).await?.attach(bytes);
+    let bytes = monitor.downloads.reserve(bytes.len()).await?.attach(bytes);
     let headers = [("x-now", now.to_string()), ("x-more", has_more.to_string())];
     Ok((headers, bytes).into_response())
 }
@@ -71,14 +71,14 @@ pub(super) struct Cut {
 
 /// Stops or resumes the messages from this node to another one.
 pub(super) async fn cut<M: StateMachine>(
-    State(shown): State<Arc<Shown<M>>>,
+    State(monitor): State<Arc<MonitorState<M>>>,
     Json(Cut { to, cut }): Json<Cut>,
 ) -> Result<StatusCode, Failure> {
-    if !shown.settings.faults {
+    if !monitor.settings.faults {
         let text = "this node refuses to cut connections: allow faults in its settings, then restart it";
         return Err(Failure(StatusCode::FORBIDDEN, text.to_owned()));
     }
-    let (node, to) = (&shown.node, NodeId(to));
+    let (node, to) = (&monitor.node, NodeId(to));
     let members = node.status().await?.configuration.members();
     if cut && (to == node.id() || !members.contains(&to)) {
         let text = format!("node {to} is not another member of this cluster");

@@ -2,10 +2,10 @@
 
 use crate::RequestError;
 use crate::kv::KeyValue;
-use crate::server::clients::FOR_HTTP;
-use crate::server::feed::News;
+use crate::server::clients::RESERVED_HTTP_SLOTS;
+use crate::server::feed::Update;
 use crate::server::http::change_event::ChangeEvent;
-use crate::server::http::{Failure, Served, bad, too_many_clients};
+use crate::server::http::{ApiState, Failure, bad_request, too_many_clients};
 use crate::server::requests::Requests;
 use axum::body::Body;
 use axum::extract::{Query, State};
@@ -51,7 +51,7 @@ impl Monitor {
 }
 
 #[derive(Deserialize)]
-pub(super) struct Watching {
+pub(super) struct WatchParams {
     #[serde(default)]
     prefix: String,
     /// Send the changes after this entry. The header `Last-Event-ID`, which browsers send when they
@@ -60,37 +60,37 @@ pub(super) struct Watching {
 }
 
 pub(super) async fn watch(
-    State(served): State<Served>,
-    Query(Watching { prefix, after }): Query<Watching>,
+    State(api): State<ApiState>,
+    Query(WatchParams { prefix, after }): Query<WatchParams>,
     headers: HeaderMap,
 ) -> Result<Response, Failure> {
     let resumed = headers.get("last-event-id");
     let resumed = resumed.map(|id| id.to_str().unwrap_or_default().parse());
     let resumed = resumed
         .transpose()
-        .map_err(|_| bad("Last-Event-ID is the number of an entry"))?;
-    let latest = served.requests.read(KeyValue::index).await?;
+        .map_err(|_| bad_request("Last-Event-ID is the number of an entry"))?;
+    let latest = api.requests.read(KeyValue::index).await?;
     let from = resumed.or(after).unwrap_or(latest);
     // This cluster has not issued such an id: the client knew another one, for example before a restore.
-    let is_foreign = from > latest && from > served.requests.node().status().await?.applied.0;
-    let failure = served.monitor.failure.subscribe();
+    let is_unknown_id = from > latest && from > api.requests.node().status().await?.applied.0;
+    let failure = api.monitor.failure.subscribe();
     // A watch keeps its connection busy for ever, so leave some slots to probes and operators.
-    if served.monitor.failure.receiver_count() > WATCHES_MAX || served.clients.spare() < FOR_HTTP / 2 {
+    if api.monitor.failure.receiver_count() > WATCHES_MAX || api.clients.spare() < RESERVED_HTTP_SLOTS / 2 {
         return Err(too_many_clients());
     }
-    let (index, first) = if is_foreign {
+    let (index, first) = if is_unknown_id {
         (latest, missed(latest))
     } else {
         (from, position(from))
     };
     let headers = [(CONTENT_TYPE, "text/event-stream"), (CACHE_CONTROL, "no-cache")];
-    let events = events(served, failure, prefix, index, first);
+    let events = events(api, failure, prefix, index, first);
     Ok((headers, Body::from_stream(events)).into_response())
 }
 
 /// Sends `first`, then one event for each entry after `index` that changes a key with the prefix.
 fn events(
-    served: Served,
+    api: ApiState,
     mut failure: Receiver<String>,
     prefix: String,
     mut index: u64,
@@ -98,15 +98,15 @@ fn events(
 ) -> impl futures_core::Stream<Item = Result<String, &'static str>> {
     async_stream::stream! {
         yield Ok(first);
-        let quiet = served.settings.http_timeout / 2;
+        let quiet = api.settings.http_timeout / 2;
         let mut keep_alive = Box::pin(sleep(quiet));
         loop {
             // Read this first: if the feed then has nothing new, nothing has changed up to this index.
-            let confirmed = served.monitor.confirmed.load(Ordering::Acquire);
+            let confirmed = api.monitor.confirmed.load(Ordering::Acquire);
             let wake = tokio::select! {
                 biased;
                 _ = failure.changed() => Wake::Failure,
-                news = served.feed.after(index) => Wake::News(news),
+                update = api.feed.after(index) => Wake::Update(update),
                 () = &mut keep_alive => Wake::KeepAlive,
             };
             match wake {
@@ -115,11 +115,11 @@ fn events(
                     yield Ok(format!(": this node cannot follow the cluster: {reason}\n\n"));
                     return;
                 }
-                Wake::News(News::Missed(next)) => {
+                Wake::Update(Update::Missed(next)) => {
                     index = next;
                     yield Ok(missed(index));
                 }
-                Wake::News(News::Entry(entry)) => {
+                Wake::Update(Update::Entry(entry)) => {
                     index = entry.index;
                     for (number, chunk) in ChangeEvent::new(entry, &prefix).enumerate() {
                         // Encoding a large value for many watches must not delay other clients.
@@ -143,7 +143,7 @@ fn events(
 
 enum Wake {
     Failure,
-    News(News),
+    Update(Update),
     KeepAlive,
 }
 

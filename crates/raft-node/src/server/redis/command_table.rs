@@ -3,7 +3,7 @@
 use crate::kv::{COMMANDS, Reply};
 use crate::server::connection_commands::CONNECTION_COMMANDS;
 
-pub(super) fn is_for_connections(name: &str) -> bool {
+pub(super) fn is_connection_command(name: &str) -> bool {
     CONNECTION_COMMANDS.iter().any(|command| command.name == name)
 }
 

@@ -6,13 +6,13 @@ use crate::server::requests::Requests;
 use std::sync::atomic::Ordering::Relaxed;
 
 /// Returns the sections that the client names, or all of them.
-pub(super) async fn reply(requests: &Requests, shared: &Shared, asked: &[&[u8]]) -> Reply {
+pub(super) async fn reply(requests: &Requests, shared: &Shared, requested: &[&[u8]]) -> Reply {
     let is_named = |name: &str| {
-        asked
+        requested
             .iter()
-            .any(|asked| asked.eq_ignore_ascii_case(name.as_bytes()))
+            .any(|requested| requested.eq_ignore_ascii_case(name.as_bytes()))
     };
-    let wants_all = asked.is_empty() || ["all", "default", "everything"].into_iter().any(is_named);
+    let wants_all = requested.is_empty() || ["all", "default", "everything"].into_iter().any(is_named);
     let wants = |name: &str| wants_all || is_named(name);
     let Ok(status) = requests.node().status().await else {
         return Reply::Error("ERR the node has stopped".into());
@@ -29,7 +29,7 @@ pub(super) async fn reply(requests: &Requests, shared: &Shared, asked: &[&[u8]])
         )
     };
     if (wants("Keyspace") || wants("Memory"))
-        && let Ok((keys, expires, bytes, id_bytes, quota)) = requests.read_at_once(read).await
+        && let Ok((keys, expires, bytes, id_bytes, quota)) = requests.read_without_waiting(read).await
     {
         shared.store_bytes.store(bytes, Relaxed);
         shared.id_bytes.store(id_bytes, Relaxed);

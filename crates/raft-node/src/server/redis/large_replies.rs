@@ -37,7 +37,7 @@ impl LargeReplies {
 
     /// Returns an upper bound for a reply, if it is known to be small without a read.
     pub(super) fn small_bound(&self, size: &ReplySize, pending_bytes: usize) -> Option<usize> {
-        let bytes = usize::try_from(size.at_most(self.gauges.get()?, pending_bytes)).ok();
+        let bytes = usize::try_from(size.upper_bound(self.gauges.get()?, pending_bytes)).ok();
         bytes.filter(|bytes| *bytes <= SMALL_REPLY_BYTES)
     }
 
@@ -51,7 +51,7 @@ impl LargeReplies {
             return Ok(None);
         };
         let size = Arc::new(size);
-        let read = move |store: &KeyValue| (size.in_store(store), store.gauges.clone());
+        let read = move |store: &KeyValue| (size.upper_bound_in(store), store.gauges.clone());
         let (bytes, gauges) = requests.read(read).await?;
         self.gauges.get_or_init(|| gauges);
         if bytes <= SMALL_REPLY_BYTES as u64 {

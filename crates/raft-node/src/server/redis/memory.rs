@@ -9,18 +9,18 @@ const UNCOUNTED_BYTES: usize = 64 << 10;
 
 pub(super) struct Memory {
     bytes_max: usize,
-    counted: Mutex<Counted>,
+    usage: Mutex<Usage>,
 }
 
 #[derive(Default)]
-struct Counted {
+struct Usage {
     bytes: usize,
     /// What each client holds, and the signal that evicts it.
     clients: BTreeMap<u64, (usize, Arc<Notify>)>,
 }
 
 /// One client's share of the memory, released on drop.
-pub(super) struct Share {
+pub(super) struct MemoryShare {
     memory: Arc<Memory>,
     client: u64,
     bytes: usize,
@@ -29,12 +29,12 @@ pub(super) struct Share {
 
 impl Memory {
     pub(super) fn new(bytes_max: usize) -> Arc<Self> {
-        let counted = Mutex::default();
-        Arc::new(Self { bytes_max, counted })
+        let usage = Mutex::default();
+        Arc::new(Self { bytes_max, usage })
     }
 
-    pub(super) fn share(self: &Arc<Self>, client: u64) -> Share {
-        Share {
+    pub(super) fn share(self: &Arc<Self>, client: u64) -> MemoryShare {
+        MemoryShare {
             memory: self.clone(),
             client,
             bytes: 0,
@@ -43,15 +43,15 @@ impl Memory {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        self.counted().bytes
+        self.usage().bytes
     }
 
-    fn counted(&self) -> MutexGuard<'_, Counted> {
-        self.counted.lock().unwrap_or_else(PoisonError::into_inner)
+    fn usage(&self) -> MutexGuard<'_, Usage> {
+        self.usage.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Counted {
+impl Usage {
     fn remove(&mut self, client: u64) -> Option<Arc<Notify>> {
         let (bytes, evicted) = self.clients.remove(&client)?;
         self.bytes -= bytes;
@@ -59,7 +59,7 @@ impl Counted {
     }
 }
 
-impl Share {
+impl MemoryShare {
     /// Records what the client holds. If all clients then hold too much, evicts the largest ones. Rejecting
     /// the one that asks would let a few stalled clients lock out all others.
     pub(super) fn set(&mut self, bytes: usize) {
@@ -67,22 +67,22 @@ impl Share {
         if std::mem::replace(&mut self.bytes, bytes) == bytes {
             return;
         }
-        let mut counted = self.memory.counted();
-        counted.remove(self.client);
+        let mut usage = self.memory.usage();
+        usage.remove(self.client);
         if bytes > 0 {
-            counted.bytes += bytes;
-            counted.clients.insert(self.client, (bytes, self.evicted.clone()));
+            usage.bytes += bytes;
+            usage.clients.insert(self.client, (bytes, self.evicted.clone()));
         }
-        while counted.bytes > self.memory.bytes_max
-            && let Some((&largest, _)) = counted.clients.iter().max_by_key(|(_, (bytes, _))| *bytes)
-            && let Some(evicted) = counted.remove(largest)
+        while usage.bytes > self.memory.bytes_max
+            && let Some((&largest, _)) = usage.clients.iter().max_by_key(|(_, (bytes, _))| *bytes)
+            && let Some(evicted) = usage.remove(largest)
         {
             evicted.notify_one();
         }
     }
 }
 
-impl Drop for Share {
+impl Drop for MemoryShare {
     fn drop(&mut self) {
         self.set(0);
     }

@@ -2,7 +2,7 @@
 
 use crate::RequestError;
 use crate::kv::{Reply, Request, find};
-use crate::server::redis::command_table::{command_table, is_for_connections, unknown};
+use crate::server::redis::command_table::{command_table, is_connection_command, unknown};
 use crate::server::redis::scripts::Done;
 use crate::server::redis::sentinel::{self, Subscriptions};
 use crate::server::redis::transaction::Transaction;
@@ -18,7 +18,7 @@ use tokio::time::Instant;
 const NAME_BYTES_MAX: usize = 1_024;
 
 impl Connection {
-    pub(super) async fn handle_own(&mut self, name: &str, words: &[&[u8]], out: &mut Buffer) {
+    pub(super) async fn handle_connection_command(&mut self, name: &str, words: &[&[u8]], out: &mut Buffer) {
         let arguments = &words[1..];
         let reply = match (name, arguments) {
             ("PING", [] | [_]) if self.version < 3 && !self.subscriptions.is_empty() => Reply::List(vec![
@@ -42,7 +42,7 @@ impl Connection {
                 Reply::Error("ERR DB index is out of range: there is one database, with the number 0".into())
             }
             ("QUIT", _) => {
-                self.ends = true;
+                self.is_closing = true;
                 Reply::OK
             }
             ("RESET", _) => {
@@ -71,7 +71,7 @@ impl Connection {
                 Reply::Number(0),
                 Reply::List(Vec::new()),
             ]),
-            ("SCRIPT", [_, ..]) => self.shared.scripts.manage(arguments),
+            ("SCRIPT", [_, ..]) => self.shared.scripts.script_command(arguments),
             ("SENTINEL", [_, ..]) => {
                 return sentinel::answer(arguments, &self.requests, &self.settings, self.version, out).await;
             }
@@ -104,15 +104,15 @@ impl Connection {
                 let request = Box::new(Request::Run(inner.to_vec()));
                 self.submit(&Request::Once { id, request }).await
             }
-            (known, _) if is_for_connections(known) => wrong_arity(known),
+            (known, _) if is_connection_command(known) => wrong_arity(known),
             _ => unknown(name),
         };
         write_reply(&reply, self.version, out);
     }
 
     fn log_in(&mut self, user: &[u8], password: &[u8]) -> Reply {
-        let right = self.settings.needed_password();
-        if user != b"default" || right.is_some_and(|right| !same_password(password, right)) {
+        let expected = self.settings.needed_password();
+        if user != b"default" || expected.is_some_and(|expected| !same_password(password, expected)) {
             return Reply::Error("WRONGPASS invalid username-password pair or user is disabled.".into());
         }
         self.unauthenticated_since = None;

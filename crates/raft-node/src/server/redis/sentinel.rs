@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep};
 const NAME: &str = "raftarium";
 /// How long an election may take. After that, the client should ask another node.
 const ELECTION_TIME: Duration = Duration::from_secs(1);
-pub(super) const POLL: Duration = Duration::from_millis(50);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const SUBSCRIPTIONS_MAX: usize = 32;
 const CHANNEL_BYTES_MAX: usize = 64;
 
@@ -51,7 +51,7 @@ async fn status_with_leader(requests: &Requests, limit: Duration) -> Option<Stat
         if status.leader.is_some() || started.elapsed() >= limit {
             return Some(status);
         }
-        sleep(POLL).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -205,12 +205,12 @@ impl Subscriptions {
     pub(super) fn change(&mut self, name: &str, channels: &[&[u8]], protocol: u8, out: &mut Buffer) {
         let (is_pattern, adds) = (name.starts_with('P'), !name.contains("UN"));
         // A program that expects its own messages must not wait for them in vain.
-        let is_of_sentinel = |channel: &&[u8]| {
+        let is_sentinel_channel = |channel: &&[u8]| {
             let is_known = matches!(*channel, [b'+' | b'-' | b'[', ..] | b"*" | b"switch-master");
             is_known && channel.len() <= CHANNEL_BYTES_MAX
         };
         if adds
-            && !(channels.iter().all(is_of_sentinel)
+            && !(channels.iter().all(is_sentinel_channel)
                 && self.channels.len() + channels.len() <= SUBSCRIPTIONS_MAX)
         {
             let error = format!(

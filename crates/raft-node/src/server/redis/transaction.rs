@@ -1,7 +1,7 @@
 //! The watched keys and the queued commands of a client's transaction.
 
 use crate::kv::{Reply, Request, Watched, find};
-use crate::server::redis::command_table::{is_for_connections, unknown};
+use crate::server::redis::command_table::{is_connection_command, unknown};
 use crate::server::redis::reply_without_store;
 use crate::server::redis::scripts::{Job, Scripts, Step, check_built_in};
 use crate::server::resp::Command;
@@ -168,7 +168,7 @@ fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Resul
     match (name, words.len()) {
         ("EVAL" | "EVALSHA", 3..) | ("SCRIPT", 2..) => check_built_in().map(|()| Queued::Script(command)),
         ("UNWATCH", 1) => Ok(Queued::Answered(Reply::OK)),
-        _ if is_for_connections(name) => Err(Reply::Error(format!(
+        _ if is_connection_command(name) => Err(Reply::Error(format!(
             "ERR {name} cannot be part of a transaction"
         ))),
         _ => Err(unknown(name)),

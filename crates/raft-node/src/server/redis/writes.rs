@@ -42,7 +42,7 @@ impl Connection {
         self.answer_writes(out).await;
         let reply = match checked {
             Ok(()) => self.submit(&request).await,
-            Err(wrong) => wrong.into(),
+            Err(error) => error.into(),
         };
         write_reply(&reply, self.version, out);
     }

@@ -12,7 +12,7 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-const ATTEMPT: Duration = Duration::from_millis(500);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 /// The clients slow down after this many commands, because each check reads all rows.
 const BUSY_COMMANDS: u64 = 400;
 
@@ -21,7 +21,7 @@ pub(super) async fn run(cluster: Rc<Cluster>, random: Random) {
     loop {
         if let Some(node) = cluster.node(random.pick(&cluster.ids())) {
             match random.below(4) {
-                0 => _ = timeout(ATTEMPT, read(&cluster, &node)).await,
+                0 => _ = timeout(ATTEMPT_TIMEOUT, read(&cluster, &node)).await,
                 1 => _ = submit_in_session(&cluster, &node, &mut session).await,
                 _ => _ = submit(&cluster, &node).await,
             }
@@ -57,7 +57,7 @@ async fn submit_in_session(
     session: &mut Option<(ClientId, Serial)>,
 ) -> Option<()> {
     if session.is_none() {
-        let id = timeout(ATTEMPT, node.session_request(&Request::Register)).await;
+        let id = timeout(ATTEMPT_TIMEOUT, node.session_request(&Request::Register)).await;
         let id = u64::from_le_bytes(id.ok()?.ok()?.try_into().ok()?);
         *session = Some((ClientId(id), Serial::ZERO));
     }
@@ -77,7 +77,7 @@ async fn submit_in_session(
 }
 
 async fn check(cluster: &Cluster, number: u64, answer: Answer<Vec<u8>>) -> Option<()> {
-    let answer = timeout(ATTEMPT, answer).await.ok()?.ok()?;
+    let answer = timeout(ATTEMPT_TIMEOUT, answer).await.ok()?.ok()?;
     let position = answer.try_into().map_or(usize::MAX, usize::from_le_bytes);
     let row = cluster
         .workload

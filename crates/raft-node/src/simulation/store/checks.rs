@@ -38,7 +38,7 @@ pub(super) async fn equal_stores(cluster: &Cluster) {
 pub(super) async fn healthy_cluster(cluster: &Cluster) {
     for node in cluster.ids() {
         let mut connection = cluster.connect(node).unwrap();
-        all_writes_are_there(cluster, &mut connection).await;
+        no_write_is_lost(cluster, &mut connection).await;
         keys_expire_on_time(cluster, &mut connection).await;
         let mut ask = async |command: &str| connection.ask(command).await;
 
@@ -145,7 +145,7 @@ pub(super) async fn corrected_clocks(cluster: &Cluster) -> Option<()> {
     Some(())
 }
 
-async fn all_writes_are_there(cluster: &Cluster, connection: &mut Connection) {
+async fn no_write_is_lost(cluster: &Cluster, connection: &mut Connection) {
     let history = cluster.workload.history.borrow().clone().unwrap();
     for key in 0..KEYS {
         let call = history.borrow().begin(key);

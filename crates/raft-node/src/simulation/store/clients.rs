@@ -31,17 +31,17 @@ pub(super) fn start(cluster: &Rc<Cluster>) {
             loop {
                 sleep(random.millis(1..=400)).await;
                 let history = cluster.workload.history.borrow().clone();
-                let is_judged = history.is_some();
+                let is_checked = history.is_some();
                 let history = history.unwrap_or_default();
                 let call = history.borrow().begin(random.pick(&[0, 1, KEYS - 1]));
                 let client = Client {
                     cluster: &cluster,
                     random: &random,
                     history,
-                    is_judged,
+                    is_checked,
                     call,
                 };
-                client.act(&mut tokens).await;
+                client.run_operation(&mut tokens).await;
             }
         });
     }
@@ -52,12 +52,12 @@ struct Client<'a> {
     cluster: &'a Cluster,
     random: &'a Random,
     history: Rc<RefCell<History>>,
-    is_judged: bool,
+    is_checked: bool,
     call: Call,
 }
 
 impl Client<'_> {
-    async fn act(&self, tokens: &mut impl Iterator<Item = String>) -> Option<()> {
+    async fn run_operation(&self, tokens: &mut impl Iterator<Item = String>) -> Option<()> {
         let node = self.any_node()?;
         let has_wrong_disk = matches!(self.cluster.server(node).damage, Some(Damage::WrongDisk(_)));
         let mut connection = self.cluster.connect(node)?;
@@ -92,13 +92,13 @@ impl Client<'_> {
         let current = self.cluster.workload.history.borrow();
         let is_current = current
             .as_ref()
-            .map_or(!self.is_judged, |current| Rc::ptr_eq(current, &self.history));
+            .map_or(!self.is_checked, |current| Rc::ptr_eq(current, &self.history));
         is_current.then(|| self.random.pick(&self.cluster.ids()))
     }
 
     fn check(&self, record: impl FnOnce(&mut History) -> Result<(), String>) {
         if let Err(text) = record(&mut self.history.borrow_mut())
-            && self.is_judged
+            && self.is_checked
         {
             finding(
                 "not linearizable",

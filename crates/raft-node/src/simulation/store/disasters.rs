@@ -2,7 +2,7 @@
 
 use crate::Storage;
 use crate::kv::{self, KeyValue, Reply, Request};
-use crate::replica::{Replica, Restore};
+use crate::replica::{Replica, RestoreMode};
 use crate::simulation::cluster::Disk;
 use crate::simulation::operator::{self, eventually};
 use crate::simulation::report::count;
@@ -82,7 +82,7 @@ fn salvage_damaged(cluster: &Cluster, node: NodeId, history: &History, whole: &F
     let has_snapshot = storage.recover().unwrap().snapshot.is_some();
     let mut replica = Replica::offline(KeyValue::default());
     if let Some(mut snapshot) = storage.open_snapshot().unwrap() {
-        replica.restore(&mut snapshot, Restore::Offline).unwrap();
+        replica.restore(&mut snapshot, RestoreMode::Offline).unwrap();
     }
     let in_snapshot = backups::lists(&replica.machine);
     let has_whole_log = !has_snapshot
@@ -167,7 +167,7 @@ async fn depose_leader(cluster: &Cluster) -> Option<NodeId> {
 fn lose_disks(cluster: &Cluster) -> Vec<Disk> {
     cluster.crash_all();
     cluster.workload.history.take();
-    cluster.are_acquainted.set(false);
+    cluster.all_announced.set(false);
     let disk = |node| {
         let mut server = cluster.server(node);
         server.copies = (None, None);

@@ -56,8 +56,8 @@ impl Workload for Store {
     /// Creates a store that compares its changes with those of all other nodes.
     fn machine(&self, _node: NodeId, disk: &Disk) -> KeyValue {
         let (mut store, hashes, lineage) = (KeyValue::default(), self.hashes.clone(), disk.lineage);
-        store.listen(Box::new(move |heard| {
-            match heard {
+        store.listen(Box::new(move |event| {
+            match event {
                 Heard::Changes(changes) => {
                     let parts = changes
                         .iter()

@@ -2,7 +2,7 @@
 
 use crate::simulation::cluster::{Cluster, Disk};
 use crate::simulation::random::Random;
-use crate::simulation::user::failure::with_words;
+use crate::simulation::user::failure::with_description;
 use crate::simulation::user::observed::{Checks, Observed, Records};
 use crate::simulation::user::{Reopen, Setup};
 use crate::simulation::workload::Workload;
@@ -19,7 +19,7 @@ use tokio::task::spawn_local;
 use tokio::time::{sleep, timeout};
 
 const CLIENTS: u32 = 3;
-const ATTEMPT: Duration = Duration::from_secs(1);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) struct Script<M> {
     new: Rc<dyn Fn() -> M>,
@@ -31,7 +31,7 @@ pub(super) struct Script<M> {
     pub(super) records: Records,
     active_clients: Cell<u32>,
     /// Set after the last fault. The clients then hurry.
-    is_calm: Cell<bool>,
+    faults_ended: Cell<bool>,
 }
 
 impl<M> Script<M> {
@@ -45,7 +45,7 @@ impl<M> Script<M> {
             commands: commands.to_vec(),
             records: Records::default(),
             active_clients: Cell::new(CLIENTS),
-            is_calm: Cell::new(false),
+            faults_ended: Cell::new(false),
         }
     }
 
@@ -104,7 +104,7 @@ impl<M: StateMachine> Workload for Script<M> {
 
     /// Restores the final state from a snapshot, so that a wrong snapshot shows even without faults.
     async fn finish(cluster: &Cluster<Self>) {
-        cluster.workload.is_calm.set(true);
+        cluster.workload.faults_ended.set(true);
         let is_done = async || (cluster.workload.active_clients.get() == 0).then_some(());
         operator::eventually("the clients get their answers", is_done).await;
         catch_up_by_snapshot(cluster).await;
@@ -153,14 +153,14 @@ impl<M: StateMachine> Client<'_, M> {
         while let Some(command) = script.next_command(end) {
             if self.random.percent(50) {
                 let answer = self
-                    .repeat(false, |node| node.submit(&with_words::<M>(command)))
+                    .with_retries(false, |node| node.submit(&with_description::<M>(command)))
                     .await;
                 self.check(command, answer);
             } else {
                 self.submit_in_session(&mut session, command).await;
             }
             // Without a pause, commands of several clients share a batch.
-            if !script.is_calm.get() && self.random.percent(50) {
+            if !script.faults_ended.get() && self.random.percent(50) {
                 sleep(self.random.millis(1..=800)).await;
             }
         }
@@ -173,7 +173,7 @@ impl<M: StateMachine> Client<'_, M> {
     ) -> Option<()> {
         if session.is_none() {
             let id = self
-                .repeat(true, |node| node.session_request(&Request::Register))
+                .with_retries(true, |node| node.session_request(&Request::Register))
                 .await?;
             *session = Some((ClientId(u64::from_le_bytes(id.try_into().ok()?)), Serial::ZERO));
         }
@@ -183,32 +183,34 @@ impl<M: StateMachine> Client<'_, M> {
             client: *client,
             serial: *serial,
             acknowledged: *serial,
-            command: &with_words::<M>(command),
+            command: &with_description::<M>(command),
         };
         // A real client may have lost the first answer.
         for _ in 0..self.random.between(1..=2) {
-            let answer = self.repeat(true, |node| node.session_request(&request)).await;
+            let answer = self
+                .with_retries(true, |node| node.session_request(&request))
+                .await;
             self.check(command, answer);
         }
         Some(())
     }
 
     /// Asks any node, until there is an answer or another attempt could run the command twice.
-    async fn repeat(
+    async fn with_retries(
         &self,
-        is_harmless: bool,
-        ask: impl Fn(&Node<Observed<M>>) -> Answer<Vec<u8>>,
+        is_idempotent: bool,
+        send: impl Fn(&Node<Observed<M>>) -> Answer<Vec<u8>>,
     ) -> Option<Vec<u8>> {
         loop {
             let mut ids = self.cluster.ids();
             ids.retain(|id| Some(*id) != self.avoided);
             if let Some(node) = self.cluster.node(self.random.pick(&ids)) {
-                match timeout(ATTEMPT, ask(&node))
+                match timeout(ATTEMPT_TIMEOUT, send(&node))
                     .await
                     .unwrap_or(Err(RequestError::Unknown))
                 {
                     Ok(answer) => return Some(answer),
-                    Err(RequestError::Unknown | RequestError::Stopped) if is_harmless => {}
+                    Err(RequestError::Unknown | RequestError::Stopped) if is_idempotent => {}
                     Err(error) if error.is_safe_to_repeat() => {}
                     Err(_) => return None,
                 }

@@ -80,11 +80,11 @@ impl fmt::Debug for Failure {
 impl std::error::Error for Failure {}
 
 /// Puts a command's description and a zero byte before it. The page shows an entry up to that byte.
-pub(super) fn with_words<M: StateMachine>(command: &[u8]) -> Vec<u8> {
+pub(super) fn with_description<M: StateMachine>(command: &[u8]) -> Vec<u8> {
     let words = words::<M>(command).replace(char::is_control, " ");
     [words.as_bytes(), &[0], command].concat()
 }
 
-pub(super) fn without_words(bytes: &[u8]) -> &[u8] {
+pub(super) fn without_description(bytes: &[u8]) -> &[u8] {
     bytes.splitn(2, |byte| *byte == 0).last().unwrap_or_default()
 }

@@ -3,7 +3,7 @@
 use crate::simulation::cluster::Database;
 use crate::simulation::finding;
 use crate::simulation::random::Random;
-use crate::simulation::user::failure::without_words;
+use crate::simulation::user::failure::without_description;
 use crate::testing::replay::{BAD_REOPEN, BAD_SNAPSHOT, NOT_DETERMINISTIC, WRONG_INDEX, check_members_index};
 use crate::testing::state::{State, difference};
 use crate::testing::{shortened, words};
@@ -164,7 +164,7 @@ impl<M: StateMachine> StateMachine for Observed<M> {
     fn apply_all(&mut self, commands: &[Command<'_>]) -> io::Result<Vec<Vec<u8>>> {
         let commands: &Vec<_> = &(commands.iter())
             .map(|command| Command {
-                bytes: without_words(command.bytes),
+                bytes: without_description(command.bytes),
                 ..*command
             })
             .collect();
@@ -231,14 +231,14 @@ impl<M: StateMachine> StateMachine for Observed<M> {
             |error: &io::Error| finding(BAD_SNAPSHOT, format!("the snapshot after entry {last}: {error}"));
         self.machine.restore(data).inspect_err(failed)?;
         if let Some(lines) = self.difference(|_| ["frozen".to_owned(), "restored".to_owned()]) {
-            let or_left_over = if was_used {
+            let stale_state_hint = if was_used {
                 ", or that `restore` keeps from the state before"
             } else {
                 ""
             };
             let text = format!(
                 "the snapshot after entry {last}:{lines}\nLook for a field that \
-                 is missing from the snapshot{or_left_over}, or that `freeze` shares with later commands."
+                 is missing from the snapshot{stale_state_hint}, or that `freeze` shares with later commands."
             );
             finding(BAD_SNAPSHOT, text);
         }

@@ -6,19 +6,19 @@ use raft::{
 };
 use std::collections::VecDeque;
 
-/// The format version of [`Before`].
+/// The format version of [`SegmentStart`].
 const FORMAT: u64 = 1;
 
 /// The content of the first record in each segment. It summarizes all earlier segments, which may have been
 /// deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-pub(super) struct Before {
+pub(super) struct SegmentStart {
     pub(super) hard_state: HardState,
     /// The last entry of the latest received snapshot, which replaced the whole log.
     pub(super) replaced_by: LogId,
 }
 
-impl Before {
+impl SegmentStart {
     pub(super) fn encode(&self, bytes: &mut Vec<u8>) {
         let vote = self.hard_state.vote.unwrap_or(NodeId::ZERO);
         for number in [
@@ -51,7 +51,7 @@ impl Before {
 
 #[derive(Debug, Default)]
 pub(super) struct Content {
-    pub(super) before: Before,
+    pub(super) before: SegmentStart,
     /// The last entries, with about `cached_bytes_max` bytes in total.
     cached: VecDeque<Entries>,
     cached_bytes: u64,
@@ -64,7 +64,7 @@ pub(super) struct Content {
 
 impl Content {
     /// Creates the content of an empty log, which keeps about this many bytes of the last entries in memory.
-    pub(super) fn keeping(cached_bytes_max: u64) -> Self {
+    pub(super) fn with_cache_limit(cached_bytes_max: u64) -> Self {
         Self {
             cached_bytes_max,
             ..Self::default()
@@ -98,11 +98,11 @@ impl Content {
             self.last = entry.id;
         }
         if !entries.is_empty() {
-            self.cached_bytes += weight(entries);
+            self.cached_bytes += memory_bytes(entries);
             self.cached.push_back(entries.clone());
         }
         while self.cached_bytes > self.cached_bytes_max && self.cached.len() > 1 {
-            self.cached_bytes -= self.cached.pop_front().as_ref().map_or(0, weight);
+            self.cached_bytes -= self.cached.pop_front().as_ref().map_or(0, memory_bytes);
         }
     }
 
@@ -120,7 +120,7 @@ impl Content {
             .iter_mut()
             .for_each(|chunk| *chunk = chunk.ending_at(first.previous()));
         self.cached.retain(|chunk| !chunk.is_empty());
-        self.cached_bytes = self.cached.iter().map(weight).sum();
+        self.cached_bytes = self.cached.iter().map(memory_bytes).sum();
         let last = self.last.index.min(first.previous());
         self.last = self
             .terms
@@ -171,6 +171,6 @@ impl Content {
     }
 }
 
-fn weight(entries: &Entries) -> u64 {
+fn memory_bytes(entries: &Entries) -> u64 {
     entries.bytes() + entries.len() * raft::Config::ENTRY_BYTES
 }

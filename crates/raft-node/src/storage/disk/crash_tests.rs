@@ -64,9 +64,9 @@ fn entries_of(first: Index, all: impl IntoIterator<Item = (Term, Vec<u8>)>) -> E
     builder.finish()
 }
 
-struct Story {
+struct CrashTest {
     seed: u64,
-    drawn: u64,
+    counter: u64,
     disk: Simulated,
     /// The log at the last start, and after each write since then. The writes up to position `acknowledged`
     /// were acknowledged.
@@ -74,10 +74,10 @@ struct Story {
     acknowledged: usize,
 }
 
-impl Story {
+impl CrashTest {
     fn draw(&mut self, below: u64) -> u64 {
-        self.drawn += 1;
-        mix(self.seed, self.drawn) % below.max(1)
+        self.counter += 1;
+        mix(self.seed, self.counter) % below.max(1)
     }
 
     fn storage(&self) -> Segments {
@@ -190,12 +190,12 @@ impl Story {
     }
 
     fn crash(&mut self) {
-        let (seed, mut drawn) = (self.seed, self.drawn);
+        let (seed, mut counter) = (self.seed, self.counter);
         self.disk = self.disk.after_crash(|below| {
-            drawn += 1;
-            mix(seed, drawn) % below.max(1)
+            counter += 1;
+            mix(seed, counter) % below.max(1)
         });
-        self.drawn = drawn;
+        self.counter = counter;
     }
 
     /// Restarts the node, and compares its log with the acknowledged writes.
@@ -251,34 +251,34 @@ impl Story {
 }
 
 fn play(seed: u64, crashes: u64) {
-    let mut story = Story {
+    let mut test = CrashTest {
         seed,
-        drawn: 0,
+        counter: 0,
         disk: Simulated::default(),
         logs: vec![Log::default()],
         acknowledged: 0,
     };
     for _ in 0..crashes {
-        let [steps, syncs, writes] = [60, 40, 80].map(|below| story.draw(below));
-        let mut disk = story.disk.disk();
+        let [steps, syncs, writes] = [60, 40, 80].map(|below| test.draw(below));
+        let mut disk = test.disk.disk();
         (disk.steps_left, disk.syncs_left, disk.writes_left) = (steps, Some(syncs), Some(writes));
         drop(disk);
-        let storage = story.storage();
+        let storage = test.storage();
         if storage.recover().is_ok() {
-            let stopped = story.work(&storage);
+            let stopped = test.work(&storage);
             assert!(
                 matches!(stopped, Err(StorageError::Io { .. })),
                 "seed {seed}: {stopped:?}"
             );
         }
         drop(storage);
-        let has_crashed = story.disk.disk().steps_left == 0;
+        let has_crashed = test.disk.disk().steps_left == 0;
         // After a failed write, half of the tests restart only the node, and the others also crash the
         // machine.
-        if has_crashed || story.draw(2) == 0 {
-            story.crash();
+        if has_crashed || test.draw(2) == 0 {
+            test.crash();
         }
-        story.restart();
+        test.restart();
     }
 }
 

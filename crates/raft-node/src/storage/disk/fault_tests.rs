@@ -138,11 +138,11 @@ fn snapshot_is_complete_although_the_leader_sends_it_again() {
     again.write_all(&data[..2 << 20]).unwrap();
     first.finish().unwrap();
     drop(again);
-    let refers = Write {
+    let snapshot_write = Write {
         snapshot: Some(Box::new(snapshot())),
         ..entry(3)
     };
-    storage.write(&[refers]).unwrap();
+    storage.write(&[snapshot_write]).unwrap();
     drop(storage);
     let storage = open(&disk);
     assert_eq!(storage.recover().unwrap().snapshot, Some(snapshot()));

@@ -89,7 +89,7 @@ impl Identity {
     }
 
     /// Counts this start, and saves the identity.
-    pub(super) fn start_again(mut self, directory: &dyn Directory) -> Result<Self, StorageError> {
+    pub(super) fn count_start(mut self, directory: &dyn Directory) -> Result<Self, StorageError> {
         self.runs = self
             .runs
             .checked_add(1)

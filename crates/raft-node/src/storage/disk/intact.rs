@@ -69,12 +69,12 @@ impl IntactPart {
         let chunks = scan.after(base);
         let last = chunks.last().and_then(Entries::last).unwrap_or(base).index;
 
-        let of_snapshots = unusable.iter().map(|(last, _)| last.index);
-        let known = of_snapshots.fold(scan.last_beyond(base), Index::max);
+        let snapshot_indexes = unusable.iter().map(|(last, _)| last.index);
+        let known = snapshot_indexes.fold(scan.last_beyond(base), Index::max);
         let lacks_start = last == Index::ZERO && scan.is_compacted;
         let is_complete = known <= last && !scan.may_lack_end && !lacks_start;
         let mut damage = scan.damage;
-        damage.extend(unusable.into_iter().map(|(_, sentence)| sentence));
+        damage.extend(unusable.into_iter().map(|(_, description)| description));
         if !is_complete && damage.is_empty() {
             damage.push(format!(
                 "{snapshot_files} or the oldest {}* is missing.",
@@ -116,7 +116,7 @@ fn read_only() -> StorageError {
 
 impl Storage for IntactPart {
     fn recover(&self) -> Result<Stored, StorageError> {
-        let mut content = Content::keeping(0);
+        let mut content = Content::with_cache_limit(0);
         self.chunks.iter().for_each(|chunk| content.append(chunk));
         let snapshot = self.snapshot.clone();
         let (entries, unloaded) = content.after(snapshot.as_ref().map_or(LogId::ZERO, |known| known.last));

@@ -194,23 +194,25 @@ fn missing_log_file_is_reported() {
 }
 
 /// Returns a node after random writes, truncations, snapshots and restarts.
-fn random_node(draw: &mut impl FnMut(usize) -> usize) -> Node {
-    let mut node = Node::new(100 << draw(5));
-    for command in (0..4 * (2 + draw(40))).step_by(4) {
+fn random_node(random_below: &mut impl FnMut(usize) -> usize) -> Node {
+    let mut node = Node::new(100 << random_below(5));
+    for command in (0..4 * (2 + random_below(40))).step_by(4) {
         let command = u8::try_from(command).unwrap();
         let (commands, own) = ([command, command + 1, command + 2], node.log.len() - node.base);
-        match draw(16) {
+        match random_below(16) {
             0 | 1 => {
                 node.term = node.term.next();
-                node.append(draw(own.min(4) + 1), &commands[..draw(4)]);
+                node.append(random_below(own.min(4) + 1), &commands[..random_below(4)]);
             }
             2 if own > 0 => {
-                node.snapshot(node.base + 1 + draw(own), Origin::Taken);
-                node.storage.compact(Index(draw(node.base + 1) as u64)).unwrap();
+                node.snapshot(node.base + 1 + random_below(own), Origin::Taken);
+                node.storage
+                    .compact(Index(random_below(node.base + 1) as u64))
+                    .unwrap();
             }
-            3 if draw(3) == 0 => {
+            3 if random_below(3) == 0 => {
                 node.term = node.term.next();
-                node.log.truncate(node.base + draw(own + 1));
+                node.log.truncate(node.base + random_below(own + 1));
                 node.log.extend(commands.map(|command| (node.term, command)));
                 let snapshot = node.snapshot(node.log.len(), Origin::Received);
                 node.write(Some(snapshot), None, Entries::EMPTY);
@@ -219,7 +221,7 @@ fn random_node(draw: &mut impl FnMut(usize) -> usize) -> Node {
                 node.storage.close();
                 node.storage.recover().unwrap();
             }
-            _ => node.append(0, &commands[..=draw(3)]),
+            _ => node.append(0, &commands[..=random_below(3)]),
         }
     }
     node.append(0, &[255]);
@@ -230,34 +232,36 @@ fn random_node(draw: &mut impl FnMut(usize) -> usize) -> Node {
 fn any_damage_leaves_a_prefix_of_the_log_and_any_loss_is_named() {
     let (mut repaired, mut shortened) = (0, 0);
     for seed in 0..3_000 {
-        let mut drawn = 0;
-        let mut draw = |below: usize| {
-            drawn += 1;
-            usize::try_from(mix(seed, drawn) % below.max(1) as u64).unwrap()
+        let mut counter = 0;
+        let mut random_below = |below: usize| {
+            counter += 1;
+            usize::try_from(mix(seed, counter) % below.max(1) as u64).unwrap()
         };
-        let node = random_node(&mut draw);
+        let node = random_node(&mut random_below);
         let healthy = IntactPart::simulated(node.disk.clone()).unwrap();
         assert!(healthy.damage().is_empty(), "seed {seed}: {healthy:?}");
         assert_eq!(state_of(&healthy), node.state(), "seed {seed}");
-        for _ in 0..=draw(2) {
+        for _ in 0..=random_below(2) {
             let files = [
                 node.files("log-"),
                 node.files("snapshot-"),
                 node.files("received-"),
             ]
             .concat();
-            let Some(file) = files.get(draw(files.len())) else {
+            let Some(file) = files.get(random_below(files.len())) else {
                 break;
             };
-            match draw(6) {
+            match random_below(6) {
                 0 => node.disk.delete(file),
-                1 | 2 => node.disk.damage(file, |file| file.truncate(draw(file.len()))),
+                1 | 2 => node
+                    .disk
+                    .damage(file, |file| file.truncate(random_below(file.len()))),
                 _ => node.disk.damage(file, |file| {
-                    let position = draw(file.len());
+                    let position = random_below(file.len());
                     file.iter_mut()
                         .skip(position)
                         .take(1)
-                        .for_each(|byte| *byte ^= 1 << draw(8));
+                        .for_each(|byte| *byte ^= 1 << random_below(8));
                 }),
             }
         }

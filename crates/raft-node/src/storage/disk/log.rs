@@ -2,10 +2,10 @@
 //! is ever overwritten.
 
 use crate::storage::StorageError;
-use crate::storage::disk::content::{Before, Content};
+use crate::storage::disk::content::{Content, SegmentStart};
 use crate::storage::disk::files::{Append, Directory, read_part};
-use crate::storage::disk::index::Stretches;
-use crate::storage::disk::record::{HEAD, Kind, Record, length_of};
+use crate::storage::disk::index::EntryRanges;
+use crate::storage::disk::record::{HEADER_BYTES, Kind, Record, length_of};
 use raft::{Entries, EntriesBuilder, Index, Write};
 use std::collections::VecDeque;
 use std::io;
@@ -23,7 +23,7 @@ pub(super) const UNFINISHED: &str = ".new";
 struct Segment {
     name: String,
     length: u64,
-    stretches: Stretches,
+    ranges: EntryRanges,
 }
 
 /// The log of a node, open for writing.
@@ -35,7 +35,7 @@ pub(super) struct Log {
     segments: VecDeque<Segment>,
     /// The number of the next record. All earlier records are synced.
     next: u64,
-    before: Before,
+    before: SegmentStart,
     buffer: Vec<u8>,
     sizes: Sizes,
     /// The size of the last segment's file in bytes, including the zeros after its records.
@@ -96,7 +96,7 @@ impl Log {
                 .map_err(StorageError::io(format!("delete {}", directory.path(&name))))?;
         }
         names.sort();
-        let mut content = Content::keeping(sizes.cached);
+        let mut content = Content::with_cache_limit(sizes.cached);
         let mut segments = VecDeque::new();
         let (mut next, mut bytes) = (1, Vec::new());
         let last = names.last().cloned();
@@ -114,7 +114,7 @@ impl Log {
             segments.push_back(Segment {
                 name,
                 length: 0,
-                stretches: Stretches::default(),
+                ranges: EntryRanges::default(),
             });
             next = read_segment(&*directory, &mut segments, &mut content, &bytes, next)?;
             let segment = &segments[segments.len() - 1];
@@ -210,7 +210,7 @@ impl Log {
             if let Some(snapshot) = &write.snapshot {
                 self.before.replaced_by = snapshot.last;
             }
-            note(&mut self.segments, write, start);
+            update_indexes(&mut self.segments, write, start);
         }
         self.append()
     }
@@ -270,13 +270,13 @@ impl Log {
             let found = self
                 .segments
                 .iter()
-                .find_map(|segment| Some((segment, segment.stretches.find(next)?)));
-            let Some((segment, stretch)) = found else { break };
-            let (mut offset, last) = (stretch.offset_of(next), upto.min(stretch.last));
+                .find_map(|segment| Some((segment, segment.ranges.find(next)?)));
+            let Some((segment, range)) = found else { break };
+            let (mut offset, last) = (range.offset_of(next), upto.min(range.last));
             let action = || StorageError::io(format!("read the log {}", self.directory.path(&segment.name)));
             let mut file = self.directory.open(&segment.name).map_err(action())?;
             while next <= last && (next == from || bytes < bytes_max) {
-                let head = read_part(&mut *file, offset, HEAD).map_err(action())?;
+                let head = read_part(&mut *file, offset, HEADER_BYTES).map_err(action())?;
                 let length = length_of(&head).filter(|length| offset + *length as u64 <= segment.length);
                 let record = length
                     .map(|length| read_part(&mut *file, offset, length))
@@ -301,7 +301,7 @@ impl Log {
 
     /// Deletes the oldest segments that have no entry after `upto`.
     pub(super) fn compact(&mut self, upto: Index) -> Result<(), StorageError> {
-        while self.segments.len() > 1 && self.segments[0].stretches.last().is_none_or(|last| last <= upto) {
+        while self.segments.len() > 1 && self.segments[0].ranges.last().is_none_or(|last| last <= upto) {
             let name = &self.segments[0].name;
             let removed = self.directory.remove(name);
             removed.map_err(StorageError::io(format!("delete {}", self.directory.path(name))))?;
@@ -324,15 +324,18 @@ pub(super) fn segment_names(directory: &dyn Directory) -> Result<Vec<String>, St
     Ok(names)
 }
 
-/// Passes each write in the log to `see`, oldest first, without changing any file. If a record is damaged,
+/// Passes each write in the log to `on_write`, oldest first, without changing any file. If a record is damaged,
 /// the rest of its segment is skipped.
-pub(super) fn inspect(directory: &dyn Directory, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
+pub(super) fn inspect(
+    directory: &dyn Directory,
+    on_write: &mut dyn FnMut(&Write),
+) -> Result<(), StorageError> {
     for name in segment_names(directory)? {
         let bytes = read_whole(directory, &name)?;
         let mut rest = &bytes[..];
         while let Some(record) = Record::read(rest) {
             if let (Kind::Write, Ok(write)) = (record.kind, Write::decode(record.content)) {
-                see(&write);
+                on_write(&write);
             }
             rest = &rest[record.length()..];
         }
@@ -354,7 +357,7 @@ fn read_segment(
     while let Some(record) = Record::read(rest).filter(|record| record.number == next) {
         let segment = &segments[segments.len() - 1];
         match record.kind {
-            Kind::Start => match Before::decode(record.content) {
+            Kind::Start => match SegmentStart::decode(record.content) {
                 Ok(before) if is_first => content.before = before,
                 Ok(_) => {}
                 Err(Some(format)) => return Err(newer_format(&directory.path(&segment.name), format)),
@@ -363,7 +366,7 @@ fn read_segment(
             Kind::Write => {
                 let write = read_write(directory, segment, &record)?;
                 content.apply(&write);
-                note(segments, &write, segment_offset(bytes, rest));
+                update_indexes(segments, &write, segment_offset(bytes, rest));
             }
             Kind::Closed => {}
         }
@@ -381,7 +384,7 @@ fn segment_offset(bytes: &[u8], rest: &[u8]) -> u64 {
 }
 
 /// Updates the indexes of the segments after a write at `offset` of the last segment.
-fn note(segments: &mut VecDeque<Segment>, write: &Write, offset: u64) {
+fn update_indexes(segments: &mut VecDeque<Segment>, write: &Write, offset: u64) {
     let truncated = if write.snapshot.is_some() {
         Some(Index(1))
     } else {
@@ -390,12 +393,12 @@ fn note(segments: &mut VecDeque<Segment>, write: &Write, offset: u64) {
     if let Some(first) = truncated {
         segments
             .iter_mut()
-            .for_each(|segment| segment.stretches.truncate(first));
+            .for_each(|segment| segment.ranges.truncate(first));
     }
     if let (Some(first), Some(end), Some(segment)) =
         (write.entries.first(), write.entries.last(), segments.back_mut())
     {
-        segment.stretches.add(first.index, end.index, offset);
+        segment.ranges.add(first.index, end.index, offset);
     }
 }
 
@@ -447,7 +450,7 @@ fn segment_name(first_record: u64) -> String {
 fn begin(
     directory: &dyn Directory,
     number: u64,
-    before: Before,
+    before: SegmentStart,
 ) -> Result<(Segment, Box<dyn Append>), StorageError> {
     let name = segment_name(number);
     let mut bytes = Vec::new();
@@ -459,7 +462,7 @@ fn begin(
     let segment = Segment {
         name,
         length: bytes.len() as u64,
-        stretches: Stretches::default(),
+        ranges: EntryRanges::default(),
     };
     Ok((segment, file))
 }

@@ -92,13 +92,13 @@ impl Segments {
         self
     }
 
-    /// Passes every write in a data directory to `see`, oldest first. Changes nothing, and works while a node
+    /// Passes every write in a data directory to `on_write`, oldest first. Changes nothing, and works while a node
     /// uses the directory.
     ///
     /// # Errors
     /// The directory cannot be read.
-    pub fn inspect(path: &Path, see: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
-        log::inspect(&OsDirectory::existing(path)?, see)
+    pub fn inspect(path: &Path, on_write: &mut dyn FnMut(&Write)) -> Result<(), StorageError> {
+        log::inspect(&OsDirectory::existing(path)?, on_write)
     }
 
     fn with(directory: Arc<dyn Directory>, node: NodeId, cluster: ClusterId) -> Self {
@@ -174,7 +174,7 @@ impl Storage for Segments {
             };
             return Err(log::missing(&*self.directory, name));
         }
-        let identity = identity.start_again(&*self.directory)?;
+        let identity = identity.count_start(&*self.directory)?;
         *self.identity_id.lock().unwrap_or_else(PoisonError::into_inner) =
             self.directory.file_id(identity::NAME).ok();
         let (entries, unloaded) = content.after(base);

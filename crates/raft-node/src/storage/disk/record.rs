@@ -2,7 +2,7 @@
 //!
 //! | bytes | content |
 //! |---|---|
-//! | 4 | the constant `MARK`, to find valid records after damaged ones |
+//! | 4 | the constant `MAGIC`, to find valid records after damaged ones |
 //! | 4 | CRC-32C of everything that follows |
 //! | 4 | the length of the content |
 //! | 8 | the number of the record, counted from 1 over the whole log |
@@ -13,11 +13,11 @@
 //! All numbers are little-endian.
 
 /// The first bytes of a record. They never occur in valid UTF-8 text.
-const MARK: [u8; 4] = [0xf7, b'r', b'l', 0x1a];
+const MAGIC: [u8; 4] = [0xf7, b'r', b'l', 0x1a];
 /// The length of the header in bytes.
-pub(super) const HEAD: usize = 29;
+pub(super) const HEADER_BYTES: usize = 29;
 /// The offset of the first byte that the checksum covers.
-const COVERED: usize = 8;
+const CHECKSUMMED_FROM: usize = 8;
 
 /// The kind of a record's content. Never reuse the number of a removed kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,29 +62,30 @@ impl<'a> Record<'a> {
         fill: impl FnOnce(&mut Vec<u8>),
     ) -> usize {
         let start = bytes.len();
-        bytes.extend([0; HEAD]);
+        bytes.extend([0; HEADER_BYTES]);
         fill(bytes);
         let record = &mut bytes[start..];
-        let length = u32::try_from(record.len() - HEAD).expect("the core limits what one write holds");
-        record[..4].copy_from_slice(&MARK);
+        let length =
+            u32::try_from(record.len() - HEADER_BYTES).expect("the core limits what one write holds");
+        record[..4].copy_from_slice(&MAGIC);
         record[8..12].copy_from_slice(&length.to_le_bytes());
         record[12..20].copy_from_slice(&number.to_le_bytes());
         record[20..28].copy_from_slice(&synced.to_le_bytes());
         record[28] = kind.number();
-        let sum = crc32c::crc32c(&record[COVERED..]);
-        record[4..8].copy_from_slice(&sum.to_le_bytes());
+        let checksum = crc32c::crc32c(&record[CHECKSUMMED_FROM..]);
+        record[4..8].copy_from_slice(&checksum.to_le_bytes());
         record.len()
     }
 
     /// Reads the record at the start of `bytes`. `None` if it is incomplete or damaged.
     pub(super) fn read(bytes: &'a [u8]) -> Option<Self> {
-        let (head, rest) = bytes.split_at_checked(HEAD)?;
-        if head[..4] != MARK {
+        let (head, rest) = bytes.split_at_checked(HEADER_BYTES)?;
+        if head[..4] != MAGIC {
             return None;
         }
         let length = usize::try_from(number(&head[8..12])).ok()?;
         let content = rest.get(..length)?;
-        if u64::from(crc32c::crc32c(&bytes[COVERED..HEAD + length])) != number(&head[4..8]) {
+        if u64::from(crc32c::crc32c(&bytes[CHECKSUMMED_FROM..HEADER_BYTES + length])) != number(&head[4..8]) {
             return None;
         }
         let (kind, _) = Kind::ALL.into_iter().find(|(_, number)| *number == head[28])?;
@@ -98,14 +99,14 @@ impl<'a> Record<'a> {
 
     /// Returns the length of the record in bytes, including the header.
     pub(super) const fn length(&self) -> usize {
-        HEAD + self.content.len()
+        HEADER_BYTES + self.content.len()
     }
 
     /// Returns all valid records in `bytes`. They can start at any offset, so records after damaged bytes are
     /// found too.
     pub(super) fn find_all(bytes: &'a [u8]) -> impl Iterator<Item = Self> {
-        let offsets = bytes.windows(MARK.len()).enumerate();
-        offsets.filter_map(|(position, mark)| (mark == MARK).then(|| Self::read(&bytes[position..]))?)
+        let offsets = bytes.windows(MAGIC.len()).enumerate();
+        offsets.filter_map(|(position, magic)| (magic == MAGIC).then(|| Self::read(&bytes[position..]))?)
     }
 }
 
@@ -113,7 +114,7 @@ impl<'a> Record<'a> {
 /// header of a record.
 pub(super) fn length_of(head: &[u8]) -> Option<usize> {
     let length = usize::try_from(number(head.get(8..12)?)).ok()?;
-    (head[..4] == MARK).then_some(HEAD + length)
+    (head[..4] == MAGIC).then_some(HEADER_BYTES + length)
 }
 
 fn number(bytes: &[u8]) -> u64 {

@@ -3,10 +3,10 @@
 //! A lost record may have truncated the log, so the entries before it need not belong with those after it.
 
 use crate::storage::StorageError;
-use crate::storage::disk::content::Before;
+use crate::storage::disk::content::SegmentStart;
 use crate::storage::disk::files::Directory;
 use crate::storage::disk::log::{LATEST, PREFIX, newer_format, read_whole, segment_names};
-use crate::storage::disk::record::{HEAD, Kind, Record, length_of};
+use crate::storage::disk::record::{HEADER_BYTES, Kind, Record, length_of};
 use raft::{Entries, HardState, Index, LogId, Write};
 
 #[derive(Default)]
@@ -38,21 +38,21 @@ impl Scan {
             if scan.next == 0 {
                 scan.is_compacted = first > 1;
             } else if first > scan.next {
-                scan.lose(format!("The log lacks a file before {path}, or the end of one."));
+                scan.record_loss(format!("The log lacks a file before {path}, or the end of one."));
             }
             scan.next = first;
             let mut file = (directory.open(name)).map_err(StorageError::io(format!("read {path}")))?;
             let mut bytes = Vec::new();
             // A failing disk may still return the start of the file.
             if let Err(error) = file.read_to_end(&mut bytes) {
-                scan.lose(format!(
+                scan.record_loss(format!(
                     "{path} cannot be read after {} bytes: {error}.",
                     bytes.len()
                 ));
             }
             let zeros = scan.segment(&path, &bytes)?;
             if zeros == Some(0) && names.last() == Some(name) {
-                scan.lose(format!(
+                scan.record_loss(format!(
                     "{path} seems to be cut short after {} bytes.",
                     bytes.len()
                 ));
@@ -62,7 +62,7 @@ impl Scan {
         let latest = latest.map(|name| String::from_utf8_lossy(&name).into_owned());
         if names.is_empty() || latest.as_ref() > names.last() {
             let path = directory.path(latest.as_deref().unwrap_or("log-*"));
-            scan.lose(format!("{path} is missing."));
+            scan.record_loss(format!("{path} is missing."));
         }
         Ok(scan)
     }
@@ -79,13 +79,13 @@ impl Scan {
                 return Ok(Some(rest.len()));
             } else if let Some((skipped, number)) = next_intact(rest, self.next) {
                 // The first record of a file has no entries, and neither has one without content.
-                let had_no_entries = number == self.next + 1 && (offset == 0 || skipped == HEAD);
+                let had_no_entries = number == self.next + 1 && (offset == 0 || skipped == HEADER_BYTES);
                 self.may_lack_end |= !had_no_entries;
                 self.damage
                     .push(format!("{path} is damaged after {offset} bytes."));
                 (offset, self.next) = (offset + skipped, number);
             } else {
-                self.lose(format!(
+                self.record_loss(format!(
                     "{path} ends in an incomplete record after {offset} bytes: it is damaged or cut short, or a \
                      crash has interrupted a write."
                 ));
@@ -94,15 +94,15 @@ impl Scan {
         }
     }
 
-    fn lose(&mut self, sentence: String) {
+    fn record_loss(&mut self, description: String) {
         self.may_lack_end = true;
-        self.damage.push(sentence);
+        self.damage.push(description);
     }
 
     fn record(&mut self, path: &str, record: &Record<'_>) -> Result<(), StorageError> {
         self.next += 1;
         match record.kind {
-            Kind::Start => match Before::decode(record.content) {
+            Kind::Start => match SegmentStart::decode(record.content) {
                 Ok(before) => {
                     self.hard_state = before.hard_state;
                     self.replaced_by = before.replaced_by.index;
@@ -185,9 +185,10 @@ fn next_intact(bytes: &[u8], damaged: u64) -> Option<(usize, u64)> {
     // only a number that fits the distance.
     length_of(bytes)
         .into_iter()
-        .chain(HEAD..bytes.len())
+        .chain(HEADER_BYTES..bytes.len())
         .find_map(|offset| {
             let number = Record::read(bytes.get(offset..)?)?.number;
-            (number > damaged && number - damaged <= (offset / HEAD) as u64).then_some((offset, number))
+            (number > damaged && number - damaged <= (offset / HEADER_BYTES) as u64)
+                .then_some((offset, number))
         })
 }

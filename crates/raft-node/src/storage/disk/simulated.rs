@@ -115,9 +115,9 @@ impl Disk {
     }
 
     /// Returns the disk after a crash: all synced data, and a random part of the data that was not synced.
-    fn after_crash(&self, draw: &mut impl FnMut(u64) -> u64) -> Self {
+    fn after_crash(&self, random_below: &mut impl FnMut(u64) -> u64) -> Self {
         let mut names = self.synced_names.clone();
-        let surviving = usize::try_from(draw(self.changes.len() as u64 + 1)).unwrap();
+        let surviving = usize::try_from(random_below(self.changes.len() as u64 + 1)).unwrap();
         self.changes[..surviving]
             .iter()
             .for_each(|change| change.apply(&mut names));
@@ -128,14 +128,14 @@ impl Disk {
             *position = contents.len() - 1;
         }
         for content in &mut contents {
-            if let Some(cut) = content.cut.take().filter(|_| draw(2) == 0) {
+            if let Some(cut) = content.cut.take().filter(|_| random_below(2) == 0) {
                 content.stored.truncate(cut);
             }
             let uncut = content.stored.get(content.cached.len()..);
             content.cached.extend(uncut.unwrap_or_default());
             let grown = content.cached.len() - content.stored.len();
-            let length = content.stored.len() + usize::try_from(draw(grown as u64 + 1)).unwrap();
-            content.store(length, || draw(4) > 0);
+            let length = content.stored.len() + usize::try_from(random_below(grown as u64 + 1)).unwrap();
+            content.store(length, || random_below(4) > 0);
             content.cached.clone_from(&content.stored);
         }
         Self {
@@ -163,9 +163,9 @@ impl Simulated {
         self.0.lock().unwrap()
     }
 
-    /// Returns the disk after a crash of the machine. `draw` returns random numbers below its argument.
-    pub(crate) fn after_crash(&self, mut draw: impl FnMut(u64) -> u64) -> Self {
-        Self(Arc::new(Mutex::new(self.disk().after_crash(&mut draw))))
+    /// Returns the disk after a crash of the machine. `random_below` returns random numbers below its argument.
+    pub(crate) fn after_crash(&self, mut random_below: impl FnMut(u64) -> u64) -> Self {
+        Self(Arc::new(Mutex::new(self.disk().after_crash(&mut random_below))))
     }
 
     pub(crate) fn files(&self) -> Vec<String> {
@@ -204,7 +204,7 @@ impl Directory for Simulated {
         let content = disk.contents.len();
         disk.contents.push(Content::default());
         disk.change(Change::Name(name.to_owned(), content))?;
-        Ok(Box::new(Growing(self.clone(), content, 0)))
+        Ok(Box::new(OpenFile(self.clone(), content, 0)))
     }
 
     fn reopen(&self, name: &str, length: u64, position: u64) -> io::Result<Box<dyn Append>> {
@@ -216,7 +216,7 @@ impl Directory for Simulated {
         content.cached.truncate(length);
         content.dirty.retain(|sector| sector * SECTOR < length);
         content.cut = Some(content.cut.map_or(length, |cut| cut.min(length)));
-        Ok(Box::new(Growing(self.clone(), file, position)))
+        Ok(Box::new(OpenFile(self.clone(), file, position)))
     }
 
     fn file_id(&self, name: &str) -> io::Result<u64> {
@@ -255,9 +255,9 @@ impl ReadAt for Cursor<Vec<u8>> {
 }
 
 /// An open file: its disk, its index in `contents`, and the current position.
-struct Growing(Simulated, usize, usize);
+struct OpenFile(Simulated, usize, usize);
 
-impl io::Write for Growing {
+impl io::Write for OpenFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let mut disk = self.0.disk();
         disk.step()?;
@@ -277,7 +277,7 @@ impl io::Write for Growing {
     }
 }
 
-impl Append for Growing {
+impl Append for OpenFile {
     fn reserve(&mut self, bytes: usize) -> io::Result<()> {
         let mut disk = self.0.disk();
         disk.step()?;

@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The first bytes of a snapshot file. The last of them is the format version.
-const MARK: [u8; 8] = *b"raftsnp\x01";
+const MAGIC: [u8; 8] = *b"raftsnp\x01";
 /// The length in bytes of the checksum at the end.
-const SUM: u64 = 4;
+const CHECKSUM_BYTES: u64 = 4;
 const BUFFER: usize = 1 << 20;
 /// The number of snapshots that this process has started to write.
 static STARTED: AtomicU64 = AtomicU64::new(0);
@@ -121,7 +121,7 @@ impl Snapshots {
                 continue;
             }
             let name = name(origin, last);
-            let sentence = match snapshots.verify(&name) {
+            let description = match snapshots.verify(&name) {
                 Ok(_) => {
                     snapshots.latest = Arc::new(Mutex::new(Some(last)));
                     break;
@@ -134,7 +134,10 @@ impl Snapshots {
                 Err(StorageError::Foreign(_)) => "is damaged, or a newer version wrote it",
                 Err(_) => "is damaged",
             };
-            unusable.push((last, format!("{} {sentence}.", snapshots.directory.path(&name))));
+            unusable.push((
+                last,
+                format!("{} {description}.", snapshots.directory.path(&name)),
+            ));
         }
         Ok((snapshots, unusable))
     }
@@ -205,10 +208,10 @@ impl Snapshots {
             file: Some(file),
             is_renamed: false,
             buffer: Vec::with_capacity(BUFFER),
-            sum: 0,
+            checksum: 0,
         };
         let length = u32::try_from(head.len()).unwrap_or(u32::MAX).to_le_bytes();
-        writer.buffer.extend([&MARK[..], &length, &head].concat());
+        writer.buffer.extend([&MAGIC[..], &length, &head].concat());
         Ok(Box::new(writer))
     }
 
@@ -228,29 +231,29 @@ impl Snapshots {
         let length = file.length().map_err(action())?;
         let mut start = [0; 12];
         let read = file.read_exact(&mut start);
-        if read.is_err() || start[..7] != MARK[..7] {
+        if read.is_err() || start[..7] != MAGIC[..7] {
             return Err(damaged(&*self.directory, name));
         }
-        if start[7] > MARK[7] {
+        if start[7] > MAGIC[7] {
             return Err(newer_format(&self.directory.path(name), start[7].into()));
         }
         let head = u32::from_le_bytes([start[8], start[9], start[10], start[11]]);
         let before = start.len() as u64 + u64::from(head);
-        if before + SUM > length {
+        if before + CHECKSUM_BYTES > length {
             return Err(damaged(&*self.directory, name));
         }
         let mut bytes = vec![0; head as usize];
         file.read_exact(&mut bytes).map_err(action())?;
         let snapshot = Snapshot::decode(&bytes).map_err(|_| damaged(&*self.directory, name))?;
-        let sum = crc32c::crc32c_append(crc32c::crc32c(&start), &bytes);
-        let left = length - before - SUM;
+        let checksum = crc32c::crc32c_append(crc32c::crc32c(&start), &bytes);
+        let left = length - before - CHECKSUM_BYTES;
         Ok(SnapshotReader {
             snapshot,
             length: left,
             data: Box::new(Reader {
                 file,
                 left,
-                sum,
+                checksum,
                 checked: false,
             }),
         })
@@ -278,12 +281,12 @@ struct Writer {
     /// Set once the file has its final name.
     is_renamed: bool,
     buffer: Vec<u8>,
-    sum: u32,
+    checksum: u32,
 }
 
 impl Writer {
     fn write_buffer(&mut self) -> io::Result<()> {
-        self.sum = crc32c::crc32c_append(self.sum, &self.buffer);
+        self.checksum = crc32c::crc32c_append(self.checksum, &self.buffer);
         let Some(file) = &mut self.file else { return Ok(()) };
         file.write_all(&self.buffer)?;
         self.buffer.clear();
@@ -310,9 +313,9 @@ impl SnapshotWriter for Writer {
         let (directory, name) = (self.snapshots.directory.clone(), self.name.clone());
         let mut finish = || -> io::Result<()> {
             self.write_buffer()?;
-            let sum = self.sum.to_le_bytes();
+            let checksum = self.checksum.to_le_bytes();
             if let Some(mut file) = self.file.take() {
-                file.write_all(&sum)?;
+                file.write_all(&checksum)?;
                 file.sync()?;
             }
             directory.rename(&self.unfinished, &name)?;
@@ -341,21 +344,21 @@ impl Drop for Writer {
 struct Reader {
     file: Box<dyn ReadAt>,
     left: u64,
-    sum: u32,
+    checksum: u32,
     checked: bool,
 }
 
 impl Read for Reader {
     fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
-        let most = usize::try_from(self.left).map_or(bytes.len(), |left| left.min(bytes.len()));
-        let read = self.file.read(&mut bytes[..most])?;
-        self.sum = crc32c::crc32c_append(self.sum, &bytes[..read]);
+        let read_max = usize::try_from(self.left).map_or(bytes.len(), |left| left.min(bytes.len()));
+        let read = self.file.read(&mut bytes[..read_max])?;
+        self.checksum = crc32c::crc32c_append(self.checksum, &bytes[..read]);
         self.left -= read as u64;
         if self.left == 0 && !self.checked {
             self.checked = true;
-            let mut sum = [0; 4];
-            self.file.read_exact(&mut sum)?;
-            if u32::from_le_bytes(sum) != self.sum {
+            let mut checksum = [0; 4];
+            self.file.read_exact(&mut checksum)?;
+            if u32::from_le_bytes(checksum) != self.checksum {
                 return Err(io::Error::new(
                     io::ErrorKind::InvalidData,
                     "the snapshot is damaged",

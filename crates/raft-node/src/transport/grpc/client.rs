@@ -3,7 +3,7 @@
 use crate::transport::Tls;
 use crate::transport::grpc::codec::Encoded;
 use crate::transport::grpc::{IDENTIFY, SEND, SEND_SNAPSHOT};
-use crate::transport::rpc::{ANSWER_LIMIT, Chunks, Client, Identity, PING_EVERY, Queue, invalid};
+use crate::transport::rpc::{ANSWER_TIMEOUT, Chunks, Client, Identity, PING_EVERY, Queue, invalid};
 use crate::transport::tcp::{explain, server_name};
 use async_stream::stream;
 use bytes::Bytes;
@@ -31,14 +31,14 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    async fn over(
+    async fn from_stream(
         stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
         origin: String,
     ) -> io::Result<Self> {
         let mut http = Builder::new(TokioExecutor::new());
         http.timer(TokioTimer::new())
             .keep_alive_interval(PING_EVERY)
-            .keep_alive_timeout(ANSWER_LIMIT);
+            .keep_alive_timeout(ANSWER_TIMEOUT);
         let (sender, connection) = (http.handshake(TokioIo::new(stream)).await).map_err(io::Error::other)?;
         let mut task = JoinSet::new();
         task.spawn(connection);
@@ -93,11 +93,11 @@ impl Client for Connection {
         #[cfg(not(target_os = "linux"))]
         let _ = unacknowledged_max;
         let Some(tls) = tls else {
-            return Self::over(stream, format!("http://{address}")).await;
+            return Self::from_stream(stream, format!("http://{address}")).await;
         };
         let connected = TlsConnector::from(tls.client.clone()).connect(server_name(to)?, stream);
         let stream = (connected.await).map_err(|error| explain(error, &format!("node {to}")))?;
-        Self::over(stream, format!("https://{address}")).await
+        Self::from_stream(stream, format!("https://{address}")).await
     }
 
     async fn identify(&mut self) -> io::Result<Identity> {

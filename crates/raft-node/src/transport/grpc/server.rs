@@ -3,7 +3,7 @@
 use crate::transport::grpc::codec::Encoded;
 use crate::transport::grpc::{IDENTIFY, SEND, SEND_SNAPSHOT};
 use crate::transport::rpc::{
-    ANSWER_LIMIT, CHUNK_LIMIT, Chunk, Download, Identity, PING_EVERY, deliver, invalid,
+    ANSWER_TIMEOUT, CHUNK_TIMEOUT, Chunk, Download, Identity, PING_EVERY, deliver, invalid,
 };
 use crate::transport::tcp::{check_certificate, explain};
 use crate::transport::warnings::Warnings;
@@ -70,13 +70,13 @@ async fn accept(stream: TcpStream, tls: Option<Tls>, inbox: Inbox) -> io::Result
     let Some(tls) = tls else {
         // Every HTTP/2 connection starts with "PRI".
         let mut first = [0];
-        if timeout(ANSWER_LIMIT, stream.peek(&mut first)).await?? == 1 && first != *b"P" {
+        if timeout(ANSWER_TIMEOUT, stream.peek(&mut first)).await?? == 1 && first != *b"P" {
             let text = "the caller does not speak plain gRPC: give all nodes the same transport, and all or none a certificate";
             return Err(io::Error::new(ErrorKind::PermissionDenied, text));
         }
         return Caller::new(inbox, None).serve(stream).await;
     };
-    let accepted = timeout(ANSWER_LIMIT, TlsAcceptor::from(tls.server).accept(stream)).await?;
+    let accepted = timeout(ANSWER_TIMEOUT, TlsAcceptor::from(tls.server).accept(stream)).await?;
     let stream = accepted.map_err(|error| explain(error, "the caller"))?;
     let certificates = stream
         .get_ref()
@@ -111,10 +111,10 @@ impl Caller {
         http.timer(TokioTimer::new())
             .max_concurrent_streams(CALLS_MAX)
             .keep_alive_interval(PING_EVERY)
-            .keep_alive_timeout(ANSWER_LIMIT);
+            .keep_alive_timeout(ANSWER_TIMEOUT);
         let service = hyper::service::service_fn(|request| self.clone().route(request));
         let mut connection = std::pin::pin!(http.serve_connection(TokioIo::new(stream), service));
-        let ended = match timeout(ANSWER_LIMIT, &mut connection).await {
+        let ended = match timeout(ANSWER_TIMEOUT, &mut connection).await {
             Ok(ended) => ended,
             Err(_) if self.has_called.load(Ordering::Relaxed) => connection.await,
             Err(elapsed) => return Err(elapsed.into()),
@@ -177,7 +177,7 @@ impl Caller {
 }
 
 async fn next_chunk(chunks: &mut Streaming<Bytes>) -> io::Result<Chunk> {
-    let bytes = timeout(CHUNK_LIMIT, chunks.message()).await?;
+    let bytes = timeout(CHUNK_TIMEOUT, chunks.message()).await?;
     let bytes = bytes.map_err(io::Error::other)?;
     Chunk::read(&bytes.ok_or_else(|| invalid("the snapshot is shorter than announced"))?)
 }

@@ -8,7 +8,7 @@ mod snapshot;
 pub(super) use outgoing::{Client, Outgoing};
 pub(super) use queue::Queue;
 pub(super) use runtime::Runtime;
-pub(super) use snapshot::{CHUNK_LIMIT, Chunk, Chunks, Download};
+pub(super) use snapshot::{CHUNK_TIMEOUT, Chunk, Chunks, Download};
 
 use crate::transport::Inbox;
 use raft::Envelope;
@@ -18,7 +18,7 @@ use std::time::Duration;
 /// Interval between two pings on a connection.
 pub(super) const PING_EVERY: Duration = Duration::from_secs(5);
 /// The time limit for a handshake, and for the answer to a ping.
-pub(super) const ANSWER_LIMIT: Duration = Duration::from_secs(10);
+pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub(super) struct Identity {

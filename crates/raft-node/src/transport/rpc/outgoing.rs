@@ -1,8 +1,8 @@
 //! Keeps the connections to other nodes open: two for each node, so that votes never wait for entries.
 
 use crate::transport::rpc::snapshot::{Chunks, split};
-use crate::transport::rpc::{ANSWER_LIMIT, Identity, Queue, Runtime};
-use crate::transport::{Inbox, SAME_CLUSTER, TransportError, is_bulk};
+use crate::transport::rpc::{ANSWER_TIMEOUT, Identity, Queue, Runtime};
+use crate::transport::{Inbox, SAME_CLUSTER_HINT, TransportError, is_bulk};
 use raft::{Envelope, NodeId};
 use std::collections::HashMap;
 use std::io::{self, ErrorKind, Read};
@@ -12,11 +12,11 @@ use tokio::time::{sleep, timeout};
 
 /// The pause before the next attempt to connect. A restarted node must hear from the leader before it starts an
 /// election.
-const PAUSE: Duration = Duration::from_millis(40);
+const RETRY_DELAY: Duration = Duration::from_millis(40);
 /// The pause after a refusal, which is unlikely to change soon.
-const REFUSED: Duration = Duration::from_secs(1);
+const REFUSAL_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// After this time without any connection to a node, its address may be wrong.
-const NEVER: Duration = Duration::from_secs(5);
+const UNREACHED_WARNING_DELAY: Duration = Duration::from_secs(5);
 /// A connection ends if sent data is not acknowledged for this long. TCP waits longer and longer before it sends lost
 /// data again, so after a long interruption a new connection is faster.
 const UNACKNOWLEDGED_MIN: Duration = Duration::from_secs(2);
@@ -70,7 +70,7 @@ impl<C: Client> Outgoing<C> {
         let mut queues = self.queues.lock().unwrap_or_else(PoisonError::into_inner);
         let queue = queues.entry((to, is_bulk(&envelope))).or_insert_with(|| {
             let queue = Arc::<Queue>::default();
-            let task = keep_sending::<C>(self.settings.clone(), to, inbox.clone(), queue.clone());
+            let task = send_loop::<C>(self.settings.clone(), to, inbox.clone(), queue.clone());
             self.runtime.handle.spawn(task);
             queue
         });
@@ -89,7 +89,7 @@ impl<C: Client> Outgoing<C> {
         let (settings, to) = (self.settings.clone(), envelope.to);
         let (sender, chunks) = tokio::sync::mpsc::channel(1);
         let saved = self.runtime.spawn(async move {
-            let client = call::<C>(&settings, to, &inbox, ANSWER_LIMIT, None).await?;
+            let client = call::<C>(&settings, to, &inbox, ANSWER_TIMEOUT, None).await?;
             client.send_snapshot(chunks).await
         });
         split(envelope, length, data, sender)?;
@@ -97,7 +97,7 @@ impl<C: Client> Outgoing<C> {
     }
 }
 
-async fn keep_sending<C: Client>(settings: C::Settings, to: NodeId, inbox: Inbox, queue: Arc<Queue>) {
+async fn send_loop<C: Client>(settings: C::Settings, to: NodeId, inbox: Inbox, queue: Arc<Queue>) {
     let unacknowledged_max = inbox.election_timeout().saturating_mul(2);
     let unacknowledged_max = unacknowledged_max.clamp(UNACKNOWLEDGED_MIN, Duration::from_secs(3_600));
     let (mut never_connected_since, mut reported) = (Some(Instant::now()), String::new());
@@ -125,12 +125,17 @@ async fn keep_sending<C: Client>(settings: C::Settings, to: NodeId, inbox: Inbox
             reported = error.to_string();
             log::warn!("cannot reach node {to}: {error}");
         } else if never_connected_since
-            .take_if(|since| !is_refused && since.elapsed() >= NEVER)
+            .take_if(|since| !is_refused && since.elapsed() >= UNREACHED_WARNING_DELAY)
             .is_some()
         {
             log::warn!("has not reached node {to} over {} yet: {error}", C::PROTOCOL);
         }
-        sleep(if is_refused { REFUSED } else { PAUSE }).await;
+        sleep(if is_refused {
+            REFUSAL_RETRY_DELAY
+        } else {
+            RETRY_DELAY
+        })
+        .await;
     }
 }
 
@@ -153,7 +158,7 @@ async fn call<C: Client>(
             }
             let text = format!(
                 "{address} is node {node} of cluster {cluster:08x}, and this cluster is {:08x}: check the addresses, \
-                 and {SAME_CLUSTER}",
+                 and {SAME_CLUSTER_HINT}",
                 own.cluster
             );
             Err(io::Error::new(ErrorKind::PermissionDenied, text))

@@ -1,6 +1,6 @@
 //! The messages that wait for a connection.
 
-use crate::transport::{QUEUE_BYTES_MAX, weight};
+use crate::transport::{QUEUE_BYTES_MAX, memory_bytes};
 use raft::Envelope;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -29,7 +29,7 @@ impl Queue {
         if waiting.bytes > QUEUE_BYTES_MAX {
             return false;
         }
-        waiting.bytes += weight(&envelope);
+        waiting.bytes += memory_bytes(&envelope);
         waiting.messages.push_back(envelope);
         drop(waiting);
         self.pushed.notify_waiters();
@@ -53,7 +53,7 @@ impl Queue {
             self.wait_for_message().await;
             let mut waiting = self.waiting();
             if let Some(envelope) = waiting.messages.pop_front() {
-                waiting.bytes -= weight(&envelope);
+                waiting.bytes -= memory_bytes(&envelope);
                 drop(waiting);
                 return envelope.encode();
             }

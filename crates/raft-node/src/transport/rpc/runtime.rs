@@ -10,7 +10,7 @@ use tokio::runtime::{Builder, Handle};
 use tokio::sync::oneshot::{self, Sender};
 
 /// Time limit for closing the sockets when the transport stops.
-const CLOSE: Duration = Duration::from_secs(5);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(in crate::transport) struct Runtime {
     pub(in crate::transport) handle: Handle,
@@ -29,7 +29,7 @@ impl Runtime {
                     let _ = started.send(Ok(runtime.handle().clone()));
                     let _ = runtime.block_on(stopped);
                     // A slow name lookup must not keep the node from ending.
-                    runtime.shutdown_timeout(CLOSE / 5);
+                    runtime.shutdown_timeout(CLOSE_TIMEOUT / 5);
                 }
                 Err(error) => drop(started.send(Err(error))),
             }
@@ -65,7 +65,7 @@ impl Runtime {
         let running = self.running.lock().unwrap_or_else(PoisonError::into_inner).take();
         if let Some((stop, closed)) = running {
             drop(stop);
-            let _ = closed.recv_timeout(CLOSE);
+            let _ = closed.recv_timeout(CLOSE_TIMEOUT);
         }
     }
 }

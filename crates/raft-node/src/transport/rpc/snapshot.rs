@@ -10,7 +10,7 @@ use tokio::sync::mpsc::{Receiver, Sender};
 
 const CHUNK_BYTES: u64 = 1 << 20;
 /// The time limit for the next chunk.
-pub(in crate::transport) const CHUNK_LIMIT: Duration = Duration::from_secs(30);
+pub(in crate::transport) const CHUNK_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Encoded chunks.
 pub(in crate::transport) type Chunks = Receiver<Vec<u8>>;

@@ -12,13 +12,13 @@ use std::io::{self, Read, Write};
 use std::time::Duration;
 
 /// The first bytes of every handshake, which distinguish nodes from browsers and other programs.
-const MARK: [u8; 8] = *b"raftnode";
+const MAGIC: [u8; 8] = *b"raftnode";
 /// The first byte of every TLS connection.
 pub(super) const TLS_HANDSHAKE: u8 = 0x16;
 /// The latest protocol version that this program supports. Version 1 has no [`handshake`] messages.
 const VERSION: u32 = 2;
 /// The maximum length of a handshake in bytes.
-const LONGEST: usize = 4_096;
+const HANDSHAKE_BYTES_MAX: usize = 4_096;
 
 /// The purpose of a connection. With separate connections, votes do not wait for entries, and entries do not
 /// wait for a snapshot.
@@ -39,8 +39,8 @@ impl Purpose {
     #[cfg(target_os = "linux")]
     pub(super) fn unacknowledged_max(self, election_timeout: Duration) -> Option<Duration> {
         // Linux rejects a longer limit, and the connection would then never be used.
-        const LONGEST: Duration = Duration::from_millis(i32::MAX as u64);
-        let limit = election_timeout.saturating_mul(2).min(LONGEST);
+        const TIMEOUT_MAX: Duration = Duration::from_millis(i32::MAX as u64);
+        let limit = election_timeout.saturating_mul(2).min(TIMEOUT_MAX);
         match self {
             Self::Urgent | Self::Datagrams => Some(limit),
             // A busy receiver may take longer to read entries.
@@ -126,10 +126,10 @@ pub(super) fn call(
         on_disk: inbox.members().on_disk().0,
         address: inbox.members().configured_address(own.node),
     };
-    stream.write_all(&MARK)?;
+    stream.write_all(&MAGIC)?;
     write_frame(stream, &hello.encode_to_vec())?;
     stream.flush()?;
-    let welcome = Welcome::decode(&read_frame(stream, LONGEST)?[..]).map_err(io::Error::other)?;
+    let welcome = Welcome::decode(&read_frame(stream, HANDSHAKE_BYTES_MAX)?[..]).map_err(io::Error::other)?;
     if welcome.refusal.is_empty() {
         if welcome.version == 1 {
             inbox.members().set_legacy(to);
@@ -181,12 +181,12 @@ fn refused(refusal: String) -> io::Error {
 }
 
 fn read_hello(stream: &mut (impl Read + Write + ?Sized)) -> io::Result<Hello> {
-    let mut mark = [0; 8];
-    stream.read_exact(&mut mark)?;
-    if mark != MARK {
+    let mut magic = [0; 8];
+    stream.read_exact(&mut magic)?;
+    if magic != MAGIC {
         // A browser displays this sentence.
         let _ = stream.write_all(b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis port is for the nodes of a Raft cluster.\n");
-        return Err(if mark[0] == TLS_HANDSHAKE {
+        return Err(if magic[0] == TLS_HANDSHAKE {
             refused("the caller encrypts its messages, and this node has no certificate: give every node a certificate, or none".to_owned())
         } else {
             io::Error::new(
@@ -195,7 +195,7 @@ fn read_hello(stream: &mut (impl Read + Write + ?Sized)) -> io::Result<Hello> {
             )
         });
     }
-    Hello::decode(&read_frame(stream, LONGEST)?[..])
+    Hello::decode(&read_frame(stream, HANDSHAKE_BYTES_MAX)?[..])
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
@@ -235,7 +235,7 @@ fn check(hello: &Hello, inbox: &Inbox) -> Result<(NodeId, Purpose), String> {
             own.node,
             own.cluster.0,
             hello.cluster,
-            crate::transport::SAME_CLUSTER
+            crate::transport::SAME_CLUSTER_HINT
         ));
     }
     if hello.to != own.node.0 {
@@ -276,12 +276,12 @@ pub(super) fn write_frame(stream: &mut (impl Write + ?Sized), bytes: &[u8]) -> i
 
 /// Reads a frame that [`write_frame`] wrote. Memory is allocated only as data arrives, so a false length
 /// cannot exhaust it.
-pub(super) fn read_frame(stream: &mut (impl Read + ?Sized), longest: usize) -> io::Result<Vec<u8>> {
+pub(super) fn read_frame(stream: &mut (impl Read + ?Sized), bytes_max: usize) -> io::Result<Vec<u8>> {
     let mut length = [0; 4];
     stream.read_exact(&mut length)?;
     let length = u32::from_le_bytes(length) as usize;
-    if length > longest {
-        let text = format!("a message of {length} bytes is announced, and {longest} is the limit");
+    if length > bytes_max {
+        let text = format!("a message of {length} bytes is announced, and {bytes_max} is the limit");
         return Err(io::Error::new(io::ErrorKind::InvalidData, text));
     }
     let mut bytes = Vec::with_capacity(length.min(64 << 10));

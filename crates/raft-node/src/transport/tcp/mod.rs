@@ -15,7 +15,7 @@ pub use tls::{Tls, certificate_end, certificate_name};
 
 pub(super) use handshake::{Purpose, check_member};
 #[cfg(all(test, target_os = "linux"))]
-pub(super) use stream::STUCK;
+pub(super) use stream::STALL_TIMEOUT;
 pub(super) use stream::{Connect, Plain, Stream, call};
 #[cfg(feature = "grpc")]
 pub(super) use tls::{check_certificate, explain, server_name};
@@ -23,7 +23,7 @@ pub(super) use tls::{check_certificate, explain, server_name};
 use crate::transport::tcp::connections::Connections;
 use crate::transport::tcp::handshake::{read_frame, write_frame};
 use crate::transport::tcp::outgoing::Sending;
-use crate::transport::tcp::stream::let_caller_read;
+use crate::transport::tcp::stream::linger_until_closed;
 #[cfg(feature = "tls")]
 use crate::transport::udp::Sessions;
 use crate::transport::warnings::Warnings;
@@ -42,9 +42,9 @@ use std::time::{Duration, Instant};
 /// The reply of a node that has saved a snapshot.
 const SAVED: u8 = 1;
 /// Interval between two checks whether the node at the other end of a connection is still a member.
-const CHECK_MEMBER: Duration = Duration::from_secs(1);
+const MEMBER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Time limit for closing the port when the transport stops.
-const CLOSE: Duration = Duration::from_secs(1);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A TCP transport, which listens on a port for the other nodes.
 pub struct Tcp {
@@ -210,7 +210,7 @@ impl Transport for Tcp {
         if let Port::Accepting(closed) = mem::replace(&mut *port, Port::Closed) {
             // The listening thread waits for a connection, so open one to wake it. It then ends.
             let _ = TcpStream::connect_timeout(&self.address, Duration::from_millis(100));
-            let _ = closed.recv_timeout(CLOSE);
+            let _ = closed.recv_timeout(CLOSE_TIMEOUT);
         }
     }
 }
@@ -258,7 +258,7 @@ fn receive(shared: &Shared, stream: TcpStream, inbox: &Inbox) -> io::Result<()> 
     let mut stream = shared.connect.accept(stream, inbox)?;
     let answered = handshake::answer(&mut *stream, inbox);
     if answered.is_err() {
-        let_caller_read(stream.socket());
+        linger_until_closed(stream.socket());
     }
     let (from, purpose) = answered?;
     match purpose {
@@ -282,7 +282,7 @@ fn receive(shared: &Shared, stream: TcpStream, inbox: &Inbox) -> io::Result<()> 
     let mut checked = Instant::now();
     loop {
         let envelope = read_envelope(&mut stream, from)?;
-        if checked.elapsed() >= CHECK_MEMBER {
+        if checked.elapsed() >= MEMBER_CHECK_INTERVAL {
             check_member(from, inbox)?;
             checked = Instant::now();
         }

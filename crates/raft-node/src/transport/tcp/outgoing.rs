@@ -6,7 +6,7 @@
 use crate::transport::tcp::Shared;
 use crate::transport::tcp::handshake::Purpose;
 use crate::transport::tcp::stream::{Stream, call, is_closed};
-use crate::transport::{Inbox, QUEUE_BYTES_MAX, weight};
+use crate::transport::{Inbox, QUEUE_BYTES_MAX, memory_bytes};
 use raft::{Envelope, NodeId};
 use std::collections::VecDeque;
 use std::io::Write;
@@ -17,20 +17,20 @@ use std::time::{Duration, Instant};
 /// The pause before the next attempt to connect. It must be much shorter than half an election timeout: an
 /// attempt can take the other half, and a restarted node must hear from the leader before it starts an
 /// election.
-const PAUSE: Duration = Duration::from_millis(40);
+const RETRY_DELAY: Duration = Duration::from_millis(40);
 /// After this many failed attempts, the node checks whether it receives messages from the other node. If so,
 /// only one direction is blocked.
-const ONE_WAY: u64 = 10;
+const ONE_WAY_CHECK_FAILURES: u64 = 10;
 /// After this time without any connection to a node, its address may be wrong.
-const NEVER: Duration = Duration::from_secs(5);
+const UNREACHED_WARNING_DELAY: Duration = Duration::from_secs(5);
 /// The pause after a refusal, which is unlikely to change soon.
-const REFUSED: Duration = Duration::from_secs(1);
+const REFUSAL_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// After a pause of this length between two messages, the node checks whether the other node has closed the
 /// connection.
-const UNUSED: Duration = Duration::from_millis(100);
+const IDLE_CHECK_AFTER: Duration = Duration::from_millis(100);
 /// Larger messages are encoded by the connection's thread, so that the protocol does not wait.
-const SENT_AT_ONCE_MAX: u64 = 64 << 10;
+const SEND_NOW_BYTES_MAX: u64 = 64 << 10;
 
 #[derive(Default)]
 struct Queue {
@@ -54,15 +54,15 @@ impl Queue {
     fn drop_closed(&mut self) -> bool {
         let now = Instant::now();
         let last = self.used.replace(now);
-        if self.rest.is_some() || last.is_none_or(|last| now.duration_since(last) < UNUSED) {
+        if self.rest.is_some() || last.is_none_or(|last| now.duration_since(last) < IDLE_CHECK_AFTER) {
             return false;
         }
         self.idle.take_if(|stream| is_closed(stream.socket())).is_some()
     }
 
     /// Sends a message without waiting, if that is possible.
-    fn send_now(&mut self, envelope: &Envelope, weight: u64) -> Sent {
-        if !self.messages.is_empty() || self.rest.is_some() || weight > SENT_AT_ONCE_MAX {
+    fn send_now(&mut self, envelope: &Envelope, memory_bytes: u64) -> Sent {
+        if !self.messages.is_empty() || self.rest.is_some() || memory_bytes > SEND_NOW_BYTES_MAX {
             return Sent::Nothing;
         }
         let Some(mut stream) = self.idle.take() else {
@@ -147,14 +147,14 @@ impl Sending {
             return false;
         }
         let mut is_lost = queue.drop_closed();
-        let weight = weight(&envelope);
-        let sent = queue.send_now(&envelope, weight);
+        let memory_bytes = memory_bytes(&envelope);
+        let sent = queue.send_now(&envelope, memory_bytes);
         match sent {
             Sent::Whole => return true,
             Sent::Partly => {}
             Sent::Nothing | Sent::Lost => {
                 is_lost |= matches!(sent, Sent::Lost);
-                queue.bytes += weight;
+                queue.bytes += memory_bytes;
                 queue.messages.push_back(envelope);
             }
         }
@@ -214,7 +214,7 @@ impl Sending {
                         }
                         if !refused
                             && never_connected_since
-                                .take_if(|since| since.elapsed() >= NEVER)
+                                .take_if(|since| since.elapsed() >= UNREACHED_WARNING_DELAY)
                                 .is_some()
                         {
                             shared
@@ -222,13 +222,17 @@ impl Sending {
                                 .warn(format!("has not reached node {to} yet: {error}"));
                         }
                         failures += 1;
-                        let has_called = failures % ONE_WAY == 0 && shared.connections.has_called(to);
-                        if has_called && failures > ONE_WAY && !refused {
+                        let has_called =
+                            failures % ONE_WAY_CHECK_FAILURES == 0 && shared.connections.has_called(to);
+                        if has_called && failures > ONE_WAY_CHECK_FAILURES && !refused {
                             shared.warnings.warn(format!(
                                 "node {to} can call this node, but cannot be called ({error}): check its address and its firewall"
                             ));
                         }
-                        (failed_at, pause) = (Instant::now(), if refused { REFUSED } else { PAUSE });
+                        (failed_at, pause) = (
+                            Instant::now(),
+                            if refused { REFUSAL_RETRY_DELAY } else { RETRY_DELAY },
+                        );
                     }
                 }
             }

@@ -1,6 +1,6 @@
 //! Connections between nodes, with or without TLS.
 
-use crate::members::Connects;
+use crate::members::ConnectStats;
 use crate::transport::Inbox;
 use crate::transport::tcp::handshake::{self, Purpose};
 use raft::NodeId;
@@ -12,14 +12,14 @@ use std::net::{Shutdown, TcpStream, ToSocketAddrs};
 use std::time::{Duration, Instant};
 
 /// The time limit for a read or a write.
-pub(in crate::transport) const STUCK: Duration = Duration::from_secs(10);
+pub(in crate::transport) const STALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// The longest round trip to a node that can be reached.
-const FAR: Duration = Duration::from_millis(900);
+const ROUND_TRIP_MAX: Duration = Duration::from_millis(900);
 /// The time limit for a refused caller to close the connection.
-const REFUSED: Duration = Duration::from_millis(500);
+const LINGER_TIMEOUT: Duration = Duration::from_millis(500);
 /// After this time without traffic, TCP checks whether the other side still exists.
-const IDLE: Duration = Duration::from_secs(10);
-const PROBE_EVERY: Duration = Duration::from_millis(2_500);
+const KEEPALIVE_TIME: Duration = Duration::from_secs(10);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_millis(2_500);
 
 pub(in crate::transport) trait Stream: Read + Write + Send {
     fn socket(&self) -> &TcpStream;
@@ -41,7 +41,7 @@ impl Stream for TcpStream {
     }
 
     fn send_now(&mut self, bytes: &mut Vec<u8>) -> io::Result<bool> {
-        let sent = WithoutWaiting(self).write(bytes);
+        let sent = NonBlocking(self).write(bytes);
         match sent {
             Ok(sent) => drop(bytes.drain(..sent)),
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
@@ -53,9 +53,9 @@ impl Stream for TcpStream {
 
 /// Writes to a socket without waiting. If its buffer is full, the error is [`io::ErrorKind::WouldBlock`].
 #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only Linux writes"))]
-pub(super) struct WithoutWaiting<'a>(pub(super) &'a TcpStream);
+pub(super) struct NonBlocking<'a>(pub(super) &'a TcpStream);
 
-impl Write for WithoutWaiting<'_> {
+impl Write for NonBlocking<'_> {
     #[cfg(target_os = "linux")]
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         SockRef::from(self.0).send_with_flags(bytes, libc::MSG_DONTWAIT)
@@ -122,8 +122,8 @@ pub(in crate::transport) fn call(
     // election before it hears from the leader.
     #[allow(clippy::arithmetic_side_effects, reason = "the divisor is not zero")]
     let limit = inbox.election_timeout() / if addresses.len() > 1 { 4 } else { 2 };
-    let connects = inbox.members().connects(to);
-    let limit = connect_limit(limit, connects);
+    let connect_stats = inbox.members().connect_stats(to);
+    let limit = connect_limit(limit, connect_stats);
     let mut failure = io::Error::new(
         io::ErrorKind::NotFound,
         format!("the address of node {to} is unknown"),
@@ -131,18 +131,18 @@ pub(in crate::transport) fn call(
     for address in addresses {
         let started = Instant::now();
         let opened = open(&address, limit);
-        let connects = match &opened {
-            Ok(_) => Connects {
-                took: Some(started.elapsed()),
+        let connect_stats = match &opened {
+            Ok(_) => ConnectStats {
+                last_duration: Some(started.elapsed()),
                 timeouts: 0,
             },
-            Err(error) if error.kind() == io::ErrorKind::TimedOut => Connects {
-                timeouts: connects.timeouts.wrapping_add(1),
-                ..connects
+            Err(error) if error.kind() == io::ErrorKind::TimedOut => ConnectStats {
+                timeouts: connect_stats.timeouts.wrapping_add(1),
+                ..connect_stats
             },
-            Err(_) => connects,
+            Err(_) => connect_stats,
         };
-        inbox.members().set_connects(to, connects);
+        inbox.members().set_connect_stats(to, connect_stats);
         let called = opened
             .and_then(|stream| connect.connect(to, stream))
             .and_then(|mut stream| {
@@ -166,13 +166,15 @@ pub(in crate::transport) fn call(
 }
 
 /// Extends the time limit for a connection to a node that is far away.
-fn connect_limit(usual: Duration, connects: Connects) -> Duration {
-    let longest = usual.max(FAR);
-    match connects.took {
-        None => usual.saturating_mul(1 << connects.timeouts.min(8)).min(longest),
+fn connect_limit(usual: Duration, connect_stats: ConnectStats) -> Duration {
+    let longest = usual.max(ROUND_TRIP_MAX);
+    match connect_stats.last_duration {
+        None => usual
+            .saturating_mul(1 << connect_stats.timeouts.min(8))
+            .min(longest),
         // The route may have become slower.
-        Some(_) if connects.timeouts % 64 == 63 => longest,
-        Some(took) => took.saturating_mul(2).clamp(usual, longest),
+        Some(_) if connect_stats.timeouts % 64 == 63 => longest,
+        Some(last_duration) => last_duration.saturating_mul(2).clamp(usual, longest),
     }
 }
 
@@ -208,10 +210,10 @@ fn open(address: &str, limit: Duration) -> io::Result<TcpStream> {
 
 /// Waits until a refused caller closes the connection. If this node closed the connection before it read all
 /// data, the caller would see a reset instead of the refusal.
-pub(super) fn let_caller_read(stream: &TcpStream) {
+pub(super) fn linger_until_closed(stream: &TcpStream) {
     let ended = stream
         .shutdown(Shutdown::Write)
-        .and_then(|()| stream.set_read_timeout(Some(REFUSED)));
+        .and_then(|()| stream.set_read_timeout(Some(LINGER_TIMEOUT)));
     if ended.is_ok() {
         let _ = io::copy(&mut stream.take(u64::from(u16::MAX)), &mut io::sink());
     }
@@ -221,18 +223,26 @@ pub(super) fn prepare(stream: &TcpStream) -> io::Result<()> {
     stream.set_nodelay(true)?;
     SockRef::from(stream).set_tcp_keepalive(
         &TcpKeepalive::new()
-            .with_time(IDLE)
-            .with_interval(PROBE_EVERY)
+            .with_time(KEEPALIVE_TIME)
+            .with_interval(KEEPALIVE_INTERVAL)
             .with_retries(4),
     )?;
-    stream.set_read_timeout(Some(STUCK))?;
-    stream.set_write_timeout(Some(STUCK))
+    stream.set_read_timeout(Some(STALL_TIMEOUT))?;
+    stream.set_write_timeout(Some(STALL_TIMEOUT))
 }
 
 #[test]
 fn time_limit_grows_until_a_distant_node_is_reached() {
     let millis = Duration::from_millis;
-    let limit = |took, timeouts| connect_limit(millis(75), Connects { took, timeouts });
+    let limit = |last_duration, timeouts| {
+        connect_limit(
+            millis(75),
+            ConnectStats {
+                last_duration,
+                timeouts,
+            },
+        )
+    };
     assert_eq!(
         [0, 1, 2, 99].map(|timeouts| limit(None, timeouts)),
         [75, 150, 300, 900].map(millis)

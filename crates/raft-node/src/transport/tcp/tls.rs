@@ -4,7 +4,7 @@
 //! another machine, but cannot impersonate another node.
 
 use crate::transport::tcp::handshake::{self, TLS_HANDSHAKE};
-use crate::transport::tcp::stream::{Connect, Stream, WithoutWaiting, let_caller_read, prepare};
+use crate::transport::tcp::stream::{Connect, NonBlocking, Stream, linger_until_closed, prepare};
 use crate::transport::{Inbox, Tcp, TransportError};
 use raft::NodeId;
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
@@ -28,7 +28,7 @@ pub struct Tls {
     pub(in crate::transport) server: Arc<ServerConfig>,
 }
 
-const SAME_AUTHORITY: &str = "the same authority must sign the certificates of all nodes";
+const SAME_AUTHORITY_HINT: &str = "the same authority must sign the certificates of all nodes";
 
 /// Returns the DNS name in the certificate of a node.
 #[must_use]
@@ -41,20 +41,20 @@ pub fn certificate_name(node: NodeId) -> String {
 /// # Errors
 /// The file cannot be read, or has no valid certificate.
 pub fn certificate_end(path: &Path) -> Result<SystemTime, TransportError> {
-    let wrong = |error: &dyn std::fmt::Display| {
+    let file_error = |error: &dyn std::fmt::Display| {
         TransportError::Settings(format!("cannot use {}: {error}", path.display()))
     };
-    let certificate = CertificateDer::from_pem_file(path).map_err(|error| wrong(&error))?;
-    let parsed = ParsedCertificate::try_from(&certificate).map_err(|error| wrong(&error))?;
+    let certificate = CertificateDer::from_pem_file(path).map_err(|error| file_error(&error))?;
+    let parsed = ParsedCertificate::try_from(&certificate).map_err(|error| file_error(&error))?;
     // rustls returns the end date of a certificate only in the error for an expired one. So verify the
     // certificate with a current time in the distant future.
-    let distant = UnixTime::since_unix_epoch(Duration::from_secs(u64::MAX));
-    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], distant, &[]) {
+    let far_future = UnixTime::since_unix_epoch(Duration::from_secs(u64::MAX));
+    match verify_server_cert_signed_by_trust_anchor(&parsed, &RootCertStore::empty(), &[], far_future, &[]) {
         Err(Error::InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) => {
             let end = UNIX_EPOCH.checked_add(Duration::from_secs(not_after.as_secs()));
-            end.ok_or_else(|| wrong(&"its end is later than this system can represent"))
+            end.ok_or_else(|| file_error(&"its end is later than this system can represent"))
         }
-        _ => Err(wrong(&"its end cannot be read")),
+        _ => Err(file_error(&"its end cannot be read")),
     }
 }
 
@@ -69,7 +69,7 @@ impl Tls {
     /// # Errors
     /// A file cannot be read, or has the wrong content.
     pub fn read(authority: &Path, certificate: &Path, key: &Path) -> Result<Self, TransportError> {
-        let wrong = |path: &Path| {
+        let file_error = |path: &Path| {
             let path = path.display().to_string();
             move |error: &dyn std::fmt::Display| {
                 TransportError::Settings(format!("cannot use {path}: {error}"))
@@ -77,19 +77,19 @@ impl Tls {
         };
         let certificates = |path: &Path| {
             let read = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-            read.map_err(|error| wrong(path)(&error))
+            read.map_err(|error| file_error(path)(&error))
         };
         let mut roots = RootCertStore::empty();
         for root in certificates(authority)? {
-            roots.add(root).map_err(|error| wrong(authority)(&error))?;
+            roots.add(root).map_err(|error| file_error(authority)(&error))?;
         }
         let (roots, chain) = (Arc::new(roots), certificates(certificate)?);
-        let private = PrivateKeyDer::from_pem_file(key).map_err(|error| wrong(key)(&error))?;
+        let private = PrivateKeyDer::from_pem_file(key).map_err(|error| file_error(key)(&error))?;
         #[allow(deprecated, reason = "the alternative compiles a C library for minutes")]
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone()).build();
-        let verifier = verifier.map_err(|error| wrong(authority)(&error))?;
-        let failed = |error: Error| wrong(certificate)(&error);
+        let verifier = verifier.map_err(|error| file_error(authority)(&error))?;
+        let failed = |error: Error| file_error(certificate)(&error);
         let server = ServerConfig::builder_with_provider(provider.clone())
             .with_safe_default_protocol_versions()
             .map_err(failed)?
@@ -142,13 +142,13 @@ impl Connect for Tls {
             let own = inbox.own().node;
             return Err(handshake::refuse(&mut stream, |from| {
                 format!(
-                    "node {own} accepts only encrypted messages, and node {from} has no certificate: {SAME_AUTHORITY}"
+                    "node {own} accepts only encrypted messages, and node {from} has no certificate: {SAME_AUTHORITY_HINT}"
                 )
             }));
         }
         let mut connection = ServerConnection::new(self.server.clone()).map_err(io::Error::other)?;
         if let Err(error) = connection.complete_io(&mut stream) {
-            let_caller_read(&stream);
+            linger_until_closed(&stream);
             return Err(explain(error, "the caller"));
         }
         Ok(Box::new(StreamOwned::new(connection, stream)))
@@ -168,7 +168,7 @@ fn send_now<Data>(
     let encrypted = connection.writer().write(bytes)?;
     bytes.drain(..encrypted);
     while connection.wants_write() {
-        match connection.write_tls(&mut WithoutWaiting(socket)) {
+        match connection.write_tls(&mut NonBlocking(socket)) {
             Ok(_) => {}
             // `flush` sends the rest.
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => return Ok(false),
@@ -228,7 +228,7 @@ pub(in crate::transport) fn explain(error: io::Error, other: &str) -> io::Error 
     };
     let text = match cause {
         Error::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature) => {
-            format!("the certificate of {other} is from another authority: {SAME_AUTHORITY}")
+            format!("the certificate of {other} is from another authority: {SAME_AUTHORITY_HINT}")
         }
         Error::InvalidCertificate(
             CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. },
@@ -243,11 +243,11 @@ pub(in crate::transport) fn explain(error: io::Error, other: &str) -> io::Error 
                 "{other} refuses this node's certificate, which has expired: replace it, then restart this node"
             )
         }
-        Error::NoCertificatesPresented => format!("{other} has no certificate: {SAME_AUTHORITY}"),
-        Error::InvalidMessage(_) => format!("{other} does not encrypt its messages: {SAME_AUTHORITY}"),
+        Error::NoCertificatesPresented => format!("{other} has no certificate: {SAME_AUTHORITY_HINT}"),
+        Error::InvalidMessage(_) => format!("{other} does not encrypt its messages: {SAME_AUTHORITY_HINT}"),
         Error::AlertReceived(
             AlertDescription::UnknownCA | AlertDescription::DecryptError | AlertDescription::BadCertificate,
-        ) => format!("{other} does not accept this node's certificate: {SAME_AUTHORITY}"),
+        ) => format!("{other} does not accept this node's certificate: {SAME_AUTHORITY_HINT}"),
         cause => format!("cannot agree with {other} on encryption: {cause}"),
     };
     io::Error::new(io::ErrorKind::PermissionDenied, text)

@@ -9,9 +9,9 @@ use std::io;
 /// The maximum length of a datagram in bytes. Every network can carry a datagram of this length without
 /// splitting it (RFC 9000 §14).
 const LENGTH_MAX: usize = 1_200;
-const HEAD: usize = 16;
+const HEADER_BYTES: usize = 16;
 /// The maximum length of the content in bytes, without the header and the authentication code.
-pub(super) const CONTENT_MAX: usize = LENGTH_MAX - HEAD - 16;
+pub(super) const CONTENT_MAX: usize = LENGTH_MAX - HEADER_BYTES - 16;
 
 pub(super) type SessionId = [u8; 8];
 
@@ -25,7 +25,7 @@ pub(super) struct Secret {
 impl Secret {
     pub(super) const LENGTH: usize = 40;
 
-    pub(super) fn draw() -> io::Result<Self> {
+    pub(super) fn random() -> io::Result<Self> {
         let mut bytes = [0; Self::LENGTH];
         getrandom::fill(&mut bytes).map_err(io::Error::from)?;
         Ok(Self::from_bytes(bytes))
@@ -77,7 +77,7 @@ impl Sealer {
         datagram.extend(self.session);
         datagram.extend(self.next.to_le_bytes());
         datagram.extend(content);
-        let (head, content) = datagram.split_at_mut(HEAD);
+        let (head, content) = datagram.split_at_mut(HEADER_BYTES);
         let code = self
             .key
             .seal_in_place_separate_tag(nonce(self.next), Aad::from(&*head), content)
@@ -111,7 +111,7 @@ impl Opener {
     /// Returns the content of a datagram. `None` if the datagram was changed or repeated, or if its number is
     /// 128 or more below the highest one.
     pub(super) fn open<'a>(&mut self, datagram: &'a mut [u8]) -> Option<&'a [u8]> {
-        let (head, content) = datagram.split_at_mut_checked(HEAD)?;
+        let (head, content) = datagram.split_at_mut_checked(HEADER_BYTES)?;
         let number = u64::from_le_bytes(*head.last_chunk()?);
         let content = self
             .key
@@ -121,9 +121,9 @@ impl Opener {
     }
 
     fn is_first(&mut self, number: u64) -> bool {
-        if let Some(rise @ 1..) = number.checked_sub(self.highest) {
-            let rise = u32::try_from(rise).unwrap_or(u32::MAX);
-            self.arrived = self.arrived.checked_shl(rise).unwrap_or(0);
+        if let Some(advance @ 1..) = number.checked_sub(self.highest) {
+            let advance = u32::try_from(advance).unwrap_or(u32::MAX);
+            self.arrived = self.arrived.checked_shl(advance).unwrap_or(0);
             self.highest = number;
         }
         let behind = u32::try_from(self.highest - number).unwrap_or(u32::MAX);
@@ -145,7 +145,7 @@ mod tests {
     use super::*;
 
     fn pair() -> (Sealer, Opener) {
-        let secret = Secret::draw().unwrap();
+        let secret = Secret::random().unwrap();
         (Sealer::new(&secret), Opener::new(&secret))
     }
 

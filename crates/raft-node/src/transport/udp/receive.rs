@@ -13,7 +13,7 @@ use std::thread;
 use std::time::Duration;
 
 /// The time between two reports of a receiver. Each contains the number of datagrams that have arrived.
-pub(super) const REPORT: Duration = Duration::from_millis(200);
+pub(super) const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The sessions of the nodes that may send datagrams.
 #[derive(Default)]
@@ -37,7 +37,7 @@ impl Sessions {
         let secret = Secret::from_bytes(secret);
         self.open().insert(secret.session, (from, Opener::new(&secret)));
         let ended = loop {
-            thread::sleep(REPORT);
+            thread::sleep(REPORT_INTERVAL);
             let count = self
                 .open()
                 .get(&secret.session)

@@ -3,7 +3,7 @@
 use crate::transport::Inbox;
 use crate::transport::tcp::{Connect, Purpose, call};
 use crate::transport::udp::datagram::{Sealer, Secret};
-use crate::transport::udp::receive::REPORT;
+use crate::transport::udp::receive::REPORT_INTERVAL;
 use crate::transport::udp::socket::Socket;
 use raft::NodeId;
 use std::io::{self, Read, Write};
@@ -14,10 +14,10 @@ use std::thread;
 use std::time::Duration;
 
 /// The pause before the next attempt to open a session. Meanwhile, messages travel by TCP.
-const PAUSE: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// A session ends if no message is sent during this many reports in a row.
-const UNUSED: u32 = 10;
+const UNUSED_REPORTS_MAX: u32 = 10;
 
 struct Session {
     sealer: Sealer,
@@ -72,16 +72,16 @@ impl Route {
     ) {
         while !stopped.load(Ordering::SeqCst) {
             if self.is_needed.load(Ordering::Relaxed) {
-                if let Err(error) = self.keep_session(to, socket, connect, inbox, stopped) {
+                if let Err(error) = self.run_session(to, socket, connect, inbox, stopped) {
                     log::debug!("no datagrams to node {to}: {error}");
                 }
                 *self.session() = None;
             }
-            thread::sleep(PAUSE);
+            thread::sleep(RETRY_DELAY);
         }
     }
 
-    fn keep_session(
+    fn run_session(
         &self,
         to: NodeId,
         socket: &Socket,
@@ -90,8 +90,10 @@ impl Route {
         stopped: &AtomicBool,
     ) -> io::Result<()> {
         let mut stream = call(connect, to, Purpose::Datagrams, inbox)?;
-        stream.socket().set_read_timeout(Some(REPORT.saturating_mul(4)))?;
-        let secret = Secret::draw()?;
+        stream
+            .socket()
+            .set_read_timeout(Some(REPORT_INTERVAL.saturating_mul(4)))?;
+        let secret = Secret::random()?;
         stream.write_all(&secret.to_bytes())?;
         stream.flush()?;
         *self.session() = Some(Session {
@@ -100,7 +102,7 @@ impl Route {
             is_usable: false,
         });
         let (mut arrived, mut unused) = (0, 0);
-        while !stopped.load(Ordering::SeqCst) && unused < UNUSED {
+        while !stopped.load(Ordering::SeqCst) && unused < UNUSED_REPORTS_MAX {
             unused = if self.is_needed.swap(false, Ordering::Relaxed) {
                 0
             } else {

@@ -1,6 +1,6 @@
 //! The UDP socket of a node. Other threads may keep a reference to it after it was closed.
 
-use crate::transport::udp::receive::REPORT;
+use crate::transport::udp::receive::REPORT_INTERVAL;
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::mpsc::{Receiver, channel};
@@ -10,9 +10,9 @@ use std::time::Duration;
 
 /// The maximum time that sending a datagram may block. If the system's buffer is still full after this time,
 /// the message is sent by TCP.
-const SEND: Duration = Duration::from_millis(1);
+const SEND_TIMEOUT: Duration = Duration::from_millis(1);
 /// Time limit for closing the port when the transport stops.
-const CLOSE: Duration = Duration::from_secs(1);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) struct Socket {
     /// `None` once the socket is closed.
@@ -24,8 +24,8 @@ pub(super) struct Socket {
 impl Socket {
     pub(super) fn bind(address: SocketAddr) -> io::Result<Self> {
         let socket = UdpSocket::bind(address)?;
-        socket.set_read_timeout(Some(REPORT))?;
-        socket.set_write_timeout(Some(SEND))?;
+        socket.set_read_timeout(Some(REPORT_INTERVAL))?;
+        socket.set_write_timeout(Some(SEND_TIMEOUT))?;
         Ok(Self {
             open: RwLock::new(Some(socket)),
             receiving: Mutex::default(),
@@ -67,7 +67,7 @@ impl Socket {
             .unwrap_or_else(PoisonError::into_inner)
             .take();
         if let Some(closed) = receiving {
-            let _ = closed.recv_timeout(CLOSE);
+            let _ = closed.recv_timeout(CLOSE_TIMEOUT);
         }
     }
 }

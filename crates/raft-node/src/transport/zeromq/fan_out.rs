@@ -17,7 +17,7 @@ const MESSAGE_BYTES: usize = 256;
 /// The number of messages that can wait for one subscriber.
 const MESSAGES_MAX: u32 = 16_384;
 /// A subscriber that reads nothing for this long is disconnected, because its queue counts against [`BYTES_MAX`].
-const STUCK: Duration = Duration::from_secs(5);
+const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 const POSITION_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) fn options() -> Options {
@@ -25,16 +25,16 @@ pub(super) fn options() -> Options {
     // No pings: libzmq can abort if one arrives while its queue is full. The positions keep a connection busy.
     let options = Options::new().max_message_size(1 << 10);
     let options = options.transmit_slot_cap(BYTES_MAX);
-    options.send_hwm(MESSAGES_MAX).tcp_user_timeout(STUCK)
+    options.send_hwm(MESSAGES_MAX).tcp_user_timeout(STALL_TIMEOUT)
 }
 
 /// A command that counts against [`BYTES_MAX`] until the last subscriber has it.
-struct Counted {
+struct CountedCommand {
     bytes: Vec<u8>,
     _permit: OwnedSemaphorePermit,
 }
 
-impl AsRef<[u8]> for Counted {
+impl AsRef<[u8]> for CountedCommand {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }
@@ -54,7 +54,7 @@ pub(super) fn publish(socket: Socket, inbox: &Inbox) -> impl Future<Output = ()>
             && let Ok(size) = u32::try_from((command.bytes.len() + MESSAGE_BYTES).min(BYTES_MAX))
             && let Ok(permit) = room.clone().try_acquire_many_owned(size)
         {
-            let bytes = Bytes::from_owner(Counted {
+            let bytes = Bytes::from_owner(CountedCommand {
                 bytes: command.bytes.to_vec(),
                 _permit: permit,
             });

@@ -4,7 +4,7 @@ mod client;
 mod fan_out;
 mod server;
 
-use crate::transport::rpc::{ANSWER_LIMIT, Outgoing, PING_EVERY, Runtime};
+use crate::transport::rpc::{ANSWER_TIMEOUT, Outgoing, PING_EVERY, Runtime};
 use crate::transport::zeromq::client::Dealer;
 use crate::transport::{Inbox, MESSAGE_BYTES_MAX, Transport, TransportError};
 use omq_tokio::endpoint::Host;
@@ -121,9 +121,9 @@ fn options() -> Options {
         .send_hwm(64)
         .recv_hwm(64)
         .max_message_size(MESSAGE_BYTES_MAX)
-        .handshake_timeout(ANSWER_LIMIT)
+        .handshake_timeout(ANSWER_TIMEOUT)
         .heartbeat_interval(PING_EVERY)
-        .heartbeat_timeout(ANSWER_LIMIT)
+        .heartbeat_timeout(ANSWER_TIMEOUT)
 }
 
 fn endpoint(address: SocketAddr) -> Endpoint {

@@ -1,7 +1,7 @@
 //! Answers the ZeroMQ requests of other nodes.
 
 use crate::transport::Inbox;
-use crate::transport::rpc::{CHUNK_LIMIT, Chunk, Download, Identity, deliver, invalid};
+use crate::transport::rpc::{CHUNK_TIMEOUT, Chunk, Download, Identity, deliver, invalid};
 use crate::transport::warnings::Warnings;
 use crate::transport::zeromq::{ERROR, IDENTIFY, OK, SEND, SEND_SNAPSHOT};
 use bytes::Bytes;
@@ -14,7 +14,7 @@ use tokio::sync::mpsc::{Receiver, Sender, channel};
 use tokio::time::timeout;
 
 /// The maximum number of snapshots that are received at the same time. One whose sender has died counts until
-/// [`CHUNK_LIMIT`] has passed, or until a new one needs its place.
+/// [`CHUNK_TIMEOUT`] has passed, or until a new one needs its place.
 const DOWNLOADS_MAX: usize = 8;
 
 pub(super) async fn serve(socket: Socket, inbox: Inbox) {
@@ -83,7 +83,7 @@ fn add_chunk(
 
 async fn download(caller: Caller, inbox: Inbox, mut chunks: Receiver<Chunk>) {
     let mut download: Option<Download> = None;
-    while let Ok(Some(chunk)) = timeout(CHUNK_LIMIT, chunks.recv()).await {
+    while let Ok(Some(chunk)) = timeout(CHUNK_TIMEOUT, chunks.recv()).await {
         let written = match download.take() {
             Some(download) => download.add(chunk).await,
             None => Download::begin(inbox.clone(), chunk).await,

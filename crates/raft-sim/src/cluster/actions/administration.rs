@@ -32,14 +32,14 @@ impl Cluster {
             && let Some(core) = &mut server.node
             && core.transfer_leadership(local, to).is_ok()
         {
-            server.note_input(event);
+            server.record_input_cause(event);
         }
         self.drain(node, event);
     }
 
     pub(super) fn tear_write(&mut self, node: NodeId, causes: Causes) {
         if let Some(server) = self.server_mut(node) {
-            server.disk.tears = true;
+            server.disk.tear_next_write = true;
         }
         self.stop(node, causes);
     }
@@ -71,7 +71,7 @@ impl Cluster {
         if let Some(core) = &mut server.node
             && propose_change(core, local, ticket, change, is_checked).is_ok()
         {
-            server.note_input(event);
+            server.record_input_cause(event);
             server.tickets.insert(ticket, PendingRequest::Change);
             // Leaving a joint configuration needs no voter that was not needed before.
             if is_checked && *change != Change::LeaveJoint {
@@ -109,7 +109,7 @@ impl Cluster {
         if let Some(server) = self.server_mut(node)
             && (config.lease_reads || is_real)
         {
-            server.promise_max = server.promise_max.max(config.election_timeout_min);
+            server.vote_promise_max = server.vote_promise_max.max(config.election_timeout_min);
         }
         self.input(node, Input::Reconfigure(Box::new(config)), event);
     }
@@ -144,8 +144,8 @@ impl Cluster {
             return;
         };
         let mut keys = Vec::new();
-        while let Some(flushing) = server.disk.store_next() {
-            keys.push(flushing.key);
+        while let Some(pending_write) = server.disk.store_next() {
+            keys.push(pending_write.key);
         }
         for key in keys {
             self.queue.remove(key);
@@ -153,24 +153,24 @@ impl Cluster {
         self.stop(node, Causes::one(event));
     }
 
-    pub(super) fn turn_clock(
+    pub(super) fn adjust_clock(
         &mut self,
         node: NodeId,
         event: EventId,
-        turn: impl FnOnce(NodeClock, Instant) -> NodeClock,
+        adjust: impl FnOnce(NodeClock, Instant) -> NodeClock,
     ) {
         let now = self.now;
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        server.clock = turn(server.clock, now);
+        server.clock = adjust(server.clock, now);
         // If the timer expired while the node was paused, the node handles the expiry when it resumes,
         // whatever its clock shows then.
         if server.waiting.contains(&ScheduledEvent::Timer(node)) {
             return;
         }
-        if let Some(alarm) = server.timer.take() {
-            self.queue.remove(alarm.key);
+        if let Some(timer) = server.timer.take() {
+            self.queue.remove(timer.key);
         }
         self.set_timer(node, event);
     }
@@ -181,7 +181,12 @@ impl Cluster {
         };
         server.disk.stalled = true;
         server.waiting.retain(|item| *item != ScheduledEvent::Flush(node));
-        let keys: Vec<_> = server.disk.queue.iter().map(|flushing| flushing.key).collect();
+        let keys: Vec<_> = server
+            .disk
+            .queue
+            .iter()
+            .map(|pending_write| pending_write.key)
+            .collect();
         for key in keys {
             self.queue.remove(key);
         }
@@ -195,16 +200,16 @@ impl Cluster {
         };
         server.disk.stalled = false;
         let waiting = server.disk.queue.len();
-        let done = server.disk.begin_again(now);
+        let done = server.disk.queued_writes_done_at(now);
         for position in 0..waiting {
             let key = self.schedule(done, ScheduledEvent::Flush(node));
-            if let Some(flushing) = self
+            if let Some(pending_write) = self
                 .server_mut(node)
                 .and_then(|server| server.disk.queue.get_mut(position))
             {
-                flushing.key = key;
-                flushing.done = done;
-                flushing.causes.add(event);
+                pending_write.key = key;
+                pending_write.done = done;
+                pending_write.causes.add(event);
             }
         }
     }
@@ -213,10 +218,18 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        let keys: Vec<_> = server.disk.queue.iter().map(|flushing| flushing.key).collect();
-        server.disk.lose_all();
-        let taking = server.taking.take().map(|taking| taking.key);
-        for key in keys.into_iter().chain(taking) {
+        let keys: Vec<_> = server
+            .disk
+            .queue
+            .iter()
+            .map(|pending_write| pending_write.key)
+            .collect();
+        server.disk.drop_pending_writes();
+        let snapshot_write = server
+            .snapshot_write
+            .take()
+            .map(|snapshot_write| snapshot_write.key);
+        for key in keys.into_iter().chain(snapshot_write) {
             self.queue.remove(key);
         }
         let event = self.record(Some(node), EventKind::DiskFailed, Causes::one(event));

@@ -9,7 +9,7 @@ use crate::settings::{NodeSetting, Settings, SettingsError, check_span};
 use raft::{Change, Index, Input, InputError, Micros, NodeId, Ticket};
 
 /// Checks the length of a delay or clock jump.
-fn check_by(by: Micros) -> Result<(), SettingsError> {
+fn check_delay(by: Micros) -> Result<(), SettingsError> {
     check_span("by", by, Micros(1), Settings::DELAY_MAX)
 }
 
@@ -69,10 +69,10 @@ impl Cluster {
             }
             Action::DropMessage { name }
             | Action::DeliverMessage { name }
-            | Action::DuplicateMessage { name } => self.check_on_its_way(*name),
+            | Action::DuplicateMessage { name } => self.check_in_flight(*name),
             Action::DelayMessage { name, by } => {
-                self.check_on_its_way(*name)?;
-                Ok(check_by(*by)?)
+                self.check_in_flight(*name)?;
+                Ok(check_delay(*by)?)
             }
             Action::AddNode if self.nodes() >= Settings::NODES_MAX => {
                 Err(ActError::TooManyNodes { nodes: self.nodes() })
@@ -120,7 +120,7 @@ impl Cluster {
             )?),
             Action::JumpClock { node, by } => {
                 self.check_node(*node)?;
-                Ok(check_by(*by)?)
+                Ok(check_delay(*by)?)
             }
             Action::TearWrite { node } => self.check_torn_write(*node),
             Action::WipeDisk { node } => self.check_node(*node),
@@ -160,7 +160,7 @@ impl Cluster {
                 .node
                 .as_ref()
                 .map_or(Index::ZERO, raft::Node::applied_index);
-            server.taking.is_none() && applied > server.disk.saved_upto()
+            server.snapshot_write.is_none() && applied > server.disk.saved_upto()
         });
         let lacks = Lacking::Applied;
         if new {
@@ -206,7 +206,7 @@ impl Cluster {
     fn attempt(
         &self,
         node: NodeId,
-        try_on: impl FnOnce(&mut raft::Node, raft::Instant) -> Result<(), Refusal>,
+        action: impl FnOnce(&mut raft::Node, raft::Instant) -> Result<(), Refusal>,
     ) -> Result<(), ActError> {
         let Some(server) = self.server(node) else {
             return Ok(());
@@ -214,10 +214,10 @@ impl Cluster {
         let Some(mut core) = server.node.clone() else {
             return Ok(());
         };
-        try_on(&mut core, server.clock.local(self.now)).map_err(|error| ActError::Refused { node, error })
+        action(&mut core, server.clock.local(self.now)).map_err(|error| ActError::Refused { node, error })
     }
 
-    fn check_on_its_way(&self, name: MessageId) -> Result<(), ActError> {
+    fn check_in_flight(&self, name: MessageId) -> Result<(), ActError> {
         match self.network.get(name) {
             Some(flight) if !flight.arrived => Ok(()),
             _ => Err(ActError::NotOnItsWay { name }),

@@ -1,6 +1,6 @@
 //! Handling of answers at the client. An answer completes a request, or leads to another attempt.
 
-use super::NO_LEADER_PAUSE;
+use super::NO_LEADER_BACKOFF;
 use crate::cluster::Cluster;
 use crate::cluster::journal::{AskReason, Causes, EventKind};
 use crate::cluster::network::{Content, InFlightMessage, RequestOutcome};
@@ -13,7 +13,7 @@ use raft::{ClientId, NodeId};
 impl Cluster {
     /// Handles an answer at the client. A result settles the submission, even if it answers an earlier
     /// attempt. Other answers to earlier attempts are ignored, because the latest attempt may still succeed.
-    pub(crate) fn client_hears(&mut self, flight: &InFlightMessage, causes: Causes) {
+    pub(crate) fn handle_answer(&mut self, flight: &InFlightMessage, causes: Causes) {
         let Content::Answer {
             submission,
             attempt,
@@ -28,22 +28,22 @@ impl Cluster {
         let event = self.record(None, EventKind::Delivered(packet), causes);
         // With sessions, the client can safely retry until it has a result: no command is applied twice.
         let retries = self.settings.client.sessions && self.settings.client.retry_after.is_some();
-        let Some(asked) = self.client.get_mut(submission) else {
+        let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
-        let persists = retries || asked.ask == ClientRequest::Register;
-        if asked.state.is_settled() {
+        let keeps_retrying = retries || tracked.ask == ClientRequest::Register;
+        if tracked.state.is_settled() {
             return;
         }
         if matches!(
             outcome,
             RequestOutcome::SentAway { .. } | RequestOutcome::Superseded { .. }
         ) {
-            asked.open.remove(attempt);
+            tracked.open.remove(attempt);
         }
-        let present = asked.is_at(*attempt);
+        let is_current_attempt = tracked.is_current_attempt(*attempt);
         let (state, what) = match outcome {
-            RequestOutcome::Applied { entry, said } => match said {
+            RequestOutcome::Applied { entry, output } => match output {
                 ApplyOutcome::Answer(answer) => (
                     SubmissionState::Done {
                         entry: *entry,
@@ -63,12 +63,17 @@ impl Cluster {
                 ApplyOutcome::Expired => {
                     // The answer can belong to an earlier attempt, so its number is not the number of
                     // attempts.
-                    let (attempts, numbered) = (asked.attempts, asked.numbered);
-                    self.expired(submission, attempts, numbered.map(|(client, _)| client), event);
+                    let (attempts, session_serial) = (tracked.attempts, tracked.session_serial);
+                    self.expired(
+                        submission,
+                        attempts,
+                        session_serial.map(|(client, _)| client),
+                        event,
+                    );
                     return;
                 }
                 ApplyOutcome::Full => {
-                    self.sent_away(submission, None, event);
+                    self.retry_elsewhere(submission, None, event);
                     return;
                 }
             },
@@ -84,18 +89,18 @@ impl Cluster {
                     answer: answer.clone(),
                 },
             ),
-            _ if !present => return,
+            _ if !is_current_attempt => return,
             RequestOutcome::SentAway { hint } => {
-                self.sent_away(submission, *hint, event);
+                self.retry_elsewhere(submission, *hint, event);
                 return;
             }
-            RequestOutcome::Superseded { .. } | RequestOutcome::Unknown if persists => {
-                self.sent_away(submission, None, event);
+            RequestOutcome::Superseded { .. } | RequestOutcome::Unknown if keeps_retrying => {
+                self.retry_elsewhere(submission, None, event);
                 return;
             }
-            RequestOutcome::Superseded { .. } if !asked.open.is_empty() => {
+            RequestOutcome::Superseded { .. } if !tracked.open.is_empty() => {
                 // An earlier attempt may still succeed, so wait for its answer or for the next attempt.
-                asked.state = SubmissionState::Travelling;
+                tracked.state = SubmissionState::Travelling;
                 return;
             }
             RequestOutcome::Superseded { entry, by } => (
@@ -115,21 +120,21 @@ impl Cluster {
                 EventKind::Unknown { submission },
             ),
         };
-        let untrue = self.check_outcome(submission, outcome);
+        let outcome_violation = self.check_outcome(submission, outcome);
         self.settle_submission(submission, state);
-        let heard = self.record(None, what, Causes::one(event));
-        if let Some(violation) = untrue {
-            self.broken_by(None, violation, Causes::one(heard));
+        let answer_event = self.record(None, what, Causes::one(event));
+        if let Some(violation) = outcome_violation {
+            self.record_violation_with_causes(None, violation, Causes::one(answer_event));
         }
-        self.ask_what_waits(event);
+        self.send_waiting_submissions(event);
     }
 
     fn settle_submission(&mut self, submission: SubmissionId, state: SubmissionState) {
-        let Some(asked) = self.client.get_mut(submission) else {
+        let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
-        asked.state = state;
-        if let Some(key) = asked.timer.take() {
+        tracked.state = state;
+        if let Some(key) = tracked.timer.take() {
             self.queue.remove(key);
         }
         self.client.settled(submission);
@@ -137,12 +142,12 @@ impl Cluster {
 
     /// Sends the submissions that waited for the session, while it has room. If there is no session, requests
     /// a new one for them.
-    fn ask_what_waits(&mut self, event: EventId) {
+    fn send_waiting_submissions(&mut self, event: EventId) {
         while let Some(waiting) = self.client.next_with_room() {
-            let Some(asked) = self.client.get_mut(waiting) else {
+            let Some(tracked) = self.client.get_mut(waiting) else {
                 return;
             };
-            let (node, mut causes) = (asked.node, std::mem::take(&mut asked.waits_since));
+            let (node, mut causes) = (tracked.node, std::mem::take(&mut tracked.retry_causes));
             causes.add(event);
             self.ask(waiting, node, AskReason::Session, causes);
         }
@@ -160,7 +165,7 @@ impl Cluster {
             self.queue.remove(key);
         }
         self.client.registered(client);
-        self.ask_what_waits(event);
+        self.send_waiting_submissions(event);
     }
 
     /// Handles an expired session. A command that was sent only once was not applied, and is sent again in a
@@ -174,34 +179,34 @@ impl Cluster {
         if attempts > 1 || client.is_none() {
             self.settle_submission(submission, SubmissionState::Unknown { at: now });
             self.record(None, EventKind::Unknown { submission }, Causes::one(event));
-            self.ask_what_waits(event);
+            self.send_waiting_submissions(event);
             return;
         }
-        let Some(asked) = self.client.get_mut(submission) else {
+        let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
-        let node = asked.node;
-        (asked.numbered, asked.attempts) = (None, 0);
-        asked.open.clear();
-        if let Some(key) = asked.timer.take() {
+        let node = tracked.node;
+        (tracked.session_serial, tracked.attempts) = (None, 0);
+        tracked.open.clear();
+        if let Some(key) = tracked.timer.take() {
             self.queue.remove(key);
         }
-        self.ask_in_session(submission, node, AskReason::Session, Causes::one(event));
+        self.send_request_in_session(submission, node, AskReason::Session, Causes::one(event));
     }
 
-    fn sent_away(&mut self, submission: SubmissionId, hint: Option<NodeId>, event: EventId) {
+    fn retry_elsewhere(&mut self, submission: SubmissionId, hint: Option<NodeId>, event: EventId) {
         let nodes = self.nodes();
-        let Some(asked) = self.client.get_mut(submission) else {
+        let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
-        asked.state = SubmissionState::Refused { hint };
+        tracked.state = SubmissionState::Refused { hint };
         match hint {
-            Some(leader) if leader != asked.node && leader.0 <= nodes => {
+            Some(leader) if leader != tracked.node && leader.0 <= nodes => {
                 self.ask(submission, leader, AskReason::Hint, Causes::one(event));
             }
-            _ => self.client_waits(
+            _ => self.schedule_retry(
                 submission,
-                self.now.plus(NO_LEADER_PAUSE),
+                self.now.plus(NO_LEADER_BACKOFF),
                 AskReason::NoLeader,
                 event,
             ),

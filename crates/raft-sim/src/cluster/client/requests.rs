@@ -14,14 +14,14 @@ impl Cluster {
     /// Creates a submission for a user's request and sends it.
     pub(crate) fn submit(&mut self, ask: ClientRequest, node: NodeId, causes: Causes) {
         let submission = self.client.add(ask, node, self.now);
-        if let Some(asked) = self.client.get_mut(submission) {
-            asked.after = self.checker.latest();
+        if let Some(tracked) = self.client.get_mut(submission) {
+            tracked.after = self.checker.latest();
         }
-        self.ask_in_session(submission, node, AskReason::Told, causes);
+        self.send_request_in_session(submission, node, AskReason::Told, causes);
     }
 
     /// Sends a request to a node as soon as there is a session with room for it.
-    pub(crate) fn ask_in_session(
+    pub(crate) fn send_request_in_session(
         &mut self,
         submission: SubmissionId,
         node: NodeId,
@@ -32,10 +32,10 @@ impl Cluster {
             self.ask(submission, node, why, causes);
             return;
         }
-        if let Some(asked) = self.client.get_mut(submission) {
-            asked.node = node;
-            asked.state = SubmissionState::Registering;
-            asked.waits_since = causes.clone();
+        if let Some(tracked) = self.client.get_mut(submission) {
+            tracked.node = node;
+            tracked.state = SubmissionState::Registering;
+            tracked.retry_causes = causes.clone();
         }
         if let Some(register) = self.client.register(node, self.now) {
             self.ask(register, node, AskReason::Session, causes);
@@ -46,18 +46,18 @@ impl Cluster {
     pub(crate) fn ask(&mut self, submission: SubmissionId, node: NodeId, why: AskReason, causes: Causes) {
         let retry_after = self.settings.client.retry_after;
         let entry = self.client.entry(submission);
-        let Some(asked) = self.client.get_mut(submission) else {
+        let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
-        asked.attempts = asked.attempts.saturating_add(1);
-        asked.node = node;
-        asked.state = SubmissionState::Travelling;
-        asked.open.insert(asked.attempts);
-        let kind = match (entry, &asked.ask) {
+        tracked.attempts = tracked.attempts.saturating_add(1);
+        tracked.node = node;
+        tracked.state = SubmissionState::Travelling;
+        tracked.open.insert(tracked.attempts);
+        let kind = match (entry, &tracked.ask) {
             (None, ClientRequest::Get { key }) => RequestKind::Read(key.clone()),
             (entry, _) => RequestKind::Entry(entry.unwrap_or_default()),
         };
-        let (attempt, command) = (asked.attempts, asked.ask.to_string());
+        let (attempt, command) = (tracked.attempts, tracked.ask.to_string());
         let event = self.record(
             None,
             EventKind::Asked {
@@ -81,7 +81,7 @@ impl Cluster {
             Causes::one(event),
         );
         if let Some(after) = retry_after {
-            self.client_waits(submission, self.now.plus(after), AskReason::NoAnswer, event);
+            self.schedule_retry(submission, self.now.plus(after), AskReason::NoAnswer, event);
         }
     }
 
@@ -146,20 +146,20 @@ impl Cluster {
         };
         match result {
             Ok((pending, what, state)) => {
-                server.note_input(event);
+                server.record_input_cause(event);
                 server.tickets.insert(ticket, pending);
                 let early = early.and_then(|bytes| match what {
                     EventKind::Accepted { entry, .. } => Some(RequestOutcome::Applied {
                         entry,
-                        said: server.machine.clone().apply(entry.index, &bytes),
+                        output: server.machine.clone().apply(entry.index, &bytes),
                     }),
                     _ => None,
                 });
                 self.record(Some(node), what, Causes::one(event));
-                if let Some(asked) = self.client.get_mut(submission)
-                    && asked.is_at(attempt)
+                if let Some(tracked) = self.client.get_mut(submission)
+                    && tracked.is_current_attempt(attempt)
                 {
-                    asked.state = state;
+                    tracked.state = state;
                 }
                 if let Some(outcome) = early {
                     self.answer(node, submission, attempt, outcome, Causes::one(event));
@@ -196,7 +196,7 @@ impl Cluster {
             PendingRequest::Command { submission, attempt } => {
                 let outcome = match outcome {
                     Outcome::Applied(entry) => match server.answer(entry.index) {
-                        Some(said) => RequestOutcome::Applied { entry, said },
+                        Some(output) => RequestOutcome::Applied { entry, output },
                         None => RequestOutcome::Unknown,
                     },
                     Outcome::NotTaken { .. } => RequestOutcome::SentAway { hint: None },
@@ -227,7 +227,7 @@ impl Cluster {
                         if let Some(violation) = read_is_current::check(node, upto, committed) {
                             let event =
                                 self.record(Some(node), EventKind::Read { submission, upto }, causes.clone());
-                            self.broken(node, violation, event);
+                            self.record_violation(node, violation, event);
                         }
                         RequestOutcome::Read { upto, answer }
                     }
@@ -241,10 +241,10 @@ impl Cluster {
                 (submission, attempt, outcome)
             }
         };
-        if let Some(asked) = self.client.get_mut(submission)
-            && asked.is_at(attempt)
+        if let Some(tracked) = self.client.get_mut(submission)
+            && tracked.is_current_attempt(attempt)
         {
-            asked.state = SubmissionState::Answering;
+            tracked.state = SubmissionState::Answering;
         }
         self.answer(node, submission, attempt, outcome, causes);
     }
@@ -266,7 +266,7 @@ impl Cluster {
     }
 
     /// Schedules the next attempt, and cancels an attempt that was scheduled before.
-    pub(crate) fn client_waits(
+    pub(crate) fn schedule_retry(
         &mut self,
         submission: SubmissionId,
         until: Instant,
@@ -276,28 +276,28 @@ impl Cluster {
         if let Some(key) = self
             .client
             .get_mut(submission)
-            .and_then(|asked| asked.timer.take())
+            .and_then(|tracked| tracked.timer.take())
         {
             self.queue.remove(key);
         }
         let key = self.schedule(until, ScheduledEvent::ClientTimer(submission));
-        if let Some(asked) = self.client.get_mut(submission) {
-            asked.timer = Some(key);
-            asked.next = next;
-            asked.waits_since = Causes::one(event);
+        if let Some(tracked) = self.client.get_mut(submission) {
+            tracked.timer = Some(key);
+            tracked.next = next;
+            tracked.retry_causes = Causes::one(event);
         }
     }
 
     /// Sends the next attempt when the client's timeout expires.
     pub(crate) fn client_timer(&mut self, submission: SubmissionId) {
         let nodes = self.nodes();
-        let Some(asked) = self.client.get_mut(submission) else {
+        let Some(tracked) = self.client.get_mut(submission) else {
             return;
         };
-        asked.timer = None;
-        let (why, next) = (asked.next, NodeId(asked.tried.0 % nodes + 1));
-        asked.tried = next;
-        let causes = std::mem::take(&mut asked.waits_since);
+        tracked.timer = None;
+        let (why, next) = (tracked.next, NodeId(tracked.tried.0 % nodes + 1));
+        tracked.tried = next;
+        let causes = std::mem::take(&mut tracked.retry_causes);
         self.ask(submission, next, why, causes);
     }
 }

@@ -1,6 +1,6 @@
 //! Disk writes and reads that a node requests.
 
-use super::{Flushing, Loading};
+use super::{PendingRead, PendingWrite};
 use crate::action::Running;
 use crate::cluster::journal::{Causes, EventKind};
 use crate::cluster::{Cluster, ScheduledEvent};
@@ -14,23 +14,23 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        let done = server.disk.begin(now);
+        let done = server.disk.write_done_at(now);
         let stalled = server.disk.stalled;
-        let named = write.snapshot.as_ref().map(|snapshot| snapshot.last);
+        let snapshot_last = write.snapshot.as_ref().map(|snapshot| snapshot.last);
         let real = write.snapshot.as_deref().filter(|_| is_real);
-        let real = real.map(|snapshot| server.disk.without_data(snapshot));
+        let real = real.map(|snapshot| server.disk.snapshot_without_data(snapshot));
         let saved = real.or_else(|| {
-            let last = named?;
+            let last = snapshot_last?;
             let received = server.received.take();
             received.filter(|saved| saved.snapshot.last == last)
         });
         let key = if stalled {
-            crate::cluster::NOWHERE
+            crate::cluster::UNSCHEDULED
         } else {
             self.schedule(done, ScheduledEvent::Flush(node))
         };
         if let Some(server) = self.server_mut(node) {
-            server.disk.queue.push_back(Flushing {
+            server.disk.queue.push_back(PendingWrite {
                 write,
                 saved,
                 done,
@@ -50,20 +50,20 @@ impl Cluster {
             server.waiting.push_back(ScheduledEvent::Flush(node));
             return;
         }
-        let Some(Flushing { write, causes, .. }) = server.disk.store_next() else {
+        let Some(PendingWrite { write, causes, .. }) = server.disk.store_next() else {
             return;
         };
         let (mut upto, last) = (write.id, server.disk.last());
         if !server.disk.rules.flushed_before_done {
             upto = server.disk.queue.back().map_or(upto, |later| later.write.id);
         }
-        let shrinks = write.truncate_from.is_some() || write.snapshot.is_some();
+        let may_lose_entries = write.truncate_from.is_some() || write.snapshot.is_some();
         self.fingerprint.row(
             Tag::Flush,
             [now.0, u64::from(node.0), upto.0, last.term.0, last.index.0],
         );
         let event = self.record(Some(node), EventKind::Flushed { upto, last }, causes);
-        if shrinks {
+        if may_lose_entries {
             self.check_disk_loss(node, event);
         }
         self.input(node, Input::Persisted { upto }, event);
@@ -81,11 +81,11 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        let done = server.disk.begin_read(now);
+        let done = server.disk.read_done_at(now);
         let entries = server.disk.read(from, upto, bytes_max);
         let key = self.schedule(done, ScheduledEvent::Load(node, id));
         if let Some(server) = self.server_mut(node) {
-            let loading = Loading {
+            let loading = PendingRead {
                 from,
                 entries,
                 key,
@@ -107,7 +107,7 @@ impl Cluster {
         let Some(loading) = server.loading.remove(&id) else {
             return;
         };
-        let Loading {
+        let PendingRead {
             from,
             entries,
             causes,

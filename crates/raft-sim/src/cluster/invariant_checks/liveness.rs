@@ -15,7 +15,7 @@ const TIMEOUTS_AFTER_CHANGE: u64 = 2;
 
 /// Recovery that the cluster must complete before a deadline.
 #[derive(Clone, Debug)]
-pub(crate) struct Awaited {
+pub(crate) struct RecoveryCheck {
     since: Instant,
     /// Client requests that must be answered before the deadline.
     open: Vec<SubmissionId>,
@@ -29,14 +29,14 @@ impl Cluster {
         let since = self.now;
         // If the client never retries, only requests sent at this instant must be answered. Earlier ones may
         // have been lost and would stay open forever.
-        let asks_again = self.settings.client.retry_after.is_some();
+        let client_retries = self.settings.client.retry_after.is_some();
         let open = self
             .submissions()
-            .filter(|view| !view.state.is_settled() && (asks_again || view.since == since))
+            .filter(|view| !view.state.is_settled() && (client_retries || view.since == since))
             .map(|view| view.id)
             .collect();
         self.set_deadline(
-            Awaited {
+            RecoveryCheck {
                 since,
                 open,
                 is_unconditional: false,
@@ -57,8 +57,9 @@ impl Cluster {
         };
         let (now, timeout) = (server.clock.local(self.now), core.config().election_timeout_max);
         let answers = |voter: &&NodeId| {
-            let heard = server.heard.get(voter.0 as usize).copied().flatten();
-            **voter == leader || heard.is_some_and(|heard| now.since(heard) <= timeout)
+            let last_received = server.last_received.get(voter.0 as usize).copied().flatten();
+            **voter == leader
+                || last_received.is_some_and(|last_received| now.since(last_received) <= timeout)
         };
         let has_majority =
             |voters: &[NodeId]| voters.is_empty() || voters.iter().filter(answers).count() > voters.len() / 2;
@@ -67,13 +68,13 @@ impl Cluster {
             return;
         }
         self.has_accepted_unsafe_change = true;
-        let awaited = Awaited {
+        let recovery_check = RecoveryCheck {
             since: self.now,
             open: Vec::new(),
             is_unconditional: true,
         };
         self.set_deadline(
-            awaited,
+            recovery_check,
             Micros(timeout.0.saturating_mul(TIMEOUTS_AFTER_CHANGE)),
             event,
         );
@@ -84,14 +85,17 @@ impl Cluster {
         !self.has_accepted_unsafe_change && !self.has_connected_majority()
     }
 
-    fn set_deadline(&mut self, awaited: Awaited, within: Micros, event: EventId) {
-        self.schedule(awaited.since.plus(within), ScheduledEvent::RecoveryDue(event));
-        self.awaited.insert(event, awaited);
+    fn set_deadline(&mut self, recovery_check: RecoveryCheck, within: Micros, event: EventId) {
+        self.schedule(
+            recovery_check.since.plus(within),
+            ScheduledEvent::RecoveryDue(event),
+        );
+        self.recovery_checks.insert(event, recovery_check);
     }
 
     /// Checks at the deadline that the cluster has recovered.
     pub(crate) fn recovery_due(&mut self, event: EventId) {
-        let Some(Awaited { since, open, .. }) = self.awaited.remove(&event) else {
+        let Some(RecoveryCheck { since, open, .. }) = self.recovery_checks.remove(&event) else {
             return;
         };
         let leader = self.leader().and_then(|node| self.core(node)).map(|core| {

@@ -13,7 +13,7 @@ impl Cluster {
     /// votes by that configuration, committed or not (§6).
     #[must_use]
     pub fn has_connected_majority(&self) -> bool {
-        let first = self.first_members();
+        let first = self.initial_members();
         let committed = self.checker.members().unwrap_or(&first);
         let nodes: Vec<NodeId> = self.ids().filter(|node| self.can_work(*node)).collect();
         let bit = |node: NodeId| {
@@ -23,14 +23,14 @@ impl Cluster {
                 .map_or(0, |position| 1_u32 << position)
         };
         let connects = |a: NodeId, b: NodeId| a == b || self.is_open(a, b) && self.is_open(b, a);
-        let reach: Vec<u32> = nodes
+        let reachable_masks: Vec<u32> = nodes
             .iter()
             .map(|node| {
                 let reached = nodes.iter().filter(|other| connects(*node, **other));
                 reached.fold(0, |reached, other| reached | bit(*other))
             })
             .collect();
-        let decides = |configuration: &Configuration, group: u32| {
+        let is_majority_of = |configuration: &Configuration, group: u32| {
             [configuration.voters(), configuration.outgoing()]
                 .into_iter()
                 .filter(|voters| !voters.is_empty())
@@ -38,19 +38,19 @@ impl Cluster {
                     voters.iter().filter(|voter| group & bit(**voter) != 0).count() > voters.len() / 2
                 })
         };
-        let suffices = |group: u32| {
+        let is_connected_majority = |group: u32| {
             let mut members = (0..nodes.len()).filter(|position| group >> position & 1 == 1);
-            decides(committed, group)
+            is_majority_of(committed, group)
                 && members.all(|position| {
                     let core = nodes.get(position).and_then(|node| self.core(*node));
-                    reach
+                    reachable_masks
                         .get(position)
                         .is_some_and(|reached| reached & group == group)
-                        && core.is_some_and(|core| decides(core.configuration(), group))
+                        && core.is_some_and(|core| is_majority_of(core.configuration(), group))
                 })
         };
         let all = (1_u32 << nodes.len()) - 1;
-        suffices(all) || (1..all).any(suffices)
+        is_connected_majority(all) || (1..all).any(is_connected_majority)
     }
 
     /// Returns `true` if a node is running, handles inputs and can write to its disk.

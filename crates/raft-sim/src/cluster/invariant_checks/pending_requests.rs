@@ -9,13 +9,13 @@ use crate::invariants::requests_answered::NodeRequests;
 use raft::{Index, Message, NodeId, Role};
 
 impl Cluster {
-    /// Checks the pending requests of the nodes whose check is due. Leaves out the node `speaks`: it is
+    /// Checks the pending requests of the nodes whose check is due. Leaves out the node `sender`: it is
     /// sending a message and has not finished its work.
-    pub(super) fn check_requests(&mut self, speaks: NodeId, causes: &Causes) {
+    pub(super) fn check_requests(&mut self, sender: NodeId, causes: &Causes) {
         if !self.checker.answers.may_be_due(self.now) {
             return;
         }
-        for node in self.ids().filter(|node| *node != speaks) {
+        for node in self.ids().filter(|node| *node != sender) {
             if self.checker.answers.is_due(node, self.now) {
                 self.check_requests_of(node, causes);
             }
@@ -25,16 +25,18 @@ impl Cluster {
 
     /// Checks the requests of a node that has no work left at this instant.
     pub(in super::super) fn check_requests_of(&mut self, node: NodeId, causes: &Causes) {
-        let Some(desk) = self.desk(node) else { return };
+        let Some(node_requests) = self.node_requests(node) else {
+            return;
+        };
         let last = self.servers.iter().map(last_entry).max().unwrap_or_default();
-        if let Some(violation) = self.checker.answers.check(&desk, last) {
-            self.broken_by(Some(node), violation, causes.clone());
+        if let Some(violation) = self.checker.answers.check(&node_requests, last) {
+            self.record_violation_with_causes(Some(node), violation, causes.clone());
         }
     }
 
     /// Counts the open requests of a node. Returns `None` if the node is stopped. Also returns `None` in a
     /// real cluster, because the requests of its clients are not simulated.
-    fn desk(&self, node: NodeId) -> Option<NodeRequests> {
+    fn node_requests(&self, node: NodeId) -> Option<NodeRequests> {
         if self.is_real() {
             return None;
         }
@@ -61,18 +63,18 @@ impl Cluster {
             oldest,
             leads: core.role() == Role::Leader,
             halted: core.halted().is_some(),
-            rests: core.is_paused() || server.running != Running::Running,
-            applies: core.commit_index() > core.applied_index(),
-            addressed: !server.receiving.is_empty() || self.is_addressed(node),
+            is_paused: core.is_paused() || server.running != Running::Running,
+            is_applying: core.commit_index() > core.applied_index(),
+            leader_contact: !server.receiving.is_empty() || self.has_leader_message_in_flight(node),
             applied: core.applied_index(),
         })
     }
 
     /// Returns `true` if a message from a leader to this node is in flight.
-    fn is_addressed(&self, node: NodeId) -> bool {
+    fn has_leader_message_in_flight(&self, node: NodeId) -> bool {
         self.ids().any(|from| {
-            let mut on_their_way = self.network.envelopes_on(from, node);
-            on_their_way.any(|envelope| is_from_leader(&envelope.message))
+            let mut in_flight = self.network.envelopes_on(from, node);
+            in_flight.any(|envelope| is_from_leader(&envelope.message))
         })
     }
 }

@@ -38,7 +38,7 @@ fn ask(cluster: &mut Cluster, command: &str) {
     cluster.act(Action::Submit { node: A, command }).unwrap();
 }
 
-fn on(cluster: &mut Cluster, millis: u64) {
+fn run_for(cluster: &mut Cluster, millis: u64) {
     cluster.run_until(Instant(cluster.now().0 + millis * 1_000));
 }
 
@@ -150,14 +150,14 @@ fn write_that_removes_committed_entries_is_detected() {
             truncate_from: (!with_snapshot).then_some(Index(2)),
             entries: raft::Entries::default(),
         };
-        cluster.servers[0].received = with_snapshot.then(|| crate::cluster::disk::Saved {
+        cluster.servers[0].received = with_snapshot.then(|| crate::cluster::disk::SavedSnapshot {
             snapshot,
             data: std::sync::Arc::default(),
             hash: 1,
         });
         cluster.persist(A, write, crate::Causes::NONE);
         assert_eq!(violations(&cluster), []);
-        on(&mut cluster, 10);
+        run_for(&mut cluster, 10);
         let lost = |violation: &Violation| matches!(violation, Violation::CommittedLost { holders: 0, .. });
         assert!(lost(&violations(&cluster)[0]), "{:?}", violations(&cluster));
     }
@@ -172,7 +172,7 @@ fn wrong_state_machine_is_detected_when_it_applies_an_entry() {
     machine.apply(Index(1), &other);
     cluster.servers[slot(node)].machine = machine;
     ask(&mut cluster, "add 1");
-    on(&mut cluster, 500);
+    run_for(&mut cluster, 500);
     let invariants: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
     assert!(
         invariants.contains(&Invariant::StateMachineSafety),
@@ -187,7 +187,7 @@ fn wrong_snapshot_is_detected_when_a_node_starts_from_it() {
         let mut cluster = cluster(&["set 5", "add 2"]);
         let node = follower(&cluster);
         cluster.act(Action::TakeSnapshot { node }).unwrap();
-        on(&mut cluster, 100);
+        run_for(&mut cluster, 100);
         let server = &mut cluster.servers[slot(node)];
         let empty = crate::kv::Replica::new(Settings::default().sessions(NodeId(1)));
         let saved = server.disk.snapshot.as_mut().unwrap();
@@ -219,8 +219,8 @@ fn wrong_snapshot_is_detected_when_it_is_taken() {
             let mut bytes = empty.to_bytes();
             bytes.truncate(bytes.len() - empty.machine().to_bytes().len());
             bytes.extend(machine);
-            let forgetful = replica.from_bytes(&bytes).unwrap();
-            cluster.servers[slot(node)].machine = forgetful;
+            let without_sessions = replica.from_bytes(&bytes).unwrap();
+            cluster.servers[slot(node)].machine = without_sessions;
         }
         let index = cluster.applied(node).unwrap();
         cluster.act(Action::TakeSnapshot { node }).unwrap();
@@ -241,10 +241,10 @@ fn snapshot_beyond_the_applied_index_is_detected() {
     let mut cluster = cluster(&["set 5"]);
     let node = follower(&cluster);
     cluster.act(Action::TakeSnapshot { node }).unwrap();
-    on(&mut cluster, 100);
+    run_for(&mut cluster, 100);
     let saved = cluster.servers[slot(node)].disk.snapshot.as_mut().unwrap();
     saved.snapshot.last.index = Index(99);
-    on(&mut cluster, 100);
+    run_for(&mut cluster, 100);
     let first = violations(&cluster)[0];
     assert!(
         matches!(
@@ -261,7 +261,11 @@ fn snapshot_beyond_the_applied_index_is_detected() {
 }
 
 /// Sends a command, changes the answer while it is in flight, and returns the violations after its delivery.
-fn tampered(cluster: &mut Cluster, command: &str, change: impl Fn(&mut RequestOutcome)) -> Vec<Violation> {
+fn violations_after_tampering(
+    cluster: &mut Cluster,
+    command: &str,
+    change: impl Fn(&mut RequestOutcome),
+) -> Vec<Violation> {
     ask(cluster, command);
     let name = loop {
         assert!(cluster.step());
@@ -276,29 +280,29 @@ fn tampered(cluster: &mut Cluster, command: &str, change: impl Fn(&mut RequestOu
     if let Content::Answer { outcome, .. } = &mut flight.content {
         change(outcome);
     }
-    cluster.network.launch(flight);
-    on(cluster, 100);
+    cluster.network.put_in_flight(flight);
+    run_for(cluster, 100);
     violations(cluster)
 }
 
-fn misled(why: WrongAnswer, violations: &[Violation]) -> bool {
+fn is_wrong_answer(why: WrongAnswer, violations: &[Violation]) -> bool {
     matches!(violations, [Violation::Misled { why: found, .. }] if *found == why)
 }
 
 #[test]
 fn wrong_answer_to_a_command_is_detected() {
-    let sound = tampered(&mut cluster(&["set 5"]), "add 2", |_| {});
-    assert_eq!(sound, []);
-    let wrong = tampered(&mut cluster(&["set 5"]), "add 2", |outcome| {
+    let untampered = violations_after_tampering(&mut cluster(&["set 5"]), "add 2", |_| {});
+    assert_eq!(untampered, []);
+    let wrong = violations_after_tampering(&mut cluster(&["set 5"]), "add 2", |outcome| {
         if let RequestOutcome::Applied {
-            said: ApplyOutcome::Answer(Answer::Value { value, .. }),
+            output: ApplyOutcome::Answer(Answer::Value { value, .. }),
             ..
         } = outcome
         {
             *value += 1;
         }
     });
-    assert!(misled(WrongAnswer::Answer, &wrong), "{wrong:?}");
+    assert!(is_wrong_answer(WrongAnswer::Answer, &wrong), "{wrong:?}");
 }
 
 #[test]
@@ -308,56 +312,56 @@ fn answer_that_refers_to_entry_of_another_command_is_detected() {
         SubmissionState::Done { entry, .. } => Some(*entry),
         _ => None,
     });
-    let found = tampered(&mut cluster, "add 2", |outcome| {
+    let found = violations_after_tampering(&mut cluster, "add 2", |outcome| {
         if let RequestOutcome::Applied { entry: answered, .. } = outcome {
             *answered = entry.unwrap();
         }
     });
-    assert!(misled(WrongAnswer::NotAsked, &found), "{found:?}");
+    assert!(is_wrong_answer(WrongAnswer::NotAsked, &found), "{found:?}");
 }
 
 #[test]
 fn answer_that_refers_to_uncommitted_entry_is_detected() {
-    let found = tampered(&mut cluster(&["set 5"]), "add 2", |outcome| {
+    let found = violations_after_tampering(&mut cluster(&["set 5"]), "add 2", |outcome| {
         if let RequestOutcome::Applied { entry, .. } = outcome {
             entry.term = Term(99);
         }
     });
-    assert!(misled(WrongAnswer::NotCommitted, &found), "{found:?}");
+    assert!(is_wrong_answer(WrongAnswer::NotCommitted, &found), "{found:?}");
 }
 
 #[test]
 fn wrong_read_value_is_detected() {
-    let found = tampered(&mut cluster(&["set 5"]), "get", |outcome| {
+    let found = violations_after_tampering(&mut cluster(&["set 5"]), "get", |outcome| {
         if let RequestOutcome::Read { answer, .. } = outcome {
             *answer = Answer::Missing { key: "x".into() };
         }
     });
-    assert!(misled(WrongAnswer::Value, &found), "{found:?}");
+    assert!(is_wrong_answer(WrongAnswer::Value, &found), "{found:?}");
 }
 
 /// The answer contains the state from before a command that was already answered.
 #[test]
 fn read_older_than_an_answered_command_is_detected() {
-    let found = tampered(&mut cluster(&["set 5"]), "get", |outcome| {
+    let found = violations_after_tampering(&mut cluster(&["set 5"]), "get", |outcome| {
         if let RequestOutcome::Read { answer, upto } = outcome {
             (*answer, *upto) = (Answer::Missing { key: "x".into() }, Index(1));
         }
     });
-    assert!(misled(WrongAnswer::Order, &found), "{found:?}");
+    assert!(is_wrong_answer(WrongAnswer::Order, &found), "{found:?}");
 }
 
 #[test]
 fn applied_command_reported_as_superseded_is_detected() {
     let without = |settings: &mut Settings| settings.client.sessions = false;
-    let found = tampered(&mut cluster_with(without, &[]), "add 2", |outcome| {
+    let found = violations_after_tampering(&mut cluster_with(without, &[]), "add 2", |outcome| {
         if let RequestOutcome::Applied { entry, .. } = outcome {
             let (entry, by) = (*entry, Term(9));
             *outcome = RequestOutcome::Superseded { entry, by };
         }
     });
-    assert!(misled(WrongAnswer::Superseded, &found), "{found:?}");
-    let found = tampered(&mut cluster_with(without, &[]), "add 2", |outcome| {
+    assert!(is_wrong_answer(WrongAnswer::Superseded, &found), "{found:?}");
+    let found = violations_after_tampering(&mut cluster_with(without, &[]), "add 2", |outcome| {
         let entry = LogId::new(Term(99), Index(2));
         *outcome = RequestOutcome::Superseded { entry, by: Term(9) };
     });
@@ -374,12 +378,12 @@ fn log_entry_used_to_answer_two_requests_is_detected() {
         _ => None,
     });
     let entry = entry.unwrap();
-    let found = tampered(&mut cluster, "set 5", |outcome| {
+    let found = violations_after_tampering(&mut cluster, "set 5", |outcome| {
         if let RequestOutcome::Applied { entry: answered, .. } = outcome {
             *answered = entry;
         }
     });
-    assert!(misled(WrongAnswer::Order, &found), "{found:?}");
+    assert!(is_wrong_answer(WrongAnswer::Order, &found), "{found:?}");
     // Both requests were sent before the first answer, so their entries may be in either order in the log.
     // The checker must detect that both answers name the same log entry.
     let mut cluster = cluster_with(without, &["set 5", "set 5"]);
@@ -388,7 +392,7 @@ fn log_entry_used_to_answer_two_requests_is_detected() {
         SubmissionId(2),
         &RequestOutcome::Applied {
             entry,
-            said: ApplyOutcome::Answer(Answer::Value {
+            output: ApplyOutcome::Answer(Answer::Value {
                 key: "x".into(),
                 value: 5,
             }),
@@ -425,7 +429,7 @@ fn command_that_takes_effect_twice_is_detected() {
     let event = cluster.journal().end();
     ask(&mut cluster, "get");
     cluster.request(leader, SubmissionId(99), 1, kind, event);
-    on(&mut cluster, 500);
+    run_for(&mut cluster, 500);
     let invariants: Vec<_> = violations(&cluster).iter().map(Violation::invariant).collect();
     assert!(
         invariants.contains(&Invariant::ExactlyOnce),
@@ -465,7 +469,7 @@ fn invariant_checker_drops_entries_that_no_log_contains() {
             ask(&mut cluster, "add 1");
             asked += 1;
         }
-        on(&mut cluster, 150);
+        run_for(&mut cluster, 150);
         assert!(asked < 40_000, "{:?}", oldest(&cluster));
     }
     assert_eq!(cluster.violations().count(), 0);
@@ -482,7 +486,7 @@ fn invariant_checker_drops_entries_that_no_log_contains() {
 fn request_forgotten_by_its_node_is_detected() {
     let mut cluster = cluster(&["set 1"]);
     let (node, leader) = (follower(&cluster), cluster.leader().unwrap());
-    on(&mut cluster, 500);
+    run_for(&mut cluster, 500);
     assert_eq!(violations(&cluster), []);
     let pending = PendingRequest::Read {
         submission: SubmissionId(9),
@@ -491,7 +495,7 @@ fn request_forgotten_by_its_node_is_detected() {
         committed: Index(1),
     };
     cluster.servers[slot(node)].tickets.insert(Ticket(99), pending);
-    on(&mut cluster, 500);
+    run_for(&mut cluster, 500);
     let unanswered = Violation::Unanswered {
         node,
         submission: Some(SubmissionId(9)),

@@ -10,11 +10,11 @@ use raft::{AppendSource, CommitReason, Event, Index, Instant, NodeId, Role, Time
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Measurement {
     /// Start of the current period without a leader; `None` while there is a leader.
-    leaderless: Option<Instant>,
+    leaderless_since: Option<Instant>,
     /// Leader that was elected last, and the time of its election. `None` after the leader was lost.
     leader: Option<(NodeId, Instant)>,
     /// Time at which each node last received a message from the latest leader.
-    heard: SortedMap<NodeId, Instant>,
+    last_contact: SortedMap<NodeId, Instant>,
     /// All nodes that have started at least once.
     nodes: SortedSet<NodeId>,
     /// For each leader and each entry that it has not committed yet, the time at which the leader appended
@@ -28,22 +28,22 @@ pub(crate) struct Measurement {
     pub(crate) bytes: u64,
     pub(crate) entries: u64,
     /// Values of `messages` and `bytes` at the last commit.
-    spent: (u64, u64),
+    totals_at_last_commit: (u64, u64),
 }
 
 impl Measurement {
     /// Starts the measurements of a new run, which has no leader yet.
     pub(crate) fn new() -> Self {
         Self {
-            leaderless: Some(Instant::ZERO),
+            leaderless_since: Some(Instant::ZERO),
             ..Self::default()
         }
     }
 
-    /// Processes the next record, and calls `taken` with each finished measurement.
-    pub(crate) fn take(&mut self, record: &Record, taken: &mut impl FnMut(Sample)) {
+    /// Processes the next record, and calls `on_sample` with each finished measurement.
+    pub(crate) fn take(&mut self, record: &Record, on_sample: &mut impl FnMut(Sample)) {
         let mut sample = |kind, value| {
-            taken(Sample {
+            on_sample(Sample {
                 at: record.at,
                 event: record.id,
                 kind,
@@ -52,7 +52,7 @@ impl Measurement {
         };
         let (at, node) = (record.at, record.node.unwrap_or_default());
         match &record.what {
-            EventKind::Node(event) => self.take_event(node, at, event, &mut sample),
+            EventKind::Node(event) => self.observe_event(node, at, event, &mut sample),
             EventKind::Started { .. } => drop(self.nodes.insert(node)),
             EventKind::Stopped { .. } => self.lost(node, at),
             EventKind::Sent(packet) => {
@@ -85,11 +85,17 @@ impl Measurement {
         }
     }
 
-    fn take_event(&mut self, node: NodeId, at: Instant, event: &Event, sample: &mut impl FnMut(Kind, u64)) {
+    fn observe_event(
+        &mut self,
+        node: NodeId,
+        at: Instant,
+        event: &Event,
+        sample: &mut impl FnMut(Kind, u64),
+    ) {
         match event {
             Event::RoleChanged { from, to, .. } => {
                 if *from == Role::Leader {
-                    let since = self.last_heard(at);
+                    let since = self.last_majority_contact(at);
                     self.lost(node, since);
                 }
                 if *to == Role::Leader {
@@ -100,7 +106,7 @@ impl Measurement {
                 why: TimerReason::HeardLeader { leader },
                 ..
             } if self.leader.is_some_and(|(present, _)| present == *leader) => {
-                self.heard.insert(node, at);
+                self.last_contact.insert(node, at);
             }
             Event::Appended {
                 first,
@@ -124,7 +130,8 @@ impl Measurement {
                 let fresh = upto.0.saturating_sub(self.committed.0.max(from.0));
                 self.entries += fresh;
                 self.committed = self.committed.max(*upto);
-                let (messages, bytes) = std::mem::replace(&mut self.spent, (self.messages, self.bytes));
+                let (messages, bytes) =
+                    std::mem::replace(&mut self.totals_at_last_commit, (self.messages, self.bytes));
                 if let (Some(messages), Some(bytes)) = (
                     per_entry(self.messages - messages, fresh),
                     per_entry(self.bytes - bytes, fresh),
@@ -140,32 +147,35 @@ impl Measurement {
     /// Measures the time from the loss of the old leader to this election. A leader that is cut off counts as
     /// lost even before it steps down.
     fn elected(&mut self, node: NodeId, at: Instant, sample: &mut impl FnMut(Kind, u64)) {
-        let since = self.leaderless.take().unwrap_or_else(|| self.last_heard(at));
+        let since = self
+            .leaderless_since
+            .take()
+            .unwrap_or_else(|| self.last_majority_contact(at));
         sample(Kind::Election, at.since(since).0);
         self.leader = Some((node, at));
-        self.heard.clear();
+        self.last_contact.clear();
     }
 
     /// Latest time at which the leader was in contact with a majority: each node of that majority received a
     /// message from the leader at this time or later. The leader counts as one of these nodes.
-    fn last_heard(&self, now: Instant) -> Instant {
+    fn last_majority_contact(&self, now: Instant) -> Instant {
         let Some((leader, elected)) = self.leader else {
             return now;
         };
-        let heard = |node: &NodeId| match self.heard.get(node) {
+        let last_contact = |node: &NodeId| match self.last_contact.get(node) {
             _ if *node == leader => now,
-            Some(heard) => *heard,
+            Some(last_contact) => *last_contact,
             None => elected,
         };
-        let mut heard: Vec<_> = self.nodes.iter().map(heard).collect();
-        raft::sort::sort_few(&mut heard, |at| *at);
+        let mut last_contact: Vec<_> = self.nodes.iter().map(last_contact).collect();
+        raft::sort::sort_few(&mut last_contact, |at| *at);
         // With five nodes, the result is the third latest time, because the leader and two followers are a
         // majority.
-        let needed = raft::quorum::majority(heard.len());
-        heard
+        let needed = raft::quorum::majority(last_contact.len());
+        last_contact
             .len()
             .checked_sub(needed)
-            .map_or(now, |position| heard[position])
+            .map_or(now, |position| last_contact[position])
     }
 
     fn lost(&mut self, node: NodeId, at: Instant) {
@@ -179,7 +189,7 @@ impl Measurement {
         }
         if self.leader.is_some_and(|(leader, _)| leader == node) {
             self.leader = None;
-            self.leaderless.get_or_insert(at);
+            self.leaderless_since.get_or_insert(at);
         }
     }
 }

@@ -179,12 +179,12 @@ mod tests {
     fn branch_starts_with_the_samples_of_its_parent_run() {
         let mut run = busy();
         run.seek(Instant(2_000_000));
-        let stem = samples(&run);
+        let parent = samples(&run);
         let node = run.cluster().leader().unwrap();
         run.act(Action::Stop { node }).unwrap();
         run.advance_to(Instant(4_000_000));
         let branch = samples(&run);
-        assert!(branch.starts_with(&stem));
+        assert!(branch.starts_with(&parent));
         let after = branch
             .iter()
             .find(|sample| sample.kind == Kind::Election && sample.at > Instant(2_000_000));

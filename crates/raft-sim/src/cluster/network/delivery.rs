@@ -1,6 +1,6 @@
 //! Delivery of messages: sending, duplication, delay, loss and arrival.
 
-use super::{Content, Fate, InFlightMessage, packet};
+use super::{Content, InFlightMessage, SendOutcome, packet};
 use crate::action::Running;
 use crate::cluster::journal::{Causes, EventKind, LossReason, Packet, PacketKind};
 use crate::cluster::{Cluster, ScheduledEvent};
@@ -17,9 +17,9 @@ impl Cluster {
         let name = self.network.name(from, to);
         let packet = packet(name, &content);
         let event = self.record(from.node(), EventKind::Sent(packet), causes);
-        let fate = self.real_fate(&content, packet, event);
-        match fate.unwrap_or_else(|| self.network.fate(name, self.now)) {
-            Fate::Lost { at, arrives, why } => {
+        let send_outcome = self.recorded_outcome(&content, packet, event);
+        match send_outcome.unwrap_or_else(|| self.network.send_outcome(name, self.now)) {
+            SendOutcome::Lost { at, arrives, why } => {
                 self.network.remember_lost(packet, self.now, arrives, at, why);
                 let mut causes = Causes::one(event);
                 if why == LossReason::Cut {
@@ -30,8 +30,8 @@ impl Cluster {
                 }
                 self.record(to.node(), EventKind::Lost(packet, why), causes);
             }
-            Fate::Arrives { at, twice } => {
-                self.launch(packet, content, at, event);
+            SendOutcome::Arrives { at, twice } => {
+                self.put_in_flight(packet, content, at, event);
                 if twice {
                     self.duplicate(name, None);
                 }
@@ -45,10 +45,10 @@ impl Cluster {
         self.send(from, to, Content::Raft(envelope), causes);
     }
 
-    fn launch(&mut self, packet: Packet, content: Content, arrives: Instant, event: EventId) {
+    fn put_in_flight(&mut self, packet: Packet, content: Content, arrives: Instant, event: EventId) {
         let key = self.schedule(arrives, ScheduledEvent::Arrival(packet.name));
         let sent = self.now;
-        self.network.launch(InFlightMessage {
+        self.network.put_in_flight(InFlightMessage {
             packet,
             content,
             sent,
@@ -70,9 +70,9 @@ impl Cluster {
             ..
         } = self.network.get(name)?.clone();
         let copy = self.network.name(name.from, name.to);
-        let arrives = match self.network.fate(copy, self.now) {
-            Fate::Arrives { at, .. } => at,
-            Fate::Lost { arrives, .. } => arrives,
+        let arrives = match self.network.send_outcome(copy, self.now) {
+            SendOutcome::Arrives { at, .. } => at,
+            SendOutcome::Lost { arrives, .. } => arrives,
         };
         let event = self.record(
             name.from.node(),
@@ -84,7 +84,7 @@ impl Cluster {
             ..original
         };
         let key = self.schedule(arrives, ScheduledEvent::Arrival(copy));
-        self.network.launch(InFlightMessage {
+        self.network.put_in_flight(InFlightMessage {
             packet,
             content,
             sent,
@@ -103,7 +103,7 @@ impl Cluster {
         self.queue.remove(flight.key);
         flight.arrives = flight.arrives.plus(by);
         flight.key = self.schedule(flight.arrives, ScheduledEvent::Arrival(name));
-        self.network.launch(flight);
+        self.network.put_in_flight(flight);
     }
 
     /// Handles the arrival of a message. `by` is the user action that delivered it, if any.
@@ -111,7 +111,7 @@ impl Cluster {
         let causes: Causes = [flight.event].into_iter().chain(by).collect();
         let name = flight.packet.name;
         let Endpoint::Node(node) = name.to else {
-            self.client_hears(&flight, causes);
+            self.handle_answer(&flight, causes);
             return;
         };
         match self.running(node) {
@@ -128,7 +128,7 @@ impl Cluster {
                 let packet = flight.packet;
                 self.record(Some(node), EventKind::Waits(packet), causes);
                 flight.arrived = true;
-                self.network.launch(flight);
+                self.network.put_in_flight(flight);
                 return;
             }
             _ => {

@@ -6,21 +6,21 @@ use crate::settings::Settings;
 use std::collections::VecDeque;
 
 /// Maximum number of endpoints: one client and `NODES_MAX` nodes.
-const ENDS: usize = Settings::NODES_MAX as usize + 1;
+const ENDPOINTS_MAX: usize = Settings::NODES_MAX as usize + 1;
 
 /// Index of a link: first the links from the client, then those from node 1, and so on. The last index is for
 /// all links of nodes with higher numbers. A real node can send messages to such a node.
 pub(crate) fn link_index(from: Endpoint, to: Endpoint) -> usize {
     let (from, to) = (from.number(), to.number());
-    let is_known = from.max(to) < ENDS as u64;
-    let index = is_known.then_some(from * ENDS as u64 + to);
+    let is_known = from.max(to) < ENDPOINTS_MAX as u64;
+    let index = is_known.then_some(from * ENDPOINTS_MAX as u64 + to);
     index
         .and_then(|index| usize::try_from(index).ok())
         .unwrap_or(LINK_COUNT - 1)
 }
 
 /// Number of links, which is the length of a list indexed by [`link_index`].
-pub(crate) const LINK_COUNT: usize = ENDS * ENDS + 1;
+pub(crate) const LINK_COUNT: usize = ENDPOINTS_MAX * ENDPOINTS_MAX + 1;
 
 /// Messages in flight, in one queue for each link. A link carries few messages at a time and mostly in order,
 /// so this is faster than one map for all of them.
@@ -36,42 +36,42 @@ impl Default for InFlightMessages {
 impl InFlightMessages {
     /// Finds the position of a message in the queue of its link. If the message is not there, returns the
     /// position at which to insert it as an error.
-    fn find(way: &VecDeque<InFlightMessage>, name: MessageId) -> Result<usize, usize> {
-        way.binary_search_by_key(&name.count, |flight| flight.packet.name.count)
+    fn find(queue: &VecDeque<InFlightMessage>, name: MessageId) -> Result<usize, usize> {
+        queue.binary_search_by_key(&name.count, |flight| flight.packet.name.count)
     }
 
     pub(crate) fn insert(&mut self, flight: InFlightMessage) {
         let name = flight.packet.name;
-        let Some(way) = self.0.get_mut(link_index(name.from, name.to)) else {
+        let Some(queue) = self.0.get_mut(link_index(name.from, name.to)) else {
             return;
         };
-        match Self::find(way, name) {
-            Ok(position) => way[position] = flight,
-            Err(position) => way.insert(position, flight),
+        match Self::find(queue, name) {
+            Ok(position) => queue[position] = flight,
+            Err(position) => queue.insert(position, flight),
         }
     }
 
     /// Returns the message with this name. Links of nodes whose numbers are out of range share a queue, so
     /// the whole name is compared.
     pub(crate) fn get(&self, name: MessageId) -> Option<&InFlightMessage> {
-        let way = self.0.get(link_index(name.from, name.to))?;
-        let flight = way.get(Self::find(way, name).ok()?);
+        let queue = self.0.get(link_index(name.from, name.to))?;
+        let flight = queue.get(Self::find(queue, name).ok()?);
         flight.filter(|flight| flight.packet.name == name)
     }
 
     pub(crate) fn remove(&mut self, name: MessageId) -> Option<InFlightMessage> {
-        let way = self.0.get_mut(link_index(name.from, name.to))?;
-        let position = Self::find(way, name).ok()?;
-        if way.get(position)?.packet.name != name {
+        let queue = self.0.get_mut(link_index(name.from, name.to))?;
+        let position = Self::find(queue, name).ok()?;
+        if queue.get(position)?.packet.name != name {
             return None;
         }
-        way.remove(position)
+        queue.remove(position)
     }
 
     /// Messages on one link, in the order in which they were sent.
-    pub(crate) fn on_way(&self, from: Endpoint, to: Endpoint) -> impl Iterator<Item = &InFlightMessage> {
-        let way = self.0[link_index(from, to)].iter();
-        way.filter(move |flight| flight.packet.name.from == from && flight.packet.name.to == to)
+    pub(crate) fn on_link(&self, from: Endpoint, to: Endpoint) -> impl Iterator<Item = &InFlightMessage> {
+        let queue = self.0[link_index(from, to)].iter();
+        queue.filter(move |flight| flight.packet.name.from == from && flight.packet.name.to == to)
     }
 
     /// All messages, sorted by name.
@@ -96,7 +96,7 @@ mod tests {
             content,
             sent: Instant::ZERO,
             arrives: Instant::ZERO,
-            key: crate::cluster::NOWHERE,
+            key: crate::cluster::UNSCHEDULED,
             arrived: false,
             event: crate::id::EventId(0),
         }
@@ -120,7 +120,7 @@ mod tests {
         );
         assert!(flights.remove(MessageId::new(NodeId(1), NodeId(2), 3)).is_some());
         assert!(flights.remove(MessageId::new(NodeId(1), NodeId(2), 3)).is_none());
-        assert_eq!(flights.on_way(NodeId(1).into(), NodeId(2).into()).count(), 2);
+        assert_eq!(flights.on_link(NodeId(1).into(), NodeId(2).into()).count(), 2);
         // If a message is inserted again, for example after a pause, it replaces the old one.
         flights.insert(flight(1, 2, 4));
         assert_eq!(names(&flights), [(1, 2, 2), (1, 2, 4), (2, 1, 1), (11, 10, 1)]);
@@ -146,8 +146,8 @@ mod tests {
         let (high, low) = (NodeId(20), NodeId(1));
         flights.insert(flight(20, 1, 1));
         flights.insert(flight(1, 20, 2));
-        assert_eq!(flights.on_way(high.into(), low.into()).count(), 1);
-        assert_eq!(flights.on_way(NodeId(2).into(), NodeId(8).into()).count(), 0);
+        assert_eq!(flights.on_link(high.into(), low.into()).count(), 1);
+        assert_eq!(flights.on_link(NodeId(2).into(), NodeId(8).into()).count(), 0);
         assert!(flights.remove(MessageId::new(high, low, 1)).is_some());
     }
 }

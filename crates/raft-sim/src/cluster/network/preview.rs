@@ -24,7 +24,7 @@ impl Cluster {
             Content::Request { .. } => MessageContent::Request,
             Content::Answer { outcome, .. } => match outcome {
                 RequestOutcome::SentAway { hint } => MessageContent::SentAway(*hint),
-                RequestOutcome::Applied { entry, said } => MessageContent::Applied(*entry, said),
+                RequestOutcome::Applied { entry, output } => MessageContent::Applied(*entry, output),
                 RequestOutcome::Read { upto, answer } => MessageContent::Read(*upto, answer),
                 RequestOutcome::Superseded { entry, by } => MessageContent::Superseded(*entry, *by),
                 RequestOutcome::Unknown => MessageContent::Unknown,

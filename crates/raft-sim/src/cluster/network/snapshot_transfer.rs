@@ -5,7 +5,7 @@
 
 use super::Content;
 use crate::action::Running;
-use crate::cluster::disk::Saved;
+use crate::cluster::disk::SavedSnapshot;
 use crate::cluster::journal::{Causes, EventKind};
 use crate::cluster::view::SnapshotView;
 use crate::cluster::{Cluster, ScheduledEvent};
@@ -24,7 +24,7 @@ pub(crate) struct OutgoingSnapshot {
     /// Id of the transfer, unique in the cluster.
     pub(crate) transfer: u64,
     envelope: Envelope,
-    saved: Saved,
+    saved: SavedSnapshot,
     /// Number of confirmed bytes.
     confirmed: u64,
     /// Number of times that the current chunk was sent.
@@ -46,7 +46,7 @@ pub(crate) struct Chunk {
     transfer: u64,
     /// The message that the receiving node handles once all chunks have arrived.
     envelope: Envelope,
-    saved: Saved,
+    saved: SavedSnapshot,
     from: u64,
     bytes: Arc<[u8]>,
 }
@@ -94,7 +94,7 @@ impl Cluster {
         let Some(saved) = server.disk.snapshot.clone() else {
             return;
         };
-        let key = crate::cluster::NOWHERE;
+        let key = crate::cluster::UNSCHEDULED;
         let sending = OutgoingSnapshot {
             transfer,
             envelope,
@@ -113,9 +113,9 @@ impl Cluster {
     /// Sends the first unconfirmed chunk.
     fn send_chunk(&mut self, node: NodeId, to: NodeId) {
         let size = u64::from(self.settings.snapshots.chunk_bytes);
-        let way =
+        let round_trip =
             self.network.link_settings(node, to).latency.0 + self.network.link_settings(to, node).latency.0;
-        let again = self.now.plus(Micros(2 * way)).plus(CONFIRMATION_TIMEOUT);
+        let retry_at = self.now.plus(Micros(2 * round_trip)).plus(CONFIRMATION_TIMEOUT);
         let Some(sending) = self
             .server_mut(node)
             .and_then(|server| server.sending.get_mut(&to))
@@ -137,7 +137,7 @@ impl Cluster {
         let causes = sending.causes.clone();
         let before = sending.key;
         self.queue.remove(before);
-        let key = self.schedule(again, ScheduledEvent::ChunkTimer(node, to));
+        let key = self.schedule(retry_at, ScheduledEvent::ChunkTimer(node, to));
         if let Some(sending) = self
             .server_mut(node)
             .and_then(|server| server.sending.get_mut(&to))
@@ -171,11 +171,11 @@ impl Cluster {
             receiving.data.extend_from_slice(&chunk.bytes);
         }
         let received = receiving.data.len() as u64;
-        let now_whole = before < total && receiving.data.len() >= total;
-        if now_whole {
+        let just_completed = before < total && receiving.data.len() >= total;
+        if just_completed {
             // Copy the received bytes instead of moving them: if the last chunk arrives again, they are
             // needed to confirm it again.
-            server.received = Some(Saved {
+            server.received = Some(SavedSnapshot {
                 data: receiving.data.as_slice().into(),
                 ..chunk.saved.clone()
             });
@@ -190,7 +190,7 @@ impl Cluster {
             reply,
             Causes::one(event),
         );
-        if now_whole {
+        if just_completed {
             self.input(node, Input::Message(chunk.envelope.clone()), event);
         }
     }

@@ -18,12 +18,12 @@ const COMPARE: u8 = 5;
 /// The first bytes of log entries that contain a request of a session, announce a member, or allow commands
 /// of a later version.
 const SESSION: u8 = 2;
-const INTRODUCE: u8 = 3;
-const RAISE: u8 = 4;
+const ANNOUNCE_MEMBER: u8 = 3;
+const RAISE_VERSION: u8 = 4;
 /// The first bytes of all kinds of log entries.
-const KINDS: std::ops::RangeInclusive<u8> = RUN..=RAISE;
+const KINDS: std::ops::RangeInclusive<u8> = RUN..=RAISE_VERSION;
 /// September 2001, in milliseconds since 1970. Every log entry of a real node contains a later time.
-const EARLIEST: u64 = 1_000_000_000_000;
+const TIMESTAMP_MIN: u64 = 1_000_000_000_000;
 /// Maximum length of a command's text, in characters. The rest is cut off.
 const SHOWN_MAX: usize = 60;
 
@@ -61,7 +61,7 @@ pub(in crate::cluster) fn command(entry: &[u8]) -> Option<Command> {
 /// Returns `true` if a real node has written this log entry, not a simulated one.
 pub(in crate::cluster) fn is_real(mut entry: &[u8]) -> bool {
     let is_known = byte(&mut entry).is_some_and(|kind| KINDS.contains(&kind));
-    is_known && number(&mut entry).is_some_and(|time| time > EARLIEST)
+    is_known && number(&mut entry).is_some_and(|time| time > TIMESTAMP_MIN)
 }
 
 /// The command in a log entry as text. `None` if the entry is not a single command.
@@ -116,8 +116,8 @@ pub(in crate::cluster) fn store_entry(entry: &[u8]) -> Option<StoreEntry> {
             }
         }
         SESSION => StoreEntry::Session,
-        INTRODUCE => StoreEntry::Member,
-        RAISE => StoreEntry::CommandVersion,
+        ANNOUNCE_MEMBER => StoreEntry::Member,
+        RAISE_VERSION => StoreEntry::CommandVersion,
         _ => return None,
     })
 }

@@ -1,7 +1,7 @@
 //! The order of the events in a replay. The clocks of real nodes differ, so a message can seem to arrive
 //! before it was sent. In this case, the replay plays the sender's events first.
 
-use super::tapes::{Happening, Merged, Reel, is_same};
+use super::tapes::{MergedTapes, RealEventKind, TapeCursor, is_same};
 use crate::cluster::Cluster;
 use crate::cluster::journal::Packet;
 use crate::id::EventId;
@@ -10,22 +10,22 @@ use raft_tape::Step;
 use std::collections::VecDeque;
 
 /// The replay corrects differences of up to this value between the clocks of two nodes.
-const CLOCKS_DIFFER: Micros = Micros::from_millis(50);
+const CLOCK_SKEW_MAX: Micros = Micros::from_millis(50);
 
 /// A message that counts as lost but may still arrive, with the event that sent it.
-pub(super) type Late = (Envelope, Packet, EventId);
+pub(super) type LateMessage = (Envelope, Packet, EventId);
 
-impl Reel {
+impl TapeCursor {
     /// Returns the position of the event to play next, and its time. `late` contains messages that were sent
     /// but are not expected to arrive.
-    pub(super) fn choose(&self, late: &VecDeque<Late>) -> Option<(usize, Instant)> {
+    pub(super) fn choose(&self, late: &VecDeque<LateMessage>) -> Option<(usize, Instant)> {
         let merged = self.tapes.merged();
         let first = merged.get(self.next)?.at;
         let playable = merged.playable();
         if first > playable {
             return None;
         }
-        let position = self.after_sender(&merged, late, first.plus(CLOCKS_DIFFER))?;
+        let position = self.next_in_causal_order(&merged, late, first.plus(CLOCK_SKEW_MAX))?;
         let at = merged.get(position)?.at;
         (at <= playable).then_some((position, at))
     }
@@ -33,11 +33,16 @@ impl Reel {
     /// Returns the position of the earliest event. If this event is the arrival of a message that the replay
     /// has not sent yet, returns the position of the sender's next event instead, unless that event is later
     /// than `until`.
-    fn after_sender(&self, merged: &Merged, late: &VecDeque<Late>, until: Instant) -> Option<usize> {
+    fn next_in_causal_order(
+        &self,
+        merged: &MergedTapes,
+        late: &VecDeque<LateMessage>,
+        until: Instant,
+    ) -> Option<usize> {
         let (mut position, mut arrivals) = (self.next, Vec::new());
         loop {
             let event = merged.get(position)?;
-            let Happening::Step(Step::Message(envelope)) = &event.what else {
+            let RealEventKind::Step(Step::Message(envelope)) = &event.what else {
                 return Some(position);
             };
             let link = (envelope.from, envelope.to);
@@ -55,7 +60,7 @@ impl Reel {
                 return Some(*waiting);
             }
             arrivals.push((event.node, position));
-            match self.next_of(merged, envelope.from, until) {
+            match self.next_event_of(merged, envelope.from, until) {
                 Some(earlier) => position = earlier,
                 None => return Some(position),
             }
@@ -64,12 +69,12 @@ impl Reel {
 
     /// Returns the position of a node's next event. `None` if it is later than `until`, or if it is the end of
     /// the tape, which cannot send a message.
-    fn next_of(&self, merged: &Merged, node: NodeId, until: Instant) -> Option<usize> {
+    fn next_event_of(&self, merged: &MergedTapes, node: NodeId, until: Instant) -> Option<usize> {
         let mut positions = self.next..;
         positions.find_map(|position| match merged.get(position) {
             Some(event) if event.at <= until => {
                 let is_next = event.node == node && !self.played.contains(&position);
-                let is_end = matches!(event.what, Happening::Ended | Happening::Gap);
+                let is_end = matches!(event.what, RealEventKind::Ended | RealEventKind::Gap);
                 is_next.then_some((!is_end).then_some(position))
             }
             _ => Some(None),
@@ -80,7 +85,7 @@ impl Reel {
 impl Cluster {
     /// Marks the replay of a node as behind the real node, because a message arrived that the replayed node
     /// has not sent. The disk and the commit index of the replayed node are out of date.
-    pub(super) fn fell_behind(&mut self, sender: NodeId) {
+    pub(super) fn mark_behind(&mut self, sender: NodeId) {
         let now = self.now;
         let Some(server) = self.server_mut(sender) else {
             return;
@@ -93,13 +98,13 @@ impl Cluster {
     }
 
     /// Called before an event of a node is played. If the replay of the node has caught up with the real one,
-    /// removes the mark that `fell_behind` set, so that the invariants are checked for the node as usual.
+    /// removes the mark that `mark_behind` set, so that the invariants are checked for the node as usual.
     pub(super) fn catch_up(&mut self, node: NodeId, at: Instant) {
         let Some(real) = &mut self.real else { return };
         if real
             .behind
             .get(&node)
-            .is_none_or(|since| at <= since.plus(CLOCKS_DIFFER))
+            .is_none_or(|since| at <= since.plus(CLOCK_SKEW_MAX))
         {
             return;
         }

@@ -1,16 +1,16 @@
 //! The change from a replay to a simulation. Messages in flight, disk accesses and timers continue in the
 //! simulation.
 
-use super::Applying;
+use super::PendingApply;
 use crate::cluster::network::Content;
 use crate::cluster::{Cluster, ScheduledEvent};
 use raft::{Input, Message, NodeId};
 
 impl Cluster {
     /// Ends the replay, so that the run continues as a simulation.
-    pub(in crate::cluster) fn simulate(&mut self) {
+    pub(in crate::cluster) fn switch_to_simulation(&mut self) {
         let Some(real) = &mut self.real else { return };
-        if real.reel.take().is_none() {
+        if real.cursor.take().is_none() {
             return;
         }
         real.late.clear();
@@ -32,14 +32,14 @@ impl Cluster {
                 continue;
             }
             flight.key = self.schedule(flight.arrives, ScheduledEvent::Arrival(name));
-            self.network.launch(flight);
+            self.network.put_in_flight(flight);
         }
         for node in self.ids() {
-            self.simulate_node(node);
+            self.switch_node_to_simulation(node);
         }
     }
 
-    fn simulate_node(&mut self, node: NodeId) {
+    fn switch_node_to_simulation(&mut self, node: NodeId) {
         let now = self.now;
         let Some(server) = self.server_mut(node) else {
             return;
@@ -48,16 +48,16 @@ impl Cluster {
         server.timer = None;
         let writes = server.disk.queue.len();
         let loads: Vec<_> = server.loading.keys().copied().collect();
-        let done = server.disk.begin_again(now);
+        let done = server.disk.queued_writes_done_at(now);
         let Some(event) = server.latest_event() else {
             return;
         };
         for position in 0..writes {
             let key = self.schedule(done, ScheduledEvent::Flush(node));
             if let Some(server) = self.server_mut(node)
-                && let Some(flushing) = server.disk.queue.get_mut(position)
+                && let Some(pending_write) = server.disk.queue.get_mut(position)
             {
-                (flushing.done, flushing.key) = (done, key);
+                (pending_write.done, pending_write.key) = (done, key);
             }
         }
         for id in loads {
@@ -71,10 +71,10 @@ impl Cluster {
         while let Some(upto) = self
             .server(node)
             .and_then(|server| server.applying.front())
-            .map(Applying::upto)
+            .map(PendingApply::upto)
         {
-            let event = self.applied_real(node, upto);
-            self.hand(node, Input::Applied { upto }, event);
+            let event = self.record_real_apply(node, upto);
+            self.pass_input(node, Input::Applied { upto }, event);
         }
         self.drain(node, event);
     }

@@ -1,12 +1,12 @@
 //! Replays the recorded steps of a real node one by one, and adds each to the journal with its causes.
 
 use super::requests::Request;
-use super::{Applying, LATE_MAX, tapes};
+use super::{LATE_MAX, PendingApply, tapes};
 use crate::action::Action;
 use crate::cluster::Cluster;
-use crate::cluster::disk::Flushing;
+use crate::cluster::disk::PendingWrite;
 use crate::cluster::journal::{Causes, EventKind, LossReason, Packet};
-use crate::cluster::network::{Content, Fate, packet};
+use crate::cluster::network::{Content, SendOutcome, packet};
 use crate::cluster::server::Server;
 use crate::fingerprint::chain;
 use crate::id::EventId;
@@ -15,7 +15,7 @@ use raft::{Envelope, Index, LogId, NodeId, WriteId};
 use raft_tape::Step;
 
 impl Cluster {
-    pub(super) fn repeat_step(&mut self, node: NodeId, step: Step) {
+    pub(super) fn replay_step(&mut self, node: NodeId, step: Step) {
         let event = match &step {
             Step::Polled => {
                 let latest = self.server(node).and_then(Server::latest_event);
@@ -25,7 +25,7 @@ impl Cluster {
             }
             Step::Message(envelope) => self.arrived(envelope),
             Step::Persisted(upto) => self.persisted(node, *upto),
-            Step::Applied(upto) => self.applied_real(node, *upto),
+            Step::Applied(upto) => self.record_real_apply(node, *upto),
             Step::Timeout => {
                 let timer = self.server_mut(node).and_then(|server| server.timer.take());
                 let causes = timer.map_or(Causes::NONE, |timer| timer.causes);
@@ -76,10 +76,10 @@ impl Cluster {
         let Some(core) = &mut server.node else { return };
         let saves = matches!(step, Step::SnapshotTaken(_));
         if step.play(core, local) {
-            server.note_input(event);
+            server.record_input_cause(event);
             let saved = server.node.as_ref().and_then(raft::Node::snapshot).cloned();
             if let Some(snapshot) = saved.filter(|_| saves) {
-                server.disk.snapshot = Some(server.disk.without_data(&snapshot));
+                server.disk.snapshot = Some(server.disk.snapshot_without_data(&snapshot));
             }
             let base = server.node.as_ref().map_or(LogId::ZERO, |core| core.log().base());
             if base.index > server.disk.base().index {
@@ -110,7 +110,7 @@ impl Cluster {
             _ => self.record(Some(node), EventKind::Requested { read: false }, Causes::NONE),
         };
         if let Some(server) = self.server_mut(node).filter(|_| is_accepted) {
-            server.note_input(event);
+            server.record_input_cause(event);
         }
     }
 
@@ -140,18 +140,18 @@ impl Cluster {
         if let Some(real) = &mut self.real {
             real.unreachable.remove(&(to, from));
         }
-        let on_its_way = self.network.on_link(from, to).into_iter().find(|name| {
+        let in_flight = self.network.on_link(from, to).into_iter().find(|name| {
             let flight = self.network.get(*name).map(|flight| &flight.content);
             matches!(flight, Some(Content::Raft(sent)) if tapes::is_same(envelope, sent))
         });
-        let flight = on_its_way.and_then(|name| self.network.take(name));
+        let flight = in_flight.and_then(|name| self.network.take(name));
         let sent = flight.map(|flight| (flight.packet, flight.event));
         let (packet, causes) = if let Some((packet, event)) = sent.or_else(|| self.take_late(envelope)) {
             (packet, Causes::one(event))
         } else {
             // The replay of the sender did not send this message, for example because of a gap in its tape.
-            self.fell_behind(from);
-            let name = self.network.name_injected(from.into(), to.into());
+            self.mark_behind(from);
+            let name = self.network.next_injected_id(from.into(), to.into());
             (packet(name, &Content::Raft(envelope.clone())), Causes::NONE)
         };
         self.record(Some(to), EventKind::Delivered(packet), causes)
@@ -166,28 +166,28 @@ impl Cluster {
     }
 
     /// Finds out from the tapes whether and when a message of a real node arrived. `None` in a simulation.
-    pub(in crate::cluster) fn real_fate(
+    pub(in crate::cluster) fn recorded_outcome(
         &mut self,
         content: &Content,
         packet: Packet,
         event: EventId,
-    ) -> Option<Fate> {
+    ) -> Option<SendOutcome> {
         self.real.as_ref()?;
-        self.fate_on_tapes(content, packet, event)
+        self.outcome_on_tapes(content, packet, event)
     }
 
     #[inline(never)]
-    fn fate_on_tapes(&mut self, content: &Content, packet: Packet, event: EventId) -> Option<Fate> {
+    fn outcome_on_tapes(&mut self, content: &Content, packet: Packet, event: EventId) -> Option<SendOutcome> {
         let now = self.now;
         let real = self.real.as_mut()?;
-        let (reel, Content::Raft(envelope)) = (real.reel.as_mut()?, content) else {
+        let (cursor, Content::Raft(envelope)) = (real.cursor.as_mut()?, content) else {
             return None;
         };
-        if let Some(at) = reel.arrival(envelope, now) {
+        if let Some(at) = cursor.arrival(envelope, now) {
             let at = at.max(now);
-            return Some(Fate::Arrives { at, twice: false });
+            return Some(SendOutcome::Arrives { at, twice: false });
         }
-        let is_recorded = real.observed.contains(&envelope.to) && reel.covers(envelope.to);
+        let is_recorded = real.observed.contains(&envelope.to) && cursor.covers(envelope.to);
         real.late.push_back((envelope.clone(), packet, event));
         if real.late.len() > LATE_MAX {
             real.late.pop_front();
@@ -204,53 +204,53 @@ impl Cluster {
         };
         let latency = self.settings.link.latency;
         let (at, arrives) = (now.plus(raft::Micros(latency.0 / 2)), now.plus(latency));
-        Some(Fate::Lost { at, arrives, why })
+        Some(SendOutcome::Lost { at, arrives, why })
     }
 
     fn persisted(&mut self, node: NodeId, upto: WriteId) -> EventId {
-        let (mut causes, mut shrinks, mut last) = (Causes::NONE, false, LogId::ZERO);
+        let (mut causes, mut may_lose_entries, mut last) = (Causes::NONE, false, LogId::ZERO);
         if let Some(server) = self.server_mut(node) {
             let disk = &mut server.disk;
             while disk
                 .queue
                 .front()
-                .is_some_and(|flushing| flushing.write.id <= upto)
-                && let Some(Flushing {
+                .is_some_and(|pending_write| pending_write.write.id <= upto)
+                && let Some(PendingWrite {
                     write, causes: due, ..
                 }) = disk.store_next()
             {
                 due.as_slice().iter().for_each(|cause| causes.add(*cause));
-                shrinks |= write.truncate_from.is_some() || write.snapshot.is_some();
+                may_lose_entries |= write.truncate_from.is_some() || write.snapshot.is_some();
             }
             last = disk.last();
         }
         let event = self.record(Some(node), EventKind::Flushed { upto, last }, causes);
-        if shrinks {
+        if may_lose_entries {
             self.check_disk_loss(node, event);
         }
         event
     }
 
     /// Records that a real state machine has applied the entries or the snapshot up to `upto`.
-    pub(super) fn applied_real(&mut self, node: NodeId, upto: Index) -> EventId {
-        let (mut first, mut causes, mut broken) = (upto, Causes::NONE, None);
+    pub(super) fn record_real_apply(&mut self, node: NodeId, upto: Index) -> EventId {
+        let (mut first, mut causes, mut first_violation) = (upto, Causes::NONE, None);
         let mut installed = false;
         while let Some(server) = self.servers.get_mut(node.0 as usize - 1)
             && let Some(applying) = server.applying.pop_front_if(|applying| applying.upto() <= upto)
         {
             match applying {
-                Applying::Entries(entries, due) => {
+                PendingApply::Entries(entries, due) => {
                     first = first.min(entries.first().map_or(first, |id| id.index));
                     causes = due;
                     for entry in entries.iter() {
                         server.applied_hash = chain(server.applied_hash, entry.id.term, entry.payload);
-                        let differs = self
-                            .checker
-                            .applied_real(node, entry.id.index, server.applied_hash);
-                        broken = broken.or(differs);
+                        let differs =
+                            self.checker
+                                .record_real_apply(node, entry.id.index, server.applied_hash);
+                        first_violation = first_violation.or(differs);
                     }
                 }
-                Applying::Snapshot(snapshot, due) => {
+                PendingApply::Snapshot(snapshot, due) => {
                     (installed, causes) = (true, due);
                     server.applied_hash = server.disk.hash_at(snapshot.last.index).unwrap_or_default();
                 }
@@ -262,14 +262,14 @@ impl Cluster {
             EventKind::Applied { first, upto }
         };
         let event = self.record(Some(node), what, causes);
-        if let Some(violation) = broken {
-            self.broken(node, violation, event);
+        if let Some(violation) = first_violation {
+            self.record_violation(node, violation, event);
         }
         event
     }
 }
 
-impl Applying {
+impl PendingApply {
     pub(super) fn upto(&self) -> Index {
         match self {
             Self::Entries(entries, _) => entries.last().map_or(Index::ZERO, |id| id.index),

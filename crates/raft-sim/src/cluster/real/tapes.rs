@@ -9,18 +9,18 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// A message that has not arrived within this time counts as lost, unless it carries a snapshot. While the
 /// tapes are growing, a run must stay at least this far behind their end. Otherwise, the run could not know
 /// which messages will arrive.
-const ARRIVES_WITHIN: Micros = Micros::from_millis(200);
-/// An event is out of order if it happened more than this time before `Merged::complete` when it was added:
+const ARRIVAL_TIMEOUT: Micros = Micros::from_millis(200);
+/// An event is out of order if it happened more than this time before `MergedTapes::complete` when it was added:
 /// see [`Tapes::in_order`].
-const LATE: Micros = Micros::from_millis(500);
+const LATE_THRESHOLD: Micros = Micros::from_millis(500);
 
 /// The tapes of a real cluster's nodes, as one list of events. Clones share the list, so that it can grow
 /// during a replay.
 #[derive(Clone, Debug, Default)]
-pub struct Tapes(Arc<Mutex<Merged>>);
+pub struct Tapes(Arc<Mutex<MergedTapes>>);
 
 #[derive(Debug, Default)]
-pub(super) struct Merged {
+pub(super) struct MergedTapes {
     /// The beginning of the run, in microseconds since 1970.
     origin: u64,
     /// The merged events, without the oldest `dropped` ones. The position of an event counts from the
@@ -32,7 +32,7 @@ pub(super) struct Merged {
     sources: BTreeMap<NodeId, Source>,
     /// Events of nodes that have no tape: a process ended, or a node does not answer. They are not in the
     /// merged list yet.
-    absent: VecDeque<RealEvent>,
+    events_without_tape: VecDeque<RealEvent>,
     /// `events` has everything that happened before this time.
     complete: Instant,
     /// `true` if no more events will be added.
@@ -59,13 +59,13 @@ pub(crate) struct RealEvent {
     /// The time on the node's clock when the event happened.
     pub(crate) local: Instant,
     pub(crate) node: NodeId,
-    pub(crate) what: Happening,
+    pub(crate) what: RealEventKind,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) enum Happening {
+pub(crate) enum RealEventKind {
     /// The tape of a node begins, or continues after a gap. The node has this state.
-    Begins {
+    TapeStart {
         node: Box<State>,
         /// The number of earlier starts if the node has just started. `None` if it was already running.
         started: Option<u64>,
@@ -99,11 +99,11 @@ impl Tapes {
     /// than [`Settings::NODES_MAX`].
     pub fn new(pieces: &[Chunk], now: u64) -> Result<Self, TapeError> {
         let tapes = Self::default();
-        let begins = |chunk: &&Chunk| chunk.state.is_some() && !begins_life(chunk);
-        let beginnings = pieces
+        let begins_mid_run = |chunk: &&Chunk| chunk.state.is_some() && !begins_at_node_start(chunk);
+        let start_times = pieces
             .iter()
-            .map(|chunk| (begins(&chunk), since_1970(chunk.life, chunk.since)));
-        let (known, started): (Vec<_>, Vec<_>) = beginnings.partition(|(is_known, _)| *is_known);
+            .map(|chunk| (begins_mid_run(&chunk), unix_micros(chunk.life, chunk.since)));
+        let (known, started): (Vec<_>, Vec<_>) = start_times.partition(|(is_known, _)| *is_known);
         let origin = known.iter().map(|(_, at)| *at).max();
         let origin = origin.or_else(|| started.iter().map(|(_, at)| *at).min());
         tapes.merged().origin = origin.unwrap_or(now);
@@ -114,7 +114,7 @@ impl Tapes {
         Ok(tapes)
     }
 
-    pub(super) fn merged(&self) -> MutexGuard<'_, Merged> {
+    pub(super) fn merged(&self) -> MutexGuard<'_, MergedTapes> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -131,7 +131,7 @@ impl Tapes {
     /// The same as those of [`Tapes::new`].
     pub fn add(&self, chunk: &Chunk) -> Result<(), TapeError> {
         let (state, steps) = (chunk.node().transpose()?, chunk.steps()?);
-        check_numbers(chunk.life.node, state.as_ref(), &steps)?;
+        check_node_ids(chunk.life.node, state.as_ref(), &steps)?;
         self.merged().add(chunk, state, steps);
         Ok(())
     }
@@ -139,13 +139,13 @@ impl Tapes {
     /// Reports that the process of a node has ended. The last steps before a crash are not on the tape, so
     /// the replay of the node ends with the last recorded step.
     pub fn ended(&self, node: NodeId) {
-        self.merged().add_end(node, Happening::Ended);
+        self.merged().add_end(node, RealEventKind::Ended);
     }
 
     /// Reports that a node does not answer. The run contains none of its steps until its tape can be read
     /// again, so [`Cluster::is_unobserved`](crate::Cluster::is_unobserved) returns `true` for it until then.
     pub fn silent(&self, node: NodeId) {
-        self.merged().add_end(node, Happening::Gap);
+        self.merged().add_end(node, RealEventKind::Gap);
     }
 
     /// Reports that all events before `now` have been added, so that they can be played. `now` is in
@@ -174,13 +174,13 @@ impl Tapes {
         if !merged.has_late || merged.dropped > 0 {
             return None;
         }
-        let mut ordered = Merged {
+        let mut ordered = MergedTapes {
             origin: merged.origin,
             sources: merged.sources.clone(),
-            absent: merged.absent.clone(),
+            events_without_tape: merged.events_without_tape.clone(),
             complete: merged.complete,
             is_closed: merged.is_closed,
-            ..Merged::default()
+            ..MergedTapes::default()
         };
         let mut events: Vec<_> = merged.events.iter().cloned().collect();
         drop(merged);
@@ -194,11 +194,11 @@ impl Tapes {
         }
         // Remove a gap if the next event of the same node is a step: the missing part of the tape was added
         // later.
-        let mut goes_on = BTreeMap::new();
+        let mut next_is_step = BTreeMap::new();
         events.reverse();
         events.retain(|event| {
-            let next = goes_on.insert(event.node, matches!(event.what, Happening::Step(_)));
-            !(matches!(event.what, Happening::Gap) && next == Some(true))
+            let next = next_is_step.insert(event.node, matches!(event.what, RealEventKind::Step(_)));
+            !(matches!(event.what, RealEventKind::Gap) && next == Some(true))
         });
         events.reverse();
         events.sort_by_key(|event| event.happened);
@@ -225,7 +225,7 @@ impl Tapes {
 
 /// Checks that the replay can show all nodes that a chunk of a tape mentions: the recorded node, the members
 /// of the cluster, and the senders of messages.
-fn check_numbers(node: NodeId, state: Option<&Node>, steps: &[(Instant, Step)]) -> Result<(), TapeError> {
+fn check_node_ids(node: NodeId, state: Option<&Node>, steps: &[(Instant, Step)]) -> Result<(), TapeError> {
     let members = state.map(|state| state.configuration().members());
     let senders = steps.iter().filter_map(|(_, step)| match step {
         Step::Message(envelope) => Some(envelope.from),
@@ -239,16 +239,16 @@ fn check_numbers(node: NodeId, state: Option<&Node>, steps: &[(Instant, Step)]) 
     }
 }
 
-fn since_1970(life: Life, at: Instant) -> u64 {
+fn unix_micros(life: Life, at: Instant) -> u64 {
     life.epoch.saturating_add(at.0)
 }
 
 /// Returns `true` if a chunk begins with the start of its node.
-fn begins_life(chunk: &Chunk) -> bool {
+fn begins_at_node_start(chunk: &Chunk) -> bool {
     chunk.next.part == 0 && chunk.state.is_some()
 }
 
-impl Merged {
+impl MergedTapes {
     /// The position of the next event that will be added.
     fn end(&self) -> usize {
         self.dropped + self.events.len()
@@ -259,10 +259,10 @@ impl Merged {
     }
 
     /// Adds an event directly after the last known step of a node.
-    fn add_end(&mut self, node: NodeId, what: Happening) {
+    fn add_end(&mut self, node: NodeId, what: RealEventKind) {
         let waiting = match self.sources.get_mut(&node) {
             Some(source) => &mut source.waiting,
-            None => &mut self.absent,
+            None => &mut self.events_without_tape,
         };
         let at = waiting.back().map_or(self.complete, |event| event.at);
         waiting.push_back(RealEvent {
@@ -279,8 +279,8 @@ impl Merged {
         let (origin, complete) = (self.origin, self.complete);
         // A replay may already have reached `complete`. So an event that happened earlier but is added only
         // now is played at `complete`.
-        let time = |local| Instant(since_1970(life, local).saturating_sub(origin));
-        let starts = begins_life(chunk);
+        let time = |local| Instant(unix_micros(life, local).saturating_sub(origin));
+        let starts = begins_at_node_start(chunk);
         // The epoch of a run changes if the clocks were compared again, for example after the machine has
         // slept.
         if self
@@ -288,7 +288,7 @@ impl Merged {
             .get(&node)
             .is_some_and(|source| source.life.run != life.run)
         {
-            self.add_end(node, Happening::Ended);
+            self.add_end(node, RealEventKind::Ended);
         }
         let source = self.sources.entry(node).or_insert_with(|| Source {
             life,
@@ -305,7 +305,7 @@ impl Merged {
                 // only after a `Polled` step, when the node has no pending outputs.
                 let mut is_polled = true;
                 while let Some((at, step)) =
-                    steps.next_if(|(at, _)| !is_polled || since_1970(life, *at) < origin)
+                    steps.next_if(|(at, _)| !is_polled || unix_micros(life, *at) < origin)
                 {
                     is_polled = matches!(step, Step::Polled);
                     step.play(&mut state, at);
@@ -318,14 +318,14 @@ impl Merged {
                 happened,
                 local,
                 node,
-                what: Happening::Begins {
+                what: RealEventKind::TapeStart {
                     node: Box::new(State(state)),
                     started,
                 },
             });
         }
         let first = steps.peek().map(|(local, _)| time(*local));
-        self.has_late |= first.is_some_and(|first| first.plus(LATE) < complete);
+        self.has_late |= first.is_some_and(|first| first.plus(LATE_THRESHOLD) < complete);
         source.waiting.extend(steps.map(|(local, step)| {
             let happened = time(local);
             RealEvent {
@@ -333,7 +333,7 @@ impl Merged {
                 happened,
                 local,
                 node,
-                what: Happening::Step(step),
+                what: RealEventKind::Step(step),
             }
         }));
     }
@@ -343,11 +343,11 @@ impl Merged {
     fn adjust_end_times(&mut self) {
         let arrivals = self.sources.values().flat_map(|source| &source.waiting);
         let arrivals = arrivals.filter_map(|event| match &event.what {
-            Happening::Step(Step::Message(envelope)) => Some((envelope.from, event.at)),
+            RealEventKind::Step(Step::Message(envelope)) => Some((envelope.from, event.at)),
             _ => None,
         });
         let ended = |source: &Source| {
-            let is_end = |event: &RealEvent| matches!(event.what, Happening::Ended);
+            let is_end = |event: &RealEvent| matches!(event.what, RealEventKind::Ended);
             source.waiting.iter().position(is_end)
         };
         let mut ends: BTreeMap<_, _> = self
@@ -386,7 +386,7 @@ impl Merged {
         self.adjust_end_times();
         let mut ready = Vec::new();
         let waiting = self.sources.values_mut().map(|source| &mut source.waiting);
-        for waiting in waiting.chain([&mut self.absent]) {
+        for waiting in waiting.chain([&mut self.events_without_tape]) {
             while let Some(event) = waiting.pop_front_if(|event| event.at < until) {
                 ready.push(event);
             }
@@ -400,7 +400,7 @@ impl Merged {
     }
 
     fn push(&mut self, event: Arc<RealEvent>) {
-        if let Happening::Step(Step::Message(envelope)) = &event.what {
+        if let RealEventKind::Step(Step::Message(envelope)) = &event.what {
             let link = (envelope.from, envelope.to);
             let position = self.end();
             self.arrivals.entry(link).or_default().push_back(position);
@@ -413,13 +413,13 @@ impl Merged {
         if self.is_closed {
             return Instant(u64::MAX);
         }
-        Instant(self.complete.0.saturating_sub(ARRIVES_WITHIN.0))
+        Instant(self.complete.0.saturating_sub(ARRIVAL_TIMEOUT.0))
     }
 }
 
 /// The position of a replay in the list of events.
 #[derive(Clone, Debug)]
-pub(crate) struct Reel {
+pub(crate) struct TapeCursor {
     pub(super) tapes: Tapes,
     /// The position of the first event that was not played.
     pub(super) next: usize,
@@ -430,7 +430,7 @@ pub(crate) struct Reel {
     pub(super) expected: BTreeMap<(NodeId, NodeId), VecDeque<usize>>,
 }
 
-impl Reel {
+impl TapeCursor {
     pub(crate) const fn new(tapes: Tapes) -> Self {
         Self {
             tapes,
@@ -456,7 +456,7 @@ impl Reel {
         }
     }
 
-    /// Returns the event at a position that [`Reel::choose`] has returned.
+    /// Returns the event at a position that [`TapeCursor::choose`] has returned.
     pub(crate) fn take(&mut self, position: usize) -> Option<Arc<RealEvent>> {
         let event = self.tapes.merged().get(position).cloned();
         self.played.insert(position);
@@ -474,7 +474,7 @@ impl Reel {
             let event = merged.get(position)?;
             (event.node == node && !self.played.contains(&position)).then_some(event)
         });
-        next.is_none_or(|next| matches!(next.what, Happening::Step(_)))
+        next.is_none_or(|next| matches!(next.what, RealEventKind::Step(_)))
     }
 
     /// Returns when a message that was sent at `now` arrives. `None` if it is lost.
@@ -488,12 +488,15 @@ impl Reel {
         let first = arrivals.partition_point(|position| *position < self.next);
         for position in arrivals.range(first..) {
             let event = merged.get(*position)?;
-            if !is_snapshot && event.at > now.plus(ARRIVES_WITHIN) {
+            if !is_snapshot && event.at > now.plus(ARRIVAL_TIMEOUT) {
                 return None;
             }
             let is_same = match &event.what {
-                Happening::Step(Step::Message(arrived)) => is_same(arrived, envelope),
-                Happening::Step(_) | Happening::Begins { .. } | Happening::Ended | Happening::Gap => false,
+                RealEventKind::Step(Step::Message(arrived)) => is_same(arrived, envelope),
+                RealEventKind::Step(_)
+                | RealEventKind::TapeStart { .. }
+                | RealEventKind::Ended
+                | RealEventKind::Gap => false,
             };
             if is_same && !expected.contains(position) && !self.played.contains(position) {
                 let slot = expected.partition_point(|other| other < position);

@@ -5,7 +5,7 @@ use crate::settings::ClockSettings;
 use raft::{Instant, Micros};
 
 /// Rate of an accurate clock, in millionths.
-const PAR: u64 = 1_000_000;
+const ACCURATE_RATE: u64 = 1_000_000;
 
 /// Maps simulated time to a node's local time. The node's Raft core knows only local time, so its deadlines
 /// are local times.
@@ -14,7 +14,7 @@ pub(crate) struct NodeClock {
     /// Simulated time of the last change to this clock, in microseconds.
     since: u64,
     /// Local time at the last change, in microseconds.
-    shown: u64,
+    local_at_change: u64,
     /// Rate in millionths of an accurate clock's rate. Never zero.
     rate: u64,
 }
@@ -23,39 +23,39 @@ impl NodeClock {
     /// An accurate clock. Its local time equals the simulated time.
     pub(crate) const TRUE: Self = Self {
         since: 0,
-        shown: 0,
-        rate: PAR,
+        local_at_change: 0,
+        rate: ACCURATE_RATE,
     };
 
     /// Clock that shows `local` at the simulated time `now`, and runs at the accurate rate from then on.
     pub(crate) const fn showing(local: Instant, now: Instant) -> Self {
         Self {
             since: now.0,
-            shown: local.0,
-            rate: PAR,
+            local_at_change: local.0,
+            rate: ACCURATE_RATE,
         }
     }
 
     /// Converts simulated time to local time.
     pub(crate) fn local(self, at: Instant) -> Instant {
         let since = at.0.saturating_sub(self.since);
-        let run = if self.rate == PAR {
+        let run = if self.rate == ACCURATE_RATE {
             since
         } else {
-            let run = u128::from(since) * u128::from(self.rate) / u128::from(PAR);
+            let run = u128::from(since) * u128::from(self.rate) / u128::from(ACCURATE_RATE);
             u64::try_from(run).unwrap_or(u64::MAX)
         };
-        Instant(self.shown.saturating_add(run))
+        Instant(self.local_at_change.saturating_add(run))
     }
 
     /// Earliest simulated time at which the local time is at least `local`, if the clock rate does not
     /// change.
     pub(crate) fn global(self, local: Instant) -> Instant {
-        let run = local.0.saturating_sub(self.shown);
-        let since = if self.rate == PAR {
+        let run = local.0.saturating_sub(self.local_at_change);
+        let since = if self.rate == ACCURATE_RATE {
             run
         } else {
-            let since = (u128::from(run) * u128::from(PAR)).div_ceil(u128::from(self.rate.max(1)));
+            let since = (u128::from(run) * u128::from(ACCURATE_RATE)).div_ceil(u128::from(self.rate.max(1)));
             u64::try_from(since).unwrap_or(u64::MAX)
         };
         Instant(self.since.saturating_add(since))
@@ -64,10 +64,10 @@ impl NodeClock {
     /// Simulated time at which this clock showed `local`, or will show it. Assumes that the clock always runs
     /// at its current rate and never jumps.
     pub(crate) fn time_of(self, local: Instant) -> Instant {
-        let Some(ago) = self.shown.checked_sub(local.0) else {
+        let Some(ago) = self.local_at_change.checked_sub(local.0) else {
             return self.global(local);
         };
-        let ago = u128::from(ago) * u128::from(PAR) / u128::from(self.rate.max(1));
+        let ago = u128::from(ago) * u128::from(ACCURATE_RATE) / u128::from(self.rate.max(1));
         Instant(self.since.saturating_sub(u64::try_from(ago).unwrap_or(u64::MAX)))
     }
 
@@ -75,7 +75,7 @@ impl NodeClock {
     pub(crate) fn set(self, now: Instant, settings: ClockSettings) -> Self {
         Self {
             since: now.0,
-            shown: self.local(now).0,
+            local_at_change: self.local(now).0,
             rate: u64::from(settings.per_million),
         }
     }
@@ -84,7 +84,7 @@ impl NodeClock {
     pub(crate) fn jump(self, now: Instant, by: Micros) -> Self {
         Self {
             since: now.0,
-            shown: self.local(now).0.saturating_add(by.0),
+            local_at_change: self.local(now).0.saturating_add(by.0),
             ..self
         }
     }

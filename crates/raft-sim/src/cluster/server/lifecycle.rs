@@ -9,21 +9,21 @@ use raft::{Node, NodeId, Recovered};
 
 /// Combined with the run's seed, so that the random numbers of nodes differ from those of the rest of the
 /// simulator.
-const NODE: u64 = 0x6e6f_6465_0000_0000;
+const NODE_SALT: u64 = 0x6e6f_6465_0000_0000;
 
 impl Cluster {
     /// Seed of a node's random numbers. It changes with each restart.
     pub(crate) fn node_seed(&self, node: NodeId) -> u64 {
         let incarnation = self.server(node).map_or(0, |server| server.incarnation);
         mix(
-            mix(mix(self.seed, NODE), u64::from(node.0)),
+            mix(mix(self.seed, NODE_SALT), u64::from(node.0)),
             incarnation.saturating_sub(1),
         )
     }
 
     /// Starts a node from the state on its disk.
     pub(crate) fn start(&mut self, node: NodeId, causes: Causes) {
-        let configuration = self.first_members();
+        let configuration = self.initial_members();
         let Some(server) = self.server_mut(node) else {
             return;
         };
@@ -38,13 +38,13 @@ impl Cluster {
             return;
         };
         if let Some(members) = members {
-            server.disk.cover_base(members);
+            server.disk.ensure_base_snapshot(members);
         }
         let torn = server.disk.recover(settings.host_rules.torn_record_is_dropped);
         let (hard_state, entries) = (server.disk.hard_state, server.disk.entries());
         // Do what the documentation of `earlier_promise_max` asks of an operator.
         if may_have_promised {
-            config.earlier_promise_max = config.earlier_promise_max.max(server.promise_max);
+            config.earlier_promise_max = config.earlier_promise_max.max(server.vote_promise_max);
         }
         let saved = server.disk.snapshot.clone();
         let snapshot = saved.as_ref().map(|saved| saved.snapshot.last.index);
@@ -93,7 +93,7 @@ impl Cluster {
         self.checker.restarted(node);
         self.check_disk_loss(node, event);
         if let Some(violation) = snapshot.and_then(|upto| self.check_state_machine(node, upto)) {
-            self.broken(node, violation, event);
+            self.record_violation(node, violation, event);
         }
         self.drain(node, event);
     }
@@ -104,11 +104,21 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        let mut timers: Vec<_> = server.timer.take().map(|alarm| alarm.key).into_iter().collect();
-        timers.extend(server.taking.as_ref().map(|taking| taking.key));
+        let mut timers: Vec<_> = server.timer.take().map(|timer| timer.key).into_iter().collect();
+        timers.extend(
+            server
+                .snapshot_write
+                .as_ref()
+                .map(|snapshot_write| snapshot_write.key),
+        );
         timers.extend(server.sending.values().map(|sending| sending.key));
         timers.extend(server.loading.values().map(|loading| loading.key));
-        let flushes: Vec<_> = server.disk.queue.iter().map(|flushing| flushing.key).collect();
+        let flushes: Vec<_> = server
+            .disk
+            .queue
+            .iter()
+            .map(|pending_write| pending_write.key)
+            .collect();
         let held: Vec<_> = server.waiting.iter().copied().collect();
         let writes_lost = server.crash();
         server.seen = [0; 5];
@@ -147,33 +157,36 @@ impl Cluster {
             let key = self.schedule(self.now, item);
             match item {
                 ScheduledEvent::Timer(_) => {
-                    if let Some(alarm) = self.server_mut(node).and_then(|server| server.timer.as_mut()) {
-                        alarm.key = key;
-                        alarm.causes.add(event);
+                    if let Some(timer) = self.server_mut(node).and_then(|server| server.timer.as_mut()) {
+                        timer.key = key;
+                        timer.causes.add(event);
                     }
                 }
                 ScheduledEvent::Flush(_) => {
                     // Writes complete in order, so the nth `Flush` event that waited belongs to the nth write
                     // in the disk queue.
-                    if let Some(flushing) = self
+                    if let Some(pending_write) = self
                         .server_mut(node)
                         .and_then(|server| server.disk.queue.get_mut(flushes))
                     {
-                        flushing.key = key;
-                        flushing.causes.add(event);
+                        pending_write.key = key;
+                        pending_write.causes.add(event);
                     }
                     flushes += 1;
                 }
                 ScheduledEvent::Arrival(name) => {
                     if let Some(mut flight) = self.network.take(name) {
                         flight.key = key;
-                        self.network.launch(flight);
+                        self.network.put_in_flight(flight);
                     }
                 }
                 ScheduledEvent::SnapshotSaved(_) => {
-                    if let Some(taking) = self.server_mut(node).and_then(|server| server.taking.as_mut()) {
-                        taking.key = key;
-                        taking.causes.add(event);
+                    if let Some(snapshot_write) = self
+                        .server_mut(node)
+                        .and_then(|server| server.snapshot_write.as_mut())
+                    {
+                        snapshot_write.key = key;
+                        snapshot_write.causes.add(event);
                     }
                 }
                 ScheduledEvent::ChunkTimer(_, to) => {
@@ -208,16 +221,16 @@ impl Cluster {
         while let Some((key, done)) = self
             .server(node)
             .and_then(|server| server.disk.queue.get(position))
-            .map(|flushing| (flushing.key, flushing.done))
+            .map(|pending_write| (pending_write.key, pending_write.done))
             .filter(|(_, done)| *done <= self.now)
         {
             self.queue.remove(key);
             let key = self.schedule(done, ScheduledEvent::Flush(node));
-            if let Some(flushing) = self
+            if let Some(pending_write) = self
                 .server_mut(node)
                 .and_then(|server| server.disk.queue.get_mut(position))
             {
-                flushing.key = key;
+                pending_write.key = key;
             }
             position += 1;
         }

@@ -4,7 +4,7 @@
 use super::{NodeTimer, Server};
 use crate::action::Running;
 use crate::cluster::journal::{Causes, EventKind};
-use crate::cluster::real::Applying;
+use crate::cluster::real::PendingApply;
 use crate::cluster::{Cluster, ScheduledEvent};
 use crate::fingerprint::{Tag, chain};
 use crate::id::EventId;
@@ -14,11 +14,11 @@ use raft::{Entries, Input, Node, NodeId, Output, Payload};
 impl Cluster {
     /// Passes an input to a node and handles its outputs.
     pub(crate) fn input(&mut self, node: NodeId, input: Input, event: EventId) {
-        self.input_then(node, input, event, |_| {});
+        self.input_and_then(node, input, event, |_| {});
     }
 
     /// Like `input`, but if the node accepts the input, calls `then` before the outputs are handled.
-    pub(crate) fn input_then(
+    pub(crate) fn input_and_then(
         &mut self,
         node: NodeId,
         input: Input,
@@ -30,7 +30,7 @@ impl Cluster {
         }
         // A refused input needs no error handling: the core reports the refusal as an event, and invalid
         // input is rejected before this call.
-        if self.hand(node, input, event)
+        if self.pass_input(node, input, event)
             && let Some(server) = self.server_mut(node)
         {
             then(server);
@@ -39,23 +39,23 @@ impl Cluster {
     }
 
     /// Passes an input to a node without handling its outputs. Returns `true` if the node accepted it.
-    pub(crate) fn hand(&mut self, node: NodeId, input: Input, event: EventId) -> bool {
+    pub(crate) fn pass_input(&mut self, node: NodeId, input: Input, event: EventId) -> bool {
         let now = self.now;
         let Some(server) = self.server_mut(node) else {
             return false;
         };
         let local = server.clock.local(now);
         if let Input::Message(envelope) = &input
-            && let Some(heard) = server.heard.get_mut(envelope.from.0 as usize)
+            && let Some(last_received) = server.last_received.get_mut(envelope.from.0 as usize)
         {
-            *heard = Some(local);
+            *last_received = Some(local);
         }
         let taken = server
             .node
             .as_mut()
             .is_some_and(|core| core.handle(local, input).is_ok());
         if taken {
-            server.note_input(event);
+            server.record_input_cause(event);
         }
         taken
     }
@@ -73,11 +73,13 @@ impl Cluster {
             let causes = server.causes(&due, event);
             let output = match output {
                 Output::Apply(entries) if is_real => {
-                    server.applying.push_back(Applying::Entries(entries, causes));
+                    server.applying.push_back(PendingApply::Entries(entries, causes));
                     continue;
                 }
                 Output::InstallSnapshot(snapshot) if is_real => {
-                    server.applying.push_back(Applying::Snapshot(*snapshot, causes));
+                    server
+                        .applying
+                        .push_back(PendingApply::Snapshot(*snapshot, causes));
                     continue;
                 }
                 // Tapes do not contain the data of snapshots, so send only the message.
@@ -88,7 +90,7 @@ impl Cluster {
                 }
                 output => output,
             };
-            self.carry_out(node, output, causes);
+            self.handle_output(node, output, causes);
         }
         self.set_timer(node, event);
         if let Some(server) = self.server_mut(node) {
@@ -100,15 +102,15 @@ impl Cluster {
             // A restart after a crash makes this sum smaller, but the revision must never decrease.
             server.revision = server
                 .revision
-                .max(server.revision_before.saturating_add(revision));
+                .max(server.revision_at_crash.saturating_add(revision));
         }
         self.take_snapshot_if_due(node, event);
-        self.settle(node, event);
+        self.check_after_event(node, event);
     }
 
     /// `Output` is non-exhaustive, so the compiler cannot report a variant that is missing here, but clippy can.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn carry_out(&mut self, node: NodeId, output: Output, causes: Causes) {
+    fn handle_output(&mut self, node: NodeId, output: Output, causes: Causes) {
         match output {
             Output::Persist(write) => self.persist(node, write, causes),
             Output::Send(envelope) => self.send_raft(envelope, causes),
@@ -141,11 +143,11 @@ impl Cluster {
             .as_ref()
             .and_then(Node::deadline)
             .map(|deadline| clock.global(deadline));
-        if deadline == server.timer.as_ref().map(|alarm| alarm.deadline) {
+        if deadline == server.timer.as_ref().map(|timer| timer.deadline) {
             return;
         }
-        if let Some(alarm) = server.timer.take() {
-            self.queue.remove(alarm.key);
+        if let Some(timer) = server.timer.take() {
+            self.queue.remove(timer.key);
         }
         if let Some(deadline) = deadline {
             let key = self.schedule(deadline, ScheduledEvent::Timer(node));
@@ -169,10 +171,10 @@ impl Cluster {
             server.waiting.push_back(ScheduledEvent::Timer(node));
             return;
         }
-        let Some(alarm) = server.timer.take() else {
+        let Some(timer) = server.timer.take() else {
             return;
         };
-        let event = self.record(Some(node), EventKind::TimerFired, alarm.causes);
+        let event = self.record(Some(node), EventKind::TimerFired, timer.causes);
         self.input(node, Input::Timeout, event);
     }
 
@@ -183,21 +185,29 @@ impl Cluster {
         let Some(server) = self.servers.get_mut(node.0 as usize - 1) else {
             return;
         };
-        let (mut hash, mut broken) = (server.applied_hash, None);
+        let (mut hash, mut first_violation) = (server.applied_hash, None);
         let apply = |entry: raft::Entry<'_>| {
             hash = chain(hash, entry.id.term, entry.payload);
             let mut ran = false;
             if let Payload::Command(bytes) = entry.payload {
-                let said;
-                (said, ran) = server.machine.apply_and_report(entry.id.index, bytes);
+                let output;
+                (output, ran) = server.machine.apply_and_report(entry.id.index, bytes);
                 if !server.tickets.is_empty() {
-                    server.answers.push((entry.id.index, said));
+                    server.answers.push((entry.id.index, output));
                 }
             }
-            let holds = server.machine.machine().hash();
+            let content_hash = server.machine.machine().hash();
             // Only the first difference is reported, because all later states differ too.
-            let differs = self.checker.applied(node, entry, Effect { hash, ran, holds });
-            broken = broken.or(differs);
+            let differs = self.checker.applied(
+                node,
+                entry,
+                Effect {
+                    hash,
+                    ran,
+                    content_hash,
+                },
+            );
+            first_violation = first_violation.or(differs);
         };
         if self.settings.host_rules.applied_in_order {
             entries.iter().for_each(apply);
@@ -216,9 +226,9 @@ impl Cluster {
             },
             causes,
         );
-        if let Some(violation) = broken {
-            self.broken(node, violation, event);
+        if let Some(violation) = first_violation {
+            self.record_violation(node, violation, event);
         }
-        self.hand(node, Input::Applied { upto: last.index }, event);
+        self.pass_input(node, Input::Applied { upto: last.index }, event);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::SnapshotWrite;
 use crate::action::Running;
-use crate::cluster::disk::Saved;
+use crate::cluster::disk::SavedSnapshot;
 use crate::cluster::journal::{Causes, EventKind};
 use crate::cluster::{Cluster, ScheduledEvent};
 use crate::fingerprint::Tag;
@@ -19,16 +19,16 @@ impl Cluster {
         };
         let Some(core) = &server.node else { return };
         let upto = core.applied_index();
-        if server.taking.is_some() || upto <= server.disk.saved_upto() {
+        if server.snapshot_write.is_some() || upto <= server.disk.saved_upto() {
             return;
         }
         let (data, hash) = (server.machine.to_bytes().into(), server.applied_hash);
         let state = server.machine.hash();
-        let done = server.disk.begin_snapshot(now);
+        let done = server.disk.snapshot_done_at(now);
         let key = self.schedule(done, ScheduledEvent::SnapshotSaved(node));
         let begun = causes.clone();
         if let Some(server) = self.server_mut(node) {
-            server.taking = Some(SnapshotWrite {
+            server.snapshot_write = Some(SnapshotWrite {
                 upto,
                 data,
                 hash,
@@ -37,7 +37,7 @@ impl Cluster {
             });
         }
         if let Some(violation) = self.checker.snapshot(node, upto, state) {
-            self.broken_by(Some(node), violation, begun);
+            self.record_violation_with_causes(Some(node), violation, begun);
         }
     }
 
@@ -51,7 +51,7 @@ impl Cluster {
                 .node
                 .as_ref()
                 .map_or(Index::ZERO, raft::Node::applied_index);
-            server.taking.is_none() && applied.0 >= server.disk.saved_upto().0.saturating_add(every)
+            server.snapshot_write.is_none() && applied.0 >= server.disk.saved_upto().0.saturating_add(every)
         });
         if due {
             self.take_snapshot(node, Causes::one(event));
@@ -69,27 +69,27 @@ impl Cluster {
             server.waiting.push_back(ScheduledEvent::SnapshotSaved(node));
             return;
         }
-        let names_all = !server.disk.rules.snapshot_names_what_it_has;
+        let overstates_index = !server.disk.rules.snapshot_names_what_it_has;
         let Some(SnapshotWrite {
             mut upto,
             data,
             hash,
             causes,
             ..
-        }) = server.taking.take()
+        }) = server.snapshot_write.take()
         else {
             return;
         };
-        if let Some(core) = server.node.as_ref().filter(|_| names_all) {
+        if let Some(core) = server.node.as_ref().filter(|_| overstates_index) {
             upto = core.applied_index();
         }
         let event = self.record(Some(node), EventKind::SnapshotSaved { upto }, causes);
         self.fingerprint
             .row(Tag::Snapshot, [self.now.0, u64::from(node.0), upto.0, hash]);
-        self.input_then(node, Input::SnapshotTaken { upto }, event, |server| {
+        self.input_and_then(node, Input::SnapshotTaken { upto }, event, |server| {
             let taken = server.node.as_ref().and_then(raft::Node::snapshot).cloned();
             if let Some(snapshot) = taken.filter(|snapshot| snapshot.last.index == upto) {
-                server.disk.save(Saved { snapshot, data, hash });
+                server.disk.save(SavedSnapshot { snapshot, data, hash });
             }
         });
         if automatic {
@@ -99,13 +99,13 @@ impl Cluster {
 
     /// Removes the log entries up to `upto`, which a snapshot replaces.
     pub(crate) fn compact(&mut self, node: NodeId, upto: Index, event: EventId) {
-        self.input_then(node, Input::Compact { upto }, event, |server| {
+        self.input_and_then(node, Input::Compact { upto }, event, |server| {
             let base = server.node.as_ref().map_or(LogId::ZERO, |core| core.log().base());
             if base.index > server.disk.base().index {
                 server.disk.forget(base.index);
             }
         });
-        self.forget_what_no_log_has();
+        self.prune_checker_history();
     }
 
     /// Replaces the state machine with the leader's snapshot, which is already on disk.
@@ -124,18 +124,18 @@ impl Cluster {
             server.applied_hash = saved.hash;
         }
         let (upto, hash) = (snapshot.last.index, saved.hash);
-        let broken = self.check_state_machine(node, upto);
+        let first_violation = self.check_state_machine(node, upto);
         self.fingerprint
             .row(Tag::Apply, [u64::from(node.0), upto.0, hash]);
         let event = self.record(Some(node), EventKind::Installed { upto }, causes);
-        if let Some(violation) = broken {
-            self.broken(node, violation, event);
+        if let Some(violation) = first_violation {
+            self.record_violation(node, violation, event);
         }
-        self.hand(node, Input::Applied { upto }, event);
+        self.pass_input(node, Input::Applied { upto }, event);
     }
 
     /// Initial members according to the settings.
-    pub(crate) fn first_members(&self) -> Configuration {
+    pub(crate) fn initial_members(&self) -> Configuration {
         Configuration::of(self.settings.node_ids())
             .unwrap_or_else(|_| unreachable!("the settings were validated: there is at least one node"))
     }

@@ -181,7 +181,7 @@ impl Cluster {
         let configuration = latest
             .map(|(_, configuration)| configuration)
             .or_else(|| snapshot.map(|snapshot| snapshot.configuration.clone()))
-            .unwrap_or_else(|| self.first_members());
+            .unwrap_or_else(|| self.initial_members());
         let base = snapshot.map_or(Index::ZERO, |snapshot| snapshot.last.index);
         let last = server.disk.last();
         let mut status = Status::stopped(server.id, server.disk.hard_state, last, configuration);

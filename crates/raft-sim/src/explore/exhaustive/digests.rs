@@ -16,7 +16,7 @@ use raft::random::mix;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 
-pub(super) type Table<K, V> = HashMap<K, V, BuildHasherDefault<KeyHasher>>;
+pub(super) type FastMap<K, V> = HashMap<K, V, BuildHasherDefault<KeyHasher>>;
 
 /// Number of permutations of three nodes.
 pub(super) const PERMUTATION_COUNT: usize = 6;
@@ -29,9 +29,9 @@ const PERMUTATIONS: [[u32; 3]; PERMUTATION_COUNT] =
 pub(super) struct Digests([u128; PERMUTATION_COUNT]);
 
 impl Digests {
-    /// Hashes a value for each renaming of the nodes. `feed` writes the value to the hasher and renames
+    /// Hashes a value for each renaming of the nodes. `write_value` writes the value to the hasher and renames
     /// each node in it. Equal values of different `kind` have different hashes.
-    pub(super) fn of(kind: u64, feed: impl Fn(&dyn Fn(NodeId) -> NodeId, &mut Hasher128)) -> Self {
+    pub(super) fn of(kind: u64, write_value: impl Fn(&dyn Fn(NodeId) -> NodeId, &mut Hasher128)) -> Self {
         Self(PERMUTATIONS.map(|permutation| {
             let rename = |node: NodeId| {
                 let renamed = node
@@ -41,7 +41,7 @@ impl Digests {
                 renamed.map_or(node, |name| NodeId(*name))
             };
             let mut hasher = Hasher128::of(kind);
-            feed(&rename, &mut hasher);
+            write_value(&rename, &mut hasher);
             hasher.finish_128()
         }))
     }

@@ -1,8 +1,8 @@
 //! Search loop: expands reached states until none is left or a violation is found.
 
-use super::digests::{Digests, Table};
+use super::digests::{Digests, FastMap};
 use super::facts::{Facts, check_durability};
-use super::frontier::{BitSet, Frontier, Reached, State, Used};
+use super::frontier::{BitSet, BudgetUsed, Frontier, ReachedStates, State};
 use super::scope::Scope;
 use super::trace::{Moved, Trace};
 use super::transitions::{PackedMove, TransitionTable, number};
@@ -26,11 +26,11 @@ pub struct Explorer {
     pub(super) table: TransitionTable,
     fact_sets: Vec<Facts>,
     fact_set_digests: Vec<Digests>,
-    fact_set_ids: Table<u128, u32>,
+    fact_set_ids: FastMap<u128, u32>,
     /// Cached results of `check_observation`: the new facts, and the violation, if any. The key combines the
     /// earlier facts with the observation.
-    check_cache: Table<u64, (u32, Option<Broken>)>,
-    reached: Reached,
+    check_cache: FastMap<u64, (u32, Option<Broken>)>,
+    reached: ReachedStates,
     predecessors: Vec<Predecessor>,
     frontier: Frontier,
     depth: u32,
@@ -39,13 +39,13 @@ pub struct Explorer {
     initial: State,
     violation: Option<Trace>,
     steps: Vec<PackedMove>,
-    /// Buffer for `saturate`. Kept to avoid an allocation per call.
-    worklist: Vec<PackedMove>,
+    /// Buffer for `add_implied_messages`. Kept to avoid an allocation per call.
+    move_buffer: Vec<PackedMove>,
     /// Messages of a state after its nodes were renamed. Set by `permute_messages`.
     permuted_sent: BitSet,
     /// If set, the search drops messages that their receivers ignore from now on. Not set if a rule is off,
     /// because the nodes may then react to these messages.
-    pub(super) prunes: bool,
+    pub(super) prunes_ignored: bool,
 }
 
 impl Explorer {
@@ -61,7 +61,7 @@ impl Explorer {
             machines,
             sent: BitSet::default(),
             facts: 0,
-            used: Used::default(),
+            used: BudgetUsed::default(),
             depth: 0,
             state_id: 0,
         };
@@ -74,9 +74,9 @@ impl Explorer {
             table,
             fact_sets: vec![Facts::default()],
             fact_set_digests: vec![Digests::default()],
-            fact_set_ids: Table::default(),
-            check_cache: Table::default(),
-            reached: Reached::default(),
+            fact_set_ids: FastMap::default(),
+            check_cache: FastMap::default(),
+            reached: ReachedStates::default(),
             predecessors: vec![Predecessor { from: 0, step: 0 }],
             frontier,
             depth: 0,
@@ -85,12 +85,12 @@ impl Explorer {
             initial,
             violation: None,
             steps: Vec::new(),
-            worklist: Vec::new(),
+            move_buffer: Vec::new(),
             permuted_sent: BitSet::default(),
-            prunes: rules == Rules::ALL,
+            prunes_ignored: rules == Rules::ALL,
         };
         explorer.fact_set_ids.insert(Digests::default().unpermuted(), 0);
-        let (key, _) = explorer.digests(machines, Used::default(), 0).canonical();
+        let (key, _) = explorer.digests(machines, BudgetUsed::default(), 0).canonical();
         explorer.reached.add(key, &BitSet::default(), 0);
         explorer
     }
@@ -133,9 +133,10 @@ impl Explorer {
     /// Lists all moves that are possible in a state.
     fn list_moves(&self, state: &State, steps: &mut Vec<PackedMove>) {
         let (scope, used) = (&self.scope, state.used);
-        // Skip messages that do not change their receiver: `saturate` has already added the answers to them.
-        let idle = |index| self.union_word(state, |machine| self.table.arrivals(machine).idle.word(index));
-        steps.extend(state.sent.iter_without(idle).map(PackedMove::Hear));
+        // Skip messages that do not change their receiver: `add_implied_messages` has already added the answers to them.
+        let no_ops =
+            |index| self.union_of_words(state, |machine| self.table.incoming(machine).no_ops.word(index));
+        steps.extend(state.sent.iter_without(no_ops).map(PackedMove::Hear));
         for (slot, machine) in (0..).zip(self.machines(state.machines)) {
             let summary = self.table.summary(machine);
             if summary.writes > 0 {
@@ -144,17 +145,17 @@ impl Explorer {
             if used.crashes < scope.crashes {
                 steps.extend((0..=summary.writes).map(|completed| PackedMove::Crash { slot, completed }));
             }
-            if !summary.leads && summary.term < scope.terms {
+            if !summary.is_leader && summary.term < scope.terms {
                 steps.push(PackedMove::Campaign(slot));
             }
-            if summary.leads && used.commands < scope.commands {
+            if summary.is_leader && used.commands < scope.commands {
                 let number = used.commands + 1;
                 steps.push(PackedMove::Propose { slot, number });
             }
-            if summary.leads && used.heartbeats < scope.heartbeats {
+            if summary.is_leader && used.heartbeats < scope.heartbeats {
                 steps.push(PackedMove::Beat(slot));
             }
-            if summary.leads && used.reads < scope.reads {
+            if summary.is_leader && used.reads < scope.reads {
                 let number = used.reads + 1;
                 steps.push(PackedMove::Read { slot, number });
             }
@@ -189,13 +190,13 @@ impl Explorer {
         let (key, permutation) = self.digests(next.machines, next.used, next.facts).canonical();
         if broken.is_none() {
             self.prune(&mut next);
-            // Check this before `saturate` to save time. The result is the same, because reached states
-            // already contain the messages that `saturate` adds.
+            // Check this before `add_implied_messages` to save time. The result is the same, because reached states
+            // already contain the messages that `add_implied_messages` adds.
             self.permute_messages(&next.sent, permutation);
             if self.reached.covers(key, &self.permuted_sent) {
                 return;
             }
-            self.saturate(&mut next);
+            self.add_implied_messages(&mut next);
         }
         next.state_id = number(self.predecessors.len());
         self.predecessors.push(Predecessor {
@@ -218,8 +219,9 @@ impl Explorer {
         let machine = state.machines[slot];
         let effect = self.table.compute_effect(machine, step)?;
         let effect = self.table.effect(effect);
-        let is_there = |sent: &u32| state.sent.contains(*sent) || self.is_useless(state, *sent);
-        if effect.to == machine && effect.observation.is_none() && effect.sends.iter().all(is_there) {
+        let is_sent_or_ignored = |sent: &u32| state.sent.contains(*sent) || self.is_ignored(state, *sent);
+        if effect.to == machine && effect.observation.is_none() && effect.sends.iter().all(is_sent_or_ignored)
+        {
             return None;
         }
         let mut next = state.clone();
@@ -253,9 +255,9 @@ impl Explorer {
 
     /// Adds all messages that the machines can send without changing their own state. All later moves stay
     /// possible, and the search has fewer states to expand.
-    fn saturate(&mut self, state: &mut State) {
-        let mut steps = mem::take(&mut self.worklist);
-        steps.extend(self.with_missing_answers(state).map(PackedMove::Hear));
+    fn add_implied_messages(&mut self, state: &mut State) {
+        let mut steps = mem::take(&mut self.move_buffer);
+        steps.extend(self.messages_missing_answers(state).map(PackedMove::Hear));
         while let Some(step) = steps.pop() {
             let Some(effect) = self.send_only_effect(state, step) else {
                 continue;
@@ -267,18 +269,18 @@ impl Explorer {
                 }
             }
         }
-        self.worklist = steps;
+        self.move_buffer = steps;
         self.prune(state);
     }
 
     /// Returns the messages whose answers may be missing in a state.
-    fn with_missing_answers(&self, state: &State) -> impl Iterator<Item = u32> {
-        let arrivals = |machine| self.table.arrivals(machine);
-        let useless = |index| self.union_word(state, |machine| arrivals(machine).useless.word(index));
-        let useless = |index| if self.prunes { useless(index) } else { 0 };
+    fn messages_missing_answers(&self, state: &State) -> impl Iterator<Item = u32> {
+        let incoming = |machine| self.table.incoming(machine);
+        let ignored = |index| self.union_of_words(state, |machine| incoming(machine).ignored.word(index));
+        let ignored = |index| if self.prunes_ignored { ignored(index) } else { 0 };
         let has_all = self.machines(state.machines).map(|machine| {
-            let answers = &arrivals(machine).answers;
-            (machine, state.sent.contains_all(answers, useless))
+            let answers = &incoming(machine).answers;
+            (machine, state.sent.contains_all(answers, ignored))
         });
         let mut done = [None; 3];
         done.iter_mut()
@@ -286,32 +288,32 @@ impl Explorer {
             .for_each(|(slot, one)| *slot = Some(one));
         state.sent.iter_without(move |index| {
             done.iter().flatten().fold(0, |words, (machine, has_all)| {
-                let arrivals = self.table.arrivals(*machine);
-                let answered = if *has_all { arrivals.idle.word(index) } else { 0 };
-                words | arrivals.unanswered.word(index) | answered
+                let incoming = self.table.incoming(*machine);
+                let answered = if *has_all { incoming.no_ops.word(index) } else { 0 };
+                words | incoming.unanswered.word(index) | answered
             })
         })
     }
 
     /// Calls `word` for each machine of a state, and returns the bitwise OR of the results.
-    fn union_word(&self, state: &State, word: impl Fn(u32) -> u64) -> u64 {
+    fn union_of_words(&self, state: &State, word: impl Fn(u32) -> u64) -> u64 {
         self.machines(state.machines)
             .fold(0, |words, machine| words | word(machine))
     }
 
-    /// If `prunes` is set, drops the messages that their receivers ignore from now on.
+    /// If `prunes_ignored` is set, drops the messages that their receivers ignore from now on.
     fn prune(&mut self, state: &mut State) {
-        if self.prunes {
+        if self.prunes_ignored {
             for machine in self.machines(state.machines) {
-                state.sent.subtract(self.table.useless(machine));
+                state.sent.subtract(self.table.ignored(machine));
             }
         }
     }
 
-    fn is_useless(&self, state: &State, message: u32) -> bool {
+    fn is_ignored(&self, state: &State, message: u32) -> bool {
         let envelope = self.table.message(message);
         let machine = state.machines[envelope.to.0.saturating_sub(1) as usize];
-        self.prunes && self.table.summary(machine).ignores(envelope)
+        self.prunes_ignored && self.table.summary(machine).ignores(envelope)
     }
 
     /// Renames the nodes in these messages, and stores the ids of the renamed messages in `permuted_sent`.
@@ -333,7 +335,7 @@ impl Explorer {
     }
 
     /// Returns the hash of a state without its messages.
-    fn digests(&self, machines: [u32; 3], used: Used, facts: u32) -> Digests {
+    fn digests(&self, machines: [u32; 3], used: BudgetUsed, facts: u32) -> Digests {
         let mut digests = self.fact_set_digests[facts as usize];
         for machine in self.machines(machines) {
             digests.add(self.table.machine_digests(machine));
@@ -406,7 +408,7 @@ impl Explorer {
         self.trace_of(&steps, broken)
     }
 
-    /// Returns all moves of a path, including those that `saturate` made implicitly.
+    /// Returns all moves of a path, including those that `add_implied_messages` made implicitly.
     fn with_implicit_moves(&mut self, steps: &[PackedMove]) -> Vec<PackedMove> {
         let (mut state, mut all) = (self.initial.clone(), Vec::new());
         for step in steps {

@@ -15,14 +15,14 @@ use raft::{Configuration, Index, NodeId, Term};
 use std::hash::Hash;
 
 /// The `kind` that `Digests::of` gets for a fact. Values of different kinds have different hashes.
-const FACT: u64 = 2;
+const FACT_TAG: u64 = 2;
 
 /// A fact that was observed in an earlier move. It stays true after all later moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Fact {
     Leader(Term, NodeId),
     Entry(Index, Term, u64),
-    Completed(Term, Index, u64),
+    CommittedInTerm(Term, Index, u64),
     Committed(Index, u64),
     Applied(Index, u64),
     ReadRequested(u8, Index),
@@ -33,7 +33,7 @@ impl Fact {
         match self {
             Self::Leader(term, node) => Self::Leader(term, rename(node)),
             other @ (Self::Entry(..)
-            | Self::Completed(..)
+            | Self::CommittedInTerm(..)
             | Self::Committed(..)
             | Self::Applied(..)
             | Self::ReadRequested(..)) => other,
@@ -46,8 +46,8 @@ impl Fact {
 pub(super) struct Facts {
     known: SortedSet<Fact>,
     leaders: election_safety::Leaders,
-    chains: LogHashes,
-    completed: leader_completeness::Committed,
+    log_hashes: LogHashes,
+    leader_commits: leader_completeness::Committed,
     committed: committed_is_durable::Committed,
     holders: committed_stays::Holders,
     applied: state_machine_safety::Applied,
@@ -57,7 +57,7 @@ impl Facts {
     pub(super) fn digests(&self) -> Digests {
         let mut digests = Digests::default();
         for fact in self.known.iter() {
-            digests.add(&Digests::of(FACT, |rename, hasher: &mut Hasher128| {
+            digests.add(&Digests::of(FACT_TAG, |rename, hasher: &mut Hasher128| {
                 fact.renamed(rename).hash(hasher);
             }));
         }
@@ -75,26 +75,32 @@ impl Facts {
         }
         for (index, term, hash) in &observation.entries {
             self.known.insert(Fact::Entry(*index, *term, *hash));
-            note(log_matching::check(node, *index, *term, *hash, &mut self.chains));
+            note(log_matching::check(
+                node,
+                *index,
+                *term,
+                *hash,
+                &mut self.log_hashes,
+            ));
         }
-        let held = |index| hash_at(&observation.log, index);
+        let log_hash_at = |index| hash_at(&observation.log, index);
         if observation.elected {
-            note(self.completed.check(node, term, held));
+            note(self.leader_commits.check(node, term, log_hash_at));
         }
         if let Some(commit) = observation.commit {
             let known = commit.index.min(self.committed.last());
-            if let (Some(hash), Some(before)) = (held(known), self.committed.hash_at(known)) {
+            if let (Some(hash), Some(before)) = (log_hash_at(known), self.committed.hash_at(known)) {
                 note(committed_stays::check(node, known, hash, before));
             }
             if commit.by_leader {
                 self.known
-                    .insert(Fact::Completed(term, commit.index, commit.hash));
-                self.completed.note(term, commit.index, commit.hash);
+                    .insert(Fact::CommittedInTerm(term, commit.index, commit.hash));
+                self.leader_commits.note(term, commit.index, commit.hash);
                 self.holders.note(commit.index, commit.hash, members);
                 // Assume that every disk stores the entries: `check_durability` checks this separately.
                 note(
                     self.committed
-                        .by_leader(node, commit.index, held, members, |_| true),
+                        .by_leader(node, commit.index, log_hash_at, members, |_| true),
                 );
                 for (index, hash) in (1..=commit.index.0).map(Index).zip(&observation.log) {
                     self.known.insert(Fact::Committed(index, *hash));
@@ -107,21 +113,27 @@ impl Facts {
             self.known.insert(Fact::Applied(*index, *hash));
             note(self.applied.check(node, *index, *hash));
         }
-        if let Some(number) = observation.asked {
+        if let Some(number) = observation.read_requested {
             self.known
                 .insert(Fact::ReadRequested(number, self.committed.last()));
         }
         for (number, applied) in &observation.read {
-            let asked = self.known.iter().find_map(|fact| match fact {
-                Fact::ReadRequested(asked, committed) if asked == number => Some(*committed),
+            let read_requested = self.known.iter().find_map(|fact| match fact {
+                Fact::ReadRequested(read_requested, committed) if read_requested == number => {
+                    Some(*committed)
+                }
                 Fact::Leader(..)
                 | Fact::Entry(..)
-                | Fact::Completed(..)
+                | Fact::CommittedInTerm(..)
                 | Fact::Committed(..)
                 | Fact::Applied(..)
                 | Fact::ReadRequested(..) => None,
             });
-            note(read_is_current::check(node, *applied, asked.unwrap_or_default()));
+            note(read_is_current::check(
+                node,
+                *applied,
+                read_requested.unwrap_or_default(),
+            ));
         }
         observation.broken.clone().or(broken.map(Broken::Law))
     }
@@ -136,7 +148,7 @@ impl Facts {
         holds: impl Fn(NodeId, Index, u64) -> bool,
     ) -> Option<Broken> {
         let violation = observation
-            .lost
+            .lost_entries
             .then(|| self.holders.check(observation.node, holds))
             .flatten();
         violation.map(Broken::Law)
@@ -150,9 +162,9 @@ pub(super) fn check_durability(
     holds: impl Fn(NodeId, Index, u64) -> bool,
 ) -> Option<Broken> {
     let commit = observation.commit.filter(|commit| commit.by_leader)?;
-    let mut memory = committed_is_durable::Committed::default();
+    let mut committed = committed_is_durable::Committed::default();
     let holds = |voter| holds(voter, commit.index, commit.hash);
-    memory
+    committed
         .by_leader(observation.node, commit.index, |_| None, members, holds)
         .map(Broken::Law)
 }

@@ -5,7 +5,7 @@
 //! message that was sent may or may not arrive. So if state A has all messages of state B and is otherwise
 //! equal, every move that is possible from B is also possible from A. A covers B, and the search skips B.
 
-use super::digests::Table;
+use super::digests::FastMap;
 
 /// Set of numbers, stored as bits.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -47,13 +47,13 @@ impl BitSet {
         self.iter_without(|_| 0)
     }
 
-    /// Returns the numbers of this set that are not in a second set. `without` returns the words of the
+    /// Returns the numbers of this set that are not in a second set. `excluded_words` returns the words of the
     /// second set, like [`BitSet::word`].
-    pub(super) fn iter_without(&self, without: impl Fn(usize) -> u64) -> impl Iterator<Item = u32> {
+    pub(super) fn iter_without(&self, excluded_words: impl Fn(usize) -> u64) -> impl Iterator<Item = u32> {
         let words = self.0.iter().enumerate();
         let words = (0_u32..)
             .step_by(64)
-            .zip(words.map(move |(index, word)| word & !without(index)));
+            .zip(words.map(move |(index, word)| word & !excluded_words(index)));
         words.flat_map(|(first, mut word)| {
             std::iter::from_fn(move || {
                 let bit = (word != 0).then(|| word.trailing_zeros())?;
@@ -63,11 +63,11 @@ impl BitSet {
         })
     }
 
-    /// Returns `true` if each of `numbers` is in this set or in a second set. `also` returns the words of the
+    /// Returns `true` if each of `numbers` is in this set or in a second set. `extra_words` returns the words of the
     /// second set, like [`BitSet::word`].
-    pub(super) fn contains_all(&self, numbers: &Self, also: impl Fn(usize) -> u64) -> bool {
+    pub(super) fn contains_all(&self, numbers: &Self, extra_words: impl Fn(usize) -> u64) -> bool {
         let mut words = numbers.0.iter().enumerate();
-        words.all(|(index, word)| word & !(self.word(index) | also(index)) == 0)
+        words.all(|(index, word)| word & !(self.word(index) | extra_words(index)) == 0)
     }
 
     pub(super) fn len(&self) -> usize {
@@ -132,14 +132,14 @@ impl MaximalSets {
 
 /// Number of crashes, commands, heartbeats and reads so far. `Scope` limits each of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-pub(super) struct Used {
+pub(super) struct BudgetUsed {
     pub(super) crashes: u8,
     pub(super) commands: u8,
     pub(super) heartbeats: u8,
     pub(super) reads: u8,
 }
 
-impl Used {
+impl BudgetUsed {
     pub(super) const fn word(self) -> u32 {
         u32::from_le_bytes([self.crashes, self.commands, self.heartbeats, self.reads])
     }
@@ -152,7 +152,7 @@ pub(super) struct State {
     /// All messages sent so far, except those that no node can use.
     pub(super) sent: BitSet,
     pub(super) facts: u32,
-    pub(super) used: Used,
+    pub(super) used: BudgetUsed,
     /// Number of moves from the initial state.
     pub(super) depth: u32,
     /// Index in the list of all states reached.
@@ -162,13 +162,13 @@ pub(super) struct State {
 /// Reached states, keyed by the hash of a state without its messages. For each key, keeps only the sets of
 /// messages that are not part of another set.
 #[derive(Default)]
-pub(super) struct Reached {
-    by_key: Table<u128, MaximalSets>,
+pub(super) struct ReachedStates {
+    by_key: FastMap<u128, MaximalSets>,
     /// For each state id, `true` if another state covers it.
     covered: Vec<bool>,
 }
 
-impl Reached {
+impl ReachedStates {
     /// Number of distinct states. States that differ only in their messages count as one.
     pub(super) fn len(&self) -> u64 {
         self.by_key.len() as u64
@@ -275,7 +275,7 @@ mod tests {
 
     #[test]
     fn state_is_skipped_if_already_reached_with_superset_of_its_messages() {
-        let mut reached = Reached::default();
+        let mut reached = ReachedStates::default();
         reached.add(7, &set(&[1, 2]), 0);
         assert!(reached.covers(7, &set(&[2])));
         assert!(!reached.covers(7, &set(&[2, 200])));

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use std::hash::Hasher;
 
 /// The `kind` that `Digests::of` gets for a machine. Values of different kinds have different hashes.
-const MACHINE: u64 = 1;
+const MACHINE_TAG: u64 = 1;
 
 #[derive(Clone, Debug)]
 pub(super) enum MachineInput<'a> {
@@ -79,7 +79,7 @@ impl Disk {
     }
 
     /// Compares this disk with its later state `after`. Returns `true` if an entry was removed or replaced.
-    pub(super) fn has_lost(&self, after: &Self) -> bool {
+    pub(super) fn loses_entries_in(&self, after: &Self) -> bool {
         !after.hashes.starts_with(&self.hashes)
     }
 
@@ -148,7 +148,7 @@ impl Machine {
 
     /// Hash of all state that affects the machine's future behavior.
     pub(super) fn digests(&self) -> Digests {
-        Digests::of(MACHINE, |rename, hasher| {
+        Digests::of(MACHINE_TAG, |rename, hasher| {
             let Self {
                 node,
                 disk,
@@ -224,7 +224,7 @@ impl Machine {
             }
             MachineInput::Read(number) => {
                 self.node.read(now, Self::read_ticket(*number)).ok()?;
-                observation.asked = Some(*number);
+                observation.read_requested = Some(*number);
                 Some(())
             }
             MachineInput::Crash(_) => None,

@@ -33,11 +33,11 @@ pub(super) struct Observation {
     /// Entries that the state machine applied: index, and hash of all applied entries up to this one.
     pub(super) applied: Vec<(Index, u64)>,
     /// Number of the read that the node received in this move, if any.
-    pub(super) asked: Option<u8>,
+    pub(super) read_requested: Option<u8>,
     /// Reads that the node answered: number, and applied index at that time.
     pub(super) read: Vec<(u8, Index)>,
     /// `true` if the disk lost an entry.
-    pub(super) lost: bool,
+    pub(super) lost_entries: bool,
     /// Violation that is evident from this observation alone.
     pub(super) broken: Option<Broken>,
 }
@@ -49,9 +49,9 @@ impl Observation {
             && self.entries.is_empty()
             && self.commit.is_none()
             && self.applied.is_empty()
-            && self.asked.is_none()
+            && self.read_requested.is_none()
             && self.read.is_empty()
-            && !self.lost
+            && !self.lost_entries
             && self.broken.is_none()
     }
 
@@ -59,13 +59,13 @@ impl Observation {
         self.broken = Some(Broken::Unrecoverable(error));
     }
 
-    fn note(&mut self, violation: Option<Violation>) {
+    fn keep_first_violation(&mut self, violation: Option<Violation>) {
         self.broken = self.broken.take().or(violation.map(Broken::Law));
     }
 
     /// Checks a sent message against the term and the vote on the sender's disk.
     pub(super) fn check_sent(&mut self, envelope: &Envelope, disk: HardState) {
-        self.note(PromisedState::default().speaks(envelope, disk));
+        self.keep_first_violation(PromisedState::default().check_sent(envelope, disk));
     }
 
     /// Compares a machine before and after a move, and records the differences and violations. After a crash,
@@ -78,16 +78,16 @@ impl Observation {
             let mut promised = PromisedState::default();
             promised.applied = before.node.applied_index();
             let now = (node.term(), node.vote());
-            self.note(promised.check(node.id(), now, last(&log), Index::ZERO));
+            self.keep_first_violation(promised.check(node.id(), now, last(&log), Index::ZERO));
         } else {
-            self.note(nothing_goes_back::check(
+            self.keep_first_violation(nothing_goes_back::check(
                 node.id(),
                 &progress(&before.node),
                 &progress(node),
             ));
             self.compare_logs(before, after, &log);
         }
-        self.lost = before.disk().has_lost(after.disk());
+        self.lost_entries = before.disk().loses_entries_in(after.disk());
     }
 
     /// Checks the internal invariants of the core. Only for correct Raft: if a rule is off, the search looks
@@ -101,14 +101,14 @@ impl Observation {
     /// Records new log entries and an increase of the commit index.
     fn compare_logs(&mut self, before: &Machine, after: &Machine, log: &[u64]) {
         let node = &after.node;
-        let led = before.node.role() == Role::Leader && before.node.term() == node.term();
-        let leads = node.role() == Role::Leader;
-        self.elected = leads && !led;
+        let was_leader = before.node.role() == Role::Leader && before.node.term() == node.term();
+        let is_leader = node.role() == Role::Leader;
+        self.elected = is_leader && !was_leader;
         let old = before.hashes();
         let common = old.iter().zip(log).take_while(|(old, new)| old == new).count();
-        if leads && led {
+        if is_leader && was_leader {
             let (last, common) = (Index(old.len() as u64), Index(common as u64));
-            self.note(leader_append_only::check(node.id(), node.term(), last, common));
+            self.keep_first_violation(leader_append_only::check(node.id(), node.term(), last, common));
         }
         let new = (1..).map(Index).zip(log).skip(common);
         self.entries = new
@@ -121,7 +121,7 @@ impl Observation {
             self.commit = Some(Commit {
                 index: commit,
                 hash,
-                by_leader: leads || led,
+                by_leader: is_leader || was_leader,
             });
         }
         if self.elected || self.commit.is_some() {

@@ -138,10 +138,10 @@ impl Simulation {
             .map(|(name, _)| name)
             .collect();
         let name = *copies.first()?;
-        let again = later
+        let arrives_again = later
             .iter()
             .any(|moved| matches!(&moved.what, Move::Hear(other) if is_same_message(other, envelope)));
-        if again && copies.len() == 1 {
+        if arrives_again && copies.len() == 1 {
             self.act(Action::DuplicateMessage { name })?;
         }
         self.act(Action::DeliverMessage { name })
@@ -161,8 +161,12 @@ impl Simulation {
     fn submit(&mut self, node: NodeId, command: String) -> Option<()> {
         self.act(Action::Submit { node, command })?;
         let to = Endpoint::Node(node);
-        let is_it = |name: &MessageId| name.from == Endpoint::Client && name.to == to;
-        let name = self.cluster.messages().map(|message| message.name).find(is_it);
+        let is_client_request = |name: &MessageId| name.from == Endpoint::Client && name.to == to;
+        let name = self
+            .cluster
+            .messages()
+            .map(|message| message.name)
+            .find(is_client_request);
         let name = name?;
         self.act(Action::DeliverMessage { name })
     }

@@ -71,7 +71,7 @@ fn search_order_does_not_change_the_number_of_states() {
 #[test]
 fn search_that_drops_useless_messages_still_explores_every_state() {
     let mut unpruned = Explorer::new(SMALL, Rules::ALL);
-    unpruned.prunes = false;
+    unpruned.prunes_ignored = false;
     while !unpruned.advance(10_000) {}
     let (unpruned, pruned) = (unpruned.report(), explore_fully(&SMALL));
     assert!(unpruned.complete);

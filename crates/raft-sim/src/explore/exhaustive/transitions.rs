@@ -2,7 +2,7 @@
 //! core and then looked up. This works because a machine's reaction depends on no other machine, and there
 //! are far fewer machine states than cluster states.
 
-use super::digests::{Digests, Hasher128, PERMUTATION_COUNT, Table};
+use super::digests::{Digests, FastMap, Hasher128, PERMUTATION_COUNT};
 use super::frontier::BitSet;
 use super::machine::{Machine, MachineInput};
 use super::observation::Observation;
@@ -13,8 +13,8 @@ use std::hash::Hasher;
 
 /// The values of `kind` that `Digests::of` gets for messages and for observations. Values of different kinds
 /// have different hashes.
-const MESSAGE: u64 = 3;
-const OBSERVATION: u64 = 4;
+const MESSAGE_TAG: u64 = 3;
+const OBSERVATION_TAG: u64 = 4;
 
 /// Move in compact form. The first number is the slot of the machine in the cluster or, for `Hear`, the
 /// index of the message.
@@ -30,29 +30,29 @@ pub(super) enum PackedMove {
 }
 
 impl PackedMove {
-    const KIND: u32 = 29;
-    const DETAIL: u32 = 4;
+    const KIND_SHIFT: u32 = 29;
+    const SLOT_BITS: u32 = 4;
 
     /// Encodes the move in 32 bits: the upper 3 bits are its kind, the others its data.
     pub(super) const fn pack(self) -> u32 {
         let (kind, rest) = match self {
             Self::Hear(message) => (0, message),
             Self::Flush(slot) => (1, slot),
-            Self::Crash { slot, completed } => (2, slot | completed << Self::DETAIL),
+            Self::Crash { slot, completed } => (2, slot | completed << Self::SLOT_BITS),
             Self::Campaign(slot) => (3, slot),
-            Self::Propose { slot, number } => (4, slot | (number as u32) << Self::DETAIL),
+            Self::Propose { slot, number } => (4, slot | (number as u32) << Self::SLOT_BITS),
             Self::Beat(slot) => (5, slot),
-            Self::Read { slot, number } => (6, slot | (number as u32) << Self::DETAIL),
+            Self::Read { slot, number } => (6, slot | (number as u32) << Self::SLOT_BITS),
         };
-        kind << Self::KIND | rest
+        kind << Self::KIND_SHIFT | rest
     }
 
     pub(super) const fn unpack(bits: u32) -> Self {
-        let rest = bits & ((1 << Self::KIND) - 1);
-        let (slot, detail) = (rest & ((1 << Self::DETAIL) - 1), rest >> Self::DETAIL);
+        let rest = bits & ((1 << Self::KIND_SHIFT) - 1);
+        let (slot, detail) = (rest & ((1 << Self::SLOT_BITS) - 1), rest >> Self::SLOT_BITS);
         #[allow(clippy::cast_possible_truncation, reason = "it was a byte when it was packed")]
         let number = detail as u8;
-        match bits >> Self::KIND {
+        match bits >> Self::KIND_SHIFT {
             0 => Self::Hear(rest),
             1 => Self::Flush(slot),
             2 => Self::Crash {
@@ -82,8 +82,8 @@ pub(super) struct Effect {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct MachineSummary {
     pub(super) writes: u32,
-    pub(super) leads: bool,
-    campaigns: bool,
+    pub(super) is_leader: bool,
+    is_candidate: bool,
     pub(super) term: u64,
     /// Term on disk. A machine never returns to an earlier term.
     saved_term: u64,
@@ -97,29 +97,31 @@ impl MachineSummary {
     /// leader in this term again, because every election starts a new term (§5.2).
     pub(super) fn ignores(&self, envelope: &Envelope) -> bool {
         let term = envelope.term.0;
-        let asked_no_more = match envelope.message.kind() {
-            MessageKind::RequestVoteReply => !self.campaigns,
-            MessageKind::AppendEntriesReply | MessageKind::HeartbeatReply => !self.campaigns && !self.leads,
+        let awaits_no_reply = match envelope.message.kind() {
+            MessageKind::RequestVoteReply => !self.is_candidate,
+            MessageKind::AppendEntriesReply | MessageKind::HeartbeatReply => {
+                !self.is_candidate && !self.is_leader
+            }
             _ => return false,
         };
-        term < self.saved_term || term == self.saved_term && (asked_no_more || self.term > term)
+        term < self.saved_term || term == self.saved_term && (awaits_no_reply || self.term > term)
     }
 }
 
 /// Messages to one machine, grouped by their effect on it. With these sets, the search can skip many messages
 /// at once.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Arrivals {
+pub(super) struct IncomingMessages {
     /// Messages that change neither the machine nor the observed facts. The machine may still answer them.
-    pub(super) idle: BitSet,
+    pub(super) no_ops: BitSet,
     /// Messages for which `Explorer::close` has no answers to add: they are not idle, or the machine does not
     /// answer them.
     pub(super) unanswered: BitSet,
     /// All answers to idle messages.
     pub(super) answers: BitSet,
     /// Messages that the machine ignores from now on: see [`MachineSummary::ignores`].
-    pub(super) useless: BitSet,
-    /// Number of messages that were checked for `useless`.
+    pub(super) ignored: BitSet,
+    /// Number of messages that were checked for `ignored`.
     checked: u32,
 }
 
@@ -130,20 +132,20 @@ pub(super) struct TransitionTable {
     machines: Vec<Machine>,
     summaries: Vec<MachineSummary>,
     machine_digests: Vec<Digests>,
-    arrivals: Vec<Arrivals>,
-    machine_ids: Table<u128, u32>,
+    incoming: Vec<IncomingMessages>,
+    machine_ids: FastMap<u128, u32>,
     messages: Vec<Envelope>,
     /// For each message and each renaming of the nodes, the id of the renamed message. These ids are not
     /// indices into `messages`, because a renamed message may never have been sent.
     permuted_ids: Vec<[u32; PERMUTATION_COUNT]>,
     /// The ids in `permuted_ids`, by the hash of the renamed message.
-    ids_by_digest: Table<u128, u32>,
-    message_ids: Table<u128, u32>,
+    ids_by_digest: FastMap<u128, u32>,
+    message_ids: FastMap<u128, u32>,
     observations: Vec<Observation>,
-    observation_ids: Table<u128, u32>,
+    observation_ids: FastMap<u128, u32>,
     effects: Vec<Effect>,
     /// Index of the effect for each machine and move; `None` if the node refuses the move.
-    effect_cache: Table<u64, Option<u32>>,
+    effect_cache: FastMap<u64, Option<u32>>,
     /// Machines that were merged with an equivalent earlier one, each with the index of that machine.
     #[cfg(test)]
     merged: Vec<(u32, Machine)>,
@@ -157,16 +159,16 @@ impl TransitionTable {
             machines: Vec::new(),
             summaries: Vec::new(),
             machine_digests: Vec::new(),
-            arrivals: Vec::new(),
-            machine_ids: Table::default(),
+            incoming: Vec::new(),
+            machine_ids: FastMap::default(),
             messages: Vec::new(),
             permuted_ids: Vec::new(),
-            ids_by_digest: Table::default(),
-            message_ids: Table::default(),
+            ids_by_digest: FastMap::default(),
+            message_ids: FastMap::default(),
             observations: Vec::new(),
-            observation_ids: Table::default(),
+            observation_ids: FastMap::default(),
             effects: Vec::new(),
-            effect_cache: Table::default(),
+            effect_cache: FastMap::default(),
             #[cfg(test)]
             merged: Vec::new(),
         }
@@ -184,21 +186,21 @@ impl TransitionTable {
         &self.machine_digests[machine as usize]
     }
 
-    pub(super) fn arrivals(&self, machine: u32) -> &Arrivals {
-        &self.arrivals[machine as usize]
+    pub(super) fn incoming(&self, machine: u32) -> &IncomingMessages {
+        &self.incoming[machine as usize]
     }
 
     /// Returns the messages to this machine that it ignores from now on.
-    pub(super) fn useless(&mut self, machine: u32) -> &BitSet {
+    pub(super) fn ignored(&mut self, machine: u32) -> &BitSet {
         let (node, summary) = (self.machine(machine).node.id(), self.summary(machine));
-        let arrivals = &mut self.arrivals[machine as usize];
-        for envelope in &self.messages[arrivals.checked as usize..] {
+        let incoming = &mut self.incoming[machine as usize];
+        for envelope in &self.messages[incoming.checked as usize..] {
             if envelope.to == node && summary.ignores(envelope) {
-                arrivals.useless.add(arrivals.checked);
+                incoming.ignored.add(incoming.checked);
             }
-            arrivals.checked += 1;
+            incoming.checked += 1;
         }
-        &arrivals.useless
+        &incoming.ignored
     }
 
     pub(super) fn message(&self, message: u32) -> &Envelope {
@@ -261,19 +263,19 @@ impl TransitionTable {
         }
         self.summaries.push(MachineSummary {
             writes: number(machine.writes()),
-            leads: machine.node.role() == Role::Leader,
-            campaigns: machine.node.role() == Role::Candidate,
+            is_leader: machine.node.role() == Role::Leader,
+            is_candidate: machine.node.role() == Role::Candidate,
             term: machine.node.term().0,
             saved_term: machine.disk().term().0,
         });
         self.machines.push(machine);
         self.machine_digests.push(digests);
-        self.arrivals.push(Arrivals::default());
+        self.incoming.push(IncomingMessages::default());
         id
     }
 
     fn intern_message(&mut self, envelope: Envelope) -> u32 {
-        let digests = Digests::of(MESSAGE, |rename, hasher| envelope.digest(rename, hasher));
+        let digests = Digests::of(MESSAGE_TAG, |rename, hasher| envelope.digest(rename, hasher));
         let next = number(self.messages.len());
         let id = *self.message_ids.entry(digests.unpermuted()).or_insert(next);
         if id == next {
@@ -294,7 +296,7 @@ impl TransitionTable {
         if observation.is_empty() {
             return None;
         }
-        let digests = Digests::of(OBSERVATION, |_, hasher: &mut Hasher128| {
+        let digests = Digests::of(OBSERVATION_TAG, |_, hasher: &mut Hasher128| {
             hasher.write(format!("{observation:?}").as_bytes());
         });
         let next = number(self.observations.len());
@@ -346,16 +348,18 @@ impl TransitionTable {
         self.effect_cache.insert(key, effect);
         if let PackedMove::Hear(message) = step {
             let known = effect.and_then(|effect| self.effects.get(effect as usize));
-            let is_idle = known.is_none_or(|effect| effect.to == machine && effect.observation.is_none());
-            let answers = known.filter(|_| is_idle).map_or(&[][..], |effect| &*effect.sends);
-            let arrivals = &mut self.arrivals[machine as usize];
-            if is_idle {
-                arrivals.idle.add(message);
+            let is_no_op = known.is_none_or(|effect| effect.to == machine && effect.observation.is_none());
+            let answers = known
+                .filter(|_| is_no_op)
+                .map_or(&[][..], |effect| &*effect.sends);
+            let incoming = &mut self.incoming[machine as usize];
+            if is_no_op {
+                incoming.no_ops.add(message);
             }
             if answers.is_empty() {
-                arrivals.unanswered.add(message);
+                incoming.unanswered.add(message);
             }
-            answers.iter().for_each(|answer| arrivals.answers.add(*answer));
+            answers.iter().for_each(|answer| incoming.answers.add(*answer));
         }
         effect
     }
@@ -387,7 +391,7 @@ mod tests {
     ) -> Option<(u128, BTreeSet<u128>, Observation)> {
         let after = machine.after(&table.scope, table.rules, &table.input_of(step))?;
         let digests =
-            |envelope: &Envelope| Digests::of(MESSAGE, |rename, hasher| envelope.digest(rename, hasher));
+            |envelope: &Envelope| Digests::of(MESSAGE_TAG, |rename, hasher| envelope.digest(rename, hasher));
         let sends = after.sends.iter().map(|sent| digests(sent).unpermuted());
         Some((
             after.machine.digests().unpermuted(),

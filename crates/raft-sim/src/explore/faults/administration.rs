@@ -1,7 +1,7 @@
 //! Administration in a fault run: changes of members, leadership, snapshots and timeouts.
 
-use super::profile::NODES_IN_ALL_MAX;
-use super::random_faults::Weighted;
+use super::profile::TOTAL_NODES_MAX;
+use super::random_faults::WeightedAction;
 use super::{CoverageMark, FaultRun};
 use crate::action::Action;
 use crate::settings::Timing;
@@ -9,9 +9,9 @@ use raft::{Change, Configuration, Micros, NodeId, Role, Step, Transition};
 
 impl FaultRun {
     /// Performs a random administrative change, or none.
-    pub(super) fn change_something(&mut self) {
+    pub(super) fn random_admin_change(&mut self) {
         let profile = &self.profile;
-        let changes: [Weighted; 11] = [
+        let changes: [WeightedAction; 11] = [
             (profile.members, |run| run.change_members(false)),
             (profile.add_node, Self::add_node),
             (profile.transfer, Self::transfer),
@@ -24,12 +24,12 @@ impl FaultRun {
             (profile.patience, Self::change_timeouts),
             (profile.lease_patience, Self::change_timeouts_under_lease),
         ];
-        self.one_of(&changes);
-        self.operate();
+        self.perform_one_of(&changes);
+        self.run_operator_task();
     }
 
     fn add_node(&mut self) {
-        if self.cluster.nodes() < NODES_IN_ALL_MAX {
+        if self.cluster.nodes() < TOTAL_NODES_MAX {
             self.act_and_mark(Action::AddNode, CoverageMark::NodeAdded);
         }
     }
@@ -46,9 +46,9 @@ impl FaultRun {
     }
 
     /// Lets a new leader transfer leadership to a follower after 30 to 150 ms.
-    pub(super) fn hand_over_soon(&mut self, node: NodeId) {
+    pub(super) fn transfer_leadership_soon(&mut self, node: NodeId) {
         if let Some(to) = self.any_follower() {
-            let by = Micros(30_000 + self.draws.up_to(120_000));
+            let by = Micros(30_000 + self.rng.up_to(120_000));
             self.after(by, Action::Transfer { node, to });
         }
     }
@@ -87,7 +87,7 @@ impl FaultRun {
 
     fn shut_down(&mut self) {
         let node = self.leader_or_any();
-        if let Some(by) = self.ask_last(node) {
+        if let Some(by) = self.send_last_requests(node) {
             self.after(by, Action::ShutDown { node });
         } else {
             self.act_and_mark(Action::ShutDown { node }, CoverageMark::NodeShutDown);
@@ -115,12 +115,12 @@ impl FaultRun {
 
     fn set_timeouts(&mut self, mark: CoverageMark) {
         let node = self.any_node();
-        let heartbeat = 10 + self.draws.up_to(60);
-        let least = heartbeat * 2 + self.draws.up_to(200);
+        let heartbeat = 10 + self.rng.up_to(60);
+        let min_timeout = heartbeat * 2 + self.rng.up_to(200);
         let timing = Timing {
             heartbeat_interval: Micros::from_millis(heartbeat),
-            election_timeout_min: Micros::from_millis(least),
-            election_timeout_max: Micros::from_millis(least + 1 + self.draws.up_to(200)),
+            election_timeout_min: Micros::from_millis(min_timeout),
+            election_timeout_max: Micros::from_millis(min_timeout + 1 + self.rng.up_to(200)),
         };
         self.act_and_mark(Action::SetTiming { node, timing }, mark);
     }
@@ -136,7 +136,7 @@ impl FaultRun {
         let change = if before.is_joint() {
             Change::LeaveJoint
         } else {
-            self.drawn_change(&before)
+            self.random_change(&before)
         };
         let steps = change.steps().to_vec();
         let action = if is_checked {
@@ -165,16 +165,16 @@ impl FaultRun {
         self.cluster.settings().check_quorum && members.voters().len() > 2
     }
 
-    fn drawn_change(&mut self, before: &Configuration) -> Change {
+    fn random_change(&mut self, before: &Configuration) -> Change {
         let may_remove = self.may_remove_from(before);
-        let count = if self.draws.one_in(3) {
-            2 + self.draws.up_to(1)
+        let count = if self.rng.one_in(3) {
+            2 + self.rng.up_to(1)
         } else {
             1
         };
         let steps = (0..count).map(|_| {
-            let node = self.leader_or_any_to_change();
-            match self.draws.up_to(5) {
+            let node = self.pick_node_to_change();
+            match self.rng.up_to(5) {
                 0 | 1 if may_remove => Step::Remove(node),
                 2 if before.voters().len() > 2 => Step::AddLearner(node),
                 3 if !before.is_member(node) => Step::AddLearner(node),
@@ -182,7 +182,7 @@ impl FaultRun {
             }
         });
         let steps: Vec<_> = steps.collect();
-        let transition = match self.draws.up_to(3) {
+        let transition = match self.rng.up_to(3) {
             0 => Transition::Joint { auto_leave: true },
             1 => Transition::Joint { auto_leave: false },
             _ => Transition::Auto,
@@ -192,8 +192,8 @@ impl FaultRun {
 
     /// Picks a random node. The leader is more likely than the others, because its removal is a special case
     /// (§6).
-    fn leader_or_any_to_change(&mut self) -> NodeId {
-        let leader = self.cluster.leader().filter(|_| self.draws.one_in(6));
+    fn pick_node_to_change(&mut self) -> NodeId {
+        let leader = self.cluster.leader().filter(|_| self.rng.one_in(6));
         leader.unwrap_or_else(|| self.any_node())
     }
 }

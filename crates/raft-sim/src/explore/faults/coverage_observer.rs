@@ -21,15 +21,15 @@ pub(super) struct CoverageObserver {
 }
 
 /// Number of possible senders and receivers: all nodes and the client.
-const ENDS: usize = Settings::NODES_MAX as usize + 1;
+const ENDPOINTS_MAX: usize = Settings::NODES_MAX as usize + 1;
 
 impl CoverageObserver {
     /// Counts the mark that a journal record shows, if any.
-    pub(super) fn look(&mut self, marks: &mut CoverageMarks, cluster: &Cluster, record: &Record) {
+    pub(super) fn observe(&mut self, marks: &mut CoverageMarks, cluster: &Cluster, record: &Record) {
         let mark = match &record.what {
             EventKind::Node(event) => {
                 let node = record.node.unwrap_or_default();
-                return self.look_inside(marks, cluster, node, event);
+                return self.observe_node_event(marks, cluster, node, event);
             }
             EventKind::Delivered(packet) if self.is_overtaken(packet) => CoverageMark::MessageOvertaken,
             EventKind::Stopped { writes_lost: 1.. } => CoverageMark::CrashLostWrites,
@@ -87,9 +87,9 @@ impl CoverageObserver {
     /// arrived before it.
     fn is_overtaken(&mut self, packet: &Packet) -> bool {
         if self.arrived.is_empty() {
-            self.arrived = vec![0; ENDS * ENDS];
+            self.arrived = vec![0; ENDPOINTS_MAX * ENDPOINTS_MAX];
         }
-        let link_index = packet.name.from.number() * ENDS as u64 + packet.name.to.number();
+        let link_index = packet.name.from.number() * ENDPOINTS_MAX as u64 + packet.name.to.number();
         let last = usize::try_from(link_index)
             .ok()
             .and_then(|link_index| self.arrived.get_mut(link_index));
@@ -100,7 +100,13 @@ impl CoverageObserver {
         })
     }
 
-    fn look_inside(&mut self, marks: &mut CoverageMarks, cluster: &Cluster, node: NodeId, event: &Event) {
+    fn observe_node_event(
+        &mut self,
+        marks: &mut CoverageMarks,
+        cluster: &Cluster,
+        node: NodeId,
+        event: &Event,
+    ) {
         let mark = match event {
             Event::RoleChanged { to: Role::Leader, .. } => {
                 let leads = |other: &NodeId| *other != node && cluster.role(*other) == Some(Role::Leader);

@@ -5,14 +5,14 @@
 //! parameters of the profile, which are 0 in all other runs.
 
 use super::FaultProfile;
-use crate::explore::generate::Draws;
+use crate::explore::generate::Rng;
 use raft::random::mix;
 
 /// Salt for the random seed of the extreme parameters, so that they are drawn independently of the other
 /// parameters.
-const CORNER: u64 = 0x636f_726e_6572;
+const EXTREME_SALT: u64 = 0x636f_726e_6572;
 /// Number of parameters that are chosen at random and get an extreme value.
-const EXTREMES: usize = 6;
+const EXTREME_PARAMETER_COUNT: usize = 6;
 
 impl FaultProfile {
     /// Number of the first run with an extreme profile.
@@ -22,22 +22,22 @@ impl FaultProfile {
     pub const CORNERS: u64 = 1_000;
     /// After this many runs, all [`FaultProfile::CORNERS`] sets of extreme parameters are replaced by new
     /// ones.
-    const CORNERS_LAST: u64 = 1_000_000;
+    const RUNS_PER_GENERATION: u64 = 1_000_000;
 
     /// Sets the extreme parameters of the run with this number.
     pub(super) fn set_extremes(&mut self, number: u64) {
         let offset = number - Self::FIRST_EXTREME_RUN;
-        let corner = offset / Self::CORNERS_LAST * Self::CORNERS + offset % Self::CORNERS;
-        let mut draws = Draws::new(mix(corner, CORNER));
+        let extreme_set = offset / Self::RUNS_PER_GENERATION * Self::CORNERS + offset % Self::CORNERS;
+        let mut rng = Rng::new(mix(extreme_set, EXTREME_SALT));
         // Leases are on in most of these runs, because many of the parameters below are for faults that test
         // leases.
-        if !draws.one_in(6) {
+        if !rng.one_in(6) {
             self.lease = Self::MAX;
         }
         // Constant transfers leave a leader no time to build up a lease. A third of the profiles have a busy
         // operator instead.
-        if corner % 3 == 2 {
-            self.make_operator_busy(&mut Draws::new(mix(number, CORNER)));
+        if extreme_set % 3 == 2 {
+            self.make_operator_busy(&mut Rng::new(mix(number, EXTREME_SALT)));
         } else {
             self.transfer = Self::MAX;
             self.late_order = 700;
@@ -51,30 +51,26 @@ impl FaultProfile {
         self.one_link = 60;
         self.last_request = 500;
         let mut names: Vec<_> = Self::NAMES.iter().filter(|name| **name != "nodes").collect();
-        for _ in 0..EXTREMES {
-            let index = usize::try_from(draws.up_to(names.len() as u64 - 1)).unwrap_or(0);
-            let extreme = if draws.one_in(2) { Self::MAX } else { Self::MAX / 2 };
+        for _ in 0..EXTREME_PARAMETER_COUNT {
+            let index = usize::try_from(rng.up_to(names.len() as u64 - 1)).unwrap_or(0);
+            let extreme = if rng.one_in(2) { Self::MAX } else { Self::MAX / 2 };
             let _ = self.set(names.swap_remove(index), extreme);
         }
     }
 
     /// Also turns off most kinds of faults: in a cluster that is broken all the time, an operator's changes make
     /// no difference.
-    fn make_operator_busy(&mut self, draws: &mut Draws) {
+    fn make_operator_busy(&mut self, rng: &mut Rng) {
         let parameters = Self::NAMES.iter().zip(self.all_mut());
         // The parameters of faults come before those of clients.
         for (name, value) in parameters.take_while(|(name, _)| **name != "load") {
-            if *name != "recover" && !draws.one_in(4) {
+            if *name != "recover" && !rng.one_in(4) {
                 *value = 0;
             }
         }
         self.lease_patience = 800;
         // Retirements soon leave only two voters, so most runs have none.
-        self.members = if draws.one_in(3) {
-            Self::default().members
-        } else {
-            0
-        };
+        self.members = if rng.one_in(3) { Self::default().members } else { 0 };
         self.nodes = self.nodes.max(3);
         // With long timeouts, most promises outlast a round of faults.
         self.by_hand = 0;
@@ -95,7 +91,7 @@ mod tests {
             .iter()
             .zip(other.iter())
             .filter(|(one, other)| extreme(one) && one == other);
-        assert!(shared.count() >= EXTREMES);
+        assert!(shared.count() >= EXTREME_PARAMETER_COUNT);
         assert_ne!(one, other);
         assert_eq!(one.validate(), Ok(()));
     }

@@ -1,7 +1,7 @@
 //! Failures and outcome of a fault run.
 
 use super::triggers::trigger;
-use super::workload::counted_key;
+use super::workload::counter_key_number;
 use super::{CoverageMark, FaultRun, Phase};
 use crate::cluster::journal::EventKind;
 use crate::cluster::view::Observed;
@@ -90,10 +90,10 @@ impl FaultRun {
 
     /// Reads the new journal records: counts coverage marks, records failures, and causes the faults that
     /// react to events.
-    pub(super) fn look(&mut self) {
+    pub(super) fn observe(&mut self) {
         while let Some(record) = self.cluster.journal().get(self.seen) {
             self.seen.0 += 1;
-            self.observer.look(&mut self.marks, &self.cluster, record);
+            self.observer.observe(&mut self.marks, &self.cluster, record);
             let trigger = match (&record.what, self.phase) {
                 (
                     EventKind::Answered {
@@ -102,7 +102,7 @@ impl FaultRun {
                     },
                     _,
                 ) => {
-                    if let Some(number) = counted_key(key) {
+                    if let Some(number) = counter_key_number(key) {
                         self.workload.settled.push(number);
                         if *value != 1 && self.cluster.settings().client.sessions {
                             self.failures.push(Failure::Twice {
@@ -141,7 +141,7 @@ impl FaultRun {
             };
             let doubled = machine
                 .iter()
-                .find(|(key, value)| counted_key(key).is_some() && *value > 1)
+                .find(|(key, value)| counter_key_number(key).is_some() && *value > 1)
                 .filter(|_| self.cluster.settings().client.sessions);
             if let Some((key, value)) = doubled {
                 let key = key.to_owned();

@@ -11,24 +11,24 @@ use raft::{Micros, NodeId, Role};
 
 /// Number of reads that are sent to a deposed leader. The intervals between them grow: most reads are sent
 /// early, and the last one after about 0.7 s.
-const READS: u64 = 12;
+const DEPOSED_READ_COUNT: u64 = 12;
 const READ_EVERY: u64 = 6_000;
 
 impl FaultRun {
     /// Delays the request to take over leadership by up to twice the time after which the leader gives up the
     /// transfer.
-    pub(super) fn delay_transfer_order(&mut self, name: MessageId) {
-        let most = self.cluster.settings().election_timeout_min.0 * 2;
-        let by = Micros(1_000 + self.draws.up_to(most));
+    pub(super) fn delay_timeout_now(&mut self, name: MessageId) {
+        let max_delay = self.cluster.settings().election_timeout_min.0 * 2;
+        let by = Micros(1_000 + self.rng.up_to(max_delay));
         self.act_and_mark(Action::DelayMessage { name, by }, CoverageMark::OrderLate);
     }
 
     /// Slows down or stalls the disk of the node that is to take over leadership, so that this node needs
     /// longer to save its new term and its vote.
     pub(super) fn slow_transfer_target(&mut self, node: NodeId) {
-        let most = self.cluster.settings().election_timeout_min.0 * 2;
-        let by = Micros(1_000 + self.draws.up_to(most));
-        if self.draws.one_in(2) {
+        let max_delay = self.cluster.settings().election_timeout_min.0 * 2;
+        let by = Micros(1_000 + self.rng.up_to(max_delay));
+        if self.rng.one_in(2) {
             self.act_and_mark(Action::StallDisk { node }, CoverageMark::TargetSlow);
             self.after(by, Action::UnstallDisk { node });
         } else {
@@ -59,8 +59,8 @@ impl FaultRun {
         let leads = |node: &NodeId| *node != elected && self.cluster.role(*node) == Some(Role::Leader);
         let deposed: Vec<_> = self.cluster.ids().filter(leads).collect();
         for node in deposed {
-            for read in 0..READS {
-                let by = Micros(read * read * READ_EVERY + self.draws.up_to(READ_EVERY));
+            for read in 0..DEPOSED_READ_COUNT {
+                let by = Micros(read * read * READ_EVERY + self.rng.up_to(READ_EVERY));
                 let command = self.read();
                 self.after(by, Action::Submit { node, command });
             }
@@ -70,7 +70,7 @@ impl FaultRun {
     /// Tries to make the followers forget their promises, and cuts off the leader. Then one follower tries to
     /// start an election several times while the leader's lease may be valid, and once just after the lease
     /// has ended.
-    pub(super) fn break_promises(&mut self) {
+    pub(super) fn attack_lease_promises(&mut self) {
         let Some(leader) = self.cluster.leader() else {
             return;
         };
@@ -79,7 +79,7 @@ impl FaultRun {
         let Some(candidate) = followers.first().copied() else {
             return;
         };
-        if self.draws.one_in(2) {
+        if self.rng.one_in(2) {
             let dials = LinkSettings {
                 latency: Micros(1_000),
                 jitter: Micros(200),
@@ -87,7 +87,7 @@ impl FaultRun {
             };
             self.act(Action::SetAllLinks { dials });
         }
-        let way = self.draws.up_to(3);
+        let way = self.rng.up_to(3);
         for node in followers {
             match way {
                 0 => drop(self.act(Action::ForgetLeader { node })),
@@ -109,7 +109,7 @@ impl FaultRun {
         let lease = self.cluster.settings().election_timeout_min;
         let times = [20_000, 45_000, 70_000, lease.0 + 5_000];
         for time in times {
-            let by = Micros(time + self.draws.up_to(10_000));
+            let by = Micros(time + self.rng.up_to(10_000));
             self.after(by, Action::TimeOut { node: candidate });
         }
     }

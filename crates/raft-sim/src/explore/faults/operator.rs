@@ -4,7 +4,7 @@
 //! The operator follows the core's documentation. So leases are turned on only in runs whose clocks keep to
 //! the allowed drift.
 
-use super::random_faults::Weighted;
+use super::random_faults::WeightedAction;
 use super::{CoverageMark, FaultRun};
 use crate::action::Action;
 use crate::settings::{NodeSetting, Timing, ValueKind};
@@ -12,7 +12,7 @@ use raft::{Change, Micros, NodeId, Step};
 
 /// Election timeouts from this length on count as long. They are never combined with leases, because a
 /// promise rightly blocks elections even after the timeouts have been shortened again.
-const LONG: Micros = Micros::from_millis(10_000);
+const LONG_TIMEOUT: Micros = Micros::from_millis(10_000);
 
 /// A new setting that the nodes get one after the other, one in each step.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub(super) struct Rollout {
 
 impl FaultRun {
     /// Continues the current task of the operator, or starts one with the probability from the profile.
-    pub(super) fn operate(&mut self) {
+    pub(super) fn run_operator_task(&mut self) {
         if let Some(rollout) = self.rollout.take() {
             return self.continue_rollout(rollout);
         }
@@ -34,7 +34,7 @@ impl FaultRun {
             return;
         }
         let changes_members = u16::from(self.profile.members > 0);
-        let tasks: [Weighted; 6] = [
+        let tasks: [WeightedAction; 6] = [
             (350, Self::reconfigure_one_node),
             (100, Self::reconfigure_all_nodes),
             (300, Self::start_rollout),
@@ -42,35 +42,35 @@ impl FaultRun {
             (140 * changes_members, Self::retire_node),
             (80 * changes_members, |run| run.change_members(true)),
         ];
-        self.one_of(&tasks);
+        self.perform_one_of(&tasks);
     }
 
     fn reconfigure_one_node(&mut self) {
         let node = self.any_node();
-        let (setting, value) = self.drawn_setting(node);
-        let restarts = self.draws.one_in(4);
+        let (setting, value) = self.random_setting(node);
+        let restarts = self.rng.one_in(4);
         self.apply_with_restart(node, restarts, |run| run.configure(node, setting, value));
-        self.provoke(node);
+        self.exercise_new_settings(node);
     }
 
     fn reconfigure_all_nodes(&mut self) {
         let first = self.any_node();
-        let (setting, value) = self.drawn_setting(first);
-        let restarts = self.draws.one_in(6);
+        let (setting, value) = self.random_setting(first);
+        let restarts = self.rng.one_in(6);
         for node in self.shuffled() {
             self.apply_with_restart(node, restarts, |run| run.configure(node, setting, value));
         }
-        self.provoke(first);
+        self.exercise_new_settings(first);
     }
 
     /// Starts a rolling change in the usual order: followers first.
     fn start_rollout(&mut self) {
         let last = self.cluster.leader().unwrap_or_else(|| self.any_node());
-        let (setting, value) = self.drawn_setting(last);
+        let (setting, value) = self.random_setting(last);
         let mut remaining = self.shuffled();
         remaining.retain(|node| *node != last);
         remaining.insert(0, last);
-        let restarts = self.draws.one_in(4);
+        let restarts = self.rng.one_in(4);
         self.continue_rollout(Rollout {
             setting,
             value,
@@ -86,22 +86,22 @@ impl FaultRun {
         self.apply_with_restart(node, rollout.restarts, |run| {
             run.configure(node, rollout.setting, rollout.value);
         });
-        self.provoke(node);
+        self.exercise_new_settings(node);
         self.rollout = Some(rollout).filter(|rollout| !rollout.remaining.is_empty());
     }
 
     /// Gives some nodes, or all, timeouts that are longer than the time limit for a recovery. So a timer that
     /// outlives its settings shows after the next repair.
     fn lengthen_timeouts(&mut self) {
-        let least = LONG.0 * (1 + self.draws.up_to(19));
+        let min_timeout = LONG_TIMEOUT.0 * (1 + self.rng.up_to(19));
         let timing = Timing {
-            election_timeout_min: Micros(least),
-            election_timeout_max: Micros(least * 2),
-            heartbeat_interval: Micros(least / (2 + self.draws.up_to(200))),
+            election_timeout_min: Micros(min_timeout),
+            election_timeout_max: Micros(min_timeout * 2),
+            heartbeat_interval: Micros(min_timeout / (2 + self.rng.up_to(200))),
         };
-        let (all, restarts) = (self.draws.one_in(2), self.draws.one_in(2));
+        let (all, restarts) = (self.rng.one_in(2), self.rng.one_in(2));
         for node in self.shuffled() {
-            if all || self.draws.one_in(2) {
+            if all || self.rng.one_in(2) {
                 self.apply_with_restart(node, restarts, |run| {
                     run.configure(node, NodeSetting::LeaseReads, 0);
                     run.act_and_mark(Action::SetTiming { node, timing }, CoverageMark::PatienceChanged);
@@ -120,14 +120,14 @@ impl FaultRun {
     }
 
     /// Makes a node use its new settings while it still has state from the old ones.
-    fn provoke(&mut self, node: NodeId) {
-        match self.draws.up_to(5) {
+    fn exercise_new_settings(&mut self, node: NodeId) {
+        match self.rng.up_to(5) {
             0..=2 => self.force_election(node),
             3 => {
-                let by = self.soon();
+                let by = self.short_delay();
                 self.after(by, Action::TimeOut { node });
             }
-            4 => self.ask_at(node),
+            4 => self.send_request_to(node),
             _ => {}
         }
     }
@@ -135,7 +135,7 @@ impl FaultRun {
     /// Asks all nodes to forget their leader and this one to campaign. Nodes must refuse where that is unsafe.
     fn force_election(&mut self, node: NodeId) {
         if let Some(leader) = self.cluster.leader().filter(|leader| *leader != node)
-            && self.draws.one_in(2)
+            && self.rng.one_in(2)
         {
             self.cut_off(leader);
         }
@@ -147,7 +147,7 @@ impl FaultRun {
 
     fn configure(&mut self, node: NodeId, setting: NodeSetting, value: u64) {
         let config = self.cluster.config_of(node);
-        let allows_leases = self.cluster.settings().reads.lease && config.election_timeout_min < LONG;
+        let allows_leases = self.cluster.settings().reads.lease && config.election_timeout_min < LONG_TIMEOUT;
         if setting.get(&config) == value || setting == NodeSetting::LeaseReads && value == 1 && !allows_leases
         {
             return;
@@ -161,18 +161,18 @@ impl FaultRun {
 
     /// Draws a setting and a new value for it. The switches that decide who may vote for whom are drawn as
     /// often as all settings together.
-    fn drawn_setting(&mut self, node: NodeId) -> (NodeSetting, u64) {
+    fn random_setting(&mut self, node: NodeId) -> (NodeSetting, u64) {
         const VOTING: &[NodeSetting] = &[
             NodeSetting::PreVote,
             NodeSetting::CheckQuorum,
             NodeSetting::LeaseReads,
         ];
-        let settings = if self.draws.one_in(2) {
+        let settings = if self.rng.one_in(2) {
             VOTING
         } else {
             NodeSetting::ALL
         };
-        let setting = settings[usize::try_from(self.draws.up_to(settings.len() as u64 - 1)).unwrap_or(0)];
+        let setting = settings[usize::try_from(self.rng.up_to(settings.len() as u64 - 1)).unwrap_or(0)];
         let value = match setting.kind() {
             ValueKind::Flag => 1 - setting.get(&self.cluster.config_of(node)),
             // The clocks of the run need the initial allowance.
@@ -182,12 +182,12 @@ impl FaultRun {
                 .reads
                 .clock_drift_max
                 .0
-                .saturating_add(self.draws.up_to(30_000)),
-            ValueKind::Duration => 1_000 << self.draws.up_to(9),
+                .saturating_add(self.rng.up_to(30_000)),
+            ValueKind::Duration => 1_000 << self.rng.up_to(9),
             // Mostly small, so that limits are reached. The core refuses 0 where it is invalid.
             ValueKind::Number { .. } => {
-                let most = 1 << self.draws.up_to(12);
-                self.draws.up_to(most)
+                let most = 1 << self.rng.up_to(12);
+                self.rng.up_to(most)
             }
         };
         (setting, value)
@@ -239,7 +239,7 @@ impl FaultRun {
 
     fn ask_to_remove(&mut self, node: NodeId, retired: NodeId) {
         let change = Change::one(Step::Remove(retired));
-        let interval = 20_000 + self.draws.up_to(80_000);
+        let interval = 20_000 + self.rng.up_to(80_000);
         for attempt in 0..6 {
             let change = change.clone();
             self.after(

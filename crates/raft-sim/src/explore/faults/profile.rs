@@ -316,7 +316,7 @@ impl<'de> Deserialize<'de> for FaultProfile {
 }
 
 /// Maximum number of nodes in a fault run, including nodes that are added later.
-pub(super) const NODES_IN_ALL_MAX: u32 = if Settings::NODES_MAX < 8 {
+pub(super) const TOTAL_NODES_MAX: u32 = if Settings::NODES_MAX < 8 {
     Settings::NODES_MAX
 } else {
     8

@@ -1,7 +1,7 @@
 //! Repair phase: everything is repaired, or only a majority of the nodes, and then the cluster must
 //! recover.
 
-use super::cluster_settings::fair_links;
+use super::cluster_settings::healthy_links;
 use super::scenarios::RunningScenario;
 use super::{CoverageMark, Failure, FaultRun, Phase};
 use crate::action::{Action, Running};
@@ -21,7 +21,7 @@ pub(super) struct ExpectedRecovery {
     /// `true` if the run ends after this recovery.
     pub(super) last: bool,
     /// Second deadline. It is set when the cluster has missed the first one.
-    awaited: Option<Instant>,
+    extended_deadline: Option<Instant>,
 }
 
 impl FaultRun {
@@ -32,33 +32,35 @@ impl FaultRun {
     }
 
     pub(super) fn repair_all(&mut self) {
-        self.repair_links();
+        self.heal_links();
         for node in self.cluster.ids() {
             self.repair_node(node);
         }
     }
 
-    fn repair_links(&mut self) {
-        self.later.clear();
+    fn heal_links(&mut self) {
+        self.planned_actions.clear();
         self.scenario = RunningScenario::default();
-        self.awaited_write = None;
+        self.planned_write_crash = None;
         self.rollout = None;
-        self.act(Action::SetAllLinks { dials: fair_links() });
+        self.act(Action::SetAllLinks {
+            dials: healthy_links(),
+        });
         self.act(Action::MendAll);
     }
 
     /// Performs the last repair of a run. It may repair only a majority of the nodes, and leave the others
     /// broken.
-    pub(super) fn repair_finally(&mut self) {
+    pub(super) fn final_repair(&mut self) {
         if !self.chance(self.profile.for_good) {
             self.repair();
-            if let Phase::Recovering(wanted) = &mut self.phase {
-                wanted.last = true;
+            if let Phase::Recovering(expected) = &mut self.phase {
+                expected.last = true;
             }
             return;
         }
         let (healthy, others) = self.pick_majority();
-        self.repair_links();
+        self.heal_links();
         for node in healthy {
             self.repair_node(node);
         }
@@ -83,7 +85,7 @@ impl FaultRun {
         let mut order = self.shuffled();
         // In half of the cases, choose the leader last. It is then usually not needed for a majority, and
         // stays broken.
-        if self.draws.one_in(2)
+        if self.rng.one_in(2)
             && let Some(position) = self
                 .cluster
                 .leader()
@@ -91,7 +93,7 @@ impl FaultRun {
         {
             order.swap(0, position);
         }
-        let suffices = |nodes: &SortedSet<NodeId>| {
+        let has_all_majorities = |nodes: &SortedSet<NodeId>| {
             configurations.iter().all(|configuration| {
                 [configuration.voters(), configuration.outgoing()]
                     .iter()
@@ -102,7 +104,7 @@ impl FaultRun {
             })
         };
         let mut healthy = SortedSet::new();
-        while !suffices(&healthy)
+        while !has_all_majorities(&healthy)
             && let Some(node) = order.pop()
         {
             healthy.insert(node);
@@ -117,14 +119,18 @@ impl FaultRun {
         self.mark(CoverageMark::BrokenForGood);
         let settings = self.cluster.settings();
         let robust = settings.pre_vote && settings.check_quorum;
-        match self.draws.up_to(if robust { 5 } else { 3 }) {
+        match self.rng.up_to(if robust { 5 } else { 3 }) {
             0 => drop(self.act(Action::Stop { node })),
             1 => drop(self.act(Action::Pause { node })),
             2 => drop(self.act(Action::StallDisk { node })),
             4 | 5 => {
-                let deaf = self.draws.one_in(2);
+                let cut_incoming = self.rng.one_in(2);
                 for other in self.cluster.ids().filter(|other| *other != node) {
-                    let (from, to) = if deaf { (other, node) } else { (node, other) };
+                    let (from, to) = if cut_incoming {
+                        (other, node)
+                    } else {
+                        (node, other)
+                    };
                     self.act(Action::Cut { from, to });
                 }
             }
@@ -176,22 +182,26 @@ impl FaultRun {
     /// and, in most cases, a new write.
     fn expect_recovery(&mut self, last: bool) {
         let writes = !(last || self.workload.idle) || !self.chance(self.profile.read_only);
-        let wanted = ExpectedRecovery {
+        let expected = ExpectedRecovery {
             since: self.cluster.now(),
-            write: if writes { self.want("add fresh 1") } else { None },
-            read: self.want("get fresh"),
+            write: if writes {
+                self.submit_to_member("add fresh 1")
+            } else {
+                None
+            },
+            read: self.submit_to_member("get fresh"),
             writes,
             last,
-            awaited: None,
+            extended_deadline: None,
         };
-        self.phase = Phase::Recovering(wanted);
-        self.next_in(5, 5);
+        self.phase = Phase::Recovering(expected);
+        self.schedule_step(5, 5);
     }
 
     /// Returns `true` if the cluster need not recover. Without check quorum, removed nodes that do not know
     /// of their removal can prevent every election (dissertation §4.2.3, §9.6). Also, membership changes may
     /// have left no connected majority.
-    fn may_stay_dead(&self) -> bool {
+    fn is_excused_from_recovery(&self) -> bool {
         !self.cluster.settings().check_quorum && self.marks.count(CoverageMark::ChangeBegun.name()) > 0
             || !self.cluster.has_connected_majority()
     }
@@ -210,11 +220,11 @@ impl FaultRun {
             return;
         };
         for node in self.cluster.ids() {
-            let believes = self
+            let considers_itself_voter = self
                 .cluster
                 .core(node)
                 .is_some_and(|core| core.configuration().is_voter(node));
-            if believes && !members.is_member(node) {
+            if considers_itself_voter && !members.is_member(node) {
                 self.act(Action::Stop { node });
             }
         }
@@ -222,55 +232,57 @@ impl FaultRun {
 
     /// Checks whether the cluster has recovered. If not, the run waits, extends the deadline once, or
     /// fails.
-    pub(super) fn check_recovery(&mut self, mut wanted: ExpectedRecovery) {
+    pub(super) fn check_recovery(&mut self, mut expected: ExpectedRecovery) {
         self.stop_removed_nodes();
         // A write may be superseded, or its outcome may stay unknown. Both answers are valid, but recovery
         // needs a completed write, so try another one.
-        if wanted.writes
+        if expected.writes
             && matches!(
-                self.state(wanted.write),
+                self.state(expected.write),
                 Some(SubmissionState::Superseded { .. } | SubmissionState::Unknown { .. })
             )
         {
-            wanted.write = self.want("add fresh 1");
+            expected.write = self.submit_to_member("add fresh 1");
         }
-        let (now, lacks) = (self.cluster.now(), self.lacks(&wanted));
+        let (now, lacks) = (self.cluster.now(), self.lacks(&expected));
         let recovery_time = self.recovery_time();
-        match (wanted.awaited, lacks) {
-            (None, None) => return self.recovered(wanted),
-            (None, Some(_)) if now >= wanted.since.plus(recovery_time) && self.may_stay_dead() => {
+        match (expected.extended_deadline, lacks) {
+            (None, None) => return self.recovered(expected),
+            (None, Some(_))
+                if now >= expected.since.plus(recovery_time) && self.is_excused_from_recovery() =>
+            {
                 self.finish();
             }
             // Extend the deadline once. `AwaitLife` starts the liveness check for the new deadline. It is an
             // action, so a replay of the recording repeats the check.
-            (None, Some(_)) if now >= wanted.since.plus(recovery_time) => {
+            (None, Some(_)) if now >= expected.since.plus(recovery_time) => {
                 self.act(Action::AwaitLife {
                     within: recovery_time,
                 });
-                wanted.awaited = Some(now.plus(recovery_time));
-                self.phase = Phase::Recovering(wanted);
+                expected.extended_deadline = Some(now.plus(recovery_time));
+                self.phase = Phase::Recovering(expected);
             }
-            (Some(due), None) if now > due => return self.recovered(wanted),
-            (Some(due), Some(_)) if now > due && self.may_stay_dead() => self.finish(),
+            (Some(due), None) if now > due => return self.recovered(expected),
+            (Some(due), Some(_)) if now > due && self.is_excused_from_recovery() => self.finish(),
             (Some(due), Some(lacks)) if now > due => {
-                let since = wanted.since;
+                let since = expected.since;
                 self.failures.push(Failure::Dead { since, lacks });
             }
-            _ => self.phase = Phase::Recovering(wanted),
+            _ => self.phase = Phase::Recovering(expected),
         }
-        self.next_in(5, 5);
+        self.schedule_step(5, 5);
     }
 
-    fn recovered(&mut self, wanted: ExpectedRecovery) {
+    fn recovered(&mut self, expected: ExpectedRecovery) {
         let timeout = self.cluster.settings().election_timeout_max.0;
-        let took = self.cluster.now().since(wanted.since).0;
+        let took = self.cluster.now().since(expected.since).0;
         self.recoveries.push(took.saturating_mul(1_000) / timeout);
-        self.mark(if wanted.writes {
+        self.mark(if expected.writes {
             CoverageMark::LivedAgain
         } else {
             CoverageMark::ReadAlone
         });
-        self.calm_down(wanted.last);
+        self.end_recovery(expected.last);
     }
 
     /// Leaves a joint configuration, which would otherwise block all later membership changes.
@@ -284,7 +296,7 @@ impl FaultRun {
     }
 
     /// Sends a request to a random member that is not permanently broken. Returns the id of the request.
-    fn want(&mut self, command: &str) -> Option<SubmissionId> {
+    fn submit_to_member(&mut self, command: &str) -> Option<SubmissionId> {
         let node = self.member();
         let command = command.into();
         self.act(Action::Submit { node, command });
@@ -299,14 +311,14 @@ impl FaultRun {
         view.map(|view| view.state)
     }
 
-    fn lacks(&self, wanted: &ExpectedRecovery) -> Option<&'static str> {
+    fn lacks(&self, expected: &ExpectedRecovery) -> Option<&'static str> {
         if self.cluster.leader().is_none() {
             return Some("a leader");
         }
-        if wanted.writes && !matches!(self.state(wanted.write), Some(SubmissionState::Done { .. })) {
+        if expected.writes && !matches!(self.state(expected.write), Some(SubmissionState::Done { .. })) {
             return Some("a fresh write");
         }
-        if !matches!(self.state(wanted.read), Some(SubmissionState::Read { .. })) {
+        if !matches!(self.state(expected.read), Some(SubmissionState::Read { .. })) {
             return Some("a fresh read");
         }
         None

@@ -24,19 +24,19 @@ pub(super) enum ScenarioStep {
     /// Performs an action. If the action is impossible, the scenario continues without it.
     Do(Action),
     /// Makes a node leader: starts elections until it wins, at most `tries` times. Before each election, the
-    /// `forgetful` nodes forget their leader, so that they may vote for this node.
+    /// `forget_leader_on` nodes forget their leader, so that they may vote for this node.
     Elect {
         node: NodeId,
-        forgetful: Vec<NodeId>,
+        forget_leader_on: Vec<NodeId>,
         tries: u32,
     },
     /// Waits for an event. If it does not occur within this time, the scenario ends.
     Await(Trigger, Micros),
     /// Waits until two logs end with the same entry. If this takes longer than the given time, the scenario
     /// ends.
-    Alike(NodeId, NodeId, Micros),
+    AwaitSameLog(NodeId, NodeId, Micros),
     Wait(Micros),
-    /// Delays each later message of this kind from one node to another, until `LetGo`.
+    /// Delays each later message of this kind from one node to another, until `StopHolding`.
     Hold {
         kind: HeldMessages,
         from: NodeId,
@@ -45,7 +45,7 @@ pub(super) enum ScenarioStep {
     },
     /// Ends the last `Hold`: later messages are not delayed. Messages that are already delayed still arrive
     /// late.
-    LetGo,
+    StopHolding,
 }
 
 /// Kind of messages that `ScenarioStep::Hold` delays.
@@ -67,19 +67,19 @@ pub(super) struct RunningScenario {
 }
 
 impl RunningScenario {
-    pub(super) fn plays(&self) -> bool {
+    pub(super) fn is_running(&self) -> bool {
         !self.steps.is_empty()
     }
 }
 
 /// Voters that take part in a scenario. The current leader comes first.
-pub(super) struct Cast {
+pub(super) struct Participants {
     pub(super) all: Vec<NodeId>,
     /// Number of nodes that form a majority.
     pub(super) majority: usize,
 }
 
-type Scenario = fn(&mut FaultRun, &Cast) -> Vec<ScenarioStep>;
+type Scenario = fn(&mut FaultRun, &Participants) -> Vec<ScenarioStep>;
 
 impl FaultRun {
     /// Starts a random scenario, if there are at least three voters and no joint configuration.
@@ -90,7 +90,7 @@ impl FaultRun {
             return;
         }
         for last in (1..all.len()).rev() {
-            let position = usize::try_from(self.draws.up_to(last as u64)).unwrap_or(0);
+            let position = usize::try_from(self.rng.up_to(last as u64)).unwrap_or(0);
             all.swap(position, last);
         }
         // The leader comes first: many scenarios begin with an election that the first node must win, and it
@@ -103,30 +103,32 @@ impl FaultRun {
             all.swap(0, position);
         }
         let majority = all.len() / 2 + 1;
-        let cast = Cast { all, majority };
-        const PIECES: &[Scenario] = &[
+        let participants = Participants { all, majority };
+        const SCENARIOS: &[Scenario] = &[
             elections::forgotten_vote,
-            elections::old_vote,
-            elections::early_request,
+            elections::stale_vote,
+            elections::vote_request_before_flush,
             logs::figure_8,
-            logs::old_reply,
-            logs::old_append,
-            logs::cut_off_and_committed,
+            logs::stale_append_reply,
+            logs::stale_append,
+            logs::truncated_then_committed,
             members::two_changes,
-            members::too_soon,
-            members::taken_back,
+            members::change_before_first_commit,
+            members::reverted_change,
             reads::lease_outlived,
             reads::lease_in_transfer,
             reads::lease_after_restart,
-            reads::old_round,
+            reads::stale_heartbeat_replies,
         ];
-        let position = usize::try_from(self.draws.up_to(PIECES.len() as u64 - 1)).unwrap_or(0);
-        let Some(piece) = PIECES.get(position) else { return };
-        let steps = piece(self, &cast);
+        let position = usize::try_from(self.rng.up_to(SCENARIOS.len() as u64 - 1)).unwrap_or(0);
+        let Some(scenario) = SCENARIOS.get(position) else {
+            return;
+        };
+        let steps = scenario(self, &participants);
         if steps.is_empty() {
             return;
         }
-        self.later.clear();
+        self.planned_actions.clear();
         self.repair_all();
         self.scenario = RunningScenario {
             steps: steps.into(),
@@ -134,11 +136,11 @@ impl FaultRun {
             hold: None,
         };
         self.mark(CoverageMark::Piece);
-        self.play();
+        self.advance_scenario();
     }
 
     /// Performs the next steps until one of them has to wait.
-    pub(super) fn play(&mut self) {
+    pub(super) fn advance_scenario(&mut self) {
         let now = self.cluster.now();
         while let Some(step) = self.scenario.steps.front() {
             let over = self.scenario.until.is_some_and(|until| now >= until);
@@ -150,37 +152,41 @@ impl FaultRun {
                 ScenarioStep::Hold { kind, from, to, by } => {
                     self.scenario.hold = Some((*kind, *from, *to, *by));
                 }
-                ScenarioStep::LetGo => self.scenario.hold = None,
-                ScenarioStep::Elect { node, .. } if self.leads_all(*node) => {}
+                ScenarioStep::StopHolding => self.scenario.hold = None,
+                ScenarioStep::Elect { node, .. } if self.leads_latest_term(*node) => {}
                 ScenarioStep::Elect {
                     node,
-                    forgetful,
+                    forget_leader_on,
                     tries,
                 } => {
                     if self.scenario.until.is_some() && !over {
                         return;
                     }
-                    let (node, forgetful, tries) = (*node, forgetful.clone(), *tries);
+                    let (node, forget_leader_on, tries) = (*node, forget_leader_on.clone(), *tries);
                     if tries == 0 {
                         return self.end_scenario();
                     }
-                    for node in forgetful.iter().copied() {
+                    for node in forget_leader_on.iter().copied() {
                         self.act(Action::ForgetLeader { node });
                     }
                     self.act(Action::TimeOut { node });
                     if let Some(step) = self.scenario.steps.front_mut() {
                         *step = ScenarioStep::Elect {
                             node,
-                            forgetful,
+                            forget_leader_on,
                             tries: tries - 1,
                         };
                     }
                     return self.wait_until(Micros::from_millis(60));
                 }
-                ScenarioStep::Alike(one, other, _) if self.are_alike(*one, *other) => {}
+                ScenarioStep::AwaitSameLog(one, other, _) if self.have_same_last_entry(*one, *other) => {}
                 ScenarioStep::Wait(_) if over => {}
-                ScenarioStep::Await(..) | ScenarioStep::Alike(..) if over => return self.end_scenario(),
-                ScenarioStep::Wait(time) | ScenarioStep::Await(_, time) | ScenarioStep::Alike(_, _, time) => {
+                ScenarioStep::Await(..) | ScenarioStep::AwaitSameLog(..) if over => {
+                    return self.end_scenario();
+                }
+                ScenarioStep::Wait(time)
+                | ScenarioStep::Await(_, time)
+                | ScenarioStep::AwaitSameLog(_, _, time) => {
                     if self.scenario.until.is_none() {
                         let time = *time;
                         self.wait_until(time);
@@ -201,14 +207,14 @@ impl FaultRun {
     }
 
     /// Returns `true` if a node is leader and no node has a later term.
-    fn leads_all(&self, node: NodeId) -> bool {
+    fn leads_latest_term(&self, node: NodeId) -> bool {
         let terms = self.cluster.ids().filter_map(|node| self.cluster.core(node));
         let latest = terms.map(raft::Node::term).max();
         let core = self.cluster.core(node).filter(|core| core.role() == Role::Leader);
         core.is_some_and(|core| Some(core.term()) == latest)
     }
 
-    fn are_alike(&self, one: NodeId, other: NodeId) -> bool {
+    fn have_same_last_entry(&self, one: NodeId, other: NodeId) -> bool {
         let last = |node| self.cluster.core(node).map(|core| core.log().last());
         last(one).is_some() && last(one) == last(other)
     }
@@ -216,7 +222,7 @@ impl FaultRun {
     /// Ends the scenario. Its faults remain until the next repair.
     fn end_scenario(&mut self) {
         self.scenario = RunningScenario::default();
-        self.next_in(1, 60);
+        self.schedule_step(1, 60);
     }
 
     /// Handles an event during a scenario. If the event is a sent message to which a `Hold` step applies,
@@ -227,16 +233,16 @@ impl FaultRun {
             Trigger::Granted(name) => (name, HeldMessages::Votes),
             Trigger::Appended(name) => (name, HeldMessages::Appends),
             Trigger::Elected(_)
-            | Trigger::OldEntry(_)
+            | Trigger::OldTermEntry(_)
             | Trigger::Voted { .. }
             | Trigger::Truncated(_)
-            | Trigger::Changed(_)
+            | Trigger::MembershipChanged(_)
             | Trigger::SnapshotSent { .. }
             | Trigger::GrantedBy(_)
             | Trigger::Committed(_)
-            | Trigger::HandsOver(_)
-            | Trigger::Ordered(_)
-            | Trigger::Asked(_) => {
+            | Trigger::TransferBegun(_)
+            | Trigger::TimeoutNowSent(_)
+            | Trigger::VoteRequested(_) => {
                 if let Some(ScenarioStep::Await(awaited, _)) = self.scenario.steps.front()
                     && *awaited == trigger
                 {
@@ -260,7 +266,7 @@ impl FaultRun {
 }
 
 /// Cuts these groups off from each other and from the remaining nodes, and restores all other links.
-fn only(groups: &[&[NodeId]]) -> [ScenarioStep; 2] {
+fn partition_into(groups: &[&[NodeId]]) -> [ScenarioStep; 2] {
     let groups = groups.iter().map(|group| group.to_vec()).collect();
     [
         ScenarioStep::Do(Action::MendAll),
@@ -270,10 +276,10 @@ fn only(groups: &[&[NodeId]]) -> [ScenarioStep; 2] {
 
 /// Makes a node leader with the votes of these nodes, even if they have another leader.
 fn elect(node: NodeId, with: &[NodeId]) -> ScenarioStep {
-    let forgetful = with.iter().copied().filter(|other| *other != node).collect();
+    let forget_leader_on = with.iter().copied().filter(|other| *other != node).collect();
     ScenarioStep::Elect {
         node,
-        forgetful,
+        forget_leader_on,
         tries: 4,
     }
 }
@@ -298,7 +304,7 @@ fn remove(leader: NodeId, nodes: &[NodeId], transition: Transition) -> ScenarioS
 }
 
 /// Makes links and disks very fast, so that even small differences between clocks have an effect.
-fn quick(nodes: &[NodeId]) -> Vec<ScenarioStep> {
+fn fast_links_and_disks(nodes: &[NodeId]) -> Vec<ScenarioStep> {
     let links = LinkSettings {
         latency: Micros(300),
         jitter: Micros(50),

@@ -11,8 +11,8 @@ use crate::cluster::view::Observed;
 use raft::{Instant, MessageKind, Micros};
 
 /// Number of checks, and the time between them.
-const TIMES: u64 = 6;
-const APART: Micros = Micros::from_millis(110);
+const CHECK_COUNT: u64 = 6;
+const CHECK_INTERVAL: Micros = Micros::from_millis(110);
 
 impl FaultRun {
     /// Starts to wait for a stable leader and for answers to all requests, after the last recovery.
@@ -24,30 +24,30 @@ impl FaultRun {
         }
         self.phase = Phase::Settling(self.cluster.now().plus(self.recovery_time()));
         // Check quorum looks back over one election timeout. Wait until the faults are older than that.
-        let observer = self.cluster.settings().election_timeout_max.0 / 1_000;
-        self.next_in(observer, observer);
+        let timeout_millis = self.cluster.settings().election_timeout_max.0 / 1_000;
+        self.schedule_step(timeout_millis, timeout_millis);
     }
 
     /// Starts the stability checks if all requests are answered and the leader is stable.
     pub(super) fn check_settled(&mut self, until: Instant) {
         if self.cluster.now() >= until {
             self.finish();
-        } else if self.leader_stays() && self.cluster.submissions().all(|view| view.state.is_settled()) {
-            for time in 1..=TIMES {
-                let within = Micros(APART.0 * time);
+        } else if self.is_leader_stable() && self.cluster.submissions().all(|view| view.state.is_settled()) {
+            for time in 1..=CHECK_COUNT {
+                let within = Micros(CHECK_INTERVAL.0 * time);
                 self.act(Action::AwaitLife { within });
             }
-            let end = self.cluster.now().plus(Micros(APART.0 * TIMES));
+            let end = self.cluster.now().plus(Micros(CHECK_INTERVAL.0 * CHECK_COUNT));
             self.phase = Phase::Steady;
             self.next = (end, u64::MAX);
         } else {
-            self.next_in(5, 5);
+            self.schedule_step(5, 5);
         }
     }
 
     /// Returns `true` if the leader is stable: it has committed an entry of its own term, it is not being
     /// removed, it is not transferring leadership, and no node has seen a later term.
-    fn leader_stays(&self) -> bool {
+    fn is_leader_stable(&self) -> bool {
         let members = self.cluster.configuration();
         let leader = self.cluster.leader().filter(|leader| members.is_voter(*leader));
         let Some(core) = leader.and_then(|leader| self.cluster.core(leader)) else {
@@ -58,17 +58,17 @@ impl FaultRun {
         if !committed || members.is_joint() || self.lost.contains(&core.id()) {
             return false;
         }
-        let hands_over = core.status().transfer.is_some()
+        let is_transferring = core.status().transfer.is_some()
             || self
                 .cluster
                 .messages()
                 .any(|message| message.kind == PacketKind::Raft(MessageKind::TimeoutNow));
-        let left_behind = self.cluster.messages().any(|message| message.term > term)
+        let has_later_term = self.cluster.messages().any(|message| message.term > term)
             || self
                 .cluster
                 .ids()
                 .any(|node| self.cluster.core(node).is_some_and(|core| core.term() > term));
-        !hands_over && !left_behind
+        !is_transferring && !has_later_term
     }
 
     pub(super) fn finish(&mut self) {

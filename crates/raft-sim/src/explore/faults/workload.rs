@@ -11,7 +11,7 @@ use raft::{Micros, NodeId};
 pub(super) struct Workload {
     /// Number of keys created so far that are incremented by only one command each. These keys are named
     /// `n1`, `n2` and so on.
-    counted: u64,
+    counter_keys: u64,
     /// Keys whose increment is known to be applied, so that they can be deleted. The number 5 means the key
     /// `n5`.
     pub(super) settled: Vec<u64>,
@@ -26,18 +26,18 @@ const KEYS: [&str; 3] = ["x", "y", "z"];
 
 impl FaultRun {
     /// Sends no request, one, or several at once, with the probabilities from the profile.
-    pub(super) fn ask(&mut self) {
+    pub(super) fn send_requests(&mut self) {
         if !self.chance(self.profile.load) {
             return;
         }
         let burst = if self.chance(self.profile.burst) {
-            2 + self.draws.up_to(8)
+            2 + self.rng.up_to(8)
         } else {
             1
         };
         for _ in 0..burst {
             let node = self.any_node();
-            self.ask_at(node);
+            self.send_request_to(node);
         }
         if burst > 1 {
             self.mark(CoverageMark::SeveralAtOnce);
@@ -45,7 +45,7 @@ impl FaultRun {
     }
 
     /// Sends a request to this node, unless too many requests are unanswered already.
-    pub(super) fn ask_at(&mut self, node: NodeId) {
+    pub(super) fn send_request_to(&mut self, node: NodeId) {
         let open = self.cluster.submissions().filter(|view| !view.state.is_settled());
         if open.count() >= OPEN_MAX {
             return;
@@ -60,16 +60,16 @@ impl FaultRun {
 
     /// Sometimes sends requests to a node just before it is removed, shuts down or loses its disk. Returns a
     /// delay after which the requests have arrived, or `None` if none were sent.
-    pub(super) fn ask_last(&mut self, node: NodeId) -> Option<Micros> {
+    pub(super) fn send_last_requests(&mut self, node: NodeId) -> Option<Micros> {
         if !self.chance(self.profile.last_request) {
             return None;
         }
         self.mark(CoverageMark::LastRequest);
-        for _ in 0..=self.draws.up_to(3) {
-            self.ask_at(node);
+        for _ in 0..=self.rng.up_to(3) {
+            self.send_request_to(node);
         }
         let latency = self.cluster.settings().client.latency;
-        Some(Micros(latency.0 + self.draws.up_to(20_000)))
+        Some(Micros(latency.0 + self.rng.up_to(20_000)))
     }
 
     fn request(&mut self) -> String {
@@ -77,39 +77,34 @@ impl FaultRun {
         let weights = [profile.get, profile.set, profile.cas, profile.delete, profile.add];
         match self.weighted(&weights) {
             Some(0) => self.read(),
-            Some(1) => format!("set {} {}", self.key(), self.draws.up_to(9)),
-            Some(2) => format!(
-                "cas {} {} {}",
-                self.key(),
-                self.draws.up_to(9),
-                self.draws.up_to(9)
-            ),
+            Some(1) => format!("set {} {}", self.key(), self.rng.up_to(9)),
+            Some(2) => format!("cas {} {} {}", self.key(), self.rng.up_to(9), self.rng.up_to(9)),
             Some(3) => match self.workload.settled.pop() {
                 Some(number) => format!("delete n{number}"),
                 None => format!("delete {}", self.key()),
             },
-            _ if self.draws.one_in(3) => format!("add {} 1", self.key()),
+            _ if self.rng.one_in(3) => format!("add {} 1", self.key()),
             _ => {
-                self.workload.counted += 1;
-                format!("add n{} 1", self.workload.counted)
+                self.workload.counter_keys += 1;
+                format!("add n{} 1", self.workload.counter_keys)
             }
         }
     }
 
     /// Returns a command that reads a shared key or the newest of the keys that are incremented only once.
     pub(super) fn read(&mut self) -> String {
-        match self.draws.up_to(4) {
-            0 if self.workload.counted > 0 => format!("get n{}", self.workload.counted),
+        match self.rng.up_to(4) {
+            0 if self.workload.counter_keys > 0 => format!("get n{}", self.workload.counter_keys),
             _ => format!("get {}", self.key()),
         }
     }
 
     fn key(&mut self) -> &'static str {
-        KEYS[usize::try_from(self.draws.up_to(KEYS.len() as u64 - 1)).unwrap_or(0)]
+        KEYS[usize::try_from(self.rng.up_to(KEYS.len() as u64 - 1)).unwrap_or(0)]
     }
 }
 
 /// Returns the number in the name of a key that only one command increments, and `None` for a shared key.
-pub(super) fn counted_key(key: &str) -> Option<u64> {
+pub(super) fn counter_key_number(key: &str) -> Option<u64> {
     key.strip_prefix('n')?.parse().ok()
 }

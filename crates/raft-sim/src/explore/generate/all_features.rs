@@ -2,7 +2,7 @@
 //! test that a run is the same on every platform. They do not test the invariants, which may be violated when
 //! a rule is off.
 
-use super::Draws;
+use super::Rng;
 use crate::run::history::Run;
 use crate::settings::{
     ClockSettings, DiskSettings, Limits, LinkSettings, ReadSettings, Settings, SnapshotSettings, Timing,
@@ -13,7 +13,7 @@ use raft::{Change, Instant, Micros, RuleSet, Step, Transition};
 
 /// Combined with the number of a run, so that these runs and those of `generate::run` draw different random
 /// numbers.
-const VARIED: u64 = 0x7661_7269_6564;
+const VARIED_SALT: u64 = 0x7661_7269_6564;
 
 /// Rules that a run may switch off. They are listed by name, so that a new rule does not change existing
 /// runs.
@@ -36,9 +36,9 @@ const RULES: [&str; 16] = [
     "lost_snapshot_is_sent_again",
 ];
 
-impl Draws {
-    fn span(&mut self, least: u64, most: u64) -> Micros {
-        Micros(least + self.up_to(most - least))
+impl Rng {
+    fn span(&mut self, min: u64, max: u64) -> Micros {
+        Micros(min + self.up_to(max - min))
     }
 
     fn varied_settings(&mut self) -> Settings {
@@ -46,7 +46,7 @@ impl Draws {
         let lease = self.one_in(4);
         let flush = self.up_to(5_000);
         let mut settings = Settings {
-            nodes: self.small(4) + 1,
+            nodes: self.up_to_u32(4) + 1,
             election_timeout_min: timing.election_timeout_min,
             election_timeout_max: timing.election_timeout_max,
             heartbeat_interval: timing.heartbeat_interval,
@@ -61,21 +61,21 @@ impl Draws {
             snapshots: SnapshotSettings {
                 every: self.one_in(2).then(|| 2 + self.up_to(10)),
                 keep: self.up_to(4),
-                chunk_bytes: 16 << self.small(4),
+                chunk_bytes: 16 << self.up_to_u32(4),
             },
             reads: ReadSettings {
                 lease,
                 clock_drift_max: self.span(0, 40_000),
             },
             limits: Limits {
-                uncommitted_bytes: 64 << self.small(8),
-                inflight_messages: 1 + self.small(8),
-                append_bytes: 16 << self.small(8),
-                apply_bytes: 16 << self.small(8),
+                uncommitted_bytes: 64 << self.up_to_u32(8),
+                inflight_messages: 1 + self.up_to_u32(8),
+                append_bytes: 16 << self.up_to_u32(8),
+                apply_bytes: 16 << self.up_to_u32(8),
                 promotion_lag: self.up_to(8),
                 disk_stall: self.span(50_000, 500_000),
                 entry_cache_bytes: if self.one_in(2) { 0 } else { self.up_to(400) },
-                sessions: 1 + self.small(3),
+                sessions: 1 + self.up_to_u32(3),
             },
             forward_proposals: self.one_in(3),
             ..Settings::default()
@@ -108,8 +108,8 @@ impl Draws {
         LinkSettings {
             latency: Micros(latency),
             jitter: Micros(self.up_to(latency)),
-            loss_per_million: if rough { self.small(200_000) } else { 0 },
-            duplicate_per_million: if rough { self.small(100_000) } else { 0 },
+            loss_per_million: if rough { self.up_to_u32(200_000) } else { 0 },
+            duplicate_per_million: if rough { self.up_to_u32(100_000) } else { 0 },
         }
     }
 
@@ -145,7 +145,7 @@ impl Draws {
         Change::Steps { steps, transition }
     }
 
-    fn about_a_message(&mut self, run: &Run) -> Option<Action> {
+    fn message_action(&mut self, run: &Run) -> Option<Action> {
         let messages = run.cluster().messages().count() as u64;
         let position = usize::try_from(self.up_to(messages.max(1) - 1)).ok()?;
         let name = run.cluster().messages().nth(position)?.name;
@@ -204,7 +204,7 @@ impl Draws {
                 };
                 Action::SetDisk { node, dials }
             }
-            16..=19 => self.about_a_message(run)?,
+            16..=19 => self.message_action(run)?,
             20 => Action::AddNode,
             21..=23 => Action::ChangeMembers {
                 node: asked,
@@ -227,7 +227,7 @@ impl Draws {
             32 => Action::SetClock {
                 node: any,
                 dial: ClockSettings {
-                    per_million: 900_000 + self.small(200_000),
+                    per_million: 900_000 + self.up_to_u32(200_000),
                 },
             },
             33 => Action::StallDisk { node },
@@ -256,22 +256,22 @@ impl Draws {
 /// Never, because the drawn settings are valid.
 #[must_use]
 pub fn varied(number: u64) -> Run {
-    let mut draws = Draws::new(mix(number, VARIED));
-    let settings = draws.varied_settings();
+    let mut rng = Rng::new(mix(number, VARIED_SALT));
+    let settings = rng.varied_settings();
     let mut run = Run::new(settings, mix(number, 1)).expect("drawn settings are within their ranges");
     // Wait, so that in many runs a leader is elected before the first action.
-    run.advance_to(Instant(draws.up_to(400_000)));
-    for _ in 0..20 + draws.up_to(20) {
-        if draws.one_in(3) {
+    run.advance_to(Instant(rng.up_to(400_000)));
+    for _ in 0..20 + rng.up_to(20) {
+        if rng.one_in(3) {
             // Advance by events, not by time, so that the next action may come between two events of the same
             // instant.
-            for _ in 0..draws.up_to(30) {
+            for _ in 0..rng.up_to(30) {
                 run.step_event();
             }
         } else {
-            run.advance_to(Instant(run.position().at.0 + draws.up_to(60_000)));
+            run.advance_to(Instant(run.position().at.0 + rng.up_to(60_000)));
         }
-        if let Some(action) = draws.varied_action(&run) {
+        if let Some(action) = rng.varied_action(&run) {
             let _ = run.act(action);
         }
     }

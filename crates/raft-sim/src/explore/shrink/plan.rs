@@ -3,7 +3,7 @@
 //!
 //! The plan only proposes changes. `shrink.rs` tries them and reports the improvements.
 
-use super::Best;
+use super::BestRun;
 use super::simplifications;
 use crate::run::recording::{Stamp, Stamped};
 use crate::settings::Settings;
@@ -33,8 +33,8 @@ pub(super) struct Plan {
 /// One way to make a run smaller, and the position of its next attempt.
 #[derive(Clone, Debug)]
 enum Pass {
-    /// Removes `size` actions in a row. After the last position, `size` is halved, down to `least`.
-    Chunks { size: usize, least: usize, at: usize },
+    /// Removes `size` actions in a row. After the last position, `size` is halved, down to `min_size`.
+    Chunks { size: usize, min_size: usize, at: usize },
     /// Removes two actions together, for example a fault and its repair.
     Pairs { first: usize, second: usize },
     /// Moves an action and all later ones to an earlier time.
@@ -44,19 +44,19 @@ enum Pass {
     /// Simplifies an action.
     Actions { at: usize, number: usize },
     /// Rounds the times of all actions, or of one.
-    Rounding { grain: u64, one: Option<usize> },
+    Rounding { granularity: u64, one: Option<usize> },
     /// Tries smaller seeds.
     Seeds { seed: u64 },
 }
 
 /// Pairs of actions are removed only from runs with at most this many actions.
-const PAIRED_MAX: usize = 20;
+const PAIR_PASS_ACTIONS_MAX: usize = 20;
 /// Maximum number of seeds to try.
 const SEEDS: u64 = 16;
 /// Number of attempts to shorten a gap: by all of it, by three quarters, by half, and by one quarter.
 const PARTS: u64 = 4;
 /// Minimum time by which a gap is shortened, in microseconds. A shorter gap can only be removed completely.
-const SHORT: u64 = 1_000;
+const GAP_REDUCTION_MIN: u64 = 1_000;
 /// Maximum number of rounds. Each round repeats the passes.
 const ROUNDS_MAX: u32 = 12;
 
@@ -70,7 +70,7 @@ impl Plan {
     }
 
     /// Returns the next change to try, or `None` if there is none left.
-    pub(super) fn propose(&mut self, best: &Best) -> Option<Candidate> {
+    pub(super) fn propose(&mut self, best: &BestRun) -> Option<Candidate> {
         loop {
             if self.passes.is_empty() {
                 if !self.improved || self.round >= ROUNDS_MAX {
@@ -93,13 +93,17 @@ impl Plan {
         if self.round == 1 {
             // Start with coarse changes, because a shorter run makes all later passes faster.
             let size = actions.div_ceil(2).max(1);
-            let least = 8.min(size);
+            let min_size = 8.min(size);
             self.passes.extend([
-                Pass::Chunks { size, least, at: 0 },
+                Pass::Chunks {
+                    size,
+                    min_size,
+                    at: 0,
+                },
                 gaps.clone(),
                 Pass::Chunks {
-                    size: least,
-                    least: 1,
+                    size: min_size,
+                    min_size: 1,
                     at: 0,
                 },
             ]);
@@ -107,13 +111,16 @@ impl Plan {
             self.passes.extend([
                 Pass::Chunks {
                     size: 3,
-                    least: 1,
+                    min_size: 1,
                     at: 0,
                 },
                 Pass::Pairs { first: 0, second: 1 },
             ]);
         }
-        let rounding = |grain| Pass::Rounding { grain, one: None };
+        let rounding = |granularity| Pass::Rounding {
+            granularity,
+            one: None,
+        };
         self.passes.extend([
             settings,
             gaps,
@@ -126,7 +133,7 @@ impl Plan {
     }
 
     /// Returns `true` if the run from the last proposal is an improvement.
-    pub(super) fn accepts(&self, best: &Best, new: &Best) -> bool {
+    pub(super) fn accepts(&self, best: &BestRun, new: &BestRun) -> bool {
         let fewer = new.actions.len() < best.actions.len();
         let no_more = new.actions.len() <= best.actions.len();
         match self.passes.front() {
@@ -138,10 +145,10 @@ impl Plan {
     }
 
     /// Informs the current pass whether its last proposal was accepted.
-    pub(super) fn judged(&mut self, accepted: bool, best: &Best) {
+    pub(super) fn record_result(&mut self, accepted: bool, best: &BestRun) {
         self.improved |= accepted;
         if let Some(pass) = self.passes.front_mut() {
-            pass.judged(accepted, best);
+            pass.record_result(accepted, best);
         }
     }
 }
@@ -149,7 +156,7 @@ impl Plan {
 impl Candidate {
     /// Returns a version of the best run with these actions. The first `shared` ones must be the same as in
     /// the best run.
-    fn of(best: &Best, actions: Vec<Stamped>, shared: usize) -> Self {
+    fn of(best: &BestRun, actions: Vec<Stamped>, shared: usize) -> Self {
         Self {
             settings: best.settings.clone(),
             seed: best.seed,
@@ -161,7 +168,7 @@ impl Candidate {
     }
 
     /// Returns a version of the best run with these settings, this seed and these actions.
-    fn with(best: &Best, settings: Settings, seed: u64, actions: Vec<Stamped>) -> Self {
+    fn with(best: &BestRun, settings: Settings, seed: u64, actions: Vec<Stamped>) -> Self {
         Self {
             settings,
             seed,
@@ -172,22 +179,22 @@ impl Candidate {
 }
 
 impl Pass {
-    fn propose(&mut self, best: &Best) -> Option<Candidate> {
+    fn propose(&mut self, best: &BestRun) -> Option<Candidate> {
         let length = best.actions.len();
         match self {
-            Self::Chunks { size, least, at } => {
+            Self::Chunks { size, min_size, at } => {
                 while *at >= length {
-                    if *size <= *least || length == 0 {
+                    if *size <= *min_size || length == 0 {
                         return None;
                     }
-                    (*size, *at) = ((*size / 2).min(length).max(*least), 0);
+                    (*size, *at) = ((*size / 2).min(length).max(*min_size), 0);
                 }
                 let end = (*at + *size).min(length);
                 let remaining = without(&best.actions, |number| (*at..end).contains(&number));
                 Some(Candidate::of(best, remaining, *at))
             }
             Self::Pairs { first, second } => {
-                if length > PAIRED_MAX {
+                if length > PAIR_PASS_ACTIONS_MAX {
                     return None;
                 }
                 if *second >= length {
@@ -202,14 +209,14 @@ impl Pass {
             }
             Self::Gaps { at, part } => {
                 while *at < length {
-                    if let Some(earlier) = sooner(&best.actions, *at, *part) {
+                    if let Some(earlier) = shorten_gap(&best.actions, *at, *part) {
                         let candidate = Candidate::of(best, earlier, *at);
                         return Some(Candidate {
                             events_max: best.events,
                             ..candidate
                         });
                     }
-                    Self::after_a_gap(at, part);
+                    Self::next_gap_attempt(at, part);
                 }
                 None
             }
@@ -218,7 +225,8 @@ impl Pass {
                 if settings != best.settings && settings.validate().is_ok() {
                     let nodes = settings.nodes;
                     let actions = best.actions.iter().filter_map(|stamped| {
-                        let action = simplifications::among(&stamped.action, nodes, best.settings.nodes)?;
+                        let action =
+                            simplifications::for_fewer_nodes(&stamped.action, nodes, best.settings.nodes)?;
                         let stamp = stamped.stamp;
                         Some(Stamped { stamp, action })
                     });
@@ -230,8 +238,8 @@ impl Pass {
                 while let Some(stamped) = best.actions.get(*at) {
                     if let Some(action) = simplifications::action(&stamped.action, *number, &best.settings) {
                         let mut actions = best.actions.clone();
-                        if let Some(plainer) = actions.get_mut(*at) {
-                            plainer.action = action;
+                        if let Some(simpler) = actions.get_mut(*at) {
+                            simpler.action = action;
                         }
                         return Some(Candidate::of(best, actions, *at));
                     }
@@ -239,9 +247,9 @@ impl Pass {
                 }
                 None
             }
-            Self::Rounding { grain, one } => {
+            Self::Rounding { granularity, one } => {
                 while one.unwrap_or(0) < length {
-                    if let Some(rounded) = round(&best.actions, *grain, *one) {
+                    if let Some(rounded) = round(&best.actions, *granularity, *one) {
                         return Some(Candidate::of(best, rounded, one.unwrap_or(0)));
                     }
                     *one = Some(one.map_or(0, |at| at + 1));
@@ -255,14 +263,14 @@ impl Pass {
         }
     }
 
-    fn after_a_gap(at: &mut usize, part: &mut u64) {
+    fn next_gap_attempt(at: &mut usize, part: &mut u64) {
         *part += 1;
         if *part >= PARTS {
             (*at, *part) = (*at + 1, 0);
         }
     }
 
-    fn judged(&mut self, accepted: bool, best: &Best) {
+    fn record_result(&mut self, accepted: bool, best: &BestRun) {
         match self {
             Self::Chunks { size, at, .. } => {
                 if !accepted {
@@ -280,7 +288,7 @@ impl Pass {
                 if accepted {
                     *part = 0;
                 } else {
-                    Self::after_a_gap(at, part);
+                    Self::next_gap_attempt(at, part);
                 }
             }
             Self::Settings { number } => {
@@ -309,37 +317,37 @@ fn without(actions: &[Stamped], leave_out: impl Fn(usize) -> bool) -> Vec<Stampe
 
 /// Shortens the gap before the action at index `from` to `part` quarters. All later actions move by the same
 /// time. Returns `None` if the gap is too short for that.
-fn sooner(actions: &[Stamped], from: usize, part: u64) -> Option<Vec<Stamped>> {
+fn shorten_gap(actions: &[Stamped], from: usize, part: u64) -> Option<Vec<Stamped>> {
     let at = actions.get(from)?.stamp.at;
     let previous = from.checked_sub(1).and_then(|index| actions.get(index));
     let gap = at
         .since(previous.map_or(Instant::ZERO, |previous| previous.stamp.at))
         .0;
-    let less = gap - gap.saturating_mul(part) / PARTS;
+    let reduction = gap - gap.saturating_mul(part) / PARTS;
     // Shorten by a multiple of 100, 10 or 1 ms if possible, so that times that are round numbers stay round.
-    let grain = [100_000, 10_000, 1_000]
+    let granularity = [100_000, 10_000, 1_000]
         .into_iter()
-        .find(|grain| less >= grain * 4);
-    let less = grain.map_or(less, |grain| less / grain * grain);
-    if less < SHORT && (part > 0 || less == 0) {
+        .find(|granularity| reduction >= granularity * 4);
+    let reduction = granularity.map_or(reduction, |granularity| reduction / granularity * granularity);
+    if reduction < GAP_REDUCTION_MIN && (part > 0 || reduction == 0) {
         return None;
     }
-    let mut sooner = actions.to_vec();
-    for stamped in sooner.iter_mut().skip(from) {
-        stamped.stamp.at = Instant(stamped.stamp.at.0.saturating_sub(less));
+    let mut shifted = actions.to_vec();
+    for stamped in shifted.iter_mut().skip(from) {
+        stamped.stamp.at = Instant(stamped.stamp.at.0.saturating_sub(reduction));
     }
-    Some(sooner)
+    Some(shifted)
 }
 
 /// Rounds down the times of all actions, or of one, but never to a time before the previous action. Returns
 /// `None` if this changes nothing.
-fn round(actions: &[Stamped], grain: u64, one: Option<usize>) -> Option<Vec<Stamped>> {
+fn round(actions: &[Stamped], granularity: u64, one: Option<usize>) -> Option<Vec<Stamped>> {
     let mut rounded = actions.to_vec();
     let mut before = Instant::ZERO;
     for (number, stamped) in (0..).zip(&mut rounded) {
         if one.is_none_or(|one| one == number) {
-            let at = Instant(stamped.stamp.at.0 / grain * grain).max(before);
-            if at < stamped.stamp.at || stamped.stamp.after > 0 && at.0.is_multiple_of(grain) {
+            let at = Instant(stamped.stamp.at.0 / granularity * granularity).max(before);
+            if at < stamped.stamp.at || stamped.stamp.after > 0 && at.0.is_multiple_of(granularity) {
                 stamped.stamp = Stamp { at, after: 0 };
             }
         }

@@ -7,7 +7,7 @@ use crate::action::Action;
 use crate::settings::{ClockSettings, LinkSettings, Settings};
 use raft::{Change, Micros, NodeId, Transition};
 
-type Plainer = fn(&mut Settings);
+type Simplification = fn(&mut Settings);
 
 /// Resets the settings to their defaults, with optional features off. The number of nodes and the rules of
 /// the Raft core stay the same.
@@ -24,7 +24,7 @@ fn plain(settings: &mut Settings) {
 }
 
 /// All simplifications of the settings, the largest first.
-const STEPS: [Plainer; 31] = [
+const STEPS: [Simplification; 31] = [
     plain,
     |settings| settings.nodes = 1,
     |settings| settings.nodes = settings.nodes.min(2),
@@ -66,21 +66,21 @@ const STEPS: [Plainer; 31] = [
 /// Applies the simplification at index `number` to the settings. Returns `None` after the last one.
 pub(super) fn settings(settings: &Settings, number: usize) -> Option<Settings> {
     let step = STEPS.get(number)?;
-    let mut plainer = settings.clone();
-    step(&mut plainer);
+    let mut simpler = settings.clone();
+    step(&mut simpler);
     // A simplification must not switch on a feature that is off, or add nodes. Leave the settings unchanged
     // instead.
-    let undone = settings.client.retry_after.is_none() && plainer.client.retry_after.is_some();
-    let more = plainer.nodes > settings.nodes || plainer.client.sessions && !settings.client.sessions;
-    if undone || more {
-        plainer.clone_from(settings);
+    let enables_retries = settings.client.retry_after.is_none() && simpler.client.retry_after.is_some();
+    let more = simpler.nodes > settings.nodes || simpler.client.sessions && !settings.client.sessions;
+    if enables_retries || more {
+        simpler.clone_from(settings);
     }
-    Some(plainer)
+    Some(simpler)
 }
 
 /// Adapts an action to a cluster that starts with `nodes` nodes instead of `before`. Nodes that join later
 /// get smaller numbers. `None` if the action affects one of the removed nodes.
-pub(super) fn among(action: &Action, nodes: u32, before: u32) -> Option<Action> {
+pub(super) fn for_fewer_nodes(action: &Action, nodes: u32, before: u32) -> Option<Action> {
     action.renamed(|node| match node.0 {
         joined if joined > before => Some(NodeId(joined - (before - nodes))),
         gone if gone > nodes => None,
@@ -90,10 +90,10 @@ pub(super) fn among(action: &Action, nodes: u32, before: u32) -> Option<Action> 
 
 /// Applies the simplification at index `number` to the action. Returns `None` after the last one.
 pub(super) fn action(action: &Action, number: usize, settings: &Settings) -> Option<Action> {
-    ways(action, settings).into_iter().nth(number)
+    simpler_actions(action, settings).into_iter().nth(number)
 }
 
-fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
+fn simpler_actions(action: &Action, settings: &Settings) -> Vec<Action> {
     match action {
         Action::Partition { groups } => fewer_cuts(groups, settings.nodes),
         Action::CutBoth { a, b } => vec![Action::Cut { from: *a, to: *b }, Action::Cut { from: *b, to: *a }],
@@ -109,7 +109,7 @@ fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
             steady.jitter = Micros::ZERO;
             let mut round = steady;
             round.flush = Micros(dials.flush.0 / 10_000 * 10_000);
-            let disks = [round, steady].into_iter().filter(|plainer| plainer != dials);
+            let disks = [round, steady].into_iter().filter(|simpler| simpler != dials);
             disks
                 .map(|dials| Action::SetDisk { node: *node, dials })
                 .collect()
@@ -120,10 +120,10 @@ fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
         }],
         Action::SetClock { node, dial } => [100_000, 10_000]
             .into_iter()
-            .map(|grain| ClockSettings {
-                per_million: dial.per_million / grain * grain,
+            .map(|granularity| ClockSettings {
+                per_million: dial.per_million / granularity * granularity,
             })
-            .filter(|plainer| plainer != dial && plainer.validate().is_ok())
+            .filter(|simpler| simpler != dial && simpler.validate().is_ok())
             .map(|dial| Action::SetClock { node: *node, dial })
             .collect(),
         Action::Submit { node, command } => {
@@ -142,11 +142,11 @@ fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
                 })
                 .collect()
         }
-        Action::ChangeMembers { node, change } => plainer_changes(change)
+        Action::ChangeMembers { node, change } => simpler_changes(change)
             .into_iter()
             .map(|change| Action::ChangeMembers { node: *node, change })
             .collect(),
-        Action::ChangeMembersChecked { node, change } => plainer_changes(change)
+        Action::ChangeMembersChecked { node, change } => simpler_changes(change)
             .into_iter()
             .map(|change| Action::ChangeMembersChecked { node: *node, change })
             .collect(),
@@ -185,13 +185,13 @@ fn ways(action: &Action, settings: &Settings) -> Vec<Action> {
 
 /// Simpler partitions: a single cut link, fewer groups, or smaller groups.
 fn fewer_cuts(groups: &[Vec<NodeId>], nodes: u32) -> Vec<Action> {
-    let mut plainer = Vec::new();
+    let mut simpler = Vec::new();
     let side = |node: NodeId| groups.iter().position(|group| group.contains(&node));
     let all = || (1..=nodes).map(NodeId);
-    let parted = all().flat_map(|a| all().filter(move |b| a < *b).map(move |b| (a, b)));
-    let parted: Vec<_> = parted.filter(|(a, b)| side(*a) != side(*b)).collect();
-    if parted.len() <= 4 {
-        plainer.extend(parted.into_iter().map(|(a, b)| Action::CutBoth { a, b }));
+    let separated = all().flat_map(|a| all().filter(move |b| a < *b).map(move |b| (a, b)));
+    let separated: Vec<_> = separated.filter(|(a, b)| side(*a) != side(*b)).collect();
+    if separated.len() <= 4 {
+        simpler.extend(separated.into_iter().map(|(a, b)| Action::CutBoth { a, b }));
     }
     // Nodes in none of the groups form an additional group. So if two groups contain all nodes, one of them
     // is enough to describe the partition.
@@ -199,7 +199,7 @@ fn fewer_cuts(groups: &[Vec<NodeId>], nodes: u32) -> Vec<Action> {
         let mut fewer = groups.to_vec();
         fewer.remove(leave_out);
         if !fewer.is_empty() {
-            plainer.push(Action::Partition { groups: fewer });
+            simpler.push(Action::Partition { groups: fewer });
         }
     }
     for (number, group) in (0..).zip(groups).filter(|(_, group)| group.len() > 1) {
@@ -209,18 +209,18 @@ fn fewer_cuts(groups: &[Vec<NodeId>], nodes: u32) -> Vec<Action> {
                 let group: &mut Vec<NodeId> = group;
                 group.retain(|other| other != node);
             }
-            plainer.push(Action::Partition { groups: fewer });
+            simpler.push(Action::Partition { groups: fewer });
         }
     }
-    plainer
+    simpler
 }
 
 /// Simpler links: the default link, or a link without loss, without duplicates, with constant latency, or
 /// with its latency rounded down to a multiple of 10 ms.
 fn links(settings: &LinkSettings) -> impl Iterator<Item = LinkSettings> {
     let plain = LinkSettings::default();
-    let mut ways = [*settings; 5];
-    let [whole, lossless, single, steady, round] = &mut ways;
+    let mut variants = [*settings; 5];
+    let [whole, lossless, single, steady, round] = &mut variants;
     // The default link has jitter, so it is simpler only than another link with jitter.
     if settings.jitter > Micros::ZERO {
         *whole = plain;
@@ -231,29 +231,29 @@ fn links(settings: &LinkSettings) -> impl Iterator<Item = LinkSettings> {
     round.latency = Micros(settings.latency.0 / 10_000 * 10_000);
     round.jitter = settings.jitter.min(round.latency);
     let settings = *settings;
-    ways.into_iter().filter(move |way| *way != settings)
+    variants.into_iter().filter(move |way| *way != settings)
 }
 
-fn plainer_changes(change: &Change) -> Vec<Change> {
+fn simpler_changes(change: &Change) -> Vec<Change> {
     let Change::Steps { steps, transition } = change else {
         return Vec::new();
     };
-    let mut plainer = Vec::new();
+    let mut simpler = Vec::new();
     if steps.len() > 1 {
         for leave_out in 0..steps.len() {
             let mut fewer = steps.clone();
             fewer.remove(leave_out);
-            plainer.push(Change::Steps {
+            simpler.push(Change::Steps {
                 steps: fewer,
                 transition: *transition,
             });
         }
     }
     if *transition != Transition::Auto {
-        plainer.push(Change::Steps {
+        simpler.push(Change::Steps {
             steps: steps.clone(),
             transition: Transition::Auto,
         });
     }
-    plainer
+    simpler
 }

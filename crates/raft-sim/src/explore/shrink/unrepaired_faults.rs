@@ -18,9 +18,9 @@ pub(super) enum Fault {
     /// A link is cut in this direction.
     Cut(NodeId, NodeId),
     /// A link loses messages or is slow in this direction.
-    Rough(NodeId, NodeId),
+    Degraded(NodeId, NodeId),
     /// A node is stopped, paused or suspended, or it has halted.
-    Away(NodeId),
+    Unavailable(NodeId),
     /// The disk of a node is stalled or slow.
     Disk(NodeId),
     /// The clock of a node runs too fast or too slowly.
@@ -42,13 +42,13 @@ pub(super) fn faults(cluster: &Cluster) -> SortedSet<Fault> {
             faults.insert(Fault::Cut(link.from, link.to));
         }
         if link.dials.loss_per_million > 0 || link.dials.latency > SLOW {
-            faults.insert(Fault::Rough(link.from, link.to));
+            faults.insert(Fault::Degraded(link.from, link.to));
         }
     }
     for node in cluster.ids() {
         let Some(view) = cluster.node(node) else { continue };
         if view.running != Running::Running || view.status.paused || view.status.halted.is_some() {
-            faults.insert(Fault::Away(node));
+            faults.insert(Fault::Unavailable(node));
         }
         if view.disk_stalled || cluster.flush_time(node) > SLOW {
             faults.insert(Fault::Disk(node));

@@ -13,14 +13,14 @@ pub(super) enum Op {
 
 /// Answer to an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Said {
+pub(super) enum OpResult {
     Value(i64),
     Missing,
     Deleted(bool),
     Overflow(i64),
     Unequal(i64),
     /// An answer that no operation on this key can have.
-    Nonsense,
+    Invalid,
 }
 
 impl Op {
@@ -39,29 +39,29 @@ impl Op {
     }
 
     /// Returns the new value of the key and the expected answer.
-    pub(super) fn apply(self, value: Option<i64>) -> (Option<i64>, Said) {
+    pub(super) fn apply(self, value: Option<i64>) -> (Option<i64>, OpResult) {
         match (self, value) {
-            (Self::Set(new), _) => (Some(new), Said::Value(new)),
+            (Self::Set(new), _) => (Some(new), OpResult::Value(new)),
             (Self::Add(amount), _) => {
                 let before = value.unwrap_or(0);
                 match before.checked_add(amount) {
-                    Some(sum) => (Some(sum), Said::Value(sum)),
-                    None => (value, Said::Overflow(before)),
+                    Some(sum) => (Some(sum), OpResult::Value(sum)),
+                    None => (value, OpResult::Overflow(before)),
                 }
             }
-            (Self::Delete, _) => (None, Said::Deleted(value.is_some())),
-            (Self::Cas { old, new }, Some(before)) if before == old => (Some(new), Said::Value(new)),
-            (Self::Cas { .. }, Some(before)) => (value, Said::Unequal(before)),
-            (Self::Get, Some(before)) => (value, Said::Value(before)),
-            (Self::Cas { .. } | Self::Get, None) => (value, Said::Missing),
+            (Self::Delete, _) => (None, OpResult::Deleted(value.is_some())),
+            (Self::Cas { old, new }, Some(before)) if before == old => (Some(new), OpResult::Value(new)),
+            (Self::Cas { .. }, Some(before)) => (value, OpResult::Unequal(before)),
+            (Self::Get, Some(before)) => (value, OpResult::Value(before)),
+            (Self::Cas { .. } | Self::Get, None) => (value, OpResult::Missing),
         }
     }
 }
 
-impl Said {
+impl OpResult {
     pub(super) fn of(answer: &Answer, key: &str) -> Self {
         if answer.key() != Some(key) {
-            return Self::Nonsense;
+            return Self::Invalid;
         }
         match answer {
             Answer::Value { value, .. } => Self::Value(*value),
@@ -69,7 +69,7 @@ impl Said {
             Answer::Deleted { existed, .. } => Self::Deleted(*existed),
             Answer::Overflow { value, .. } => Self::Overflow(*value),
             Answer::Unequal { value, .. } => Self::Unequal(*value),
-            Answer::Ignored => Self::Nonsense,
+            Answer::Ignored => Self::Invalid,
         }
     }
 }

@@ -7,58 +7,58 @@
 //! search does not try such a state again. The set is stored as a 128-bit hash, so a collision would cause a
 //! wrong result.
 
-use super::model::{Op, Said};
+use super::model::{Op, OpResult};
 use raft::random::mix;
 use std::collections::BTreeSet;
 
 /// A request with the times of its call and of its answer.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Timed {
+pub(super) struct TimedOp {
     pub(super) op: Op,
     pub(super) called: u64,
     /// Time and content of the answer; `None` if there was none.
-    pub(super) returned: Option<(u64, Said)>,
+    pub(super) returned: Option<(u64, OpResult)>,
 }
 
-impl Timed {
+impl TimedOp {
     /// Returns the key's value after the request, or `None` if the answer is wrong for the given value.
-    fn follow(&self, value: Option<i64>) -> Option<Option<i64>> {
-        let (after, said) = self.op.apply(value);
-        let fits = self.returned.is_none_or(|(_, answer)| answer == said);
+    fn value_after(&self, value: Option<i64>) -> Option<Option<i64>> {
+        let (after, expected) = self.op.apply(value);
+        let fits = self.returned.is_none_or(|(_, answer)| answer == expected);
         fits.then_some(after)
     }
 }
 
 /// Result of the search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Found {
+pub(super) enum SearchResult {
     /// A valid order exists.
-    Order,
+    Linearizable,
     /// No valid order exists. The request with this index does not fit into the longest valid order found.
-    Stuck(usize),
+    NotLinearizable(usize),
     /// The budget was used up.
-    Nothing,
+    OutOfBudget,
 }
 
 /// Call or return of a request. The first value is the index of the request. The second one is `true` for the
 /// return, that is, the answer.
-type Moment = (usize, bool);
+type HistoryEvent = (usize, bool);
 
 /// Calls and returns of all requests that are not placed yet, as a circular linked list in chronological
 /// order.
-struct Moments {
-    moments: Vec<Moment>,
+struct EventList {
+    events: Vec<HistoryEvent>,
     next: Vec<usize>,
     before: Vec<usize>,
-    /// Positions of each request's call and return in `moments`.
+    /// Positions of each request's call and return in `events`.
     positions: Vec<(usize, Option<usize>)>,
 }
 
-impl Moments {
+impl EventList {
     /// Sentinel before the first moment and after the last one.
     const START: usize = 0;
 
-    fn of(requests: &[Timed]) -> Self {
+    fn of(requests: &[TimedOp]) -> Self {
         let calls = requests
             .iter()
             .enumerate()
@@ -67,21 +67,21 @@ impl Moments {
             .iter()
             .enumerate()
             .filter_map(|(request, one)| Some((one.returned?.0, (request, true))));
-        let mut timed: Vec<(u64, Moment)> = calls.chain(returns).collect();
+        let mut timed: Vec<(u64, HistoryEvent)> = calls.chain(returns).collect();
         timed.sort_unstable();
-        let mut moments = vec![(usize::MAX, false)];
-        moments.extend(timed.into_iter().map(|(_, moment)| moment));
+        let mut events = vec![(usize::MAX, false)];
+        events.extend(timed.into_iter().map(|(_, moment)| moment));
         let mut positions = vec![(0, None); requests.len()];
-        for (position, (request, is_return)) in moments.iter().enumerate().skip(1) {
+        for (position, (request, is_return)) in events.iter().enumerate().skip(1) {
             if *is_return {
                 positions[*request].1 = Some(position);
             } else {
                 positions[*request].0 = position;
             }
         }
-        let count = moments.len();
+        let count = events.len();
         Self {
-            moments,
+            events,
             next: (0..count).map(|position| (position + 1) % count).collect(),
             before: (0..count)
                 .map(|position| (position + count - 1) % count)
@@ -90,52 +90,56 @@ impl Moments {
         }
     }
 
-    fn take_out(&mut self, position: usize) {
+    fn unlink(&mut self, position: usize) {
         let (before, next) = (self.before[position], self.next[position]);
         self.next[before] = next;
         self.before[next] = before;
     }
 
-    fn put_in(&mut self, position: usize) {
+    fn relink(&mut self, position: usize) {
         let (before, next) = (self.before[position], self.next[position]);
         self.next[before] = position;
         self.before[next] = position;
     }
 
     /// Removes the call and return of a request from the list, because the request has a place in the order.
-    fn lift(&mut self, request: usize) {
-        let (call, back) = self.positions[request];
-        self.take_out(call);
-        back.into_iter().for_each(|back| self.take_out(back));
+    fn remove_request(&mut self, request: usize) {
+        let (call, return_position) = self.positions[request];
+        self.unlink(call);
+        return_position
+            .into_iter()
+            .for_each(|return_position| self.unlink(return_position));
     }
 
-    /// Reverts the latest `lift`.
-    fn unlift(&mut self, request: usize) {
-        let (call, back) = self.positions[request];
-        back.into_iter().for_each(|back| self.put_in(back));
-        self.put_in(call);
+    /// Reverts the latest `remove_request`.
+    fn restore_request(&mut self, request: usize) {
+        let (call, return_position) = self.positions[request];
+        return_position
+            .into_iter()
+            .for_each(|return_position| self.relink(return_position));
+        self.relink(call);
     }
 }
 
 /// Hash of one request, as two numbers of 64 bits. The hash of a set is the XOR of the hashes of its
 /// requests.
-fn part(request: usize) -> (u64, u64) {
+fn request_hash(request: usize) -> (u64, u64) {
     let request = request as u64;
     (mix(1, request), mix(2, request))
 }
 
-pub(super) fn search(requests: &[Timed], budget: &mut u64) -> Found {
-    let mut moments = Moments::of(requests);
+pub(super) fn search(requests: &[TimedOp], budget: &mut u64) -> SearchResult {
+    let mut events = EventList::of(requests);
     let mut missing = requests.iter().filter(|one| one.returned.is_some()).count();
     let (mut value, mut set) = (None, (0, 0));
     let mut tried = BTreeSet::new();
     let mut taken: Vec<(usize, Option<i64>)> = Vec::new();
     let mut furthest = None;
-    let mut position = moments.next[Moments::START];
+    let mut position = events.next[EventList::START];
     // Unanswered requests need not take effect, so the search ends when every answered one is placed.
     while missing > 0 {
-        let (request, is_return) = moments.moments[position];
-        let hash = part(request);
+        let (request, is_return) = events.events[position];
+        let hash = request_hash(request);
         if is_return {
             // None of the requests sent before this answer can be the next one, so the search goes back a
             // step.
@@ -143,30 +147,30 @@ pub(super) fn search(requests: &[Timed], budget: &mut u64) -> Found {
                 furthest = Some((taken.len(), request));
             }
             let Some((last, before)) = taken.pop() else {
-                return Found::Stuck(furthest.map_or(request, |(_, request)| request));
+                return SearchResult::NotLinearizable(furthest.map_or(request, |(_, request)| request));
             };
-            let hash = part(last);
+            let hash = request_hash(last);
             (value, set) = (before, (set.0 ^ hash.0, set.1 ^ hash.1));
-            moments.unlift(last);
+            events.restore_request(last);
             missing += usize::from(requests[last].returned.is_some());
-            position = moments.next[moments.positions[last].0];
+            position = events.next[events.positions[last].0];
             continue;
         }
         let Some(left) = budget.checked_sub(1) else {
-            return Found::Nothing;
+            return SearchResult::OutOfBudget;
         };
         *budget = left;
         let with = (set.0 ^ hash.0, set.1 ^ hash.1);
-        match requests[request].follow(value) {
+        match requests[request].value_after(value) {
             Some(after) if tried.insert((with, after)) => {
                 taken.push((request, value));
                 (value, set) = (after, with);
-                moments.lift(request);
+                events.remove_request(request);
                 missing -= usize::from(requests[request].returned.is_some());
-                position = moments.next[Moments::START];
+                position = events.next[EventList::START];
             }
-            _ => position = moments.next[position],
+            _ => position = events.next[position],
         }
     }
-    Found::Order
+    SearchResult::Linearizable
 }

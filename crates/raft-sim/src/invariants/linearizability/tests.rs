@@ -1,8 +1,8 @@
 //! Tests of the linearizability check: histories with a known result, and small random histories whose result
 //! is compared with that of a brute-force search.
 
-use super::model::{Op, Said};
-use super::search::{Found, Timed, search};
+use super::model::{Op, OpResult};
+use super::search::{SearchResult, TimedOp, search};
 use super::*;
 use crate::cluster::journal::{AskReason, Causes, EventKind, Record};
 use crate::id::EventId;
@@ -11,9 +11,9 @@ use raft::{Index, Instant, LogId, NodeId, Term};
 
 /// Parses a history of client requests. `1 set 5` sends request 1, `1: x = 5` is its answer, and `1 never`
 /// informs the client that the request will never take effect.
-fn history(play: &[&str]) -> History {
+fn history(lines: &[&str]) -> History {
     let mut history = History::default();
-    for line in play {
+    for line in lines {
         let (number, rest) = line.split_at(line.find([' ', ':']).unwrap());
         let request = SubmissionId(number.parse().unwrap());
         if rest == " never" {
@@ -52,28 +52,28 @@ fn answer_of(text: &str) -> Answer {
     }
 }
 
-fn verdict(play: &[&str]) -> LinearizabilityOutcome {
-    check(&history(play), BUDGET)
+fn verdict(lines: &[&str]) -> LinearizabilityOutcome {
+    check(&history(lines), BUDGET)
 }
 
 #[track_caller]
-fn held(play: &[&str]) {
-    assert_eq!(verdict(play), LinearizabilityOutcome::Held);
+fn assert_linearizable(lines: &[&str]) {
+    assert_eq!(verdict(lines), LinearizabilityOutcome::Held);
 }
 
 #[track_caller]
-fn broken(play: &[&str], key: &str, request: u64) {
+fn assert_not_linearizable(lines: &[&str], key: &str, request: u64) {
     let expected = LinearizabilityOutcome::Broken {
         key: key.into(),
         request: SubmissionId(request),
     };
-    assert_eq!(verdict(play), expected);
+    assert_eq!(verdict(lines), expected);
 }
 
 #[test]
 fn sequential_history_is_linearizable() {
-    held(&[]);
-    held(&[
+    assert_linearizable(&[]);
+    assert_linearizable(&[
         "1 set 5",
         "1: x = 5",
         "2 get",
@@ -88,25 +88,25 @@ fn sequential_history_is_linearizable() {
 #[test]
 fn overlapping_requests_may_take_effect_in_either_order() {
     for read in ["3: x = 1", "3: x = 2"] {
-        held(&["1 set 1", "2 set 2", "1: x = 1", "2: x = 2", "3 get", read]);
+        assert_linearizable(&["1 set 1", "2 set 2", "1: x = 1", "2: x = 2", "3 get", read]);
     }
-    held(&["1 get", "2 set 5", "2: x = 5", "1: x missing"]);
-    held(&["1 get", "2 set 5", "2: x = 5", "1: x = 5"]);
+    assert_linearizable(&["1 get", "2 set 5", "2: x = 5", "1: x missing"]);
+    assert_linearizable(&["1 get", "2 set 5", "2: x = 5", "1: x = 5"]);
 }
 
 #[test]
 fn stale_read_is_reported() {
-    broken(
+    assert_not_linearizable(
         &["1 set 1", "1: x = 1", "2 set 2", "2: x = 2", "3 get", "3: x = 1"],
         "x",
         3,
     );
-    broken(&["1 set 1", "1: x = 1", "2 get", "2: x missing"], "x", 2);
+    assert_not_linearizable(&["1 set 1", "1: x = 1", "2 get", "2: x missing"], "x", 2);
 }
 
 #[test]
 fn read_older_than_a_previous_read_is_reported() {
-    broken(
+    assert_not_linearizable(
         &[
             "1 set 1",
             "2 get",
@@ -122,8 +122,8 @@ fn read_older_than_a_previous_read_is_reported() {
 
 #[test]
 fn lost_update_is_reported() {
-    broken(&["1 add 1", "2 add 1", "1: x = 1", "2: x = 1"], "x", 2);
-    broken(
+    assert_not_linearizable(&["1 add 1", "2 add 1", "1: x = 1", "2: x = 1"], "x", 2);
+    assert_not_linearizable(
         &["1 add 1", "1: x = 1", "2 add 1", "2: x = 2", "3 get", "3: x = 1"],
         "x",
         3,
@@ -132,19 +132,19 @@ fn lost_update_is_reported() {
 
 #[test]
 fn command_that_takes_effect_twice_is_reported() {
-    broken(&["1 add 1", "1: x = 1", "2 get", "2: x = 2"], "x", 2);
-    broken(&["1 set 5", "1: x = 5", "2 cas 5 7", "2: x stays 7"], "x", 2);
+    assert_not_linearizable(&["1 add 1", "1: x = 1", "2 get", "2: x = 2"], "x", 2);
+    assert_not_linearizable(&["1 set 5", "1: x = 5", "2 cas 5 7", "2: x stays 7"], "x", 2);
 }
 
 #[test]
 fn value_that_was_never_written_is_reported() {
-    broken(&["1 get", "1: x = 9"], "x", 1);
-    broken(&["1 set 5", "1: x = 5", "2 get", "2: y = 5"], "x", 2);
+    assert_not_linearizable(&["1 get", "1: x = 9"], "x", 1);
+    assert_not_linearizable(&["1 set 5", "1: x = 5", "2 get", "2: y = 5"], "x", 2);
 }
 
 #[test]
 fn reads_that_return_values_in_reverse_order_are_reported() {
-    broken(
+    assert_not_linearizable(
         &[
             "1 set 1", "1: x = 1", "2 set 2", "2: x = 2", "3 get", "3: x = 2", "4 get", "4: x = 1",
         ],
@@ -155,7 +155,7 @@ fn reads_that_return_values_in_reverse_order_are_reported() {
 
 #[test]
 fn two_successful_cas_with_same_old_value_are_reported() {
-    broken(
+    assert_not_linearizable(
         &[
             "1 set 5",
             "1: x = 5",
@@ -167,7 +167,7 @@ fn two_successful_cas_with_same_old_value_are_reported() {
         "x",
         3,
     );
-    held(&[
+    assert_linearizable(&[
         "1 set 5",
         "1: x = 5",
         "2 cas 5 6",
@@ -175,38 +175,45 @@ fn two_successful_cas_with_same_old_value_are_reported() {
         "2: x = 6",
         "3: x stays 6",
     ]);
-    held(&["1 cas 5 6", "1: x missing"]);
+    assert_linearizable(&["1 cas 5 6", "1: x missing"]);
 }
 
 #[test]
 fn overflowing_add_leaves_value_unchanged() {
     let most = i64::MAX;
     let set = format!("1 set {most}");
-    let (said, stays) = (format!("1: x = {most}"), format!("2: x overflows {most}"));
-    held(&[&set, &said, "2 add 1", &stays, "3 get", &format!("3: x = {most}")]);
+    let (first_answer, stays) = (format!("1: x = {most}"), format!("2: x overflows {most}"));
+    assert_linearizable(&[
+        &set,
+        &first_answer,
+        "2 add 1",
+        &stays,
+        "3 get",
+        &format!("3: x = {most}"),
+    ]);
 }
 
 #[test]
 fn unanswered_command_may_take_effect_late_or_never() {
-    held(&["1 set 5", "2 get", "2: x missing"]);
-    held(&["1 set 5", "2 get", "2: x = 5"]);
-    held(&["1 set 5", "2 get", "2: x missing", "3 get", "3: x = 5"]);
-    broken(&["1 set 5", "2 get", "2: x = 5", "3 get", "3: x missing"], "x", 3);
+    assert_linearizable(&["1 set 5", "2 get", "2: x missing"]);
+    assert_linearizable(&["1 set 5", "2 get", "2: x = 5"]);
+    assert_linearizable(&["1 set 5", "2 get", "2: x missing", "3 get", "3: x = 5"]);
+    assert_not_linearizable(&["1 set 5", "2 get", "2: x = 5", "3 get", "3: x missing"], "x", 3);
     // The command must take effect at most once.
-    broken(&["1 add 5", "2 get", "2: x = 5", "3 get", "3: x = 10"], "x", 3);
+    assert_not_linearizable(&["1 add 5", "2 get", "2: x = 5", "3 get", "3: x = 10"], "x", 3);
     // The command must not take effect before the client sends it.
-    broken(&["2 get", "2: x = 5", "1 set 5"], "x", 2);
+    assert_not_linearizable(&["2 get", "2: x = 5", "1 set 5"], "x", 2);
 }
 
 #[test]
 fn command_reported_as_never_applied_must_not_take_effect() {
-    broken(&["1 set 5", "1 never", "2 get", "2: x = 5"], "x", 2);
-    held(&["1 set 5", "1 never", "2 get", "2: x missing"]);
+    assert_not_linearizable(&["1 set 5", "1 never", "2 get", "2: x = 5"], "x", 2);
+    assert_linearizable(&["1 set 5", "1 never", "2 get", "2: x missing"]);
 }
 
 #[test]
 fn linearizability_of_each_key_is_checked_separately() {
-    held(&[
+    assert_linearizable(&[
         "1 set 5",
         "2 set y 7",
         "2: y = 7",
@@ -214,7 +221,7 @@ fn linearizability_of_each_key_is_checked_separately() {
         "3: y = 7",
         "1: x = 5",
     ]);
-    broken(
+    assert_not_linearizable(
         &[
             "1 set 5",
             "1: x = 5",
@@ -230,11 +237,11 @@ fn linearizability_of_each_key_is_checked_separately() {
 
 #[test]
 fn linearizability_is_unknown_when_the_search_budget_is_used_up() {
-    let play = history(&["1 set 1", "1: x = 1", "2 get", "2: x = 2"]);
-    assert_eq!(check(&play, 0), LinearizabilityOutcome::Unknown);
-    assert_eq!(check(&play, 1), LinearizabilityOutcome::Unknown);
+    let lines = history(&["1 set 1", "1: x = 1", "2 get", "2: x = 2"]);
+    assert_eq!(check(&lines, 0), LinearizabilityOutcome::Unknown);
+    assert_eq!(check(&lines, 1), LinearizabilityOutcome::Unknown);
     assert_eq!(
-        check(&play, 2),
+        check(&lines, 2),
         verdict(&["1 set 1", "1: x = 1", "2 get", "2: x = 2"])
     );
     assert_eq!(check(&history(&[]), 0), LinearizabilityOutcome::Held);
@@ -325,11 +332,11 @@ fn request_history_is_read_from_the_journal() {
         answer,
     };
     assert_eq!(with(read(value(5))), LinearizabilityOutcome::Held);
-    let broken = LinearizabilityOutcome::Broken {
+    let not_linearizable = LinearizabilityOutcome::Broken {
         key: "x".into(),
         request: submission(3),
     };
-    assert_eq!(with(read(value(6))), broken);
+    assert_eq!(with(read(value(6))), not_linearizable);
     assert_eq!(
         with(EventKind::Unknown {
             submission: submission(3)
@@ -412,20 +419,20 @@ fn linearizability_model_behaves_like_the_state_machine() {
                 _ => machine.read(&key),
             };
             assert_eq!(
-                (machine.get("x"), Said::of(&answer, "x")),
+                (machine.get("x"), OpResult::of(&answer, "x")),
                 expected,
                 "{ask} after {first:?}"
             );
-            assert_eq!(Said::of(&answer, "y"), Said::Nonsense);
+            assert_eq!(OpResult::of(&answer, "y"), OpResult::Invalid);
         }
     }
-    assert_eq!(Said::of(&Answer::Ignored, "x"), Said::Nonsense);
+    assert_eq!(OpResult::of(&Answer::Ignored, "x"), OpResult::Invalid);
     assert_eq!(Op::of(&ClientRequest::Register), None);
 }
 
 /// Brute-force search: tries every order that the times allow, and returns `true` if one of them leads to the
 /// recorded answers.
-fn naive(requests: &[Timed], taken: &mut Vec<usize>, value: Option<i64>) -> bool {
+fn naive(requests: &[TimedOp], taken: &mut Vec<usize>, value: Option<i64>) -> bool {
     let missing = |position: &usize| !taken.contains(position);
     let left: Vec<_> = (0..requests.len()).filter(missing).collect();
     if left.iter().all(|position| requests[*position].returned.is_none()) {
@@ -438,8 +445,8 @@ fn naive(requests: &[Timed], taken: &mut Vec<usize>, value: Option<i64>) -> bool
                 .returned
                 .is_some_and(|(moment, _)| moment < one.called)
         });
-        let (after, said) = one.op.apply(value);
-        let fits = one.returned.is_none_or(|(_, answer)| answer == said);
+        let (after, expected) = one.op.apply(value);
+        let fits = one.returned.is_none_or(|(_, answer)| answer == expected);
         if overdue || !fits {
             return false;
         }
@@ -461,32 +468,32 @@ fn any_op() -> impl Strategy<Value = Op> {
     ]
 }
 
-fn any_said() -> impl Strategy<Value = Said> {
+fn any_result() -> impl Strategy<Value = OpResult> {
     prop_oneof![
-        (0..4_i64).prop_map(Said::Value),
-        Just(Said::Missing),
-        any::<bool>().prop_map(Said::Deleted),
-        (0..4_i64).prop_map(Said::Unequal),
+        (0..4_i64).prop_map(OpResult::Value),
+        Just(OpResult::Missing),
+        any::<bool>().prop_map(OpResult::Deleted),
+        (0..4_i64).prop_map(OpResult::Unequal),
     ]
 }
 
 /// Up to six requests, with the answers of a state machine that ran them at random times. Some have no
 /// answer, and one answer may be wrong.
-fn small() -> impl Strategy<Value = Vec<Timed>> {
+fn small() -> impl Strategy<Value = Vec<TimedOp>> {
     let request = (any_op(), 0..24_u64, 0..8_u64, 0..8_u64, prop::bool::weighted(0.8));
-    let wrong = prop::option::of((0..6_usize, any_said()));
+    let wrong = prop::option::of((0..6_usize, any_result()));
     (prop::collection::vec(request, 1..7), wrong).prop_map(|(requests, wrong)| {
         // Spread the times so that no two are equal: calls have even times, returns have odd ones.
         let count = requests.len() as u64;
-        let mut timed: Vec<(u64, Timed)> = (0..)
+        let mut timed: Vec<(u64, TimedOp)> = (0..)
             .zip(requests)
             .map(|(position, (op, called, until, on, answered))| {
                 let stretch = |moment: u64| (moment * count + position) * 2;
                 let (happens, returns) = (stretch(called + until), stretch(called + until + on) + 1);
-                let returned = answered.then_some((returns, Said::Nonsense));
+                let returned = answered.then_some((returns, OpResult::Invalid));
                 (
                     happens,
-                    Timed {
+                    TimedOp {
                         op,
                         called: stretch(called),
                         returned,
@@ -499,17 +506,17 @@ fn small() -> impl Strategy<Value = Vec<Timed>> {
         for (_, one) in &mut timed {
             let (after, answer) = one.op.apply(value);
             // About half of the unanswered requests take effect, too.
-            if let Some((_, said)) = &mut one.returned {
-                (value, *said) = (after, answer);
+            if let Some((_, result)) = &mut one.returned {
+                (value, *result) = (after, answer);
             } else if one.called % 4 == 0 {
                 value = after;
             }
         }
         let mut timed: Vec<_> = timed.into_iter().map(|(_, one)| one).collect();
-        if let Some((position, said)) = wrong
+        if let Some((position, result)) = wrong
             && let Some((_, answer)) = timed.get_mut(position).and_then(|one| one.returned.as_mut())
         {
-            *answer = said;
+            *answer = result;
         }
         timed
     })
@@ -523,9 +530,9 @@ proptest! {
         let expected = naive(&requests, &mut Vec::new(), None);
         let mut budget = 1_000_000;
         let found = search(&requests, &mut budget);
-        prop_assert_ne!(found, Found::Nothing);
-        prop_assert_eq!(found == Found::Order, expected, "{:?} {:?}", found, requests);
-        if let Found::Stuck(position) = found {
+        prop_assert_ne!(found, SearchResult::OutOfBudget);
+        prop_assert_eq!(found == SearchResult::Linearizable, expected, "{:?} {:?}", found, requests);
+        if let SearchResult::NotLinearizable(position) = found {
             prop_assert!(requests[position].returned.is_some());
         }
     }

@@ -27,12 +27,12 @@ impl Run {
         let event = self.present.journal().end();
         self.drop_future(self.present.stamp(), event);
         self.first_unseen_event = event;
-        self.reach();
+        self.extend_end();
     }
 
     /// Moves the end of the run to the current place if that is later. At the end, also stores the
     /// fingerprint.
-    pub(super) fn reach(&mut self) {
+    pub(super) fn extend_end(&mut self) {
         let here = self.present.stamp();
         if here > self.end {
             self.end = here;
@@ -53,7 +53,7 @@ impl Run {
             };
         }
         // The run was opened from a recording and has not reached its end yet, so play a copy to the end.
-        let mut ahead = self.course(self.present.clone());
+        let mut ahead = self.playback_copy(self.present.clone());
         ahead.advance_to(self.end.at);
         Recording::of(&ahead.present, ahead.actions().to_vec())
     }
@@ -67,15 +67,15 @@ impl Run {
         let weights = checkpoints.iter().skip(1);
         Self {
             present: self.present.checkpoint(CHECKPOINT_RECORDS),
-            weight: weights
-                .map(|checkpoint| checkpoint.weight(CHECKPOINT_RECORDS))
+            checkpoint_bytes: weights
+                .map(|checkpoint| checkpoint.checkpoint_bytes(CHECKPOINT_RECORDS))
                 .sum(),
             checkpoints,
             events_before_action: self.events_before_action.clone(),
             seen: self.seen,
             first_unseen_event: self.first_unseen_event,
             expected: self.expected,
-            ..self.course(self.present.clone())
+            ..self.playback_copy(self.present.clone())
         }
     }
 
@@ -89,16 +89,16 @@ impl Run {
             .rfind(|checkpoint| checkpoint.stamp() <= target);
         let first = before.or(self.checkpoints.first());
         let first = first.map_or_else(|| self.present.clone(), |checkpoint| Cluster::clone(checkpoint));
-        let mut course = self.course(first);
-        let stamp = course.present.stamp();
-        let actions = &course.timeline.actions;
-        course.next = actions.partition_point(|stamped| stamped.stamp < stamp);
-        course
+        let mut copy = self.playback_copy(first);
+        let stamp = copy.present.stamp();
+        let actions = &copy.timeline.actions;
+        copy.next = actions.partition_point(|stamped| stamped.stamp < stamp);
+        copy
     }
 
     /// Copies the run with a different current state. Playing the copy takes no checkpoints and does not
     /// change its timeline.
-    fn course(&self, present: Cluster) -> Self {
+    fn playback_copy(&self, present: Cluster) -> Self {
         Self {
             present,
             timeline: Arc::clone(&self.timeline),
@@ -106,7 +106,7 @@ impl Run {
             events_before_action: Vec::new(),
             end: self.end,
             checkpoints: Vec::new(),
-            weight: 0,
+            checkpoint_bytes: 0,
             seen: Place {
                 events: u64::MAX,
                 actions: usize::MAX,

@@ -3,13 +3,13 @@
 //! The timeline lists the places of some kinds of events. Other places are found by a replay from nearby
 //! checkpoints.
 
-use super::{Run, SPACING};
+use super::{CHECKPOINT_SPACING, Run};
 use crate::id::EventId;
 use crate::run::timeline::{Direction, JumpTo, Place};
 use raft::Instant;
 
 /// Maximum number of events to play beyond the end of the run to find the next message.
-const WAIT_MAX: u64 = 20_000;
+const EXTRA_EVENTS_MAX: u64 = 20_000;
 
 impl Run {
     /// Goes to just after the next or previous event of this kind. If there is none, returns `false` and
@@ -17,8 +17,8 @@ impl Run {
     pub fn jump(&mut self, to: JumpTo, direction: Direction) -> bool {
         let here = self.place();
         let found = match direction {
-            Direction::Forth => self.next_one(to, here),
-            Direction::Back => self.latest_one(to, here),
+            Direction::Forth => self.find_next(to, here),
+            Direction::Back => self.find_previous(to, here),
         };
         let there = found.unwrap_or(here);
         if self.place() != there {
@@ -34,8 +34,8 @@ impl Run {
         let mut nearest: Option<Place> = None;
         for to in of {
             let found = match direction {
-                Direction::Forth => self.next_one(*to, here),
-                Direction::Back => self.latest_one(*to, here),
+                Direction::Forth => self.find_next(*to, here),
+                Direction::Back => self.find_previous(*to, here),
             };
             // The search may have moved the run, so go back.
             if self.place() != here {
@@ -59,9 +59,9 @@ impl Run {
         let ahead = self
             .checkpoints
             .get(best)
-            .is_some_and(|checkpoint| checkpoint.events() > here.events.saturating_add(SPACING));
+            .is_some_and(|checkpoint| checkpoint.events() > here.events.saturating_add(CHECKPOINT_SPACING));
         if here > place || ahead {
-            self.take_up_at(best);
+            self.load_checkpoint_at(best);
         }
         while self.place() < place {
             if !self.step_event() {
@@ -95,7 +95,7 @@ impl Run {
         }
     }
 
-    fn next_one(&mut self, to: JumpTo, here: Place) -> Option<Place> {
+    fn find_next(&mut self, to: JumpTo, here: Place) -> Option<Place> {
         if to == JumpTo::Action {
             let next = here.actions;
             if let Some(events) = self.events_before_action.get(next) {
@@ -104,7 +104,7 @@ impl Run {
                     actions: next + 1,
                 });
             }
-            while self.next <= next && self.lies_ahead() && self.step_event() {}
+            while self.next <= next && self.has_future() && self.step_event() {}
             return (self.next > next).then(|| self.place());
         }
         let known = |run: &Self| {
@@ -119,9 +119,13 @@ impl Run {
             // The timeline covers the run only up to `seen`. Continue from there by playing the run.
             self.go_to(self.seen);
         }
-        let mut waits = if to == JumpTo::Message { WAIT_MAX } else { 0 };
-        while self.lies_ahead() || waits > 0 {
-            if !self.lies_ahead() {
+        let mut waits = if to == JumpTo::Message {
+            EXTRA_EVENTS_MAX
+        } else {
+            0
+        };
+        while self.has_future() || waits > 0 {
+            if !self.has_future() {
                 waits -= 1;
             }
             let since = self.present.journal().end();
@@ -135,7 +139,7 @@ impl Run {
         None
     }
 
-    fn latest_one(&mut self, to: JumpTo, here: Place) -> Option<Place> {
+    fn find_previous(&mut self, to: JumpTo, here: Place) -> Option<Place> {
         if to == JumpTo::Action {
             let place_of = |last: usize| {
                 Some(Place {
@@ -172,7 +176,7 @@ impl Run {
         let mut upto = here;
         loop {
             let start = self.latest(|checkpoint| self.place_of(checkpoint) < upto);
-            self.take_up_at(start);
+            self.load_checkpoint_at(start);
             let from = self.place();
             let mut found = None;
             while self.place() < upto {

@@ -23,7 +23,7 @@ fn long_run_keeps_a_limited_number_of_records() {
     // A chunk contains 128 records. A checkpoint stores 128 records too, which can be in two chunks.
     let most = Journal::KEPT_MAX / 128 + 2 + 2 * run.checkpoints.len() as u64;
     assert!(chunks.len() as u64 <= most, "{} chunks", chunks.len());
-    assert!(run.weight <= CHECKPOINT_BYTES);
+    assert!(run.checkpoint_bytes <= CHECKPOINT_BYTES_MAX);
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn scan(run: &Run) -> Vec<(JumpTo, Vec<Place>)> {
     ];
     let mut found: Vec<(JumpTo, Vec<Place>)> = kinds.map(|kind| (kind, Vec::new())).into();
     let mut run = Run::open(&run.recording()).unwrap();
-    while run.lies_ahead() {
+    while run.has_future() {
         let since = run.present.journal().end();
         if !run.step_event() {
             break;
@@ -165,8 +165,8 @@ proptest! {
         run.seek(at);
         let fingerprint = run.present.fingerprint();
         let count_before = run.checkpoints.len();
-        run.thin();
-        run.thin();
+        run.drop_least_useful_checkpoint();
+        run.drop_least_useful_checkpoint();
         prop_assert!(run.checkpoints.len() < count_before || count_before < 3);
         run.seek(run.end());
         run.seek(at);
@@ -203,7 +203,7 @@ fn old_checkpoints_are_dropped_before_recent_ones() {
     let mut run = Run::new(Settings::default(), 7).unwrap();
     run.advance_to(Instant(120_000_000));
     while run.checkpoints.len() > 10 {
-        run.thin();
+        run.drop_least_useful_checkpoint();
     }
     let events: Vec<u64> = run
         .checkpoints
@@ -211,7 +211,10 @@ fn old_checkpoints_are_dropped_before_recent_ones() {
         .map(|checkpoint| checkpoint.events())
         .collect();
     assert_eq!(events[0], 0);
-    assert!(run.present.events() - events[9] <= SPACING + 1, "{events:?}");
+    assert!(
+        run.present.events() - events[9] <= CHECKPOINT_SPACING + 1,
+        "{events:?}"
+    );
 }
 
 #[test]

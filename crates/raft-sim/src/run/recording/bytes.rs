@@ -225,15 +225,15 @@ mod tests {
     use crate::{Micros, Run};
 
     /// Packs any data as if it were a recording. `length` is the declared size of the inflated data.
-    fn wrapped(inflated: &[u8], length: usize) -> Vec<u8> {
+    fn pack_raw(inflated: &[u8], length: usize) -> Vec<u8> {
         let mut rest = Packer::default();
         rest.count(length);
         let mut rest = rest.done();
         rest.extend(compress_to_vec(inflated, 9));
-        sealed(VERSION, &rest)
+        with_header(VERSION, &rest)
     }
 
-    fn sealed(version: u8, rest: &[u8]) -> Vec<u8> {
+    fn with_header(version: u8, rest: &[u8]) -> Vec<u8> {
         let mut bytes = vec![version];
         bytes.extend(checksum(version, rest).to_le_bytes());
         bytes.extend(rest);
@@ -292,7 +292,7 @@ mod tests {
 
     #[test]
     fn error_names_an_unsupported_version_of_a_packed_recording() {
-        let bytes = sealed(2, b"whatever it is");
+        let bytes = with_header(2, b"whatever it is");
         assert_eq!(
             refused(&bytes),
             "the recording has binary version 2, but this version of Raftarium reads version 1"
@@ -303,24 +303,24 @@ mod tests {
     #[test]
     fn invalid_recording_with_a_correct_checksum_is_refused() {
         let right = inflated(&generate::recording(3).to_bytes());
-        assert!(Recording::from_bytes(&wrapped(&right, right.len())).is_ok());
+        assert!(Recording::from_bytes(&pack_raw(&right, right.len())).is_ok());
 
-        assert!(refused(&wrapped(&right, right.len() + 1)).contains("less data than it declares"));
-        assert!(refused(&wrapped(&right, right.len() - 1)).contains("more data than it declares"));
+        assert!(refused(&pack_raw(&right, right.len() + 1)).contains("less data than it declares"));
+        assert!(refused(&pack_raw(&right, right.len() - 1)).contains("more data than it declares"));
         let mut longer = right.clone();
         longer.push(0);
-        assert!(refused(&wrapped(&longer, longer.len())).contains("extra data after its end"));
+        assert!(refused(&pack_raw(&longer, longer.len())).contains("extra data after its end"));
         let mut rest = Packer::default();
         rest.count(right.len());
         let mut rest = rest.done();
         rest.extend(compress_to_vec(&right, 9));
         rest.push(0);
-        assert!(refused(&sealed(VERSION, &rest)).contains("extra data after its end"));
+        assert!(refused(&with_header(VERSION, &rest)).contains("extra data after its end"));
         for length in 0..right.len() {
-            refused(&wrapped(&right[..length], length));
+            refused(&pack_raw(&right[..length], length));
         }
-        refused(&sealed(VERSION, &[]));
-        refused(&sealed(VERSION, &[5, 0xff, 0xff, 0xff]));
+        refused(&with_header(VERSION, &[]));
+        refused(&with_header(VERSION, &[5, 0xff, 0xff, 0xff]));
     }
 
     #[test]
@@ -328,15 +328,15 @@ mod tests {
         let bomb = vec![0; Recording::UNPACKED_MAX];
         for says in [bomb.len(), usize::MAX / 4] {
             assert!(matches!(
-                Recording::from_bytes(&wrapped(&bomb, says)),
+                Recording::from_bytes(&pack_raw(&bomb, says)),
                 Err(ReplayError::UnpacksTooLarge {
                     most: Recording::UNPACKED_MAX
                 })
             ));
         }
-        assert!(refused(&wrapped(&bomb, 100)).contains("more data than it declares"));
+        assert!(refused(&pack_raw(&bomb, 100)).contains("more data than it declares"));
         let half = &bomb[..Recording::LINK_UNPACKED_MAX / 2 + 1];
-        let bytes = wrapped(half, half.len());
+        let bytes = pack_raw(half, half.len());
         assert!(matches!(
             Recording::from_bytes_within(&bytes, Recording::LINK_UNPACKED_MAX),
             Err(ReplayError::UnpacksTooLarge {

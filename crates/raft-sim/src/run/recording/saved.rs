@@ -21,7 +21,7 @@ pub struct Saved {
 /// Fields of the JSON text, in this order.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written<'a> {
+struct RecordingJson<'a> {
     format: u32,
     core: u32,
     settings: Cow<'a, Settings>,
@@ -82,7 +82,7 @@ impl Saved {
                 ours: Recording::FORMAT,
             });
         }
-        let written: Written<'_> = serde_json::from_str(text).map_err(wrong)?;
+        let written: RecordingJson<'_> = serde_json::from_str(text).map_err(wrong)?;
         let recording = Recording {
             format: written.format,
             core: written.core,
@@ -102,11 +102,11 @@ impl Saved {
     /// Returns the run and its event as JSON.
     #[must_use]
     pub fn to_json(&self) -> String {
-        serde_json::to_string_pretty(&Written::of(&self.recording, self.event)).unwrap_or_default()
+        serde_json::to_string_pretty(&RecordingJson::of(&self.recording, self.event)).unwrap_or_default()
     }
 }
 
-impl<'a> Written<'a> {
+impl<'a> RecordingJson<'a> {
     fn of(recording: &'a Recording, event: Option<EventId>) -> Self {
         Self {
             format: recording.format,
@@ -123,7 +123,7 @@ impl<'a> Written<'a> {
 
 impl Serialize for Recording {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        Written::of(self, None).serialize(serializer)
+        RecordingJson::of(self, None).serialize(serializer)
     }
 }
 

@@ -409,9 +409,9 @@ impl Cluster {
         });
     }
 
-    /// Delivers the oldest message that `which` selects. Returns false if there is none.
-    pub fn deliver_one(&mut self, which: impl Fn(&Envelope) -> bool) -> bool {
-        let Some(position) = self.messages.iter().position(which) else {
+    /// Delivers the oldest message that `predicate` selects. Returns false if there is none.
+    pub fn deliver_one(&mut self, predicate: impl Fn(&Envelope) -> bool) -> bool {
+        let Some(position) = self.messages.iter().position(predicate) else {
             return false;
         };
         let envelope = self.messages.remove(position).unwrap();
@@ -419,10 +419,10 @@ impl Cluster {
         true
     }
 
-    /// Delivers the messages that `which` selects, including those sent in response, until none is left.
-    pub fn deliver(&mut self, which: impl Fn(&Envelope) -> bool) {
+    /// Delivers the messages that `predicate` selects, including those sent in response, until none is left.
+    pub fn deliver(&mut self, predicate: impl Fn(&Envelope) -> bool) {
         for _ in 0..100_000 {
-            if !self.deliver_one(&which) {
+            if !self.deliver_one(&predicate) {
                 return;
             }
         }
@@ -439,15 +439,15 @@ impl Cluster {
         self.messages.clear();
     }
 
-    /// Takes the oldest message that `which` selects out of the network. The test can then deliver it late or
+    /// Takes the oldest message that `predicate` selects out of the network. The test can then deliver it late or
     /// twice.
-    pub fn intercept(&mut self, which: impl Fn(&Envelope) -> bool) -> Envelope {
-        let position = self.messages.iter().position(which).expect("no such message");
+    pub fn intercept(&mut self, predicate: impl Fn(&Envelope) -> bool) -> Envelope {
+        let position = self.messages.iter().position(predicate).expect("no such message");
         self.messages.remove(position).unwrap()
     }
 
-    pub fn drop_messages(&mut self, which: impl Fn(&Envelope) -> bool) {
-        self.messages.retain(|envelope| !which(envelope));
+    pub fn drop_messages(&mut self, predicate: impl Fn(&Envelope) -> bool) {
+        self.messages.retain(|envelope| !predicate(envelope));
     }
 
     pub fn role(&self, node: NodeId) -> Role {
@@ -502,8 +502,8 @@ impl Cluster {
             })
     }
 
-    pub fn count_events(&self, node: NodeId, which: impl Fn(&Event) -> bool) -> usize {
-        self.events(node).filter(|event| which(event)).count()
+    pub fn count_events(&self, node: NodeId, predicate: impl Fn(&Event) -> bool) -> usize {
+        self.events(node).filter(|event| predicate(event)).count()
     }
 
     /// Returns the reason for the node's current role.

@@ -66,8 +66,8 @@ pub fn involving(node: NodeId) -> impl Fn(&Envelope) -> bool {
     move |envelope| envelope.to == node || envelope.from == node
 }
 
-pub fn not(which: impl Fn(&Envelope) -> bool) -> impl Fn(&Envelope) -> bool {
-    move |envelope| !which(envelope)
+pub fn not(predicate: impl Fn(&Envelope) -> bool) -> impl Fn(&Envelope) -> bool {
+    move |envelope| !predicate(envelope)
 }
 
 /// `AppendEntries` with entries of these terms, which directly follow the entry `previous`.

@@ -3,11 +3,11 @@
 
 use raftarium_core::{Causes, Message, Node, Output, Write};
 
-pub fn written_node(node: &Node) -> Vec<u8> {
+pub fn serialize_node(node: &Node) -> Vec<u8> {
     rmp_serde::to_vec_named(node).unwrap()
 }
 
-pub fn read_node(bytes: &[u8]) -> Result<Node, rmp_serde::decode::Error> {
+pub fn deserialize_node(bytes: &[u8]) -> Result<Node, rmp_serde::decode::Error> {
     rmp_serde::from_slice(bytes)
 }
 
@@ -28,9 +28,9 @@ impl Twin {
     /// Returns four copies of the node: an exact one, one that reports events, one that reports none, and one
     /// whose entries have no commands.
     pub fn all_of(node: &Node) -> Vec<Self> {
-        let bytes = written_node(node);
+        let bytes = serialize_node(node);
         let copy = |differs, change: fn(Node) -> Node| Self {
-            node: change(read_node(&bytes).unwrap()),
+            node: change(deserialize_node(&bytes).unwrap()),
             differs,
         };
         vec![

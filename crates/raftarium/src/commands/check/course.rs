@@ -9,9 +9,9 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 /// The width of the sender and the receiver in a line of [`Finding::messages`].
 const ROUTE_WIDTH: usize = 13;
 /// After these words, "A" at the start of a sentence is a node, and not the article.
-const AFTER_NODE: [&str; 5] = [" and ", " voted ", " announced ", " applied ", "'s "];
+const WORDS_AFTER_NODE: [&str; 5] = [" and ", " voted ", " announced ", " applied ", "'s "];
 /// The rest of a line after these is what the program has written.
-const BEFORE_OUTPUT: [&str; 2] = ["with an error: ", "The last one was: "];
+const PROGRAM_OUTPUT_PREFIXES: [&str; 2] = ["with an error: ", "The last one was: "];
 
 /// The number of the lab on Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,12 +54,12 @@ impl Course {
 }
 
 /// Returns the finding with "server 0" for A, "server 1" for B, and so on.
-pub(super) fn with_numbers(finding: &Finding) -> Finding {
+pub(super) fn with_server_numbers(finding: &Finding) -> Finding {
     // Exams call the first node "you".
-    let has_a = finding.rule.name.starts_with("cluster-");
+    let has_node_a = finding.rule.name.starts_with("cluster-");
     let mut finding = finding.clone();
-    finding.reason = in_prose(&finding.reason, has_a);
-    finding.hint = finding.hint.map(|hint| in_prose(&hint, has_a));
+    finding.reason = number_nodes_in_text(&finding.reason, has_node_a);
+    finding.hint = finding.hint.map(|hint| number_nodes_in_text(&hint, has_node_a));
     let names = |text: &str| {
         let name = |word| if word == "you" { server("A") } else { server(word) }.unwrap_or(word.to_owned());
         text.split_whitespace().map(name).collect::<Vec<_>>().join(" ")
@@ -88,17 +88,20 @@ fn server(word: &str) -> Option<String> {
 }
 
 /// Leaves alone what the program has written: lines of standard error, which are indented, and quotations.
-fn in_prose(text: &str, has_a: bool) -> String {
+fn number_nodes_in_text(text: &str, has_node_a: bool) -> String {
     let line = |line: &str| {
-        let output = BEFORE_OUTPUT.iter().filter_map(|words| line.find(words)).min();
+        let output = PROGRAM_OUTPUT_PREFIXES
+            .iter()
+            .filter_map(|words| line.find(words))
+            .min();
         let output = if line.starts_with(' ') { Some(0) } else { output };
         let (own, output) = line.split_at(output.unwrap_or(line.len()));
-        in_line(own, has_a) + output
+        number_nodes_in_line(own, has_node_a) + output
     };
     text.split('\n').map(line).collect::<Vec<_>>().join("\n")
 }
 
-fn in_line(line: &str, has_a: bool) -> String {
+fn number_nodes_in_line(line: &str, has_node_a: bool) -> String {
     let (mut text, mut quote) = (String::new(), None);
     for (at, character) in line.char_indices() {
         let (before, after) = (&line[..at], &line[at + character.len_utf8()..]);
@@ -109,7 +112,8 @@ fn in_line(line: &str, has_a: bool) -> String {
             && (after.is_empty() || after.starts_with([' ', '.', ',', ':', ';', '?', ')', '\'']));
         let begins_sentence = before.is_empty() || [". ", "? "].iter().any(|end| before.ends_with(end));
         let is_node = character != 'A'
-            || has_a && (!begins_sentence || AFTER_NODE.iter().any(|words| after.starts_with(words)));
+            || has_node_a
+                && (!begins_sentence || WORDS_AFTER_NODE.iter().any(|words| after.starts_with(words)));
         match server(&character.to_string()).filter(|_| quote.is_none() && is_word && is_node) {
             Some(name) if begins_sentence => text += &name.replacen('s', "S", 1),
             Some(name) => text += &name,
@@ -121,11 +125,11 @@ fn in_line(line: &str, has_a: bool) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::in_prose;
+    use super::number_nodes_in_text;
 
     #[test]
     fn letters_of_nodes_become_numbers() {
-        for (has_a, letters, numbers) in [
+        for (has_node_a, letters, numbers) in [
             (
                 false,
                 "You refused B's append. C and E voted for D. A leader would not.",
@@ -137,7 +141,7 @@ mod tests {
                 "Server 0 and server 1 both led. A client saw it. Server 0 voted twice. The later leader server 0 has it.",
             ),
         ] {
-            assert_eq!(in_prose(letters, has_a), numbers);
+            assert_eq!(number_nodes_in_text(letters, has_node_a), numbers);
         }
     }
 
@@ -148,7 +152,7 @@ mod tests {
             "Your node answered with an error: no B here",
             "It wrote \"plan B failed\", and has a field `C`. Try 3B, or Ctrl-C.",
         ] {
-            assert_eq!(in_prose(text, true), text);
+            assert_eq!(number_nodes_in_text(text, true), text);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Prints the result of `raftarium check`.
 
-use super::course::{Course, with_numbers};
+use super::course::{Course, with_server_numbers};
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_check::{Finding, Report, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// One bug often fails several exams, so only the first ones are shown in full.
 const DETAILED_MAX: usize = 3;
 /// A reason ends with these words and with indented lines, if the program has written to standard error.
-const STDERR: &str = " Its last lines on standard error:";
+const STDERR_HEADING: &str = " Its last lines on standard error:";
 
 /// The file of each exam's trace.
 pub(super) type Traces = BTreeMap<String, String>;
@@ -34,8 +34,8 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces, course: Opt
         );
     }
     print_summary(report, course);
-    let worded = |exam: &Finding| course.map_or_else(|| exam.clone(), |_| with_numbers(exam));
-    let exams: Vec<_> = report.exams.iter().map(worded).collect();
+    let in_course_terms = |exam: &Finding| course.map_or_else(|| exam.clone(), |_| with_server_numbers(exam));
+    let exams: Vec<_> = report.exams.iter().map(in_course_terms).collect();
     let with = |verdict| exams.iter().filter(move |exam| exam.verdict == verdict);
     if course.is_some() && with(Verdict::Broken).chain(with(Verdict::CannotTell)).count() > 0 {
         say!(
@@ -181,7 +181,7 @@ fn is_stderr(line: &str) -> bool {
 
 fn without_stderr(reason: &str) -> String {
     let lines: Vec<_> = reason.lines().filter(|line| !is_stderr(line)).collect();
-    lines.join("\n").replace(STDERR, "")
+    lines.join("\n").replace(STDERR_HEADING, "")
 }
 
 /// The lines of the program's standard error that the report has shown.
@@ -191,11 +191,17 @@ struct Stderr(BTreeSet<String>);
 impl Stderr {
     /// Returns a reason without the lines that an earlier one had.
     fn without_repetition(&mut self, reason: &str) -> String {
-        const GAP: &str = "    (as above)";
+        const REPEAT_MARKER: &str = "    (as above)";
         let mut lines: Vec<_> = (reason.lines())
-            .map(|line| if self.0.contains(line) { GAP } else { line })
+            .map(|line| {
+                if self.0.contains(line) {
+                    REPEAT_MARKER
+                } else {
+                    line
+                }
+            })
             .collect();
-        lines.dedup_by(|a, b| (*a, *b) == (GAP, GAP));
+        lines.dedup_by(|a, b| (*a, *b) == (REPEAT_MARKER, REPEAT_MARKER));
         (self.0).extend(reason.lines().filter(|line| is_stderr(line)).map(str::to_owned));
         lines.join("\n")
     }
@@ -203,16 +209,16 @@ impl Stderr {
 
 #[cfg(test)]
 mod tests {
-    use super::{STDERR, Stderr, without_stderr};
+    use super::{STDERR_HEADING, Stderr, without_stderr};
 
     #[test]
     fn lines_of_standard_error_are_shown_once() {
-        let reason = |lines: &str| format!("No answer.{STDERR}{}", lines.replace(' ', "\n    "));
+        let reason = |lines: &str| format!("No answer.{STDERR_HEADING}{}", lines.replace(' ', "\n    "));
         let mut stderr = Stderr::default();
         assert_eq!(stderr.without_repetition(&reason(" a a b")), reason(" a a b"));
         assert_eq!(
             stderr.without_repetition(&reason(" a b c")),
-            format!("No answer.{STDERR}\n    (as above)\n    c")
+            format!("No answer.{STDERR_HEADING}\n    (as above)\n    c")
         );
         assert_eq!(without_stderr(&reason(" a b")), "No answer.");
     }

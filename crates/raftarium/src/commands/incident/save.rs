@@ -16,9 +16,9 @@ use std::thread;
 use std::time::Duration;
 
 /// Time limit for a node to send its whole tape.
-const LIMIT: Duration = Duration::from_secs(60);
+const TAPE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time limit for a node to answer a short request.
-const ANSWERS: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(clap::Args, Debug)]
 pub(super) struct Args {
@@ -95,7 +95,7 @@ fn read(config: Config) -> Incident {
     };
     for (node, tape) in tapes {
         match tape {
-            Ok(pieces) => incident.pieces.extend(pieces),
+            Ok(chunks) => incident.pieces.extend(chunks),
             Err(why) => incident.missing.push(Missing {
                 node: NodeId(node),
                 why,
@@ -106,12 +106,12 @@ fn read(config: Config) -> Incident {
 }
 
 fn read_one(reader: &TapeReader, node: u32) -> Result<Vec<Chunk>, String> {
-    let news = reader
-        .check(node, ANSWERS)
-        .and_then(|()| reader.read(node, Start::Beginning, LIMIT))
+    let update = reader
+        .check(node, ANSWER_TIMEOUT)
+        .and_then(|()| reader.read(node, Start::Beginning, TAPE_TIMEOUT))
         .map_err(|error| error.to_string())?;
-    let pieces = news.pieces.iter().map(Chunk::without_commands);
-    pieces
+    let chunks = update.pieces.iter().map(Chunk::without_commands);
+    chunks
         .collect::<Result<_, _>>()
         .map_err(|error| error.to_string())
 }

@@ -31,7 +31,7 @@ pub(super) fn print(client: &Client<'_>, common: &Common) -> Result<(), Error> {
         return Ok(());
     }
     for change in changes {
-        let at = Date::after_1970(Duration::from_millis(change["at"].as_u64().unwrap_or_default()));
+        let at = Date::from_unix_time(Duration::from_millis(change["at"].as_u64().unwrap_or_default()));
         let text = change["change"].as_str().unwrap_or_default();
         say!(
             "{DIM}{} term {:<4}{DIM:#} node {} {text}",

@@ -60,13 +60,13 @@ fn run_program(program: &[OsString], cluster: &Value, leader: &str, members: &st
     let Some((name, arguments)) = program.split_first() else {
         return Ok(());
     };
-    let shown = name.display();
+    let display_name = name.display();
     let mut command = Command::new(name);
     command
         .args(arguments)
         .env("RAFTARIUM_LEADER", leader)
         .env("RAFTARIUM_MEMBERS", members);
-    let failed = |error| Error::Node(format!("cannot run {shown}: {}", reason(&error)));
+    let failed = |error| Error::Node(format!("cannot run {display_name}: {}", reason(&error)));
     let mut child = command.stdin(Stdio::piped()).spawn().map_err(failed)?;
     if let Some(mut input) = child.stdin.take() {
         // Ignore the error, because the program may end without reading its input.
@@ -75,7 +75,7 @@ fn run_program(program: &[OsString], cluster: &Value, leader: &str, members: &st
     let status = child.wait().map_err(failed)?;
     if !status.success() {
         note(&format!(
-            "{shown} has failed ({status}). It runs again after the next change"
+            "{display_name} has failed ({status}). It runs again after the next change"
         ));
     }
     Ok(())

@@ -6,10 +6,10 @@ use crate::Common;
 use crate::error::Error;
 use crate::fault_runs::batch::{Batch, jobs};
 use crate::fault_runs::finding::Finding;
-use crate::fault_runs::plan::{Plan, Profile, SLICE};
+use crate::fault_runs::plan::{EVENTS_PER_SLICE, Plan, Profile};
 use crate::fault_runs::results::Results;
 use crate::interrupt::Stop;
-use crate::output::format::grouped;
+use crate::output::format::group_digits;
 use crate::output::progress::Progress;
 use crate::recording::save::{RunDirectory, SavedRun};
 use raft_sim::faults::{FaultProfile, FaultRun};
@@ -26,13 +26,13 @@ use std::time::{Duration, Instant};
 const SHRINK_EVENTS: u64 = 5_000_000;
 
 /// The effort of finding one violation: the runs, events and time since the previous violation.
-struct Catch {
+struct Detection {
     runs: u64,
     events: u64,
     took: Duration,
 }
 
-pub(super) struct Hunt<'a> {
+pub(super) struct MutantSearch<'a> {
     args: &'a Args,
     plan: &'a Plan,
     /// Directory for the saved runs. For each rule, it gets the smallest run that violates an invariant while
@@ -44,7 +44,7 @@ pub(super) struct Hunt<'a> {
     events: AtomicU64,
 }
 
-impl<'a> Hunt<'a> {
+impl<'a> MutantSearch<'a> {
     pub(super) const fn new(
         args: &'a Args,
         plan: &'a Plan,
@@ -64,12 +64,12 @@ impl<'a> Hunt<'a> {
 
     /// Tests all rules on several threads. Returns one row per rule, in the given order. After an interrupt,
     /// the rows of untested rules are missing.
-    pub(super) fn hunt_all(&self, rules: &[&'static Mutant], progress: &mut Progress) -> Vec<Row> {
+    pub(super) fn search_all(&self, rules: &[&'static Mutant], progress: &mut Progress) -> Vec<Row> {
         let (next, rows) = (AtomicUsize::new(0), Mutex::new(BTreeMap::new()));
         std::thread::scope(|scope| {
             let work = || {
                 while let Some((position, rule)) = take(&next, rules).filter(|_| !self.stop.is_set()) {
-                    let row = self.hunt_one(rule);
+                    let row = self.search_one(rule);
                     if let Ok(mut rows) = rows.lock() {
                         rows.insert(position, row);
                     }
@@ -91,7 +91,7 @@ impl<'a> Hunt<'a> {
     }
 
     /// Runs clusters without one rule, until enough violations are found or the budget is spent.
-    fn hunt_one(&self, rule: &'static Mutant) -> Row {
+    fn search_one(&self, rule: &'static Mutant) -> Row {
         let mut plan = self.plan.clone();
         plan.mutants.push(rule.name.to_owned());
         let (mut catches, mut invariants, mut first) = (Vec::new(), BTreeMap::new(), None);
@@ -108,7 +108,7 @@ impl<'a> Hunt<'a> {
             runs += 1;
             events += run.events();
             let Some(finding) = finding else { continue };
-            catches.push(Catch {
+            catches.push(Detection {
                 runs: runs - runs_before,
                 events: events - events_before,
                 took: started.elapsed(),
@@ -171,7 +171,11 @@ impl<'a> Hunt<'a> {
                 let events = (before + events).min(budget);
                 let share = events as f64 / budget.max(1) as f64;
                 progress.update_share(rules, Some(0.5 + share / 2.0), |_| {
-                    format!("correct Raft: {} of {} events", grouped(events), grouped(budget))
+                    format!(
+                        "correct Raft: {} of {} events",
+                        group_digits(events),
+                        group_digits(budget)
+                    )
                 });
             });
             results.merge(part).map_err(Error::Usage)?;
@@ -192,7 +196,7 @@ impl<'a> Hunt<'a> {
             .and_then(|invariant| Shrink::new(recording.clone(), Goal::Law(invariant)).ok());
         if let Some(shrink) = shrink {
             let mut shrink = shrink.within(SHRINK_EVENTS);
-            while shrink.step(SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}
+            while shrink.step(EVENTS_PER_SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}
             if shrink.event().is_some() {
                 let small = (shrink.recording(), shrink.event());
                 return SavedRun::in_directory(small, destination, self.common, self.stop);

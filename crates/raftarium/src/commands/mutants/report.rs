@@ -3,7 +3,7 @@
 
 use super::{Document, Row};
 use crate::Common;
-use crate::output::format::{grouped, invariant_title, many};
+use crate::output::format::{group_digits, invariant_title, pluralize};
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_sim::mutants::{Mutant, RuleOwner};
 use serde::Serialize;
@@ -20,7 +20,7 @@ pub(super) const fn part_name(part: RuleOwner) -> &'static str {
 
 /// A rule in the JSON output of `--list`.
 #[derive(Serialize)]
-struct Listed {
+struct ListedRule {
     rule: &'static str,
     part: &'static str,
     section: &'static str,
@@ -32,7 +32,7 @@ struct Listed {
 
 pub(super) fn list(rules: &[&'static Mutant], common: &Common) {
     if common.json {
-        let listed = |rule: &&'static Mutant| Listed {
+        let listed = |rule: &&'static Mutant| ListedRule {
             rule: rule.name,
             part: part_name(rule.part),
             section: rule.section,
@@ -74,13 +74,13 @@ impl Document<'_> {
         say!("");
         let effort = format!(
             "{} and {}",
-            many(self.correct_runs, "run"),
-            many(self.correct_events, "event")
+            pluralize(self.correct_runs, "run"),
+            pluralize(self.correct_events, "event")
         );
         if self.correct_findings.is_empty() {
             say!("{GOOD}passed{GOOD:#}: correct Raft violated no invariant in {effort}");
         } else {
-            let findings = many(self.correct_findings.len() as u64, "violation");
+            let findings = pluralize(self.correct_findings.len() as u64, "violation");
             say!("{BAD}failed{BAD:#}: {findings} with all rules on, in {effort}");
         }
         let all = self.rows.len();
@@ -109,13 +109,13 @@ impl Document<'_> {
 
 impl Row {
     fn print(&self) {
-        let (rule, catches, runs) = (self.rule, self.catches, grouped(self.runs));
+        let (rule, catches, runs) = (self.rule, self.catches, group_digits(self.runs));
         let (Some(median_runs), Some(events), Some(millis)) =
             (self.median_runs, self.median_events, self.median_millis)
         else {
             let (style, result) = match self.equivalent {
                 Some(why) => (DIM, format!("no invariant depends on it: {why}")),
-                None => (BAD, format!("not caught in {} events", grouped(self.events))),
+                None => (BAD, format!("not caught in {} events", group_digits(self.events))),
             };
             say!("{rule:40} {catches:>7} {runs:>8}  {style}{result}{style:#}");
             return;
@@ -127,7 +127,7 @@ impl Row {
             .collect();
         say!(
             "{rule:40} {catches:>7} {runs:>8} {median_runs:>11} {:>13} {millis:>8.0} ms  {}",
-            grouped(events),
+            group_digits(events),
             invariants.join(", ")
         );
     }

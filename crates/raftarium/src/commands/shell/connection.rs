@@ -13,9 +13,9 @@ use std::time::Duration;
 
 /// Timeout for connecting to a node and for its first answer. A process that hangs accepts connections, but
 /// does not answer.
-const CONNECT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for an answer. It is longer than the five seconds after which a node gives up on a request.
-const ANSWER: Duration = Duration::from_secs(7);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// What a client needs to connect to any node of a cluster.
 pub(super) struct Connector {
@@ -66,7 +66,7 @@ impl Connector {
                 parser: Parser::new(),
             };
             self.log_in(&mut connection)?;
-            set_timeout(connection.stream.socket(), ANSWER).map_err(failed)?;
+            set_timeout(connection.stream.socket(), ANSWER_TIMEOUT).map_err(failed)?;
             Ok(connection)
         };
         connect().map_err(|problem: String| format!("{problem} at {address}"))
@@ -75,11 +75,11 @@ impl Connector {
     fn open(&self, host: &str, port: u16) -> io::Result<Box<dyn Stream>> {
         let mut socket = Err(ErrorKind::AddrNotAvailable.into());
         for address in (host, port).to_socket_addrs()? {
-            socket = socket.or_else(|_| TcpStream::connect_timeout(&address, CONNECT));
+            socket = socket.or_else(|_| TcpStream::connect_timeout(&address, CONNECT_TIMEOUT));
         }
         let mut socket = socket?;
         socket.set_nodelay(true)?;
-        set_timeout(&socket, CONNECT)?;
+        set_timeout(&socket, CONNECT_TIMEOUT)?;
         let Some(tls) = &self.tls else {
             return Ok(Box::new(socket));
         };
@@ -127,13 +127,15 @@ fn set_timeout(socket: &TcpStream, timeout: Duration) -> io::Result<()> {
 }
 
 const TIMED_OUT: &str = "no answer in time";
-const LOST: &str = "the connection was lost";
+const CONNECTION_LOST: &str = "the connection was lost";
 
 fn io_problem(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::TimedOut | ErrorKind::WouldBlock => TIMED_OUT.to_owned(),
         ErrorKind::ConnectionRefused => "connection refused".to_owned(),
-        ErrorKind::BrokenPipe | ErrorKind::ConnectionReset | ErrorKind::UnexpectedEof => LOST.to_owned(),
+        ErrorKind::BrokenPipe | ErrorKind::ConnectionReset | ErrorKind::UnexpectedEof => {
+            CONNECTION_LOST.to_owned()
+        }
         _ => reason(error),
     }
 }
@@ -142,7 +144,7 @@ fn problem(error: &RedisError) -> String {
     if error.is_timeout() {
         TIMED_OUT.to_owned()
     } else if error.is_connection_dropped() {
-        LOST.to_owned()
+        CONNECTION_LOST.to_owned()
     } else {
         error.to_string()
     }

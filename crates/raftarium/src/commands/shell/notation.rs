@@ -100,8 +100,8 @@ pub(super) fn error(error: &ServerError) -> String {
 
 /// Returns the text of an error. If the user typed wrong arguments, the text also lists the arguments of the
 /// command.
-pub(super) fn explained(wrong: &ServerError, command: &[u8]) -> String {
-    let text = error(wrong);
+pub(super) fn error_with_usage(server_error: &ServerError, command: &[u8]) -> String {
+    let text = error(server_error);
     let is_usage = text.starts_with("syntax error") || text.starts_with("wrong number of arguments");
     let known = commands()
         .into_iter()
@@ -137,7 +137,7 @@ fn bytes(answer: &Value) -> Vec<u8> {
         Value::SimpleString(text) => text.clone().into_bytes(),
         Value::Okay => b"OK".to_vec(),
         Value::Int(number) => number.to_string().into_bytes(),
-        Value::ServerError(wrong) => format!("error: {}", error(wrong)).into_bytes(),
+        Value::ServerError(server_error) => format!("error: {}", error(server_error)).into_bytes(),
         _ => Vec::new(),
     }
 }
@@ -150,7 +150,7 @@ pub(super) fn readable(answer: &Value, command: &[u8]) -> String {
         return String::from_utf8_lossy(bytes).replace('\r', "");
     }
     if let Value::ServerError(error) = answer {
-        return format!("error: {}\n", explained(error, command));
+        return format!("error: {}\n", error_with_usage(error, command));
     }
     let mut text = String::new();
     write_readable(answer, 0, &mut text);
@@ -217,7 +217,7 @@ pub(super) fn json_line(answer: &Value) -> Vec<u8> {
         match answer {
             Value::Nil => serde_json::Value::Null,
             Value::Int(number) => (*number).into(),
-            Value::ServerError(wrong) => serde_json::json!({ "error": error(wrong) }),
+            Value::ServerError(server_error) => serde_json::json!({ "error": error(server_error) }),
             other => match parts(other) {
                 Some(parts) => parts.into_iter().map(json).collect(),
                 None => String::from_utf8_lossy(&bytes(other)).into(),

@@ -117,10 +117,10 @@ impl Completer for Commands {
 /// Returns the commands that begin with `typed`, in capitals if the user types capitals.
 fn completions(typed: &str) -> Vec<String> {
     let in_capitals = typed.starts_with(|first: char| first.is_ascii_uppercase());
-    let fitting = commands()
+    let matching = commands()
         .into_iter()
         .filter(|(name, _)| name.starts_with(&typed.to_ascii_uppercase()));
-    fitting
+    matching
         .map(|(name, _)| {
             if in_capitals {
                 format!("{name} ")

@@ -77,11 +77,11 @@ impl Session {
         // command, the old connection fails, but a new connection works.
         for _ in 0..=self.nodes.len() {
             let problem = match self.send(&command) {
-                Ok(answer) if self.in_transaction || !another_may_know_more(&answer) => {
+                Ok(answer) if self.in_transaction || !should_try_another_node(&answer) => {
                     if self.node() != first && !problems.is_empty() {
                         note(&format!("{}; node {} answers", problems.join("; "), self.node()));
                     }
-                    self.follow_transaction(&name, &answer);
+                    self.track_transaction(&name, &answer);
                     return Ok(answer);
                 }
                 Ok(answer) => {
@@ -128,7 +128,7 @@ impl Session {
         answer
     }
 
-    fn follow_transaction(&mut self, name: &[u8], answer: &Value) {
+    fn track_transaction(&mut self, name: &[u8], answer: &Value) {
         let failed = matches!(answer, Value::ServerError(_));
         match name {
             b"WATCH" | b"MULTI" if !failed => self.in_transaction = true,
@@ -141,6 +141,6 @@ impl Session {
 /// Returns true if the command should be sent to another node, because the node that answered is paused,
 /// knows no leader or does not know the outcome. Sending a write again is safe, because its id ensures that
 /// it runs only once.
-fn another_may_know_more(answer: &Value) -> bool {
+fn should_try_another_node(answer: &Value) -> bool {
     matches!(answer, Value::ServerError(error) if ["TRYAGAIN", "UNKNOWN"].contains(&error.code()))
 }

@@ -5,7 +5,7 @@ use super::situations;
 use crate::fault_runs::finding::Reproduction;
 use crate::fault_runs::results::Results;
 use crate::fault_runs::shard::MissingRuns;
-use crate::output::format::{exact, grouped, invariant_title, many};
+use crate::output::format::{exact_duration, group_digits, invariant_title, pluralize};
 use crate::output::terminal::{BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_sim::faults::{self, CoverageMark, FaultRunOutcome};
 use raft_sim::{Invariant, Micros};
@@ -27,7 +27,7 @@ pub(crate) fn print(results: &Results, reproductions: &[Reproduction], missing: 
         say!("");
         say!(
             "{DIM}{}: `--out FILE` saves them all{DIM:#}",
-            many(more as u64, "more violation")
+            pluralize(more as u64, "more violation")
         );
     }
     say!("");
@@ -37,7 +37,7 @@ pub(crate) fn print(results: &Results, reproductions: &[Reproduction], missing: 
     }
     let more = missing.len().saturating_sub(MISSING_MAX);
     if more > 0 {
-        say!("{WARN}missing{WARN:#}: {}", many(more as u64, "more range"));
+        say!("{WARN}missing{WARN:#}: {}", pluralize(more as u64, "more range"));
     }
     print_verdict(results, !missing.is_empty());
 }
@@ -64,8 +64,8 @@ fn print_situations(results: &Results) {
         say!(
             "{style}{:46} {:>14} {:>12} {:>8}{note}{style:#}",
             situations::title(mark),
-            grouped(times),
-            grouped(runs_with),
+            group_digits(times),
+            group_digits(runs_with),
             percent(runs_with, runs.storms)
         );
     }
@@ -79,9 +79,9 @@ fn percent(part: u64, whole: u64) -> String {
 fn print_summary(results: &Results) {
     say!(
         "{}: {} events in {} of simulated time, {} invariants checked after each",
-        many(results.totals.storms, "run"),
-        grouped(results.totals.events),
-        exact(Micros(results.totals.simulated)),
+        pluralize(results.totals.storms, "run"),
+        group_digits(results.totals.events),
+        exact_duration(Micros(results.totals.simulated)),
         Invariant::ALL.len()
     );
     let at = |part| results.recoveries.per_thousand(part).unwrap_or_default();
@@ -89,7 +89,7 @@ fn print_summary(results: &Results) {
     if !results.recoveries.is_empty() {
         say!(
             "recovery after {}, in election timeouts: median {}, 99 % within {}, longest {}",
-            many(results.recoveries.len(), "repair"),
+            pluralize(results.recoveries.len(), "repair"),
             timeouts(500),
             timeouts(990),
             timeouts(1_000)
@@ -112,7 +112,9 @@ fn print_verdict(results: &Results, incomplete: bool) {
             let invariants: Vec<_> = results
                 .broken
                 .iter()
-                .map(|(invariant, runs)| format!("{} in {}", invariant_title(invariant), many(*runs, "run")))
+                .map(|(invariant, runs)| {
+                    format!("{} in {}", invariant_title(invariant), pluralize(*runs, "run"))
+                })
                 .collect();
             say!("{BAD}violated{BAD:#}: {}", invariants.join(", "));
         }
@@ -134,7 +136,7 @@ fn print_verdict(results: &Results, incomplete: bool) {
             say!(
                 "{WARN}inconclusive{WARN:#}: no invariant was violated, but {} marked \"too rare\" occurred in fewer than {} % of the \
                  runs{advice}",
-                many(rare as u64, "situation"),
+                pluralize(rare as u64, "situation"),
                 faults::FaultRunSummary::REACHED_PER_MILLE / 10,
             );
         }

@@ -24,10 +24,10 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
         // The parser would quote it, and it may be a backup with the store's values.
         return Err("it is not a text file, so it cannot be the config file".to_owned());
     }
-    let beside = path.parent().unwrap_or(Path::new("."));
+    let config_directory = path.parent().unwrap_or(Path::new("."));
     let extension = path.extension().unwrap_or_default();
     let (mut config, former_data) = if extension.eq_ignore_ascii_case("ini") {
-        parse_ini(text, beside)?
+        parse_ini(text, config_directory)?
     } else {
         let config: Config = toml::from_str(text).map_err(|error| error.to_string().trim_end().to_owned())?;
         let data = config.data.clone();
@@ -42,9 +42,9 @@ fn parse(bytes: &[u8], path: &Path, home: Option<&Path>) -> Result<Config, Strin
     config.password.take_if(|password| password.is_empty());
     config.name.take_if(|name| name.is_empty());
     clean_addresses(&mut config);
-    resolve_directories(&mut config, beside, home);
+    resolve_directories(&mut config, config_directory, home);
     if let Some(former) = former_data {
-        keep_former_data(&mut config, &join(beside, &former));
+        keep_former_data(&mut config, &join(config_directory, &former));
     }
     for warning in &mut config.warnings {
         *warning = format!("{}: {warning}", path.display());
@@ -78,10 +78,10 @@ fn check_encoding(config: &Config) -> Result<(), String> {
 }
 
 /// Returns the config, and the data directory that earlier versions read from the same text.
-fn parse_ini(text: &str, beside: &Path) -> Result<(Config, Option<PathBuf>), String> {
+fn parse_ini(text: &str, config_directory: &Path) -> Result<(Config, Option<PathBuf>), String> {
     let read = legacy::read(text, Reading::Current);
     let former = legacy::read(text, Reading::Former).ok().filter(|former| {
-        let data = join(beside, &former.data);
+        let data = join(config_directory, &former.data);
         let mut nodes = former.numbered().into_iter();
         nodes.any(|(node, _)| is_used(&node_directory(&data, node)))
     });
@@ -167,7 +167,7 @@ fn clean_addresses(config: &mut Config) {
 }
 
 /// Expands `~`, and makes relative paths start at the config file.
-fn resolve_directories(config: &mut Config, beside: &Path, home: Option<&Path>) {
+fn resolve_directories(config: &mut Config, config_directory: &Path, home: Option<&Path>) {
     let warnings = &mut config.warnings;
     let mut resolve = |path: &Path| {
         if let (Ok(rest), Some(home)) = (path.strip_prefix("~"), home) {
@@ -176,11 +176,11 @@ fn resolve_directories(config: &mut Config, beside: &Path, home: Option<&Path>) 
         if path.to_string_lossy().starts_with(['~', '$', '%']) {
             warnings.push(format!("{} is not expanded: write the full path", path.display()));
         }
-        join(beside, path)
+        join(config_directory, path)
     };
     config.data = resolve(&config.data);
     if let Some(certificates) = &mut config.certificates {
-        let (former, resolved) = (join(beside, certificates), resolve(certificates));
+        let (former, resolved) = (join(config_directory, certificates), resolve(certificates));
         let keeps_former = former != resolved && is_used(&former);
         if keeps_former {
             warnings.push(old_directory_warning(&former, &resolved));
@@ -193,7 +193,7 @@ fn resolve_directories(config: &mut Config, beside: &Path, home: Option<&Path>) 
 fn keep_former_data(config: &mut Config, former: &Path) {
     let nodes: Vec<_> = config.numbered().iter().map(|(node, _)| *node).collect();
     for node in nodes {
-        let (old, new) = (node_directory(former, node), config.data_of(node));
+        let (old, new) = (node_directory(former, node), config.data_directory_of(node));
         if old != new && is_used(&old) {
             config.warnings.push(old_directory_warning(&old, &new));
             config.former_data.insert(node, old);
@@ -238,7 +238,13 @@ mod tests {
         let config = parse(text.as_bytes(), &root.join(name), Some(&root.join("home")));
         std::fs::remove_dir_all(&root).unwrap();
         let config = config.unwrap();
-        let data = [1, 2].map(|node| config.data_of(node).strip_prefix(&root).unwrap().to_owned());
+        let data = [1, 2].map(|node| {
+            config
+                .data_directory_of(node)
+                .strip_prefix(&root)
+                .unwrap()
+                .to_owned()
+        });
         (config, data)
     }
 
@@ -274,7 +280,7 @@ mod tests {
     #[test]
     fn tilde_is_the_home_directory_and_variables_get_a_warning() {
         let config = toml(format!("data = \"~/data\"\ncertificates = \"~\"\n{NODE}")).unwrap();
-        assert_eq!(config.data_of(1), Path::new("/home/ada/data/node-1"));
+        assert_eq!(config.data_directory_of(1), Path::new("/home/ada/data/node-1"));
         assert_eq!(config.certificates.unwrap(), Path::new("/home/ada"));
         assert!(config.warnings.is_empty());
         let config = toml(format!("data = \"$HOME/data\"\n{NODE}")).unwrap();

@@ -1,6 +1,6 @@
 //! A program that cannot be checked gets a sentence with the cause, and leaves no process behind.
 
-use super::{RAFTARIUM, Ran, check_in, command, files, new_directory};
+use super::{CommandOutput, RAFTARIUM, check_in, command, files, new_directory};
 use crate::wait::within;
 use rustix::process::{Pid, Signal, kill_process};
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 const INIT_OK: &str = r#"read -r line; echo '{"src":"n1","dest":"c0","body":{"type":"init_ok"}}'"#;
 /// Ignores signals and never answers. It writes its process id, and that of its child, to `pids`.
-const STUBBORN: &str = "trap '' INT TERM HUP; sleep 600 & echo $$ $! >> pids; wait";
+const IGNORES_SIGNALS: &str = "trap '' INT TERM HUP; sleep 600 & echo $$ $! >> pids; wait";
 
 fn with_script(name: &str, script: &str) -> PathBuf {
     let directory = new_directory(name);
@@ -33,7 +33,7 @@ fn assert_all_ended(directory: &Path) {
     // In a container, nobody may collect a killed orphan. Its state is then Z.
     let has_ended = |pid: &String| {
         let ps = Command::new("ps").args(["-o", "stat=", "-p", pid]).output();
-        let state = Ran::from(ps.unwrap()).out;
+        let state = CommandOutput::from(ps.unwrap()).out;
         state.trim().is_empty() || state.trim().starts_with('Z')
     };
     wait_until("a process is left", || pids(directory).iter().all(has_ended));
@@ -97,7 +97,7 @@ fn control_characters_do_not_reach_the_terminal() {
 #[test]
 #[ignore = "needs ps"]
 fn program_that_hangs_is_killed_with_its_child_at_the_time_limit() {
-    let directory = with_script("check-hangs", STUBBORN);
+    let directory = with_script("check-hangs", IGNORES_SIGNALS);
     let ran = check_in(&directory, "--time-limit 8s -- sh node.sh");
     assert_eq!(ran.status, Some(2));
     assert!(ran.err.contains("`init`"), "{}", ran.err);
@@ -107,7 +107,7 @@ fn program_that_hangs_is_killed_with_its_child_at_the_time_limit() {
 #[test]
 #[ignore = "needs ps"]
 fn ctrl_c_leaves_no_process() {
-    let directory = with_script("check-interrupted", STUBBORN);
+    let directory = with_script("check-interrupted", IGNORES_SIGNALS);
     let mut check = command("check -- sh node.sh");
     let check = check.current_dir(&directory).stderr(Stdio::piped()).spawn();
     let check = check.unwrap();
@@ -143,7 +143,7 @@ fn state_files_are_not_shared_between_exams() {
     let check = || {
         let mut check = command("check --only one-vote --only late-append -- sh ../node.sh");
         let temporary = new_directory("check-state-temporary");
-        let ran = Ran::from(
+        let ran = CommandOutput::from(
             check
                 .current_dir(&work)
                 .env("TMPDIR", &temporary)
@@ -163,7 +163,7 @@ fn state_files_are_not_shared_between_exams() {
 
 #[test]
 fn ctrl_c_leaves_no_working_directory() {
-    let directory = with_script("check-state-interrupted", STUBBORN);
+    let directory = with_script("check-state-interrupted", IGNORES_SIGNALS);
     let temporary = new_directory("check-state-interrupted-temporary");
     for name in ["state-n1.json", "pids"] {
         std::fs::write(directory.join(name), "").unwrap();

@@ -1,6 +1,6 @@
 //! Tests `--lab` on a skeleton of MIT's lab, in the layouts of all years.
 
-use super::{Ran, check_in, command, files, new_directory, verdicts};
+use super::{CommandOutput, check_in, command, files, new_directory, verdicts};
 use raft_check::{Lab, Launch, Limits, Nodes, Output};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -109,7 +109,7 @@ fn persisting_lab(name: &str, raft: &str) -> PathBuf {
 }
 
 /// Returns a Raft whose voters name their choice in the first of these fields. They leave the others empty.
-fn naming_its_choice(field: &str, others: &str) -> String {
+fn raft_with_voted_for(field: &str, others: &str) -> String {
     ELECTIONS
         .replace("VoteGranted bool", &format!("{field} int\n{others}"))
         .replace("*vote = Vote{r.term, isFree", "isGranted := bool(isFree")
@@ -128,7 +128,7 @@ fn naming_its_choice(field: &str, others: &str) -> String {
 #[ignore = "needs Go"]
 fn vote_that_is_not_understood_is_not_called_missing() {
     for (unused, has_draft) in [("", true), ("Success bool", false)] {
-        let directory = persisting_lab("lab-odd-vote", &naming_its_choice("Choice", unused));
+        let directory = persisting_lab("lab-odd-vote", &raft_with_voted_for("Choice", unused));
         let ran = check_in(&directory, "--json --only first-vote --lab src");
         assert_eq!(
             verdicts(&ran.json()),
@@ -144,11 +144,11 @@ fn vote_that_is_not_understood_is_not_called_missing() {
 #[ignore = "needs Go"]
 fn vote_that_names_the_candidate_is_understood() {
     let check = "--json --only one-vote --only majority-wins --only deposed-by-candidate --lab src";
-    let raft = naming_its_choice("VotedFor", "");
+    let raft = raft_with_voted_for("VotedFor", "");
     let ran = check_in(&persisting_lab("lab-voted-for", &raft), check);
     assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
 
-    let votes_twice = naming_its_choice("Choice", "").replace("r.vote == -1", "true");
+    let votes_twice = raft_with_voted_for("Choice", "").replace("r.vote == -1", "true");
     let directory = persisting_lab("lab-voted-for", &votes_twice);
     std::fs::write(directory.join("map.toml"), "fields.vote_granted = 'Choice'").unwrap();
     let ran = check_in(
@@ -180,7 +180,10 @@ fn lab_that_cannot_be_built_gets_the_reason() {
     for (ran, reason) in [
         (check_in(&directory, "--lab src"), "r.vots undefined"),
         (check_in(&directory, "--lab src/labrpc"), "has no lab"),
-        (Ran::from(without_go.output().unwrap()), "`go` is not on the PATH"),
+        (
+            CommandOutput::from(without_go.output().unwrap()),
+            "`go` is not on the PATH",
+        ),
     ] {
         assert_eq!(ran.status, Some(2));
         assert!(ran.err.contains(reason), "{reason}: {}", ran.err);
@@ -213,7 +216,7 @@ fn lab_for_a_newer_go_is_told_so() {
     std::fs::write(directory.join("src/go.mod"), "module 6.5840\n\ngo 1.999\n").unwrap();
     let mut check = command("check --lab src");
     check.current_dir(&directory).env("GOTOOLCHAIN", "local");
-    let ran = Ran::from(check.output().unwrap());
+    let ran = CommandOutput::from(check.output().unwrap());
     assert!(ran.err.contains("It is written for Go 1.999"), "{}", ran.err);
 }
 
@@ -247,7 +250,7 @@ fn lower_case_field_is_named_unless_it_is_harmless() {
 }
 
 /// Checks a Raft whose vote requests have one more field, with a type from `cargo.go`.
-fn check_with_cargo(name: &str, raft: &str, kind: &str, value: &str) -> Ran {
+fn check_with_extra_field(name: &str, raft: &str, kind: &str, value: &str) -> CommandOutput {
     let raft = raft
         .replace("LastLogTerm int }", &format!("LastLogTerm int; Cargo {kind} }}"))
         .replace("r.me, 0, 0}", &format!("r.me, 0, 0, {value}}}"));
@@ -262,14 +265,14 @@ fn whatever_gob_carries_arrives_unchanged() {
     let raft = ELECTIONS
         .replace("r.see(ballot.Term)", "r.see(ballot.Term); ballot.Cargo.verify()")
         .replace("var vote Vote", "vote := &Vote{}");
-    let ran = check_with_cargo("lab-cargo", &raft, "Cargo", "pack()");
+    let ran = check_with_extra_field("lab-cargo", &raft, "Cargo", "pack()");
     assert_eq!(ran.status, Some(0), "{}{}", ran.out, ran.err);
 }
 
 #[test]
 #[ignore = "needs Go"]
 fn value_that_the_adapter_would_change_is_blamed_on_the_checker() {
-    let ran = check_with_cargo("lab-limit", ELECTIONS, "Listed", "7");
+    let ran = check_with_extra_field("lab-limit", ELECTIONS, "Listed", "7");
     assert_eq!((ran.status, ran.err.lines().count()), (Some(2), 1), "{}", ran.err);
     assert!(ran.err.contains("a limit of the checker"), "{}", ran.err);
 }

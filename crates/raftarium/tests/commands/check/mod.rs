@@ -4,14 +4,14 @@
 mod bad_programs;
 mod lab;
 
-use super::{Ran, command, new_directory, raftarium};
+use super::{CommandOutput, command, new_directory, raftarium};
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
 
 const RAFTARIUM: &str = env!("CARGO_BIN_EXE_raftarium");
 
-fn check_in(directory: &Path, arguments: &str) -> Ran {
+fn check_in(directory: &Path, arguments: &str) -> CommandOutput {
     let mut check = command(&format!("check {arguments}"));
     check.current_dir(directory).output().unwrap().into()
 }
@@ -29,7 +29,11 @@ fn files(directory: &Path) -> Vec<String> {
         .args([".", "-type", "f"])
         .current_dir(directory)
         .output();
-    let mut files: Vec<_> = Ran::from(found.unwrap()).out.lines().map(str::to_owned).collect();
+    let mut files: Vec<_> = CommandOutput::from(found.unwrap())
+        .out
+        .lines()
+        .map(str::to_owned)
+        .collect();
     files.sort();
     files
 }

@@ -8,7 +8,7 @@ use raft_sim::{
 };
 
 /// Explains why each of these reads was answered. Reads whose answer is not in the journal are omitted.
-pub(crate) fn rights(cluster: &Cluster, reads: &[SubmissionId]) -> Vec<(SubmissionId, String)> {
+pub(crate) fn explain_reads(cluster: &Cluster, reads: &[SubmissionId]) -> Vec<(SubmissionId, String)> {
     if reads.is_empty() {
         return Vec::new();
     }
@@ -23,7 +23,7 @@ pub(crate) fn rights(cluster: &Cluster, reads: &[SubmissionId]) -> Vec<(Submissi
     let mut found: Vec<(SubmissionId, String)> = Vec::new();
     for (id, node, causes) in answers {
         if found.iter().all(|(known, _)| *known != id) {
-            found.push((id, right(cluster, node, causes)));
+            found.push((id, explain_read(cluster, node, causes)));
         }
         if found.len() == reads.len() {
             break;
@@ -32,10 +32,10 @@ pub(crate) fn rights(cluster: &Cluster, reads: &[SubmissionId]) -> Vec<(Submissi
     found
 }
 
-fn right(cluster: &Cluster, node: NodeId, causes: &[EventId]) -> String {
+fn explain_read(cluster: &Cluster, node: NodeId, causes: &[EventId]) -> String {
     let journal = cluster.journal();
     let lease = cluster.settings().reads.lease;
-    let heard = |causes: &[EventId], kind: MessageKind| {
+    let find_delivery = |causes: &[EventId], kind: MessageKind| {
         causes.iter().find_map(|cause| {
             let record = journal.get(*cause)?;
             match &record.what {
@@ -47,18 +47,18 @@ fn right(cluster: &Cluster, node: NodeId, causes: &[EventId]) -> String {
         })
     };
     let confirmed = |causes: &[EventId]| {
-        heard(causes, MessageKind::HeartbeatReply).is_some()
-            || heard(causes, MessageKind::AppendEntriesReply).is_some()
+        find_delivery(causes, MessageKind::HeartbeatReply).is_some()
+            || find_delivery(causes, MessageKind::AppendEntriesReply).is_some()
     };
     let applied = causes.iter().any(|cause| {
         let record = journal.get(*cause);
         matches!(record.map(|record| &record.what), Some(EventKind::Applied { .. }))
     });
-    let right = match heard(causes, MessageKind::ReadIndexReply) {
+    let explanation = match find_delivery(causes, MessageKind::ReadIndexReply) {
         Some((leader, sent)) => {
-            let said = sent.iter().flat_map(|event| causes_of(journal, *event));
-            let said: Vec<EventId> = said.copied().collect();
-            let leased = lease && !confirmed(&said);
+            let sender_causes = sent.iter().flat_map(|event| causes_of(journal, *event));
+            let sender_causes: Vec<EventId> = sender_causes.copied().collect();
+            let leased = lease && !confirmed(&sender_causes);
             texts::read_by_leader(node_name(leader), leased)
         }
         None if confirmed(causes) => texts::read_by_round(node_name(node)),
@@ -66,9 +66,9 @@ fn right(cluster: &Cluster, node: NodeId, causes: &[EventId]) -> String {
         None => texts::read_alone(node_name(node)),
     };
     if applied {
-        texts::read_once_applied(&right)
+        texts::read_once_applied(&explanation)
     } else {
-        right
+        explanation
     }
 }
 
@@ -95,7 +95,7 @@ mod tests {
         }
         cluster.run_until(Instant(1_500_000));
         let reads: Vec<_> = cluster.submissions().map(|read| read.id).collect();
-        let mut found = rights(&cluster, &reads);
+        let mut found = explain_reads(&cluster, &reads);
         found.sort_by_key(|(id, _)| *id);
         [found[0].1.clone(), found[1].1.clone()]
     }

@@ -12,12 +12,12 @@ fn text(text: &str) -> Value {
 const OTHER: Value = Value::Other(IgnoredAny);
 
 /// Parses a message from JSON.
-fn posted(json: &str) -> Result<Ask, Option<&'static str>> {
+fn posted(json: &str) -> Result<HostRequest, Option<&'static str>> {
     asked(serde_json::from_str(json).unwrap())
 }
 
-fn asked(message: Message) -> Result<Ask, Option<&'static str>> {
-    Ask::read(message).map_err(|fault| fault.map(|fault| fault.code()))
+fn asked(message: Message) -> Result<HostRequest, Option<&'static str>> {
+    HostRequest::read(message).map_err(|error| error.map(|error| error.code()))
 }
 
 fn seek_to(millis: Value, event: Value) -> Message {
@@ -42,31 +42,38 @@ fn state() -> State {
 
 #[test]
 fn valid_messages_to_an_embedded_page_are_parsed() {
-    for (kind, ask) in [("play", Ask::Play), ("pause", Ask::Pause), ("state", Ask::State)] {
-        assert_eq!(posted(&format!(r#"{{"raftarium":"{kind}"}}"#)), Ok(ask));
+    for (kind, request) in [
+        ("play", HostRequest::Play),
+        ("pause", HostRequest::Pause),
+        ("state", HostRequest::State),
+    ] {
+        assert_eq!(posted(&format!(r#"{{"raftarium":"{kind}"}}"#)), Ok(request));
     }
     let (fiftieth, twice) = (Speed::parse("1/50").unwrap(), Speed::parse("2").unwrap());
-    for (json, ask) in [
+    for (json, request) in [
         (
             r#"{"raftarium":"seek","millis":1.5}"#,
-            Ask::SeekTime(Instant(1_500)),
+            HostRequest::SeekTime(Instant(1_500)),
         ),
         (
             r#"{"raftarium":"seek","event":120}"#,
-            Ask::SeekEvent(EventId(120)),
+            HostRequest::SeekEvent(EventId(120)),
         ),
         (
             r#"{"raftarium":"seek","event":null,"millis":0}"#,
-            Ask::SeekTime(Instant(0)),
+            HostRequest::SeekTime(Instant(0)),
         ),
         (
             r#"{"raftarium":"speed","speed":"1/50","and":[{}]}"#,
-            Ask::Speed(fiftieth),
+            HostRequest::Speed(fiftieth),
         ),
-        (r#"{"raftarium":"speed","speed":2}"#, Ask::Speed(twice)),
-        (r#"{"raftarium":"speed","speed":0.02}"#, Ask::Speed(fiftieth)),
+        (r#"{"raftarium":"speed","speed":2}"#, HostRequest::Speed(twice)),
+        (
+            r#"{"raftarium":"speed","speed":0.02}"#,
+            HostRequest::Speed(fiftieth),
+        ),
     ] {
-        assert_eq!(posted(json), Ok(ask), "{json}");
+        assert_eq!(posted(json), Ok(request), "{json}");
     }
 }
 
@@ -82,7 +89,7 @@ fn message_to_an_embedded_page_may_contain_a_decimal_speed() {
         ("\" 2.0 \"", "2\u{d7}"),
     ] {
         let asked = posted(&format!(r#"{{"raftarium":"speed","speed":{json}}}"#));
-        let Ok(Ask::Speed(read)) = asked else {
+        let Ok(HostRequest::Speed(read)) = asked else {
             panic!("{json}: {asked:?}");
         };
         assert_eq!(read.to_string(), speed, "{json}");
@@ -172,23 +179,23 @@ fn state_message_of_an_embedded_page_contains_time_and_leader() {
 
 #[test]
 fn embedding_guide_documents_every_message_field_and_error() {
-    let faults = [
-        Fault::NoMessage,
-        Fault::UnknownMessage(String::new()),
-        Fault::BadPosition,
-        Fault::BadSpeed(String::new()),
-        Fault::NoSuchEvent(0),
-        Fault::NotReady,
+    let errors = [
+        HostRequestError::NoMessage,
+        HostRequestError::UnknownMessage(String::new()),
+        HostRequestError::BadPosition,
+        HostRequestError::BadSpeed(String::new()),
+        HostRequestError::NoSuchEvent(0),
+        HostRequestError::NotReady,
     ];
     let named = |name: &str| assert!(GUIDE.contains(name), "{name} is not in docs/embed.md");
-    for fault in faults {
-        named(&format!("`{}`", fault.code()));
-        assert!(fault.says().ends_with('.'), "{}", fault.says());
+    for error in errors {
+        named(&format!("`{}`", error.code()));
+        assert!(error.says().ends_with('.'), "{}", error.says());
     }
     for outgoing in [
         Outgoing::Ready,
         Outgoing::State(state()),
-        Outgoing::Error(Fault::NotReady),
+        Outgoing::Error(HostRequestError::NotReady),
     ] {
         for (name, value) in serialized(&outgoing) {
             match value.as_str() {
@@ -204,14 +211,14 @@ fn embedding_guide_documents_every_message_field_and_error() {
 
 #[test]
 fn embedded_page_sends_its_state_at_most_ten_times_a_second() {
-    let mut pace = Pace::default();
-    assert_eq!(pace.turn(1_000.0), Turn::Now);
-    assert_eq!(pace.turn(1_030.0), Turn::In(70.0));
-    assert_eq!(pace.turn(1_060.0), Turn::Waits);
-    pace.woken();
-    assert_eq!(pace.turn(1_100.0), Turn::Now);
-    assert_eq!(pace.turn(1_150.0), Turn::In(50.0));
+    let mut throttle = Throttle::default();
+    assert_eq!(throttle.poll(1_000.0), SendTime::Now);
+    assert_eq!(throttle.poll(1_030.0), SendTime::In(70.0));
+    assert_eq!(throttle.poll(1_060.0), SendTime::AlreadyScheduled);
+    throttle.timer_fired();
+    assert_eq!(throttle.poll(1_100.0), SendTime::Now);
+    assert_eq!(throttle.poll(1_150.0), SendTime::In(50.0));
     // If the clock was set back, the next state must not be delayed for long.
-    pace.woken();
-    assert_eq!(pace.turn(0.0), Turn::In(GAP_MILLIS));
+    throttle.timer_fired();
+    assert_eq!(throttle.poll(0.0), SendTime::In(STATE_INTERVAL_MILLIS));
 }

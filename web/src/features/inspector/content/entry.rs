@@ -4,7 +4,7 @@
 use crate::features::inspector::content::Row;
 use crate::features::inspector::texts;
 use crate::i18n;
-use crate::lab::entry::{content, is_elsewhere, state};
+use crate::lab::entry::{content, is_committed_elsewhere, state};
 use crate::lab::why::Question;
 use crate::ui::format::seconds;
 use raft_sim::{
@@ -62,20 +62,20 @@ pub(crate) fn entry_card(cluster: &Cluster, node: NodeId, index: Index) -> Entry
 }
 
 fn copy(cluster: &Cluster, node: NodeId, index: Index, id: Option<LogId>) -> Copy {
-    let there = cluster.entry(node, index);
-    let same = there.as_ref().is_some_and(|there| Some(there.id) == id);
-    let forgotten = || Observed::node(cluster, node).is_some_and(|node| index <= node.status.base.index);
-    let holds = match &there {
-        Some(there) if same && there.durable => texts::HOLDS_ON_DISK.into(),
+    let stored = cluster.entry(node, index);
+    let same = stored.as_ref().is_some_and(|stored| Some(stored.id) == id);
+    let is_compacted = || Observed::node(cluster, node).is_some_and(|node| index <= node.status.base.index);
+    let holds = match &stored {
+        Some(stored) if same && stored.durable => texts::HOLDS_ON_DISK.into(),
         Some(_) if same => texts::HOLDS_IN_MEMORY.into(),
-        Some(there) => texts::holds_another(there.id.term.0),
-        None if forgotten() => texts::HOLDS_IN_SNAPSHOT.into(),
+        Some(stored) => texts::holds_another(stored.id.term.0),
+        None if is_compacted() => texts::HOLDS_IN_SNAPSHOT.into(),
         None => texts::HOLDS_NOTHING.into(),
     };
-    let state = match there {
-        Some(there) if there.applied => i18n::APPLIED.to_owned(),
-        Some(there) if there.committed => i18n::COMMITTED.to_owned(),
-        Some(there) if is_elsewhere(&there) => i18n::COMMITTED_ELSEWHERE.to_owned(),
+    let state = match stored {
+        Some(stored) if stored.applied => i18n::APPLIED.to_owned(),
+        Some(stored) if stored.committed => i18n::COMMITTED.to_owned(),
+        Some(stored) if is_committed_elsewhere(&stored) => i18n::COMMITTED_ELSEWHERE.to_owned(),
         _ => String::new(),
     };
     Copy {
@@ -98,7 +98,7 @@ struct EntryEvents {
 }
 
 impl EntryEvents {
-    fn hear(&mut self, record: &Record, id: LogId) {
+    fn add_record(&mut self, record: &Record, id: LogId) {
         let index = id.index;
         let here = record.node.map(|node| (record.at, node, record.id));
         match &record.what {
@@ -127,7 +127,7 @@ impl EntryEvents {
 fn rows(cluster: &Cluster, entry: &EntryView, text: String) -> Vec<Row> {
     let mut events = EntryEvents::default();
     for record in cluster.journal().iter() {
-        events.hear(record, entry.id);
+        events.add_record(record, entry.id);
     }
     let mut rows = vec![
         Row::new(i18n::TERM, entry.id.term.to_string()),
@@ -144,7 +144,7 @@ fn rows(cluster: &Cluster, entry: &EntryView, text: String) -> Vec<Row> {
         }
     }
     if let Some(request) = events.asked {
-        rows.push(Row::new(texts::ASKED_FOR, texts::request(request.0)));
+        rows.push(Row::new(texts::REQUESTED_BY, texts::request(request.0)));
         if let Some(session) = events.session.filter(|_| cluster.settings().client.sessions) {
             rows.push(Row::new(texts::IN_SESSION, session.to_string()));
         }

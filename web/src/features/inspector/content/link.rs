@@ -14,8 +14,8 @@ pub struct LinkCard {
 
 /// Returns `None` if one of the nodes is unknown.
 pub(crate) fn link_card(cluster: &Cluster, a: NodeId, b: NodeId) -> Option<LinkCard> {
-    let way = |from, to| cluster.links().find(|link| (link.from, link.to) == (from, to));
-    let (forth, back) = (way(a, b)?, way(b, a)?);
+    let directed_link = |from, to| cluster.links().find(|link| (link.from, link.to) == (from, to));
+    let (forth, back) = (directed_link(a, b)?, directed_link(b, a)?);
     let link = links([forth, back].into_iter()).pop();
     Some(LinkCard {
         link: link.unwrap_or(LinkMark { a, b, cut: Cut::None }),

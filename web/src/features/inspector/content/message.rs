@@ -15,11 +15,11 @@ use raft_sim::{
 /// Maximum number of entries listed for an `AppendEntries` message.
 const ENTRIES_SHOWN: usize = 6;
 /// Maximum number of effects listed.
-const FOLLOWS_SHOWN: usize = 6;
+const EFFECTS_SHOWN: usize = 6;
 /// Simulated time of the preview: enough for a round trip and the disk writes in between.
-const FORESIGHT: Micros = Micros::from_millis(120);
+const PREVIEW_DURATION: Micros = Micros::from_millis(120);
 /// Maximum number of journal records to search for the arrival of a message.
-const LOOK_BACK: usize = 2_000;
+const LOOK_BACK_MAX: usize = 2_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessageCard {
@@ -59,17 +59,17 @@ pub struct Consequence {
 
 /// Creates the details of a message that is in flight, has arrived or was lost.
 pub(crate) fn message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
-    let travelling = cluster.messages().find(|message| message.name == name);
+    let in_flight = cluster.messages().find(|message| message.name == name);
     let lost = || cluster.lost_messages().find(|message| message.name == name);
-    let Some(message) = travelling.or_else(lost) else {
-        return gone(cluster, name);
+    let Some(message) = in_flight.or_else(lost) else {
+        return arrived_message_card(cluster, name);
     };
     let mut card = MessageCard {
         name,
         title: all::message(message.kind, name, message.refusal, message.entries),
         rpc: texts::rpc(message.kind),
         travels: message.lost.is_none() && message.arrives >= cluster.now(),
-        rows: way(&message),
+        rows: route_rows(&message),
         says: Vec::new(),
         entries: Vec::new(),
         more: 0,
@@ -83,17 +83,17 @@ pub(crate) fn message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
     }
     if card.travels {
         card.follows = cluster
-            .preview(name, FORESIGHT)
+            .preview(name, PREVIEW_DURATION)
             .map_or_else(Vec::new, |records| consequences(&records, cluster.now()));
     }
     card
 }
 
 /// Describes a message that has already arrived. Contains its type and arrival time only if the arrival is
-/// among the latest [`LOOK_BACK`] journal records.
-fn gone(cluster: &Cluster, name: MessageId) -> MessageCard {
-    let mut lately = cluster.journal().iter().rev().take(LOOK_BACK);
-    let arrival = lately.find_map(|record| match &record.what {
+/// among the latest [`LOOK_BACK_MAX`] journal records.
+fn arrived_message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
+    let mut recent = cluster.journal().iter().rev().take(LOOK_BACK_MAX);
+    let arrival = recent.find_map(|record| match &record.what {
         EventKind::Delivered(packet) | EventKind::Waits(packet) if packet.name == name => {
             Some((record.at, *packet))
         }
@@ -102,7 +102,7 @@ fn gone(cluster: &Cluster, name: MessageId) -> MessageCard {
     MessageCard {
         name,
         title: arrival.map_or_else(
-            || texts::MESSAGE_OVER.to_string(),
+            || texts::NOT_IN_FLIGHT.to_string(),
             |(_, packet)| all::message(packet.kind, name, packet.refusal, packet.entries),
         ),
         rpc: arrival.and_then(|(_, packet)| texts::rpc(packet.kind)),
@@ -119,7 +119,7 @@ fn gone(cluster: &Cluster, name: MessageId) -> MessageCard {
     }
 }
 
-fn way(message: &MessageView) -> Vec<Row> {
+fn route_rows(message: &MessageView) -> Vec<Row> {
     let end = |endpoint: raft_sim::Endpoint| match endpoint.node() {
         Some(node) => node_name(node).to_string(),
         None => all::CLIENT.to_string(),
@@ -146,13 +146,13 @@ fn entry_name(id: LogId) -> String {
     texts::entry_in_term(id.index.0, id.term.0)
 }
 
-fn yes(is: bool) -> String {
+fn yes_or_no(is: bool) -> String {
     if is { all::YES } else { all::NO }.to_string()
 }
 
 fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> Vec<Row> {
     match says {
-        MessageContent::Raft(message) => raft_says(message),
+        MessageContent::Raft(message) => raft_rows(message),
         MessageContent::Chunk { upto, from, bytes } => vec![
             Row::new(texts::SNAPSHOT_UPTO, entry_name(upto)),
             Row::new(texts::BYTES, format!("{from} \u{2013} {}", from + bytes)),
@@ -171,12 +171,12 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
             })
         }
         MessageContent::SentAway(hint) => vec![Row::new(
-            texts::LEADS,
+            texts::KNOWN_LEADER,
             hint.map_or_else(|| texts::NONE.to_string(), |node| node_name(node).to_string()),
         )],
-        MessageContent::Applied(entry, said) => {
+        MessageContent::Applied(entry, outcome) => {
             let mut rows = vec![Row::new(texts::AS_ENTRY, entry_name(entry))];
-            if let raft_sim::kv::ApplyOutcome::Answer(answer) = said {
+            if let raft_sim::kv::ApplyOutcome::Answer(answer) = outcome {
                 rows.push(Row::new(texts::ANSWER, all::answered(answer)));
             }
             rows
@@ -193,7 +193,7 @@ fn says(cluster: &Cluster, message: &MessageView, says: MessageContent<'_>) -> V
     }
 }
 
-fn raft_says(message: &Message) -> Vec<Row> {
+fn raft_rows(message: &Message) -> Vec<Row> {
     match message {
         Message::PreVote { last } => {
             vec![Row::new(texts::SENDER_LAST, entry_name(*last)).in_paper("lastLogIndex, lastLogTerm")]
@@ -202,23 +202,23 @@ fn raft_says(message: &Message) -> Vec<Row> {
             let mut rows =
                 vec![Row::new(texts::SENDER_LAST, entry_name(*last)).in_paper("lastLogIndex, lastLogTerm")];
             if *transfer {
-                rows.push(Row::new(texts::HANDED_OVER, yes(true)));
+                rows.push(Row::new(texts::LEADERSHIP_TRANSFER, yes_or_no(true)));
             }
             rows
         }
         Message::PreVoteReply { granted } | Message::RequestVoteReply { granted } => {
-            vec![Row::new(texts::GRANTED, yes(*granted)).in_paper("voteGranted")]
+            vec![Row::new(texts::GRANTED, yes_or_no(*granted)).in_paper("voteGranted")]
         }
         Message::AppendEntries { previous, commit, .. } => vec![
             Row::new(texts::PREVIOUS, entry_name(*previous)).in_paper("prevLogIndex, prevLogTerm"),
             Row::new(texts::LEADER_COMMIT, commit.to_string()).in_paper("leaderCommit"),
         ],
         Message::AppendEntriesReply(AppendReply::Accepted { matched }) => vec![
-            Row::new(texts::ACCEPTED, yes(true)).in_paper("success"),
+            Row::new(texts::ACCEPTED, yes_or_no(true)).in_paper("success"),
             Row::new(texts::HAS_UP_TO, matched.to_string()),
         ],
         Message::AppendEntriesReply(AppendReply::Refused { previous, hint }) => vec![
-            Row::new(texts::ACCEPTED, yes(false)).in_paper("success"),
+            Row::new(texts::ACCEPTED, yes_or_no(false)).in_paper("success"),
             Row::new(texts::REFUSED_AFTER, previous.to_string()),
             Row::new(texts::MAY_MATCH, entry_name(*hint)),
         ],
@@ -240,7 +240,7 @@ fn raft_says(message: &Message) -> Vec<Row> {
         Message::Propose { command, .. } => vec![Row::new(texts::BYTES, command.len().to_string())],
         Message::ProposeReply { answer, .. } => vec![match answer {
             Ok(entry) => Row::new(texts::AS_ENTRY, entry_name(*entry)),
-            Err(_) => Row::new(texts::TAKEN, yes(false)),
+            Err(_) => Row::new(texts::PROPOSAL_ACCEPTED, yes_or_no(false)),
         }],
         _ => Vec::new(),
     }
@@ -296,7 +296,7 @@ fn consequences(records: &[Record], now: Instant) -> Vec<Consequence> {
     descriptions
         .into_iter()
         .filter(|(at, description)| shown(*at, description))
-        .take(FOLLOWS_SHOWN)
+        .take(EFFECTS_SHOWN)
         .map(|(at, description)| Consequence {
             when: match at.since(now) {
                 Micros::ZERO => texts::AT_ONCE.to_string(),
@@ -393,6 +393,6 @@ mod tests {
         let card = message_card(&cluster, vote);
         assert_eq!(card.rows, [Row::new(texts::ARRIVED_AT, seconds(at))]);
         let never = MessageId::new(NodeId(1), NodeId(2), 9_999);
-        assert_eq!(message_card(&cluster, never).title, texts::MESSAGE_OVER.now());
+        assert_eq!(message_card(&cluster, never).title, texts::NOT_IN_FLIGHT.now());
     }
 }

@@ -4,7 +4,7 @@ use crate::features::inspector::content::{NodeSettings, Row};
 use crate::features::inspector::texts;
 use crate::features::members::texts as members_texts;
 use crate::i18n::{self, Text};
-use crate::lab::entry::is_elsewhere;
+use crate::lab::entry::is_committed_elsewhere;
 use crate::lab::texts as lab_texts;
 use crate::lab::why::Question;
 use crate::ui::format::span;
@@ -26,7 +26,7 @@ pub struct NodeCard {
     /// Replication progress of the other nodes. Empty unless this node is the leader.
     pub peers: Vec<Peer>,
     /// Nodes to which this node can transfer its leadership. Empty unless it is the leader.
-    pub heirs: Vec<NodeId>,
+    pub transfer_targets: Vec<NodeId>,
 }
 
 /// A titled group of rows.
@@ -59,13 +59,13 @@ pub(crate) fn node_card(cluster: &Cluster, node: &NodeView) -> NodeCard {
     let is_known = !cluster.is_unobserved(node.id);
     let leads = is_known && status.role == Role::Leader && node.running != Running::Stopped;
     let others = status.progress.iter().filter(|progress| progress.peer != node.id);
-    let heir = |node: &NodeId| leads && *node != status.id && status.transfer.is_none();
+    let is_transfer_target = |node: &NodeId| leads && *node != status.id && status.transfer.is_none();
     let groups = [
         ("raft", texts::GROUP_RAFT.now(), raft(cluster, node)),
         ("log", texts::LOG.now(), log(cluster, node)),
         ("members", texts::MEMBERS.now(), members(cluster, status)),
         ("waiting", texts::IN_PROGRESS.now(), waiting(cluster, node)),
-        ("machine", texts::DATA.now(), machine(node)),
+        ("machine", texts::DATA.now(), state_machine(node)),
     ];
     let shown = groups.into_iter().filter(|(.., rows)| !rows.is_empty());
     NodeCard {
@@ -85,12 +85,12 @@ pub(crate) fn node_card(cluster: &Cluster, node: &NodeView) -> NodeCard {
             .filter(|_| leads)
             .map(|progress| peer(progress, cluster.now()))
             .collect(),
-        heirs: status
+        transfer_targets: status
             .configuration
             .voters()
             .iter()
             .copied()
-            .filter(heir)
+            .filter(is_transfer_target)
             .collect(),
     }
 }
@@ -103,7 +103,7 @@ fn peer(progress: &PeerStatus, now: Instant) -> Peer {
         mode: match progress.pace {
             ProgressState::Stream => texts::ENTRIES.now(),
             ProgressState::Snapshot { .. } => texts::SENDS_SNAPSHOT.now(),
-            _ => texts::TESTS.now(),
+            _ => texts::PROBES.now(),
         },
         inflight: progress.inflight,
         heard: span(now.since(progress.heard)),
@@ -180,12 +180,12 @@ fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     }
     for snapshot in cluster.snapshots().filter(|snapshot| snapshot.to == node.id) {
         rows.push(Row::new(
-            texts::SNAPSHOT_COMES,
+            texts::SNAPSHOT_RECEIVED,
             texts::part_of(snapshot.confirmed, snapshot.bytes),
         ));
     }
     if status.installing {
-        rows.push(Row::new(texts::SNAPSHOT_INSTALLS, texts::YES.to_string()));
+        rows.push(Row::new(texts::INSTALLING_SNAPSHOT, texts::YES.to_string()));
     }
     if status.uncommitted_bytes > 0 {
         rows.push(Row::new(
@@ -200,7 +200,7 @@ fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
 fn commit_index(cluster: &Cluster, node: &NodeView) -> String {
     let commit = node.status.commit;
     let next = cluster.entry(node.id, commit.next());
-    match next.filter(is_elsewhere) {
+    match next.filter(is_committed_elsewhere) {
         Some(_) if node.running == Running::Stopped => texts::commit_forgotten(commit.0),
         Some(_) => lab_texts::commit_behind(commit.0),
         None => commit.to_string(),
@@ -256,9 +256,9 @@ fn waiting(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
         (texts::DISK_WRITES, u64::from(status.writes)),
         (texts::WAIT_FOR_DISK, u64::from(status.withheld)),
         (texts::DISK_READS, u64::from(status.loads)),
-        (texts::OPEN_COMMANDS, u64::from(status.proposals)),
+        (texts::PENDING_COMMANDS, u64::from(status.proposals)),
         (texts::SENT_TO_LEADER, u64::from(status.forwards)),
-        (texts::OPEN_READS, u64::from(status.reads)),
+        (texts::PENDING_READS, u64::from(status.reads)),
         (texts::WAITING_MESSAGES, node.waiting),
     ];
     let waits = counts.into_iter().filter(|(_, count)| *count > 0);
@@ -269,16 +269,16 @@ fn waiting(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
         rows.push(Row::new(texts::OLDEST_WRITE, span(cluster.now().since(since))));
     }
     if node.disk_stalled {
-        rows.push(Row::new(texts::DISK_HANGS, texts::YES.to_string()));
+        rows.push(Row::new(texts::DISK_STALLED, texts::YES.to_string()));
     }
     rows
 }
 
 /// Key of the latest applied command with its value, and the number of client sessions.
-fn machine(node: &NodeView) -> Vec<Row> {
+fn state_machine(node: &NodeView) -> Vec<Row> {
     let value = node.value.as_ref().map(|(key, value)| {
-        let said = value.map_or_else(|| i18n::deleted(key), |value| format!("{key} = {value}"));
-        Row::new(i18n::VALUE, said).asked(Question::Applied(node.id))
+        let text = value.map_or_else(|| i18n::deleted(key), |value| format!("{key} = {value}"));
+        Row::new(i18n::VALUE, text).asked(Question::Applied(node.id))
     });
     let sessions = node
         .sessions

@@ -48,13 +48,13 @@ pub fn with_longest(timing: Timing, longest: Micros) -> Timing {
 }
 
 /// Sets the heartbeat interval and raises the election timeouts if they are too short for it.
-pub fn with_heartbeat(timing: Timing, every: Micros) -> Timing {
+pub fn with_heartbeat(timing: Timing, interval: Micros) -> Timing {
     let timing = Timing {
-        heartbeat_interval: every,
+        heartbeat_interval: interval,
         ..timing
     };
-    if timing.election_timeout_min.0 < every.0 * 2 {
-        with_shortest(timing, Micros(every.0 * 2))
+    if timing.election_timeout_min.0 < interval.0 * 2 {
+        with_shortest(timing, Micros(interval.0 * 2))
     } else {
         timing
     }
@@ -68,14 +68,14 @@ mod tests {
     #[test]
     fn timing_settings_stay_valid_after_any_change_of_one_value() {
         let mut cluster = Cluster::new(Settings::plain(), 1).unwrap();
-        let usual = Settings::plain().timing();
+        let default_timing = Settings::plain().timing();
         for millis in [2, 10, 49, 50, 150, 299, 300, 1_000, 4_000] {
             let span = Micros::from_millis(millis);
             for timing in [
-                with_shortest(usual, span),
-                with_longest(usual, span),
-                with_heartbeat(usual, span),
-                with_longest(with_heartbeat(usual, span), Micros::from_millis(20)),
+                with_shortest(default_timing, span),
+                with_longest(default_timing, span),
+                with_heartbeat(default_timing, span),
+                with_longest(with_heartbeat(default_timing, span), Micros::from_millis(20)),
             ] {
                 let node = NodeId(1);
                 assert_eq!(

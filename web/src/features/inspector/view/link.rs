@@ -23,7 +23,7 @@ pub struct LinkProps {
 
 /// The directions of the link that the settings apply to.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum Direction {
     Both,
     Forth,
     Back,
@@ -35,8 +35,8 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
     let LinkProps { card, facts, onact } = props;
     let refusal = |kind| facts.allowed.refusal(&[kind]);
     let LinkMark { a, b, cut } = card.link;
-    let way = use_state(|| Way::Both);
-    let cut_way = |name, from: NodeId, to: NodeId| {
+    let way = use_state(|| Direction::Both);
+    let cut_direction_button = |name, from: NodeId, to: NodeId| {
         let is_cut = card.link.cuts_from(from);
         let action = if is_cut {
             Action::Mend { from, to }
@@ -59,17 +59,17 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
                 dials: settings,
             };
             match way {
-                Way::Both => vec![set(a, b), set(b, a)],
-                Way::Forth => vec![set(a, b)],
-                Way::Back => vec![set(b, a)],
+                Direction::Both => vec![set(a, b), set(b, a)],
+                Direction::Forth => vec![set(a, b)],
+                Direction::Back => vec![set(b, a)],
             }
         })
     };
     let [first, second] = [node_name(a).to_string(), node_name(b).to_string()];
     let choices = [
-        (Way::Both, "both", texts::BOTH_WAYS.to_string()),
-        (Way::Forth, "forth", format!("{first} \u{2192} {second}")),
-        (Way::Back, "back", format!("{second} \u{2192} {first}")),
+        (Direction::Both, "both", texts::BOTH_DIRECTIONS.to_string()),
+        (Direction::Forth, "forth", format!("{first} \u{2192} {second}")),
+        (Direction::Back, "back", format!("{second} \u{2192} {first}")),
     ];
     html! {
         <>
@@ -79,13 +79,13 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
                 } else {
                     { act("mend", all::HEAL.to_string(), onact, Action::MendBoth { a, b }) }
                 }
-                { cut_way("cut-forth", a, b) }
-                { cut_way("cut-back", b, a) }
+                { cut_direction_button("cut-forth", a, b) }
+                { cut_direction_button("cut-back", b, a) }
             </div> }
             if refusal(Kind::Dials).is_none() {
             <h3 class="part">{ texts::MESSAGES_SENT_HERE }</h3>
             <fieldset class="choice ways">
-                <legend class="unseen">{ texts::WHICH_WAY }</legend>
+                <legend class="unseen">{ texts::DIRECTION }</legend>
                 { for choices.into_iter().map(|(choice, name, label)| {
                     let chosen = way.clone();
                     html! {
@@ -97,10 +97,10 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
                     }
                 }) }
             </fieldset>
-            if *way == Way::Both && card.forth != card.back {
+            if *way == Direction::Both && card.forth != card.back {
                 <p class="quiet" data-differ="">{ texts::DIRECTIONS_DIFFER }</p>
             }
-            <LinkSettingsForm scope="link" settings={if *way == Way::Back { card.back } else { card.forth }} onchange={set} />
+            <LinkSettingsForm scope="link" settings={if *way == Direction::Back { card.back } else { card.forth }} onchange={set} />
             }
         </>
     }
@@ -116,7 +116,7 @@ pub struct LinkSettingsProps {
 }
 
 /// The highest latency that can be set, in milliseconds.
-const LATENCY_MOST: u32 = 300;
+const LATENCY_MAX: u32 = 300;
 
 /// Sliders for the latency, jitter, loss and duplication of messages, on one link or on all links.
 #[component]
@@ -124,9 +124,9 @@ pub fn LinkSettingsForm(props: &LinkSettingsProps) -> Html {
     let settings = props.settings;
     let set = |change: fn(&mut LinkSettings, u32)| {
         props.onchange.reform(move |value| {
-            let mut turned = settings;
-            change(&mut turned, value);
-            turned
+            let mut changed = settings;
+            change(&mut changed, value);
+            changed
         })
     };
     let [latency, jitter, loss, duplication] = match props.scope {
@@ -135,17 +135,17 @@ pub fn LinkSettingsForm(props: &LinkSettingsProps) -> Html {
     };
     html! {
         <div class="dials">
-            <Slider name={latency} label={texts::LINK_LATENCY} unit="ms" value={millis(settings.latency)} most={LATENCY_MOST}
+            <Slider name={latency} label={texts::LINK_LATENCY} unit="ms" value={millis(settings.latency)} max={LATENCY_MAX}
                   onchange={set(|settings, value| {
                       settings.latency = Micros::from_millis(u64::from(value));
                       settings.jitter = settings.jitter.min(settings.latency);
                   })} />
-            <Slider name={jitter} label={texts::WRITE_JITTER} unit="ms" value={millis(settings.jitter)} most={millis(settings.latency)}
+            <Slider name={jitter} label={texts::WRITE_JITTER} unit="ms" value={millis(settings.jitter)} max={millis(settings.latency)}
                   onchange={set(|settings, value| settings.jitter = Micros::from_millis(u64::from(value)).min(settings.latency))} />
-            <Slider name={loss} label={texts::LOST} unit="%" value={settings.loss_per_million / 10_000} most={100}
+            <Slider name={loss} label={texts::LOST} unit="%" value={settings.loss_per_million / 10_000} max={100}
                   onchange={set(|settings, value| settings.loss_per_million = value * 10_000)} />
             <Slider name={duplication} label={texts::DUPLICATED} unit="%" value={settings.duplicate_per_million / 10_000}
-                  most={100} onchange={set(|settings, value| settings.duplicate_per_million = value * 10_000)} />
+                  max={100} onchange={set(|settings, value| settings.duplicate_per_million = value * 10_000)} />
         </div>
     }
 }

@@ -54,7 +54,7 @@ pub(crate) fn message(card: &MessageCard, props: &InspectorProps) -> Html {
             </div>
             if card.travels {
                 <section data-follows="">
-                    <h3 class="part">{ texts::IF_NOW }</h3>
+                    <h3 class="part">{ texts::IF_ARRIVED_NOW }</h3>
                     if card.follows.is_empty() {
                         <p class="quiet">{ texts::NO_EFFECT }</p>
                     }

@@ -70,7 +70,7 @@ fn more_commands(facts: &Facts) -> impl Iterator<Item = Command> {
 /// it: `struck` then returns the reason.
 fn reason(facts: &Facts) -> Option<String> {
     facts
-        .no_change()
+        .change_refusal()
         .filter(|_| facts.allowed.refusal(&[Kind::Members]).is_none())
 }
 
@@ -100,15 +100,15 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
             </div>
             if let Some(struck) = struck(facts) { <p class="quiet reason" data-struck="">{ struck }</p> }
             if let Some(reason) = reason(facts) { <p class="quiet reason" data-reason="">{ reason }</p> }
-            if !card.heirs.is_empty() && facts.allowed.refusal(&[Kind::Members]).is_none() {
-                <div class="actions heirs" role="group" aria-label={texts::HAND_OVER_TO}>
-                    <span class="quiet">{ texts::HAND_OVER_TO }</span>
-                    { for card.heirs.iter().map(|to| {
+            if !card.transfer_targets.is_empty() && facts.allowed.refusal(&[Kind::Members]).is_none() {
+                <div class="actions heirs" role="group" aria-label={texts::TRANSFER_LEADERSHIP_TO}>
+                    <span class="quiet">{ texts::TRANSFER_LEADERSHIP_TO }</span>
+                    { for card.transfer_targets.iter().map(|to| {
                         let (to, name) = (*to, node_name(*to).to_string());
                         let onclick = props.onact.reform(move |_: MouseEvent| vec![Action::Transfer { node: id, to }]);
                         html! {
                             <button type="button" key={to.0} class="button" data-command="hand-over" data-to={raft_sim::letter(to).to_string()}
-                                    aria-label={texts::hand_over_to(&name)} {onclick}>{ name }</button>
+                                    aria-label={texts::transfer_leadership_to(&name)} {onclick}>{ name }</button>
                         }
                     }) }
                 </div>
@@ -148,7 +148,7 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
                         }) }
                     </tbody>
                 </table>
-                <p class="quiet">{ texts::OTHERS_KEY }</p>
+                <p class="quiet">{ texts::OTHERS_LEGEND }</p>
             }
         </>
     }

@@ -10,14 +10,14 @@ use raft_sim::{Action, ClockSettings, DiskSettings, Micros, Running, Timing};
 use yew::prelude::*;
 
 /// Longest disk write that can be set, in milliseconds.
-const FLUSH_MOST: u32 = 200;
+const FLUSH_MAX: u32 = 200;
 /// Longest election timeout that can be set, in milliseconds.
-const TIMEOUT_MOST: u32 = 4_000;
+const TIMEOUT_MAX_MILLIS: u32 = 4_000;
 /// Shortest election timeout and heartbeat interval that can be set, in milliseconds. The heartbeat interval is
 /// at most half the election timeout, and intervals below 1 ms are rejected.
-const TIMING_LEAST: u32 = 2;
+const TIMING_MIN_MILLIS: u32 = 2;
 /// Amounts by which a clock can be set forward.
-const JUMPS: [Micros; 2] = [Micros::from_millis(50), Micros::from_millis(500)];
+const CLOCK_JUMPS: [Micros; 2] = [Micros::from_millis(50), Micros::from_millis(500)];
 
 const fn span_of(millis: u32) -> Micros {
     Micros::from_millis(millis as u64)
@@ -48,10 +48,10 @@ pub fn DiskSettingsForm(props: &DiskSettingsProps) -> Html {
     });
     html! {
         <div class="dials">
-            <Slider name={props.names[0]} label={texts::WRITE_TIME} unit="ms" value={millis(settings.flush)} most={FLUSH_MOST}
+            <Slider name={props.names[0]} label={texts::WRITE_TIME} unit="ms" value={millis(settings.flush)} max={FLUSH_MAX}
                   onchange={onflush} />
             <Slider name={props.names[1]} label={texts::WRITE_JITTER} unit="ms" value={millis(settings.jitter)}
-                  most={millis(settings.flush)} onchange={onjitter} />
+                  max={millis(settings.flush)} onchange={onjitter} />
         </div>
     }
 }
@@ -68,7 +68,7 @@ pub struct TimingSettingsProps {
 #[component]
 pub fn TimingSettingsForm(props: &TimingSettingsProps) -> Html {
     let timing = props.timing;
-    let turn = |change: fn(Timing, Micros) -> Timing| {
+    let on_change = |change: fn(Timing, Micros) -> Timing| {
         props
             .onchange
             .reform(move |value: u32| change(timing, span_of(value)))
@@ -77,11 +77,11 @@ pub fn TimingSettingsForm(props: &TimingSettingsProps) -> Html {
     html! {
         <div class="dials">
             <Slider name={shortest} label={texts::TIMEOUT_MIN} unit="ms" value={millis(timing.election_timeout_min)}
-                  least={TIMING_LEAST} most={TIMEOUT_MOST} onchange={turn(with_shortest)} />
+                  min={TIMING_MIN_MILLIS} max={TIMEOUT_MAX_MILLIS} onchange={on_change(with_shortest)} />
             <Slider name={longest} label={texts::TIMEOUT_MAX} unit="ms" value={millis(timing.election_timeout_max)}
-                  least={TIMING_LEAST} most={TIMEOUT_MOST} onchange={turn(with_longest)} />
+                  min={TIMING_MIN_MILLIS} max={TIMEOUT_MAX_MILLIS} onchange={on_change(with_longest)} />
             <Slider name={heartbeat} label={texts::HEARTBEAT_INTERVAL} unit="ms" value={millis(timing.heartbeat_interval)}
-                  least={TIMING_LEAST} most={500} onchange={turn(with_heartbeat)} />
+                  min={TIMING_MIN_MILLIS} max={500} onchange={on_change(with_heartbeat)} />
         </div>
     }
 }
@@ -126,9 +126,9 @@ pub fn NodeSettingsForm(props: &NodeSettingsProps) -> Html {
             <DiskSettingsForm names={["node-flush", "node-flush-jitter"]} settings={disk} onchange={ondisk} />
             <div class="actions">
                 if stalled {
-                    { act("unstall-disk", texts::FREE_DISK.into(), onact, Action::UnstallDisk { node }) }
+                    { act("unstall-disk", texts::RESUME_DISK.into(), onact, Action::UnstallDisk { node }) }
                 } else {
-                    { act("stall-disk", texts::HANG_DISK.into(), onact, Action::StallDisk { node }) }
+                    { act("stall-disk", texts::STALL_DISK.into(), onact, Action::StallDisk { node }) }
                 }
                 if running == Running::Running {
                     { act("fail-disk", texts::FAIL_DISK.into(), onact, Action::FailDisk { node }) }
@@ -137,11 +137,11 @@ pub fn NodeSettingsForm(props: &NodeSettingsProps) -> Html {
             </div>
             <h3 class="part">{ texts::CLOCK }</h3>
             <div class="dials">
-                <Slider name="clock-rate" label={texts::CLOCK_SPEED} unit="%" value={clock_percent} least={50} most={200}
+                <Slider name="clock-rate" label={texts::CLOCK_SPEED} unit="%" value={clock_percent} min={50} max={200}
                       onchange={onclock} />
             </div>
             <div class="actions">
-                { for JUMPS.into_iter().zip(["jump-clock", "jump-clock-more"]).map(|(by, name)| {
+                { for CLOCK_JUMPS.into_iter().zip(["jump-clock", "jump-clock-more"]).map(|(by, name)| {
                     act(name, texts::set_clock_ahead(&span(by)), onact, Action::JumpClock { node, by })
                 }) }
             </div>

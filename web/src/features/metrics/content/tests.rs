@@ -30,17 +30,17 @@ fn of_run(run: &Run) -> MetricsView {
 #[test]
 fn percentiles_are_measured_values_and_refer_to_their_events() {
     let summary = metric(&[50, 10, 40, 30, 20, 60, 90, 70, 80, 100]);
-    let number = |value, event| Number {
+    let number = |value, event| Measurement {
         value,
         event: EventId(event),
     };
     assert_eq!(summary.count, 10);
     assert_eq!(summary.median, number(50, 1));
-    assert_eq!(summary.ninety, number(90, 7));
+    assert_eq!(summary.p90, number(90, 7));
     assert_eq!(summary.worst, number(100, 10));
     assert_eq!(summary.latest, number(100, 10));
     let one = metric(&[7]);
-    assert!([one.median, one.ninety, one.worst, one.latest] == [number(7, 1); 4]);
+    assert!([one.median, one.p90, one.worst, one.latest] == [number(7, 1); 4]);
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn percentiles_equal_those_of_the_measure_command() {
     let mut distribution = raft_sim::metrics::Distribution::default();
     values.iter().for_each(|value| distribution.add(*value));
     let summary = metric(&values);
-    let of = [summary.median, summary.ninety, summary.worst].map(|number| Some(number.value));
+    let of = [summary.median, summary.p90, summary.worst].map(|number| Some(number.value));
     assert_eq!(of, [500, 900, 1_000].map(|part| distribution.per_thousand(part)));
 }
 
@@ -68,7 +68,10 @@ fn measured_value_appears_only_in_the_chart_of_its_metric() {
 fn histogram_counts_every_value_in_its_column() {
     let values: Vec<u64> = (0..200).map(|number| number * 997 % 21_000).collect();
     let plot = metric(&values).plot;
-    assert_eq!((plot.end, plot.beyond(), plot.width()), (30_000, 0, COLUMNS));
+    assert_eq!(
+        (plot.end, plot.overflow_count(), plot.width()),
+        (30_000, 0, COLUMNS)
+    );
     assert!(plot.columns.is_sorted_by(|a, b| a.bucket < b.bucket));
     let counted: u64 = plot.columns.iter().map(|column| column.count).sum();
     assert_eq!(counted, 200);
@@ -88,13 +91,13 @@ fn histogram_counts_outliers_in_a_separate_column() {
     let mut values = vec![21_000; 20];
     values.extend([3_000_000, 2_000_000]);
     let plot = metric(&values).plot;
-    assert_eq!((plot.end, plot.beyond()), (50_000, 2));
+    assert_eq!((plot.end, plot.overflow_count()), (50_000, 2));
     assert!(plot.width() > COLUMNS);
     assert!(plot.x(3_000_000) > plot.x(50_000) && plot.x(21_000) > 15.0);
     assert_eq!(plot.bounds(plot.columns.last().unwrap()), (50_000, None));
     // Five of 25 values are too many to be outliers.
     values.extend([3_000_000; 3]);
-    assert_eq!(metric(&values).plot.beyond(), 0);
+    assert_eq!(metric(&values).plot.overflow_count(), 0);
 }
 
 #[test]
@@ -103,7 +106,7 @@ fn histogram_ends_at_a_round_number_for_any_values() {
     assert_eq!(ends, [1_000, 1_000, 2_000, 30_000, 600_000, 800_000, 10_000_000]);
     for values in [&[0, 0, 0][..], &[u64::MAX], &[0, u64::MAX], &[u64::MAX; 3]] {
         let summary = metric(values);
-        let part = |number: Number| summary.plot.x(number.value) / summary.plot.width() as f64;
+        let part = |number: Measurement| summary.plot.x(number.value) / summary.plot.width() as f64;
         assert!(
             [summary.median, summary.worst]
                 .map(part)

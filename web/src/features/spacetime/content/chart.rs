@@ -1,21 +1,21 @@
 //! The geometry of the space-time diagram: lanes side by side, time running downward, scrolling and zooming.
 
-use crate::lab::cause::Look;
+use crate::lab::cause::DiagramViewport;
 use crate::ui::geometry::{Point, Size};
 use raft_sim::{Instant, Micros};
 
 /// The width of the area on the left for the time labels, in pixels.
 const GUTTER: f64 = 52.0;
 /// The height of the area at the top for the lane names, in pixels.
-const HEAD: f64 = 24.0;
+const HEADER_HEIGHT: f64 = 24.0;
 /// The height of the area below the current time, in pixels.
-const FOOT: f64 = 14.0;
+const FOOTER_HEIGHT: f64 = 14.0;
 /// The smallest and the largest scale, in pixels per millisecond.
-const SCALES: (f64, f64) = (0.02, 24.0);
+const SCALE_RANGE: (f64, f64) = (0.02, 24.0);
 
 /// The direction of an arrow key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum Direction {
     /// To the previous event on the same lane.
     Up,
     /// To the next event on the same lane.
@@ -36,12 +36,12 @@ pub struct Chart {
 
 impl Chart {
     /// Creates the chart for a scroll position and a scale, at the current time `now`.
-    pub fn of(size: Size, lanes: usize, look: Look, now: Instant) -> Self {
+    pub fn of(size: Size, lanes: usize, viewport: DiagramViewport, now: Instant) -> Self {
         Self {
             size,
             lanes,
-            until: look.until.unwrap_or(now),
-            scale: look.scale,
+            until: viewport.until.unwrap_or(now),
+            scale: viewport.scale,
         }
     }
 
@@ -57,7 +57,7 @@ impl Chart {
     /// Returns the vertical position of an instant.
     pub fn y(&self, at: Instant) -> f64 {
         let from_edge = as_f64(at.0) - as_f64(self.until.0);
-        self.size.height - FOOT + from_edge / 1_000.0 * self.scale
+        self.size.height - FOOTER_HEIGHT + from_edge / 1_000.0 * self.scale
     }
 
     /// Returns the instant at a vertical position.
@@ -67,13 +67,13 @@ impl Chart {
         reason = "clamped below; no run lasts longer"
     )]
     pub fn at(&self, y: f64) -> Instant {
-        let micros = as_f64(self.until.0) + (y - self.size.height + FOOT) / self.scale * 1_000.0;
+        let micros = as_f64(self.until.0) + (y - self.size.height + FOOTER_HEIGHT) / self.scale * 1_000.0;
         Instant(micros.max(0.0) as u64)
     }
 
     /// Returns the earliest and the latest visible instant.
     pub fn window(&self) -> (Instant, Instant) {
-        (self.at(HEAD), self.at(self.size.height))
+        (self.at(HEADER_HEIGHT), self.at(self.size.height))
     }
 
     /// Returns the two ends of a message's line. `along` is the fraction of the distance that the message has
@@ -104,42 +104,42 @@ impl Chart {
             .unwrap_or(1_000_000_000)
     }
 
-    /// Returns the new [`Look`] after scrolling by `by` pixels, towards later times if `by` is positive. If
+    /// Returns the new [`DiagramViewport`] after scrolling by `by` pixels, towards later times if `by` is positive. If
     /// the user scrolls to the end of the diagram, it follows the current time again.
-    pub fn moved(&self, by: f64, now: Instant) -> Look {
-        let until = self.at(self.size.height - FOOT + by);
-        Look {
+    pub fn moved(&self, by: f64, now: Instant) -> DiagramViewport {
+        let until = self.at(self.size.height - FOOTER_HEIGHT + by);
+        DiagramViewport {
             until: (until < now).then(|| until.max(Instant(0))),
             scale: self.scale,
         }
     }
 
-    /// Returns the new [`Look`] after zooming. The instant at the vertical position `around` stays there,
+    /// Returns the new [`DiagramViewport`] after zooming. The instant at the vertical position `around` stays there,
     /// unless the diagram follows the current time.
-    pub fn zoomed(&self, factor: f64, around: f64, now: Instant) -> Look {
-        let scale = (self.scale * factor).clamp(SCALES.0, SCALES.1);
+    pub fn zoomed(&self, factor: f64, around: f64, now: Instant) -> DiagramViewport {
+        let scale = (self.scale * factor).clamp(SCALE_RANGE.0, SCALE_RANGE.1);
         let held = as_f64(self.at(around).0);
-        let until = held + (self.size.height - FOOT - around) / scale * 1_000.0;
+        let until = held + (self.size.height - FOOTER_HEIGHT - around) / scale * 1_000.0;
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "clamped")]
         let until = Instant(until.max(0.0) as u64);
         // A diagram that follows the current time still does so after zooming.
         let follows = self.until >= now || until >= now;
-        Look {
+        DiagramViewport {
             until: (!follows).then_some(until),
             scale,
         }
     }
 
-    /// Returns a [`Look`] in which an instant is visible: `look` itself, if the instant is already visible.
-    pub fn showing(&self, look: Look, at: Instant, now: Instant) -> Look {
+    /// Returns a [`DiagramViewport`] in which an instant is visible: `viewport` itself, if the instant is already visible.
+    pub fn showing(&self, viewport: DiagramViewport, at: Instant, now: Instant) -> DiagramViewport {
         let y = self.y(at);
-        let room = HEAD + 20.0..=self.size.height - FOOT;
+        let room = HEADER_HEIGHT + 20.0..=self.size.height - FOOTER_HEIGHT;
         if room.contains(&y) {
-            return look;
+            return viewport;
         }
         let half = Micros(self.at(self.size.height).since(self.at(self.size.height / 2.0)).0);
         let until = at.plus(half);
-        Look {
+        DiagramViewport {
             until: (until < now).then_some(until),
             scale: self.scale,
         }

@@ -1,7 +1,7 @@
 //! Tests of the geometry and the content of the space-time diagram.
 
 use crate::features::spacetime::content::*;
-use crate::lab::cause::Look;
+use crate::lab::cause::DiagramViewport;
 use crate::ui::geometry::Size;
 use raft_sim::{Action, NodeId, Role, Run, Running, Settings, generate};
 
@@ -12,8 +12,8 @@ const SIZES: [Size; 3] = [
 ];
 const SECOND: Instant = Instant(1_000_000);
 
-fn chart(size: Size, lanes: usize, look: Look) -> Chart {
-    Chart::of(size, lanes, look, SECOND)
+fn chart(size: Size, lanes: usize, viewport: DiagramViewport) -> Chart {
+    Chart::of(size, lanes, viewport, SECOND)
 }
 
 fn close(a: f64, b: f64) {
@@ -26,7 +26,7 @@ fn close(a: f64, b: f64) {
 fn spacetime_lanes_are_adjacent_and_fit_into_the_diagram() {
     for size in SIZES {
         for lanes in 2..=12 {
-            let chart = chart(size, lanes, Look::default());
+            let chart = chart(size, lanes, DiagramViewport::default());
             for lane in 1..lanes {
                 close(chart.x(lane) - chart.x(lane - 1), chart.lane_width());
             }
@@ -40,7 +40,7 @@ fn spacetime_lanes_are_adjacent_and_fit_into_the_diagram() {
 fn time_axis_runs_downward_at_constant_scale_to_the_current_time() {
     for size in SIZES {
         for scale in [0.02, 0.3, 1.4, 24.0] {
-            let chart = chart(size, 6, Look { until: None, scale });
+            let chart = chart(size, 6, DiagramViewport { until: None, scale });
             let (top, bottom) = chart.window();
             assert!(top < SECOND && SECOND <= bottom);
             close(
@@ -56,7 +56,7 @@ fn time_axis_runs_downward_at_constant_scale_to_the_current_time() {
 fn position_of_an_instant_converts_back_to_that_instant() {
     for size in SIZES {
         for scale in [0.02, 1.4, 24.0] {
-            let chart = chart(size, 6, Look { until: None, scale });
+            let chart = chart(size, 6, DiagramViewport { until: None, scale });
             for micros in (0..=1_000_000).step_by(62_500) {
                 let back = chart.at(chart.y(Instant(micros))).0;
                 assert!(back.abs_diff(micros) <= 1, "{back} for {micros} at {scale}");
@@ -68,7 +68,7 @@ fn position_of_an_instant_converts_back_to_that_instant() {
         chart(
             SIZES[1],
             6,
-            Look {
+            DiagramViewport {
                 until: None,
                 scale: 0.02
             }
@@ -80,7 +80,7 @@ fn position_of_an_instant_converts_back_to_that_instant() {
 
 #[test]
 fn slower_message_has_a_steeper_line_in_the_diagram() {
-    let chart = chart(SIZES[1], 6, Look::default());
+    let chart = chart(SIZES[1], 6, DiagramViewport::default());
     let (from, to) = chart.along(1, 4, Instant(900_000), Instant(920_000), 1.0);
     close(from.x, chart.x(1));
     close(from.y, chart.y(Instant(900_000)));
@@ -97,7 +97,7 @@ fn slower_message_has_a_steeper_line_in_the_diagram() {
 fn time_labels_are_round_numbers_and_far_enough_apart() {
     for size in SIZES {
         for scale in [0.02, 0.1, 0.7, 1.4, 6.0, 24.0] {
-            let chart = chart(size, 6, Look { until: None, scale });
+            let chart = chart(size, 6, DiagramViewport { until: None, scale });
             let (ticks, step) = (chart.ticks(), chart.tick_step());
             let (top, bottom) = chart.window();
             assert!(!ticks.is_empty());
@@ -124,14 +124,14 @@ fn time_labels_are_round_numbers_and_far_enough_apart() {
 #[test]
 fn diagram_follows_current_time_again_after_scrolling_to_its_end() {
     let size = SIZES[1];
-    let look = chart(size, 6, Look::default()).moved(-140.0, SECOND);
+    let viewport = chart(size, 6, DiagramViewport::default()).moved(-140.0, SECOND);
     // 140 pixels are 100 ms at 1.4 pixels per millisecond.
-    assert!(look.until.unwrap().0.abs_diff(900_000) <= 1);
+    assert!(viewport.until.unwrap().0.abs_diff(900_000) <= 1);
     let later = Instant(3_000_000);
-    let scrolled = Chart::of(size, 6, look, later);
+    let scrolled = Chart::of(size, 6, viewport, later);
     close(
         scrolled.y(Instant(900_000)),
-        chart(size, 6, look).y(Instant(900_000)),
+        chart(size, 6, viewport).y(Instant(900_000)),
     );
     assert_eq!(scrolled.moved(1e9, later).until, None);
     assert_eq!(scrolled.moved(-1e9, later).until, Some(Instant::ZERO));
@@ -140,11 +140,11 @@ fn diagram_follows_current_time_again_after_scrolling_to_its_end() {
 #[test]
 fn zoom_keeps_time_under_pointer_unless_diagram_follows_current_time() {
     let size = SIZES[1];
-    let look = Look {
+    let viewport = DiagramViewport {
         until: Some(Instant(600_000)),
         scale: 1.4,
     };
-    let before = chart(size, 6, look);
+    let before = chart(size, 6, viewport);
     for (factor, around) in [(1.6, 200.0), (0.9, 200.0), (3.0, 400.0), (1e9, 300.0)] {
         let zoomed = before.zoomed(factor, around, SECOND);
         let after = chart(size, 6, zoomed);
@@ -152,10 +152,10 @@ fn zoom_keeps_time_under_pointer_unless_diagram_follows_current_time() {
         assert!(moved < 100, "{moved} µs at {factor}");
         assert!(zoomed.scale > 0.0 && zoomed.scale <= 24.0);
     }
-    let follows = chart(size, 6, Look::default());
+    let follows = chart(size, 6, DiagramViewport::default());
     assert_eq!(
         follows.zoomed(2.0, 100.0, SECOND),
-        Look {
+        DiagramViewport {
             until: None,
             scale: 2.8
         }
@@ -165,17 +165,17 @@ fn zoom_keeps_time_under_pointer_unless_diagram_follows_current_time() {
 #[test]
 fn diagram_scrolls_only_to_events_outside_the_view() {
     let size = SIZES[1];
-    let look = Look {
+    let viewport = DiagramViewport {
         until: Some(Instant(900_000)),
         scale: 1.4,
     };
-    let chart = chart(size, 6, look);
-    assert_eq!(chart.showing(look, Instant(800_000), SECOND), look);
+    let chart = chart(size, 6, viewport);
+    assert_eq!(chart.showing(viewport, Instant(800_000), SECOND), viewport);
     for out in [Instant(100_000), Instant(3_000_000)] {
         let shown = Chart::of(
             size,
             6,
-            chart.showing(look, out, Instant(9_000_000)),
+            chart.showing(viewport, out, Instant(9_000_000)),
             Instant(9_000_000),
         );
         let (top, bottom) = shown.window();
@@ -232,19 +232,21 @@ fn message_lines_run_from_sending_to_arrival() {
         let journal = run.cluster().journal();
         for window in windows(&run) {
             let view = Spacetime::of(run.cluster(), window);
-            assert!(view.travels.len() <= TRAVELS_MAX);
-            for travel in &view.travels {
-                assert_eq!(view.lanes[travel.from].end, travel.name.from);
-                assert_eq!(view.lanes[travel.to].end, travel.name.to);
-                assert!(travel.sent <= travel.until && (0.0..=1.0).contains(&travel.along));
-                assert!(travel.sent <= window.1 && travel.until >= window.0);
-                let Some(ended) = travel.ended.filter(|_| !travel.lost) else {
-                    lost += usize::from(travel.lost);
+            assert!(view.message_lines.len() <= MESSAGE_LINES_MAX);
+            for message_line in &view.message_lines {
+                assert_eq!(view.lanes[message_line.from].end, message_line.name.from);
+                assert_eq!(view.lanes[message_line.to].end, message_line.name.to);
+                assert!(message_line.sent <= message_line.until && (0.0..=1.0).contains(&message_line.along));
+                assert!(message_line.sent <= window.1 && message_line.until >= window.0);
+                let Some(ended) = message_line.ended.filter(|_| !message_line.lost) else {
+                    lost += usize::from(message_line.lost);
                     continue;
                 };
                 let record = journal.get(ended).unwrap();
-                assert!(matches!(&record.what, EventKind::Delivered(packet) if packet.name == travel.name));
-                assert_eq!((record.at, travel.along), (travel.until, 1.0));
+                assert!(
+                    matches!(&record.what, EventKind::Delivered(packet) if packet.name == message_line.name)
+                );
+                assert_eq!((record.at, message_line.along), (message_line.until, 1.0));
                 arrived += 1;
             }
         }
@@ -257,9 +259,21 @@ fn heartbeats_are_hidden_if_there_are_too_many_messages() {
     let mut run = Run::new(Settings::plain(), 7).unwrap();
     run.advance_to(Instant(20_000_000));
     let view = Spacetime::of(run.cluster(), (Instant::ZERO, run.end()));
-    assert!(view.sparse && view.travels.iter().all(|travel| travel.shape != Shape::Heartbeat));
+    assert!(
+        view.heartbeats_hidden
+            && view
+                .message_lines
+                .iter()
+                .all(|message_line| message_line.shape != Shape::Heartbeat)
+    );
     let view = Spacetime::of(run.cluster(), (Instant(19_800_000), run.end()));
-    assert!(!view.sparse && view.travels.iter().any(|travel| travel.shape == Shape::Heartbeat));
+    assert!(
+        !view.heartbeats_hidden
+            && view
+                .message_lines
+                .iter()
+                .any(|message_line| message_line.shape == Shape::Heartbeat)
+    );
 }
 
 #[test]
@@ -269,12 +283,12 @@ fn lane_segments_cover_the_lane_and_match_the_state_of_its_node() {
         run.seek(end);
         let (top, bottom) = (Instant(end.0 / 4), end);
         let view = Spacetime::of(run.cluster(), (top, bottom));
-        let top = top.max(view.begins);
+        let top = top.max(view.start_time);
         for lane in 1..view.lanes.len() {
             let own: Vec<_> = view
-                .stretches
+                .segments
                 .iter()
-                .filter(|stretch| stretch.lane == lane)
+                .filter(|segment| segment.lane == lane)
                 .collect();
             assert_eq!((own[0].from, own.last().unwrap().upto), (top, bottom));
             assert!(own.windows(2).all(|two| two[0].upto == two[1].from));
@@ -293,23 +307,23 @@ fn lane_segments_cover_the_lane_and_match_the_state_of_its_node() {
             if happens_then {
                 continue;
             }
-            for stretch in view
-                .stretches
+            for segment in view
+                .segments
                 .iter()
-                .filter(|stretch| stretch.from <= at && at < stretch.upto)
+                .filter(|segment| segment.from <= at && at < segment.upto)
             {
-                let node = view.lanes[stretch.lane].end.node().unwrap();
+                let node = view.lanes[segment.lane].end.node().unwrap();
                 let Some(was) = Observed::node(run.cluster(), node) else {
                     continue;
                 };
-                let manner = match was.running {
-                    Running::Stopped => Manner::Stopped,
-                    Running::Paused => Manner::Paused,
-                    Running::Running => Manner::Runs(was.status.role),
+                let lane_state = match was.running {
+                    Running::Stopped => LaneState::Stopped,
+                    Running::Paused => LaneState::Paused,
+                    Running::Running => LaneState::Runs(was.status.role),
                 };
-                assert_eq!(stretch.manner, manner, "{node:?} at {at:?}");
-                if manner != Manner::Stopped {
-                    assert_eq!(stretch.term, was.status.term, "{node:?} at {at:?}");
+                assert_eq!(segment.lane_state, lane_state, "{node:?} at {at:?}");
+                if lane_state != LaneState::Stopped {
+                    assert_eq!(segment.term, was.status.term, "{node:?} at {at:?}");
                 }
             }
         }
@@ -348,45 +362,45 @@ fn up_and_down_keys_follow_a_lane_from_dot_to_dot() {
     let own: Vec<_> = view.dots.iter().filter(|dot| dot.lane == leads).collect();
     assert!(own.len() > 3);
     for two in own.windows(2) {
-        assert_eq!(view.go(Some(two[0].event), Way::Down), Some(two[1].event));
-        assert_eq!(view.go(Some(two[1].event), Way::Up), Some(two[0].event));
+        assert_eq!(view.go(Some(two[0].event), Direction::Down), Some(two[1].event));
+        assert_eq!(view.go(Some(two[1].event), Direction::Up), Some(two[0].event));
     }
-    assert_eq!(view.go(Some(own[0].event), Way::Up), None);
-    assert_eq!(view.go(Some(own[own.len() - 1].event), Way::Down), None);
+    assert_eq!(view.go(Some(own[0].event), Direction::Up), None);
+    assert_eq!(view.go(Some(own[own.len() - 1].event), Direction::Down), None);
 }
 
 #[test]
 fn left_and_right_keys_follow_a_message() {
     let (view, _) = elected();
     let mut along = 0;
-    for travel in view
-        .travels
-        .iter()
-        .filter(|travel| travel.ended.is_some() && travel.from.abs_diff(travel.to) == 1)
-    {
+    for message_line in view.message_lines.iter().filter(|message_line| {
+        message_line.ended.is_some() && message_line.from.abs_diff(message_line.to) == 1
+    }) {
         let dot = |lane: usize, at: Instant| view.dots.iter().find(|dot| dot.lane == lane && dot.at == at);
-        let (Some(leaves), Some(comes)) = (dot(travel.from, travel.sent), dot(travel.to, travel.until))
-        else {
+        let (Some(leaves), Some(comes)) = (
+            dot(message_line.from, message_line.sent),
+            dot(message_line.to, message_line.until),
+        ) else {
             continue;
         };
-        let way = if travel.to > travel.from {
-            Way::Right
+        let direction = if message_line.to > message_line.from {
+            Direction::Right
         } else {
-            Way::Left
+            Direction::Left
         };
         let found = view
-            .go(Some(leaves.event), way)
+            .go(Some(leaves.event), direction)
             .and_then(|event| view.dot_of(event))
             .unwrap();
         assert_eq!(found.lane, comes.lane);
         // The key may have followed another message that starts or ends at the same dot, so accept any
         // message between the two dots.
-        let joins = |other: &Travel| {
+        let joins = |other: &MessageLine| {
             let (here, there) = ((leaves.lane, leaves.at), (found.lane, found.at));
             let ends = ((other.from, other.sent), (other.to, other.until));
             ends == (here, there) || ends == (there, here)
         };
-        assert!(view.travels.iter().any(joins));
+        assert!(view.message_lines.iter().any(joins));
         along += 1;
     }
     assert!(along > 2, "{along}");
@@ -396,11 +410,11 @@ fn left_and_right_keys_follow_a_message() {
 fn arrow_keys_select_the_latest_main_event_if_none_is_selected() {
     let (view, _) = elected();
     let newest = view.dots.iter().rfind(|dot| dot.weight >= Weight::Main).unwrap();
-    for way in [Way::Up, Way::Down, Way::Left, Way::Right] {
-        assert_eq!(view.go(None, way), Some(newest.event));
-        assert_eq!(view.go(Some(EventId(u64::MAX)), way), Some(newest.event));
+    for direction in [Direction::Up, Direction::Down, Direction::Left, Direction::Right] {
+        assert_eq!(view.go(None, direction), Some(newest.event));
+        assert_eq!(view.go(Some(EventId(u64::MAX)), direction), Some(newest.event));
     }
-    assert_eq!(Spacetime::default().go(None, Way::Up), None);
+    assert_eq!(Spacetime::default().go(None, Direction::Up), None);
 }
 
 #[test]

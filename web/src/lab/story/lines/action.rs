@@ -9,7 +9,7 @@ use crate::lab::story::texts::{TIMERS, YOU};
 use raft_sim::{Action, EventKind, Instant, Micros, NodeId, Record, Term};
 
 /// Repetitions of an action share its line if they follow within this time after the first one.
-const TOGETHER: Micros = Micros(2_000_000);
+const MERGE_WINDOW: Micros = Micros(2_000_000);
 
 /// An action of the user or of a script.
 #[derive(Clone, Debug)]
@@ -23,7 +23,7 @@ pub(super) struct UserAction {
     /// The nodes on each side of the network, if the action split it.
     sides: Vec<Vec<NodeId>>,
     /// The term in which the stopped node was leader, if it was leader.
-    led: Option<Term>,
+    leader_term: Option<Term>,
     is_by_user: bool,
     explains_timers: bool,
     over: bool,
@@ -46,7 +46,7 @@ const fn target(action: &Action) -> Option<Target> {
 
 impl UserAction {
     pub(super) fn of(at: Instant, action: &Action, is_by_user: bool, network: &Network) -> Option<Self> {
-        let led = match action {
+        let leader_term = match action {
             // It only tells the simulator to check liveness.
             Action::AwaitLife { .. } => return None,
             Action::Stop { node }
@@ -65,7 +65,7 @@ impl UserAction {
             count: 1,
             targets: target(action).into_iter().collect(),
             sides,
-            led,
+            leader_term,
             is_by_user,
             explains_timers: false,
             over: false,
@@ -74,7 +74,7 @@ impl UserAction {
 
     /// Adds the hint about election timers if the action stopped a leader. Returns whether it did.
     pub(super) const fn explain_timers(&mut self) -> bool {
-        self.explains_timers = self.led.is_some();
+        self.explains_timers = self.leader_term.is_some();
         self.explains_timers
     }
 
@@ -91,9 +91,9 @@ impl UserAction {
         taken: &mut bool,
     ) -> Effect {
         let EventKind::Acted(action) = &record.what else {
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         };
-        let alike = std::mem::discriminant(action) == std::mem::discriminant(&self.action);
+        let is_same_kind = std::mem::discriminant(action) == std::mem::discriminant(&self.action);
         let many = matches!(
             action,
             Action::Cut { .. }
@@ -107,10 +107,10 @@ impl UserAction {
                 | Action::UnstallDisk { .. }
                 | Action::DropMessage { .. }
         );
-        let soon = record.at.0 - self.at.0 <= TOGETHER.0;
-        if !(alike && many && soon && is_by_user == self.is_by_user) {
+        let soon = record.at.0 - self.at.0 <= MERGE_WINDOW.0;
+        if !(is_same_kind && many && soon && is_by_user == self.is_by_user) {
             self.over = true;
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         }
         *taken = true;
         if let Some((from, to)) = target(action) {
@@ -119,7 +119,7 @@ impl UserAction {
                 self.action = action.clone();
             }
             if self.targets.contains(&(from, to)) || self.targets.contains(&(to, from)) {
-                return Effect::News;
+                return Effect::MovesToTop;
             }
             self.targets.push((from, to));
         }
@@ -127,7 +127,7 @@ impl UserAction {
         if matches!(action, Action::Cut { .. } | Action::CutBoth { .. }) {
             self.sides = network.parts();
         }
-        Effect::News
+        Effect::MovesToTop
     }
 
     /// Closes the line because another event has happened. The next action begins a new line.
@@ -137,7 +137,7 @@ impl UserAction {
 
     #[inline(never)]
     pub(super) fn content(&self) -> LineContent {
-        let (says, mut why) = texts::action(&self.action, self.count, &self.sides, self.led);
+        let (says, mut why) = texts::action(&self.action, self.count, &self.sides, self.leader_term);
         if self.explains_timers {
             why = format!("{why}. {TIMERS}");
         }

@@ -16,7 +16,7 @@ const LATE: Micros = Micros::from_millis(100);
 
 /// An event that is neither a command, an election nor a user's action.
 #[derive(Clone, Debug)]
-pub(super) enum Happening {
+pub(super) enum ClusterEvent {
     /// A node is leader, but its election is not in the journal.
     Leads { node: NodeId, term: Term },
     /// A leader becomes a follower.
@@ -71,8 +71,8 @@ pub(super) enum Happening {
     Other(Box<LineContent>),
 }
 
-impl Happening {
-    pub(super) fn begins(record: &Record, network: &Network) -> Option<Self> {
+impl ClusterEvent {
+    pub(super) fn from_record(record: &Record, network: &Network) -> Option<Self> {
         if let EventKind::Broken(first) = &record.what {
             return Some(Self::Broken {
                 invariant: first.invariant(),
@@ -85,7 +85,7 @@ impl Happening {
             // Only a real node stops or restarts without an action of the user.
             EventKind::Stopped { .. } if record.causes.as_slice().is_empty() => {
                 let mut content = Self::describe(record);
-                if let Some(term) = network.led(node) {
+                if let Some(term) = network.leader_term(node) {
                     (content.why, content.term) = (was_leader(term), Some(term));
                 }
                 return Some(Self::Other(Box::new(content)));
@@ -125,7 +125,7 @@ impl Happening {
                 term: *term,
                 why: *why,
                 is_disrupted: matches!(why, RoleReason::HigherTerm { theirs, ours, .. }
-                    if theirs.0 > ours.0.saturating_add(1) && network.last_led() <= *ours),
+                    if theirs.0 > ours.0.saturating_add(1) && network.last_leader_term() <= *ours),
             },
             Event::Truncated { first, leader, .. } => Self::Repair {
                 leader: *leader,
@@ -209,7 +209,7 @@ impl Happening {
             }
             (Self::Sends { to, arrived, .. }, EventKind::Installed { .. }) if Some(*to) == record.node => {
                 *arrived = Some(true);
-                return Effect::News;
+                return Effect::MovesToTop;
             }
             (Self::Sends { from, to, arrived }, EventKind::Stopped { .. })
                 if Some(*from) == record.node || Some(*to) == record.node =>
@@ -221,14 +221,14 @@ impl Happening {
                 EventKind::Node(Event::MembershipCommitted { index: of, .. }),
             ) if of == index => {
                 *decided = Some(true);
-                return Effect::News;
+                return Effect::MovesToTop;
             }
             (
                 Self::Members { index, decided, .. },
                 EventKind::Node(Event::MembershipReverted { from, .. }),
             ) if from == index => {
                 *decided = Some(false);
-                return Effect::News;
+                return Effect::MovesToTop;
             }
             (
                 Self::AnswersLate { node, over, .. },
@@ -247,7 +247,7 @@ impl Happening {
             }
             _ => {}
         }
-        Effect::Grows
+        Effect::StaysInPlace
     }
 
     #[inline(never)]
@@ -297,9 +297,9 @@ impl Happening {
                 },
                 why: texts::snapshot_needed(*to, arrived.is_some()),
                 state: if arrived.is_some() {
-                    State::Still
+                    State::Idle
                 } else {
-                    State::GoesOn
+                    State::InProgress
                 },
                 ..content
             },
@@ -316,9 +316,9 @@ impl Happening {
                     _ => texts::members(before, after),
                 },
                 state: if decided.is_none() {
-                    State::GoesOn
+                    State::InProgress
                 } else {
-                    State::Still
+                    State::Idle
                 },
                 ..content
             },
@@ -326,7 +326,7 @@ impl Happening {
                 subject: names(&[*from]),
                 says: texts::hands_over(*to),
                 why: texts::HANDS_OVER_WHY.into(),
-                state: if *over { State::Still } else { State::GoesOn },
+                state: if *over { State::Idle } else { State::InProgress },
                 ..content
             },
             Self::AnswersLate {
@@ -355,7 +355,7 @@ mod tests {
 
     #[test]
     fn story_of_reverted_membership_change_mentions_replaced_entry() {
-        let reverted = Happening::Members {
+        let reverted = ClusterEvent::Members {
             index: Index(4),
             before: [[1, 2, 3].map(NodeId).to_vec(), Vec::new()],
             after: Box::new(Configuration::of([1, 2, 3, 4].map(NodeId)).unwrap()),

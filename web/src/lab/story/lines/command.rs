@@ -44,9 +44,9 @@ pub(super) struct Command {
     lost: Option<Term>,
     /// True if a real node does not know whether the command was applied. The command is not finished, because
     /// the client may retry.
-    is_unsure: bool,
+    is_outcome_unknown: bool,
     /// True if the client was told that the command succeeded. Before the commit, only a faulty node does that.
-    is_promised: bool,
+    is_acknowledged: bool,
     end: Option<End>,
 }
 
@@ -107,7 +107,7 @@ impl Command {
     }
 
     /// Returns the request in a record. Used if the journal begins after the user's action.
-    pub(super) fn begins(record: &Record) -> Option<Self> {
+    pub(super) fn from_record(record: &Record) -> Option<Self> {
         let EventKind::Asked {
             submission,
             node,
@@ -143,8 +143,8 @@ impl Command {
             answered_by: None,
             entries: Vec::new(),
             lost: None,
-            is_unsure: false,
-            is_promised: false,
+            is_outcome_unknown: false,
+            is_acknowledged: false,
             end: None,
         }
     }
@@ -156,7 +156,7 @@ impl Command {
     #[inline(never)]
     pub(super) fn take(&mut self, record: &Record, network: &Network, taken: &mut bool) -> Effect {
         if self.end.is_some() {
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         }
         if let EventKind::Acted(action) = &record.what
             && !*taken
@@ -166,8 +166,8 @@ impl Command {
             // The command is submitted again, because it is not known to be applied.
             *taken = true;
             (self.asked, self.passed_on, self.node) = (again.asked, again.passed_on, again.node);
-            (self.lost, self.is_unsure, self.entries) = (None, false, Vec::new());
-            return Effect::News;
+            (self.lost, self.is_outcome_unknown, self.entries) = (None, false, Vec::new());
+            return Effect::MovesToTop;
         }
         if let (EventKind::CommandDecided { outcome }, Some(node)) = (&record.what, record.node)
             && self.is_caused(record)
@@ -182,13 +182,13 @@ impl Command {
             attempt,
         } = &record.what
         {
-            let mine = match self.submission {
-                Some(mine) => mine == *submission,
+            let own = match self.submission {
+                Some(own) => own == *submission,
                 None => {
                     !*taken && ClientRequest::parse(command).is_ok_and(|ask| ask.to_string() == self.written)
                 }
             };
-            if mine {
+            if own {
                 *taken = true;
                 self.passed_on = None;
                 self.asked_leader.retain(|asked| asked != node);
@@ -199,10 +199,10 @@ impl Command {
                     self.answer = None;
                 }
                 if self.lost.take().is_some() {
-                    return Effect::News;
+                    return Effect::MovesToTop;
                 }
             }
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         }
         // The answer to a read may come from an earlier attempt, at another node.
         if let EventKind::Delivered(packet) = &record.what
@@ -223,11 +223,11 @@ impl Command {
             _ => None,
         };
         match of {
-            Some(of) if Some(of) == self.submission => self.hears(record, taken),
-            Some(_) => Effect::Grows,
+            Some(of) if Some(of) == self.submission => self.handle_record(record, taken),
+            Some(_) => Effect::StaysInPlace,
             None if self.is_passed_on(record) => {
                 *taken = true;
-                Effect::News
+                Effect::MovesToTop
             }
             None => self.follows(record, network),
         }
@@ -253,10 +253,10 @@ impl Command {
                 });
             }
             Outcome::Superseded { proposed, .. } => self.lost = Some(proposed.term),
-            Outcome::Unknown => self.is_unsure = true,
-            _ => return Effect::Grows,
+            Outcome::Unknown => self.is_outcome_unknown = true,
+            _ => return Effect::StaysInPlace,
         }
-        Effect::News
+        Effect::MovesToTop
     }
 
     /// Follows a request of a real client from node to node. Returns `true` if it has reached a leader's log.
@@ -291,7 +291,7 @@ impl Command {
     }
 
     /// Processes a journal record that contains the `SubmissionId` of this request.
-    fn hears(&mut self, record: &Record, taken: &mut bool) -> Effect {
+    fn handle_record(&mut self, record: &Record, taken: &mut bool) -> Effect {
         *taken = true;
         let from = record.node.unwrap_or(self.node);
         match &record.what {
@@ -313,15 +313,15 @@ impl Command {
             EventKind::Accepted { entry, .. } => {
                 self.lost = None;
                 self.entries.push(Entry::of(*entry, from));
-                return Effect::News;
+                return Effect::MovesToTop;
             }
             EventKind::Superseded { entry, .. } => {
                 self.end = Some(End::Lost { term: entry.term });
                 if self.lost.is_some() {
-                    return Effect::Grows;
+                    return Effect::StaysInPlace;
                 }
             }
-            EventKind::Answered { .. } => self.is_promised = true,
+            EventKind::Answered { .. } => self.is_acknowledged = true,
             EventKind::Unknown { .. } => self.end = Some(End::Unknown),
             EventKind::ReadAnswered { answer, .. } => {
                 self.end = Some(End::Read {
@@ -329,35 +329,35 @@ impl Command {
                     value: crate::i18n::answered(answer),
                 });
             }
-            _ => return Effect::Grows,
+            _ => return Effect::StaysInPlace,
         }
         if self.end.is_some() {
-            Effect::News
+            Effect::MovesToTop
         } else {
-            Effect::Grows
+            Effect::StaysInPlace
         }
     }
 
     /// Updates the log entries that contain the request, and detects that it is committed or lost.
     fn follows(&mut self, record: &Record, network: &Network) -> Effect {
         let Some(node) = record.node else {
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         };
         let was_replaced = self.entries.iter().all(|entry| entry.replaced);
         for entry in &mut self.entries {
             if let Some(end) = entry.follow(node, &record.what, network) {
                 self.end = Some(end);
-                return Effect::News;
+                return Effect::MovesToTop;
             }
         }
         match self.entries.last() {
             Some(last) if self.entries.iter().all(|entry| entry.is_lost(network)) => {
                 self.lost = Some(last.id.term);
                 self.entries.clear();
-                Effect::News
+                Effect::MovesToTop
             }
-            _ if !was_replaced && self.entries.iter().all(|entry| entry.replaced) => Effect::News,
-            _ => Effect::Grows,
+            _ if !was_replaced && self.entries.iter().all(|entry| entry.replaced) => Effect::MovesToTop,
+            _ => Effect::StaysInPlace,
         }
     }
 
@@ -369,15 +369,15 @@ impl Command {
         if let Some(term) = self.lost {
             return self.ended(&End::Lost { term }, network);
         }
-        if self.is_unsure {
+        if self.is_outcome_unknown {
             return LineContent {
                 why: texts::NO_OUTCOME.into(),
                 ..self.ended(&End::Unknown, network)
             };
         }
         match self.entries.iter().rev().find(|entry| !entry.is_lost(network)) {
-            Some(entry) => self.spreads(entry, network),
-            None => self.travels(network),
+            Some(entry) => self.replicating_content(entry, network),
+            None => self.in_flight_content(network),
         }
     }
 
@@ -404,7 +404,7 @@ impl Command {
             },
             End::Lost { term } => LineContent {
                 says: texts::LOST.into(),
-                why: if self.is_promised {
+                why: if self.is_acknowledged {
                     texts::LOST_DESPITE_ANSWER
                 } else {
                     texts::NEVER_COMMITTED
@@ -433,7 +433,7 @@ impl Command {
     }
 
     /// Describes a request that has not reached a leader yet.
-    fn travels(&self, network: &Network) -> LineContent {
+    fn in_flight_content(&self, network: &Network) -> LineContent {
         let (node, runs) = (self.node, network.runs(self.node));
         let why = match (self.answer, self.again) {
             _ if !runs => texts::does_not_run(node),
@@ -459,13 +459,13 @@ impl Command {
                 texts::sends(&self.name, node)
             },
             why,
-            state: State::GoesOn,
+            state: State::InProgress,
             ..LineContent::default()
         }
     }
 
     /// Describes an entry that is in a leader's log but not committed.
-    fn spreads(&self, entry: &Entry, network: &Network) -> LineContent {
+    fn replicating_content(&self, entry: &Entry, network: &Network) -> LineContent {
         let needed = network.needed();
         let stored = u32::try_from(entry.stored.len()).unwrap_or(u32::MAX).min(needed);
         let content = LineContent {
@@ -483,14 +483,14 @@ impl Command {
             };
         }
         if network.leads(entry.leader).is_none() || !network.runs(entry.leader) {
-            return Self::waits(entry, network, content);
+            return Self::waiting_content(entry, network, content);
         }
         if !network.reaches_majority(entry.leader) {
             return LineContent {
                 says: texts::STUCK.into(),
-                why: match network.unheard(entry.leader) {
+                why: match network.unheard_voters(entry.leader) {
                     Some(others) => gets_no_answer(entry.leader, &others),
-                    None => texts::only_these(&network.reach(entry.leader), needed),
+                    None => texts::too_few_can_store(&network.reach(entry.leader), needed),
                 },
                 state: State::Stuck,
                 ..content
@@ -504,13 +504,13 @@ impl Command {
                 Some(term) if stored >= needed => texts::of_older_term(entry.id.term, term),
                 _ => texts::committed_once(entry.leader, needed, network.voters().len()),
             },
-            state: State::GoesOn,
+            state: State::InProgress,
             ..content
         }
     }
 
     /// Describes an entry whose leader has stopped or stepped down.
-    fn waits(entry: &Entry, network: &Network, content: LineContent) -> LineContent {
+    fn waiting_content(entry: &Entry, network: &Network, content: LineContent) -> LineContent {
         let running: Vec<_> = entry
             .holders
             .iter()
@@ -557,7 +557,7 @@ pub(super) fn merge_losses(lines: Vec<Rc<Line>>) -> Vec<Rc<Line>> {
         let mut line = Line::clone(&group[0]);
         line.content.subject = texts::commands(&commands);
         line.content.says = texts::ARE_LOST.into();
-        line.content.why = texts::NEVER_COMMITTED_MORE.into();
+        line.content.why = texts::NEVER_COMMITTED_PLURAL.into();
         Rc::new(line)
     };
     groups.map(merge).collect()

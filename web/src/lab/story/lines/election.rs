@@ -53,14 +53,14 @@ enum End {
     },
     /// No candidate won.
     Failed,
-    /// The election failed, and then another node became leader. `heard` is that leader, once a candidate has
+    /// The election failed, and then another node became leader. `known_leader` is that leader, once a candidate has
     /// heard from it.
-    Overtaken { heard: Option<NodeId> },
+    Overtaken { known_leader: Option<NodeId> },
 }
 
 /// If the event starts an election, returns its term, true if the node asks for votes or false if it only
 /// asks for pre-votes, and the reason.
-fn wanted(what: &EventKind) -> Option<(Term, bool, RoleReason)> {
+fn election_start(what: &EventKind) -> Option<(Term, bool, RoleReason)> {
     match what {
         EventKind::Node(Event::RoleChanged {
             to: Role::PreCandidate,
@@ -79,8 +79,8 @@ fn wanted(what: &EventKind) -> Option<(Term, bool, RoleReason)> {
 }
 
 impl Election {
-    pub(super) fn begins(record: &Record) -> Option<Self> {
-        let (term, asks, why) = wanted(&record.what)?;
+    pub(super) fn from_record(record: &Record) -> Option<Self> {
+        let (term, asks, why) = election_start(&record.what)?;
         Some(Self {
             term,
             candidates: vec![Candidate::new(record.node?, asks, why)],
@@ -103,9 +103,9 @@ impl Election {
 
     pub(super) fn take(&mut self, record: &Record, network: &Network, taken: &mut bool) -> Effect {
         let Some(node) = record.node else {
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         };
-        if let Some((term, asks, why)) = wanted(&record.what) {
+        if let Some((term, asks, why)) = election_start(&record.what) {
             if asks && !*taken && self.is_only_candidate(node) && network.other_leader(node).is_some() {
                 *taken = true;
                 return self.repeats(node, term, why);
@@ -135,7 +135,7 @@ impl Election {
                         candidate.votes.push(*from);
                     }
                 }
-                Effect::Grows
+                Effect::StaysInPlace
             }
             EventKind::Node(Event::VoteRefused { candidate, why, .. }) => {
                 if self.candidate(*candidate).is_some_and(|candidate| candidate.runs) {
@@ -147,7 +147,7 @@ impl Election {
                         why: *why,
                     });
                 }
-                Effect::Grows
+                Effect::StaysInPlace
             }
             EventKind::Node(Event::RoleChanged {
                 to: Role::Leader,
@@ -158,7 +158,7 @@ impl Election {
                 let beside = network.other_leader(node).filter(|(_, other)| other < term);
                 self.end = Some(End::Won { leader: node, beside });
                 *taken = true;
-                Effect::News
+                Effect::MovesToTop
             }
             EventKind::Node(Event::RoleChanged {
                 to: Role::Leader,
@@ -166,17 +166,19 @@ impl Election {
                 ..
             }) => {
                 if *term >= self.term && matches!(self.end, Some(End::Failed)) {
-                    self.end = Some(End::Overtaken { heard: None });
+                    self.end = Some(End::Overtaken { known_leader: None });
                 }
-                Effect::Grows
+                Effect::StaysInPlace
             }
             EventKind::Node(Event::FollowsLeader { leader, .. })
                 if matches!(self.end, Some(End::Failed)) && self.candidate(node).is_some() =>
             {
-                self.end = Some(End::Overtaken { heard: Some(*leader) });
-                Effect::News
+                self.end = Some(End::Overtaken {
+                    known_leader: Some(*leader),
+                });
+                Effect::MovesToTop
             }
-            _ => Effect::Grows,
+            _ => Effect::StaysInPlace,
         }
     }
 
@@ -194,9 +196,9 @@ impl Election {
         self.term = term;
         self.candidates = vec![Candidate::new(node, true, why)];
         if std::mem::replace(&mut self.repeated, true) {
-            Effect::Grows
+            Effect::StaysInPlace
         } else {
-            Effect::News
+            Effect::MovesToTop
         }
     }
 
@@ -206,14 +208,14 @@ impl Election {
         // A candidate in the same term joins this line, unless the line is about another node that keeps
         // asking for pre-votes. A candidate in another term continues this line only if it is the last
         // remaining candidate of the line and no candidate of the line has asked for votes.
-        let mine = (term == self.term && (member || !(self.again || self.repeated)))
+        let belongs_here = (term == self.term && (member || !(self.again || self.repeated)))
             || (member && alone && !self.candidates.iter().any(|one| one.asks));
-        if !mine || *taken {
+        if !belongs_here || *taken {
             let asked = self.candidates.iter().filter(|one| one.asks && one.runs).count();
             // A split vote ends as soon as one of its candidates tries again.
             if asked > 1 && member && self.end.is_none() {
                 self.end = Some(End::Failed);
-                return Effect::News;
+                return Effect::MovesToTop;
             }
             return self.leaves(node);
         }
@@ -226,25 +228,29 @@ impl Election {
                 candidate.asks = asks;
                 candidate.runs = true;
                 if again && !std::mem::replace(&mut self.again, true) {
-                    return Effect::News;
+                    return Effect::MovesToTop;
                 }
             }
             None => self.candidates.push(Candidate::new(node, asks, why)),
         }
-        Effect::Grows
+        Effect::StaysInPlace
     }
 
     /// Withdraws a candidate. If no other is left, the election has failed.
     fn leaves(&mut self, node: NodeId) -> Effect {
         let Some(candidate) = self.candidate(node).filter(|candidate| candidate.runs) else {
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         };
         candidate.runs = false;
         if self.candidates.iter().any(|one| one.runs) {
-            return Effect::Grows;
+            return Effect::StaysInPlace;
         }
         self.end = Some(End::Failed);
-        if self.again { Effect::Grows } else { Effect::News }
+        if self.again {
+            Effect::StaysInPlace
+        } else {
+            Effect::MovesToTop
+        }
     }
 
     pub(super) fn content(&self, network: &Network) -> LineContent {
@@ -302,7 +308,9 @@ impl Election {
                     ..content
                 }
             }
-            Some(End::Overtaken { heard: Some(leader) }) => LineContent {
+            Some(End::Overtaken {
+                known_leader: Some(leader),
+            }) => LineContent {
                 says: texts::gives_up(nodes.len()).into(),
                 why: texts::hears_leader(*leader),
                 ..content
@@ -311,12 +319,12 @@ impl Election {
                 || (self.again && self.candidates.iter().all(|one| !one.asks)) =>
             {
                 let first = self.candidates[0].node;
-                let said = if network.reaches_majority(first) {
+                let text = if network.reaches_majority(first) {
                     String::new()
                 } else {
                     self.too_few(network)
                 };
-                let mut why = self.with_refusals(said, first);
+                let mut why = self.with_refusals(text, first);
                 if why.is_empty() {
                     why = texts::TOO_FEW_ANSWERS.into();
                 }
@@ -340,7 +348,7 @@ impl Election {
                 LineContent {
                     says: texts::starts_election(nodes.len()).into(),
                     why: self.with_refusals(why, best.map_or(first.node, |best| best.node)),
-                    state: State::GoesOn,
+                    state: State::InProgress,
                     ..content
                 }
             }
@@ -361,7 +369,7 @@ impl Election {
         }
         // A voter that receives the request can vote, even if its answer never arrives.
         let mut candidates = self.candidates.iter();
-        match candidates.find_map(|one| Some((one.node, network.unheard(one.node)?))) {
+        match candidates.find_map(|one| Some((one.node, network.unheard_voters(one.node)?))) {
             Some((node, others)) => crate::lab::story::texts::gets_no_answer(node, &others),
             None => texts::too_few_in_reach(&first, self.needed(network)),
         }
@@ -402,12 +410,12 @@ impl Election {
         }
     }
 
-    /// Appends to the text `said` which nodes refused to vote for a candidate, and why. Gives at most two
+    /// Appends to the text `text` which nodes refused to vote for a candidate, and why. Gives at most two
     /// reasons.
-    fn with_refusals(&self, said: String, candidate: NodeId) -> String {
+    fn with_refusals(&self, text: String, candidate: NodeId) -> String {
         let mut groups: Vec<(VoteRefusal, Vec<NodeId>)> = Vec::new();
         // Omit nodes that had already voted for another candidate, unless there is no other text.
-        let voted = |why: &VoteRefusal| matches!(why, VoteRefusal::AlreadyVoted { .. }) && !said.is_empty();
+        let voted = |why: &VoteRefusal| matches!(why, VoteRefusal::AlreadyVoted { .. }) && !text.is_empty();
         let refusals = self.refusals.iter().filter(|one| one.candidate == candidate);
         for refusal in refusals.filter(|one| !voted(&one.why)) {
             let phrase = |why| texts::refused_vote(&[], candidate, why);
@@ -421,8 +429,8 @@ impl Election {
         }
         let groups = groups.iter().take(2);
         let refused = groups.map(|(why, voters)| texts::refused_vote(voters, candidate, *why));
-        let said = std::iter::once(said).filter(|said| !said.is_empty());
-        said.chain(refused).collect::<Vec<_>>().join("; ")
+        let text = std::iter::once(text).filter(|text| !text.is_empty());
+        text.chain(refused).collect::<Vec<_>>().join("; ")
     }
 }
 

@@ -35,9 +35,9 @@ pub(super) struct Network {
     /// The index of the last entry on each node's disk.
     durable: BTreeMap<NodeId, Index>,
     /// The highest term that has had a leader.
-    last_led: Term,
+    last_leader_term: Term,
     /// How long the last three messages between nodes took. One delayed message is not a slow network.
-    transits: [Micros; 3],
+    transit_times: [Micros; 3],
     /// The election timeout that ran out last.
     timeout: Option<Micros>,
     /// True if the rule is off that a read waits for the state machine.
@@ -51,7 +51,11 @@ impl Network {
             EventKind::Delivered(packet) if matches!(packet.kind, PacketKind::Raft(_)) => {
                 let cause = record.causes.as_slice().first().and_then(|id| journal.get(*id));
                 if let Some(sent) = cause.filter(|cause| matches!(cause.what, EventKind::Sent(_))) {
-                    self.transits = [self.transits[1], self.transits[2], record.at.since(sent.at)];
+                    self.transit_times = [
+                        self.transit_times[1],
+                        self.transit_times[2],
+                        record.at.since(sent.at),
+                    ];
                 }
             }
             EventKind::Node(Event::RoleChanged {
@@ -66,12 +70,12 @@ impl Network {
 
     /// Returns the time of a message and the election timeout, if a round trip outlasts the timeout (§5.6).
     pub(super) fn too_slow(&self) -> Option<(Micros, Micros)> {
-        let (transit, timeout) = (self.transits.into_iter().min()?, self.timeout?);
+        let (transit, timeout) = (self.transit_times.into_iter().min()?, self.timeout?);
         (transit.0.saturating_mul(2) >= timeout.0).then_some((transit, timeout))
     }
 
-    pub(super) const fn last_led(&self) -> Term {
-        self.last_led
+    pub(super) const fn last_leader_term(&self) -> Term {
+        self.last_leader_term
     }
 
     pub(super) fn take(&mut self, record: &Record) {
@@ -119,12 +123,12 @@ impl Network {
             EventKind::Flushed { last, .. } => {
                 self.durable.insert(node, last.index);
             }
-            EventKind::Node(event) => self.hear(node, event),
+            EventKind::Node(event) => self.handle_node_event(node, event),
             _ => {}
         }
     }
 
-    fn hear(&mut self, node: NodeId, event: &Event) {
+    fn handle_node_event(&mut self, node: NodeId, event: &Event) {
         // Real nodes never start at the same instant. One that takes part is a member, however late it started.
         if matches!(
             event,
@@ -139,7 +143,7 @@ impl Network {
                 ..
             } => {
                 self.leaders.insert(node, *term);
-                self.last_led = self.last_led.max(*term);
+                self.last_leader_term = self.last_leader_term.max(*term);
             }
             Event::RoleChanged { .. } => {
                 self.leaders.remove(&node);
@@ -158,7 +162,7 @@ impl Network {
                 ..
             } => {
                 self.leaders.insert(node, last.term);
-                self.last_led = self.last_led.max(last.term);
+                self.last_leader_term = self.last_leader_term.max(last.term);
             }
             Event::MembershipAppended { configuration, .. }
             | Event::MembershipReverted { configuration, .. } => {
@@ -240,7 +244,7 @@ impl Network {
 
     /// Returns the term in which `node` was leader when it stopped. `None` if it was not leader, or if
     /// another node has stopped since then.
-    pub(super) fn led(&self, node: NodeId) -> Option<Term> {
+    pub(super) fn leader_term(&self, node: NodeId) -> Option<Term> {
         let (leader, term) = self.stopped_leader?;
         (leader == node).then_some(term)
     }
@@ -298,7 +302,7 @@ impl Network {
     }
 
     /// Returns the voters whose answers a node does not get, if its own messages reach at least one of them.
-    pub(super) fn unheard(&self, node: NodeId) -> Option<Vec<NodeId>> {
+    pub(super) fn unheard_voters(&self, node: NodeId) -> Option<Vec<NodeId>> {
         let (reach, mut others) = (self.reach(node), self.voters());
         others.retain(|other| !reach.contains(other));
         let receives = |other: &NodeId| self.runs(*other) && !self.cut.contains(&(node, *other));

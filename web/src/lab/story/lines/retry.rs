@@ -41,7 +41,7 @@ impl Retries {
         self.begin(record);
         self.0.retain(|submission, attempts| {
             let content = attempts
-                .talk(*submission, record)
+                .track_exchange(*submission, record)
                 .map(|content| (record.id, content));
             let repeats = attempts.commit(record, network, deduplicates);
             lines.extend(content.into_iter().chain(repeats).map(|(id, content)| Line {
@@ -87,14 +87,14 @@ impl Retries {
 
 impl Attempts {
     /// Follows the requests and answers. Only the first retry gets a line, because the client never gives up.
-    fn talk(&mut self, mine: SubmissionId, record: &Record) -> Option<LineContent> {
+    fn track_exchange(&mut self, own_submission: SubmissionId, record: &Record) -> Option<LineContent> {
         match &record.what {
             EventKind::Asked {
                 submission,
                 node,
                 why,
                 ..
-            } if *submission == mine => {
+            } if *submission == own_submission => {
                 let before = std::mem::replace(&mut self.node, *node);
                 let is_silent = *why == AskReason::NoAnswer;
                 if (is_silent || self.first_leader.is_some())
@@ -103,15 +103,15 @@ impl Attempts {
                     return Some(retried(&self.name, before, is_silent));
                 }
             }
-            EventKind::Accepted { submission, entry } if *submission == mine => {
+            EventKind::Accepted { submission, entry } if *submission == own_submission => {
                 let leader = record.node?;
                 self.first_leader.get_or_insert(leader);
                 self.pending.push((record.id, Entry::of(*entry, leader)));
             }
-            EventKind::Delivered(packet) if packet.kind == PacketKind::Answer(mine) => {
+            EventKind::Delivered(packet) if packet.kind == PacketKind::Answer(own_submission) => {
                 self.node = packet.name.from.node()?;
             }
-            EventKind::Answered { submission, .. } if *submission == mine => {
+            EventKind::Answered { submission, .. } if *submission == own_submission => {
                 self.is_answered = true;
                 let first = self.first_leader.filter(|first| *first != self.node)?;
                 // The line about a repeated command already says who answers.
@@ -119,7 +119,7 @@ impl Attempts {
                     .then(|| answered(&self.name, self.node, first));
             }
             EventKind::Superseded { submission, .. } | EventKind::Unknown { submission }
-                if *submission == mine =>
+                if *submission == own_submission =>
             {
                 self.is_answered = true;
             }

@@ -111,10 +111,10 @@ fn story_has_one_line_per_command_from_client_to_commit() {
         story.why("A copies x=5 to the others"),
         "It is committed once A knows that three of the five store it"
     );
-    assert_eq!(story.lines.newest_first()[0].content.state, State::GoesOn);
+    assert_eq!(story.lines.newest_first()[0].content.state, State::InProgress);
     assert_eq!(story.until("x=5 is committed"), "A, C and E store it: a majority");
     assert_eq!(story.titles().len(), lines);
-    assert_eq!(story.lines.newest_first()[0].content.state, State::Still);
+    assert_eq!(story.lines.newest_first()[0].content.state, State::Idle);
 }
 
 #[test]
@@ -402,12 +402,16 @@ fn link_settings_changed_twice_are_reported_once_with_the_last_value() {
     story.play(100);
     let (from, to) = (NodeId(1), NodeId(2));
     for millis in [10, 20] {
-        let dials = LinkSettings {
+        let link_settings = LinkSettings {
             latency: Micros::from_millis(millis),
             jitter: Micros::ZERO,
             ..LinkSettings::default()
         };
-        story.act(Action::SetLink { from, to, dials });
+        story.act(Action::SetLink {
+            from,
+            to,
+            dials: link_settings,
+        });
     }
     assert_eq!(
         story.why("You changed the conditions"),
@@ -610,11 +614,11 @@ fn story_names_the_rule_that_protects_from_a_node_that_cannot_receive() {
 fn story_explains_why_no_leader_lasts_on_a_slow_network() {
     let mut story = Fixture::new(Settings::plain(), 9);
     story.leader();
-    let dials = LinkSettings {
+    let link_settings = LinkSettings {
         latency: Micros::from_millis(300),
         ..LinkSettings::default()
     };
-    story.act(Action::SetAllLinks { dials });
+    story.act(Action::SetAllLinks { dials: link_settings });
     story.play(3_000);
     assert_explains(&story, "no leader can last");
 }

@@ -5,19 +5,19 @@ use crate::lab::Lab;
 use crate::lab::clock::Speed;
 use crate::lab::gallery::tests::cards;
 use crate::stage::hues;
-use crate::stage::scene::{Manner, Membership, Motion};
+use crate::stage::scene::{DisplayOptions, Membership, Motion};
 use raft_sim::{Action, Settings};
 
 fn table(cluster: &Cluster) -> Table {
-    let manner = Manner {
+    let options = DisplayOptions {
         motion: Motion::Smooth,
         fade: Micros(10_000),
     };
-    let reader = Reader {
+    let viewport = Viewport {
         slots: 7,
-        ..Reader::default()
+        ..Viewport::default()
     };
-    Table::of(cluster, &Scene::at(cluster, manner), &Focus::default(), reader)
+    Table::of(cluster, &Scene::at(cluster, options), &Focus::default(), viewport)
 }
 
 fn run(cluster: &mut Cluster, millis: u64) {
@@ -39,7 +39,7 @@ fn submit(cluster: &mut Cluster, node: NodeId, command: &str) {
 }
 
 /// The tables after each of the next events.
-fn film(cluster: &mut Cluster, events: usize) -> Vec<Table> {
+fn record_tables(cluster: &mut Cluster, events: usize) -> Vec<Table> {
     let frame = |_| {
         assert!(cluster.step());
         table(cluster)
@@ -56,20 +56,20 @@ fn cell(table: &Table, node: NodeId, index: u64) -> Option<&Cell> {
 fn commit_fills_the_last_dot_and_closes_the_entry_in_every_row_at_once() {
     let (mut cluster, leader) = elected();
     submit(&mut cluster, leader, "set x 5");
-    let film = film(&mut cluster, 80);
-    let mut dots: Vec<_> = film
+    let record_tables = record_tables(&mut cluster, 80);
+    let mut dots: Vec<_> = record_tables
         .iter()
         .filter_map(|table| Some(table.count.as_ref()?.counted.stored))
         .collect();
     dots.dedup();
     assert_eq!(dots, [0, 1, 2, 3]);
     let knows = |table: &&Table| cell(table, leader, 2).is_some_and(|cell| cell.status == Status::Known);
-    let commit = film.iter().find(knows).unwrap();
+    let commit = record_tables.iter().find(knows).unwrap();
     assert_eq!(commit.count.as_ref().unwrap().text, "committed");
     let followers = cluster.node_ids().filter(|node| *node != leader);
     let copies: Vec<_> = followers.filter_map(|node| cell(commit, node, 2)).collect();
     assert!(copies.len() >= 2 && copies.iter().all(|cell| cell.status == Status::Committed));
-    let last = film.last().unwrap();
+    let last = record_tables.last().unwrap();
     assert!(
         last.rows
             .iter()
@@ -85,7 +85,7 @@ fn conflicting_entries_are_struck_when_the_append_arrives_and_not_before() {
     submit(&mut cluster, old, "set y 1");
     run(&mut cluster, 1_500);
     cluster.act(Action::MendAll).unwrap();
-    let film = film(&mut cluster, 200);
+    let record_tables = record_tables(&mut cluster, 200);
     let struck = |table: &Table| {
         let row = table.rows.iter().find(|row| row.head.node == old)?;
         row.head
@@ -94,20 +94,23 @@ fn conflicting_entries_are_struck_when_the_append_arrives_and_not_before() {
             .map(|cell| (cell.text.clone(), cell.status))
     };
     let is_struck = |table: &Table| struck(table).is_some();
-    let at = film.iter().position(is_struck).expect("the entry is struck");
-    let before = film[at - 1].comparison.as_ref().unwrap();
+    let at = record_tables
+        .iter()
+        .position(is_struck)
+        .expect("the entry is struck");
+    let before = record_tables[at - 1].comparison.as_ref().unwrap();
     assert!(before.append.is_some(), "the append is still in flight");
     assert_eq!(
         (before.cells[1], before.result.as_str()),
         ((old, 1), "same term: match")
     );
-    assert_eq!(struck(&film[at]), Some(("y=1".to_owned(), Status::Lost)));
+    assert_eq!(struck(&record_tables[at]), Some(("y=1".to_owned(), Status::Lost)));
     assert_eq!(
-        cell(&film[at], old, 2).unwrap().text,
+        cell(&record_tables[at], old, 2).unwrap().text,
         "start",
         "the replacement is visible at once"
     );
-    assert_eq!(cell(film.last().unwrap(), old, 2).unwrap().text, "start");
+    assert_eq!(cell(record_tables.last().unwrap(), old, 2).unwrap().text, "start");
 }
 
 #[test]
@@ -125,7 +128,7 @@ fn refused_vote_frames_both_last_entries_and_gives_the_reason() {
     ] {
         cluster.act(action).unwrap();
     }
-    let mut compared = film(&mut cluster, 200)
+    let mut compared = record_tables(&mut cluster, 200)
         .into_iter()
         .filter_map(|table| table.comparison);
     let refusal = compared
@@ -200,8 +203,8 @@ fn committed_entry_hovers_if_the_disk_only_claims_to_have_it() {
     let (_, table) = after_step("lying-disk", 1);
     for Row { head, cells } in &table.rows {
         assert_eq!((head.durable, head.confirmed), (2, 3), "{}", head.name);
-        let hovers: Vec<_> = cells.iter().map(|cell| cell.hovers).collect();
-        assert_eq!(hovers, [false, false, true], "{}", head.name);
+        let unflushed: Vec<_> = cells.iter().map(|cell| cell.unflushed).collect();
+        assert_eq!(unflushed, [false, false, true], "{}", head.name);
     }
     assert_eq!(cell(&table, NodeId(1), 3).unwrap().status, Status::Known);
 }
@@ -246,12 +249,12 @@ fn selection_shows_the_leaders_view_of_its_followers() {
     submit(&mut cluster, leader, "set x 5");
     run(&mut cluster, 200);
     let matched = |node| {
-        let reader = Reader {
+        let viewport = Viewport {
             slots: 7,
             node,
-            ..Reader::default()
+            ..Viewport::default()
         };
-        let rows = Table::of(&cluster, &Scene::default(), &Focus::default(), reader).rows;
+        let rows = Table::of(&cluster, &Scene::default(), &Focus::default(), viewport).rows;
         let mut matched: Vec<_> = rows.iter().filter_map(|row| Some(row.head.progress?.0)).collect();
         matched.sort_unstable();
         matched

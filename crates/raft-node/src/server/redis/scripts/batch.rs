@@ -1,7 +1,7 @@
 //! Runs the waiting jobs of several clients on one view, so that they share a commit. This part needs no I/O.
 
 use crate::kv::{Bytes, Reply, View};
-use crate::server::redis::scripts::budget::{Budget, Failure, Limits, SHORT_TIME, too_slow};
+use crate::server::redis::scripts::budget::{Budget, Failure, Limits, SHORT_TIME, timeout_message};
 use crate::server::redis::scripts::job::{Context, Done, Job};
 use crate::server::turns::{Keys, TurnId};
 use std::cell::RefCell;
@@ -42,14 +42,14 @@ pub(super) struct Outcome {
     pub(super) done: Vec<Done>,
     pub(super) has_changes: bool,
     /// Why the next job has not run.
-    pub(super) obstacle: Option<Obstacle>,
+    pub(super) stop_reason: Option<StopReason>,
     /// What the jobs have read or changed.
     pub(super) keys: Vec<Bytes>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Obstacle {
-    NeedsLong,
+pub(super) enum StopReason {
+    NeedsLongBudget,
     NeedsTurn,
     BatchIsFull,
 }
@@ -91,11 +91,11 @@ impl Batch {
                         }
                         outcome.done.push(done);
                     }
-                    Err(obstacle) => outcome.obstacle = Some(obstacle),
+                    Err(stop_reason) => outcome.stop_reason = Some(stop_reason),
                 }
                 is_full = reply_bytes + view.borrow().written_bytes() >= BYTES_MAX
                     || started.elapsed() >= SHORT_TIME;
-                if is_full || outcome.obstacle.is_some() {
+                if is_full || outcome.stop_reason.is_some() {
                     break;
                 }
             }
@@ -115,7 +115,12 @@ impl Batch {
         }
     }
 
-    fn run_job(&self, job: &Job, view: &Rc<RefCell<View>>, outcome: &mut Outcome) -> Result<Done, Obstacle> {
+    fn run_job(
+        &self,
+        job: &Job,
+        view: &Rc<RefCell<View>>,
+        outcome: &mut Outcome,
+    ) -> Result<Done, StopReason> {
         let budget = Budget::new(self.limits, self.is_late.clone());
         let result = job.run(&Context::new(view, budget, self.ahead));
         let mut view = view.borrow_mut();
@@ -130,13 +135,13 @@ impl Batch {
                 .any(|key| self.reserved.contains(key))
         };
         let dropped = match result {
-            Err(Failure::NeedsLong) => Err(Obstacle::NeedsLong),
+            Err(Failure::NeedsLongBudget) => Err(StopReason::NeedsLongBudget),
             Err(Failure::Exceeded(text) | Failure::Error(text)) => Ok(Done::Refused(Reply::Error(text))),
             // Without a transaction there is no conflict.
             Ok(_) if (view.has_changes() || view.job_has_changes()) && is_reserved() => {
-                Err(Obstacle::NeedsTurn)
+                Err(StopReason::NeedsTurn)
             }
-            Ok(_) if view.job_adds_keys_beyond(self.keys_max) => Err(Obstacle::BatchIsFull),
+            Ok(_) if view.job_adds_keys_beyond(self.keys_max) => Err(StopReason::BatchIsFull),
             Ok(done) => {
                 outcome.has_changes |= view.job_has_changes();
                 view.keep_job();
@@ -155,7 +160,9 @@ impl Batch {
         match view.transaction(end.as_ref(), TRANSACTION_BYTES_MAX) {
             None => Changes::Refused(Reply::Error("ERR the script's changes exceed 16 MiB".to_owned())),
             // The transaction repeats the searches, which may have been cut short.
-            Some(_) if self.is_late.load(Ordering::Relaxed) => Changes::Refused(Reply::Error(too_slow())),
+            Some(_) if self.is_late.load(Ordering::Relaxed) => {
+                Changes::Refused(Reply::Error(timeout_message()))
+            }
             Some(bytes) => Changes::Transaction {
                 bytes,
                 needs_version_3: view.needs_version_3(),

@@ -57,7 +57,7 @@ pub(super) enum Limit {
 
 pub(super) enum Failure {
     /// The short budget is not enough.
-    NeedsLong,
+    NeedsLongBudget,
     /// The long budget is not enough. This ends the whole job.
     Exceeded(String),
     /// The script has raised an error. This undoes only its own changes.
@@ -109,8 +109,8 @@ impl Budget {
         }
         let text = match self.exceeded.get() {
             None => return Ok(()),
-            Some(_) if self.limits.is_short => return Err(Failure::NeedsLong),
-            Some(Limit::Time) => too_slow(),
+            Some(_) if self.limits.is_short => return Err(Failure::NeedsLongBudget),
+            Some(Limit::Time) => timeout_message(),
             Some(Limit::Pattern) => {
                 "ERR the script's pattern has a character class that is too long for a text of this size"
                     .to_owned()
@@ -150,7 +150,7 @@ impl Drop for Timer {
     }
 }
 
-pub(super) fn too_slow() -> String {
+pub(super) fn timeout_message() -> String {
     format!(
         "ERR the script ran for more than {} ms",
         (TICK * LONG_TICKS).as_millis()

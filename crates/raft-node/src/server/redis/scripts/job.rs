@@ -90,7 +90,7 @@ impl Context {
     }
 
     fn run(&self, words: &[&[u8]]) -> Result<Reply, Failure> {
-        if View::needs_own(words) {
+        if View::needs_own_view(words) {
             self.budget.need_long()?;
         }
         let mut view = self.view.borrow_mut();

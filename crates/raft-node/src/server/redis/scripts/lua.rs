@@ -128,10 +128,10 @@ fn list<'a>(lua: &Lua, mut words: impl Iterator<Item = &'a [u8]>) -> mlua::Resul
     Ok(table)
 }
 
-/// Calls `act` with the context of the running script. If it fails, the budget keeps the reason.
-fn in_context<T>(lua: &Lua, act: impl FnOnce(&Context) -> Result<T, Failure>) -> mlua::Result<T> {
+/// Calls `callback` with the context of the running script. If it fails, the budget keeps the reason.
+fn in_context<T>(lua: &Lua, callback: impl FnOnce(&Context) -> Result<T, Failure>) -> mlua::Result<T> {
     let context = lua.app_data_ref::<Rc<Context>>();
-    let result = context.and_then(|context| act(&context).ok());
+    let result = context.and_then(|context| callback(&context).ok());
     result.ok_or_else(|| mlua::Error::runtime("a limit is exceeded"))
 }
 

@@ -89,7 +89,7 @@ impl Scripts {
     }
 
     /// Answers `SCRIPT`.
-    pub(super) fn manage(&self, arguments: &[&[u8]]) -> Reply {
+    pub(super) fn script_command(&self, arguments: &[&[u8]]) -> Reply {
         if let Err(error) = check_built_in() {
             return error;
         }
@@ -115,7 +115,7 @@ impl Scripts {
     /// Returns the step for `EVAL`, `EVALSHA` or `SCRIPT`.
     pub(super) fn step(&self, command: Command) -> Step {
         if command.name().eq_ignore_ascii_case(b"SCRIPT") {
-            return Step::Answered(self.manage(&command.words()[1..]));
+            return Step::Answered(self.script_command(&command.words()[1..]));
         }
         self.call(command).map_or_else(Step::Answered, Step::Script)
     }

@@ -5,7 +5,7 @@
 
 use crate::RequestError;
 use crate::kv::{KeyValue, Reply, Request, View};
-use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Obstacle, Outcome};
+use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Outcome, StopReason};
 use crate::server::redis::scripts::budget::{LONG, SHORT, Timer};
 use crate::server::redis::scripts::contended::Contended;
 use crate::server::redis::scripts::job::Done;
@@ -21,10 +21,10 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
 /// So soon after a commit, the node's own store is most likely current. A transaction checks that anyway.
-const RECENT: Duration = Duration::from_millis(50);
+const RECENT_COMMIT_AGE: Duration = Duration::from_millis(50);
 /// A job that runs for longer lets the writes that are under way go first when its turn begins.
-const COSTLY: Duration = Duration::from_millis(20);
-const PAUSE: Duration = Duration::from_millis(5);
+const COSTLY_JOB_TIME: Duration = Duration::from_millis(20);
+const RETRY_DELAY: Duration = Duration::from_millis(5);
 const KEYS_MAX: usize = 4_096;
 
 /// The results of a client's first jobs. None at all if the first needs the long budget. An error is for all its jobs.
@@ -195,7 +195,8 @@ impl Queue {
         }
         let thread = self.threads.reserve(self.is_long(), limit / 2).await?;
         let timer = Timer::default();
-        let is_local = self.next != Next::AfterTick && self.committed.is_some_and(|at| at.elapsed() < RECENT);
+        let is_local =
+            self.next != Next::AfterTick && self.committed.is_some_and(|at| at.elapsed() < RECENT_COMMIT_AGE);
         let view = timeout(time_left(), self.view(is_local, &timer)).await;
         let view = view.map_err(|_| Stop::NoLeader)??;
         let batch = Batch {
@@ -209,7 +210,7 @@ impl Queue {
         };
         let started = Instant::now();
         let attempt = thread.run(batch, view, timer).await?;
-        self.is_costly = self.is_long() && started.elapsed() > COSTLY;
+        self.is_costly = self.is_long() && started.elapsed() > COSTLY_JOB_TIME;
         self.finish(attempt, is_local).await;
         Ok(())
     }
@@ -228,11 +229,11 @@ impl Queue {
         self.turn = Some(Turn {
             id,
             keys,
-            _permit: self.threads.permit_turn(self.is_long()).await,
+            _permit: self.threads.acquire_turn_permit(self.is_long()).await,
             requests: requests.clone(),
             has_ended: false,
         });
-        requests.submit_harmless(&request, started).await?;
+        requests.submit_idempotent(&request, started).await?;
         requests.turns().wait_for_begin(id).await;
         if self.is_costly {
             requests.tick(Instant::now()).await?;
@@ -288,14 +289,14 @@ impl Queue {
                 )));
             }),
             Err(error) => {
-                let is_passing = error.is_safe_to_repeat() && self.requests.check_writable().is_ok();
+                let is_transient = error.is_safe_to_repeat() && self.requests.check_writable().is_ok();
                 let (again, failed): (Vec<_>, Vec<_>) =
-                    (ran.into_iter()).partition(|(_, outcome)| is_passing || !outcome.has_changes);
+                    (ran.into_iter()).partition(|(_, outcome)| is_transient || !outcome.has_changes);
                 failed
                     .into_iter()
                     .for_each(|(client, _)| client.answer(Err(error.clone())));
                 self.retry(again, Next::FirstAttempt);
-                sleep(PAUSE).await;
+                sleep(RETRY_DELAY).await;
             }
         }
         self.turn = None;
@@ -305,15 +306,15 @@ impl Queue {
     fn take_clients(&mut self, outcomes: Vec<Outcome>) -> Vec<(Client, Outcome)> {
         let (mut ran, mut clients) = (Vec::new(), take(&mut self.clients).into_iter());
         for (outcome, mut client) in outcomes.into_iter().zip(&mut clients) {
-            match outcome.obstacle {
+            match outcome.stop_reason {
                 _ if !outcome.done.is_empty() => ran.push((client, outcome)),
-                Some(Obstacle::NeedsLong) => client.answer(Ok(Vec::new())),
-                Some(Obstacle::NeedsTurn) => {
+                Some(StopReason::NeedsLongBudget) => client.answer(Ok(Vec::new())),
+                Some(StopReason::NeedsTurn) => {
                     client.add_keys(&outcome);
-                    let staying = self.send_for_turn(client);
+                    let staying = self.queue_for_turn(client);
                     self.clients.extend(staying);
                 }
-                Some(Obstacle::BatchIsFull) | None => self.clients.push_back(client),
+                Some(StopReason::BatchIsFull) | None => self.clients.push_back(client),
             }
         }
         self.clients.extend(clients);
@@ -321,7 +322,7 @@ impl Queue {
     }
 
     /// Returns the client if it stays in this queue.
-    fn send_for_turn(&mut self, client: Client) -> Option<Client> {
+    fn queue_for_turn(&mut self, client: Client) -> Option<Client> {
         match &mut self.kind {
             Kind::Short(contended) => {
                 contended.send(client);
@@ -360,7 +361,7 @@ impl Queue {
         self.turn
             .take_if(|turn| !ran.iter().all(|(client, _)| turn.keys.includes(&client.keys)));
         let staying: Vec<_> = (ran.into_iter())
-            .filter_map(|(client, outcome)| Some((self.send_for_turn(client)?, outcome)))
+            .filter_map(|(client, outcome)| Some((self.queue_for_turn(client)?, outcome)))
             .collect();
         if !staying.is_empty() {
             self.retry(staying, Next::Retry);

@@ -3,7 +3,7 @@
 use crate::RequestError;
 use crate::kv::{Reply, View};
 use crate::server::redis::scripts::batch::{Attempt, Batch, Outcome};
-use crate::server::redis::scripts::budget::{Timer, too_slow};
+use crate::server::redis::scripts::budget::{Timer, timeout_message};
 use crate::server::redis::scripts::job::Done;
 use std::sync::Arc;
 use std::time::Duration;
@@ -47,7 +47,7 @@ impl Threads {
         }
     }
 
-    pub(super) async fn permit_turn(&self, is_long: bool) -> Option<OwnedSemaphorePermit> {
+    pub(super) async fn acquire_turn_permit(&self, is_long: bool) -> Option<OwnedSemaphorePermit> {
         let turns = Some(&self.long_turns).filter(|_| is_long)?;
         turns.clone().acquire_owned().await.ok()
     }
@@ -82,7 +82,7 @@ impl Thread {
         }
         log::warn!("a script is over its time, and keeps a thread busy until its next loop or call");
         let outcome = Outcome {
-            done: vec![Done::Refused(Reply::Error(too_slow()))],
+            done: vec![Done::Refused(Reply::Error(timeout_message()))],
             ..Outcome::default()
         };
         Ok(Attempt {

@@ -119,9 +119,9 @@ impl Reader<'_> {
                 return Ok(());
             }
         }
-        let has = |name: &&str| table.raw_get::<Value>(*name).is_ok_and(|value| !value.is_nil());
-        let of_resp3 = ["double", "map", "set", "big_number", "verbatim_string"];
-        if let Some(name) = of_resp3.into_iter().find(has) {
+        let has_field = |name: &&str| table.raw_get::<Value>(*name).is_ok_and(|value| !value.is_nil());
+        let resp3_types = ["double", "map", "set", "big_number", "verbatim_string"];
+        if let Some(name) = resp3_types.into_iter().find(has_field) {
             return Err(failure(&format!(
                 "the script returned a `{name}` of RESP3: return a list or a string"
             )));

@@ -12,9 +12,9 @@ impl FaultRun {
     pub(in super::super) fn set_a_clock(&mut self) {
         let node = self.any_node();
         let per_million = if self.cluster.settings().reads.lease {
-            975_000 + self.draws.small(50_000)
+            975_000 + self.rng.up_to_u32(50_000)
         } else {
-            500_000 + self.draws.small(1_500_000)
+            500_000 + self.rng.up_to_u32(1_500_000)
         };
         let dial = ClockSettings { per_million };
         self.act_and_mark(Action::SetClock { node, dial }, CoverageMark::ClockSet);
@@ -26,7 +26,7 @@ impl FaultRun {
             return;
         }
         let node = self.any_node();
-        let by = Micros(1_000 + self.draws.up_to(500_000));
+        let by = Micros(1_000 + self.rng.up_to(500_000));
         self.act_and_mark(Action::JumpClock { node, by }, CoverageMark::ClockJumped);
     }
 }

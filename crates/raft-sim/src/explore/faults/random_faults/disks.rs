@@ -8,10 +8,10 @@ use raft::Micros;
 impl FaultRun {
     pub(in super::super) fn slow_disk(&mut self) {
         let node = self.leader_or_any();
-        let flush = self.draws.up_to(80_000);
+        let flush = self.rng.up_to(80_000);
         let dials = DiskSettings {
             flush: Micros(flush),
-            jitter: Micros(self.draws.up_to(flush)),
+            jitter: Micros(self.rng.up_to(flush)),
         };
         self.act_and_mark(Action::SetDisk { node, dials }, CoverageMark::DiskSlow);
     }
@@ -25,7 +25,7 @@ impl FaultRun {
     /// stopped as well.
     pub(in super::super) fn fail_disk(&mut self) {
         let node = self.leader_or_any();
-        if let Some(by) = self.ask_last(node) {
+        if let Some(by) = self.send_last_requests(node) {
             self.after(by, Action::FailDisk { node });
             self.after(by, Action::Stop { node });
         } else if self.act(Action::FailDisk { node }) {

@@ -2,7 +2,7 @@
 //! links and disks.
 
 use crate::action::Action;
-use crate::explore::faults::cluster_settings::fair_links;
+use crate::explore::faults::cluster_settings::healthy_links;
 use crate::explore::faults::{CoverageMark, FaultRun};
 use crate::settings::LinkSettings;
 use raft::{Micros, NodeId};
@@ -18,7 +18,7 @@ impl FaultRun {
         let first = self.leader_or_any();
         let mut group = vec![first];
         for node in self.cluster.ids() {
-            if node != first && self.draws.one_in(3) {
+            if node != first && self.rng.one_in(3) {
                 group.push(node);
             }
         }
@@ -50,13 +50,13 @@ impl FaultRun {
 
     /// Cuts a node off for 0.2 to 1.2 s. Just before its links are restored, the others compact entries that
     /// it lacks.
-    pub(in super::super) fn leave_behind(&mut self) {
+    pub(in super::super) fn make_node_lag(&mut self) {
         let node = self.any_node();
         let groups = vec![vec![node]];
         if !self.act(Action::Partition { groups }) {
             return;
         }
-        let up = Micros(200_000 + self.draws.up_to(1_000_000));
+        let up = Micros(200_000 + self.rng.up_to(1_000_000));
         for other in self.cluster.ids().filter(|other| *other != node) {
             self.after(Micros(up.0 - 20_000), Action::TakeSnapshot { node: other });
             self.after(Micros(up.0 - 1), Action::Compact { node: other });
@@ -71,11 +71,11 @@ impl FaultRun {
             return;
         }
         let mut at = Micros::ZERO;
-        for _ in 0..2 + self.draws.up_to(4) {
+        for _ in 0..2 + self.rng.up_to(4) {
             self.after(at, Action::CutBoth { a, b });
-            at.0 += 10_000 + self.draws.up_to(190_000);
+            at.0 += 10_000 + self.rng.up_to(190_000);
             self.after(at, Action::MendBoth { a, b });
-            at.0 += 10_000 + self.draws.up_to(190_000);
+            at.0 += 10_000 + self.rng.up_to(190_000);
         }
         self.mark(CoverageMark::LinkFlaps);
     }
@@ -83,46 +83,46 @@ impl FaultRun {
     /// Sets random latency, loss and duplication for all links.
     pub(in super::super) fn rough_links(&mut self) {
         let share = |most: u16| u32::from(most) * 1_000;
-        let latency = self.draws.up_to(u64::from(self.profile.latency) * 100);
+        let latency = self.rng.up_to(u64::from(self.profile.latency) * 100);
         let jitter = if self.chance(self.profile.reorder) {
             latency
         } else {
-            self.draws.up_to(latency)
+            self.rng.up_to(latency)
         };
         let dials = LinkSettings {
             latency: Micros(latency),
             jitter: Micros(jitter),
-            loss_per_million: self.draws.small(share(self.profile.loss)),
-            duplicate_per_million: self.draws.small(share(self.profile.duplication)),
+            loss_per_million: self.rng.up_to_u32(share(self.profile.loss)),
+            duplicate_per_million: self.rng.up_to_u32(share(self.profile.duplication)),
         };
         self.act_and_mark(Action::SetAllLinks { dials }, CoverageMark::LinksRough);
     }
 
     /// Makes a single link slow or lossy for up to a second, in one direction or in both.
-    pub(in super::super) fn roughen_one_link(&mut self) {
+    pub(in super::super) fn degrade_one_link(&mut self) {
         let (from, to) = (self.leader_or_any(), self.any_node());
         if from == to {
             return;
         }
-        let latency = self.draws.up_to(150_000);
+        let latency = self.rng.up_to(150_000);
         let dials = LinkSettings {
             latency: Micros(latency),
-            jitter: Micros(self.draws.up_to(latency)),
-            loss_per_million: self.draws.small(1_000_000),
+            jitter: Micros(self.rng.up_to(latency)),
+            loss_per_million: self.rng.up_to_u32(1_000_000),
             duplicate_per_million: 0,
         };
-        let up = Micros(self.draws.up_to(1_000_000));
-        let ways = if self.draws.one_in(2) { 1 } else { 2 };
-        for (from, to) in [(from, to), (to, from)].into_iter().take(ways) {
+        let up = Micros(self.rng.up_to(1_000_000));
+        let directions = if self.rng.one_in(2) { 1 } else { 2 };
+        for (from, to) in [(from, to), (to, from)].into_iter().take(directions) {
             self.act_and_mark(Action::SetLink { from, to, dials }, CoverageMark::OneLinkRough);
-            let dials = fair_links();
+            let dials = healthy_links();
             self.after(up, Action::SetLink { from, to, dials });
         }
     }
 
     /// Restores all links. With a probability of 1/4, resumes all stalled disks instead.
     pub(in super::super) fn recover_links_or_disks(&mut self) {
-        if self.draws.one_in(4) {
+        if self.rng.one_in(4) {
             let stalled: Vec<NodeId> = self
                 .cluster
                 .ids()

@@ -14,32 +14,32 @@ impl FaultRun {
     /// Plans a crash of the next node that writes to its disk, because a crash at a random time rarely
     /// interrupts a write.
     pub(in super::super) fn crash_in_write(&mut self) {
-        self.strike_in_write(false);
+        self.plan_crash_in_write(false);
     }
 
     pub(in super::super) fn tear_a_write(&mut self) {
-        self.strike_in_write(true);
+        self.plan_crash_in_write(true);
     }
 
-    fn strike_in_write(&mut self, tear: bool) {
-        self.awaited_write = Some((tear, self.cluster.events() + 100));
+    fn plan_crash_in_write(&mut self, tear: bool) {
+        self.planned_write_crash = Some((tear, self.cluster.events() + 100));
     }
 
     /// Crashes a node that is writing, if a crash during a write is planned.
-    pub(in super::super) fn strike_if_writing(&mut self) {
-        let Some((tear, until)) = self.awaited_write else {
+    pub(in super::super) fn crash_if_writing(&mut self) {
+        let Some((tear, until)) = self.planned_write_crash else {
             return;
         };
         let writing = self.cluster.ids().find(|node| self.cluster.is_writing(*node));
         if let Some(node) = writing {
-            self.awaited_write = None;
+            self.planned_write_crash = None;
             if tear {
                 self.act(Action::TearWrite { node });
             } else {
                 self.act_and_mark(Action::Stop { node }, CoverageMark::CrashInWrite);
             }
         } else if self.cluster.events() >= until {
-            self.awaited_write = None;
+            self.planned_write_crash = None;
         }
     }
 
@@ -52,11 +52,11 @@ impl FaultRun {
     pub(in super::super) fn flap_node(&mut self) {
         let node = self.leader_or_any();
         let mut at = Micros::ZERO;
-        for _ in 0..=1 + self.draws.up_to(2) {
+        for _ in 0..=1 + self.rng.up_to(2) {
             self.after(at, Action::Stop { node });
-            at.0 += 20_000 + self.draws.up_to(380_000);
+            at.0 += 20_000 + self.rng.up_to(380_000);
             self.after(at, Action::Restart { node });
-            at.0 += 20_000 + self.draws.up_to(380_000);
+            at.0 += 20_000 + self.rng.up_to(380_000);
         }
         self.mark(CoverageMark::NodeFlaps);
     }

@@ -1,7 +1,7 @@
 //! Scenarios about votes: a node that votes twice in a term, a vote that arrives in a later term, and a vote
 //! request sent before the candidate's log is on disk.
 
-use super::{Cast, HeldMessages, ScenarioStep, elect, only, submit, wait};
+use super::{HeldMessages, Participants, ScenarioStep, elect, partition_into, submit, wait};
 use crate::action::Action;
 use crate::explore::faults::FaultRun;
 use crate::explore::faults::triggers::Trigger;
@@ -10,8 +10,8 @@ use raft::{Micros, NodeId};
 /// Tries to make a node vote twice in a term. First, a candidate is elected by a majority. Then some of its
 /// voters restart, start an election, or are suspended. Finally, a second candidate asks for votes in the
 /// same term. It can win only if these voters forget their vote.
-pub(super) fn forgotten_vote(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
-    let (all, majority) = (&cast.all, cast.majority);
+pub(super) fn forgotten_vote(run: &mut FaultRun, participants: &Participants) -> Vec<ScenarioStep> {
+    let (all, majority) = (&participants.all, participants.majority);
     let first = &all[..majority];
     let second = &all[all.len() - majority..];
     let both: Vec<NodeId> = first
@@ -20,12 +20,12 @@ pub(super) fn forgotten_vote(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioSte
         .filter(|node| second.contains(node))
         .collect();
     let (one, other) = (all[0], all[all.len() - 1]);
-    let mut steps: Vec<ScenarioStep> = only(&[first]).into();
+    let mut steps: Vec<ScenarioStep> = partition_into(&[first]).into();
     steps.push(elect(one, first));
     // Without pre-vote, an election started by these voters would begin a new term, but the other candidate
     // needs their votes in the same term.
-    let campaigns = run.cluster().settings().pre_vote && run.draws.one_in(3);
-    let suspends = run.draws.one_in(4);
+    let campaigns = run.cluster().settings().pre_vote && run.rng.one_in(3);
+    let suspends = run.rng.one_in(4);
     for node in both {
         if campaigns {
             steps.extend([ScenarioStep::Do(Action::TimeOut { node }), wait(55)]);
@@ -35,10 +35,10 @@ pub(super) fn forgotten_vote(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioSte
             steps.extend([Action::Stop { node }, Action::Restart { node }].map(ScenarioStep::Do));
         }
     }
-    steps.extend(only(&[second]));
+    steps.extend(partition_into(&[second]));
     steps.push(ScenarioStep::Elect {
         node: other,
-        forgetful: second[..majority - 1].to_vec(),
+        forget_leader_on: second[..majority - 1].to_vec(),
         tries: 1,
     });
     steps.push(wait(20));
@@ -47,17 +47,17 @@ pub(super) fn forgotten_vote(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioSte
 
 /// A vote for a candidate is delayed until the next term. In that term, the candidate asks for votes again,
 /// but another node wins.
-pub(super) fn old_vote(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
-    let (leader, one) = (cast.all[0], cast.all[1]);
-    let (voters, needed) = (&cast.all[2..], cast.majority - 1);
+pub(super) fn stale_vote(run: &mut FaultRun, participants: &Participants) -> Vec<ScenarioStep> {
+    let (leader, one) = (participants.all[0], participants.all[1]);
+    let (voters, needed) = (&participants.all[2..], participants.majority - 1);
     // The vote that would complete the majority is delayed.
     let Some(late) = voters.get(needed - 1).copied() else {
         return Vec::new();
     };
-    let by = Micros::from_millis(90 + run.draws.up_to(60));
+    let by = Micros::from_millis(90 + run.rng.up_to(60));
     let (asked, others) = voters.split_at(needed);
     let side: Vec<NodeId> = [one].into_iter().chain(asked.iter().copied()).collect();
-    let mut steps: Vec<ScenarioStep> = only(&[&side, &[leader]]).into();
+    let mut steps: Vec<ScenarioStep> = partition_into(&[&side, &[leader]]).into();
     steps.extend(
         asked
             .iter()
@@ -95,13 +95,16 @@ pub(super) fn old_vote(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
 
 /// A candidate asks for votes although its last entries are not on its disk yet, and then crashes. A vote
 /// arrives after the restart, when the candidate lacks these entries.
-pub(super) fn early_request(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
-    let (one, leader) = (cast.all[0], cast.all[1]);
-    let Some(voter) = cast.all.get(2).copied() else {
+pub(super) fn vote_request_before_flush(
+    run: &mut FaultRun,
+    participants: &Participants,
+) -> Vec<ScenarioStep> {
+    let (one, leader) = (participants.all[0], participants.all[1]);
+    let Some(voter) = participants.all.get(2).copied() else {
         return Vec::new();
     };
-    let by = Micros::from_millis(5 + run.draws.up_to(15));
-    let mut steps = vec![elect(leader, &cast.all), wait(60)];
+    let by = Micros::from_millis(5 + run.rng.up_to(15));
+    let mut steps = vec![elect(leader, &participants.all), wait(60)];
     steps.extend([
         ScenarioStep::Do(Action::StallDisk { node: one }),
         submit(leader, "set x 3"),
@@ -115,7 +118,7 @@ pub(super) fn early_request(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep
             by,
         },
     ]);
-    for node in cast.all.iter().copied() {
+    for node in participants.all.iter().copied() {
         steps.push(ScenarioStep::Do(Action::ForgetLeader { node }));
     }
     steps.extend([

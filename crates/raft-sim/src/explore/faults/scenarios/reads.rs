@@ -1,6 +1,6 @@
 //! Scenarios about reads: clients send reads to a deposed leader, which must not answer them with old values.
 
-use super::{Cast, ScenarioStep, elect, only, quick, submit, wait};
+use super::{Participants, ScenarioStep, elect, fast_links_and_disks, partition_into, submit, wait};
 use crate::action::Action;
 use crate::explore::faults::FaultRun;
 use crate::explore::faults::triggers::Trigger;
@@ -17,22 +17,22 @@ fn reads(node: NodeId, count: u64) -> Vec<ScenarioStep> {
 /// A leader is cut off while its lease is valid. Either its clock is slow and the others' clocks are fast,
 /// within the allowed drift, or the replies to its heartbeats are slow. In either case, the leader could
 /// trust its lease for too long.
-pub(super) fn lease_outlived(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
+pub(super) fn lease_outlived(run: &mut FaultRun, participants: &Participants) -> Vec<ScenarioStep> {
     if !run.cluster().settings().reads.lease {
         return Vec::new();
     }
-    let (one, other) = (cast.all[0], cast.all[1]);
-    let mut steps = quick(&cast.all);
+    let (one, other) = (participants.all[0], participants.all[1]);
+    let mut steps = fast_links_and_disks(&participants.all);
     steps.extend([elect(one, &[]), wait(200)]);
-    let rest = &cast.all[1..];
-    if run.draws.one_in(2) {
-        for node in cast.all.iter().copied() {
+    let rest = &participants.all[1..];
+    if run.rng.one_in(2) {
+        for node in participants.all.iter().copied() {
             let per_million = if node == one { 950_000 } else { 1_050_000 };
             let dial = ClockSettings { per_million };
             steps.push(ScenarioStep::Do(Action::SetClock { node, dial }));
         }
-        steps.push(wait(200 + run.draws.up_to(50)));
-        steps.extend(only(&[&[one]]));
+        steps.push(wait(200 + run.rng.up_to(50)));
+        steps.extend(partition_into(&[&[one]]));
     } else {
         let slow = LinkSettings {
             latency: Micros::from_millis(60),
@@ -46,7 +46,7 @@ pub(super) fn lease_outlived(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioSte
                 dials: slow,
             })
         }));
-        steps.push(wait(200 + run.draws.up_to(50)));
+        steps.push(wait(200 + run.rng.up_to(50)));
         steps.extend(
             rest.iter()
                 .map(|to| ScenarioStep::Do(Action::Cut { from: one, to: *to })),
@@ -64,32 +64,32 @@ pub(super) fn lease_outlived(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioSte
 
 /// A leader is cut off right after it has asked another node to take over. Then it receives reads, which it
 /// must not answer under its lease.
-pub(super) fn lease_in_transfer(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
+pub(super) fn lease_in_transfer(run: &mut FaultRun, participants: &Participants) -> Vec<ScenarioStep> {
     if !run.cluster().settings().reads.lease {
         return Vec::new();
     }
-    let (one, to) = (cast.all[0], cast.all[1]);
-    let mut steps = quick(&cast.all);
+    let (one, to) = (participants.all[0], participants.all[1]);
+    let mut steps = fast_links_and_disks(&participants.all);
     steps.extend([elect(one, &[]), wait(200)]);
     steps.extend(reads(one, 12));
     steps.push(ScenarioStep::Do(Action::Transfer { node: one, to }));
-    steps.push(ScenarioStep::Wait(Micros(360 + run.draws.up_to(300))));
-    steps.extend(only(&[&[one]]));
+    steps.push(ScenarioStep::Wait(Micros(360 + run.rng.up_to(300))));
+    steps.extend(partition_into(&[&[one]]));
     steps.extend(reads(one, 30));
     steps
 }
 
 /// A leader is cut off. Its followers crash and restart, and one of them asks for votes. The others must
 /// refuse while the old leader may still have a lease.
-pub(super) fn lease_after_restart(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
+pub(super) fn lease_after_restart(run: &mut FaultRun, participants: &Participants) -> Vec<ScenarioStep> {
     if !run.cluster().settings().reads.lease {
         return Vec::new();
     }
-    let (one, other) = (cast.all[0], cast.all[1]);
-    let mut steps = quick(&cast.all);
+    let (one, other) = (participants.all[0], participants.all[1]);
+    let mut steps = fast_links_and_disks(&participants.all);
     steps.extend([elect(one, &[]), wait(200)]);
-    steps.extend(only(&[&[one]]));
-    for node in cast.all.iter().copied().skip(1) {
+    steps.extend(partition_into(&[&[one]]));
+    for node in participants.all.iter().copied().skip(1) {
         steps.extend([Action::Stop { node }, Action::Restart { node }].map(ScenarioStep::Do));
     }
     for _ in 0..40 {
@@ -106,19 +106,19 @@ pub(super) fn lease_after_restart(run: &mut FaultRun, cast: &Cast) -> Vec<Scenar
 
 /// A client reads from a leader that has already been replaced. Replies to its old heartbeats are still in
 /// flight, and must not count as a confirmation for this read.
-pub(super) fn old_round(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
+pub(super) fn stale_heartbeat_replies(run: &mut FaultRun, participants: &Participants) -> Vec<ScenarioStep> {
     // Nodes refuse to forget their leader if leases are on, but `elect` needs followers that forget it.
     if run.cluster().settings().reads.lease {
         return Vec::new();
     }
-    let (one, other, rest) = (cast.all[0], cast.all[1], &cast.all[1..]);
+    let (one, other, rest) = (participants.all[0], participants.all[1], &participants.all[1..]);
     let slow = LinkSettings {
-        latency: Micros::from_millis(90 + run.draws.up_to(50)),
+        latency: Micros::from_millis(90 + run.rng.up_to(50)),
         jitter: Micros::ZERO,
         ..LinkSettings::default()
     };
-    let mut steps = quick(&cast.all);
-    steps.extend([elect(one, &cast.all), wait(60)]);
+    let mut steps = fast_links_and_disks(&participants.all);
+    steps.extend([elect(one, &participants.all), wait(60)]);
     steps.extend(rest.iter().map(|from| {
         ScenarioStep::Do(Action::SetLink {
             from: *from,
@@ -126,7 +126,7 @@ pub(super) fn old_round(run: &mut FaultRun, cast: &Cast) -> Vec<ScenarioStep> {
             dials: slow,
         })
     }));
-    steps.push(wait(150 + run.draws.up_to(60)));
+    steps.push(wait(150 + run.rng.up_to(60)));
     steps.extend(
         rest.iter()
             .map(|to| ScenarioStep::Do(Action::Cut { from: one, to: *to })),

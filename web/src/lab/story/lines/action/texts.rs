@@ -7,26 +7,26 @@ use crate::ui::format::with_capital;
 use raft_sim::{Action, MessageId, NodeId, Term, node_name, story};
 
 /// Describes an action and its effect. `count` is the number of nodes, links or messages that were
-/// changed, `sides` are the groups of a split network, and `led` is the term in which the node was leader.
+/// changed, `sides` are the groups of a split network, and `leader_term` is the term in which the node was leader.
 pub(super) fn action(
     action: &Action,
     count: usize,
     sides: &[Vec<NodeId>],
-    led: Option<Term>,
+    leader_term: Option<Term>,
 ) -> (String, String) {
     let text = |says: Text, why: Text| (says.to_owned(), why.to_owned());
     match action {
         Action::Cut { .. } | Action::CutBoth { .. } | Action::Mend { .. } | Action::MendBoth { .. } => {
             let (says, why) = links(action, count);
             if sides.len() > 1 {
-                (says, parted(sides))
+                (says, partition_sides(sides))
             } else {
                 (says, why)
             }
         }
         Action::Partition { .. } => (
             Text::new("split the network", "hast das Netz getrennt").to_owned(),
-            parted(sides),
+            partition_sides(sides),
         ),
         Action::MendAll => text(
             Text::new("healed all links", "hast alle Verbindungen wiederhergestellt"),
@@ -41,32 +41,32 @@ pub(super) fn action(
         ),
         Action::DropMessage { name } => (
             messages(count, Text::new("dropped", "verworfen")),
-            on_its_way(*name, count),
+            in_flight_on(*name, count),
         ),
         Action::DeliverMessage { name } => (
             messages(1, Text::new("delivered", "zugestellt")),
-            on_its_way(*name, count),
+            in_flight_on(*name, count),
         ),
         Action::DuplicateMessage { name } => (
             messages(1, Text::new("duplicated", "dupliziert")),
-            on_its_way(*name, count),
+            in_flight_on(*name, count),
         ),
         Action::DelayMessage { name, .. } => (
             messages(1, Text::new("delayed", "verzögert")),
-            on_its_way(*name, count),
+            in_flight_on(*name, count),
         ),
         _ => match to_node(action) {
             Some((node, says, why)) => {
                 let node = node_name(node);
                 let (english, german) = (says.of(Language::English), says.of(Language::German));
                 let says = say!("{english} {node}", "hast {node} {german}");
-                let why = match led {
+                let why = match leader_term {
                     Some(term) => was_leader(term),
                     None => why.to_owned(),
                 };
                 (says, why)
             }
-            None => instructed(action, count),
+            None => generic_action(action, count),
         },
     }
 }
@@ -99,7 +99,7 @@ pub(super) fn scripted(action: &Action, count: usize) -> (String, String) {
 
 /// Describes an action for which [`action`] has no text of its own. The details use the same words as the list
 /// of all events, or tell how many nodes or links got new settings.
-fn instructed(action: &Action, count: usize) -> (String, String) {
+fn generic_action(action: &Action, count: usize) -> (String, String) {
     let why = match action {
         Action::StallDisk { .. } if count > 1 => say!("{count} disks stall", "{count} Platten hängen"),
         Action::UnstallDisk { .. } if count > 1 => {
@@ -280,7 +280,7 @@ fn messages(count: usize, done: Text) -> String {
 
 /// Names the link on which a message was in flight. Returns an empty text for several messages, because they
 /// can be on different links.
-fn on_its_way(name: MessageId, count: usize) -> String {
+fn in_flight_on(name: MessageId, count: usize) -> String {
     if count > 1 {
         return String::new();
     }
@@ -301,7 +301,7 @@ fn on_its_way(name: MessageId, count: usize) -> String {
     }
 }
 
-fn parted(sides: &[Vec<NodeId>]) -> String {
+fn partition_sides(sides: &[Vec<NodeId>]) -> String {
     let sides: Vec<_> = sides.iter().map(|side| names(side)).collect();
     match &sides[..] {
         [one, other] => say!(

@@ -2,7 +2,7 @@
 
 use crate::i18n::{Text, language};
 use crate::lab::entry::short;
-use crate::lab::story::texts::{CAN_MORE, CAN_ONE, are_needed, names, number, plural};
+use crate::lab::story::texts::{CAN_PLURAL, CAN_SINGULAR, are_needed, names, number, plural};
 use crate::say;
 use crate::ui::format::shortened;
 use raft_sim::kv::ClientRequest;
@@ -113,9 +113,9 @@ pub(super) fn of_older_term(entry: Term, leader: Term) -> String {
     )
 }
 pub(super) const STUCK: Text = Text::new("is stuck", "hängt fest");
-pub(super) fn only_these(reach: &[NodeId], needed: u32) -> String {
+pub(super) fn too_few_can_store(reach: &[NodeId], needed: u32) -> String {
     let (who, needed) = (names(reach), are_needed(needed));
-    let can = plural(reach.len(), CAN_ONE, CAN_MORE);
+    let can = plural(reach.len(), CAN_SINGULAR, CAN_PLURAL);
     say!(
         "Only {who} {can} store it; {needed}",
         "Nur {who} {can} es speichern; {needed}"
@@ -198,7 +198,7 @@ pub(super) const NEVER_COMMITTED: Text = Text::new(
     "It was never committed, so the client was promised nothing",
     "Es war nie committet, also wurde dem Client nichts versprochen",
 );
-pub(super) const NEVER_COMMITTED_MORE: Text = Text::new(
+pub(super) const NEVER_COMMITTED_PLURAL: Text = Text::new(
     "They were never committed, so the client was promised nothing",
     "Sie waren nie committet, also wurde dem Client nichts versprochen",
 );

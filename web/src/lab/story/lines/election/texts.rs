@@ -1,7 +1,7 @@
 //! Texts for elections.
 
 use crate::i18n::{Text, language};
-use crate::lab::story::texts::{CAN_MORE, CAN_ONE, names, number, plural};
+use crate::lab::story::texts::{CAN_PLURAL, CAN_SINGULAR, names, number, plural};
 use crate::say;
 use raft_sim::raft::{RoleReason, VoteRefusal};
 use raft_sim::story::and;
@@ -93,7 +93,7 @@ pub(super) fn none_reaches_enough(needed: u32) -> String {
 }
 pub(super) fn too_few_in_reach(reach: &[NodeId], needed: u32) -> String {
     let (who, needed) = (names(reach), votes_needed(needed));
-    let can = plural(reach.len(), CAN_ONE, CAN_MORE);
+    let can = plural(reach.len(), CAN_SINGULAR, CAN_PLURAL);
     say!(
         "Only {who} {can} vote; {needed}",
         "Nur {who} {can} abstimmen; {needed}"
@@ -101,7 +101,7 @@ pub(super) fn too_few_in_reach(reach: &[NodeId], needed: u32) -> String {
 }
 pub(super) fn voted(votes: &[NodeId], others: &[NodeId]) -> String {
     let who = names(votes);
-    let mut said = match votes {
+    let mut text = match votes {
         [] => Text::new("Its own vote was enough", "Seine eigene Stimme hat genügt").to_owned(),
         [_] => say!("{who} voted for it", "{who} hat für ihn gestimmt"),
         _ => say!("{who} voted for it", "{who} haben für ihn gestimmt"),
@@ -113,9 +113,9 @@ pub(super) fn voted(votes: &[NodeId], others: &[NodeId]) -> String {
             Text::new("were also candidates", "waren auch Kandidaten"),
         );
         let others = names(others);
-        said += &format!("; {others} {were}");
+        text += &format!("; {others} {were}");
     }
-    said
+    text
 }
 pub(super) const SPLIT_VOTE: Text = Text::new("Split vote", "Patt");
 pub(super) const TOO_CLOSE: Text = Text::new(

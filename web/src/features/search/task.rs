@@ -6,19 +6,19 @@
 use crate::browser::worker::Worker;
 use crate::i18n;
 use raft_sim::{EventId, Recording};
-use raftarium_finder::{Report, SearchRequest, Stage, after};
+use raftarium_finder::{Report, SearchRequest, Stage, next_run_number};
 use yew::prelude::*;
 
 /// Messages from the worker, each with the number of its search.
-pub enum HuntMsg {
+pub enum SearchMsg {
     /// The worker has started, or starting it failed.
     Started(u32, Result<Worker, String>),
     /// The worker reports its progress.
-    Heard(u32, Report),
+    Progress(u32, Report),
 }
 
-pub struct Hunt {
-    pub order: SearchRequest,
+pub struct SearchTask {
+    pub request: SearchRequest,
     /// The number of the current search. Messages from earlier searches are ignored.
     serial: u32,
     running: bool,
@@ -28,11 +28,11 @@ pub struct Hunt {
     recording: Option<String>,
 }
 
-impl Hunt {
+impl SearchTask {
     /// Creates a search without starting it.
-    pub const fn new(order: SearchRequest) -> Self {
+    pub const fn new(request: SearchRequest) -> Self {
         Self {
-            order,
+            request,
             serial: 0,
             running: false,
             worker: None,
@@ -43,38 +43,38 @@ impl Hunt {
 
     /// Changes the request. The next search starts again with the first run.
     pub fn choose(&mut self, change: impl FnOnce(&mut SearchRequest)) {
-        change(&mut self.order);
-        "0".clone_into(&mut self.order.first);
+        change(&mut self.request);
+        "0".clone_into(&mut self.request.first);
         self.report = None;
         self.recording = None;
     }
 
-    /// Starts the search in a worker. Its messages must be passed to [`Self::hear`].
+    /// Starts the search in a worker. Its messages must be passed to [`Self::handle`].
     pub fn begin<C: Component>(&mut self, ctx: &Context<C>)
     where
-        C::Message: From<HuntMsg>,
+        C::Message: From<SearchMsg>,
     {
         self.serial += 1;
         self.running = true;
         self.report = None;
         self.recording = None;
-        let (serial, order, link) = (self.serial, self.order.clone(), ctx.link().clone());
+        let (serial, request, link) = (self.serial, self.request.clone(), ctx.link().clone());
         ctx.link().send_future(async move {
-            let heard = move |report| link.send_message(HuntMsg::Heard(serial, report));
-            HuntMsg::Started(serial, Worker::start(order, heard).await)
+            let on_report = move |report| link.send_message(SearchMsg::Progress(serial, report));
+            SearchMsg::Started(serial, Worker::start(request, on_report).await)
         });
     }
 
     /// Handles a message from the worker. Returns true if anything has changed.
-    pub fn hear(&mut self, msg: HuntMsg) -> bool {
-        let (HuntMsg::Started(serial, _) | HuntMsg::Heard(serial, _)) = &msg;
+    pub fn handle(&mut self, msg: SearchMsg) -> bool {
+        let (SearchMsg::Started(serial, _) | SearchMsg::Progress(serial, _)) = &msg;
         if *serial != self.serial || !self.running {
             return false;
         }
         match msg {
-            HuntMsg::Started(_, Ok(worker)) => self.worker = Some(worker),
-            HuntMsg::Started(_, Err(fault)) => self.take(Report::failed(fault)),
-            HuntMsg::Heard(_, report) => self.take(report),
+            SearchMsg::Started(_, Ok(worker)) => self.worker = Some(worker),
+            SearchMsg::Started(_, Err(error)) => self.take(Report::failed(error)),
+            SearchMsg::Progress(_, report) => self.take(report),
         }
         true
     }
@@ -82,11 +82,11 @@ impl Hunt {
     fn take(&mut self, mut report: Report) {
         if let Some(recording) = report.recording.take() {
             self.recording = Some(recording);
-            self.order.first = after(&report.number);
+            self.request.first = next_run_number(&report.number);
         }
-        let goes_on = matches!(report.stage, Stage::Searching | Stage::Shrinking);
+        let is_running = matches!(report.stage, Stage::Searching | Stage::Shrinking);
         self.report = Some(report);
-        if !goes_on {
+        if !is_running {
             self.stop();
         }
     }
@@ -116,7 +116,7 @@ impl Hunt {
     pub fn state(&self) -> &'static str {
         match (self.report.as_ref().map(|report| report.stage), self.running) {
             (Some(Stage::Failed), _) => "failed",
-            (Some(Stage::Nothing), _) => "nothing",
+            (Some(Stage::NotFound), _) => "nothing",
             (Some(Stage::Shrinking), true) => "shrinking",
             (_, true) => "searching",
             (_, false) if self.recording.is_some() => "found",
@@ -126,13 +126,13 @@ impl Hunt {
     }
 
     /// Describes the state of the search in a sentence.
-    pub fn says(&self) -> String {
+    pub fn status_text(&self) -> String {
         let Some(report) = &self.report else {
             return if self.running { i18n::FIND_STARTS.now() } else { "" }.to_owned();
         };
         match (report.stage, self.running) {
-            (Stage::Failed, _) => report.fault.clone(),
-            (Stage::Nothing, _) => i18n::FIND_NOTHING.to_owned(),
+            (Stage::Failed, _) => report.error.clone(),
+            (Stage::NotFound, _) => i18n::FIND_NOTHING.to_owned(),
             (Stage::Searching, true) => i18n::FIND_SEARCHES.to_owned(),
             (Stage::Searching, false) => i18n::FIND_CANCELLED.to_owned(),
             (Stage::Shrinking | Stage::Done, running) => {
@@ -147,7 +147,7 @@ impl Hunt {
             if report.millis == 0 {
                 return String::new();
             }
-            i18n::find_progress(report.tried, report.kilo_events, report.events_a_second())
+            i18n::find_progress(report.tried, report.kilo_events, report.events_per_second())
         })
     }
 
@@ -155,7 +155,7 @@ impl Hunt {
     pub fn view(&self) -> Html {
         html! {
             <div class="find-state">
-                <p role="status" data-find={self.state()}>{ self.says() }</p>
+                <p role="status" data-find={self.state()}>{ self.status_text() }</p>
                 <p class="quiet find-progress" data-find-progress="">{ self.progress() }</p>
             </div>
         }
