@@ -64,7 +64,7 @@ impl Areas {
         );
         if panel.width > 0.0 {
             let split = size.width - panel.width;
-            let bottom = size.height - panel.height;
+            let bottom = size.height - panel.height - MARGIN / 2.0;
             return Self {
                 network: Rect { right: split, ..free },
                 board: Rect::new(split + 1.8 * MARGIN, MARGIN / 2.0, size.width - MARGIN, bottom),
