@@ -5,17 +5,20 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFile, mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
+import { createServer as createHttpServer, request } from "node:http";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Page } from "@playwright/test";
+import { pipeline } from "node:stream";
 import { expect, findingsInBothThemes, type Lab, long, test as base } from "./lab.ts";
 
 const PROGRAM = process.env.RAFTARIUM_PROGRAM ?? join(import.meta.dirname, "../../target/debug/raftarium");
 
 /** A cluster of three processes. */
 interface Cluster {
-  /** The address of the page, without the token. */
+  /** The address of the current page, with the token. */
+  address: string;
+  /** The address of the program's own page, without the token. */
   server: string;
   token: string;
   directory: string;
@@ -52,30 +55,34 @@ async function serve(directory: string, words: string[], env = process.env): Pro
   let printed = "";
   for (const stream of [program.stdout, program.stderr]) stream.on("data", (bytes: Buffer) => (printed += bytes.toString()));
   await expect.poll(() => printed, { message: "the program prints the address", timeout: 20_000 }).toMatch(/\?live=\w+/);
-  const [, server, token] = /(http:\/\/127\.0\.0\.1:\d+)\/\?live=(\w+)/.exec(printed) ?? [];
-  return { server: server ?? "", token: token ?? "", directory, process: program };
+  const [, server = "", token = ""] = /(http:\/\/127\.0\.0\.1:\d+)\/\?live=(\w+)/.exec(printed) ?? [];
+  return { address: await startProxy(server, token), server, token, directory, process: program };
 }
 
-/** Passes the page's requests for a real cluster on to the program that serves it. */
-async function passOn(page: Page, cluster: Cluster): Promise<void> {
-  await page.route(/\/live\/(feed|act)$/, async (route) => {
-    const request = route.request();
-    const path = new URL(request.url()).pathname.split("/").slice(-2).join("/");
-    const headers = { "content-type": "application/json", "x-raftarium-token": request.headers()["x-raftarium-token"] ?? "" };
-    try {
-      const answer = await fetch(`${cluster.server}/${path}`, { method: "POST", headers, body: request.postData() });
-      await route.fulfill({ status: answer.status, contentType: answer.headers.get("content-type") ?? "", body: Buffer.from(await answer.arrayBuffer()) });
-    } catch {
-      // The program has ended, or the test.
-      await route.abort().catch(() => undefined);
-    }
+/**
+ * Serves the current page, and passes its requests for a real cluster on to the program. Returns the page's address. `page.route` cannot do
+ * this, because Firefox does not show it the body of a request.
+ */
+async function startProxy(program: string, token: string): Promise<string> {
+  const site = new URL(base.info().project.use.baseURL!);
+  const proxy = createHttpServer((incoming, outgoing) => {
+    const { method, url = "" } = incoming;
+    const live = /\/live\/(feed|act)$/.exec(url)?.[0];
+    const { host, origin, referer, ...headers } = incoming.headers;
+    const passed = request(live ? program + live : site.origin + url, { method, headers, agent: false }, (answer) => {
+      pipeline(answer, outgoing.writeHead(answer.statusCode!, answer.headers), () => {});
+    });
+    // The program has ended.
+    passed.on("error", () => outgoing.destroy());
+    incoming.pipe(passed);
   });
+  await once(proxy.listen(0, "127.0.0.1").unref(), "listening");
+  return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}${site.pathname}?live=${token}`;
 }
 
 const test = base.extend<{ cluster: Cluster; strip: ReturnType<Lab["page"]["locator"]> }>({
   cluster: async ({ page }, use) => {
     const cluster = await start();
-    await passOn(page, cluster);
     await use(cluster);
     await page.goto("about:blank");
     if (cluster.process.exitCode === null) {
@@ -88,7 +95,7 @@ const test = base.extend<{ cluster: Cluster; strip: ReturnType<Lab["page"]["loca
 });
 
 async function watch(lab: Lab, cluster: Cluster): Promise<string> {
-  await lab.page.goto(`./?live=${cluster.token}`);
+  await lab.page.goto(cluster.address);
   await expect(lab.page.locator("[data-strip]")).toHaveAttribute("data-strip", "present");
   await expect(lab.nodes()).toHaveCount(3);
   return lab.leader();
@@ -191,8 +198,7 @@ test("incident open shows the incident at once, also after a reload", async ({ l
   const opened = await serve(cluster.directory, ["incident", "open", file], { ...process.env, PATH: "" });
   try {
     await page.goto("about:blank");
-    await passOn(page, opened);
-    await page.goto(`./?live=${opened.token}`);
+    await page.goto(opened.address);
     await expect(strip).toHaveAttribute("data-strip", "incident");
     expect(await lab.leader()).toBe(leader);
     const time = (await page.locator("[data-clock]").textContent())!.slice(0, 8);
