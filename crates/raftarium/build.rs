@@ -100,7 +100,7 @@ fn page_files() -> io::Result<Vec<(String, Vec<u8>)>> {
 }
 
 /// Files of the published site that the page itself does not use.
-const PUBLISHED_ONLY: [&str; 2] = ["SHA256SUMS", "changes.html"];
+const PUBLISHED_ONLY_FILES: [&str; 2] = ["SHA256SUMS", "changes.html"];
 
 fn files_in_directory(directory: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
     let mut files = Vec::new();
@@ -121,7 +121,7 @@ fn files_in_directory(directory: &Path) -> io::Result<Vec<(String, Vec<u8>)>> {
             .unwrap_or_default()
             .to_string_lossy()
             .into_owned();
-        if !PUBLISHED_ONLY.contains(&&name[..]) {
+        if !PUBLISHED_ONLY_FILES.contains(&&name[..]) {
             files.push((name, fs::read(&path)?));
         }
     }

@@ -4,7 +4,7 @@
 use raft_sim::{Instant, Micros, Observed, Run, Settings};
 
 /// Eleven nodes with such a high latency that hundreds of heartbeats and replies are in flight.
-fn crowded() -> Run {
+fn crowded_run() -> Run {
     let mut settings = Settings::plain();
     settings.nodes = 11;
     settings.link.latency = Micros::from_millis(780);
@@ -18,7 +18,7 @@ fn crowded() -> Run {
 
 #[test]
 fn crowded_run_has_at_least_300_messages_in_flight() {
-    let run = crowded();
+    let run = crowded_run();
     assert!(run.cluster().leader().is_some());
     let in_flight = run.cluster().messages().count();
     assert!((300..360).contains(&in_flight), "{in_flight}");

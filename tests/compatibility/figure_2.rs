@@ -3,11 +3,11 @@
 use raft_sim::{Invariant, Recording};
 use std::path::Path;
 
-const PAGE: &str = include_str!("../../docs/figure-2.md");
+const FIGURE_2_DOC: &str = include_str!("../../docs/figure-2.md");
 
 /// Returns the name and the label of each link of the form ``[`name`][label]``.
 fn links() -> impl Iterator<Item = (&'static str, &'static str)> {
-    PAGE.split("[`").skip(1).map(|link| {
+    FIGURE_2_DOC.split("[`").skip(1).map(|link| {
         let (name, rest) = link.split_once("`][").expect("a link with a label");
         (name, rest.split(']').next().unwrap())
     })
@@ -18,7 +18,7 @@ fn every_link_leads_to_a_file_with_that_name_in_it() {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
     for (name, label) in links() {
         let definition = format!("[{label}]: ");
-        let path = PAGE
+        let path = FIGURE_2_DOC
             .lines()
             .find_map(|line| line.strip_prefix(&definition))
             .expect(label);
@@ -43,7 +43,7 @@ fn every_link_leads_to_a_file_with_that_name_in_it() {
 
 #[test]
 fn sample_run_goes_on_until_a_term_has_two_leaders() {
-    let mut commands = PAGE
+    let mut commands = FIGURE_2_DOC
         .lines()
         .filter_map(|line| line.strip_prefix("raftarium replay "));
     let path = commands.next().and_then(|rest| rest.split(' ').next()).unwrap();

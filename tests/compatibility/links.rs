@@ -73,7 +73,7 @@ fn assert_plays_as_of_another_core(name: &str, recording: &Recording) {
 }
 
 /// Links whose runs differ in this version, because it fixes a bug that occurs in them.
-const CORRECTED: [&str; 2] = ["core-1-large", "core-2-large"];
+const LINKS_CHANGED_BY_FIXES: [&str; 2] = ["core-1-large", "core-2-large"];
 
 #[test]
 fn replayed_web_links_have_their_stored_fingerprints() {
@@ -108,7 +108,7 @@ fn replayed_web_links_have_their_stored_fingerprints() {
             "{name}, after {event:?}"
         );
     }
-    assert_eq!(corrected, CORRECTED);
+    assert_eq!(corrected, LINKS_CHANGED_BY_FIXES);
 }
 
 /// Shows that the corrected bug is the only reason why the run differs.
@@ -293,14 +293,14 @@ fn submit_all(node: NodeId, commands: &[&str]) -> Vec<Action> {
     commands.iter().map(submit).collect()
 }
 
-fn small() -> Recording {
+fn small_recording() -> Recording {
     played(Settings::plain(), 0x2a, |then| {
         let leader = then(1_000, vec![]).leader().expect("a leader");
         then(1_500, vec![Action::Stop { node: leader }]);
     })
 }
 
-fn wiped() -> Recording {
+fn wiped_disk_recording() -> Recording {
     played(Settings::plain(), 0x2a, |then| {
         let leader = then(1_000, vec![]).leader().expect("a leader");
         then(200, submit_all(leader, &["set x 5"]));
@@ -399,7 +399,7 @@ fn settings() -> Recording {
 }
 
 /// Returns the longest run with random faults that fits into a link.
-fn large() -> Recording {
+fn large_recording() -> Recording {
     let fits = |recording: &Recording| {
         Link {
             recording: recording.clone(),
@@ -408,7 +408,7 @@ fn large() -> Recording {
         .to_fragment()
         .is_ok()
     };
-    let mut found = small();
+    let mut found = small_recording();
     for millis in (1_000..60_000).step_by(250) {
         let recording = FaultRun::run(4, Micros::from_millis(millis)).recording();
         if !fits(&recording) {
@@ -430,7 +430,7 @@ fn new_links() -> Vec<NewLink> {
         (
             "small",
             "five nodes elect a leader, it is stopped, and another one is elected",
-            small(),
+            small_recording(),
             None,
         ),
         (
@@ -469,11 +469,16 @@ fn new_links() -> Vec<NewLink> {
             FaultRun::run(0, Micros::from_millis(2_000)).recording(),
             None,
         ),
-        ("wiped", "the leader returns with an empty disk", wiped(), None),
+        (
+            "wiped",
+            "the leader returns with an empty disk",
+            wiped_disk_recording(),
+            None,
+        ),
         (
             "large",
             "the longest fault run that fits into a link",
-            large(),
+            large_recording(),
             None,
         ),
     ]

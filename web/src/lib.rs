@@ -17,7 +17,7 @@ pub mod ui;
 
 /// Starts the page in the element `#app`.
 pub fn start() {
-    browser::crash::watch();
+    browser::crash::install_panic_hook();
     browser::locale::begin();
     let document = browser::window().document();
     let find = |selector| document.as_ref()?.query_selector(selector).ok()?;

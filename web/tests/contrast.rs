@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 const TOKENS: &str = include_str!("../styles/tokens.css");
 
 /// Text colors, each with its possible backgrounds.
-const TEXT: &[(&str, &[&str])] = &[
+const TEXT_COLOURS: &[(&str, &[&str])] = &[
     (
         "ink",
         &[
@@ -42,7 +42,7 @@ const TEXT: &[(&str, &[&str])] = &[
 ];
 
 /// Symbol colors, each with its possible backgrounds.
-const SIGNS: &[(&str, &[&str])] = &[
+const SYMBOL_COLOURS: &[(&str, &[&str])] = &[
     ("node", &["paper", "band-1", "band-2", "band-3", "band-4"]),
     ("vote", &["paper"]),
     ("snapshot", &["paper"]),
@@ -168,8 +168,8 @@ fn check(name: &str, theme: &Theme, pairs: &[(&str, &[&str])], min_ratio: f64) {
 fn both_themes_have_enough_contrast() {
     for (name, from) in THEMES {
         let theme = theme(from);
-        check(name, &theme, TEXT, 4.5);
-        check(name, &theme, SIGNS, 3.0);
+        check(name, &theme, TEXT_COLOURS, 4.5);
+        check(name, &theme, SYMBOL_COLOURS, 3.0);
     }
 }
 

@@ -8,7 +8,7 @@ use raft_sim::shrink::{Shrink, ShrinkProgress};
 use raft_sim::{EventId, Micros, Recording};
 
 /// The simulated length of each run.
-const RUN_LENGTH: Micros = Micros::from_millis(20_000);
+const SIMULATED_TIME_PER_RUN: Micros = Micros::from_millis(20_000);
 /// Maximum number of events to simulate while shrinking. More events would take long and hardly make the run
 /// smaller.
 const SHRINK_EVENTS_MAX: u64 = 3_000_000;
@@ -40,7 +40,7 @@ impl Finder {
     pub fn new(request: &SearchRequest) -> Result<Self, String> {
         let goal = Goal::parse(&request.goal).map_err(|error| error.to_string())?;
         let first = u64::from_str_radix(&request.first, 16).map_err(|error| error.to_string())?;
-        let mut search = Search::new(goal, first..u64::MAX, RUN_LENGTH);
+        let mut search = Search::new(goal, first..u64::MAX, SIMULATED_TIME_PER_RUN);
         if !request.rule.is_empty() {
             let rule = Mutant::named(&request.rule).ok_or_else(|| request.rule.clone())?;
             search = search.with(|settings| rule.switch_off(settings));

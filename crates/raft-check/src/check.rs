@@ -207,7 +207,7 @@ fn needs_mapping(spelling: &Spelling) -> bool {
 
 /// Says what the calm run has shown that a correct Raft cannot do without this ability.
 fn observed_effect(ability: Ability, spelling: &Spelling) -> Option<&'static str> {
-    let applying_nodes: BTreeSet<_> = (spelling.calm_run.events.iter())
+    let applying_nodes: BTreeSet<_> = (spelling.fault_free_run.events.iter())
         .filter(|event| matches!(event.meaning, Meaning::Applied(_, Some(_))))
         .map(|event| event.from)
         .collect();
@@ -260,11 +260,14 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
             format!("In a calm cluster, {missing}. Fix `{first}` first."),
         ),
         Some(_) => {
-            let (events, mut seen) = (&spelling.calm_run.events, BTreeSet::new());
+            let (events, mut seen) = (&spelling.fault_free_run.events, BTreeSet::new());
             let is_new = |number: &usize| match &events[*number].meaning {
                 Meaning::Request(request) => seen.insert((Some(request.kind), None)),
                 Meaning::Reply(reply) => seen.insert((
-                    spelling.calm_run.asked(reply).map(|(_, request)| request.kind),
+                    spelling
+                        .fault_free_run
+                        .asked(reply)
+                        .map(|(_, request)| request.kind),
                     Some(reply.is_success),
                 )),
                 Meaning::Write(_) => seen.insert((None, None)),
@@ -274,7 +277,7 @@ fn without_ability(rule: &Rule, ability: Ability, missing: &str, spelling: &Spel
                 _ => false,
             };
             let evidence = Evidence {
-                transcript: &spelling.calm_run,
+                transcript: &spelling.fault_free_run,
                 nodes: 3,
                 shown: (0..events.len()).filter(is_new).collect(),
                 is_exam: false,

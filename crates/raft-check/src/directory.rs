@@ -10,8 +10,8 @@ use std::sync::{Mutex, PoisonError};
 use std::{env, fs, io};
 
 /// The limits of a search for state files. The first also limits the links in a directory.
-const ENTRIES_MAX: usize = 5_000;
-const DEPTH_MAX: usize = 3;
+const DIRECTORY_ENTRIES_MAX: usize = 5_000;
+const SEARCH_DEPTH_MAX: usize = 3;
 const SCRIPT_BYTES_MAX: u64 = 1 << 20;
 /// Programs and their settings are no state, whatever their names.
 const NON_STATE_EXTENSIONS: [&str; 14] = [
@@ -89,7 +89,7 @@ impl Directory {
         for directory in mirrored_directories.iter().filter(|directory| directory.is_dir()) {
             fs::create_dir_all(mirrored_path(directory))?;
             let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-            for path in entries.take(ENTRIES_MAX).map(|entry| entry.path()) {
+            for path in entries.take(DIRECTORY_ENTRIES_MAX).map(|entry| entry.path()) {
                 let is_within = directory.starts_with(&root);
                 if mirrored_directories.contains(path.as_path()) || (is_within && is_state_file(&path)) {
                     continue;
@@ -114,8 +114,11 @@ impl Directory {
 }
 
 fn find_state_files(root: &Path) -> Vec<PathBuf> {
-    let (mut waiting, mut left, mut state) =
-        (VecDeque::from([(root.to_owned(), 1)]), ENTRIES_MAX, Vec::new());
+    let (mut waiting, mut left, mut state) = (
+        VecDeque::from([(root.to_owned(), 1)]),
+        DIRECTORY_ENTRIES_MAX,
+        Vec::new(),
+    );
     while let Some((directory, depth)) = waiting.pop_front() {
         for entry in fs::read_dir(&directory)
             .into_iter()
@@ -129,7 +132,7 @@ fn find_state_files(root: &Path) -> Vec<PathBuf> {
                 .any(|name| entry.file_name() == *name);
             if is_state_file(&entry.path()) {
                 state.push(entry.path());
-            } else if depth < DEPTH_MAX
+            } else if depth < SEARCH_DEPTH_MAX
                 && !is_tool_directory
                 && entry.file_type().is_ok_and(|kind| kind.is_dir())
             {

@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-const DEPTH_MAX: usize = 4;
-const PARTS_MAX: usize = 200;
+const JSON_DEPTH_MAX: usize = 4;
+const JSON_PARTS_MAX: usize = 200;
 /// Larger numbers are cut off, so that arithmetic on them cannot overflow.
-const NUMBER_MAX: i64 = 1 << 48;
+const JSON_NUMBER_MAX: i64 = 1 << 48;
 
 /// A part of a value, with its JSON pointer.
 pub(crate) type Part<'a> = (String, &'a Value);
@@ -15,14 +15,14 @@ pub(crate) fn parts(value: &Value) -> Vec<Part<'_>> {
     let (mut all, mut next) = (vec![(String::new(), value)], 0);
     while let Some((pointer, value)) = all.get(next).cloned() {
         next += 1;
-        if pointer.matches('/').count() < DEPTH_MAX {
+        if pointer.matches('/').count() < JSON_DEPTH_MAX {
             let members = value.as_object().into_iter().flatten();
             let joined = |key: &str| match key.bytes().find(|byte| matches!(byte, b'~' | b'/')) {
                 Some(_) => format!("{pointer}/{}", key.replace('~', "~0").replace('/', "~1")),
                 None => [&pointer, "/", key].concat(),
             };
             let members = members.map(|(key, value)| (joined(key), value));
-            all.extend(members.take(PARTS_MAX.saturating_sub(all.len())));
+            all.extend(members.take(JSON_PARTS_MAX.saturating_sub(all.len())));
         }
     }
     all.remove(0);
@@ -47,7 +47,7 @@ pub(crate) fn name(pointer: &str, count: usize) -> String {
 pub(crate) fn number(value: &Value) -> Option<i64> {
     // Go and JavaScript programs may write unsigned -1.
     let number = value.as_i64().or_else(|| value.as_u64().map(u64::cast_signed))?;
-    Some(number.clamp(-NUMBER_MAX, NUMBER_MAX))
+    Some(number.clamp(-JSON_NUMBER_MAX, JSON_NUMBER_MAX))
 }
 
 /// Replaces a part. Adds it if only its last key is missing.

@@ -17,9 +17,9 @@ const NODES: usize = 3;
 const FIRST_ELECTION_TIMEOUT: Duration = Duration::from_secs(12);
 /// After this many vote requests without a leader, there will be none.
 const VOTE_REQUESTS_MAX: usize = 40;
-const FLOOD_PER_SECOND: usize = 1_000;
+const FLOOD_MESSAGES_PER_SECOND: usize = 1_000;
 /// The number of entries that exams can choose from.
-const WRITES: i64 = 8;
+const SAMPLE_WRITES: i64 = 8;
 
 struct Listener<'a> {
     wire: Wire<'a>,
@@ -33,7 +33,7 @@ struct Listener<'a> {
 }
 
 /// What a calm run has shown.
-struct CalmRun {
+struct FaultFreeRun {
     events: Vec<Event>,
     supports: Vec<String>,
     timeout: Duration,
@@ -52,14 +52,16 @@ pub(crate) fn listen(
         mapping: mapping.clone(),
         ..Reader::default()
     };
-    let mut calm_run = CalmRun::run(launch, &reader, has_own_clients);
+    let mut fault_free_run = FaultFreeRun::run(launch, &reader, has_own_clients);
     // The other dialect may help a program. A lab that seems finished gets a second chance before it is blamed.
-    let needs_retry = match &calm_run {
-        Ok(calm_run) if has_own_clients => {
-            calm_run.health() < CalmRun::HEALTHY && calm_run.health() != CalmRun::SILENT
+    let needs_retry = match &fault_free_run {
+        Ok(fault_free_run) if has_own_clients => {
+            fault_free_run.health() < FaultFreeRun::FULL_HEALTH
+                && fault_free_run.health() != FaultFreeRun::SILENT_PROGRAM_HEALTH
         }
-        Ok(calm_run) => {
-            calm_run.health() < CalmRun::HEALTHY && (calm_run.persists || calm_run.hang.is_some())
+        Ok(fault_free_run) => {
+            fault_free_run.health() < FaultFreeRun::FULL_HEALTH
+                && (fault_free_run.persists || fault_free_run.hang.is_some())
         }
         Err(problem) => has_own_clients && matches!(problem, Problem::Exit(_) | Problem::Output(_)),
     };
@@ -72,39 +74,39 @@ pub(crate) fn listen(
             },
             ..reader.clone()
         };
-        match CalmRun::run(launch, &other, has_own_clients) {
-            Ok(better) if Some(better.health()) > calm_run.as_ref().ok().map(CalmRun::health) => {
-                (reader, calm_run) = (other, Ok(better));
+        match FaultFreeRun::run(launch, &other, has_own_clients) {
+            Ok(better) if Some(better.health()) > fault_free_run.as_ref().ok().map(FaultFreeRun::health) => {
+                (reader, fault_free_run) = (other, Ok(better));
             }
             Err(Problem::Interrupted) => return Err(Problem::Interrupted),
             _ => {}
         }
     }
-    let calm_run = calm_run?;
-    let reader = calibrate(reader, &calm_run.events);
-    let transcript = Transcript::reread(&calm_run.events, &reader);
+    let fault_free_run = fault_free_run?;
+    let reader = calibrate(reader, &fault_free_run.events);
+    let transcript = Transcript::reread(&fault_free_run.events, &reader);
     let mut spelling = Spelling {
         writer: Writer::learn(&transcript, &reader),
         doubts: Doubts::find(&transcript, &reader),
         reader,
         abilities: Vec::new(),
-        supports: calm_run.supports,
-        timeout: calm_run.timeout,
-        heartbeat: calm_run.heartbeat,
+        supports: fault_free_run.supports,
+        timeout: fault_free_run.timeout,
+        heartbeat: fault_free_run.heartbeat,
         unanswered: [Kind::Append, Kind::Heartbeat].into_iter().filter(|kind| is_unanswered(&transcript, *kind)).collect(),
-        obstacle: (calm_run.events.iter().find_map(Event::unknown_receiver)).map(|receiver| {
+        obstacle: (fault_free_run.events.iter().find_map(Event::unknown_receiver)).map(|receiver| {
             format!(
                 "Your program sends messages to {receiver:?}, which get no answer: a check has only the nodes in `init` \
                  and clients, and none of Maelstrom's services."
             )
         }),
-        hang: calm_run.hang,
-        calm_run: transcript,
+        hang: fault_free_run.hang,
+        fault_free_run: transcript,
     };
-    spelling.abilities = abilities(&spelling.calm_run, &spelling);
+    spelling.abilities = abilities(&spelling.fault_free_run, &spelling);
     spelling
         .abilities
-        .extend(calm_run.persists.then_some(Ability::Persists));
+        .extend(fault_free_run.persists.then_some(Ability::Persists));
     (spelling.abilities).push(if has_own_clients {
         Ability::OwnClients
     } else {
@@ -112,7 +114,7 @@ pub(crate) fn listen(
     });
     probe::learn_vote_refusal(launch, &mut spelling)?;
     if spelling.has(Ability::Replicates) {
-        let messages: Vec<_> = calm_run
+        let messages: Vec<_> = fault_free_run
             .events
             .iter()
             .map(|event| event.body().to_string())
@@ -130,7 +132,7 @@ pub(crate) fn listen(
             probe::learn_append_replies(launch, &mut spelling)?;
             let is_flag = spelling
                 .reader
-                .yes
+                .success_outcome
                 .get(&Kind::Append)
                 .is_some_and(serde_json::Value::is_boolean);
             if !is_flag && !spelling.writer.has_accepted_entries() {
@@ -143,9 +145,9 @@ pub(crate) fn listen(
     Ok(spelling)
 }
 
-impl CalmRun {
-    const HEALTHY: (bool, bool, usize, bool) = (true, true, 2 * NODES, true);
-    const SILENT: (bool, bool, usize, bool) = (true, true, 0, false);
+impl FaultFreeRun {
+    const FULL_HEALTH: (bool, bool, usize, bool) = (true, true, 2 * NODES, true);
+    const SILENT_PROGRAM_HEALTH: (bool, bool, usize, bool) = (true, true, 0, false);
 
     fn run(launch: &dyn Launch, reader: &Reader, has_own_clients: bool) -> Result<Self, Problem> {
         let mut listener = Listener {
@@ -244,7 +246,7 @@ impl Listener<'_> {
         if self.leader.is_none() {
             return self.detect_flood();
         }
-        let replicates = self.write(1)? && self.write(1)? && self.write(WRITES - 2)?;
+        let replicates = self.write(1)? && self.write(1)? && self.write(SAMPLE_WRITES - 2)?;
         if let (true, Some((_, leader))) = (replicates, self.leader) {
             let read = self.wire.read(leader);
             self.wait_for_answer(read)?;
@@ -280,7 +282,7 @@ impl Listener<'_> {
         loop {
             let before = self.wire.transcript.events.len();
             self.wait(Duration::from_secs(1), |_| false)?;
-            if self.wire.transcript.events.len() < before + FLOOD_PER_SECOND {
+            if self.wire.transcript.events.len() < before + FLOOD_MESSAGES_PER_SECOND {
                 return Ok(());
             }
         }

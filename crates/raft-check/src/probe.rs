@@ -59,7 +59,10 @@ pub(crate) fn begins_with_a_log(launch: &dyn Launch, spelling: &Spelling) -> Res
 pub(crate) fn learn_vote_refusal(launch: &dyn Launch, spelling: &mut Spelling) -> Result<(), Problem> {
     let Spelling { reader, writer, .. } = &*spelling;
     if writer.has_reply(Kind::Vote, ReplyCase::Refused)
-        || reader.yes.get(&Kind::Vote).is_none_or(Value::is_boolean)
+        || reader
+            .success_outcome
+            .get(&Kind::Vote)
+            .is_none_or(Value::is_boolean)
     {
         return Ok(());
     }
@@ -115,7 +118,7 @@ pub(crate) enum Reaction {
 }
 
 /// Gives a fresh copy the log and the term of a sample, and sends it the sample's request.
-pub(crate) fn ask_copy(
+pub(crate) fn probe_node_copy(
     launch: &dyn Launch,
     spelling: &Spelling,
     nodes: usize,

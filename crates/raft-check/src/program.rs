@@ -14,10 +14,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-const LINE_MAX: u64 = 1 << 20;
-const STDERR_LINES: usize = 12;
-const STDERR_LINE_MAX: usize = 200;
-pub(crate) const CHECK_EVERY: Duration = Duration::from_millis(20);
+const LINE_BYTES_MAX: u64 = 1 << 20;
+const STDERR_LINES_MAX: usize = 12;
+const STDERR_LINE_CHARS_MAX: usize = 200;
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The process groups that are alive.
 static PROCESS_GROUPS: Mutex<BTreeSet<u32>> = Mutex::new(BTreeSet::new());
@@ -150,11 +150,11 @@ struct Stderr {
     lines_since_panic: usize,
 }
 
-/// Calls `handle` with each line, or with parts of [`LINE_MAX`] bytes, until it returns false.
+/// Calls `handle` with each line, or with parts of [`LINE_BYTES_MAX`] bytes, until it returns false.
 fn read_lines(pipe: impl Read, mut handle: impl FnMut(&[u8]) -> bool) {
     let (mut pipe, mut line) = (BufReader::new(pipe), Vec::new());
     while (&mut pipe)
-        .take(LINE_MAX)
+        .take(LINE_BYTES_MAX)
         .read_until(b'\n', &mut line)
         .is_ok_and(|length| length > 0)
         && handle(&line)
@@ -199,7 +199,7 @@ impl Process {
         thread::Builder::new().spawn(move || {
             read_lines(output, |line| {
                 let output = match String::from_utf8_lossy(line).trim() {
-                    _ if line.len() as u64 == LINE_MAX => Output::LongLine,
+                    _ if line.len() as u64 == LINE_BYTES_MAX => Output::LongLine,
                     "" => return true,
                     text => Output::Line(text.to_owned()),
                 };
@@ -209,8 +209,8 @@ impl Process {
         })?;
         thread::Builder::new().spawn(move || {
             read_lines(errors, |line| {
-                let start = String::from_utf8_lossy(&line[..line.len().min(4 * STDERR_LINE_MAX + 4)]);
-                lock(&captured).push(printable(start.trim_end(), STDERR_LINE_MAX));
+                let start = String::from_utf8_lossy(&line[..line.len().min(4 * STDERR_LINE_CHARS_MAX + 4)]);
+                lock(&captured).push(printable(start.trim_end(), STDERR_LINE_CHARS_MAX));
                 Arc::strong_count(&captured) > 1
             });
         })?;
@@ -229,7 +229,7 @@ impl Process {
                     }),
                 );
             }
-            thread::sleep(CHECK_EVERY / 4);
+            thread::sleep(POLL_INTERVAL / 4);
         }
     }
 }
@@ -238,14 +238,14 @@ impl Stderr {
     fn push(&mut self, line: String) {
         if line.starts_with("panic: ") || line.starts_with("fatal error: ") {
             self.lines_since_panic = 1;
-        } else if self.lines_since_panic == STDERR_LINES {
+        } else if self.lines_since_panic == STDERR_LINES_MAX {
             return;
         } else if self.lines_since_panic > 0 {
             self.lines_since_panic += 1;
         }
         self.count += 1;
         self.lines.push_back(line);
-        while self.lines.len() > STDERR_LINES + self.lines_since_panic {
+        while self.lines.len() > STDERR_LINES_MAX + self.lines_since_panic {
             self.lines.pop_front();
         }
     }
@@ -301,7 +301,7 @@ impl Nodes for Processes<'_> {
             let Some(left) = until.checked_sub(self.now()) else {
                 return Ok(None);
             };
-            let Ok((id, output)) = self.lines.recv_timeout(left.min(CHECK_EVERY)) else {
+            let Ok((id, output)) = self.lines.recv_timeout(left.min(POLL_INTERVAL)) else {
                 continue;
             };
             if let Some(Output::Line(line)) = &output

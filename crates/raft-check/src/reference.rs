@@ -21,7 +21,7 @@ pub struct Settings {
 /// A node that waits for `init`, or has got it.
 pub struct Node {
     settings: Settings,
-    running: Option<Box<Running>>,
+    running: Option<Box<RunningNode>>,
 }
 
 /// What survives a restart.
@@ -31,7 +31,7 @@ struct Disk {
     snapshot: BTreeMap<String, Value>,
 }
 
-struct Running {
+struct RunningNode {
     core: raft::Node,
     ids: Vec<String>,
     disk: Disk,
@@ -65,7 +65,7 @@ impl Node {
             .unwrap_or_default();
         let now = instant(now);
         if message["body"]["type"] == "init" {
-            self.running = Running::start(&self.settings, now, &message).map(Box::new);
+            self.running = RunningNode::start(&self.settings, now, &message).map(Box::new);
         }
         let Some(running) = &mut self.running else {
             return Vec::new();
@@ -82,7 +82,7 @@ impl Node {
     }
 }
 
-impl Running {
+impl RunningNode {
     fn start(settings: &Settings, now: Instant, init: &Value) -> Option<Self> {
         let ids: Vec<String> = serde_json::from_value(init["body"]["node_ids"].clone()).ok()?;
         let own = (1..).zip(&ids).find(|(_, id)| init["body"]["node_id"] == **id)?.0;

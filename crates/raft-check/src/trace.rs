@@ -10,8 +10,8 @@ use raft_tape::trace::{Step, Trace};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The limits for the terminal and for the page.
-const LINES_MAX: usize = 14;
-const STEPS_MAX: usize = 60;
+const TERMINAL_LINES_MAX: usize = 14;
+const PAGE_STEPS_MAX: usize = 60;
 
 pub(crate) fn node_letter(node: usize) -> char {
     ['A', 'B', 'C', 'D', 'E'].get(node).copied().unwrap_or('?')
@@ -267,11 +267,11 @@ impl Evidence<'_> {
             );
             lines.push((text, answer.unwrap_or_default()));
         }
-        lines.split_off(lines.len().saturating_sub(LINES_MAX))
+        lines.split_off(lines.len().saturating_sub(TERMINAL_LINES_MAX))
     }
 
     fn steps(&self) -> Vec<Step> {
-        let shown = &self.shown[self.shown.len().saturating_sub(STEPS_MAX)..];
+        let shown = &self.shown[self.shown.len().saturating_sub(PAGE_STEPS_MAX)..];
         let (mut rows, mut steps) = (logs::rows(self, shown).into_iter(), Vec::new());
         let mut stderr = BTreeMap::<Endpoint, Vec<String>>::new();
         for (number, event) in self

@@ -13,12 +13,12 @@ const INIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// If the time limit passes after this long without an answer to `init`, the missing answer is the likelier cause.
 pub(crate) const SLOW_INIT_THRESHOLD: Duration = Duration::from_secs(3);
 /// The limits for one exam or cluster run.
-const EVENTS_MAX: usize = 30_000;
-const BYTES_MAX: usize = 32 << 20;
+const TRANSCRIPT_EVENTS_MAX: usize = 30_000;
+const TRANSCRIPT_BYTES_MAX: usize = 32 << 20;
 /// The client that sends `init` and the other messages that control a node.
 const CONTROL_CLIENT: u64 = 0;
 /// The only key that clients use.
-const KEY: i64 = 0;
+const CLIENT_KEY: i64 = 0;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Event {
@@ -54,7 +54,7 @@ impl Event {
     }
 
     /// Says what is wrong with a snapshot that a node restores after it has applied this index.
-    pub(crate) fn bad_snapshot(&self, applied: i64) -> Option<String> {
+    pub(crate) fn snapshot_problem(&self, applied: i64) -> Option<String> {
         match self.meaning {
             Meaning::Restored(index) if index < applied => Some(format!(
                 "gave the service a snapshot up to {index}, although it had entry {applied} already"
@@ -115,10 +115,10 @@ impl Transcript {
         let (number, id) = (self.events.len(), body["msg_id"].to_string());
         match (event.from, event.to) {
             (Endpoint::Node(_), Endpoint::Node(_)) => {
-                event.meaning = self.parse_peer_message(&event, body, reader)
+                event.meaning = self.parse_peer_message(&event, body, reader);
             }
             (Endpoint::Node(_), Endpoint::Client(_)) => {
-                event.meaning = self.parse_client_message(event.to, body, reader)
+                event.meaning = self.parse_client_message(event.to, body, reader);
             }
             (Endpoint::Client(_), _) => {
                 _ = self
@@ -307,7 +307,7 @@ impl<'a> Wire<'a> {
 
     pub(crate) fn write(&mut self, node: usize, value: i64) -> usize {
         self.client += 1;
-        let body = json!({ "type": "write", "key": KEY, "value": value });
+        let body = json!({ "type": "write", "key": CLIENT_KEY, "value": value });
         self.ask(self.client, node, body, Meaning::Write(value))
     }
 
@@ -316,7 +316,7 @@ impl<'a> Wire<'a> {
         self.ask(
             self.client,
             node,
-            json!({ "type": "read", "key": KEY }),
+            json!({ "type": "read", "key": CLIENT_KEY }),
             Meaning::Read,
         )
     }
@@ -421,7 +421,7 @@ impl<'a> Wire<'a> {
             );
             return Err(Problem::Output(self.with_stderr(node, text)));
         };
-        if self.transcript.events.len() >= EVENTS_MAX || self.bytes >= BYTES_MAX {
+        if self.transcript.events.len() >= TRANSCRIPT_EVENTS_MAX || self.bytes >= TRANSCRIPT_BYTES_MAX {
             let text = format!(
                 "the program floods its output: {} messages with {} MiB in {:.1} s. Look for a loop that sends without \
                  waiting. The last one was: {}",

@@ -9,7 +9,7 @@ pub struct Word {
     /// The name of the word, in lowercase English. Links in captions use it in every language.
     pub name: &'static str,
     /// The word as English readers see it, such as `ReadIndex` for the name `readindex`.
-    spelled: &'static str,
+    english_spelling: &'static str,
     called: &'static str,
     /// The section of the Raft paper or the dissertation that explains it.
     pub section: &'static str,
@@ -26,7 +26,7 @@ const fn word(
 ) -> Word {
     Word {
         name,
-        spelled: name,
+        english_spelling: name,
         called,
         section,
         english,
@@ -37,14 +37,14 @@ const fn word(
 /// A name from the paper's pseudocode, which is spelled the same in every language.
 const fn identifier(
     name: &'static str,
-    spelled: &'static str,
+    english_spelling: &'static str,
     section: &'static str,
     english: &'static str,
     german: &'static str,
 ) -> Word {
     Word {
-        spelled,
-        ..word(name, spelled, section, english, german)
+        english_spelling,
+        ..word(name, english_spelling, section, english, german)
     }
 }
 
@@ -102,7 +102,7 @@ impl Word {
     #[must_use]
     pub const fn called(&self, language: Language) -> &'static str {
         match language {
-            Language::English => self.spelled,
+            Language::English => self.english_spelling,
             Language::German => self.called,
         }
     }

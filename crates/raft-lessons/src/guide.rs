@@ -14,9 +14,9 @@ use raft_sim::{
 };
 
 /// [`Guide::skip`] reports an error if the tour stop does not end within this simulated time.
-pub(crate) const WAIT_MAX: Micros = Micros::from_millis(30_000);
+pub(crate) const WAIT_TIME_MAX: Micros = Micros::from_millis(30_000);
 /// [`Guide::skip`] also reports an error if the tour stop does not end within this number of events.
-const EVENTS_MAX: u64 = 400_000;
+const WAIT_EVENTS_MAX: u64 = 400_000;
 
 /// Plays a chapter and stores the position in it.
 #[derive(Clone, Debug)]
@@ -75,7 +75,7 @@ pub enum GuideError {
     /// The condition of a tour stop does not become true within 30 seconds of simulated time.
     #[error(
         "stop \"{stop}\" waits for \"{condition}\", but that does not happen within {}",
-        WAIT_MAX
+        WAIT_TIME_MAX
     )]
     Waits {
         /// The name of the tour stop.
@@ -262,13 +262,13 @@ impl Guide {
             .current_stop()
             .map_or_else(|| run.cluster().now(), |started| started.since.1);
         let from = from.max(run.cluster().now());
-        for _ in 0..EVENTS_MAX {
+        for _ in 0..WAIT_EVENTS_MAX {
             self.look(run);
             visit(self, run);
             if self.progress() == Progress::Done {
                 return Ok(());
             }
-            if run.cluster().now() > from.plus(WAIT_MAX) || !self.step(run) {
+            if run.cluster().now() > from.plus(WAIT_TIME_MAX) || !self.step(run) {
                 break;
             }
         }
@@ -428,8 +428,8 @@ impl Guide {
         preparations: &[Preparation],
         names: &NodeNames,
     ) -> Result<(), GuideError> {
-        let (mut since, limit) = (event_and_time(run), run.cluster().now().plus(WAIT_MAX));
-        let mut events = 0..EVENTS_MAX;
+        let (mut since, limit) = (event_and_time(run), run.cluster().now().plus(WAIT_TIME_MAX));
+        let mut events = 0..WAIT_EVENTS_MAX;
         for preparation in preparations {
             let now = event_and_time(run);
             match preparation {

@@ -95,12 +95,12 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const LONGEST: &str = include_str!("../chapters/04-elections.txt");
+    const LONGEST_CHAPTER: &str = include_str!("../chapters/04-elections.txt");
 
     #[test]
     fn longest_chapter_fits_into_a_link_and_can_be_decoded_from_it() {
         let link = LessonLink {
-            text: LONGEST.to_owned(),
+            text: LONGEST_CHAPTER.to_owned(),
             stop: Some("old".to_owned()),
         };
         let fragment = link.to_fragment().expect("it fits");

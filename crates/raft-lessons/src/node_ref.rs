@@ -70,8 +70,8 @@ fn followers(cluster: &Cluster) -> impl Iterator<Item = NodeId> {
 
 impl NodeRef {
     /// Parses a node reference at the start of `words`, and also returns the remaining words. `None` if the
-    /// first word is not a reference. `called` contains the names that `call` lines have given to nodes.
-    pub(crate) fn read<'a>(words: &'a [&'a str], called: &[String]) -> Option<(Self, &'a [&'a str])> {
+    /// first word is not a reference. `node_names` contains the names that `call` lines have given to nodes.
+    pub(crate) fn read<'a>(words: &'a [&'a str], node_names: &[String]) -> Option<(Self, &'a [&'a str])> {
         let (first, rest) = words.split_first()?;
         if let Some(node) = node(first) {
             return Some((Self::Node(node), rest));
@@ -84,7 +84,9 @@ impl NodeRef {
                 }
                 _ => Some((Self::Follower(1), rest)),
             },
-            name if called.iter().any(|known| known == name) => Some((Self::Called(name.to_owned()), rest)),
+            name if node_names.iter().any(|known| known == name) => {
+                Some((Self::Called(name.to_owned()), rest))
+            }
             _ => None,
         }
     }

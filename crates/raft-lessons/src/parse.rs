@@ -29,7 +29,7 @@ use raft_sim::story::Language;
 use raft_sim::{Action, Stamped};
 use words::Words;
 
-const BYTES_MAX: usize = 64 * 1024;
+const CHAPTER_BYTES_MAX: usize = 64 * 1024;
 
 const STOP_KEYS: [&str; 22] = [
     "say", "call", "do", "wait", "done", "look", "zoom", "loop", "speed", "ask", "answer", "try", "until",
@@ -44,11 +44,11 @@ impl Chapter {
     /// is played, such as a tour stop that is never reached: [`autoplay::check`](crate::autoplay::check)
     /// finds them.
     pub fn parse(text: &str) -> Result<Self, Faults> {
-        if text.len() > BYTES_MAX {
+        if text.len() > CHAPTER_BYTES_MAX {
             return Err(Faults(vec![Fault {
                 line: 1,
                 what: format!(
-                    "the file has {} bytes, but a chapter can have at most {BYTES_MAX}",
+                    "the file has {} bytes, but a chapter can have at most {CHAPTER_BYTES_MAX}",
                     text.len()
                 ),
             }]));
@@ -186,7 +186,7 @@ impl Reader {
                     }
                 }
                 "hide" | "reveal" | "prepare" | "always" | "finally" => {
-                    self.extra(line, stop.caption.extras.get_or_insert_default(), nodes);
+                    self.read_extra(line, stop.caption.extras.get_or_insert_default(), nodes);
                 }
                 "done" => self.caption(stop.done.get_or_insert_default(), line),
                 "speed" => match header::slowness(text) {

@@ -39,7 +39,7 @@ pub const CHAPTERS: [&str; 12] = [
 ];
 
 /// Each line has a tour stop of today, then the released ones that it stands for.
-const SUCCESSORS: &str = "\
+const STOP_REDIRECTS: &str = "\
 agree/three same
 elections/stop-leader elect leader/stop-leader
 elections/first five
@@ -72,7 +72,7 @@ clients/once yours end";
 /// returned as it is.
 #[must_use]
 pub fn tour_successor<'a>(chapter: &'a str, stop: &'a str) -> (&'a str, &'a str) {
-    let successor = SUCCESSORS.lines().find_map(|line| {
+    let successor = STOP_REDIRECTS.lines().find_map(|line| {
         let mut addresses = line.split(' ');
         let today = addresses.next()?.split_once('/')?;
         let is_asked = |old: &str| old.split_once('/').unwrap_or((today.0, old)) == (chapter, stop);

@@ -11,8 +11,8 @@ use std::io::{self, Read};
 use std::time::Duration;
 
 const ACCOUNTS: usize = 10;
-const START: u64 = 100;
-const LIMIT: Duration = Duration::from_secs(20);
+const INITIAL_BALANCE: u64 = 100;
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The balance of each account.
 #[derive(Clone)]
@@ -64,29 +64,29 @@ fn main() -> Result<(), Box<dyn Error>> {
             &Options::new(id, all),
             Memory::new(),
             network.join(id),
-            Bank([START; ACCOUNTS]),
+            Bank([INITIAL_BALANCE; ACCOUNTS]),
         )
     };
     let nodes = all.map(start).into_iter().collect::<Result<Vec<_>, _>>()?;
-    let leader = nodes[0].wait_for_leader(LIMIT)?;
+    let leader = nodes[0].wait_for_leader(TIMEOUT)?;
 
     let (crashes, others): (Vec<_>, Vec<_>) = nodes.iter().partition(|node| node.id() == leader);
 
     // The transfers go to a follower, so that they continue when the leader crashes.
-    let mut session = Session::open(others[0], LIMIT)?;
+    let mut session = Session::open(others[0], TIMEOUT)?;
     let mut moved = 0;
     for number in 0..200_u8 {
         if number == 100 {
             crashes.iter().for_each(|node| drop(node.kill()));
             println!("node {leader} crashed while it was the leader");
         }
-        moved += u32::from(session.submit(&[number, number.wrapping_mul(7), number % 50], LIMIT)? == [1]);
+        moved += u32::from(session.submit(&[number, number.wrapping_mul(7), number % 50], TIMEOUT)? == [1]);
     }
     for node in others {
-        let accounts = node.read(|bank| bank.0).wait_for(LIMIT)?;
+        let accounts = node.read(|bank| bank.0).wait_for(TIMEOUT)?;
         let sum: u64 = accounts.iter().sum();
         println!("node {}: {moved} transfers, {accounts:?}, sum {sum}", node.id());
-        assert_eq!(sum, START * ACCOUNTS as u64);
+        assert_eq!(sum, INITIAL_BALANCE * ACCOUNTS as u64);
     }
     Ok(())
 }

@@ -16,7 +16,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 const FOUNDERS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
-const LIMIT: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Serialize, Deserialize)]
 enum Request {
@@ -122,7 +122,9 @@ fn report_failures(node: &Node<Assignments>) {
         }
         if leads {
             // If this fails, there is a new leader, which reports its own view.
-            let _ = node.submit(&Request::Down(down.clone()).encode()).wait_for(LIMIT);
+            let _ = node
+                .submit(&Request::Down(down.clone()).encode())
+                .wait_for(TIMEOUT);
         }
     }
 }
@@ -135,14 +137,14 @@ fn run_line(node: &Node<Assignments>, line: &str) -> Result<String, Box<dyn Erro
     Ok(match line.trim().split_once(' ') {
         Some(("create", name)) => {
             let request = Request::Create(name.to_owned()).encode();
-            String::from_utf8(Session::open(node, LIMIT)?.submit(&request, LIMIT)?)?
+            String::from_utf8(Session::open(node, TIMEOUT)?.submit(&request, TIMEOUT)?)?
         }
         Some(("add", number)) => {
             let broker = NodeId(number.parse()?);
-            node.add_member(broker, &address(broker), LIMIT).wait()?;
+            node.add_member(broker, &address(broker), TIMEOUT).wait()?;
             format!("broker {number} has joined")
         }
-        None if line.trim() == "show" => match node.read(|state| state.owners.clone()).wait_for(LIMIT) {
+        None if line.trim() == "show" => match node.read(|state| state.owners.clone()).wait_for(TIMEOUT) {
             Ok(owners) => format!("{owners:?}"),
             Err(error) => {
                 let local = node.read_local(|state| state.owners.clone()).wait()?;

@@ -13,7 +13,7 @@ use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-const LIMIT: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The log is on the disk already, so a transaction need not be synced. WAL mode keeps it atomic. Without
 /// `fullfsync`, a sync on macOS does not reach the disk.
@@ -154,10 +154,10 @@ impl StateMachine for Notes {
 fn run_line(node: &Node<Notes>, reader: &Connection, line: &str) -> Result<()> {
     if line == "list" {
         // After the barrier, our own connection is up to date. A long query on it delays no command.
-        node.barrier().wait_for(LIMIT)?;
+        node.barrier().wait_for(TIMEOUT)?;
         return dump(reader, &mut io::stdout());
     }
-    let answer = Session::open(node, LIMIT)?.submit(line.as_bytes(), LIMIT)?;
+    let answer = Session::open(node, TIMEOUT)?.submit(line.as_bytes(), TIMEOUT)?;
     println!("{}", String::from_utf8(answer)?);
     Ok(())
 }

@@ -7,7 +7,7 @@ use raft::{Entries, Index, NodeId, Payload};
 
 /// No node has this id. Its announcement holds the cluster's identity, so that earlier versions, which know no
 /// identity, apply it and keep it in their snapshots.
-const CLUSTER: NodeId = NodeId(0);
+const CLUSTER_IDENTITY_NODE: NodeId = NodeId(0);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Announcement {
@@ -34,7 +34,7 @@ impl Announcement {
             ..Member::default()
         };
         Self {
-            node: CLUSTER,
+            node: CLUSTER_IDENTITY_NODE,
             member,
             cluster: None,
         }
@@ -42,7 +42,7 @@ impl Announcement {
 
     pub(crate) fn identity(&self) -> Option<Identity> {
         let cluster = u64::try_from(self.member.disk).unwrap_or(u64::MAX);
-        (self.node == CLUSTER).then_some(Identity {
+        (self.node == CLUSTER_IDENTITY_NODE).then_some(Identity {
             cluster,
             backup: self.member.run,
         })

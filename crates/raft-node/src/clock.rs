@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 /// time passes almost normally, and still returns to the time of the clocks.
 const SLOWDOWN_DIVISOR: u32 = 64;
 /// Two clocks that differ by no more than this agree.
-pub(crate) const TOLERANCE: Duration = Duration::from_secs(2);
+pub(crate) const CLOCK_TOLERANCE: Duration = Duration::from_secs(2);
 
 /// A clock that one wrong machine cannot move, and that is never behind the log.
 ///
@@ -53,7 +53,7 @@ impl LogClock {
         let (state, now, own) = (*self.state(), self.host.now(), self.host.since_1970());
         let majority = state.majority.map(|majority| majority.extrapolate(now));
         let true_time = majority.map(|time| {
-            if time.abs_diff(own) <= TOLERANCE {
+            if time.abs_diff(own) <= CLOCK_TOLERANCE {
                 own
             } else {
                 time
@@ -78,7 +78,7 @@ impl LogClock {
     pub(crate) fn log_ahead(&self) -> Duration {
         let (true_time, log) = self.times();
         let ahead = log.saturating_sub(true_time);
-        if true_time.is_zero() || ahead <= TOLERANCE {
+        if true_time.is_zero() || ahead <= CLOCK_TOLERANCE {
             Duration::ZERO
         } else {
             ahead
@@ -132,7 +132,7 @@ mod tests {
     use std::sync::Arc;
     use std::time::Duration;
 
-    const HOUR: u64 = 3_600_000;
+    const HOUR_MS: u64 = 3_600_000;
 
     fn clock() -> LogClock {
         let clock = LogClock::new(Arc::new(System));
@@ -143,20 +143,24 @@ mod tests {
     #[test]
     fn time_goes_on_although_an_entry_has_a_later_time_than_this_machine() {
         let clock = clock();
-        let ahead = clock.now_ms() + 2 * HOUR;
+        let ahead = clock.now_ms() + 2 * HOUR_MS;
         clock.follow(ahead);
         std::thread::sleep(Duration::from_millis(20));
         let later = clock.now_ms();
-        assert!((ahead + 15..ahead + HOUR).contains(&later), "{}", later - ahead);
-        assert!(clock.log_ahead() > Duration::from_millis(HOUR));
+        assert!(
+            (ahead + 15..ahead + HOUR_MS).contains(&later),
+            "{}",
+            later - ahead
+        );
+        assert!(clock.log_ahead() > Duration::from_millis(HOUR_MS));
     }
 
     #[test]
     fn entries_with_an_earlier_time_do_not_change_the_clock() {
         let clock = clock();
         let before = clock.now_ms();
-        clock.follow(before - HOUR);
-        assert!((before..before + HOUR).contains(&clock.now_ms()));
+        clock.follow(before - HOUR_MS);
+        assert!((before..before + HOUR_MS).contains(&clock.now_ms()));
         assert_eq!(clock.log_ahead(), Duration::ZERO);
     }
 
@@ -164,8 +168,8 @@ mod tests {
     fn clock_of_this_machine_is_ignored_if_the_majority_disagrees() {
         let clock = clock();
         let own = clock.now_ms();
-        clock.set_majority(Duration::from_millis(own - 2 * HOUR));
-        assert!(clock.now_ms() < own - HOUR);
+        clock.set_majority(Duration::from_millis(own - 2 * HOUR_MS));
+        assert!(clock.now_ms() < own - HOUR_MS);
         assert!((7_000..7_400).contains(&clock.own_error_seconds()));
     }
 }

@@ -9,7 +9,7 @@ use std::task::{Poll, Waker};
 use std::time::Duration;
 
 /// With this many unread events, further changes are merged until the reader has caught up.
-const UNREAD_MAX: usize = 1_024;
+const UNREAD_EVENTS_MAX: usize = 1_024;
 
 /// Something that a node has learned about its cluster: see [`Node::events`](crate::Node::events).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,7 +171,7 @@ impl State {
 
 impl Reader {
     fn catch_up(&mut self, new: &View) {
-        if self.unread.len() >= UNREAD_MAX || self.view == *new {
+        if self.unread.len() >= UNREAD_EVENTS_MAX || self.view == *new {
             return;
         }
         let (old, events) = (std::mem::replace(&mut self.view, new.clone()), &mut self.unread);
@@ -241,7 +241,7 @@ mod tests {
         subscriptions.end(false);
         let events: Vec<_> = events.collect();
         let (leader, term) = (Some(NodeId(1)), Term(5_000));
-        assert_eq!(events.len(), UNREAD_MAX + 1);
+        assert_eq!(events.len(), UNREAD_EVENTS_MAX + 1);
         assert_eq!(events.last(), Some(&ClusterEvent::LeaderChanged { leader, term }));
     }
 }

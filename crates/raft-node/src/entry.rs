@@ -3,16 +3,16 @@
 //! Encoding: the kind (1 byte), then the fields `time_ms`, `node`, `run` and `number` as variable-length
 //! integers, then the body.
 
-use crate::clock::TOLERANCE;
+use crate::clock::CLOCK_TOLERANCE;
 use prost::encoding::decode_varint;
 pub(crate) use prost::encoding::encode_varint as write_number;
 use raft::NodeId;
 
 /// The first byte of an encoded request is its kind. The number of a kind is never reused.
-const RUN: u8 = 1;
-const SESSION: u8 = 2;
-const ANNOUNCE: u8 = 3;
-const RAISE_VERSION: u8 = 4;
+const KIND_RUN: u8 = 1;
+const KIND_SESSION: u8 = 2;
+const KIND_ANNOUNCE: u8 = 3;
+const KIND_RAISE_VERSION: u8 = 4;
 
 /// The content of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,10 +45,10 @@ pub(crate) struct LoggedRequest<'a> {
 impl<'a> LoggedRequest<'a> {
     pub(crate) fn encode(&self) -> Vec<u8> {
         let (kind, body) = match self.body {
-            Body::Run(body) => (RUN, body),
-            Body::Session(body) => (SESSION, body),
-            Body::Announce(body) => (ANNOUNCE, body),
-            Body::RaiseVersion(body) => (RAISE_VERSION, body),
+            Body::Run(body) => (KIND_RUN, body),
+            Body::Session(body) => (KIND_SESSION, body),
+            Body::Announce(body) => (KIND_ANNOUNCE, body),
+            Body::RaiseVersion(body) => (KIND_RAISE_VERSION, body),
         };
         let mut bytes = Vec::with_capacity(24 + body.len());
         bytes.push(kind);
@@ -65,10 +65,10 @@ impl<'a> LoggedRequest<'a> {
         let mut number = || read_number(&mut bytes);
         let (time_ms, node, run, number) = (number()?, number()?, number()?, number()?);
         let body = match kind {
-            RUN => Body::Run(bytes),
-            SESSION => Body::Session(bytes),
-            ANNOUNCE => Body::Announce(bytes),
-            RAISE_VERSION => Body::RaiseVersion(bytes),
+            KIND_RUN => Body::Run(bytes),
+            KIND_SESSION => Body::Session(bytes),
+            KIND_ANNOUNCE => Body::Announce(bytes),
+            KIND_RAISE_VERSION => Body::RaiseVersion(bytes),
             _ => return None,
         };
         Some(Self {
@@ -84,7 +84,7 @@ impl<'a> LoggedRequest<'a> {
 /// Returns an encoded request with the leader's time, if its own time disagrees with that.
 pub(crate) fn with_time(bytes: &[u8], time_ms: u64) -> Option<Vec<u8>> {
     let request = LoggedRequest::decode(bytes)?;
-    let is_wrong = u128::from(request.time_ms.abs_diff(time_ms)) > TOLERANCE.as_millis();
+    let is_wrong = u128::from(request.time_ms.abs_diff(time_ms)) > CLOCK_TOLERANCE.as_millis();
     is_wrong.then(|| LoggedRequest { time_ms, ..request }.encode())
 }
 

@@ -159,10 +159,10 @@ impl<M: StateMachine> Replica<M> {
                 return self.run_in_session(command(bytes), number, batch);
             }
             Body::Announce(bytes) => {
-                self.apply_announcement(Announcement::decode(bytes).ok_or_else(unknown)?)?
+                self.apply_announcement(Announcement::decode(bytes).ok_or_else(unknown)?)?;
             }
             Body::RaiseVersion(bytes) => {
-                self.raise_version(u32::from_le_bytes(bytes.try_into().map_err(|_| unknown())?))?
+                self.raise_version(u32::from_le_bytes(bytes.try_into().map_err(|_| unknown())?))?;
             }
         }
         batch.answer(number, Ok(Vec::new()));

@@ -30,13 +30,13 @@ fn no_event_is_left_without_a_thread_that_handles_it() {
                 let (lock, queue) = &*shared;
                 queue.fetch_add(1, Ordering::AcqRel);
                 let turn = lock.try_run(|handled| drain(queue, handled));
-                turn.is_ok_and(|turn| turn.is_some_and(|turn| turn.again))
+                turn.is_ok_and(|turn| turn.is_some_and(|turn| turn.run_again))
             })
         });
         let (lock, queue) = &*shared;
         let own = lock.run(|handled| drain(queue, handled)).ok().unwrap();
         let () = own.result;
         let asked = senders.map(|sender| sender.join().unwrap());
-        assert!(lock.replace(0) == 2 || own.again || asked.contains(&true));
+        assert!(lock.replace(0) == 2 || own.run_again || asked.contains(&true));
     });
 }

@@ -16,32 +16,29 @@ use std::time::{Duration, Instant as Wall};
 static MEMORY: PeakAlloc = PeakAlloc;
 
 /// Deterministic random number generator.
-struct Chance(u64);
+struct Rng(u64);
 
-impl Chance {
-    fn below(&mut self, most: u64) -> u64 {
+impl Rng {
+    fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        (self.0 >> 33) % most
+        (self.0 >> 33) % bound
     }
 }
 
 /// Sends a steady stream of requests to five nodes, with occasional node and link faults.
-fn busy(run: &mut Run, minutes: u64, rate: u64) {
-    let mut chance = Chance(7);
+fn run_busy_cluster(run: &mut Run, minutes: u64, rate: u64) {
+    let mut rng = Rng(7);
     let pause = 1_000_000 / rate;
     let mut number = 0;
     for at in (1_000_000..minutes * 60_000_000).step_by(usize::try_from(pause).unwrap_or(1)) {
         run.advance_to(Instant(at));
         number += 1;
         let node = run.cluster().leader().unwrap_or(NodeId(1));
-        let command = format!("set k{} {number}", chance.below(50));
+        let command = format!("set k{} {number}", rng.below(50));
         let _ = run.act(Action::Submit { node, command });
-        if chance.below(rate * 4) == 0 {
-            let (node, to) = (
-                NodeId(1 + chance.below(5) as u32),
-                NodeId(1 + chance.below(5) as u32),
-            );
-            let _ = match chance.below(5) {
+        if rng.below(rate * 4) == 0 {
+            let (node, to) = (NodeId(1 + rng.below(5) as u32), NodeId(1 + rng.below(5) as u32));
+            let _ = match rng.below(5) {
                 0 => run.act(Action::Stop { node }),
                 1 => run.act(Action::Partition {
                     groups: vec![vec![node]],
@@ -51,7 +48,7 @@ fn busy(run: &mut Run, minutes: u64, rate: u64) {
                 _ => run.act(Action::Pause { node }),
             };
         }
-        if chance.below(rate * 10) == 0 {
+        if rng.below(rate * 10) == 0 {
             let _ = run.act(Action::MendAll);
             for node in (1..=5).map(NodeId) {
                 let _ = run.act(Action::Restart { node });
@@ -84,7 +81,7 @@ fn main() {
     let before = MEMORY.current_usage();
     let began = Wall::now();
     let mut run = Run::new(settings, 7).expect("settings that hold");
-    busy(&mut run, minutes, rate);
+    run_busy_cluster(&mut run, minutes, rate);
     let took = began.elapsed();
     let mib = |bytes: usize| bytes as f64 / 1_048_576.0;
     println!(
@@ -102,10 +99,10 @@ fn main() {
     let now = MEMORY.current_usage();
     drop(clones);
     println!("a copy takes {} KiB", (now - MEMORY.current_usage()) / 20 / 1024);
-    let mut chance = Chance(99);
+    let mut rng = Rng(99);
     let mut times: Vec<Duration> = (0..60)
         .map(|_| {
-            let to = Instant(chance.below(minutes * 60_000) * 1_000);
+            let to = Instant(rng.below(minutes * 60_000) * 1_000);
             let began = Wall::now();
             run.seek(to);
             began.elapsed()

@@ -7,9 +7,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Items per chunk.
-pub(crate) const CHUNK: usize = 128;
+pub(crate) const ITEMS_PER_CHUNK: usize = 128;
 /// Chunks per group. Cloning a long list copies one pointer per group instead of one per chunk.
-const GROUP: usize = 64;
+const CHUNKS_PER_GROUP: usize = 64;
 
 type Chunk<T> = Arc<Vec<T>>;
 
@@ -52,7 +52,7 @@ impl<T> AppendList<T> {
     #[must_use]
     pub(crate) fn end(&self) -> u64 {
         self.start
-            .saturating_add((self.full() * CHUNK + self.tail.len()) as u64)
+            .saturating_add((self.full_chunk_count() * ITEMS_PER_CHUNK + self.tail.len()) as u64)
     }
 
     #[must_use]
@@ -63,11 +63,11 @@ impl<T> AppendList<T> {
     /// Number of chunks in `groups`.
     fn grouped(&self) -> usize {
         let first = self.groups.front().map_or(0, |group| group.len());
-        first + self.groups.len().saturating_sub(1) * GROUP
+        first + self.groups.len().saturating_sub(1) * CHUNKS_PER_GROUP
     }
 
     /// Number of full chunks.
-    fn full(&self) -> usize {
+    fn full_chunk_count(&self) -> usize {
         self.grouped() + self.chunks.len()
     }
 
@@ -78,19 +78,19 @@ impl<T> AppendList<T> {
             return self.groups.front()?.get(number);
         }
         let offset = number - first;
-        match self.groups.get(1 + offset / GROUP) {
-            Some(group) => group.get(offset % GROUP),
+        match self.groups.get(1 + offset / CHUNKS_PER_GROUP) {
+            Some(group) => group.get(offset % CHUNKS_PER_GROUP),
             None => self.chunks.get(number - self.grouped()),
         }
     }
 
     pub(crate) fn push(&mut self, item: T) {
         self.tail.push(item);
-        if self.tail.len() == CHUNK {
-            let fresh = Vec::with_capacity(CHUNK);
+        if self.tail.len() == ITEMS_PER_CHUNK {
+            let fresh = Vec::with_capacity(ITEMS_PER_CHUNK);
             self.chunks
                 .push_back(Arc::new(std::mem::replace(&mut self.tail, fresh)));
-            if self.chunks.len() == GROUP {
+            if self.chunks.len() == CHUNKS_PER_GROUP {
                 self.groups.push_back(Arc::new(self.chunks.drain(..).collect()));
             }
         }
@@ -99,9 +99,11 @@ impl<T> AppendList<T> {
     #[must_use]
     pub(crate) fn get(&self, position: u64) -> Option<&T> {
         let offset = usize::try_from(position.checked_sub(self.start)?).ok()?;
-        match self.chunk(offset / CHUNK) {
-            Some(chunk) => chunk.get(offset % CHUNK),
-            None => self.tail.get(offset.checked_sub(self.full() * CHUNK)?),
+        match self.chunk(offset / ITEMS_PER_CHUNK) {
+            Some(chunk) => chunk.get(offset % ITEMS_PER_CHUNK),
+            None => self
+                .tail
+                .get(offset.checked_sub(self.full_chunk_count() * ITEMS_PER_CHUNK)?),
         }
     }
 
@@ -128,9 +130,9 @@ impl<T> AppendList<T> {
     /// Items from `position` on, oldest first.
     pub(crate) fn iter_from(&self, position: u64) -> impl DoubleEndedIterator<Item = &T> {
         let skipped = usize::try_from(position.saturating_sub(self.start)).unwrap_or(usize::MAX);
-        let whole = (skipped / CHUNK).min(self.full());
-        let mut first = Some(skipped - whole * CHUNK);
-        let mut parts = (whole..self.full())
+        let whole = (skipped / ITEMS_PER_CHUNK).min(self.full_chunk_count());
+        let mut first = Some(skipped - whole * ITEMS_PER_CHUNK);
+        let mut parts = (whole..self.full_chunk_count())
             .filter_map(|number| self.chunk(number))
             .map(|chunk| chunk.as_slice())
             .collect::<Vec<_>>();
@@ -153,7 +155,7 @@ impl<T> AppendList<T> {
     /// Addresses of the chunks. Clones that share a chunk return the same address.
     #[cfg(test)]
     pub(crate) fn chunks(&self) -> impl Iterator<Item = usize> {
-        (0..self.full())
+        (0..self.full_chunk_count())
             .filter_map(|number| self.chunk(number))
             .map(|chunk| Arc::as_ptr(chunk).addr())
     }
@@ -165,8 +167,8 @@ impl<T> AppendList<T> {
 
     /// Drops the oldest chunks while at least `keep` items remain.
     pub(crate) fn drop_oldest(&mut self, keep: u64) {
-        while self.len() >= keep.saturating_add(CHUNK as u64) && self.drop_chunk() {
-            self.start = self.start.saturating_add(CHUNK as u64);
+        while self.len() >= keep.saturating_add(ITEMS_PER_CHUNK as u64) && self.drop_chunk() {
+            self.start = self.start.saturating_add(ITEMS_PER_CHUNK as u64);
         }
     }
 
@@ -191,14 +193,17 @@ impl<T: Clone> AppendList<T> {
             return;
         }
         let keep = usize::try_from(end.saturating_sub(self.start)).unwrap_or(usize::MAX);
-        let whole = keep / CHUNK;
-        if whole >= self.full() {
-            self.tail.truncate(keep - self.full() * CHUNK);
+        let whole = keep / ITEMS_PER_CHUNK;
+        if whole >= self.full_chunk_count() {
+            self.tail
+                .truncate(keep - self.full_chunk_count() * ITEMS_PER_CHUNK);
             return;
         }
-        let part = self.chunk(whole).map(|chunk| chunk[..keep % CHUNK].to_vec());
+        let part = self
+            .chunk(whole)
+            .map(|chunk| chunk[..keep % ITEMS_PER_CHUNK].to_vec());
         self.tail = part.unwrap_or_default();
-        while self.full() > whole {
+        while self.full_chunk_count() > whole {
             if self.chunks.pop_back().is_none() {
                 let group = self.groups.pop_back();
                 self.chunks = group.iter().flat_map(|group| group.iter()).cloned().collect();

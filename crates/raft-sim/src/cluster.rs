@@ -26,7 +26,7 @@ pub(crate) mod view;
 use crate::action::Running;
 use crate::fingerprint::{Fingerprint, Tag};
 use crate::id::{EventId, MessageId, Stamp, SubmissionId};
-use crate::invariants::{InvariantChecker, OnDisk, Violation};
+use crate::invariants::{DiskState, InvariantChecker, Violation};
 use crate::kv::Machine;
 use crate::settings::{HostRules, Settings, SettingsError};
 use crate::sorted::SortedMap;
@@ -426,8 +426,8 @@ impl Cluster {
             assert_eq!(core.check_invariants(), Ok(()));
         }
         let mut violations = Vec::new();
-        let disk = OnDisk {
-            snapshot: server.disk.saved_upto(),
+        let disk = DiskState {
+            snapshot: server.disk.snapshot_index(),
         };
         let holds = invariant_checks::holds(&self.servers);
         self.checker.observe(core, disk, holds, &mut violations);

@@ -18,7 +18,7 @@ pub(crate) enum PackError {
     #[error("it contains {0} that this version of Raftarium does not know")]
     Unknown(&'static str),
     #[error("it contains extra data after its end")]
-    Trailing,
+    TrailingData,
 }
 
 #[derive(Debug, Default)]
@@ -149,7 +149,7 @@ impl<'a> Unpacker<'a> {
         if self.rest.is_empty() {
             Ok(())
         } else {
-            Err(PackError::Trailing)
+            Err(PackError::TrailingData)
         }
     }
 }

@@ -25,7 +25,7 @@ pub(crate) mod state_machine_safety;
 mod violation;
 
 pub use answers_match_log::WrongAnswer;
-pub(crate) use checker::{Effect, InvariantChecker, OnDisk};
+pub(crate) use checker::{DiskState, Effect, InvariantChecker};
 pub use index_order::LogPosition;
 pub use liveness::MissingProgress;
 pub use nothing_goes_back::MonotonicValue;

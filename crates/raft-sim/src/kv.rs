@@ -146,10 +146,10 @@ fn parse_key(text: &str) -> Result<String, CommandError> {
     Ok(text.to_owned())
 }
 
-const SET: u8 = 1;
-const ADD: u8 = 2;
-const DELETE: u8 = 3;
-const CAS: u8 = 4;
+const SET_TAG: u8 = 1;
+const ADD_TAG: u8 = 2;
+const DELETE_TAG: u8 = 3;
+const CAS_TAG: u8 = 4;
 
 impl Command {
     /// The key that the command applies to.
@@ -244,10 +244,10 @@ impl Command {
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let (tag, key, numbers) = match self {
-            Self::Set { key, value } => (SET, key, [Some(value), None]),
-            Self::Add { key, amount } => (ADD, key, [Some(amount), None]),
-            Self::Delete { key } => (DELETE, key, [None, None]),
-            Self::Cas { key, old, new } => (CAS, key, [Some(old), Some(new)]),
+            Self::Set { key, value } => (SET_TAG, key, [Some(value), None]),
+            Self::Add { key, amount } => (ADD_TAG, key, [Some(amount), None]),
+            Self::Delete { key } => (DELETE_TAG, key, [None, None]),
+            Self::Cas { key, old, new } => (CAS_TAG, key, [Some(old), Some(new)]),
         };
         let mut bytes = vec![tag];
         for number in numbers.into_iter().flatten() {
@@ -263,9 +263,9 @@ impl Command {
         let (tag, rest) = bytes.split_first()?;
         let number = |rest: &'_ [u8]| rest.first_chunk::<8>().map(|number| i64::from_le_bytes(*number));
         let (old, number, key) = match *tag {
-            SET | ADD => (0, number(rest)?, rest.get(8..)?),
-            DELETE => (0, 0, rest),
-            CAS => (number(rest)?, number(rest.get(8..)?)?, rest.get(16..)?),
+            SET_TAG | ADD_TAG => (0, number(rest)?, rest.get(8..)?),
+            DELETE_TAG => (0, 0, rest),
+            CAS_TAG => (number(rest)?, number(rest.get(8..)?)?, rest.get(16..)?),
             _ => return None,
         };
         let key = std::str::from_utf8(key)
@@ -273,9 +273,9 @@ impl Command {
             .filter(|key| !key.is_empty() && key.len() <= KEY_BYTES_MAX)?;
         let key = key.to_owned();
         Some(match *tag {
-            SET => Self::Set { key, value: number },
-            ADD => Self::Add { key, amount: number },
-            CAS => Self::Cas {
+            SET_TAG => Self::Set { key, value: number },
+            ADD_TAG => Self::Add { key, amount: number },
+            CAS_TAG => Self::Cas {
                 key,
                 old,
                 new: number,

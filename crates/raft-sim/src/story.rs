@@ -41,7 +41,7 @@ use crate::id::node_name;
 use raft::{LogId, Micros};
 
 /// A write that takes longer is mentioned in explanations, because it can delay a commit noticeably.
-const SLOW_WRITE: Micros = Micros::from_millis(50);
+const SLOW_WRITE_THRESHOLD: Micros = Micros::from_millis(50);
 
 /// The description of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -146,7 +146,7 @@ pub fn slow_write(journal: &Journal, record: &Record) -> Option<Micros> {
     };
     // The first cause of a write is the event in which the node requested it.
     let requested = journal.get(*record.causes.as_slice().first()?)?.at;
-    Some(record.at.since(requested)).filter(|waited| *waited >= SLOW_WRITE)
+    Some(record.at.since(requested)).filter(|waited| *waited >= SLOW_WRITE_THRESHOLD)
 }
 
 fn description(subject: impl Into<String>, says: impl Into<String>, importance: Importance) -> Description {

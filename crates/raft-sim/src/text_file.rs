@@ -33,7 +33,7 @@ pub fn text(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     }
     match str::from_utf8(bytes) {
         Ok(text) if text.contains('\0') => Err(NotText::Binary),
-        Ok(text) => Ok(line_ends(text.trim_start_matches(BOM))),
+        Ok(text) => Ok(normalise_line_ends(text.trim_start_matches(BOM))),
         Err(_) if bytes.contains(&0) => Err(NotText::Binary),
         Err(error) => Err(not_utf8(bytes, error.valid_up_to())),
     }
@@ -49,7 +49,7 @@ pub fn prose(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     match text(bytes) {
         Err(NotText::Encoding { line }) => windows_1252(bytes)
             .map_or(Err(NotText::Encoding { line }), |text| {
-                Ok(Cow::Owned(line_ends(&text).into_owned()))
+                Ok(Cow::Owned(normalise_line_ends(&text).into_owned()))
             }),
         read => read,
     }
@@ -58,11 +58,11 @@ pub fn prose(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
 const BOM: char = '\u{feff}';
 
 /// Converts two bytes to a UTF-16 code unit, in one of the two byte orders.
-type Order = fn([u8; 2]) -> u16;
+type Utf16Decoder = fn([u8; 2]) -> u16;
 
 /// Returns the UTF-16 data after the byte-order mark, and the byte order, or `None` if the bytes are not
 /// UTF-16. Without a mark, UTF-16 is recognized by null bytes in the first two characters.
-fn as_utf16(bytes: &[u8]) -> Option<(&[u8], Order)> {
+fn as_utf16(bytes: &[u8]) -> Option<(&[u8], Utf16Decoder)> {
     match bytes {
         [0xff, 0xfe, units @ ..] => Some((units, u16::from_le_bytes)),
         [0xfe, 0xff, units @ ..] => Some((units, u16::from_be_bytes)),
@@ -76,7 +76,7 @@ const fn is_plain(byte: u8) -> bool {
     byte.is_ascii_graphic() || byte.is_ascii_whitespace()
 }
 
-fn utf16(bytes: &[u8], order: Order) -> Result<String, NotText> {
+fn utf16(bytes: &[u8], order: Utf16Decoder) -> Result<String, NotText> {
     let pairs = bytes.chunks_exact(2);
     if !pairs.remainder().is_empty() {
         return Err(NotText::Utf16);
@@ -87,7 +87,7 @@ fn utf16(bytes: &[u8], order: Order) -> Result<String, NotText> {
     if text.contains('\0') {
         return Err(NotText::Binary);
     }
-    Ok(line_ends(text.trim_start_matches(BOM)).into_owned())
+    Ok(normalise_line_ends(text.trim_start_matches(BOM)).into_owned())
 }
 
 fn not_utf8(bytes: &[u8], valid: usize) -> NotText {
@@ -102,7 +102,7 @@ fn not_utf8(bytes: &[u8], valid: usize) -> NotText {
 }
 
 /// Converts all line ends to `\n` if the text has lone `\r` line ends, as old Macs wrote them.
-fn line_ends(text: &str) -> Cow<'_, str> {
+fn normalise_line_ends(text: &str) -> Cow<'_, str> {
     let alone = |(offset, _): (usize, &str)| text.as_bytes().get(offset + 1) != Some(&b'\n');
     if !text.match_indices('\r').any(alone) {
         return Cow::Borrowed(text);
@@ -112,7 +112,7 @@ fn line_ends(text: &str) -> Cow<'_, str> {
 
 /// The bytes from 0x80 to 0x9f that German and English texts use in Windows-1252, with their characters.
 /// Bytes outside this range mean the same as in Latin-1.
-const MARKS: [(u8, char); 10] = [
+const WINDOWS_1252_PUNCTUATION: [(u8, char); 10] = [
     (0x80, '€'),
     (0x82, '‚'),
     (0x84, '„'),
@@ -126,7 +126,7 @@ const MARKS: [(u8, char); 10] = [
 ];
 
 /// Maximum number of accented letters in a row. More of them suggest another alphabet.
-const ACCENTS_MAX: usize = 2;
+const CONSECUTIVE_ACCENTS_MAX: usize = 2;
 
 fn windows_1252(bytes: &[u8]) -> Option<String> {
     // If some non-ASCII characters are valid UTF-8, the file is UTF-8 with damaged bytes, not Windows-1252.
@@ -140,10 +140,10 @@ fn windows_1252(bytes: &[u8]) -> Option<String> {
         let character = match byte {
             0..=0x7f | 0xa0 | 0xa7 | 0xab | 0xb0 | 0xb7 | 0xbb => char::from(*byte),
             0xc0..=0xff if !matches!(byte, 0xd7 | 0xf7) => char::from(*byte),
-            _ => MARKS.iter().find(|(mark, _)| mark == byte)?.1,
+            _ => WINDOWS_1252_PUNCTUATION.iter().find(|(mark, _)| mark == byte)?.1,
         };
         accents = if *byte >= 0xc0 { accents + 1 } else { 0 };
-        if accents > ACCENTS_MAX {
+        if accents > CONSECUTIVE_ACCENTS_MAX {
             return None;
         }
         text.push(character);

@@ -7,7 +7,7 @@ use raft_sim::{Action, NodeId, Observed};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fingerprints.txt");
+const FINGERPRINTS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fingerprints.txt");
 
 /// After an intended change of behaviour, update `fingerprints.txt` with `UPDATE=1 cargo test -p raft-sim
 /// --test replay`.
@@ -18,9 +18,9 @@ fn generated_runs_have_the_stored_fingerprints() {
         let _ = writeln!(found, "{number} {}", reference_recording(number).fingerprint);
     }
     if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(FILE, &found).unwrap();
+        std::fs::write(FINGERPRINTS_PATH, &found).unwrap();
     }
-    let saved = std::fs::read_to_string(FILE).unwrap();
+    let saved = std::fs::read_to_string(FINGERPRINTS_PATH).unwrap();
     for (stored, found) in saved.lines().zip(found.lines()) {
         assert_eq!(stored, found, "a run has changed its course");
     }

@@ -9,7 +9,7 @@ use serde_bytes::ByteBuf;
 /// The first bytes of every incident file.
 const MAGIC: &[u8] = b"Raftarium incident\n";
 /// The format version of new files. Files with a later one are refused.
-const FORMAT: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 /// Level of compression, from 0 to 10.
 const COMPRESSION_LEVEL: u8 = 6;
 
@@ -66,7 +66,7 @@ impl Incident {
             missing: self.missing.clone(),
         };
         let mut bytes = MAGIC.to_vec();
-        bytes.extend(FORMAT.to_le_bytes());
+        bytes.extend(FORMAT_VERSION.to_le_bytes());
         bytes.extend(miniz_oxide::deflate::compress_to_vec(
             &named::encode(&written),
             COMPRESSION_LEVEL,
@@ -99,10 +99,10 @@ impl Incident {
             .split_first_chunk()
             .ok_or_else(|| TapeError::unreadable("incident", &"it is cut off"))?;
         let format = u32::from_le_bytes(*format);
-        if format > FORMAT {
+        if format > FORMAT_VERSION {
             return Err(TapeError::Later {
                 format,
-                known: FORMAT,
+                known: FORMAT_VERSION,
             });
         }
         let bytes = decompress_to_vec_with_limit(rest, bytes_max).map_err(|error| match error.status {

@@ -9,11 +9,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::{fmt, mem};
 
-/// A part ends when its steps have this size in bytes, or after [`PART_MICROS`]. New readers can start only
+/// A part ends when its steps have this size in bytes, or after [`PART_MICROS_MAX`]. New readers can start only
 /// at the beginning of a part.
-const PART_BYTES: usize = 1 << 20;
+const PART_BYTES_MAX: usize = 1 << 20;
 /// The time after which a part ends, in microseconds.
-const PART_MICROS: u64 = 20_000_000;
+const PART_MICROS_MAX: u64 = 20_000_000;
 /// Estimated memory of the state at the beginning of a part, in bytes, without its entries. It counts towards
 /// the size of the tape, because an idle node has many parts with few steps.
 const STATE_BYTES: usize = 16 << 10;
@@ -219,19 +219,25 @@ impl Writer {
             last: now,
             cut: Vec::new(),
         };
-        writer.begin(node);
+        writer.begin_part(node);
         writer
     }
 
     /// Begins a new part, and drops the oldest ones if the tape is full.
-    fn begin(&mut self, node: &Node) {
+    fn begin_part(&mut self, node: &Node) {
         // The state of the node does not show to which nodes the host sends no messages. The part therefore
         // begins with a `Cut` step for each of them.
         let cut = self.cut.iter().map(|to| Step::Cut(*to, true));
         let mut parts = self.tape.parts();
         // A busy node fills each part. Room for a whole part avoids that a growing one is copied many times.
-        let is_busy = parts.back().is_some_and(|part| part.steps.len() >= PART_BYTES);
-        let steps = Vec::with_capacity(if is_busy { PART_BYTES + PART_BYTES / 8 } else { 0 });
+        let is_busy = parts
+            .back()
+            .is_some_and(|part| part.steps.len() >= PART_BYTES_MAX);
+        let steps = Vec::with_capacity(if is_busy {
+            PART_BYTES_MAX + PART_BYTES_MAX / 8
+        } else {
+            0
+        });
         let steps = cut.fold(steps, |steps, step| append(steps, Micros::ZERO, &step));
         let number = parts.back().map_or(0, |part| part.number + 1);
         parts.push_back(Part {
@@ -309,13 +315,13 @@ impl Writer {
         let is_full = match self.tape.parts().back_mut() {
             Some(part) => {
                 part.steps.extend_from_slice(&self.steps);
-                part.steps.len() >= PART_BYTES || self.last.since(self.since).0 >= PART_MICROS
+                part.steps.len() >= PART_BYTES_MAX || self.last.since(self.since).0 >= PART_MICROS_MAX
             }
             None => true,
         };
         self.steps.clear();
         if is_full {
-            self.begin(node);
+            self.begin_part(node);
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use clap::{Arg, Command, CommandFactory};
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/commands.md");
+const REFERENCE_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/commands.md");
 const UPDATE_COMMAND: &str = "RAFTARIUM_WRITE=1 cargo test -p raftarium --bin raftarium docs";
 const WIDTH: usize = 110;
 
@@ -157,10 +157,10 @@ fn wrap(first: &str, rest: &str, text: &str) -> String {
 fn command_reference_matches_the_help_texts() {
     let page = page();
     if std::env::var_os("RAFTARIUM_WRITE").is_some() {
-        std::fs::write(FILE, &page).unwrap();
+        std::fs::write(REFERENCE_PATH, &page).unwrap();
     }
     assert!(
-        std::fs::read_to_string(FILE).unwrap_or_default() == page,
+        std::fs::read_to_string(REFERENCE_PATH).unwrap_or_default() == page,
         "docs/commands.md is out of date. Update it with: {UPDATE_COMMAND}"
     );
 }

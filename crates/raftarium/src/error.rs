@@ -29,7 +29,7 @@ pub(crate) enum Error {
     #[error(transparent)]
     Settings(#[from] SettingsError),
     #[error("cannot set a handler for Ctrl-C: {0}")]
-    Handler(#[from] ctrlc::Error),
+    SignalHandler(#[from] ctrlc::Error),
     /// An error of a real node, or of a command for real nodes.
     #[error("{0}")]
     Node(String),
@@ -47,14 +47,14 @@ pub(crate) enum Error {
 impl Error {
     /// The exit status for all errors except interrupts, failed disks and unusable data. clap also uses it for
     /// invalid arguments.
-    pub(crate) const STATUS: u8 = 2;
+    pub(crate) const EXIT_STATUS: u8 = 2;
     /// The exit status for failed disks and unusable data.
-    pub(crate) const DATA_STATUS: u8 = 4;
+    pub(crate) const DATA_EXIT_STATUS: u8 = 4;
 
     pub(crate) const fn status(&self) -> u8 {
         match self {
             Self::Interrupted => 130,
-            Self::Disk(_) | Self::Unrecoverable(_) => Self::DATA_STATUS,
+            Self::Disk(_) | Self::Unrecoverable(_) => Self::DATA_EXIT_STATUS,
             Self::Usage(_)
             | Self::Read { .. }
             | Self::Write { .. }
@@ -64,8 +64,8 @@ impl Error {
             | Self::Page(_)
             | Self::Results { .. }
             | Self::Settings(_)
-            | Self::Handler(_)
-            | Self::Node(_) => Self::STATUS,
+            | Self::SignalHandler(_)
+            | Self::Node(_) => Self::EXIT_STATUS,
         }
     }
 

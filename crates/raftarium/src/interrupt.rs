@@ -10,7 +10,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
 /// Interval between two checks for an interrupt.
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Extra time after an interrupt, so that almost finished work can complete.
 const GRACE_PERIOD: Duration = Duration::from_millis(400);
 
@@ -57,7 +57,7 @@ impl Stop {
     /// Blocks until Ctrl-C or SIGTERM.
     pub(crate) fn wait(&self) {
         while !self.is_set() {
-            std::thread::sleep(CHECK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -72,7 +72,7 @@ impl Stop {
         });
         let mut interrupted = None;
         loop {
-            match result.recv_timeout(CHECK_EVERY) {
+            match result.recv_timeout(POLL_INTERVAL) {
                 Ok(done) => return Some(done),
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => {

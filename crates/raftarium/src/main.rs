@@ -71,14 +71,14 @@ struct Args {
     #[command(subcommand)]
     command: Command,
     #[command(flatten)]
-    common: Common,
+    common: CommonOptions,
     #[command(flatten)]
     color: colorchoice_clap::Color,
 }
 
 /// The options of all commands.
 #[derive(clap::Args, Clone, Debug)]
-struct Common {
+struct CommonOptions {
     /// Print the result as one JSON document. Simulated times are in microseconds.
     #[arg(long, global = true, help_heading = "Global options")]
     json: bool,
@@ -179,7 +179,7 @@ impl From<Outcome> for ExitCode {
             Outcome::Failure => 1,
             Outcome::Inconclusive => 3,
             Outcome::Interrupted => 130,
-            Outcome::Error => Error::STATUS,
+            Outcome::Error => Error::EXIT_STATUS,
         })
     }
 }
@@ -219,7 +219,7 @@ fn print_parse_error(error: &clap::Error) -> ExitCode {
         let words: Vec<_> = sentence.split_whitespace().collect();
         terminal::json(&serde_json::json!({ "error": words.join(" ") }));
     }
-    ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(Error::STATUS))
+    ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(Error::EXIT_STATUS))
 }
 
 /// Runs a command that waits for answers from nodes. Ctrl-C ends it at once.

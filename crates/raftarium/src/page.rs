@@ -8,18 +8,18 @@ use std::net::{IpAddr, TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
 /// The default port of `raftarium open`. `cargo xtask run` uses it, too.
-pub(crate) const PORT: u16 = 8080;
-/// The address of the page on [`PORT`].
+pub(crate) const DEFAULT_PORT: u16 = 8080;
+/// The address of the page on [`DEFAULT_PORT`].
 pub(crate) const LOCAL_URL: &str = "http://127.0.0.1:8080/";
 /// Time limit for connecting to a server on this machine.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// Time limit for a server on this machine to send its front page.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// Distinguishes the page's `index.html` from other sites.
-const TITLE: &str = "<title>Raftarium:";
+const TITLE_PREFIX: &str = "<title>Raftarium:";
 
 /// Returns the address of a page on a port of this machine.
-pub(crate) fn on_port(port: u16) -> String {
+pub(crate) fn url_on_port(port: u16) -> String {
     format!("http://127.0.0.1:{port}/")
 }
 
@@ -42,7 +42,7 @@ pub(crate) fn is_served_on(port: u16, stop: &Stop) -> Result<bool, Error> {
             .proxy(None)
             .max_redirects(0)
             .timeout_global(Some(ANSWER_TIMEOUT));
-        let Ok(response) = config.build().new_agent().get(on_port(port)).call() else {
+        let Ok(response) = config.build().new_agent().get(url_on_port(port)).call() else {
             return false;
         };
         let mut head = Vec::new();
@@ -52,7 +52,7 @@ pub(crate) fn is_served_on(port: u16, stop: &Stop) -> Result<bool, Error> {
             .into_reader()
             .take(64 << 10)
             .read_to_end(&mut head);
-        String::from_utf8_lossy(&head).contains(TITLE)
+        String::from_utf8_lossy(&head).contains(TITLE_PREFIX)
     };
     stop.wait_for(ask).ok_or(Error::Interrupted)
 }
@@ -119,7 +119,7 @@ mod tests {
             address("https://example.org/lab/").unwrap(),
             "https://example.org/lab/"
         );
-        assert_eq!(address("").unwrap(), on_port(PORT));
+        assert_eq!(address("").unwrap(), url_on_port(DEFAULT_PORT));
         assert!(address("my page").is_err());
     }
 

@@ -90,11 +90,11 @@ impl Members {
 /// Creates the first configuration. It can have only one voter, because a change without a joint
 /// configuration adds at most one.
 fn first_configuration(steps: &[Step]) -> Result<Configuration, ChangeError> {
-    const NOBODY: NodeId = NodeId(u32::MAX);
-    let Ok(nobody) = Configuration::of([NOBODY]) else {
+    const PLACEHOLDER_NODE: NodeId = NodeId(u32::MAX);
+    let Ok(nobody) = Configuration::of([PLACEHOLDER_NODE]) else {
         return Err(ChangeError::NoVoters);
     };
-    let mut all = vec![Step::Remove(NOBODY)];
+    let mut all = vec![Step::Remove(PLACEHOLDER_NODE)];
     all.extend_from_slice(steps);
     let configuration = nobody.joint(&all, false)?.left()?;
     match configuration.voters().len() {

@@ -126,7 +126,7 @@ fn split(line: &str) -> Result<Vec<String>, SyntaxError> {
         }
     }
     if in_parentheses {
-        return Err(SyntaxError::Parenthesis);
+        return Err(SyntaxError::UnbalancedParenthesis);
     }
     if !word.is_empty() {
         words.push(word);
@@ -148,7 +148,7 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, (usize, SyntaxError)> {
         }
         let mut line = first.trim().to_owned();
         while let Some(continued) = line.strip_suffix('\\') {
-            let (_, more) = lines.next().ok_or((number, SyntaxError::Continuation))?;
+            let (_, more) = lines.next().ok_or((number, SyntaxError::TrailingBackslash))?;
             line = format!("{} {}", continued.trim_end(), more.trim());
         }
         let command = Command::parse(&line).map_err(|why| (number, why))?;
@@ -167,7 +167,7 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, (usize, SyntaxError)> {
         let mut printed = Vec::new();
         if lines.next_if(|(_, line)| *line == "----").is_some() {
             loop {
-                let (_, line) = lines.next().ok_or((number, SyntaxError::NotClosed))?;
+                let (_, line) = lines.next().ok_or((number, SyntaxError::UnclosedOutput))?;
                 if line == "----" && lines.next_if(|(_, line)| *line == "----").is_some() {
                     break;
                 }
@@ -231,15 +231,15 @@ mod tests {
         assert_eq!(parse("\ncommand\ninput\n"), Err((2, SyntaxError::NoSeparator)));
         assert_eq!(
             parse("a\n----\n----\nx\n----\n"),
-            Err((1, SyntaxError::NotClosed))
+            Err((1, SyntaxError::UnclosedOutput))
         );
         assert_eq!(
             parse("a\n----\n\nb x=(1\n----\n"),
-            Err((4, SyntaxError::Parenthesis))
+            Err((4, SyntaxError::UnbalancedParenthesis))
         );
         let found = "x=1)".to_owned();
         assert_eq!(parse("b x=1)\n----\n"), Err((1, SyntaxError::Argument { found })));
-        assert_eq!(parse("b \\"), Err((1, SyntaxError::Continuation)));
+        assert_eq!(parse("b \\"), Err((1, SyntaxError::TrailingBackslash)));
     }
 
     #[test]

@@ -36,14 +36,14 @@ pub enum SyntaxError {
     /// A command has no `----` after it.
     NoSeparator,
     /// The output begins with two lines `----`, but does not end with two.
-    NotClosed,
-    Parenthesis,
+    UnclosedOutput,
+    UnbalancedParenthesis,
     /// An argument is not a name, `name=value` or `name=(value,...)`.
     Argument {
         found: String,
     },
     /// The last line ends with a backslash, but there is no next line that could continue it.
-    Continuation,
+    TrailingBackslash,
 }
 
 impl ConformanceError {
@@ -76,17 +76,17 @@ impl fmt::Display for SyntaxError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NoSeparator => f.write_str("there is no `----` after this command"),
-            Self::NotClosed => {
+            Self::UnclosedOutput => {
                 f.write_str("the output begins with two lines `----`, but does not end with two")
             }
-            Self::Parenthesis => f.write_str("there is no `)` for this `(`"),
+            Self::UnbalancedParenthesis => f.write_str("there is no `)` for this `(`"),
             Self::Argument { found } => {
                 write!(
                     f,
                     "`{found}` is not an argument; it must be NAME, NAME=VALUE or NAME=(VALUE,...)"
                 )
             }
-            Self::Continuation => f.write_str("the last line ends with `\\`, which continues it"),
+            Self::TrailingBackslash => f.write_str("the last line ends with `\\`, which continues it"),
         }
     }
 }

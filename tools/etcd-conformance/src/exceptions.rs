@@ -26,7 +26,7 @@ pub enum Exception {
 }
 
 /// The exceptions, each with a description and a reason.
-const TABLE: &[(Exception, &str, &str)] = &[
+const DESCRIPTIONS: &[(Exception, &str, &str)] = &[
     (
         Exception::MembershipOnAppend,
         "commits and their messages during a membership change",
@@ -88,7 +88,7 @@ const TABLE: &[(Exception, &str, &str)] = &[
 
 impl Exception {
     fn row(self) -> (&'static str, &'static str) {
-        TABLE
+        DESCRIPTIONS
             .iter()
             .find(|(exception, ..)| *exception == self)
             .map_or(("", ""), |(_, what, why)| (what, why))
@@ -109,7 +109,7 @@ impl Exception {
 /// applied, but in our core when it is appended. For each script, a test in
 /// `crates/raftarium-core/tests/core/etcd_membership.rs` makes the same changes. Each element contains a description of
 /// the script and the name of this test.
-pub const PORTED: &[(&str, &str)] = &[
+pub const PORTED_SCRIPTS: &[(&str, &str)] = &[
     (
         "a single voter adds a second one, which has no log yet",
         "single_voter_adds_second_voter_that_catches_up_from_snapshot",
@@ -139,16 +139,16 @@ mod tests {
     #[test]
     fn every_ported_script_has_a_test() {
         let tests = include_str!("../../../crates/raftarium-core/tests/core/etcd_membership.rs");
-        for (_, test) in PORTED {
+        for (_, test) in PORTED_SCRIPTS {
             assert!(tests.contains(&format!("fn {test}()")), "{test}");
         }
     }
 
     #[test]
     fn every_intended_difference_has_one_description_and_reason() {
-        for (at, (exception, what, why)) in TABLE.iter().enumerate() {
+        for (at, (exception, what, why)) in DESCRIPTIONS.iter().enumerate() {
             assert!(!what.is_empty() && why.len() > what.len() / 2);
-            assert!(TABLE[..at].iter().all(|(other, ..)| other != exception));
+            assert!(DESCRIPTIONS[..at].iter().all(|(other, ..)| other != exception));
             assert_eq!((exception.what(), exception.why()), (*what, *why));
         }
     }

@@ -34,6 +34,6 @@ mod script;
 
 pub use datadriven::{Argument, Case, Command};
 pub use error::{ConformanceError, SyntaxError};
-pub use exceptions::{Exception, PORTED};
+pub use exceptions::{Exception, PORTED_SCRIPTS};
 pub use report::{Excepted, Failure, FileReport, Report, Verdict};
 pub use run::{replay, run};

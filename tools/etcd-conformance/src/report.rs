@@ -1,7 +1,7 @@
 //! Test results: counts for each file, and every failure in full.
 
 use crate::error::ConformanceError;
-use crate::exceptions::{Exception, PORTED};
+use crate::exceptions::{Exception, PORTED_SCRIPTS};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
@@ -165,7 +165,7 @@ impl fmt::Display for Report {
                 f,
                 "\nScripts in which a configuration takes effect when it is applied, with their tests in raftarium-core:"
             )?;
-            for (script, test) in PORTED {
+            for (script, test) in PORTED_SCRIPTS {
                 writeln!(f, "       {script}: etcd_membership::{test}")?;
             }
         }

@@ -17,16 +17,16 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
-use crate::digest::{sha256, short_name};
+use crate::digest::{sha256, short_digest};
 use crate::files::{list, name_of, read, read_text, write};
-use crate::program::{FINDER, File, PAGE, Program};
+use crate::program::{FINDER_PROGRAM, File, PAGE_PROGRAM, Program};
 use crate::{offline, split, styles, texts};
 
 /// The picture that other sites show for a link to the page. The page itself never loads it.
-pub(crate) const PREVIEW: &str = "preview.png";
+pub(crate) const PREVIEW_FILE: &str = "preview.png";
 
-const BOOT: &str = include_str!("boot.js");
-const WORKER: &str = include_str!("worker.js");
+const BOOT_SCRIPT: &str = include_str!("boot.js");
+const WORKER_SCRIPT: &str = include_str!("worker.js");
 
 #[derive(Default)]
 pub(crate) struct Options<'a> {
@@ -54,13 +54,13 @@ pub(crate) fn assemble(from: &Path, to: &Path, options: &Options) -> Result<()> 
 
 /// Turns Trunk's output in the directory `to` into the page.
 pub(crate) fn assemble_in_place(to: &Path, options: &Options) -> Result<()> {
-    let mut page = Program::find(to, PAGE)?;
+    let mut page = Program::find(to, PAGE_PROGRAM)?;
     let mut later = Vec::new();
     if let (Some(parts), Some(map)) = (options.parts, options.map) {
         let mut parts = split::split(&page.wasm.bytes, parts, map)?.into_iter();
         page.replace(parts.next().unwrap_or_default())?;
         for (name, bytes) in split::LATER_PARTS.iter().zip(parts) {
-            let name = format!("{name}-{}.wasm", short_name(&bytes));
+            let name = format!("{name}-{}.wasm", short_digest(&bytes));
             later.push(File::write(to, &name, bytes)?);
         }
     } else {
@@ -83,7 +83,7 @@ pub(crate) fn assemble_in_place(to: &Path, options: &Options) -> Result<()> {
         .context("index.html has no `<link data-trunk rel=\"rust\">`, which boot.js replaces")?;
     let html = match options.address {
         // Most sites that show the preview picture accept only an absolute address.
-        Some(address) => html.replace(&format!("./{PREVIEW}"), &format!("{address}{PREVIEW}")),
+        Some(address) => html.replace(&format!("./{PREVIEW_FILE}"), &format!("{address}{PREVIEW_FILE}")),
         None => html,
     };
     write(&index, styles::join(to, &html)?)?;
@@ -92,19 +92,19 @@ pub(crate) fn assemble_in_place(to: &Path, options: &Options) -> Result<()> {
 
 /// Writes boot.js and the files that it loads later.
 fn boot_script(directory: &Path, page: &Program, later: &[File], offline: bool) -> Result<File> {
-    let mut finder = Program::find(directory, FINDER)?;
+    let mut finder = Program::find(directory, FINDER_PROGRAM)?;
     finder.name_by_digest()?;
     // Browsers may cache these files forever, so each new version needs a new name.
     let named = |name: &str, extension: &str, text: &str| {
-        let name = format!("{name}-{}.{extension}", short_name(text.as_bytes()));
+        let name = format!("{name}-{}.{extension}", short_digest(text.as_bytes()));
         File::write(directory, &name, text)
     };
-    let worker = without_comments(WORKER).replace("@GLUE@", &finder.glue.address());
+    let worker = without_comments(WORKER_SCRIPT).replace("@GLUE@", &finder.glue.address());
     let worker = named("worker", "js", &worker)?;
     let cards = named("cards", "txt", &texts::gallery()?)?;
     let tour = named("tour", "txt", &texts::tour()?)?;
     let offline = if offline {
-        format!("./{}", offline::NAME)
+        format!("./{}", offline::WORKER_FILE)
     } else {
         String::new()
     };
@@ -113,7 +113,7 @@ fn boot_script(directory: &Path, page: &Program, later: &[File], offline: bool) 
         let (address, integrity, digest) = (part.address(), part.integrity(), sha256(&part.bytes));
         format!("[\"{address}\", \"{integrity}\", \"{digest}\"],")
     });
-    let mut boot = without_comments(BOOT)
+    let mut boot = without_comments(BOOT_SCRIPT)
         .replace("@OFFLINE@", &offline)
         .replace("@PARTS@", &parts.collect::<String>());
     for (placeholder, file) in [
@@ -161,7 +161,7 @@ mod tests {
         let directory = std::env::temp_dir().join(format!("raftarium-{name}-{}", std::process::id()));
         let (from, to) = (directory.join("from"), directory.join("to"));
         fs::create_dir_all(&from).unwrap();
-        for program in [PAGE, FINDER] {
+        for program in [PAGE_PROGRAM, FINDER_PROGRAM] {
             write(&from.join(format!("{program}_bg.wasm")), "").unwrap();
             write(&from.join(format!("{program}.js")), "").unwrap();
         }
@@ -197,7 +197,7 @@ mod tests {
                 ..Options::default()
             };
             assemble(&from, &to, &options).unwrap();
-            let worker = read_text(&to.join(offline::NAME)).unwrap();
+            let worker = read_text(&to.join(offline::WORKER_FILE)).unwrap();
             assert!(worker.contains(expected), "{worker}");
         }
         fs::remove_dir_all(from.parent().unwrap()).unwrap();
@@ -239,7 +239,7 @@ mod tests {
         fonts.retain(|path| name_of(path).ends_with(".woff2"));
         assert_eq!(fonts.len(), 2);
         for font in fonts {
-            let (name, digest) = (name_of(&font), short_name(&read(&font).unwrap()));
+            let (name, digest) = (name_of(&font), short_digest(&read(&font).unwrap()));
             assert!(name.ends_with(&format!("-{digest}.woff2")), "{name} is {digest}");
             assert!(page.contains(&format!("href=\"web/fonts/{name}\"")), "{name}");
             assert!(styles.contains(&format!("url(\"./{name}\")")), "{name}");

@@ -10,7 +10,7 @@ pub(crate) fn integrity(bytes: &[u8]) -> String {
 }
 
 /// Returns a short name that changes with the contents, for files that browsers may cache forever.
-pub(crate) fn short_name(bytes: &[u8]) -> String {
+pub(crate) fn short_digest(bytes: &[u8]) -> String {
     hex(&Sha384::digest(bytes)[..8])
 }
 
@@ -25,7 +25,7 @@ fn hex(bytes: &[u8]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{integrity, sha256, short_name};
+    use super::{integrity, sha256, short_digest};
 
     /// Uses the examples in FIPS 180-4.
     #[test]
@@ -34,7 +34,7 @@ mod tests {
             integrity(b"abc"),
             "sha384-ywB1P0WjXou1oD1pmsZQBycsMqsO3tFjGotgWkP/W+2AhgcroefMI1i67KE0yCWn"
         );
-        assert_eq!(short_name(b"abc"), "cb00753f45a35e8b");
+        assert_eq!(short_digest(b"abc"), "cb00753f45a35e8b");
         assert_eq!(
             sha256(b"abc"),
             "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"

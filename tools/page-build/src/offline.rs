@@ -4,12 +4,12 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use crate::assemble::{PREVIEW, without_comments};
-use crate::digest::{integrity, short_name};
+use crate::assemble::{PREVIEW_FILE, without_comments};
+use crate::digest::{integrity, short_digest};
 use crate::files::{list, name_of, read, write};
 
 /// Browsers look for a new version of the worker at the same address, so the name must never change.
-pub(crate) const NAME: &str = "offline.js";
+pub(crate) const WORKER_FILE: &str = "offline.js";
 const CACHING_WORKER: &str = include_str!("offline.js");
 const UNREGISTERING_WORKER: &str = include_str!("online.js");
 
@@ -21,7 +21,7 @@ pub(crate) fn write_worker(directory: &Path, is_offline: bool) -> Result<()> {
     } else {
         without_comments(UNREGISTERING_WORKER)
     };
-    write(&directory.join(NAME), script)
+    write(&directory.join(WORKER_FILE), script)
 }
 
 /// Returns the service worker that stores all files in `directory`. It stores index.html under the address of
@@ -30,7 +30,7 @@ fn caching_worker(directory: &Path) -> Result<String> {
     let mut files = String::from("{");
     for file in list(directory)? {
         let name = match name_of(&file).as_str() {
-            NAME | PREVIEW => continue,
+            WORKER_FILE | PREVIEW_FILE => continue,
             "index.html" => String::new(),
             name => name.to_owned(),
         };
@@ -38,6 +38,6 @@ fn caching_worker(directory: &Path) -> Result<String> {
     }
     files.push_str("\n}");
     Ok(without_comments(CACHING_WORKER)
-        .replace("@VERSION@", &short_name(files.as_bytes()))
+        .replace("@VERSION@", &short_digest(files.as_bytes()))
         .replace("@FILES@", &files))
 }

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
 
-use crate::digest::{integrity, short_name};
+use crate::digest::{integrity, short_digest};
 use crate::files::{list, name_of, read, write};
 
 /// Name of the program that shows the page.
-pub(crate) const PAGE: &str = "raftarium-web";
+pub(crate) const PAGE_PROGRAM: &str = "raftarium-web";
 /// Name of the worker's program, which searches for runs.
-pub(crate) const FINDER: &str = "raftarium-finder";
+pub(crate) const FINDER_PROGRAM: &str = "raftarium-finder";
 
 pub(crate) struct File {
     path: PathBuf,
@@ -55,17 +55,17 @@ pub(crate) struct Program {
 
 impl Program {
     pub(crate) fn find(directory: &Path, name: &'static str) -> Result<Self> {
-        let ending = "_bg.wasm";
+        let suffix = "_bg.wasm";
         let mut found = list(directory)?;
-        found.retain(|path| name_of(path).starts_with(name) && name_of(path).ends_with(ending));
+        found.retain(|path| name_of(path).starts_with(name) && name_of(path).ends_with(suffix));
         let [wasm] = &found[..] else {
             bail!(
-                "{} must contain one file {name}*{ending}, but has {}. `<link data-trunk rel=\"rust\">` in index.html says what Trunk builds",
+                "{} must contain one file {name}*{suffix}, but has {}. `<link data-trunk rel=\"rust\">` in index.html says what Trunk builds",
                 directory.display(),
                 found.len()
             );
         };
-        let glue = wasm.with_file_name(name_of(wasm).replace(ending, ".js"));
+        let glue = wasm.with_file_name(name_of(wasm).replace(suffix, ".js"));
         Ok(Self {
             name,
             wasm: File::read(wasm.clone())?,
@@ -77,14 +77,17 @@ impl Program {
     pub(crate) fn replace(&mut self, bytes: Vec<u8>) -> Result<()> {
         self.wasm.bytes = bytes;
         write(&self.wasm.path, &self.wasm.bytes)?;
-        self.wasm
-            .rename(&format!("{}-{}_bg.wasm", self.name, short_name(&self.wasm.bytes)))
+        self.wasm.rename(&format!(
+            "{}-{}_bg.wasm",
+            self.name,
+            short_digest(&self.wasm.bytes)
+        ))
     }
 
     /// Renames both files so that their names contain a digest. Trunk does this only for the page's main
     /// program.
     pub(crate) fn name_by_digest(&mut self) -> Result<()> {
-        let name = format!("{}-{}", self.name, short_name(&self.wasm.bytes));
+        let name = format!("{}-{}", self.name, short_digest(&self.wasm.bytes));
         self.wasm.rename(&format!("{name}_bg.wasm"))?;
         self.glue.rename(&format!("{name}.js"))
     }

@@ -8,7 +8,7 @@ use anyhow::Result;
 use crate::digest::sha256;
 use crate::files::{list, read, read_text, source, write};
 
-const CHECKSUMS: &str = "SHA256SUMS";
+const CHECKSUMS_FILE: &str = "SHA256SUMS";
 
 /// Writes `changes.html` and `SHA256SUMS` into `directory`.
 pub(crate) fn publish(directory: &Path) -> Result<()> {
@@ -16,7 +16,7 @@ pub(crate) fn publish(directory: &Path) -> Result<()> {
     write(&directory.join("changes.html"), changes)?;
     let mut sums = String::new();
     checksums(directory, "", &mut sums)?;
-    write(&directory.join(CHECKSUMS), sums)
+    write(&directory.join(CHECKSUMS_FILE), sums)
 }
 
 /// Adds a line for each file below `directory`, in the format of `sha256sum`.
@@ -25,7 +25,7 @@ fn checksums(directory: &Path, path_prefix: &str, sums: &mut String) -> Result<(
         let name = format!("{path_prefix}{}", crate::files::name_of(&path));
         if path.is_dir() {
             checksums(&path, &format!("{name}/"), sums)?;
-        } else if name != CHECKSUMS {
+        } else if name != CHECKSUMS_FILE {
             writeln!(sums, "{}  {name}", sha256(&read(&path)?))?;
         }
     }

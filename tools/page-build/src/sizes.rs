@@ -5,27 +5,27 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::assemble::PREVIEW;
+use crate::assemble::PREVIEW_FILE;
 use crate::files::{list, name_of, read};
 
 /// Maximum size of the files that load before the cluster runs, compressed with brotli: the program's first
 /// part, its glue, the scripts and the styles. All limits are slightly above the current sizes, so that
 /// growth is noticed.
-const FIRST_MAX: u64 = 268 * 1024;
+const FIRST_LOAD_BYTES_MAX: u64 = 268 * 1024;
 /// Maximum size of everything that loads even if the visitor only watches: the first load, the fonts, and the
 /// second part of the program.
-const WATCHING_MAX: u64 = 470 * 1024;
+const PASSIVE_VISIT_BYTES_MAX: u64 = 470 * 1024;
 /// Maximum size of the program's last part and the service worker, which load when the visitor uses the page.
 /// Embedded pages, saved runs, and links to a run or into the tour wait for the whole program.
-const REST_MAX: u64 = 600 * 1024;
+const ON_INTERACTION_BYTES_MAX: u64 = 600 * 1024;
 /// Maximum size of the files that load with the first search or with the gallery: the search program, which
 /// also contains the simulator, and the cards.
-const ON_DEMAND_MAX: u64 = 224 * 1024;
+const ON_DEMAND_BYTES_MAX: u64 = 224 * 1024;
 /// Maximum size of the tour's chapters, which load with the tour.
-const TOUR_MAX: u64 = 14 * 1024;
+const TOUR_BYTES_MAX: u64 = 14 * 1024;
 /// Maximum size of the fonts (`web/fonts/make.py`), which load after the program. Until then, the page uses a
 /// system font.
-const FONTS_MAX: u64 = 60 * 1024;
+const FONTS_BYTES_MAX: u64 = 60 * 1024;
 
 /// Compresses with Node.js, which is already installed for wasm-opt. A compressor in Rust would take minutes
 /// in a debug build.
@@ -44,19 +44,31 @@ pub(crate) fn check(directory: &Path) -> Result<()> {
     println!("{}", table(&sizes));
     let sum = |load: LoadStage| load.of(&sizes).map(|size| size.brotli).sum::<u64>();
     let first = sum(LoadStage::First);
-    let watching = first + sum(LoadStage::Fonts) + sum(LoadStage::Watching);
+    let passive_visit = first + sum(LoadStage::Fonts) + sum(LoadStage::PassiveVisit);
     println!(
         "Before the cluster runs: {} KB. For a visitor who only watches: {} KB.\n",
         kib(first),
-        kib(watching)
+        kib(passive_visit)
     );
     for (what, size, max) in [
-        ("the first load", first, FIRST_MAX),
-        ("what loads without being asked for", watching, WATCHING_MAX),
-        ("the rest of the program", sum(LoadStage::InUse), REST_MAX),
-        ("what loads on demand", sum(LoadStage::OnDemand), ON_DEMAND_MAX),
-        ("the tour", sum(LoadStage::Tour), TOUR_MAX),
-        ("the fonts", sum(LoadStage::Fonts), FONTS_MAX),
+        ("the first load", first, FIRST_LOAD_BYTES_MAX),
+        (
+            "what loads without being asked for",
+            passive_visit,
+            PASSIVE_VISIT_BYTES_MAX,
+        ),
+        (
+            "the rest of the program",
+            sum(LoadStage::OnInteraction),
+            ON_INTERACTION_BYTES_MAX,
+        ),
+        (
+            "what loads on demand",
+            sum(LoadStage::OnDemand),
+            ON_DEMAND_BYTES_MAX,
+        ),
+        ("the tour", sum(LoadStage::Tour), TOUR_BYTES_MAX),
+        ("the fonts", sum(LoadStage::Fonts), FONTS_BYTES_MAX),
     ] {
         ensure!(
             size <= max,
@@ -81,8 +93,8 @@ struct Size {
 enum LoadStage {
     First,
     Fonts,
-    Watching,
-    InUse,
+    PassiveVisit,
+    OnInteraction,
     OnDemand,
     Tour,
 }
@@ -91,8 +103,8 @@ impl LoadStage {
     const ALL: [Self; 6] = [
         Self::First,
         Self::Fonts,
-        Self::Watching,
-        Self::InUse,
+        Self::PassiveVisit,
+        Self::OnInteraction,
         Self::OnDemand,
         Self::Tour,
     ];
@@ -100,9 +112,9 @@ impl LoadStage {
     fn of_file(name: &str) -> Self {
         let has_prefix = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));
         if has_prefix(&["watch-"]) {
-            Self::Watching
+            Self::PassiveVisit
         } else if has_prefix(&["rest-", "offline.js"]) {
-            Self::InUse
+            Self::OnInteraction
         } else if has_prefix(&["worker-", "raftarium-finder-", "cards-"]) {
             Self::OnDemand
         } else if has_prefix(&["tour-"]) {
@@ -118,8 +130,8 @@ impl LoadStage {
         match self {
             Self::First => "first load",
             Self::Fonts => "fonts",
-            Self::Watching => "right after",
-            Self::InUse => "in use",
+            Self::PassiveVisit => "right after",
+            Self::OnInteraction => "in use",
             Self::OnDemand => "on demand",
             Self::Tour => "with the tour",
         }
@@ -132,7 +144,7 @@ impl LoadStage {
 
 fn measure(directory: &Path) -> Result<Vec<Size>> {
     let mut files = list(directory)?;
-    files.retain(|file| file.is_file() && name_of(file) != PREVIEW);
+    files.retain(|file| file.is_file() && name_of(file) != PREVIEW_FILE);
     let output = Command::new("node")
         .args(["-e", MEASURE_SCRIPT, "--"])
         .args(&files)

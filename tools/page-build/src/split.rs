@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 use splitter::LinkMap;
 
 use crate::files::{read, read_text, write};
-use crate::program::{PAGE, Program};
+use crate::program::{PAGE_PROGRAM, Program};
 
 /// The names of the parts that load after the first one. `watch` contains the other functions that the page
 /// needs while the visitor only watches. `rest` loads when the visitor uses the page. `tests/e2e/split.mjs`
@@ -19,7 +19,7 @@ pub(crate) const LATER_PARTS: [&str; 2] = ["watch", "rest"];
 /// Writes a version of the page's program that records which functions are called. `from` is the directory with
 /// Trunk's output.
 pub(crate) fn mark(from: &Path, program: &Path) -> Result<()> {
-    let page = Program::find(from, PAGE)?;
+    let page = Program::find(from, PAGE_PROGRAM)?;
     write(program, splitter::mark(&page.wasm.bytes)?)
 }
 

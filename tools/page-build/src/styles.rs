@@ -6,7 +6,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::digest::short_name;
+use crate::digest::short_digest;
 use crate::files::read_text;
 use crate::program::File;
 
@@ -28,7 +28,7 @@ pub(crate) fn join(directory: &Path, html: &str) -> Result<String> {
     }
     joined.push_str(left);
     ensure!(link_offset.is_some(), "index.html links no stylesheet");
-    let name = format!("style-{}.css", short_name(sheets.as_bytes()));
+    let name = format!("style-{}.css", short_digest(sheets.as_bytes()));
     let file = File::write(directory, &name, sheets)?;
     let link = format!(
         "<link rel=\"stylesheet\" href=\"{}\" integrity=\"{}\">",

@@ -10,9 +10,9 @@ use crate::assemble::{self, Options};
 use crate::files::{list, name_of, read_text, write};
 
 /// If this variable is set, the caller assembles the page itself: `cargo xtask dist` splits it first.
-const ASSEMBLE_LATER: &str = "RAFTARIUM_ASSEMBLE_LATER";
+const ASSEMBLE_LATER_VARIABLE: &str = "RAFTARIUM_ASSEMBLE_LATER";
 /// A placeholder in the reload script, which only `trunk serve` adds to index.html.
-const RELOAD_SCRIPT: &str = "__TRUNK_ADDRESS__";
+const RELOAD_SCRIPT_MARKER: &str = "__TRUNK_ADDRESS__";
 
 pub(crate) fn run() -> Result<()> {
     let staging = env::var_os("TRUNK_STAGING_DIR").context("only Trunk runs `trunk-hook`: see Trunk.toml")?;
@@ -24,12 +24,12 @@ pub(crate) fn run() -> Result<()> {
              current wasm-opt."
         );
     }
-    if env::var_os(ASSEMBLE_LATER).is_some() {
+    if env::var_os(ASSEMBLE_LATER_VARIABLE).is_some() {
         return Ok(());
     }
     let index = staging.join("index.html");
     let html = read_text(&index)?;
-    let is_served = html.contains(RELOAD_SCRIPT);
+    let is_served = html.contains(RELOAD_SCRIPT_MARKER);
     if is_served {
         write(&index, allow_reload_script(&html)?)?;
     }

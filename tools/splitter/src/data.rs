@@ -17,17 +17,17 @@ use wasmparser::Operator;
 
 use crate::SplitError;
 use crate::map::{Chunk, LinkMap};
-use crate::program::{MEMORY, Program, count};
+use crate::program::{PROGRAM_MEMORY_INDEX, Program, count};
 
 /// The size of an address in bytes, and its alignment.
 const ADDRESS_BYTES: usize = 4;
 /// If a number in a function is not the start address of a constant, it also refers to the constants that
 /// begin at most this number of bytes after it. The reason is that compilers can subtract a fixed offset from
 /// an address, and add it again when the program runs.
-const OFFSET_MAX: u32 = 16;
+const ADDRESS_OFFSET_MAX: u32 = 16;
 /// In the first part, a gap of up to this many bytes between constants is filled with zeros. When compressed,
 /// the zeros are smaller than the header of another data segment.
-const SHORT_GAP: u32 = 64;
+const FILLED_GAP_BYTES_MAX: u32 = 64;
 
 /// The memory at the start of the program.
 struct Memory<'a> {
@@ -119,7 +119,7 @@ impl<'a> Data<'a> {
         let chunks = if is_exact {
             exact
         } else {
-            map.at(number, OFFSET_MAX)
+            map.at(number, ADDRESS_OFFSET_MAX)
         };
         let range = |Chunk {
                          addresses,
@@ -178,7 +178,9 @@ impl<'a> Data<'a> {
                 match ranges.last_mut() {
                     Some(last) if last.end == address => last.end += 1,
                     // The first part is loaded into an empty memory, so it may write zeros between its constants.
-                    Some(last) if part == 0 && last.end < address && address - last.end <= SHORT_GAP => {
+                    Some(last)
+                        if part == 0 && last.end < address && address - last.end <= FILLED_GAP_BYTES_MAX =>
+                    {
                         last.end = address + 1;
                     }
                     _ => ranges.push(address..address + 1),
@@ -202,7 +204,7 @@ impl<'a> Data<'a> {
                 }
             });
             let start = ConstExpr::i32_const(addresses.start.cast_signed());
-            section.active(MEMORY, &start, bytes.collect::<Vec<u8>>());
+            section.active(PROGRAM_MEMORY_INDEX, &start, bytes.collect::<Vec<u8>>());
         }
         (section.len(), section)
     }
@@ -250,7 +252,7 @@ fn numbers(program: &Program, functions: &[u32], map: &LinkMap) -> Result<Vec<u3
                 | Operator::I64Load32S { memarg }
                 | Operator::I64Load32U { memarg } => {
                     let mut address = u32::try_from(memarg.offset).unwrap_or(u32::MAX);
-                    // This address is complete, so it refers to one constant, and not to those within [`OFFSET_MAX`].
+                    // This address is complete, so it refers to one constant, and not to those within [`ADDRESS_OFFSET_MAX`].
                     if let Some(base) = numbers.pop_if(|_| follows_constant) {
                         address = address.saturating_add(base);
                         let constant = map.at(address, 0).iter().find(|chunk| !chunk.is_strings);

@@ -14,7 +14,7 @@ pub enum SplitError {
     #[error(
         "the record of calls has {marks} functions, but the program has {functions}: it belongs to another program"
     )]
-    OtherProgram { marks: usize, functions: usize },
+    MarkCountMismatch { marks: usize, functions: usize },
 }
 
 impl From<wasm_encoder::reencode::Error<SplitError>> for SplitError {

@@ -13,8 +13,8 @@ use crate::program::Program;
 /// is not imported: 1 if the function was called.
 pub const MARKS: &str = "marks";
 /// The index of the memory [`MARKS`]. The program's own memory has index 0.
-const MEMORY: u32 = 1;
-const PAGE: u64 = 64 * 1024;
+const MARKS_MEMORY_INDEX: u32 = 1;
+const WASM_PAGE_BYTES: u64 = 64 * 1024;
 
 struct Marker {
     functions: u64,
@@ -29,11 +29,11 @@ impl Reencode for Marker {
         memories: &mut MemorySection,
         section: MemorySectionReader<'_>,
     ) -> Result<(), Error<SplitError>> {
-        if section.count() != MEMORY {
+        if section.count() != MARKS_MEMORY_INDEX {
             return Err(Error::UserError(SplitError::Unsupported("more than one memory")));
         }
         utils::parse_memory_section(self, memories, section)?;
-        let pages = self.functions.div_ceil(PAGE);
+        let pages = self.functions.div_ceil(WASM_PAGE_BYTES);
         memories.memory(MemoryType {
             minimum: pages,
             maximum: Some(pages),
@@ -50,7 +50,7 @@ impl Reencode for Marker {
         section: ExportSectionReader<'_>,
     ) -> Result<(), Error<SplitError>> {
         utils::parse_export_section(self, exports, section)?;
-        exports.export(MARKS, ExportKind::Memory, MEMORY);
+        exports.export(MARKS, ExportKind::Memory, MARKS_MEMORY_INDEX);
         Ok(())
     }
 
@@ -65,7 +65,7 @@ impl Reencode for Marker {
         function.instruction(&Instruction::I32Store8(MemArg {
             offset: 0,
             align: 0,
-            memory_index: MEMORY,
+            memory_index: MARKS_MEMORY_INDEX,
         }));
         self.next += 1;
         let mut reader = body.get_operators_reader()?;

@@ -11,12 +11,12 @@ use wasmparser::{
 use crate::SplitError;
 
 /// The index of the table that contains functions for indirect calls. Compilers create only one such table.
-pub(crate) const TABLE: u32 = 0;
-pub(crate) const MEMORY: u32 = 0;
+pub(crate) const FUNCTION_TABLE_INDEX: u32 = 0;
+pub(crate) const PROGRAM_MEMORY_INDEX: u32 = 0;
 
 /// Part of the error for a program that uses WebAssembly exceptions. rustc uses them to unwind after panics,
 /// unless the Cargo profile sets `panic = "abort"`, as the profile `page` does.
-const EXCEPTIONS: &str = "exceptions (is `panic = \"abort\"` missing from its profile?)";
+const EXCEPTIONS_ERROR_TEXT: &str = "exceptions (is `panic = \"abort\"` missing from its profile?)";
 
 /// The sections of a program. Functions are numbered as in WebAssembly, with the imported ones first.
 #[derive(Default)]
@@ -60,7 +60,7 @@ impl<'a> Program<'a> {
                     let import = import?;
                     let kind = match import.ty {
                         TypeRef::Func(kind) => kind,
-                        TypeRef::Tag(_) => return Err(SplitError::Unsupported(EXCEPTIONS)),
+                        TypeRef::Tag(_) => return Err(SplitError::Unsupported(EXCEPTIONS_ERROR_TEXT)),
                         _ => return Err(SplitError::Unsupported("an import that is not a function")),
                     };
                     self.import_types.push(kind);
@@ -72,7 +72,7 @@ impl<'a> Program<'a> {
             }
             Payload::TableSection(section) => self.tables = Some(section),
             Payload::MemorySection(section) => self.memories = Some(section),
-            Payload::TagSection(_) => return Err(SplitError::Unsupported(EXCEPTIONS)),
+            Payload::TagSection(_) => return Err(SplitError::Unsupported(EXCEPTIONS_ERROR_TEXT)),
             Payload::GlobalSection(section) => self.globals = Some(section),
             Payload::ExportSection(section) => {
                 self.exports = section.into_iter().collect::<Result<_, _>>()?;
@@ -90,18 +90,18 @@ impl<'a> Program<'a> {
     }
 
     /// Returns the number of imported functions.
-    pub(crate) fn imported(&self) -> u32 {
+    pub(crate) fn import_count(&self) -> u32 {
         count(self.imports.len())
     }
 
     /// Returns the indexes of the functions that are not imported.
     pub(crate) fn own(&self) -> std::ops::Range<u32> {
-        self.imported()..self.imported() + count(self.bodies.len())
+        self.import_count()..self.import_count() + count(self.bodies.len())
     }
 
     /// Returns the position of a function among those that are not imported, or `None` if it is imported.
     pub(crate) fn position(&self, function: u32) -> Option<usize> {
-        Some(function.checked_sub(self.imported())? as usize)
+        Some(function.checked_sub(self.import_count())? as usize)
     }
 
     pub(crate) fn type_of(&self, function: u32) -> u32 {
@@ -140,7 +140,7 @@ impl<'a> Program<'a> {
         for segment in self.data.clone().into_iter().flatten() {
             let segment = segment?;
             let DataKind::Active {
-                memory_index: MEMORY,
+                memory_index: PROGRAM_MEMORY_INDEX,
                 offset_expr,
             } = segment.kind
             else {
@@ -168,7 +168,7 @@ impl<'a> Program<'a> {
             else {
                 return Err(SplitError::Unsupported("table slots that are filled at run time"));
             };
-            if table_index.unwrap_or(TABLE) != TABLE {
+            if table_index.unwrap_or(FUNCTION_TABLE_INDEX) != FUNCTION_TABLE_INDEX {
                 return Err(SplitError::Unsupported("a second table of functions"));
             }
             let Operator::I32Const { value } = offset_expr.get_operators_reader().read()? else {

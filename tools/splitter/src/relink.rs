@@ -8,17 +8,17 @@ use wasm_encoder::{Function, Instruction};
 use wasmparser::{FunctionBody, Operator};
 
 use crate::SplitError;
-use crate::program::TABLE;
+use crate::program::FUNCTION_TABLE_INDEX;
 
 /// The location of a function, as seen from a module.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Location {
     /// Defined or imported by this module, with this index.
-    Here(u32),
+    Local(u32),
     /// In another part, and called through the table slot `slot`. `kind` is the type of the function.
     Slot { slot: u32, kind: u32 },
     /// Not called by this module.
-    Nowhere,
+    Unused,
 }
 
 pub(crate) struct Relinker<'p> {
@@ -34,7 +34,7 @@ impl Reencode for Relinker<'_> {
 
     fn function_index(&mut self, function: u32) -> Result<u32, Error<SplitError>> {
         let index = match self.locations.get(function as usize) {
-            Some(Location::Here(index)) => Some(index),
+            Some(Location::Local(index)) => Some(index),
             _ => self.stubs.get(&function),
         };
         index.copied().ok_or(Error::UserError(SplitError::Unsupported(
@@ -69,6 +69,6 @@ pub(crate) fn call_slot(function: &mut Function, slot: u32, kind: u32) {
     function.instruction(&Instruction::I32Const(slot.cast_signed()));
     function.instruction(&Instruction::CallIndirect {
         type_index: kind,
-        table_index: TABLE,
+        table_index: FUNCTION_TABLE_INDEX,
     });
 }

@@ -14,7 +14,7 @@ use wasmparser::{Export, ExternalKind, SectionLimited};
 use crate::SplitError;
 use crate::data::Data;
 use crate::map::LinkMap;
-use crate::program::{Program, TABLE, count};
+use crate::program::{FUNCTION_TABLE_INDEX, Program, count};
 use crate::relink::{Location, Relinker, call_slot};
 
 /// Module names for imports, which boot.js also uses. For each later part, the first part imports a function
@@ -51,7 +51,7 @@ struct Plan<'w, 'a> {
 pub fn split(program: &[u8], parts: &[u8], map: &LinkMap) -> Result<Vec<Vec<u8>>, SplitError> {
     let program = Program::read(program)?;
     if parts.len() < program.bodies.len() {
-        return Err(SplitError::OtherProgram {
+        return Err(SplitError::MarkCountMismatch {
             marks: parts.len(),
             functions: program.bodies.len(),
         });
@@ -139,7 +139,7 @@ impl<'w, 'a> Plan<'w, 'a> {
     /// Returns the location of each function, as seen from a part. `numbered` are the functions that the part
     /// imports or contains, with their new numbers.
     fn locations(&self, numbered: impl Iterator<Item = (u32, u32)>) -> Vec<Location> {
-        let mut locations = vec![Location::Nowhere; self.program.own().end as usize];
+        let mut locations = vec![Location::Unused; self.program.own().end as usize];
         for (function, slot) in &self.slot_of {
             locations[*function as usize] = Location::Slot {
                 slot: *slot,
@@ -147,7 +147,7 @@ impl<'w, 'a> Plan<'w, 'a> {
             };
         }
         for (index, function) in numbered {
-            locations[function as usize] = Location::Here(index);
+            locations[function as usize] = Location::Local(index);
         }
         locations
     }
@@ -200,7 +200,7 @@ impl<'w, 'a> Plan<'w, 'a> {
         let mut tables = TableSection::new();
         for (index, table) in (0..).zip(program.tables.clone().into_iter().flatten()) {
             let mut table = table?;
-            if index == TABLE {
+            if index == FUNCTION_TABLE_INDEX {
                 let more = self.added.len() as u64;
                 table.ty.initial += more;
                 table.ty.maximum = table.ty.maximum.map(|maximum| maximum + more);
@@ -295,10 +295,10 @@ impl<'w, 'a> Plan<'w, 'a> {
         let [mut tables, mut memories, mut globals] = [Vec::new(), Vec::new(), Vec::new()];
         for (index, table) in (0..).zip(program.tables.clone().into_iter().flatten()) {
             let mut kind = wasm_encoder::reencode::utils::table_type(&mut relinker, table?.ty)?;
-            if index == TABLE {
+            if index == FUNCTION_TABLE_INDEX {
                 let more = self.added.len() as u64;
                 kind.minimum += more;
-                kind.maximum = kind.maximum.map(|most| most + more);
+                kind.maximum = kind.maximum.map(|maximum| maximum + more);
             }
             tables.push(EntityType::Table(kind));
         }

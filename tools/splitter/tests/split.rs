@@ -42,7 +42,7 @@ const CONSTANTS: [(i32, &[u8]); 12] = [
     (408, b"function 4 reads this"),
 ];
 /// The address of the shorter text in that item of [`CONSTANTS`]: "function 3 the end".
-const END: i32 = 152 + 22;
+const SHORTER_TEXT_ADDRESS: i32 = 152 + 22;
 const MAP: &str = "
   10       0       15         program.o:(.rodata.a)
   28       0       15         program.o:(.rodata.b)
@@ -62,7 +62,7 @@ const MAP: &str = "
 fn addresses(function: u32) -> &'static [i32] {
     match function {
         2 => &[16, 88, 300],
-        3 => &[16, 40, END],
+        3 => &[16, 40, SHORTER_TEXT_ADDRESS],
         4 => &[64, 112, 152, 320, 400, 408],
         _ => &[],
     }
@@ -298,7 +298,7 @@ fn load_from_a_fixed_address_takes_its_constant_but_not_the_next() {
 #[test]
 fn string_is_split_if_an_earlier_part_refers_only_to_its_end() {
     let parts = split_program(&PARTS);
-    assert_eq!(text(&parts[1], END), "function 3 the end");
+    assert_eq!(text(&parts[1], SHORTER_TEXT_ADDRESS), "function 3 the end");
     assert_eq!(text(&parts[2], 152), "function 4 reads all, ");
 }
 
@@ -356,7 +356,7 @@ fn invalid_program_and_mismatched_call_record_are_rejected() {
     assert!(matches!(mark(b"no program"), Err(SplitError::Unreadable(_))));
     assert!(matches!(
         split(&program(), &[1], &map()),
-        Err(SplitError::OtherProgram {
+        Err(SplitError::MarkCountMismatch {
             marks: 1,
             functions: 6
         })

@@ -46,11 +46,11 @@ fn list() -> String {
 
 pub(crate) fn main() -> ExitCode {
     let args = Args::parse();
-    let separate = std::env::var_os(IN_NAMESPACE_VARIABLE).is_some();
-    if !separate {
+    let separate_network = std::env::var_os(IN_NAMESPACE_VARIABLE).is_some();
+    if !separate_network {
         enter_namespaces();
     }
-    match torture(&args, separate) {
+    match torture(&args, separate_network) {
         Ok(status) => status,
         Err(error) => {
             eprintln!("error: {error}");
@@ -83,7 +83,7 @@ fn enter_namespaces() {
     }
 }
 
-fn torture(args: &Args, separate: bool) -> Result<ExitCode, String> {
+fn torture(args: &Args, separate_network: bool) -> Result<ExitCode, String> {
     if let Some(unknown) = args
         .only
         .iter()
@@ -96,7 +96,7 @@ fn torture(args: &Args, separate: bool) -> Result<ExitCode, String> {
         .filter(|fault| args.only.is_empty() || args.only.iter().any(|name| name == fault.name));
     let mut faults = Vec::new();
     for fault in chosen {
-        match fault.needs.missing(separate) {
+        match fault.needs.missing(separate_network) {
             None => faults.push(fault),
             Some(missing) => println!("{} is left out: it needs {missing}.", fault.name),
         }
@@ -116,7 +116,7 @@ fn torture(args: &Args, separate: bool) -> Result<ExitCode, String> {
         length: Duration::from_secs(args.seconds),
         faults,
         transport: args.transport.clone(),
-        separate,
+        separate_network,
     };
     if plan.directory.exists() {
         std::fs::remove_dir_all(&plan.directory)

@@ -12,11 +12,11 @@ use std::thread::{JoinHandle, sleep, spawn};
 use std::time::Duration;
 
 /// Pause between two requests of a client, in microseconds. It limits the load.
-const PAUSE_US: std::ops::Range<u64> = 500..6_000;
+const REQUEST_PAUSE_MICROS: std::ops::Range<u64> = 500..6_000;
 /// Pause after a client could not connect to a node.
 const RECONNECT_DELAY: Duration = Duration::from_millis(20);
 /// Maximum number of times that a command with `ONCE` is sent. The nodes run it only once.
-const ATTEMPTS: u32 = 8;
+const ONCE_ATTEMPTS_MAX: u32 = 8;
 
 /// A script that loses an addition unless it is atomic.
 const ADD_SCRIPT: &str =
@@ -26,7 +26,7 @@ const ADD_SCRIPT: &str =
 pub(crate) type Nodes = Arc<RwLock<Vec<Address>>>;
 
 #[derive(Clone)]
-pub(crate) struct Shared {
+pub(crate) struct SharedState {
     pub(crate) histories: Arc<Histories>,
     pub(crate) nodes: Nodes,
     pub(crate) counts: Arc<Counts>,
@@ -57,13 +57,13 @@ impl Counts {
 
 /// Running clients. They stop when the `Load` is dropped.
 pub(crate) struct Load {
-    pub(crate) shared: Shared,
+    pub(crate) shared: SharedState,
     threads: Vec<JoinHandle<()>>,
 }
 
 impl Load {
     pub(crate) fn start(nodes: Nodes, clients: u32, seed: u64) -> Self {
-        let shared = Shared {
+        let shared = SharedState {
             histories: Arc::new(Histories::new()),
             nodes,
             counts: Arc::default(),
@@ -74,7 +74,7 @@ impl Load {
             spawn(move || {
                 while !client.shared.stop.load(Ordering::Relaxed) {
                     client.act();
-                    sleep(Duration::from_micros(client.random.u64(PAUSE_US)));
+                    sleep(Duration::from_micros(client.random.u64(REQUEST_PAUSE_MICROS)));
                 }
             })
         };
@@ -96,7 +96,7 @@ impl Drop for Load {
 
 /// A client. It stays connected to one node until a request fails.
 pub(crate) struct Client {
-    pub(crate) shared: Shared,
+    pub(crate) shared: SharedState,
     number: u32,
     random: Rng,
     connection: Option<(Address, Redis)>,
@@ -107,7 +107,7 @@ pub(crate) struct Client {
 }
 
 impl Client {
-    pub(crate) fn new(shared: Shared, number: u32, seed: u64) -> Self {
+    pub(crate) fn new(shared: SharedState, number: u32, seed: u64) -> Self {
         Self {
             shared,
             number,
@@ -278,7 +278,7 @@ impl Client {
     }
 
     /// Adds a number to the value of a key. Repeats the request on other nodes until its outcome is known, at
-    /// most [`ATTEMPTS`] times.
+    /// most [`ONCE_ATTEMPTS_MAX`] times.
     fn add_once(&mut self, key: &str) {
         let (amount, id) = (self.random.i64(1..100), self.unique_value().to_string());
         let node = self.connection.as_ref().map_or(0, |(address, _)| address.node);
@@ -291,7 +291,7 @@ impl Client {
             Outcome::Refused("it was never sent".to_owned()),
             amount.to_string(),
         );
-        for _ in 0..ATTEMPTS {
+        for _ in 0..ONCE_ATTEMPTS_MAX {
             if !self.connect(None) {
                 sleep(RECONNECT_DELAY);
                 continue;

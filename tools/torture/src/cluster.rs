@@ -17,8 +17,8 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// Time limit for each step of a healthy cluster, such as an election. Long enough for a busy machine.
-pub const LIMIT: Duration = Duration::from_secs(30);
-const CHECK_EVERY: Duration = Duration::from_millis(20);
+pub const STEP_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The ports of a node, and the network in which it listens on them.
 #[derive(Clone, Debug)]
@@ -47,14 +47,14 @@ impl Address {
 
 /// Options for starting a node.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Launch {
+pub(crate) struct LaunchOptions {
     /// A program such as `strace` that starts the node, and the arguments of this program. Empty if the node
     /// starts directly.
     pub(crate) wrapper: Vec<OsString>,
     pub(crate) environment: Vec<(&'static str, OsString)>,
 }
 
-struct Running {
+struct RunningNode {
     child: Child,
     /// Length in bytes of the file with the node's standard error when this process was started. Everything
     /// after that is from this process.
@@ -69,9 +69,9 @@ pub struct Cluster {
     addresses: BTreeMap<u32, Address>,
     /// Number of nodes that founded the cluster. All others join later.
     first: u32,
-    running: BTreeMap<u32, Running>,
+    running: BTreeMap<u32, RunningNode>,
     links: Links,
-    separate: bool,
+    separate_network: bool,
     unused_ports: Range<u16>,
 }
 
@@ -84,14 +84,14 @@ impl Cluster {
         Self::with(program, directory, nodes, "", false)
     }
 
-    /// Like [`Cluster::new`], with additional settings for the description, one per line. If `separate` is
+    /// Like [`Cluster::new`], with additional settings for the description, one per line. If `separate_network` is
     /// true, each node gets its own network.
     pub(crate) fn with(
         program: &Path,
         directory: &Path,
         nodes: u32,
         settings: &str,
-        separate: bool,
+        separate_network: bool,
     ) -> io::Result<Self> {
         fs::create_dir_all(directory)?;
         let mut cluster = Self {
@@ -102,7 +102,7 @@ impl Cluster {
             first: nodes,
             running: BTreeMap::new(),
             links: Links::default(),
-            separate,
+            separate_network,
             unused_ports: 0..0,
         };
         cluster.add(nodes)?;
@@ -124,8 +124,8 @@ impl Cluster {
         for _ in 0..count {
             let port = self.next_ports()?;
             let node = self.addresses.keys().next_back().map_or(1, |last| last + 1);
-            let host = if self.separate {
-                Host::separate()?
+            let host = if self.separate_network {
+                Host::separate_network()?
             } else {
                 Host::shared()
             };
@@ -136,7 +136,7 @@ impl Cluster {
                 http: port + 2,
                 host: Arc::new(host),
             };
-            for other in self.addresses.values().filter(|_| self.separate) {
+            for other in self.addresses.values().filter(|_| self.separate_network) {
                 self.links.join(new.end(), other.end())?;
             }
             self.addresses.insert(node, new);
@@ -197,10 +197,10 @@ impl Cluster {
     /// # Errors
     /// The program cannot be started.
     pub fn start(&mut self, node: u32) -> io::Result<()> {
-        self.start_with(node, &Launch::default())
+        self.start_with(node, &LaunchOptions::default())
     }
 
-    pub(crate) fn start_with(&mut self, node: u32, launch: &Launch) -> io::Result<()> {
+    pub(crate) fn start_with(&mut self, node: u32, launch: &LaunchOptions) -> io::Result<()> {
         let words = launch
             .wrapper
             .iter()
@@ -226,7 +226,7 @@ impl Cluster {
         let stderr_offset = report.metadata()?.len();
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(report);
         let child = host.within(|| command.spawn())?;
-        self.running.insert(node, Running { child, stderr_offset });
+        self.running.insert(node, RunningNode { child, stderr_offset });
         Ok(())
     }
 
@@ -292,7 +292,7 @@ impl Cluster {
             if ended.is_some() || Instant::now() > until {
                 return ended;
             }
-            sleep(CHECK_EVERY);
+            sleep(POLL_INTERVAL);
         }
     }
 
@@ -305,7 +305,7 @@ impl Cluster {
     /// Sends a command such as `GET x` to a node. Returns `None` if the node does not answer.
     #[must_use]
     pub fn ask(&self, node: u32, line: &str) -> Option<Reply> {
-        self.ask_within(node, line, LIMIT)
+        self.ask_within(node, line, STEP_TIMEOUT)
     }
 
     pub(crate) fn ask_within(&self, node: u32, line: &str, timeout: Duration) -> Option<Reply> {
@@ -334,16 +334,16 @@ impl Cluster {
     /// Waits until a node considers itself the leader.
     ///
     /// # Errors
-    /// No node is leader within [`LIMIT`]. The error contains the reports of the nodes.
+    /// No node is leader within [`STEP_TIMEOUT`]. The error contains the reports of the nodes.
     pub fn wait_for_leader(&self) -> Result<u32, String> {
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + STEP_TIMEOUT;
         loop {
             match self.leader() {
                 Some(leader) => return Ok(leader),
                 None if Instant::now() > until => {
-                    return Err(format!("no leader within {LIMIT:?}:\n{}", self.reports()));
+                    return Err(format!("no leader within {STEP_TIMEOUT:?}:\n{}", self.reports()));
                 }
-                None => sleep(CHECK_EVERY),
+                None => sleep(POLL_INTERVAL),
             }
         }
     }
@@ -362,7 +362,9 @@ impl Cluster {
         let address = self.address(node);
         let url = format!("http://127.0.0.1:{}{path}", address.http);
         let post = || {
-            let request = agent(LIMIT).post(&url).header("Content-Type", "application/json");
+            let request = agent(STEP_TIMEOUT)
+                .post(&url)
+                .header("Content-Type", "application/json");
             let mut response = request.send(body).map_err(io::Error::other)?;
             let text = response.body_mut().read_to_string().unwrap_or_default();
             match response.status().as_u16() {

@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// Size of a sector in bytes. A disk may write its sectors in any order.
-const SECTOR: u64 = 512;
+const SECTOR_BYTES: u64 = 512;
 
 /// Returns the newest file of the log.
 pub(crate) fn log_file(directory: &Path) -> Option<PathBuf> {
@@ -48,7 +48,7 @@ pub(crate) fn tear_tail(path: &Path, random: &mut Rng) -> io::Result<()> {
     };
     let mut file = OpenOptions::new().write(true).open(path)?;
     // Leave a gap, so that zeros at the end of the last record are not overwritten.
-    file.seek(SeekFrom::Start(end as u64 + SECTOR))?;
+    file.seek(SeekFrom::Start(end as u64 + SECTOR_BYTES))?;
     file.write_all(&part)
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn lose_sectors(path: &Path, unsynced: &Range<u64>, random: &mut Rng)
     let mut file = OpenOptions::new().write(true).open(path)?;
     let (all, mut start) = (random.bool(), unsynced.start);
     while start < unsynced.end {
-        let end = ((start / SECTOR + 1) * SECTOR).min(unsynced.end);
+        let end = ((start / SECTOR_BYTES + 1) * SECTOR_BYTES).min(unsynced.end);
         if all || end == unsynced.end || random.bool() {
             file.seek(SeekFrom::Start(start))?;
             file.write_all(&vec![0; usize::try_from(end - start).unwrap_or_default()])?;

@@ -5,7 +5,7 @@ mod clocks;
 mod disks;
 mod outages;
 
-use crate::cluster::LIMIT;
+use crate::cluster::STEP_TIMEOUT;
 use crate::links::Cut;
 use crate::rounds::Harness;
 use clocks::{boot_clock, clock, faketime};
@@ -22,13 +22,13 @@ use std::time::{Duration, Instant};
 pub struct Fault {
     pub name: &'static str,
     pub help: &'static str,
-    pub needs: Needs,
+    pub needs: Requirement,
     pub(crate) cause: fn(&mut Harness<'_>) -> Result<bool, String>,
 }
 
 /// What a machine needs, so that a fault can be caused on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Needs {
+pub enum Requirement {
     Nothing,
     /// The program `strace`.
     Strace,
@@ -40,7 +40,7 @@ pub enum Needs {
 
 macro_rules! faults {
     ($($name:literal $cause:ident $needs:ident $help:literal)*) => {
-        pub const FAULTS: &[Fault] = &[$(Fault { name: $name, help: $help, needs: Needs::$needs, cause: $cause }),*];
+        pub const FAULTS: &[Fault] = &[$(Fault { name: $name, help: $help, needs: Requirement::$needs, cause: $cause }),*];
     };
 }
 
@@ -66,11 +66,11 @@ faults! {
     "boot-clock" boot_clock Faketime "start a node with a clock that is wrong by an hour or a year"
 }
 
-impl Needs {
-    /// Returns what this machine lacks, or `None` if the fault can be caused on it. `separate` is true if
+impl Requirement {
+    /// Returns what this machine lacks, or `None` if the fault can be caused on it. `separate_network` is true if
     /// each node has its own network.
     #[must_use]
-    pub fn missing(self, separate: bool) -> Option<&'static str> {
+    pub fn missing(self, separate_network: bool) -> Option<&'static str> {
         let has_strace = || {
             Command::new("strace")
                 .arg("-V")
@@ -81,7 +81,7 @@ impl Needs {
             Self::Nothing => None,
             Self::Strace => (!has_strace()).then_some("the program strace"),
             Self::Namespaces => {
-                (!separate).then_some("the program unshare, with permission to create namespaces")
+                (!separate_network).then_some("the program unshare, with permission to create namespaces")
             }
             Self::Faketime => faketime().is_none().then_some("Debian's package libfaketime"),
         }
@@ -138,7 +138,7 @@ fn pause(harness: &mut Harness<'_>) -> Result<bool, String> {
 
 /// Sends an operator command to the leader, and repeats it until it succeeds.
 fn post_admin_command(harness: &mut Harness<'_>, path: &str, body: &str) -> Result<(), String> {
-    let until = Instant::now() + LIMIT;
+    let until = Instant::now() + STEP_TIMEOUT;
     loop {
         let leader = harness.cluster.wait_for_leader()?;
         match harness.cluster.post_admin_command(leader, path, body) {
@@ -199,14 +199,14 @@ fn random_cut_kind(harness: &mut Harness<'_>) -> Cut {
 
 fn cut(harness: &mut Harness<'_>, sends: bool, receives: bool) {
     let side = random_subset(harness);
-    let how = random_cut_kind(harness);
+    let cut_kind = random_cut_kind(harness);
     for inside in &side {
         for outside in harness.members.iter().filter(|node| !side.contains(node)) {
             if sends {
-                harness.cluster.links().cut(*inside, *outside, how);
+                harness.cluster.links().cut(*inside, *outside, cut_kind);
             }
             if receives {
-                harness.cluster.links().cut(*outside, *inside, how);
+                harness.cluster.links().cut(*outside, *inside, cut_kind);
             }
         }
     }

@@ -12,11 +12,11 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 /// Number of keys that the clients write to at the same time.
-const KEYS: usize = 4;
+const ACTIVE_KEYS: usize = 4;
 /// Number of writes after which clients use a new key.
-const WRITES_MAX: usize = 250;
+const WRITES_PER_KEY_MAX: usize = 250;
 /// Number of writes with an unknown outcome after which clients use a new key.
-const UNKNOWN_MAX: usize = 6;
+const UNKNOWN_WRITES_PER_KEY_MAX: usize = 6;
 
 /// The outcome of a request, as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ struct Line {
 }
 
 #[derive(Debug, Default)]
-struct Key {
+struct KeyHistory {
     history: History,
     lines: Vec<Line>,
     requests: u64,
@@ -50,11 +50,11 @@ struct Key {
 }
 
 #[derive(Debug, Default)]
-struct Content {
-    keys: BTreeMap<String, Key>,
+struct HistoriesState {
+    keys: BTreeMap<String, KeyHistory>,
     /// The keys are named `key-SLOT-NUMBER`. Clients write to one key for each `SLOT` at a time. This array
     /// contains the `NUMBER` of that key, indexed by `SLOT`.
-    current: [usize; KEYS],
+    current: [usize; ACTIVE_KEYS],
     /// The keys that were used since the last check.
     used: BTreeSet<String>,
 }
@@ -71,7 +71,7 @@ pub(crate) struct Call {
 
 #[derive(Debug)]
 pub(crate) struct Histories {
-    content: Mutex<Content>,
+    content: Mutex<HistoriesState>,
     started: Instant,
 }
 
@@ -94,7 +94,7 @@ impl Histories {
         }
     }
 
-    fn content(&self) -> MutexGuard<'_, Content> {
+    fn content(&self) -> MutexGuard<'_, HistoriesState> {
         self.content.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -102,10 +102,11 @@ impl Histories {
     /// key.
     pub(crate) fn key(&self, draw: usize) -> String {
         let mut content = self.content();
-        let slot = draw % KEYS;
+        let slot = draw % ACTIVE_KEYS;
         let name = |number: usize| format!("key-{slot}-{number}");
         let current = name(content.current[slot]);
-        let is_full = |key: &Key| key.writes >= WRITES_MAX || key.unknown >= UNKNOWN_MAX;
+        let is_full =
+            |key: &KeyHistory| key.writes >= WRITES_PER_KEY_MAX || key.unknown >= UNKNOWN_WRITES_PER_KEY_MAX;
         if !content.keys.get(&current).is_some_and(is_full) {
             return current;
         }
@@ -232,11 +233,12 @@ fn transcript(lines: &[Line], stuck: u64) -> String {
 
 /// Returns the lines of a printed history around the request that does not fit, and around its answer.
 pub(crate) fn excerpt(transcript: &str) -> impl Iterator<Item = &str> {
-    const CONTEXT: usize = 8;
+    const CONTEXT_LINES: usize = 8;
     let lines = transcript.lines().enumerate();
     let marked = lines.clone().filter(|(_, line)| line.starts_with('*'));
     let marked: Vec<_> = marked.map(|(number, _)| number).collect();
-    let near = lines.filter(move |(number, _)| marked.iter().any(|mark| mark.abs_diff(*number) <= CONTEXT));
+    let near =
+        lines.filter(move |(number, _)| marked.iter().any(|mark| mark.abs_diff(*number) <= CONTEXT_LINES));
     near.map(|(_, line)| line)
 }
 
@@ -309,7 +311,7 @@ mod tests {
     fn key_with_many_writes_is_replaced_by_a_new_key() {
         let histories = Histories::new();
         let first = histories.key(0);
-        for _ in 0..WRITES_MAX {
+        for _ in 0..WRITES_PER_KEY_MAX {
             assert_eq!(histories.key(0), first);
             ask(&histories, &format!("add {first} 1"), Some(1));
         }

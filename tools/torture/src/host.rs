@@ -16,7 +16,7 @@ impl Host {
     }
 
     /// Creates a separate network. This needs the program `unshare`, and permission to use it.
-    pub(crate) fn separate() -> io::Result<Self> {
+    pub(crate) fn separate_network() -> io::Result<Self> {
         // `unshare` creates the namespace, and runs only until this process has opened the namespace's file.
         // The open file keeps the namespace alive.
         let mut holder = Command::new("unshare")

@@ -26,8 +26,8 @@ mod rounds;
 pub use ports::{RESERVED_PORTS, reserve_ports};
 #[cfg(unix)]
 pub use {
-    cluster::{Address, Cluster, LIMIT},
-    faults::{FAULTS, Fault, Needs},
+    cluster::{Address, Cluster, STEP_TIMEOUT},
+    faults::{FAULTS, Fault, Requirement},
     redis::{Redis, Reply},
-    rounds::{Plan, Report, Row, TRANSPORTS, run},
+    rounds::{FaultStats, Plan, Report, TRANSPORTS, run},
 };

@@ -9,7 +9,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::thread::{self, sleep};
 use std::time::Duration;
 
-const CHECK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The effect of a cut on connections. Datagrams are lost in both cases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +59,7 @@ impl Links {
                 Some(Cut::Silent) => {}
             }
             drop(cuts);
-            sleep(CHECK_EVERY);
+            sleep(POLL_INTERVAL);
         }
     }
 
@@ -104,7 +104,7 @@ impl Links {
         loop {
             let Ok(length) = from.recv(&mut buffer) else {
                 // Receiving fails while the node is not running, because its port is closed.
-                sleep(CHECK_EVERY);
+                sleep(POLL_INTERVAL);
                 continue;
             };
             let cuts = self.0.read().unwrap_or_else(PoisonError::into_inner);

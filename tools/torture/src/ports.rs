@@ -9,7 +9,7 @@ use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 /// The number of ports in a row that [`reserve_ports`] reserves.
 pub const RESERVED_PORTS: u16 = 23;
 /// `raftarium cluster up` and old config files derive ports at these distances from a given one.
-const OFFSETS: [u16; 3] = [0, 1_000, 2_000];
+const PORT_OFFSETS: [u16; 3] = [0, 1_000, 2_000];
 
 /// Returns the first of [`RESERVED_PORTS`] free ports in a row on 127.0.0.1. The ports that are 1,000 and 2,000
 /// higher are reserved, too. No other caller gets them until this process ends.
@@ -20,7 +20,8 @@ pub fn reserve_ports() -> io::Result<u16> {
     // So that late messages of one cluster do not reach the next one.
     fastrand::shuffle(&mut blocks);
     for first in blocks {
-        let mut ports = (first..first + RESERVED_PORTS).flat_map(|port| OFFSETS.map(|offset| port + offset));
+        let mut ports =
+            (first..first + RESERVED_PORTS).flat_map(|port| PORT_OFFSETS.map(|offset| port + offset));
         if let Ok(claim) = listen(first + RESERVED_PORTS)
             && ports.all(is_free)
         {
@@ -41,7 +42,7 @@ fn blocks() -> impl Iterator<Item = u16> {
 
 #[cfg(test)]
 mod tests {
-    use super::{OFFSETS, RESERVED_PORTS, reserve_ports};
+    use super::{PORT_OFFSETS, RESERVED_PORTS, reserve_ports};
     use std::collections::BTreeSet;
 
     #[test]
@@ -49,7 +50,9 @@ mod tests {
         let mut seen = BTreeSet::new();
         for _ in 0..100 {
             let first = reserve_ports().unwrap();
-            for port in (first..first + RESERVED_PORTS).flat_map(|port| OFFSETS.map(|offset| port + offset)) {
+            for port in
+                (first..first + RESERVED_PORTS).flat_map(|port| PORT_OFFSETS.map(|offset| port + offset))
+            {
                 assert!(seen.insert(port) && port < 32_768, "{port}");
             }
         }

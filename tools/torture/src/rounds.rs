@@ -1,7 +1,7 @@
 //! Runs rounds of faults on a cluster under load. After each round, the cluster must work again.
 
 use crate::clients::{Client, Load, Nodes};
-use crate::cluster::{Cluster, LIMIT, Launch};
+use crate::cluster::{Cluster, LaunchOptions, STEP_TIMEOUT};
 use crate::faults::Fault;
 use crate::history::excerpt;
 use fastrand::Rng;
@@ -15,10 +15,10 @@ use std::time::{Duration, Instant};
 /// Number of writes that must succeed after each round of faults. If they do not, the run fails.
 const WRITES_AFTER_ROUND: u64 = 50;
 /// Maximum number of keys from earlier rounds that are read again after each round.
-const OLD_KEYS: usize = 20;
+const REREAD_KEYS_MAX: usize = 20;
 pub const TRANSPORTS: [&str; 4] = ["tcp", "udp", "grpc", "zeromq"];
 const CLIENTS: u32 = 6;
-const CHECK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The settings of a run with random faults.
 #[derive(Clone, Debug)]
@@ -35,12 +35,12 @@ pub struct Plan {
     /// The value of `transport` in the cluster's config. `None` lets the seed choose one of [`TRANSPORTS`].
     pub transport: Option<String>,
     /// True if each node gets its own network. Some faults need this.
-    pub separate: bool,
+    pub separate_network: bool,
 }
 
 /// The results of one kind of fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Row {
+pub struct FaultStats {
     /// Number of times that the fault happened, and the cluster worked afterwards.
     pub rounds: u64,
     /// Number of attempts in which the fault could not be caused.
@@ -50,7 +50,7 @@ pub struct Row {
 /// The results of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    pub rows: BTreeMap<&'static str, Row>,
+    pub rows: BTreeMap<&'static str, FaultStats>,
     /// Number of answered requests.
     pub answered: u64,
     /// Number of requests that certainly had no effect.
@@ -90,8 +90,14 @@ pub fn run(plan: &Plan, stop: &AtomicBool, print: &mut dyn FnMut(&str)) -> Resul
     let transport = plan.transport.as_deref().unwrap_or(transport);
     print(&format!("{nodes} nodes, {transport}"));
     let settings = format!("transport = \"{transport}\"\n");
-    let mut cluster =
-        Cluster::with(&plan.program, &plan.directory, nodes, &settings, plan.separate).map_err(failed)?;
+    let mut cluster = Cluster::with(
+        &plan.program,
+        &plan.directory,
+        nodes,
+        &settings,
+        plan.separate_network,
+    )
+    .map_err(failed)?;
     for node in 1..=nodes {
         cluster.start(node).map_err(failed)?;
     }
@@ -214,7 +220,7 @@ impl Harness<'_> {
     pub(crate) fn wait(&mut self, millis: std::ops::Range<u64>) {
         let until = Instant::now() + Duration::from_millis(self.random.u64(millis));
         while Instant::now() < until && !self.stop.load(Ordering::Relaxed) {
-            sleep(CHECK_EVERY.min(until.saturating_duration_since(Instant::now())));
+            sleep(POLL_INTERVAL.min(until.saturating_duration_since(Instant::now())));
         }
     }
 
@@ -230,7 +236,7 @@ impl Harness<'_> {
             if Instant::now() > until || self.stop.load(Ordering::Relaxed) {
                 return Err(format!("{what} within {timeout:?}:\n{}", self.cluster.reports()));
             }
-            sleep(CHECK_EVERY);
+            sleep(POLL_INTERVAL);
         }
         Ok(())
     }
@@ -241,7 +247,7 @@ impl Harness<'_> {
             self.check_running(node)?;
         }
         let before = self.written();
-        self.wait_until("the clients could not write", LIMIT, |harness| {
+        self.wait_until("the clients could not write", STEP_TIMEOUT, |harness| {
             harness.written() >= before + WRITES_AFTER_ROUND
         })?;
         let index = |harness: &Self, node: u32, name: &str| {
@@ -252,7 +258,7 @@ impl Harness<'_> {
         let committed = index(self, leader, "commit_index").unwrap_or_default();
         for node in self.members.clone() {
             let what = format!("node {node} did not catch up to entry {committed}");
-            self.wait_until(&what, LIMIT, |harness| {
+            self.wait_until(&what, STEP_TIMEOUT, |harness| {
                 index(harness, node, "applied_index").is_some_and(|applied| applied >= committed)
             })?;
             self.check_running(node)?;
@@ -278,7 +284,7 @@ impl Harness<'_> {
     /// Reads all recently used keys and some older ones, so that a lost write is noticed.
     fn read_back(&mut self) {
         let histories = self.load.shared.histories.clone();
-        for key in histories.keys_to_read(OLD_KEYS, &mut self.random) {
+        for key in histories.keys_to_read(REREAD_KEYS_MAX, &mut self.random) {
             for _ in 0..10 {
                 if self.reader.connect(None) && self.reader.get(&key).is_some() {
                     break;
@@ -306,23 +312,23 @@ impl Harness<'_> {
     }
 
     pub(crate) fn start(&mut self, node: u32) -> Result<(), String> {
-        self.start_with(node, &Launch::default())
+        self.start_with(node, &LaunchOptions::default())
     }
 
-    pub(crate) fn start_with(&mut self, node: u32, launch: &Launch) -> Result<(), String> {
+    pub(crate) fn start_with(&mut self, node: u32, launch: &LaunchOptions) -> Result<(), String> {
         let started = self.cluster.start_with(node, launch);
         started.map_err(|error| format!("node {node} cannot be started: {error}"))
     }
 
     /// Kills a node and starts it again as `launch` describes.
-    pub(crate) fn restart_with(&mut self, node: u32, launch: &Launch) -> Result<(), String> {
+    pub(crate) fn restart_with(&mut self, node: u32, launch: &LaunchOptions) -> Result<(), String> {
         self.cluster.kill(&[node]);
         self.start_with(node, launch)
     }
 
     /// Returns options that start a node under `strace`, and the common beginning of the trace files' paths.
     /// strace injects `change`, such as `fsync:error=EIO:when=2`, into the node's system calls.
-    pub(crate) fn under_strace(&mut self, change: &str) -> (Launch, PathBuf) {
+    pub(crate) fn under_strace(&mut self, change: &str) -> (LaunchOptions, PathBuf) {
         self.traces += 1;
         let trace = self.cluster.directory().join(format!("trace-{}", self.traces));
         let mut words = vec!["strace", "-D", "-ff", "-y", "-ttt", "-s", "0"];
@@ -336,6 +342,6 @@ impl Harness<'_> {
         let mut wrapper: Vec<_> = words.into_iter().map(Into::into).collect();
         wrapper.push(trace.as_os_str().to_owned());
         let environment = Vec::new();
-        (Launch { wrapper, environment }, trace)
+        (LaunchOptions { wrapper, environment }, trace)
     }
 }

@@ -13,15 +13,15 @@ use crate::flags::Bench;
 use crate::shell::{cmd, sh, target};
 use crate::tools::system;
 
-const SAVED: &str = "tools/bench/instructions.txt";
+const BASELINE_FILE: &str = "tools/bench/instructions.txt";
 /// The measured workloads: single commands, and batches.
-const MEASURED: &[&str] = &["lat5x16", "batch5x16"];
+const MEASURED_WORKLOADS: &[&str] = &["lat5x16", "batch5x16"];
 /// The Raft libraries whose instruction counts are compared: our core and `noraft`.
 const CORES: [&str; 2] = ["ours", "noraft"];
 /// Builds the benchmark without the libraries that the count of instructions does not need.
 const ONLY_NORAFT: &[&str] = &["--no-default-features"];
 /// Allowed increase of the instruction count, per mille. Compilers and linkers cause small differences.
-const SLACK_PER_MILLE: u64 = 30;
+const TOLERANCE_PER_MILLE: u64 = 30;
 
 pub(crate) fn run(flags: &Bench) -> Result<()> {
     let only = &flags.only;
@@ -54,7 +54,7 @@ type Instructions = BTreeMap<String, u64>;
 /// Counts instructions with callgrind, because instruction counts vary much less than times.
 fn count(program: &Path, core: &str) -> Result<Instructions> {
     system::programs(&[("valgrind", "valgrind")])?;
-    let counted = MEASURED.iter().map(|workload| {
+    let counted = MEASURED_WORKLOADS.iter().map(|workload| {
         // `measure::measured` is called after the cluster has elected a leader.
         let output = cmd!("valgrind --tool=callgrind --callgrind-out-file=/dev/null --collect-atstart=no --toggle-collect=*measure*measured* {program} once {core} {workload}").output()?;
         let output = String::from_utf8([output.stdout, output.stderr].concat())?;
@@ -82,12 +82,12 @@ fn save() -> Result<()> {
         println!("{workload}: {instructions} instructions per command (saved)");
         text.push_str(&format!("{workload} {instructions}\n"));
     }
-    Ok(sh().write_file(SAVED, text)?)
+    Ok(sh().write_file(BASELINE_FILE, text)?)
 }
 
 pub(crate) fn check_instructions() -> Result<()> {
     let program = &build(ONLY_NORAFT)?;
-    let saved = read(&sh().read_file(SAVED)?)?;
+    let saved = read(&sh().read_file(BASELINE_FILE)?)?;
     let (ours, peers) = (count(program, CORES[0])?, count(program, CORES[1])?);
     println!("\n| instructions | ours | saved | noraft | ratio |\n|---|---:|---:|---:|---:|");
     let mut grown = Vec::new();
@@ -106,7 +106,7 @@ pub(crate) fn check_instructions() -> Result<()> {
     }
     ensure!(
         grown.is_empty(),
-        "the core needs over 3 % more instructions than {SAVED} allows: {}. Find the cause with callgrind_annotate, \
+        "the core needs over 3 % more instructions than {BASELINE_FILE} allows: {}. Find the cause with callgrind_annotate, \
          or save the new numbers with `cargo xtask bench --update` and explain them in the commit",
         grown.join("; ")
     );
@@ -114,7 +114,7 @@ pub(crate) fn check_instructions() -> Result<()> {
 }
 
 fn is_regression(instructions: u64, saved: u64) -> bool {
-    instructions * 1_000 > saved * (1_000 + SLACK_PER_MILLE)
+    instructions * 1_000 > saved * (1_000 + TOLERANCE_PER_MILLE)
 }
 
 fn read(text: &str) -> Result<Instructions> {
@@ -127,7 +127,8 @@ fn read(text: &str) -> Result<Instructions> {
     };
     lines
         .map(|line| {
-            parse_line(line).with_context(|| format!("`{line}` in {SAVED} is not a workload with a number"))
+            parse_line(line)
+                .with_context(|| format!("`{line}` in {BASELINE_FILE} is not a workload with a number"))
         })
         .collect()
 }

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 
 use crate::page::{self, page_build};
 use crate::shell::{cmd, root, sh, target};
-use crate::tools::{self, WASM};
+use crate::tools::{self, WASM_TARGET};
 use crate::visit::BrowserSession;
 use crate::{package, preview};
 
@@ -62,7 +62,7 @@ pub(crate) fn build(address: Option<String>) -> Result<()> {
         .env("RAFTARIUM_PARTS", &parts)
         .run()?;
     // web/build.rs makes the linker write the map.
-    let map = target().join(WASM).join("page/raftarium-web.map");
+    let map = target().join(WASM_TARGET).join("page/raftarium-web.map");
     assemble()
         .args([
             format!("--parts={}", parts.display()),

@@ -106,7 +106,7 @@ xflags::xflags! {
 }
 
 /// Former commands, and what replaces them.
-const REPLACED: [(&str, &str); 4] = [
+const REPLACED_COMMANDS: [(&str, &str); 4] = [
     ("coverage", "cargo llvm-cov, as CONTRIBUTING.md shows"),
     ("doctor", "cargo xtask test --only tools"),
     ("house", "cargo xtask test --only house"),
@@ -131,7 +131,7 @@ pub(crate) fn parse(arguments: impl Iterator<Item = String>) -> Result<Option<Xt
     if words.first().is_none_or(|word| word == "help") {
         words = vec!["--help".to_owned()];
     }
-    if let Some((name, replacement)) = REPLACED.iter().find(|(name, _)| *name == words[0]) {
+    if let Some((name, replacement)) = REPLACED_COMMANDS.iter().find(|(name, _)| *name == words[0]) {
         bail!("`cargo xtask {name}` is gone. Use {replacement}");
     }
     match Xtask::from_vec(words.iter().map(Into::into).collect()) {

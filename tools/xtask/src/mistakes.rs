@@ -18,7 +18,7 @@ use crate::shell::{cmd, root, sh, target};
 use parse::{Change, Mistake, Target};
 
 /// A test that takes longer counts as failed, because a mistake can cause an endless loop.
-const TIMEOUT: Duration = Duration::from_secs(120);
+const TEST_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Checks the mistakes whose names begin with a word in `only`, or all mistakes if `only` is empty.
 pub(crate) fn check(only: &[String]) -> Result<()> {
@@ -32,11 +32,11 @@ pub(crate) fn check(only: &[String]) -> Result<()> {
         .filter(|mistake| only.is_empty() || only.iter().any(|word| mistake.name.starts_with(word.as_str())))
         .collect();
     println!("The tests without any mistake:");
-    let built = copy.build()?;
+    let binaries = copy.build()?;
     for mistake in &chosen {
         for test in &mistake.tests {
             ensure!(
-                built.passes(test)?,
+                binaries.passes(test)?,
                 "`{}` fails even without a mistake",
                 test.name
             );
@@ -46,8 +46,8 @@ pub(crate) fn check(only: &[String]) -> Result<()> {
     let mut missed = Vec::new();
     for mistake in &chosen {
         let started = Instant::now();
-        let result = copy.with(mistake, |built| {
-            let passed = mistake.tests.iter().map(|test| built.passes(test));
+        let result = copy.with(mistake, |binaries| {
+            let passed = mistake.tests.iter().map(|test| binaries.passes(test));
             passed.collect::<Result<Vec<_>, _>>()
         });
         let caught = match result {
@@ -143,30 +143,30 @@ impl CoreCopy {
         Ok(Self { directory, _lock })
     }
 
-    fn build(&self) -> Result<Built> {
+    fn build(&self) -> Result<TestBinaries> {
         let _there = sh().push_dir(&self.directory);
         // Without optimisation, because compiling takes longer than the tests.
-        let said = cmd!("cargo test --package raftarium-core --features mutants --no-run --lib --test core --config profile.dev.package.raftarium-core.opt-level=0")
+        let cargo_output = cmd!("cargo test --package raftarium-core --features mutants --no-run --lib --test core --config profile.dev.package.raftarium-core.opt-level=0")
             .env("CARGO_TARGET_DIR", self.directory.join("target"))
             .env("RUSTFLAGS", "-Awarnings")
             .ignore_status()
             .read_stderr()?;
         let executable = |of: &str| {
-            let line = said
+            let line = cargo_output
                 .lines()
                 .find(|line| line.contains("Executable") && line.contains(of));
             let path = line.and_then(|line| Some(line.rsplit_once('(')?.1.trim_end_matches(')')));
             path.map(|path| self.directory.join(path))
-                .with_context(|| format!("cargo has not built {of}:\n{said}"))
+                .with_context(|| format!("cargo has not built {of}:\n{cargo_output}"))
         };
-        Ok(Built {
+        Ok(TestBinaries {
             lib: executable("src/lib.rs")?,
             core: executable("tests/core/main.rs")?,
         })
     }
 
     /// Builds the copy with a mistake, calls `callback`, and removes the mistake.
-    fn with<T>(&self, mistake: &Mistake, callback: impl FnOnce(&Built) -> Result<T>) -> Result<T> {
+    fn with<T>(&self, mistake: &Mistake, callback: impl FnOnce(&TestBinaries) -> Result<T>) -> Result<T> {
         let mut before = Vec::new();
         let made = mistake.changes.iter().try_for_each(|change| {
             let path = self.directory.join("crates/raftarium-core").join(&change.file);
@@ -177,7 +177,7 @@ impl CoreCopy {
         });
         let result = made
             .and_then(|()| self.build())
-            .and_then(|built| callback(&built));
+            .and_then(|binaries| callback(&binaries));
         for (path, text) in before.into_iter().rev() {
             sh().write_file(path, text)?;
         }
@@ -236,12 +236,12 @@ fn make(mistake: &Mistake, change: &Change, text: &str) -> Result<String> {
 }
 
 /// The test programs: the core's unit tests, and `tests/core`.
-struct Built {
+struct TestBinaries {
     lib: PathBuf,
     core: PathBuf,
 }
 
-impl Built {
+impl TestBinaries {
     fn passes(&self, test: &Target) -> Result<bool> {
         let program = if test.in_lib { &self.lib } else { &self.core };
         let output = program.with_extension("output");
@@ -258,7 +258,7 @@ impl Built {
             if let Ok(Some(status)) = child.try_wait() {
                 break status;
             }
-            if started.elapsed() > TIMEOUT {
+            if started.elapsed() > TEST_TIMEOUT {
                 let _ = child.kill();
                 let _ = child.wait();
                 return Ok(false);

@@ -9,10 +9,10 @@ use xshell::Cmd;
 
 use crate::page;
 use crate::shell::{cmd, sh, target};
-use crate::tools::{self, WASM, pinned};
+use crate::tools::{self, WASM_TARGET, pinned};
 
 /// The stylesheets of the page that the element needs, and then the element's own stylesheet.
-const STYLES: [&str; 8] = [
+const STYLESHEETS: [&str; 8] = [
     "web/styles/tokens.css",
     "web/src/stage/style.css",
     "web/src/stage/board.css",
@@ -25,7 +25,7 @@ const STYLES: [&str; 8] = [
 
 /// Options for wasm-opt: those of tools/page-build, and the WebAssembly features that rustc's output uses. Do not
 /// enable newer features, because older browsers could not run the program.
-const WASM_OPT: [&str; 10] = [
+const WASM_OPT_ARGS: [&str; 10] = [
     "-O1",
     "--disable-compact-imports",
     "--dae-optimizing",
@@ -39,7 +39,7 @@ const WASM_OPT: [&str; 10] = [
 ];
 
 pub(crate) fn build() -> Result<()> {
-    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM} --profile page");
+    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM_TARGET} --profile page");
     let tsc = prepare(&cargo.envs(page::without_local_paths()?), "page")?;
     sh().remove_path("package")?;
     tsc.arg("--rootDir")
@@ -51,14 +51,14 @@ pub(crate) fn build() -> Result<()> {
     sh().copy_file(sources().join("react.d.ts"), "package")?;
     let module = "package/program/raftarium_bg.wasm";
     let wasm_opt = tools::find("wasm-opt").context("npm has not installed wasm-opt")?;
-    cmd!("{wasm_opt} {WASM_OPT...} {module} -o {module}").run()?;
+    cmd!("{wasm_opt} {WASM_OPT_ARGS...} {module} -o {module}").run()?;
     println!("The package is in package/. `npm pack` makes one file of it.");
     Ok(())
 }
 
 /// Returns the command that checks the types of the element's TypeScript, against a quick build of its Rust.
 pub(crate) fn type_check() -> Result<Cmd<'static>> {
-    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM}");
+    let cargo = cmd!("cargo build --package raftarium-element --lib --target {WASM_TARGET}");
     Ok(prepare(&cargo, "debug")?.arg("--noEmit"))
 }
 
@@ -71,16 +71,16 @@ fn sources() -> PathBuf {
 /// around it. Returns the TypeScript compiler for that project.
 fn prepare(cargo: &Cmd, profile_directory: &str) -> Result<Cmd<'static>> {
     tools::npm_packages()?;
-    tools::target(WASM)?;
+    tools::target(WASM_TARGET)?;
     pinned::install(&[&pinned::WASM_BINDGEN])?;
     cargo.run()?;
 
-    let (sources, built) = (sources(), target().join(WASM).join(profile_directory));
+    let (sources, built) = (sources(), target().join(WASM_TARGET).join(profile_directory));
     sh().remove_path(&sources)?;
     cmd!("wasm-bindgen --target web --out-name raftarium --out-dir {sources}/program {built}/raftarium_element.wasm").run()?;
     copy("web/element/js", &sources)?;
     // The element needs the stylesheets as text, with their variables on `.raft` instead of `:root`.
-    let styles: Result<String, _> = STYLES.iter().map(|path| sh().read_file(path)).collect();
+    let styles: Result<String, _> = STYLESHEETS.iter().map(|path| sh().read_file(path)).collect();
     let styles = compact(&styles?).replace(":root", ".raft");
     let module = format!("const css: string = {styles:?};\nexport default css;\n");
     sh().write_file(sources.join("style.ts"), module)?;

@@ -7,10 +7,10 @@ use anyhow::Result;
 use xshell::Cmd;
 
 use crate::shell::{cmd, sh, target};
-use crate::tools::{self, WASM, pinned};
+use crate::tools::{self, WASM_TARGET, pinned};
 
 pub(crate) fn install_tools() -> Result<()> {
-    tools::target(WASM)?;
+    tools::target(WASM_TARGET)?;
     pinned::install(&[&pinned::TRUNK, &pinned::WASM_BINDGEN])
 }
 

@@ -12,45 +12,48 @@ use anyhow::{Result, ensure};
 use crate::shell::{root, sh};
 use crate::{dist, page, page_sources};
 
-const ARCHIVE: &str = "crates/raftarium/page.bin";
-const SOURCES: &str = ".sources";
+const ARCHIVE_PATH: &str = "crates/raftarium/page.bin";
+const SOURCES_HASH_FILE: &str = ".sources";
 
 /// The contents of files, by name.
 pub(crate) type Files = BTreeMap<String, Vec<u8>>;
 
 pub(crate) fn run(only_check: bool) -> Result<()> {
     if current()?.is_some() {
-        println!("{ARCHIVE} is current.");
+        println!("{ARCHIVE_PATH} is current.");
         return Ok(());
     }
     ensure!(
         !only_check,
-        "{ARCHIVE} does not match the page's sources, or cannot be read. `cargo xtask page-archive` builds it again"
+        "{ARCHIVE_PATH} does not match the page's sources, or cannot be read. `cargo xtask page-archive` builds it again"
     );
-    println!("{ARCHIVE} is stale. Building the page ...");
+    println!("{ARCHIVE_PATH} is stale. Building the page ...");
     let hash = page_sources::hash(&root())?;
     dist::build(None)?;
     ensure!(
         page_sources::hash(&root())? == hash,
         "the page's sources changed during the build. Run `cargo xtask page-archive` again"
     );
-    let mut files = Files::from([(SOURCES.to_owned(), hash.into_bytes())]);
+    let mut files = Files::from([(SOURCES_HASH_FILE.to_owned(), hash.into_bytes())]);
     for path in sh().read_dir("dist")? {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         files.insert(name.into_owned(), sh().read_binary_file(&path)?);
     }
     let bytes = pack(&files);
     check_paths(&bytes)?;
-    sh().write_file(ARCHIVE, &bytes)?;
-    println!("{ARCHIVE} is current now ({} KB). Commit it.", bytes.len() / 1024);
+    sh().write_file(ARCHIVE_PATH, &bytes)?;
+    println!(
+        "{ARCHIVE_PATH} is current now ({} KB). Commit it.",
+        bytes.len() / 1024
+    );
     Ok(())
 }
 
 /// Returns the files of the page, unless the archive is stale, missing or damaged.
 pub(crate) fn current() -> Result<Option<Files>> {
-    let archive = sh().read_binary_file(ARCHIVE).unwrap_or_default();
+    let archive = sh().read_binary_file(ARCHIVE_PATH).unwrap_or_default();
     let mut files = unpack(&archive).unwrap_or_default();
-    let is_current = files.remove(SOURCES) == Some(page_sources::hash(&root())?.into_bytes());
+    let is_current = files.remove(SOURCES_HASH_FILE) == Some(page_sources::hash(&root())?.into_bytes());
     Ok(is_current.then_some(files))
 }
 
@@ -99,7 +102,7 @@ mod tests {
 
     #[test]
     fn prebuilt_page_has_no_paths_of_the_machine_that_built_it() {
-        let archive = sh().read_binary_file(ARCHIVE).unwrap();
+        let archive = sh().read_binary_file(ARCHIVE_PATH).unwrap();
         let text = String::from_utf8_lossy(&archive);
         assert!(!text.contains("/registry/src/") && !text.contains("/toolchains/"));
     }

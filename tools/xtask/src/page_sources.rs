@@ -54,7 +54,7 @@ fn is_source(name: &str) -> bool {
         && !name.starts_with(['.', '#'])
         && ![".md", "~", ".bak", ".orig"]
             .iter()
-            .any(|ending| name.ends_with(ending))
+            .any(|suffix| name.ends_with(suffix))
 }
 
 /// FNV-1a. The standard library's hash may differ between versions of Rust, and a crate would delay `run`.

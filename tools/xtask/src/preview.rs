@@ -8,21 +8,21 @@ use crate::tools::system;
 use crate::visit::BrowserSession;
 
 /// The file name of the picture in `web` and in the published page.
-const NAME: &str = "preview.png";
-const ANIMATION: &str = "docs/page.gif";
+const PREVIEW_FILE: &str = "preview.png";
+const ANIMATION_PATH: &str = "docs/page.gif";
 
 pub(crate) fn run() -> Result<()> {
     let session = BrowserSession::of_published()?;
     system::programs(&[("ffmpeg", "ffmpeg")])?;
     let picture = session.with(cmd!("node tests/e2e/preview.mjs"));
     picture
-        .env("RAFTARIUM_PREVIEW", root().join("web").join(NAME))
+        .env("RAFTARIUM_PREVIEW", root().join("web").join(PREVIEW_FILE))
         .run()?;
     let animation = session.with(cmd!("node tests/e2e/animation.mjs"));
     animation
-        .env("RAFTARIUM_ANIMATION", root().join(ANIMATION))
+        .env("RAFTARIUM_ANIMATION", root().join(ANIMATION_PATH))
         .run()?;
-    println!("The picture is in web/{NAME}, the animation in {ANIMATION}.");
+    println!("The picture is in web/{PREVIEW_FILE}, the animation in {ANIMATION_PATH}.");
     Ok(())
 }
 
@@ -42,7 +42,7 @@ pub(crate) fn address(given: &str) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{ANIMATION, NAME, address};
+    use super::{ANIMATION_PATH, PREVIEW_FILE, address};
     use crate::shell::root;
     use std::fs;
 
@@ -55,12 +55,12 @@ mod tests {
 
     #[test]
     fn preview_image_is_small_and_matches_dimensions_in_index_html() {
-        let picture = fs::read(root().join("web").join(NAME)).unwrap_or_default();
+        let picture = fs::read(root().join("web").join(PREVIEW_FILE)).unwrap_or_default();
         assert!(picture.len() < 100 * 1024, "{} bytes", picture.len());
         let (width, height) = size(&picture);
         let html = fs::read_to_string(root().join("index.html")).unwrap_or_default();
         for (property, content) in [
-            ("og:image", format!("./{NAME}")),
+            ("og:image", format!("./{PREVIEW_FILE}")),
             ("og:image:width", width.to_string()),
             ("og:image:height", height.to_string()),
         ] {
@@ -68,14 +68,14 @@ mod tests {
             assert_eq!(html.matches(&line).count(), 1, "{line}");
         }
         assert_eq!((width, height), (1200, 630));
-        assert!(html.contains(&format!("rel=\"copy-file\" href=\"web/{NAME}\"")));
+        assert!(html.contains(&format!("rel=\"copy-file\" href=\"web/{PREVIEW_FILE}\"")));
     }
 
     #[test]
     fn readme_shows_an_animation_of_less_than_a_megabyte() {
         let readme = fs::read_to_string(root().join("README.md")).unwrap();
-        assert!(readme.contains(ANIMATION));
-        let bytes = fs::metadata(root().join(ANIMATION)).unwrap().len();
+        assert!(readme.contains(ANIMATION_PATH));
+        let bytes = fs::metadata(root().join(ANIMATION_PATH)).unwrap().len();
         assert!(bytes < 1_000_000, "{bytes} bytes");
     }
 

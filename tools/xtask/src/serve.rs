@@ -72,7 +72,7 @@ impl Site {
             Some((content, kind)) => ("200 OK", format!("Content-Type: {kind}"), content),
             None => (
                 "404 Not Found",
-                format!("Content-Type: {TEXT}"),
+                format!("Content-Type: {PLAIN_TEXT_TYPE}"),
                 b"There is no such file.\n".to_vec(),
             ),
         }
@@ -119,7 +119,7 @@ impl Site {
     }
 }
 
-const TEXT: &str = "text/plain; charset=utf-8";
+const PLAIN_TEXT_TYPE: &str = "text/plain; charset=utf-8";
 
 /// Browsers can compile a program during its download only if its type is `application/wasm`.
 fn content_type(name: &str) -> &'static str {
@@ -134,7 +134,7 @@ fn content_type(name: &str) -> &'static str {
         Some("png") => "image/png",
         Some("ico") => "image/x-icon",
         Some("woff2") => "font/woff2",
-        Some("txt" | "md") => TEXT,
+        Some("txt" | "md") => PLAIN_TEXT_TYPE,
         _ => "application/octet-stream",
     }
 }

@@ -5,7 +5,7 @@ use anyhow::{Result, ensure};
 use crate::shell::cmd;
 
 /// The crates in which a run spends its time. Overflow checks and assertions stay on.
-const OPTIMIZED: [&str; 7] = [
+const OPTIMIZED_CRATES: [&str; 7] = [
     "raft-node",
     "raftarium-core",
     "tokio",
@@ -24,7 +24,8 @@ pub(crate) fn run(seeds: Option<&str>) -> Result<()> {
             .is_some_and(|(first, end)| is_number(first) && is_number(end)),
         "`{seeds}` is not a range of seeds. It must look like 0..1000, which ends with seed 999"
     );
-    let config = OPTIMIZED.map(|package| format!("--config=profile.dev.package.{package}.opt-level=3"));
+    let config =
+        OPTIMIZED_CRATES.map(|package| format!("--config=profile.dev.package.{package}.opt-level=3"));
     let test = cmd!(
         "cargo test --quiet --package raft-node --features scripts --lib {config...} simulated_clusters -- --nocapture"
     );

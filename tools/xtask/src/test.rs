@@ -12,7 +12,7 @@ use anyhow::{Context, Result, ensure};
 
 use crate::flags::Test;
 use crate::shell::{sh, target};
-use stages::{CHECK, TIERS};
+use stages::{CHECK_STAGES, TIERS};
 
 /// A name, the work, and what it shows.
 type Stage = (&'static str, fn() -> Result<()>, &'static str);
@@ -26,7 +26,7 @@ pub(crate) fn run(flags: &Test) -> Result<()> {
 }
 
 pub(crate) fn check() -> Result<()> {
-    run_stages(CHECK)
+    run_stages(CHECK_STAGES)
 }
 
 fn list() -> String {

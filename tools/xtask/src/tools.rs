@@ -11,7 +11,7 @@ use anyhow::{Context, Result, ensure};
 use crate::shell::{self, cmd, root};
 
 /// The target for which the page is compiled.
-pub(crate) const WASM: &str = "wasm32-unknown-unknown";
+pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// Looks for `program` among the project's tools, then on PATH.
 pub(crate) fn find(program: &str) -> Option<PathBuf> {

@@ -93,14 +93,14 @@ impl LessonState {
             position: words::stop_of(at.stop + 1, guide.chapter().stops.len()),
             task: task.map(plain).unwrap_or_default(),
             result: result.map_or("", Text::now).to_owned(),
-            hints: hint.filter(|_| at.hinted).map(plain).unwrap_or_default(),
+            hints: hint.filter(|_| at.is_hint_shown).map(plain).unwrap_or_default(),
             answers: answers.map(|(answer, _)| plain(answer)).collect(),
             chosen: at.guessed,
             right: at.answer,
             buttons: Buttons {
                 back: Some(words::BACK.now()),
                 next: Some(next.now()),
-                hint: (hint.is_some() && !at.hinted).then(|| words::HINT.now()),
+                hint: (hint.is_some() && !at.is_hint_shown).then(|| words::HINT.now()),
             },
             ..Self::default()
         }

@@ -31,7 +31,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::Element;
 
 /// The longest simulated time that one call of [`Cluster::advance`] plays, in milliseconds: ten minutes.
-const ADVANCE_MAX: f64 = 600_000.0;
+const ADVANCE_MAX_MILLIS: f64 = 600_000.0;
 
 /// A simulated cluster.
 #[wasm_bindgen]
@@ -155,7 +155,11 @@ impl Cluster {
 
     /// Plays the run for this simulated time, in milliseconds.
     pub fn advance(&mut self, millis: f64) {
-        let to = self.lab.now().0.saturating_add(micros(millis.min(ADVANCE_MAX)));
+        let to = self
+            .lab
+            .now()
+            .0
+            .saturating_add(micros(millis.min(ADVANCE_MAX_MILLIS)));
         self.lab.advance_to(Instant(to));
         self.lab.follow();
     }

@@ -183,12 +183,12 @@ impl App {
             true => ("sheet-inspector", Panel::Inspector, self.inspector_title()),
             false => ("sheet-feed", Panel::Feed, texts::STORY.to_owned()),
         };
-        let treats = self.shown.facts.message && self.layout.sheet.is_none();
+        let shows_message_commands = self.shown.facts.message && self.layout.sheet.is_none();
         let commands = MESSAGE_COMMANDS
             .into_iter()
-            .filter(|command| treats && *command != Command::DelayMessageMore);
+            .filter(|command| shows_message_commands && *command != Command::DelayMessageMore);
         html! {
-            <div class="handy-row" data-treats={treats.then_some("true")}>
+            <div class="handy-row" data-treats={shows_message_commands.then_some("true")}>
                 { for commands.map(|command| html! {
                     <CommandButton {command} facts={self.shown.facts} class="large" onclick={self.page(ctx).on(Request::Command)} />
                 }) }

@@ -43,7 +43,7 @@ impl App {
         } = self;
         let open = |overlay| Request::Open(overlay).into();
         match command {
-            Command::Play if facts.lost => return self.press(Press::Again),
+            Command::Play if facts.lost => return self.press(Press::TryAgain),
             Command::Play
             | Command::Step
             | Command::StepBack
@@ -56,7 +56,7 @@ impl App {
             | Command::WholeRun
             | Command::Slower
             | Command::Faster
-            | Command::GoToStop(_) => timeline::command(command, lab, self.live.watches()),
+            | Command::GoToStop(_) => timeline::command(command, lab, self.live.is_watching()),
             Command::Stop
             | Command::Restart
             | Command::PauseNode
@@ -98,7 +98,7 @@ impl App {
             Command::Write => controls.form.focus(),
             Command::NewSeed => return runs.reseed(lab),
             // Inside a lesson, a reset restarts the lesson.
-            Command::Reset if lab.followed().is_some() => return self.press(Press::Again),
+            Command::Reset if lab.followed().is_some() => return self.press(Press::TryAgain),
             Command::Reset => {
                 lab.reset();
                 runs.after_new_run(lab);
@@ -125,7 +125,7 @@ impl App {
                 .sharing
                 .export
                 .command(command, lab, stage, self.preferences.motion),
-            Command::KeepMoment => return moments::update(Annotation::Keep, lab),
+            Command::KeepMoment => return moments::update(Annotation::KeepMoment, lab),
             Command::SaveMetrics => return metrics::download(lab).into(),
             Command::Open => self.sharing.import.choose_file(),
             Command::Invariants => layout.toggle(Panel::Invariants),

@@ -11,7 +11,7 @@ use crate::features::spacetime::state as spacetime;
 use crate::features::tour::state as tour;
 use crate::features::tour::view::Press;
 use crate::lab::Selection;
-use crate::lab::command::{CHORD, Command, Facts, node_of_digit};
+use crate::lab::command::{CTRL_PREFIX, Command, Facts, node_of_digit};
 use crate::stage::pointer::Target;
 use crate::ui::keys::{ARROW_KEY_CONTROLS, PRESSABLE_CONTROLS, TEXT_INPUTS, target, within};
 use raft_sim::NodeId;
@@ -109,7 +109,7 @@ impl App {
             return None;
         }
         let command = Command::of_key(
-            &format!("{CHORD}{}", key.to_ascii_lowercase()),
+            &format!("{CTRL_PREFIX}{}", key.to_ascii_lowercase()),
             true,
             &self.lab.facts(),
         )?;

@@ -2,7 +2,7 @@
 //! into yew messages.
 
 use crate::app::{App, Msg, WindowEvent};
-use crate::browser::listen::{Listener, SizeWatch};
+use crate::browser::listen::{Listener, SizeObserver};
 use crate::browser::{self, crash, files, saved_runs};
 use crate::features::menu::state::{self as menu, VERSION_EVENT};
 use crate::features::request::Request;
@@ -14,7 +14,7 @@ use yew::prelude::*;
 /// Listeners that stay active until this value is dropped.
 pub(crate) struct Listeners {
     /// Watches the size of the stage, once it is rendered.
-    pub(super) stage_size: Option<SizeWatch>,
+    pub(super) stage_size: Option<SizeObserver>,
     _keys: Listener<KeyboardEvent>,
     _drags: [Listener<DragEvent>; 3],
     _others: Vec<Listener<Event>>,
@@ -72,7 +72,7 @@ pub(crate) fn listen(ctx: &Context<App>) -> Listeners {
         }
     }
     // Browser tests send this event to check crash handling.
-    others.push(Listener::new(&window, crash::TEST_EVENT, |_: Event| {
+    others.push(Listener::new(&window, crash::TEST_PANIC_EVENT, |_: Event| {
         panic!("a test asked for a panic")
     }));
     // Without these listeners, the browser would leave the page and open the dropped file.

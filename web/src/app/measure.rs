@@ -2,7 +2,7 @@
 
 use crate::app::App;
 use crate::browser;
-use crate::features::layout::{Panel, is_sideways, zoom};
+use crate::features::layout::{Panel, is_landscape_phone, zoom};
 use crate::features::paper::state as paper;
 use crate::features::tour::state as tour;
 use crate::lab::command::Command;
@@ -13,9 +13,9 @@ use web_sys::{Element, HtmlElement};
 
 /// The share of the height that the log board has above the side panel: usually, and above the space-time
 /// diagram or the legend.
-const BOARD_SHARE: [f64; 2] = [0.51, 0.38];
+const BOARD_HEIGHT_FRACTIONS: [f64; 2] = [0.51, 0.38];
 /// The height of the line above a card, in pixels: on a wide screen, and on a phone.
-const CARD_LINE: [f64; 2] = [30.0, 54.0];
+const CARD_LINE_HEIGHTS: [f64; 2] = [30.0, 54.0];
 
 /// The number of nodes, and what else decides how much of the stage is covered.
 pub(super) type Framing = (u32, [bool; 9]);
@@ -62,7 +62,7 @@ impl App {
     /// at `top`. A card keeps the line's space in every step, so that the nodes stay in place when it changes.
     fn notes_height(&self, top: f64) -> f64 {
         let reserved = match self.lab.card() {
-            Some(_) => CARD_LINE[usize::from(self.layout.compact)],
+            Some(_) => CARD_LINE_HEIGHTS[usize::from(self.layout.compact)],
             None => 0.0,
         };
         let bottom = |selector| {
@@ -95,7 +95,7 @@ impl App {
                 top: if self.layout.compact { 2.0 } else { 12.0 },
                 bottom: if self.layout.compact { 2.0 } else { 12.0 },
             }
-        } else if is_sideways() && !self.layout.slides {
+        } else if is_landscape_phone() && !self.layout.slides {
             Insets {
                 top: 52.0,
                 bottom: 4.0,
@@ -132,7 +132,7 @@ impl App {
             ..Frame::default()
         };
         if self.has_corner_panel() {
-            let (zoom, share) = (zoom(), BOARD_SHARE[usize::from(self.has_tall_panel())]);
+            let (zoom, share) = (zoom(), BOARD_HEIGHT_FRACTIONS[usize::from(self.has_tall_panel())]);
             let board = zoom * Areas::board_height(self.framing.0 as usize, height / zoom, share);
             (frame.panel, frame.zoom) = (
                 Size::new(bounds.width() / 2.0, (height - board).floor()),

@@ -15,8 +15,8 @@ mod view;
 
 use crate::app::frames::FrameLoop;
 use crate::app::listening::{Listeners, listen};
-use crate::app::shown::Shown;
-use crate::browser::listen::SizeWatch;
+use crate::app::shown::ViewState;
+use crate::browser::listen::SizeObserver;
 use crate::browser::{self, crash};
 use crate::features::actions::state::{self as popovers, Popovers};
 use crate::features::branches::state::{self as branches, Comparison};
@@ -101,7 +101,7 @@ pub struct App {
     /// What the stage was last measured for.
     framing: measure::Framing,
     preferences: Preferences,
-    shown: Shown,
+    shown: ViewState,
     controls: StageControls,
     panels: Panels,
     lessons: Lessons,
@@ -156,7 +156,7 @@ impl Component for App {
             layout: Layout::new(is_compact()),
             framing: measure::Framing::default(),
             preferences: Preferences::load(),
-            shown: Shown::default(),
+            shown: ViewState::default(),
             controls: StageControls {
                 pointer: Pointer::new(link.callback(Msg::Pointer)),
                 popovers: Popovers::new(link.callback(Msg::Popovers)),
@@ -205,7 +205,7 @@ impl Component for App {
             self.layout.close_panel();
         }
         self.controls.comparison.schedule_search_step(&self.lab);
-        if self.live.watches() {
+        if self.live.is_watching() {
             let visibility = self.visibility();
             self.live.flush_and_poll(&mut self.lab, visibility);
         }
@@ -238,7 +238,7 @@ impl Component for App {
             && let Some(host) = self.controls.pointer.host.cast::<Element>()
         {
             let link = ctx.link().clone();
-            self.listeners.stage_size = Some(SizeWatch::new(&host, move || {
+            self.listeners.stage_size = Some(SizeObserver::new(&host, move || {
                 link.send_message(Msg::Window(WindowEvent::Resized));
             }));
             if self.measure() {

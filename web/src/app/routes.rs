@@ -14,7 +14,7 @@ impl App {
     /// Opens the address at the start of a visit. If it names no run or lesson, restores the run of the last
     /// visit.
     pub(super) fn start_at_address(&mut self) {
-        if self.live.watches() {
+        if self.live.is_watching() {
             let visibility = self.visibility();
             return self.live.start(&mut self.lab, visibility);
         }
@@ -41,7 +41,7 @@ impl App {
 
     pub(super) fn follow_address(&mut self) {
         // A page that watches a real cluster shows nothing else.
-        if self.live.watches() {
+        if self.live.is_watching() {
             return;
         }
         let fragment = address::fragment();

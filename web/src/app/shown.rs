@@ -23,12 +23,12 @@ use crate::lab::story::feed::FeedView;
 use std::rc::Rc;
 
 /// Minimum time that a caption stays visible while the run plays, so that people can read it.
-const CAPTION_MILLIS: f64 = 900.0;
+const CAPTION_MIN_DISPLAY_MILLIS: f64 = 900.0;
 /// Minimum time between two updates of the table view while the run plays.
-const TABLE_MILLIS: f64 = 500.0;
+const TABLE_UPDATE_INTERVAL_MILLIS: f64 = 500.0;
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Shown {
+pub(crate) struct ViewState {
     pub(crate) caption: Caption,
     pub(crate) feed: Rc<FeedView>,
     pub(crate) inspector: Rc<Inspector>,
@@ -92,7 +92,7 @@ impl App {
         let old = &self.shown;
         let span = self.lab.shown_span();
         let scripted = self.runs.opening.caption(&self.lab);
-        let mut shown = Shown {
+        let mut shown = ViewState {
             caption: scripted.unwrap_or_else(|| self.lab.caption()),
             feed: reuse(&old.feed, self.lab.feed()),
             inspector: reuse(
@@ -137,9 +137,9 @@ impl App {
             narration: old.narration.clone(),
             times: old.times.clone(),
         };
-        let read = old.caption.says.is_empty() || now - old.times.caption >= CAPTION_MILLIS;
+        let read = old.caption.says.is_empty() || now - old.times.caption >= CAPTION_MIN_DISPLAY_MILLIS;
         if (self.preferences.table || self.embed.is_some() || self.layout.slides)
-            && (!self.lab.playing() || now - old.times.table >= TABLE_MILLIS)
+            && (!self.lab.playing() || now - old.times.table >= TABLE_UPDATE_INTERVAL_MILLIS)
         {
             shown.table = reuse(&old.table, table(self.lab.cluster()));
             shown.times.table = now;

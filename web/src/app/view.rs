@@ -82,7 +82,7 @@ impl App {
                     if page.newcomer { { opening::head(page, self.notice_view(ctx)) } }
                     { self.stage_view(ctx) }
                     if page.newcomer {
-                        { opening::foot(page, &self.shown.caption, &self.shown.invitations, &self.lessons.tour.onpress()) }
+                        { opening::footer(page, &self.shown.caption, &self.shown.invitations, &self.lessons.tour.onpress()) }
                     } else if self.layout.slides {} else if self.layout.compact { { self.sheet_view(ctx) } } else { { self.aside(ctx) } }
                 </main>
                 if self.has_button_row() {
@@ -131,7 +131,7 @@ impl App {
                      data-view={if self.preferences.table { "table" } else { "ring" }}>
                 if !present::is_inert(page) && !newcomer {
                 <div class="stage-tools">
-                    if let Some(view) = live { { self.strip(ctx, view) } }
+                    if let Some(view) = live { { self.live_banner(ctx, view) } }
                     if scenes { { scenes::row(page, self.controls.scenes.current(&self.lab)) } }
                     if !self.layout.compact && tour::has_form(&self.lab) { { self.controls.form.view(page, self.shown.last.as_ref()) } }
                     <div class="tools">
@@ -184,7 +184,7 @@ impl App {
     }
 
     #[inline(never)]
-    fn strip(&self, ctx: &Context<Self>, view: &LiveView) -> Html {
+    fn live_banner(&self, ctx: &Context<Self>, view: &LiveView) -> Html {
         let link = ctx.link();
         html! {
             <LiveBanner view={view.clone()} facts={self.shown.facts} compact={self.layout.compact}

@@ -11,26 +11,26 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Number of events between two checks of the clock.
-const SLICE: u64 = 10_000;
+const EVENTS_PER_CLOCK_CHECK: u64 = 10_000;
 /// Duration of one step in milliseconds. Between steps, the worker can be stopped.
 const SLICE_MILLIS: f64 = 50.0;
 /// Time between two reports: short enough to show progress, and long enough not to slow down the page.
-const REPORT_MILLIS: f64 = 250.0;
+const REPORT_INTERVAL_MILLIS: f64 = 250.0;
 
 fn main() {}
 
 thread_local! {
     /// Callback that receives the reports of the search.
     static ON_REPORT: RefCell<Option<Function>> = const { RefCell::new(None) };
-    static WORK: RefCell<Option<Work>> = const { RefCell::new(None) };
+    static RUNNING_SEARCH: RefCell<Option<RunningSearch>> = const { RefCell::new(None) };
 }
 
-struct Work {
+struct RunningSearch {
     finder: Finder,
     /// Start time of the search, in milliseconds since 1970.
-    began: f64,
+    started_at: f64,
     /// Time of the latest report, in milliseconds since 1970.
-    reported: f64,
+    last_report_at: f64,
 }
 
 fn send_report(report: Report) {
@@ -51,13 +51,13 @@ pub fn search_begin(order: Vec<String>, on_report: Function) {
     let order = SearchRequest::from_strings(order).ok_or_else(|| "not an order".to_owned());
     match order.and_then(|order| Finder::new(&order)) {
         Ok(finder) => {
-            let (began, reported) = (Date::now(), Date::now());
-            let begun = Work {
+            let (started_at, last_report_at) = (Date::now(), Date::now());
+            let begun = RunningSearch {
                 finder,
-                began,
-                reported,
+                started_at,
+                last_report_at,
             };
-            WORK.with(|work| *work.borrow_mut() = Some(begun));
+            RUNNING_SEARCH.with(|work| *work.borrow_mut() = Some(begun));
         }
         Err(fault) => send_report(Report::failed(fault)),
     }
@@ -67,23 +67,23 @@ pub fn search_begin(order: Vec<String>, on_report: Function) {
 /// two calls. If the page stops it during a call, some browsers let it run for several more seconds.
 #[wasm_bindgen]
 pub fn search_step() -> bool {
-    WORK.with(|work| work.borrow_mut().as_mut().is_some_and(Work::step))
+    RUNNING_SEARCH.with(|work| work.borrow_mut().as_mut().is_some_and(RunningSearch::step))
 }
 
-impl Work {
+impl RunningSearch {
     fn step(&mut self) -> bool {
         let until = Date::now() + SLICE_MILLIS;
         loop {
-            let more = self.finder.step(SLICE);
+            let more = self.finder.step(EVENTS_PER_CLOCK_CHECK);
             let now = Date::now();
-            if !more || now - self.reported >= REPORT_MILLIS {
-                self.reported = now;
+            if !more || now - self.last_report_at >= REPORT_INTERVAL_MILLIS {
+                self.last_report_at = now;
                 #[allow(
                     clippy::cast_possible_truncation,
                     clippy::cast_sign_loss,
                     reason = "a span of time"
                 )]
-                send_report(self.finder.report((now - self.began) as u32));
+                send_report(self.finder.report((now - self.started_at) as u32));
             }
             if !more || now >= until {
                 return more;

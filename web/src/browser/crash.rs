@@ -13,15 +13,15 @@ thread_local! {
     /// Recording of the current run for the error page. It ends at the user's last action, because a replay
     /// computes all later events.
     static SAVED: RefCell<Option<Recording>> = const { RefCell::new(None) };
-    static DEAD: Cell<bool> = const { Cell::new(false) };
+    static HAS_PANICKED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Event that triggers a panic in browser tests.
-pub const TEST_EVENT: &str = "raftarium:panic";
+pub const TEST_PANIC_EVENT: &str = "raftarium:panic";
 
 /// Stores a recording for the error page. `None` for the run of a real cluster, which cannot be replayed from
 /// a recording.
-pub fn keep(recording: Option<Recording>) {
+pub fn set_recording(recording: Option<Recording>) {
     SAVED.with(|saved| {
         if let Ok(mut saved) = saved.try_borrow_mut() {
             *saved = recording;
@@ -31,14 +31,14 @@ pub fn keep(recording: Option<Recording>) {
 
 /// Returns `true` if the program has panicked. Its state is then unreliable.
 pub fn has_panicked() -> bool {
-    DEAD.with(Cell::get)
+    HAS_PANICKED.with(Cell::get)
 }
 
 /// Installs the panic hook, which passes the error message and the recording to the error page.
-pub fn watch() {
+pub fn install_panic_hook() {
     // yew replaces other panic hooks with its own, so this hook is installed through yew.
     yew::set_custom_panic_hook(Box::new(|panic| {
-        if DEAD.with(|dead| dead.replace(true)) {
+        if HAS_PANICKED.with(|dead| dead.replace(true)) {
             return;
         }
         let recording = SAVED.with(|saved| {

@@ -11,12 +11,12 @@ pub struct Frames {
     inner: Rc<Inner>,
 }
 
-type Draw = Closure<dyn FnMut(f64)>;
+type FrameCallback = Closure<dyn FnMut(f64)>;
 
 struct Inner {
     runs: Cell<bool>,
     request_id: Cell<Option<i32>>,
-    callback: RefCell<Option<Draw>>,
+    callback: RefCell<Option<FrameCallback>>,
 }
 
 impl Frames {

@@ -53,12 +53,12 @@ impl<E: ?Sized + 'static> Drop for Listener<E> {
     }
 }
 
-pub struct SizeWatch {
+pub struct SizeObserver {
     observer: Option<ResizeObserver>,
     _callback: Closure<dyn FnMut(JsValue)>,
 }
 
-impl SizeWatch {
+impl SizeObserver {
     /// Calls `changed` shortly after this function returns, and whenever the size of the element changes.
     pub fn new(element: &Element, changed: impl Fn() + 'static) -> Self {
         let callback = Closure::new(move |_: JsValue| changed());
@@ -73,7 +73,7 @@ impl SizeWatch {
     }
 }
 
-impl Drop for SizeWatch {
+impl Drop for SizeObserver {
     fn drop(&mut self) {
         if let Some(observer) = &self.observer {
             observer.disconnect();

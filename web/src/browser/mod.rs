@@ -101,7 +101,7 @@ pub fn set_timeout(millis: i32, callback: impl FnOnce() + 'static) {
 }
 
 /// Requests a resource from boot.js by name. Only boot.js knows the file names of this build.
-pub(crate) async fn asked(name: &str) -> Option<JsValue> {
+pub(crate) async fn request_boot_resource(name: &str) -> Option<JsValue> {
     let detail = Object::new();
     let init = CustomEventInit::new();
     init.set_detail(&detail);

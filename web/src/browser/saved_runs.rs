@@ -4,39 +4,39 @@
 use crate::browser::{storage, window};
 
 /// Storage key of the last visit's run.
-const RUN: &str = "raftarium.run";
+const LAST_RUN_KEY: &str = "raftarium.run";
 /// Storage key of the recent runs.
-const RECENT: &str = "raftarium.recent";
+const RECENT_RUNS_KEY: &str = "raftarium.recent";
 /// Storage key of the crash mark. The mark is set after a crash. It is also set while the page opens a saved
 /// run, because that run might crash the page.
-const CRASH_MARK: &str = "raftarium.trial";
+const CRASH_MARK_KEY: &str = "raftarium.trial";
 
 /// Returns the run from the last visit.
 pub fn run() -> Option<String> {
-    storage::read(RUN).filter(|text| !text.is_empty())
+    storage::read(LAST_RUN_KEY).filter(|text| !text.is_empty())
 }
 
 /// Saves the run; `None` removes the saved one. Returns `true` on success.
 pub fn save_run(text: Option<&str>) -> bool {
-    storage::write(RUN, text)
+    storage::write(LAST_RUN_KEY, text)
 }
 
 pub fn recent() -> String {
-    storage::read(RECENT).unwrap_or_default()
+    storage::read(RECENT_RUNS_KEY).unwrap_or_default()
 }
 
 pub fn save_recent(text: &str) {
-    storage::write(RECENT, Some(text).filter(|text| !text.is_empty()));
+    storage::write(RECENT_RUNS_KEY, Some(text).filter(|text| !text.is_empty()));
 }
 
 /// Sets or clears the crash mark. If it is set, the next visit does not restore the saved run automatically.
 pub fn set_crash_mark(on: bool) {
-    storage::write(CRASH_MARK, on.then_some("1"));
+    storage::write(CRASH_MARK_KEY, on.then_some("1"));
 }
 
 /// Returns `true` if the crash mark is set, and clears it.
 pub fn take_crash_mark() -> bool {
-    let is_set = storage::read(CRASH_MARK).is_some();
+    let is_set = storage::read(CRASH_MARK_KEY).is_some();
     if is_set {
         set_crash_mark(false);
     }
@@ -59,7 +59,7 @@ pub fn is_reload() -> bool {
     clippy::cast_sign_loss,
     reason = "a number of milliseconds"
 )]
-pub fn clock() -> u64 {
+pub fn unix_millis() -> u64 {
     js_sys::Date::now() as u64
 }
 

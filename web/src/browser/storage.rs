@@ -5,14 +5,14 @@ use crate::browser::window;
 use std::cell::Cell;
 use web_sys::Storage;
 
-const THEME: &str = "raftarium.theme";
-const LANGUAGE: &str = "raftarium.language";
-const SPEED: &str = "raftarium.speed";
-const SINGLE_KEYS: &str = "raftarium.letters";
-const NARRATION: &str = "raftarium.narration";
-const VIEW: &str = "raftarium.view";
+const THEME_KEY: &str = "raftarium.theme";
+const LANGUAGE_KEY: &str = "raftarium.language";
+const SPEED_KEY: &str = "raftarium.speed";
+const SINGLE_KEYS_KEY: &str = "raftarium.letters";
+const NARRATION_KEY: &str = "raftarium.narration";
+const VIEW_KEY: &str = "raftarium.view";
 /// Storage key of the run that net.js asks the page to reopen after a crash.
-const REOPEN: &str = "raftarium.reopen";
+const REOPEN_KEY: &str = "raftarium.reopen";
 
 thread_local! {
     static DISABLED: Cell<bool> = const { Cell::new(false) };
@@ -46,85 +46,88 @@ pub(crate) fn write(name: &str, value: Option<&str>) -> bool {
 
 /// Returns the chosen theme, `light` or `dark`, or `None` for the system's theme.
 pub fn theme() -> Option<String> {
-    read(THEME).filter(|theme| theme == "light" || theme == "dark")
+    read(THEME_KEY).filter(|theme| theme == "light" || theme == "dark")
 }
 
 /// Saves the theme, with `None` for the system's theme. theme.js reads it before the page is drawn.
 pub fn save_theme(theme: Option<&str>) {
-    write(THEME, theme);
+    write(THEME_KEY, theme);
 }
 
 /// Saves the language. theme.js reads it before the page is drawn.
 pub fn save_language(language: &str) {
-    write(LANGUAGE, Some(language));
+    write(LANGUAGE_KEY, Some(language));
 }
 
 pub fn speed() -> Option<String> {
-    read(SPEED)
+    read(SPEED_KEY)
 }
 
 pub fn save_speed(speed: &str) {
-    write(SPEED, Some(speed));
+    write(SPEED_KEY, Some(speed));
 }
 
 /// Returns `true` if single letters work as shortcuts.
 pub fn single_keys() -> bool {
-    read(SINGLE_KEYS).as_deref() != Some("off")
+    read(SINGLE_KEYS_KEY).as_deref() != Some("off")
 }
 
 pub fn save_single_keys(single_keys: bool) {
-    write(SINGLE_KEYS, Some(if single_keys { "on" } else { "off" }));
+    write(SINGLE_KEYS_KEY, Some(if single_keys { "on" } else { "off" }));
 }
 
 /// Returns `true` if screen readers announce what happens.
 pub fn narration() -> bool {
-    read(NARRATION).as_deref() != Some("off")
+    read(NARRATION_KEY).as_deref() != Some("off")
 }
 
 pub fn save_narration(narration: bool) {
-    write(NARRATION, Some(if narration { "on" } else { "off" }));
+    write(NARRATION_KEY, Some(if narration { "on" } else { "off" }));
 }
 
 /// Returns `true` if the cluster is shown as a table.
 pub fn table_view() -> bool {
-    read(VIEW).as_deref() == Some("table")
+    read(VIEW_KEY).as_deref() == Some("table")
 }
 
 pub fn save_table_view(table: bool) {
-    write(VIEW, Some(if table { "table" } else { "ring" }));
+    write(VIEW_KEY, Some(if table { "table" } else { "ring" }));
 }
 
 /// Returns the run to reopen after a crash and removes it from storage, because it might crash the page
 /// again.
 pub fn take_reopened() -> Option<String> {
     let storage = window().session_storage().ok().flatten()?;
-    let text = storage.get_item(REOPEN).ok().flatten()?;
-    let _ = storage.remove_item(REOPEN);
+    let text = storage.get_item(REOPEN_KEY).ok().flatten()?;
+    let _ = storage.remove_item(REOPEN_KEY);
     Some(text)
 }
 
-const TOUR: &str = "raftarium.tour";
-const SOLVED: &str = "raftarium.solved.";
+const TOUR_KEY: &str = "raftarium.tour";
+const SOLVED_KEY_PREFIX: &str = "raftarium.solved.";
 
 /// Returns the step of the tour that the user visited last, as a fragment of the page's address.
 pub fn tour() -> Option<String> {
-    read(TOUR)
+    read(TOUR_KEY)
 }
 
 pub fn save_tour(at: &str) {
-    write(TOUR, Some(at));
+    write(TOUR_KEY, Some(at));
 }
 
 /// Returns the smallest number of moves with which the user solved this challenge, or `None` if it is
 /// unsolved.
 pub fn solved(challenge: &str) -> Option<u32> {
-    read(&format!("{SOLVED}{challenge}"))?.parse().ok()
+    read(&format!("{SOLVED_KEY_PREFIX}{challenge}"))?.parse().ok()
 }
 
 /// Saves the number of moves if it is smaller than the user's best so far.
 pub fn save_solved(challenge: &str, moves: u32) {
     if solved(challenge).is_none_or(|best| moves < best) {
-        write(&format!("{SOLVED}{challenge}"), Some(&moves.to_string()));
+        write(
+            &format!("{SOLVED_KEY_PREFIX}{challenge}"),
+            Some(&moves.to_string()),
+        );
     }
 }
 

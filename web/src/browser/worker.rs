@@ -4,8 +4,8 @@
 //! boot.js loads and starts the worker on demand. Only boot.js knows the address of the worker's script, and
 //! only its Trusted Types policy allows this script.
 
-use crate::browser::asked;
 use crate::browser::listen::Listener;
+use crate::browser::request_boot_resource;
 use crate::i18n;
 use js_sys::Array;
 use raftarium_finder::{Report, SearchRequest};
@@ -56,5 +56,5 @@ impl Drop for Worker {
 }
 
 async fn request_worker() -> Option<web_sys::Worker> {
-    asked("worker").await?.dyn_into().ok()
+    request_boot_resource("worker").await?.dyn_into().ok()
 }

@@ -5,20 +5,21 @@ use raft_tape::Trace;
 use std::rc::Rc;
 
 /// Windows narrower than this, in pixels, get the phone layout.
-const COMPACT_BELOW: f64 = 760.0;
+const COMPACT_BELOW_WIDTH: f64 = 760.0;
 /// Windows with less than this width and this height, in pixels, also get the phone layout, because they are
 /// probably phones in landscape orientation.
-const COMPACT_LANDSCAPE_BELOW: (f64, f64) = (960.0, 480.0);
+const COMPACT_LANDSCAPE_BELOW_SIZE: (f64, f64) = (960.0, 480.0);
 
 /// Returns `true` if the window gets the phone layout.
 pub fn is_compact() -> bool {
     let (width, height) = (browser::window_width(), browser::window_height());
-    width < COMPACT_BELOW || (width < COMPACT_LANDSCAPE_BELOW.0 && height < COMPACT_LANDSCAPE_BELOW.1)
+    width < COMPACT_BELOW_WIDTH
+        || (width < COMPACT_LANDSCAPE_BELOW_SIZE.0 && height < COMPACT_LANDSCAPE_BELOW_SIZE.1)
 }
 
 /// Returns `true` on a phone in landscape orientation, where the caption is beside the stage.
 /// app/sideways.css has the same query.
-pub fn is_sideways() -> bool {
+pub fn is_landscape_phone() -> bool {
     browser::matches("(640px <= width < 960px) and (height < 480px)")
 }
 

@@ -6,7 +6,7 @@ use crate::ui::format::with_capital;
 
 // ---- opening recordings ----
 
-pub const OPENED: Text = Text::new(
+pub const RECORDING_OPENED: Text = Text::new(
     "The recording is open and paused. You can find your previous run under Branches.",
     "Die Aufzeichnung ist offen und angehalten. Deinen vorigen Lauf findest du unter \u{201e}Zweige\u{201c}.",
 );
@@ -32,7 +32,7 @@ pub const NOT_SAVED: Text = Text::new(
     "The browser could not save the file.",
     "Der Browser konnte die Datei nicht sichern.",
 );
-pub const ONE_FILE: Text = Text::new(
+pub const ONLY_ONE_FILE: Text = Text::new(
     "Drop only one file at a time.",
     "Zieh immer nur eine Datei auf die Seite.",
 );
@@ -95,7 +95,7 @@ pub fn invariants_help(broken: usize, count: usize) -> String {
 pub const HOLDS: Text = Text::new("holds", "gilt");
 pub const HOLDS_SO_FAR: Text = Text::new("holds so far", "gilt bis jetzt");
 pub const BROKEN: Text = Text::new("broken", "gebrochen");
-pub const SEE_IT: Text = Text::new("See it at", "Ansehen bei");
+pub const SEE_VIOLATION_AT: Text = Text::new("See it at", "Ansehen bei");
 /// Describes when an invariant is violated. `ahead` is true if that is later in the run, and `times` is the
 /// number of violations. Returns an empty text for a single violation that has already happened.
 pub fn when_broken(ahead: bool, times: u64) -> String {
@@ -152,7 +152,7 @@ pub const RULES_OF_CLIENT: Text = Text::new("The client", "Der Client");
 pub const FIND_BEGIN: Text = Text::new("Search", "Suchen");
 pub const FIND_ANOTHER: Text = Text::new("Find another run", "Weitersuchen");
 pub const CANCEL: Text = Text::new("Cancel", "Abbrechen");
-pub const OPEN_IT: Text = Text::new("Open", "Öffnen");
+pub const OPEN_FOUND_RUN: Text = Text::new("Open", "Öffnen");
 pub const FIND_STARTS: Text = Text::new("Starting the search.", "Die Suche beginnt.");
 pub const FIND_SEARCHES: Text = Text::new("Nothing found yet.", "Noch nichts gefunden.");
 pub const FIND_CANCELLED: Text = Text::new(
@@ -189,8 +189,8 @@ pub fn find_progress(runs_tried: u32, kilo_events: u32, per_second: u64) -> Stri
 }
 
 pub fn found(number: &str, before: u32, now: u32, is_shrinking: bool) -> String {
-    const SHORTER: Text = Text::new(", still removing more", ", es wird noch gekürzt");
-    let still = if is_shrinking { SHORTER.now() } else { "" };
+    const STILL_SHRINKING: Text = Text::new(", still removing more", ", es wird noch gekürzt");
+    let still = if is_shrinking { STILL_SHRINKING.now() } else { "" };
     let before = grouped(u64::from(before));
     match now {
         0 => say!(

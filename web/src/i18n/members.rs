@@ -37,6 +37,6 @@ pub fn hands_over(to: Letter) -> String {
     say!("transfer to {to}", "übergibt an {to}")
 }
 
-pub fn receives(percent: u8) -> String {
+pub fn receiving_snapshot(percent: u8) -> String {
     say!("snapshot {percent}%", "Snapshot {percent} %")
 }

@@ -180,7 +180,7 @@ pub const NO_ENTROPY: Text = Text::new(
     "This browser has no source of random numbers, so the seed was kept.",
     "Dieser Browser liefert keine Zufallszahlen, deshalb bleibt der Seed gleich.",
 );
-pub const NO_SIDES: Text = Text::new(
+pub const PARTITION_NEEDS_TWO_SIDES: Text = Text::new(
     "A partition needs nodes on both sides.",
     "Eine Trennung braucht Knoten auf beiden Seiten.",
 );

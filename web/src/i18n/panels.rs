@@ -158,7 +158,7 @@ pub const THEME: Text = Text::new("Theme", "Farben");
 pub const THEME_SYSTEM: Text = Text::new("System", "System");
 pub const THEME_LIGHT: Text = Text::new("Light", "Hell");
 pub const THEME_DARK: Text = Text::new("Dark", "Dunkel");
-pub const SEED_WRONG: Text = Text::new(
+pub const INVALID_SEED: Text = Text::new(
     "Enter up to 16 hexadecimal digits.",
     "Gib bis zu 16 hexadezimale Ziffern ein.",
 );

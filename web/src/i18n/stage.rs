@@ -31,8 +31,8 @@ pub fn term(term: u64) -> String {
 
 /// Returns the label of one side of a partition. `voters` is the number of running voters there, and `of` the
 /// number of all voters.
-pub fn island(voters: usize, of: usize, decides: bool) -> String {
-    if decides {
+pub fn island(voters: usize, of: usize, has_majority: bool) -> String {
+    if has_majority {
         say!("{voters} of {of}: a majority", "{voters} von {of}: eine Mehrheit")
     } else {
         say!(
@@ -177,7 +177,7 @@ pub const fn loss(why: LossReason) -> Text {
 
 pub const COMMAND_FIELD: Text = Text::new("Command for the cluster", "Befehl für den Cluster");
 pub const COMMAND_EXAMPLE: Text = Text::same("set x 5");
-pub const DELETE_WHAT: Text = Text::new(
+pub const DELETE_NEEDS_KEY: Text = Text::new(
     "Name the key to delete, for example: delete x.",
     "Gib an, was gelöscht werden soll, etwa: delete x.",
 );
@@ -186,7 +186,7 @@ pub const NO_SUBMISSIONS: Text = Text::new(
     "No commands yet. Try set x 5, add x 2, delete x, get x, or cas x 5 7 (if x is 5, set it to 7).",
     "Noch keine Befehle. Probier set x 5, add x 2, delete x, get x oder cas x 5 7 (ist x 5, wird es 7).",
 );
-pub const UNKNOWN_FATE: Text = Text::new(
+pub const OUTCOME_UNKNOWN: Text = Text::new(
     "unknown whether it was applied",
     "unbekannt, ob er angewendet wurde",
 );

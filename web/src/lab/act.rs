@@ -64,7 +64,7 @@ impl Lab {
     pub fn partition(&mut self, group: &[NodeId], line: Option<Line>) {
         let others = self.others(group);
         if group.is_empty() || others.is_empty() {
-            self.show_error(i18n::NO_SIDES);
+            self.show_error(i18n::PARTITION_NEEDS_TWO_SIDES);
             return;
         }
         if self.act(Action::Partition {

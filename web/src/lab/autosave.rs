@@ -10,11 +10,11 @@ use crate::lab::home::UserState;
 use raft_sim::{EventId, Instant, Observed, Recording, Run, Stamp, sort_few};
 
 /// Name and version of the format.
-const MARK: &str = "raftarium-1";
+const FORMAT_TAG: &str = "raftarium-1";
 /// Maximum total length of all saved recordings, in characters.
-pub const CHARS_MAX: usize = 1 << 20;
+pub const SAVED_CHARS_MAX: usize = 1 << 20;
 /// Maximum number of recent runs.
-const RECENT_MAX: usize = 10;
+const RECENT_RUNS_MAX: usize = 10;
 /// Maximum length of a recording in the list of recent runs, in characters.
 const RECENT_CHARS_MAX: usize = 64 << 10;
 
@@ -22,7 +22,7 @@ const RECENT_CHARS_MAX: usize = 64 << 10;
 pub struct SavedRun {
     /// When the run was started or opened, in milliseconds since 1970. This identifies the run in the list of
     /// recent runs.
-    pub begun: u64,
+    pub started_at: u64,
     /// The query of the page's address.
     pub address: String,
     /// The current instant of the lab's run when the lab was saved.
@@ -62,7 +62,7 @@ impl Lab {
     /// While a chapter, a challenge or a gallery card is open, writes the state of the lab before it was
     /// opened. Returns `None` if the user had not used the lab before that, if the current branch is too
     /// long, or if it comes from a real cluster.
-    pub fn to_saved(&self, begun: u64, address: &str) -> Option<String> {
+    pub fn to_saved(&self, started_at: u64, address: &str) -> Option<String> {
         let here = || UserState {
             current: self.branches.current(),
             branches: self.branches.stored().map(|branch| branch.id).collect(),
@@ -87,7 +87,7 @@ impl Lab {
             ids.push((branch.id == current, branch.used(), branch.id));
         }
         sort_few(&mut ids, |id| std::cmp::Reverse(*id));
-        let mut left = CHARS_MAX;
+        let mut left = SAVED_CHARS_MAX;
         let mut chosen: Vec<(BranchId, String)> = Vec::new();
         for (_, _, id) in ids {
             let run = self.branches.stored().find(|branch| branch.id == id);
@@ -111,7 +111,7 @@ impl Lab {
         let event = cluster.journal().end().0.checked_sub(1);
         let event = event.map_or_else(|| "-".to_owned(), |event| event.to_string());
         let (at, playing) = (cluster.now().0, u8::from(playing));
-        let mut text = format!("{MARK} {begun} {at} {event} {playing} {speed} {here} {address}");
+        let mut text = format!("{FORMAT_TAG} {started_at} {at} {event} {playing} {speed} {here} {address}");
         for (id, encoded) in &chosen {
             let Some(branch) = self.branches.stored().find(|branch| branch.id == *id) else {
                 continue;
@@ -173,10 +173,10 @@ impl SavedRun {
     pub fn read(text: &str) -> Option<Self> {
         let mut lines = text.lines();
         let mut head = lines.next()?.splitn(8, ' ');
-        if text.len() > 2 * CHARS_MAX || head.next()? != MARK {
+        if text.len() > 2 * SAVED_CHARS_MAX || head.next()? != FORMAT_TAG {
             return None;
         }
-        let begun = head.next()?.parse().ok()?;
+        let started_at = head.next()?.parse().ok()?;
         let at = Instant(head.next()?.parse().ok()?);
         let event = match head.next()? {
             "-" => None,
@@ -192,7 +192,7 @@ impl SavedRun {
             .collect::<Option<_>>()?;
         branches.get(current)?;
         Some(Self {
-            begun,
+            started_at,
             address,
             at,
             event,
@@ -242,7 +242,7 @@ fn branch(line: &str) -> Option<SavedBranch> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recent {
     /// When the run was started or opened, in milliseconds since 1970.
-    pub begun: u64,
+    pub started_at: u64,
     pub seed: u64,
     /// Initial number of nodes.
     pub nodes: u32,
@@ -253,10 +253,10 @@ pub struct Recent {
 
 impl Recent {
     /// Creates an entry. Returns `None` if the recording is too long.
-    pub fn of(recording: &Recording, begun: u64) -> Option<Self> {
+    pub fn of(recording: &Recording, started_at: u64) -> Option<Self> {
         let encoded = recording.to_letters();
         (encoded.len() <= RECENT_CHARS_MAX).then_some(Self {
-            begun,
+            started_at,
             seed: recording.seed,
             nodes: recording.settings.nodes,
             actions: recording.actions.len(),
@@ -275,7 +275,7 @@ pub fn read_recent(text: &str) -> Vec<Recent> {
     let line = |line: &str| {
         let mut parts = line.split(' ');
         Some(Recent {
-            begun: parts.next()?.parse().ok()?,
+            started_at: parts.next()?.parse().ok()?,
             seed: u64::from_str_radix(parts.next()?, 16).ok()?,
             nodes: parts.next()?.parse().ok()?,
             actions: parts.next()?.parse().ok()?,
@@ -285,30 +285,30 @@ pub fn read_recent(text: &str) -> Vec<Recent> {
                 .to_owned(),
         })
     };
-    text.lines().filter_map(line).take(RECENT_MAX).collect()
+    text.lines().filter_map(line).take(RECENT_RUNS_MAX).collect()
 }
 
 pub fn write_recent(list: &[Recent]) -> String {
     let mut text = String::new();
     for run in list {
         let Recent {
-            begun,
+            started_at,
             seed,
             nodes,
             actions,
             encoded,
         } = run;
-        text.push_str(&format!("{begun} {seed:x} {nodes} {actions} {encoded}\n"));
+        text.push_str(&format!("{started_at} {seed:x} {nodes} {actions} {encoded}\n"));
     }
     text
 }
 
 /// Adds a run at the start of the list. Removes the older entry of the same run, and all entries beyond
-/// `RECENT_MAX`.
+/// `RECENT_RUNS_MAX`.
 pub fn remember(list: &mut Vec<Recent>, run: Recent) {
-    list.retain(|other| other.begun != run.begun);
+    list.retain(|other| other.started_at != run.started_at);
     list.insert(0, run);
-    list.truncate(RECENT_MAX);
+    list.truncate(RECENT_RUNS_MAX);
 }
 
 #[cfg(test)]
@@ -342,7 +342,7 @@ mod tests {
         lab.seek(Instant(411_111));
         let text = lab.to_saved(12_345, "?seed=7 x").unwrap();
         let saved = SavedRun::read(&text).unwrap();
-        assert_eq!((saved.begun, saved.address.as_str()), (12_345, "?seed=7 x"));
+        assert_eq!((saved.started_at, saved.address.as_str()), (12_345, "?seed=7 x"));
         let mut back = Lab::new(Settings::plain(), 1, Speed::default()).unwrap();
         let run = opened(&saved);
         back.restore(saved, run);
@@ -422,11 +422,11 @@ mod tests {
     fn recent_runs_are_the_last_ten_without_duplicates() {
         let recording = lab().recording();
         let mut list = Vec::new();
-        for begun in [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 12, 5] {
-            remember(&mut list, Recent::of(&recording, begun).unwrap());
+        for started_at in [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 12, 5] {
+            remember(&mut list, Recent::of(&recording, started_at).unwrap());
         }
-        let begun: Vec<u64> = list.iter().map(|run| run.begun).collect();
-        assert_eq!(begun, [5, 12, 11, 10, 9, 8, 7, 6, 4, 3]);
+        let started_at: Vec<u64> = list.iter().map(|run| run.started_at).collect();
+        assert_eq!(started_at, [5, 12, 11, 10, 9, 8, 7, 6, 4, 3]);
         let back = read_recent(&write_recent(&list));
         assert_eq!(back, list);
         assert_eq!(back[0].recording().unwrap(), recording);

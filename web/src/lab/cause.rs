@@ -14,11 +14,11 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Maximum number of log entries highlighted for one event.
-const HIGHLIGHTED_MAX: usize = 64;
+const HIGHLIGHTED_ENTRIES_MAX: usize = 64;
 
 /// An element under the pointer or with the keyboard focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hovered {
+pub enum HoverTarget {
     /// A line of the feed, a dot of the diagram, or a step of an explanation.
     Event(EventId),
     /// A message on the stage or in the diagram.
@@ -38,7 +38,7 @@ pub struct Highlights {
 
 /// The picked event, with its causes or its effects.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Picked {
+pub struct PickedEvent {
     pub event: EventId,
     /// `true` if `events` contains the effects, `false` if it contains the causes.
     pub effects: bool,
@@ -51,9 +51,9 @@ pub struct Picked {
 pub struct Cause {
     /// The visible part of the space-time diagram.
     pub look: DiagramViewport,
-    hovered: Option<Hovered>,
+    hovered: Option<HoverTarget>,
     highlights: Highlights,
-    picked: Option<Picked>,
+    picked: Option<PickedEvent>,
     /// The explanation on the page, if one is open.
     pub why: Option<Rc<Why>>,
 }
@@ -63,13 +63,13 @@ impl Cause {
         &self.highlights
     }
 
-    pub const fn picked(&self) -> Option<&Picked> {
+    pub const fn picked(&self) -> Option<&PickedEvent> {
         self.picked.as_ref()
     }
 
     /// Highlights this element and everything related to it, or nothing for `None`. Returns `true` if the
     /// highlights change.
-    pub fn point(&mut self, hovered: Option<Hovered>, journal: &Journal) -> bool {
+    pub fn point(&mut self, hovered: Option<HoverTarget>, journal: &Journal) -> bool {
         if self.hovered == hovered {
             return false;
         }
@@ -90,7 +90,7 @@ impl Cause {
             } else {
                 past(journal, event)
             };
-            Picked {
+            PickedEvent {
                 event,
                 effects,
                 events: Rc::new(found),
@@ -100,7 +100,7 @@ impl Cause {
 
     /// Clears the picked event if the journal does not contain it, for example after going back in time.
     pub fn follow(&mut self, journal: &Journal) {
-        let gone = |picked: &Picked| journal.get(picked.event).is_none();
+        let gone = |picked: &PickedEvent| journal.get(picked.event).is_none();
         if self.picked.as_ref().is_some_and(gone) {
             self.picked = None;
         }
@@ -119,15 +119,15 @@ impl Highlights {
     }
 
     /// Returns everything that is highlighted together with an element.
-    pub fn of(hovered: Hovered, journal: &Journal) -> Self {
+    pub fn of(hovered: HoverTarget, journal: &Journal) -> Self {
         let mut highlights = Self::default();
         match hovered {
-            Hovered::Event(event) => highlights.event(event, journal),
-            Hovered::Message(name) => highlights.message(name, journal),
-            Hovered::Node(node) => {
+            HoverTarget::Event(event) => highlights.event(event, journal),
+            HoverTarget::Message(name) => highlights.message(name, journal),
+            HoverTarget::Node(node) => {
                 highlights.nodes.insert(node);
             }
-            Hovered::Entry(node, index) => highlights.entry(node, index, journal),
+            HoverTarget::Entry(node, index) => highlights.entry(node, index, journal),
         }
         highlights
     }
@@ -168,7 +168,7 @@ impl Highlights {
             _ => return,
         };
         let entries = (first.0..=last.0)
-            .take(HIGHLIGHTED_MAX)
+            .take(HIGHLIGHTED_ENTRIES_MAX)
             .map(|index| (node, Index(index)));
         self.entries.extend(entries);
     }

@@ -18,7 +18,7 @@ pub struct Speed {
 }
 
 /// The speeds to choose from. Each speed is about twice as high as the one before.
-const STOPS: [Speed; 13] = [
+const SPEEDS: [Speed; 13] = [
     Speed::new(1, 1000),
     Speed::new(1, 500),
     Speed::new(1, 200),
@@ -36,19 +36,19 @@ const STOPS: [Speed; 13] = [
 
 impl Speed {
     /// Index of the highest speed.
-    pub const LAST_STOP: usize = STOPS.len() - 1;
+    pub const LAST_STOP: usize = SPEEDS.len() - 1;
 
     pub(crate) const fn new(simulated: u32, real: u32) -> Self {
         Self { simulated, real }
     }
 
     pub fn at_stop(stop: usize) -> Self {
-        STOPS[stop.min(Self::LAST_STOP)]
+        SPEEDS[stop.min(Self::LAST_STOP)]
     }
 
     /// Returns the index of the nearest speed to choose from.
     pub fn stop(self) -> usize {
-        let faster = STOPS.iter().position(|stop| !stop.slower_than(self));
+        let faster = SPEEDS.iter().position(|stop| !stop.slower_than(self));
         let Some(above) = faster else {
             return Self::LAST_STOP;
         };
@@ -57,7 +57,7 @@ impl Speed {
         };
         // `low` is nearer if `self / low` is smaller than `high / self`. Both sides are multiplied out, so
         // that integers are enough.
-        let (low, high) = (STOPS[below], STOPS[above]);
+        let (low, high) = (SPEEDS[below], SPEEDS[above]);
         let square = self.wide().0 * self.wide().0 * low.wide().1 * high.wide().1;
         let product = self.wide().1 * self.wide().1 * low.wide().0 * high.wide().0;
         if square < product { below } else { above }
@@ -73,7 +73,7 @@ impl Speed {
             (Some(simulated), Some(real)) => Self { simulated, real },
             _ => return Err(SpeedError::Unreadable),
         };
-        let (slowest, fastest) = (STOPS[0], STOPS[Self::LAST_STOP]);
+        let (slowest, fastest) = (SPEEDS[0], SPEEDS[Self::LAST_STOP]);
         if speed.slower_than(slowest) || fastest.slower_than(speed) {
             return Err(SpeedError::OutOfRange);
         }

@@ -5,11 +5,11 @@ use crate::lab::branches::BranchId;
 use crate::lab::story::feed::Feed;
 use crate::lab::texts;
 use crate::lab::walk::{Difference, DifferenceSearch, SearchProgress};
-use crate::lab::{EVENTS_MAX, Lab};
+use crate::lab::{EVENTS_PER_FRAME_MAX, Lab};
 use raft_sim::{Cluster, EventId, Run};
 
 /// Number of journal records that one step of the search for the first difference compares.
-const SEARCH_SLICE: u64 = 5_000;
+const RECORDS_PER_SEARCH_STEP: u64 = 5_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Side {
@@ -143,7 +143,7 @@ impl Lab {
             return false;
         };
         let Some(walk) = walk.take() else { return false };
-        compare.first = match walk.step(SEARCH_SLICE) {
+        compare.first = match walk.step(RECORDS_PER_SEARCH_STEP) {
             SearchProgress::NotYet(walk) => FirstDifference::Searching(Some(walk)),
             SearchProgress::Identical => FirstDifference::None,
             SearchProgress::Differs(difference) => FirstDifference::Found(difference),
@@ -186,7 +186,7 @@ impl Lab {
             run.seek(now);
             run.recollect();
         } else {
-            run.advance_within(now, EVENTS_MAX);
+            run.advance_within(now, EVENTS_PER_FRAME_MAX);
         }
         if let Some(difference) = compare.first.found() {
             sync_to_same_event(&self.run, run, difference);

@@ -244,7 +244,7 @@ impl Lab {
         scene: Scene,
         shown: Option<ShownScene>,
     ) -> Option<(ShownScene, SceneNodes)> {
-        let PreparedScene { run, cast } = scene.stage().ok()?;
+        let PreparedScene { run, scene_nodes } = scene.stage().ok()?;
         let shown = shown.filter(|shown| self.is_untouched(shown));
         let back = match &shown {
             Some(shown) => shown.back,
@@ -276,7 +276,7 @@ impl Lab {
                 actions,
                 back,
             },
-            cast,
+            scene_nodes,
         ))
     }
 

@@ -13,9 +13,9 @@ use raft_sim::{
 /// voters.
 const NAMED_VOTERS_MAX: usize = 5;
 /// The maximum length of the text of an entry that only real nodes write, in characters.
-const NAME_MAX: usize = 16;
+const NAME_CHARS_MAX: usize = 16;
 /// The number of entries to search for the previous configuration.
-const LOOK_BACK: u64 = 32;
+const SEARCHED_ENTRIES_MAX: u64 = 32;
 
 /// An entry in short notation, such as `x=5`. The no-op entry at the beginning of a term is "start".
 pub fn short(text: &EntryText) -> String {
@@ -37,8 +37,8 @@ pub fn short_content(entry: &EntryView) -> String {
                 .split_once(' ')
                 .filter(|(verb, _)| verb.eq_ignore_ascii_case("set"));
             match set.and_then(|(_, rest)| rest.split_once(' ')) {
-                Some((key, value)) => [key, value].map(|part| shortened(part, NAME_MAX)).join("="),
-                None => shortened(name, NAME_MAX),
+                Some((key, value)) => [key, value].map(|part| shortened(part, NAME_CHARS_MAX)).join("="),
+                None => shortened(name, NAME_CHARS_MAX),
             }
         }
         None => short(&entry.text),
@@ -65,7 +65,7 @@ fn previous_configuration(cluster: &Cluster, entry: &EntryView) -> Option<Config
             .is_some_and(|copy| copy.id == entry.id)
     };
     let node = cluster.node_ids().find(has_it)?;
-    let mut earlier = (index.0.saturating_sub(LOOK_BACK)..index.0).rev();
+    let mut earlier = (index.0.saturating_sub(SEARCHED_ENTRIES_MAX)..index.0).rev();
     earlier.find_map(|index| match cluster.entry(node, Index(index))?.text {
         EntryText::Configuration(members) => Some(members),
         _ => None,

@@ -8,7 +8,7 @@ use raft_sim::{Instant, Run};
 
 /// State of the lab before a chapter, a challenge or a gallery card was opened.
 #[derive(Debug)]
-pub(crate) struct Home {
+pub(crate) struct StateBeforeLesson {
     run: PreviousRun,
     /// The lab's own branches. All others belong to chapters, challenges and gallery cards.
     branches: Vec<BranchId>,
@@ -32,7 +32,7 @@ pub(crate) struct UserState {
     pub(crate) playing: bool,
 }
 
-impl Home {
+impl StateBeforeLesson {
     /// Returns the part of the lab to save for the next visit, or `None` if the user had not used the lab's
     /// run.
     pub(crate) fn own(&self) -> Option<UserState> {
@@ -60,11 +60,11 @@ impl Lab {
 
     /// Creates the state to return to after another run has replaced the current one. `before` is the current
     /// run, or `None` if it stays as a branch.
-    pub(crate) fn home(&self, before: Option<Run>) -> Home {
+    pub(crate) fn home(&self, before: Option<Run>) -> StateBeforeLesson {
         let current = self.branches.current();
         let ids = self.branches.stored().map(|branch| branch.id);
         let stays = before.is_none();
-        Home {
+        StateBeforeLesson {
             branches: ids.filter(|id| stays || *id != current).collect(),
             run: before.map_or(PreviousRun::Branch(current), |run| {
                 PreviousRun::Run(Box::new(run))

@@ -13,11 +13,11 @@ const WRITE_AT: Instant = Instant(380_000);
 /// When the page stops the leader, if the visitor has only watched.
 const FAILURE_AT: Instant = Instant(680_000);
 /// Time between the commit of the write and the first invitation.
-const AFTER_COMMIT: Micros = Micros::from_millis(40);
+const INVITATION_DELAY_AFTER_COMMIT: Micros = Micros::from_millis(40);
 /// Time until the next invitation if the visitor has accepted the last one.
-const AFTER_ACCEPTED: Micros = Micros::from_millis(120);
+const INVITATION_DELAY_IF_ACCEPTED: Micros = Micros::from_millis(120);
 /// Time until the next invitation if the visitor ignores the last one.
-const AFTER_IGNORED: Micros = Micros::from_millis(240);
+const INVITATION_DELAY_IF_IGNORED: Micros = Micros::from_millis(240);
 
 /// Index of the write. The leader's no-op comes before it.
 const WRITE_INDEX: u64 = 2;
@@ -114,7 +114,7 @@ pub fn example(lab: &Lab) -> Action {
 }
 
 /// Returns an action of the script, or `None` if the cluster is not ready for it.
-type Cue = fn(&Lab) -> Option<Action>;
+type ScriptedAction = fn(&Lab) -> Option<Action>;
 
 /// Progress of the opening in the current run.
 #[derive(Clone, Debug, Default)]
@@ -167,7 +167,7 @@ impl Intro {
 
     /// The script's next action, and its earliest time. A `newcomer` gets the write whatever they have done, as
     /// soon as there is a leader, and a failover if they only watch.
-    fn next(&self, lab: &Lab, newcomer: bool) -> Option<(Instant, Cue)> {
+    fn next(&self, lab: &Lab, newcomer: bool) -> Option<(Instant, ScriptedAction)> {
         let is_untouched = self.is_untouched(lab);
         let has_write =
             (lab.run.actions().iter()).any(|stamped| matches!(stamped.action, Action::Submit { .. }));
@@ -193,9 +193,9 @@ impl Intro {
         }
         let idle_time = now.since(self.idle_since);
         let is_time = match self.offered {
-            None => idle_time >= AFTER_COMMIT,
-            Some(last) if !self.has_accepted(last, lab) => idle_time >= AFTER_IGNORED,
-            _ => idle_time >= AFTER_ACCEPTED,
+            None => idle_time >= INVITATION_DELAY_AFTER_COMMIT,
+            Some(last) if !self.has_accepted(last, lab) => idle_time >= INVITATION_DELAY_IF_IGNORED,
+            _ => idle_time >= INVITATION_DELAY_IF_ACCEPTED,
         };
         let next = Invitation::ALL
             .into_iter()

@@ -4,7 +4,7 @@
 //! a `stop`, like the lesson files.
 
 use crate::i18n::{self, Text};
-use crate::lab::branches::CHECKPOINTS;
+use crate::lab::branches::INACTIVE_BRANCH_CHECKPOINTS;
 use crate::lab::clock::Speed;
 use crate::lab::command::Allowed;
 use crate::lab::focus::Focus;
@@ -40,7 +40,7 @@ pub enum OpenLesson {
         /// The user's answer to the question of this step.
         guessed: Option<usize>,
         /// `true` if the hint of this step is shown.
-        hinted: bool,
+        is_hint_shown: bool,
         /// `true` if "Show me" has performed the exercise of this step, and the user has not interfered since.
         shown: bool,
     },
@@ -62,7 +62,7 @@ pub struct LessonPosition {
     /// Index of the correct answer to the question, once the run has shown it.
     pub answer: Option<usize>,
     pub guessed: Option<usize>,
-    pub hinted: bool,
+    pub is_hint_shown: bool,
     /// `true` while the solution of an exercise plays.
     pub showing: bool,
     /// Verdict on the challenge, and the cost of the moves so far.
@@ -129,7 +129,7 @@ impl Lab {
                     guide: Box::new(guide),
                     number,
                     guessed: None,
-                    hinted: false,
+                    is_hint_shown: false,
                     shown: false,
                 });
                 self.at_stop(slowness);
@@ -172,7 +172,7 @@ impl Lab {
             OpenLesson::Tour {
                 guide,
                 guessed,
-                hinted,
+                is_hint_shown,
                 shown,
                 ..
             } => LessonPosition {
@@ -180,7 +180,7 @@ impl Lab {
                 progress: guide.progress(),
                 answer: guide.answer(&self.run),
                 guessed: *guessed,
-                hinted: *hinted,
+                is_hint_shown: *is_hint_shown,
                 showing: *shown && guide.progress() == Progress::Tries,
                 verdict: None,
                 hints: 0,
@@ -191,7 +191,7 @@ impl Lab {
                 progress: Progress::Tries,
                 answer: None,
                 guessed: None,
-                hinted: false,
+                is_hint_shown: false,
                 showing: false,
                 verdict: Some((referee.verdict(), referee.moves(&self.run))),
                 hints: *hints,
@@ -227,13 +227,13 @@ impl Lab {
         if let Some(OpenLesson::Tour { guide, number, .. }) = &self.lesson {
             let is_built_in = number.is_some() || self.card.is_some();
             return (is_built_in && guide.progress() != Progress::Tries)
-                .then(|| texts::ONLY_WATCH.to_owned());
+                .then(|| texts::STEP_IS_WATCH_ONLY.to_owned());
         }
         let Some(OpenLesson::Challenge { referee, .. }) = &self.lesson else {
             return None;
         };
         if self.run.place() < referee.begins() {
-            return Some(texts::NOT_YET.to_owned());
+            return Some(texts::CHALLENGE_NOT_STARTED.to_owned());
         }
         let allowed = referee.challenge().allowed.iter().copied();
         (!referee.allows(action)).then(|| texts::only(allowed))
@@ -286,7 +286,7 @@ impl Lab {
         let Some(OpenLesson::Tour {
             guide,
             guessed,
-            hinted,
+            is_hint_shown,
             shown,
             ..
         }) = &mut self.lesson
@@ -299,7 +299,7 @@ impl Lab {
             Progress::Tries | Progress::Waits => guide.skip(&mut self.run).map(|()| false),
             Progress::Done if guide.is_last() => return true,
             Progress::Done => {
-                (*guessed, *hinted) = (None, false);
+                (*guessed, *is_hint_shown) = (None, false);
                 guide.next(&mut self.run)
             }
         };
@@ -316,7 +316,7 @@ impl Lab {
         let Some(OpenLesson::Tour {
             guide,
             guessed,
-            hinted,
+            is_hint_shown,
             ..
         }) = &mut self.lesson
         else {
@@ -324,7 +324,7 @@ impl Lab {
         };
         let left = guide.current();
         guide.previous(&mut self.run);
-        (*guessed, *hinted) = (None, false);
+        (*guessed, *is_hint_shown) = (None, false);
         self.after_move(true);
         self.switch_card_run(left);
     }
@@ -339,7 +339,7 @@ impl Lab {
                 // Move the old actions to a separate branch. If they stayed in this run, they would be
                 // repeated when it continues.
                 let acted = self.run.actions().len() > begins.actions;
-                let before = acted.then(|| self.run.thinned(CHECKPOINTS));
+                let before = acted.then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS));
                 self.run.go_to(begins);
                 if before.is_some() {
                     self.run.forget_ahead();
@@ -392,7 +392,7 @@ impl Lab {
     /// Shows the next hint.
     pub fn hint(&mut self) {
         match &mut self.lesson {
-            Some(OpenLesson::Tour { hinted, .. }) => *hinted = true,
+            Some(OpenLesson::Tour { is_hint_shown, .. }) => *is_hint_shown = true,
             Some(OpenLesson::Challenge { referee, hints, .. }) => {
                 *hints = (*hints + 1).min(referee.challenge().hints.len());
             }

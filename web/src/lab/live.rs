@@ -17,7 +17,7 @@ use crate::lab::branches::{BranchId, Branches};
 use crate::lab::clock::{Clock, Speed};
 use crate::lab::command::{Allowed, Command, RealFacts};
 use crate::lab::live::incident::OpenedIncident;
-pub(crate) use crate::lab::live::news::Reason;
+pub(crate) use crate::lab::live::news::AbsenceReason;
 use crate::lab::live::news::Reports;
 use crate::lab::texts;
 use crate::ui::format::set_clock_origin;
@@ -30,7 +30,7 @@ const REAL_TIME: Speed = Speed::new(1, 1);
 const WHAT_IF_SPEED: Speed = Speed::new(1, 10);
 /// The replay of a running cluster stays this far behind the latest report of the nodes. Without this buffer,
 /// it would have to wait for each report.
-const BUFFER: Micros = Micros::from_millis(300);
+const PLAYBACK_DELAY: Micros = Micros::from_millis(300);
 /// If the replay is further behind than this, it plays faster.
 const SPEED_UP_LAG: Micros = Micros::from_millis(700);
 /// If the replay is further behind than this, it jumps ahead.
@@ -40,10 +40,10 @@ const FETCH_LAG_MAX: Micros = Micros::from_millis(5_000);
 
 /// The running cluster that the page watches, the opened incidents, and the replay that is being prepared.
 #[derive(Debug, Default)]
-pub(crate) struct Real {
+pub(crate) struct RealClusterState {
     live: Option<Box<Live>>,
     incidents: Vec<OpenedIncident>,
-    preparing: Option<Box<Preparing>>,
+    preparing: Option<Box<PendingReplay>>,
 }
 
 /// The running cluster that the page watches.
@@ -69,13 +69,13 @@ struct Live {
 
 /// A replay that is played in the background, one slice at a time, before it is shown.
 #[derive(Debug)]
-struct Preparing {
+struct PendingReplay {
     run: Run,
-    of: Prepared,
+    of: ReplaySource,
 }
 
 #[derive(Debug)]
-enum Prepared {
+enum ReplaySource {
     /// The replay of a running cluster, which is played up to this time.
     Live(Reports, Instant),
     /// The replay of an incident, which is played to its end.
@@ -108,28 +108,28 @@ impl Live {
 
     /// Returns `true` if a new run may replace the shown one. This is not allowed while the user is looking
     /// at the past.
-    const fn may_begin(&self) -> bool {
+    const fn may_start_new_run(&self) -> bool {
         self.follows || self.news.is_none()
     }
 }
 
-impl Preparing {
+impl PendingReplay {
     /// Plays at most this many events. Returns `true` if the replay is ready.
     fn play(&mut self, events_max: u64) -> bool {
         match &self.of {
-            Prepared::Live(_, until) => self.run.advance_within(*until, events_max),
-            Prepared::Incident(_) => (0..events_max).any(|_| !self.run.step_event()),
+            ReplaySource::Live(_, until) => self.run.advance_within(*until, events_max),
+            ReplaySource::Incident(_) => (0..events_max).any(|_| !self.run.step_event()),
         }
     }
 }
 
-impl Real {
+impl RealClusterState {
     /// Returns the reports to which the next one can be added: first those of the run that is being prepared,
     /// then those of the shown run.
     fn news(&mut self) -> impl Iterator<Item = &mut Reports> {
         let prepared = match self.preparing.as_deref_mut().map(|preparing| &mut preparing.of) {
-            Some(Prepared::Live(news, _)) => Some(news),
-            Some(Prepared::Incident(_)) | None => None,
+            Some(ReplaySource::Live(news, _)) => Some(news),
+            Some(ReplaySource::Incident(_)) | None => None,
         };
         let shown = self.live.as_mut().and_then(|live| live.news.as_mut());
         prepared.into_iter().chain(shown)
@@ -192,7 +192,7 @@ impl Lab {
             self.order_late_steps();
             return Ok(());
         }
-        if !live.may_begin() {
+        if !live.may_start_new_run() {
             return Ok(());
         }
         self.prepare_live(Reports::begin(feed)?);
@@ -202,9 +202,9 @@ impl Lab {
     fn prepare_live(&mut self, news: Reports) {
         let run = news.run();
         let until = run.cluster().playable();
-        let until = Instant(until.0.saturating_sub(BUFFER.0));
-        let of = Prepared::Live(news, until);
-        self.real.preparing = Some(Box::new(Preparing { run, of }));
+        let until = Instant(until.0.saturating_sub(PLAYBACK_DELAY.0));
+        let of = ReplaySource::Live(news, until);
+        self.real.preparing = Some(Box::new(PendingReplay { run, of }));
     }
 
     /// Replays the run again if a node has reported old steps late, for example because it did not answer for
@@ -232,21 +232,26 @@ impl Lab {
         let Some(mut preparing) = self.real.preparing.take() else {
             return;
         };
-        if self.real.live.as_ref().is_some_and(|live| !live.may_begin()) {
+        if self
+            .real
+            .live
+            .as_ref()
+            .is_some_and(|live| !live.may_start_new_run())
+        {
             return;
         }
         if !preparing.play(events_max) {
-            if let Prepared::Incident(incident) = &preparing.of {
+            if let ReplaySource::Incident(incident) = &preparing.of {
                 let percent = incident.percent(&preparing.run);
                 self.notify(crate::i18n::opening(percent), None);
             }
             self.real.preparing = Some(preparing);
             return;
         }
-        let Preparing { run, of } = *preparing;
+        let PendingReplay { run, of } = *preparing;
         match of {
-            Prepared::Live(news, _) => self.show_live(run, news),
-            Prepared::Incident(incident) => self.show_incident(run, incident),
+            ReplaySource::Live(news, _) => self.show_live(run, news),
+            ReplaySource::Incident(incident) => self.show_incident(run, incident),
         }
     }
 
@@ -350,7 +355,7 @@ impl Lab {
             self.clock = Clock::at(REAL_TIME);
         }
         if behind > JUMP_LAG {
-            Instant(playable.0 - BUFFER.0)
+            Instant(playable.0 - PLAYBACK_DELAY.0)
         } else if behind > SPEED_UP_LAG {
             to.plus(Micros(to.since(now).0 / 4))
         } else {
@@ -368,7 +373,7 @@ impl Lab {
         if !replays {
             return;
         }
-        if live.is_wide && end.0 > crate::lab::time::MINUTE {
+        if live.is_wide && end.0 > crate::lab::time::MINUTE_MICROS {
             live.is_wide = false;
             self.part.show_last_minute(end);
         }
@@ -443,7 +448,7 @@ impl Lab {
     }
 
     /// Returns why the state of a node is not known, and for how long it has not been known.
-    pub(crate) fn absence(&self, node: NodeId) -> Option<(Reason, Micros)> {
+    pub(crate) fn absence(&self, node: NodeId) -> Option<(AbsenceReason, Micros)> {
         if !self.cluster().follows_tapes() {
             return None;
         }
@@ -452,7 +457,7 @@ impl Lab {
             return news.absence(node, self.now());
         }
         let is_missing = self.incident()?.missing.contains(&node);
-        is_missing.then_some((Reason::NoTape, Micros::ZERO))
+        is_missing.then_some((AbsenceReason::NoTape, Micros::ZERO))
     }
 
     /// Called when the user's action turns a replay into a simulation. Slows the simulation down, so that the
@@ -498,7 +503,7 @@ impl Lab {
     #[inline(never)]
     pub(in crate::lab) fn real_node_status(&self, node: NodeId) -> Option<Running> {
         match self.absence(node) {
-            Some((Reason::Silent, _)) => Some(Running::Paused),
+            Some((AbsenceReason::Silent, _)) => Some(Running::Paused),
             _ => self.cluster().running(node),
         }
     }

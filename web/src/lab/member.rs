@@ -1,7 +1,7 @@
 //! Membership changes and leadership transfers: their preconditions, and the requests to the leader.
 
 use crate::lab::Lab;
-use crate::lab::command::{Followed, MemberFacts};
+use crate::lab::command::{MemberFacts, StaleLeader};
 use crate::lab::membership::Membership;
 use crate::lab::texts;
 use raft_lessons::Kind;
@@ -79,7 +79,7 @@ impl Lab {
 /// If the cluster has no leader, returns the node that the largest number of running nodes still follow, for
 /// example a leader that was stopped. Returns `None` if the cluster has a leader or if no running node
 /// follows one.
-pub(crate) fn followed(cluster: &Cluster) -> Option<Followed> {
+pub(crate) fn followed(cluster: &Cluster) -> Option<StaleLeader> {
     if cluster.leader().is_some() {
         return None;
     }
@@ -88,7 +88,7 @@ pub(crate) fn followed(cluster: &Cluster) -> Option<Followed> {
     let all = || cluster.node_ids().filter(runs).filter_map(leader_of);
     let count = |leader: NodeId| all().filter(|other| *other == leader).count();
     let node = all().max_by_key(|leader| count(*leader))?;
-    Some(Followed {
+    Some(StaleLeader {
         node,
         running: cluster.running(node)?,
         followers: count(node),

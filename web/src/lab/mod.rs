@@ -45,12 +45,12 @@ pub use crate::lab::member::{JointMode, change};
 pub use crate::lab::violation::{BrokenRow, Invariants, last_broken};
 
 use crate::lab::branches::Branches;
-use crate::lab::cause::{Cause, DiagramViewport, Hovered};
+use crate::lab::cause::{Cause, DiagramViewport, HoverTarget};
 use crate::lab::clock::{Clock, Speed};
 use crate::lab::command::{Command, Facts};
 use crate::lab::compare::{Compare, Side};
 use crate::lab::gallery::Card;
-use crate::lab::home::Home;
+use crate::lab::home::StateBeforeLesson;
 use crate::lab::lesson::OpenLesson;
 use crate::lab::links::{Cut, links};
 use crate::lab::span::Span;
@@ -64,7 +64,7 @@ use raft_sim::{
 
 /// Maximum number of events per frame, so that the page stays responsive. The next frame handles the
 /// remaining events.
-const EVENTS_MAX: u64 = 20_000;
+const EVENTS_PER_FRAME_MAX: u64 = 20_000;
 /// Number of lines that the feed shows initially, and that each click on "Earlier" adds.
 const FEED_LINES: usize = 60;
 
@@ -106,7 +106,7 @@ pub struct Lab {
     lesson: Option<OpenLesson>,
     card: Option<std::rc::Rc<Card>>,
     /// The lab's own run and branches, while a chapter, a challenge or a gallery card is open.
-    home: Option<Home>,
+    home: Option<StateBeforeLesson>,
     clock: Clock,
     playing: bool,
     selection: Option<Selection>,
@@ -122,8 +122,8 @@ pub struct Lab {
     part: time::VisibleSpan,
     invariants: Invariants,
     cause: Cause,
-    remarks: moments::Remarks,
-    real: live::Real,
+    remarks: moments::RunAnnotations,
+    real: live::RealClusterState,
 }
 
 impl Lab {
@@ -153,8 +153,8 @@ impl Lab {
             part: time::VisibleSpan::default(),
             invariants: Invariants::default(),
             cause: Cause::default(),
-            remarks: moments::Remarks::default(),
-            real: live::Real::default(),
+            remarks: moments::RunAnnotations::default(),
+            real: live::RealClusterState::default(),
         }
     }
 
@@ -341,7 +341,7 @@ impl Lab {
                 false => to,
             };
             if !self.follow_lesson(to) {
-                self.run.advance_within(to, EVENTS_MAX);
+                self.run.advance_within(to, EVENTS_PER_FRAME_MAX);
             }
             self.sync_compared_run();
         }
@@ -416,7 +416,7 @@ impl Lab {
 
     /// Highlights this element and everything related to it, or nothing for `None`. Returns `true` if the
     /// highlights change.
-    pub fn point(&mut self, hovered: Option<Hovered>) -> bool {
+    pub fn point(&mut self, hovered: Option<HoverTarget>) -> bool {
         self.cause.point(hovered, self.run.cluster().journal())
     }
 
@@ -438,19 +438,19 @@ impl Lab {
         }
         let why = why::Why::of(self.viewed(), question);
         let event = why.steps.last().map(|step| step.event);
-        self.pick_here(event);
+        self.pick_if_current_branch(event);
         self.cause.why = Some(std::rc::Rc::new(why));
     }
 
     /// Picks an event if the panels show the current branch. Otherwise clears the picked event, because the
     /// diagram shows only the current branch.
-    fn pick_here(&mut self, event: Option<EventId>) {
+    fn pick_if_current_branch(&mut self, event: Option<EventId>) {
         let here = self.side() == Side::Current;
         self.pick(event.filter(|_| here), false);
     }
 
     /// Goes to the explanation's step with the index `to`, and to the time of its event.
-    pub fn walk(&mut self, to: usize) {
+    pub fn go_to_why_step(&mut self, to: usize) {
         let Some(why) = self.cause.why.take() else { return };
         let mut why = std::rc::Rc::unwrap_or_clone(why);
         if let Some(step) = why.steps.get(to) {
@@ -460,7 +460,7 @@ impl Lab {
                 self.playing = false;
                 self.seek(step.at);
             }
-            self.pick_here(Some(step.event));
+            self.pick_if_current_branch(Some(step.event));
             why.at = Some(to);
         }
         self.cause.why = Some(std::rc::Rc::new(why));

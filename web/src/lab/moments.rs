@@ -19,7 +19,7 @@ pub struct Moment {
 
 /// Texts written by the user about a run.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Remarks {
+pub(crate) struct RunAnnotations {
     /// Note for people who open a link to the run.
     note: String,
     moments: Vec<Moment>,

@@ -24,16 +24,16 @@ pub struct Opening {
 
 /// Progress of opening a recording.
 #[derive(Debug)]
-pub enum Opened {
+pub enum OpenProgress {
     /// There is more to play.
     NotYet(Box<Opening>),
     /// The run is at the requested position.
-    Ready(Box<Run>, Box<Recorded>),
+    Ready(Box<Run>, Box<RecordingDetails>),
 }
 
 /// Details about the recording that was opened.
 #[derive(Clone, Debug)]
-pub struct Recorded {
+pub struct RecordingDetails {
     /// A recording from which this version of Raft replays exactly the same run.
     pub recording: Recording,
     /// How the opened run differs from the originally recorded run. `None` if both are the same.
@@ -91,7 +91,7 @@ impl Opening {
     }
 
     /// Plays at most `events_max` events, and returns the progress.
-    pub fn step(mut self: Box<Self>, events_max: u64) -> Result<Opened, OpenError> {
+    pub fn step(mut self: Box<Self>, events_max: u64) -> Result<OpenProgress, OpenError> {
         let is_over = match &mut self.player {
             Some(player) => play_steps(player, events_max)?,
             None => self.play(events_max),
@@ -102,7 +102,7 @@ impl Opening {
                 let max = Self::EVENTS_MAX;
                 return Err(ReplayError::TooLong { most: max }.into());
             }
-            return Ok(Opened::NotYet(self));
+            return Ok(OpenProgress::NotYet(self));
         }
         if let Some(player) = self.player.take() {
             self.difference = player.difference();
@@ -144,11 +144,11 @@ impl Opening {
             }
             None => run.seek(Instant::ZERO),
         }
-        let recorded = Box::new(Recorded {
+        let recorded = Box::new(RecordingDetails {
             recording,
             difference,
         });
-        Ok(Opened::Ready(Box::new(run), recorded))
+        Ok(OpenProgress::Ready(Box::new(run), recorded))
     }
 
     /// Plays at most `events_max` events, and stops at the exact end of the recording, which can be between
@@ -199,8 +199,8 @@ mod tests {
         let mut opening = Opening::new(recording, event.map(EventId))?;
         loop {
             opening = match opening.step(slice)? {
-                Opened::NotYet(opening) => opening,
-                Opened::Ready(run, _) => return Ok(*run),
+                OpenProgress::NotYet(opening) => opening,
+                OpenProgress::Ready(run, _) => return Ok(*run),
             };
         }
     }
@@ -258,12 +258,12 @@ mod tests {
         open(recording, None, 10).unwrap();
     }
 
-    fn opened(recording: Recording, event: Option<u64>) -> (Run, Recorded) {
+    fn opened(recording: Recording, event: Option<u64>) -> (Run, RecordingDetails) {
         let mut opening = Opening::new(recording, event.map(EventId)).unwrap();
         loop {
             opening = match opening.step(1_000).unwrap() {
-                Opened::NotYet(opening) => opening,
-                Opened::Ready(run, recorded) => return (*run, *recorded),
+                OpenProgress::NotYet(opening) => opening,
+                OpenProgress::Ready(run, recorded) => return (*run, *recorded),
             };
         }
     }

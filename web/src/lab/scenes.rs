@@ -16,14 +16,14 @@ pub const FIRST_COMMAND: &str = "set x 5";
 const LEAD_IN: Micros = Micros::from_millis(20);
 /// Simulated time between the commit of the first command and the crash of the leader. The leader crashes
 /// shortly before its next heartbeat, so that the followers' election timers expire soon.
-const BEFORE_HEARTBEAT: Micros = Micros::from_millis(55);
+const LEADER_CRASH_DELAY: Micros = Micros::from_millis(55);
 /// Maximum simulated time to wait for a condition. If it is not met by then, the scene fails.
 const TIMEOUT: Micros = Micros::from_millis(5_000);
 /// With this seed, two election timers expire at almost the same time after the leader has stopped, and the
 /// votes of the four remaining nodes are split evenly. About one seed in a hundred has this effect.
-const SPLIT_SEED: u64 = 0x1cf;
+const SPLIT_VOTE_SEED: u64 = 0x1cf;
 /// Number of messages, out of ten, that are lost on average in the scene `LoseMessages`.
-pub const LOST_OF_TEN: u32 = 3;
+pub const LOST_MESSAGES_PER_TEN: u32 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Scene {
@@ -84,7 +84,7 @@ pub struct PreparedScene {
     /// The run, at an instant shortly before its first interesting event. The later actions of the scene are
     /// already recorded, and are repeated when the run continues.
     pub run: Run,
-    pub cast: SceneNodes,
+    pub scene_nodes: SceneNodes,
 }
 
 /// Error: the run does not reach the situation that the scene shows, because its seed does not fit this
@@ -110,15 +110,15 @@ impl Scene {
             ..Settings::plain()
         };
         let seed = if self == Self::SplitVote {
-            SPLIT_SEED
+            SPLIT_VOTE_SEED
         } else {
             OPENING_SEED
         };
         let mut script = Script {
             run: Run::new(settings, seed).map_err(|_| Failed)?,
         };
-        let leader = script.until(settled)?;
-        let (from, cast) = match self {
+        let leader = script.until(settled_leader)?;
+        let (from, scene_nodes) = match self {
             Self::StopLeader => script.stop_leader(leader),
             Self::SplitNetwork => script.split_network(leader),
             Self::TwoLeaders => script.two_leaders(leader),
@@ -128,12 +128,12 @@ impl Scene {
         }?;
         let mut run = script.run;
         run.seek(Instant(from.0.saturating_sub(LEAD_IN.0)));
-        Ok(PreparedScene { run, cast })
+        Ok(PreparedScene { run, scene_nodes })
     }
 }
 
 /// Time of the first interesting event, and the nodes that the scene is about.
-type Played = Result<(Instant, SceneNodes), Failed>;
+type SceneResult = Result<(Instant, SceneNodes), Failed>;
 
 struct Script {
     run: Run,
@@ -187,13 +187,13 @@ impl Script {
         self.append(node, command)?;
         self.until(|cluster| {
             let answered = cluster.submissions().all(|asked| asked.state.is_settled());
-            (answered && settled(cluster).is_some()).then_some(())
+            (answered && settled_leader(cluster).is_some()).then_some(())
         })
     }
 
-    fn stop_leader(&mut self, leader: NodeId) -> Played {
+    fn stop_leader(&mut self, leader: NodeId) -> SceneResult {
         self.commit(leader, FIRST_COMMAND)?;
-        self.wait(BEFORE_HEARTBEAT);
+        self.wait(LEADER_CRASH_DELAY);
         let from = self.cluster().now();
         self.act(Action::Stop { node: leader })?;
         Ok((from, SceneNodes::StopLeader { leader }))
@@ -224,7 +224,7 @@ impl Script {
         Ok(new)
     }
 
-    fn split_network(&mut self, leader: NodeId) -> Played {
+    fn split_network(&mut self, leader: NodeId) -> SceneResult {
         self.commit(leader, FIRST_COMMAND)?;
         self.wait(LEAD_IN);
         let from = self.cluster().now();
@@ -233,7 +233,7 @@ impl Script {
         Ok((from, SceneNodes::SplitNetwork { leader, minority }))
     }
 
-    fn two_leaders(&mut self, old: NodeId) -> Played {
+    fn two_leaders(&mut self, old: NodeId) -> SceneResult {
         self.commit(old, FIRST_COMMAND)?;
         let [minority, majority] = self.part(old)?;
         let mut ahead = Self {
@@ -247,7 +247,7 @@ impl Script {
             .ok_or(Failed)
     }
 
-    fn split_vote(&mut self, leader: NodeId) -> Played {
+    fn split_vote(&mut self, leader: NodeId) -> SceneResult {
         self.commit(leader, FIRST_COMMAND)?;
         self.act(Action::Stop { node: leader })?;
         let mut ahead = Self {
@@ -259,7 +259,7 @@ impl Script {
         Ok((from, SceneNodes::SplitVote { candidates }))
     }
 
-    fn uneven_logs(&mut self, old: NodeId) -> Played {
+    fn uneven_logs(&mut self, old: NodeId) -> SceneResult {
         let others: Vec<_> = self.cluster().node_ids().filter(|node| *node != old).collect();
         let [short, .., behind] = others[..] else {
             return Err(Failed);
@@ -291,18 +291,18 @@ impl Script {
         self.wait(LEAD_IN);
         let from = self.cluster().now();
         self.act(Action::MendAll)?;
-        let cast = SceneNodes::UnevenLogs {
+        let scene_nodes = SceneNodes::UnevenLogs {
             leader,
             short,
             long: old,
         };
-        Ok((from, cast))
+        Ok((from, scene_nodes))
     }
 
-    fn lose_messages(&mut self, leader: NodeId) -> Played {
+    fn lose_messages(&mut self, leader: NodeId) -> SceneResult {
         self.commit(leader, FIRST_COMMAND)?;
         let link_settings = LinkSettings {
-            loss_per_million: LOST_OF_TEN * 100_000,
+            loss_per_million: LOST_MESSAGES_PER_TEN * 100_000,
             ..Settings::plain().link
         };
         self.act(Action::SetAllLinks { dials: link_settings })?;
@@ -332,7 +332,7 @@ fn campaigns(cluster: &Cluster, node: NodeId) -> bool {
 
 /// Returns the leader if all running nodes follow it, have its whole log and know that all of it is
 /// committed.
-fn settled(cluster: &Cluster) -> Option<NodeId> {
+fn settled_leader(cluster: &Cluster) -> Option<NodeId> {
     let leader = cluster.leader()?;
     let last = cluster.node(leader)?.status.last;
     let agrees = |node: NodeId| {
@@ -368,13 +368,13 @@ mod tests {
         millis: u64,
         mut seen: impl FnMut(&Cluster) -> Option<T>,
     ) -> (SceneNodes, Run, Vec<T>) {
-        let PreparedScene { mut run, cast } = scene.stage().unwrap();
+        let PreparedScene { mut run, scene_nodes } = scene.stage().unwrap();
         let end = run.cluster().now().plus(Micros::from_millis(millis));
         let mut found = Vec::new();
         while run.cluster().now() < end && run.step_event() {
             found.extend(seen(run.cluster()));
         }
-        (cast, run, found)
+        (scene_nodes, run, found)
     }
 
     fn value(cluster: &Cluster, node: NodeId) -> Option<i64> {
@@ -420,9 +420,9 @@ mod tests {
 
     #[test]
     fn committed_value_is_kept_when_the_leader_stops() {
-        let (cast, run, leaders) = play(Scene::StopLeader, 500, Cluster::leader);
-        let SceneNodes::StopLeader { leader } = cast else {
-            panic!("{cast:?}");
+        let (scene_nodes, run, leaders) = play(Scene::StopLeader, 500, Cluster::leader);
+        let SceneNodes::StopLeader { leader } = scene_nodes else {
+            panic!("{scene_nodes:?}");
         };
         let new = run.cluster().leader().unwrap();
         assert_ne!(new, leader);
@@ -434,9 +434,9 @@ mod tests {
 
     #[test]
     fn only_the_larger_side_of_a_split_network_commits() {
-        let (cast, run, _) = play(Scene::SplitNetwork, 600, Cluster::leader);
-        let SceneNodes::SplitNetwork { leader, minority } = cast else {
-            panic!("{cast:?}");
+        let (scene_nodes, run, _) = play(Scene::SplitNetwork, 600, Cluster::leader);
+        let SceneNodes::SplitNetwork { leader, minority } = scene_nodes else {
+            panic!("{scene_nodes:?}");
         };
         assert!(minority.contains(&leader) && minority.len() == 2);
         for node in run.cluster().node_ids() {
@@ -447,9 +447,9 @@ mod tests {
 
     #[test]
     fn two_nodes_are_leaders_at_the_same_time_without_check_quorum() {
-        let (cast, run, _) = play(Scene::TwoLeaders, 400, Cluster::leader);
-        let SceneNodes::TwoLeaders { old, new, .. } = cast else {
-            panic!("{cast:?}");
+        let (scene_nodes, run, _) = play(Scene::TwoLeaders, 400, Cluster::leader);
+        let SceneNodes::TwoLeaders { old, new, .. } = scene_nodes else {
+            panic!("{scene_nodes:?}");
         };
         assert!(!run.cluster().settings().check_quorum);
         assert!(leads(run.cluster(), old) && leads(run.cluster(), new));
@@ -459,9 +459,9 @@ mod tests {
 
     #[test]
     fn split_vote_is_followed_by_an_election_with_a_winner() {
-        let (cast, run, splits) = play(Scene::SplitVote, 500, split);
-        let SceneNodes::SplitVote { candidates } = cast else {
-            panic!("{cast:?}");
+        let (scene_nodes, run, splits) = play(Scene::SplitVote, 500, split);
+        let SceneNodes::SplitVote { candidates } = scene_nodes else {
+            panic!("{scene_nodes:?}");
         };
         assert!(splits.contains(&candidates));
         assert!(run.cluster().leader().is_some());
@@ -469,16 +469,16 @@ mod tests {
 
     #[test]
     fn uneven_logs_are_repaired_once_all_links_are_restored() {
-        let PreparedScene { run, cast } = Scene::UnevenLogs.stage().unwrap();
-        let SceneNodes::UnevenLogs { leader, short, long } = cast else {
-            panic!("{cast:?}");
+        let PreparedScene { run, scene_nodes } = Scene::UnevenLogs.stage().unwrap();
+        let SceneNodes::UnevenLogs { leader, short, long } = scene_nodes else {
+            panic!("{scene_nodes:?}");
         };
         let status = |node| run.cluster().node(node).unwrap().status;
         assert!(status(short).last.index < status(leader).last.index);
         assert!(status(long).last.index > status(long).commit);
         assert!(status(long).last.term < status(leader).last.term);
         let (_, run, _) = play(Scene::UnevenLogs, 500, Cluster::leader);
-        assert_eq!(settled(run.cluster()), Some(leader));
+        assert_eq!(settled_leader(run.cluster()), Some(leader));
     }
 
     #[test]

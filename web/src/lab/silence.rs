@@ -14,7 +14,7 @@ const RECORDS_MAX: usize = 2_000;
 
 /// Reason why the client gets no answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Silence {
+pub enum NoAnswerReason {
     Stopped,
     /// The node is paused and will handle the request later.
     Paused,
@@ -55,7 +55,7 @@ pub(crate) fn lag(cluster: &Cluster, node: NodeId, entry: LogId) -> Option<Lag> 
 
 /// Returns why the client gets no answer to this command. `None` if the client is not waiting for an answer,
 /// or if one may still arrive.
-pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<Silence> {
+pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<NoAnswerReason> {
     let (request, answer) = (
         PacketKind::Request(submission.id),
         PacketKind::Answer(submission.id),
@@ -69,7 +69,7 @@ pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<S
     match submission.state {
         SubmissionState::Travelling if is_in_flight(request) => return None,
         SubmissionState::Answering if is_in_flight(answer) => return None,
-        SubmissionState::Answering => return lost(cluster, answer).map(Silence::AnswerLost),
+        SubmissionState::Answering => return lost(cluster, answer).map(NoAnswerReason::AnswerLost),
         SubmissionState::Travelling
         | SubmissionState::Waiting { .. }
         | SubmissionState::Reading
@@ -77,9 +77,9 @@ pub(crate) fn of(cluster: &Cluster, submission: &SubmissionView<'_>) -> Option<S
         _ => return None,
     }
     match cluster.running(submission.node)? {
-        Running::Stopped => Some(Silence::Stopped),
-        Running::Paused => Some(Silence::Paused),
-        Running::Running => lost(cluster, request).map(Silence::RequestLost),
+        Running::Stopped => Some(NoAnswerReason::Stopped),
+        Running::Paused => Some(NoAnswerReason::Paused),
+        Running::Running => lost(cluster, request).map(NoAnswerReason::RequestLost),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::i18n;
 use crate::lab::links::Cut;
-use crate::lab::opening::{Opened, Opening};
+use crate::lab::opening::{OpenProgress, Opening};
 use crate::lab::texts;
 use crate::lab::*;
 use crate::ui::geometry::Point;
@@ -177,8 +177,8 @@ fn web_link_opens_the_run_at_the_linked_event() {
     let mut opening = Opening::new(link.recording, link.event).unwrap();
     let run = loop {
         opening = match opening.step(10).unwrap() {
-            Opened::NotYet(opening) => opening,
-            Opened::Ready(run, _) => break *run,
+            OpenProgress::NotYet(opening) => opening,
+            OpenProgress::Ready(run, _) => break *run,
         };
     };
     assert_eq!(run.cluster().fingerprint(), lab.cluster().fingerprint());

@@ -6,18 +6,18 @@ use crate::lab::texts;
 use raft_sim::{Direction, Instant, JumpTo};
 
 /// Minimum length of the visible part of the run, in simulated microseconds.
-const SPAN_MIN: u64 = 2_000;
+const SPAN_MIN_MICROS: u64 = 2_000;
 /// A minute, in microseconds.
-pub(crate) const MINUTE: u64 = 60_000_000;
+pub(crate) const MINUTE_MICROS: u64 = 60_000_000;
 
 /// In presentation mode, the keys for the next and the previous slide jump between events of these kinds.
-const STOPS: [JumpTo; 4] = [JumpTo::Action, JumpTo::Election, JumpTo::Commit, JumpTo::Broken];
+const SLIDE_JUMP_TARGETS: [JumpTo; 4] = [JumpTo::Action, JumpTo::Election, JumpTo::Commit, JumpTo::Broken];
 
 /// A change of the visible part of the run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Zoom {
     /// Changes the length of the visible part. One position on the timeline stays fixed.
-    About {
+    ScaleAround {
         /// The fixed position, from 0 (left edge of the timeline) to 1 (right edge).
         position: f64,
         /// Factor for the length. Values below 1 zoom in.
@@ -49,7 +49,10 @@ impl VisibleSpan {
 
     /// Shows one minute of the run: 45 s before `end`, and 15 s after it.
     pub(crate) fn show_last_minute(&mut self, end: Instant) {
-        self.0 = Some(Span::starting_at(end.0.saturating_sub(MINUTE / 4 * 3), MINUTE));
+        self.0 = Some(Span::starting_at(
+            end.0.saturating_sub(MINUTE_MICROS / 4 * 3),
+            MINUTE_MICROS,
+        ));
     }
 
     #[allow(
@@ -63,8 +66,8 @@ impl VisibleSpan {
         let span = self.0.unwrap_or(whole);
         let width = (span.to.0 - span.from.0) as f64;
         let (from, width) = match zoom {
-            Zoom::About { position, times } => {
-                let fresh = (width * times).max(SPAN_MIN as f64);
+            Zoom::ScaleAround { position, times } => {
+                let fresh = (width * times).max(SPAN_MIN_MICROS as f64);
                 (span.from.0 as f64 + position * (width - fresh), fresh)
             }
             Zoom::Pan(parts) => (span.from.0 as f64 + parts * width, width),
@@ -86,10 +89,10 @@ impl Lab {
         }
     }
 
-    /// Jumps to the next or the previous event of a kind in `STOPS`, and pauses.
+    /// Jumps to the next or the previous event of a kind in `SLIDE_JUMP_TARGETS`, and pauses.
     pub fn go_to_stop(&mut self, direction: Direction) {
         self.playing = false;
-        if self.run.jump_to_any(&STOPS, direction) {
+        if self.run.jump_to_any(&SLIDE_JUMP_TARGETS, direction) {
             self.dismiss();
             self.feed.follow(self.run.cluster());
             self.sync_compared_run();
@@ -129,7 +132,7 @@ impl Lab {
         } else {
             0.5
         };
-        self.zoom(Zoom::About { position, times });
+        self.zoom(Zoom::ScaleAround { position, times });
     }
 
     pub fn zoom_out(&mut self) {
@@ -151,7 +154,11 @@ mod tests {
         let mut part = VisibleSpan::default();
         assert_eq!(part.shown(end, end, false).to, end);
         let (position, times) = (1.0, 0.3);
-        for zoom in [Zoom::About { position, times }, Zoom::Pan(1.0), Zoom::At(1.0)] {
+        for zoom in [
+            Zoom::ScaleAround { position, times },
+            Zoom::Pan(1.0),
+            Zoom::At(1.0),
+        ] {
             part.zoom(zoom, end);
             let shown = part.shown(end, end, true);
             assert!(
@@ -162,7 +169,7 @@ mod tests {
         part.show_last_minute(end);
         assert_eq!(
             part.shown(end, end, true),
-            Span::starting_at(end.0 - MINUTE, MINUTE)
+            Span::starting_at(end.0 - MINUTE_MICROS, MINUTE_MICROS)
         );
     }
 
@@ -170,7 +177,7 @@ mod tests {
     fn zoom_keeps_the_instant_under_the_pointer_in_place() {
         let mut part = VisibleSpan::default();
         part.zoom(
-            Zoom::About {
+            Zoom::ScaleAround {
                 position: 0.25,
                 times: 0.5,
             },
@@ -180,7 +187,7 @@ mod tests {
         assert_eq!((shown.from, shown.to), (Instant(1_250_000), Instant(6_250_000)));
         assert_eq!(shown.moment(0.25), Instant(2_500_000));
         part.zoom(
-            Zoom::About {
+            Zoom::ScaleAround {
                 position: 0.25,
                 times: 4.0,
             },
@@ -193,7 +200,7 @@ mod tests {
     fn visible_part_of_the_timeline_stays_within_the_run() {
         let mut part = VisibleSpan::default();
         part.zoom(
-            Zoom::About {
+            Zoom::ScaleAround {
                 position: 0.5,
                 times: 0.1,
             },
@@ -204,21 +211,21 @@ mod tests {
         part.zoom(Zoom::At(0.0), END);
         assert_eq!(part.shown(Instant(0), END, false).from, Instant(0));
         part.zoom(
-            Zoom::About {
+            Zoom::ScaleAround {
                 position: 0.5,
                 times: 0.0,
             },
             END,
         );
         let shown = part.shown(Instant(0), END, false);
-        assert_eq!(shown.to.0 - shown.from.0, SPAN_MIN);
+        assert_eq!(shown.to.0 - shown.from.0, SPAN_MIN_MICROS);
     }
 
     #[test]
     fn visible_part_of_the_timeline_moves_only_while_the_run_plays() {
         let mut part = VisibleSpan::default();
         part.zoom(
-            Zoom::About {
+            Zoom::ScaleAround {
                 position: 0.0,
                 times: 0.1,
             },

@@ -32,7 +32,7 @@ pub enum Question {
     Vote(NodeId),
     Leader(NodeId),
     /// The last entry of the node's log.
-    Last(NodeId),
+    LastEntry(NodeId),
     Commit(NodeId),
     Applied(NodeId),
     /// The latest restart of the node's election timer.
@@ -43,7 +43,7 @@ pub enum Question {
     Disk(NodeId),
     Snapshot(NodeId),
     /// The first entry that is left in the node's log after compaction.
-    Base(NodeId),
+    LogStart(NodeId),
     /// The configuration that the node uses.
     Members(NodeId),
     Entry(NodeId, Index),
@@ -60,14 +60,14 @@ impl Question {
             Self::Term(_) => "term",
             Self::Vote(_) => "vote",
             Self::Leader(_) => "leader",
-            Self::Last(_) => "last",
+            Self::LastEntry(_) => "last",
             Self::Commit(_) => "commit",
             Self::Applied(_) => "applied",
             Self::Timer(_) => "timer",
             Self::Heartbeat(_) => "heartbeat",
             Self::Disk(_) => "disk",
             Self::Snapshot(_) => "snapshot",
-            Self::Base(_) => "base",
+            Self::LogStart(_) => "base",
             Self::Members(_) => "members",
             Self::Entry(..) => "entry",
             Self::Answer(_) => "answer",
@@ -81,14 +81,14 @@ impl Question {
             | Self::Term(node)
             | Self::Vote(node)
             | Self::Leader(node)
-            | Self::Last(node)
+            | Self::LastEntry(node)
             | Self::Commit(node)
             | Self::Applied(node)
             | Self::Timer(node)
             | Self::Heartbeat(node)
             | Self::Disk(node)
             | Self::Snapshot(node)
-            | Self::Base(node)
+            | Self::LogStart(node)
             | Self::Members(node)
             | Self::Entry(node, _) => Some(node),
         }
@@ -232,7 +232,7 @@ pub fn chain(journal: &Journal, last: &Record) -> (Vec<Step>, bool) {
                 writes += 1;
             }
             EventKind::Flushed { .. } => steps.push(step(record, &mut messages, &mut writes)),
-            _ if record.id == last.id || matters(record, || campaigns(records.clone(), record.id)) => {
+            _ if record.id == last.id || is_significant(record, || campaigns(records.clone(), record.id)) => {
                 steps.push(step(record, &mut messages, &mut writes));
             }
             _ => {}
@@ -245,7 +245,7 @@ pub fn chain(journal: &Journal, last: &Record) -> (Vec<Step>, bool) {
 }
 
 /// Returns `true` if an event is important enough to be shown as a step.
-fn matters(record: &Record, campaigns: impl Fn() -> bool) -> bool {
+fn is_significant(record: &Record, campaigns: impl Fn() -> bool) -> bool {
     match &record.what {
         EventKind::Sent(_)
         | EventKind::Delivered(_)
@@ -323,7 +323,7 @@ fn last_change(cluster: &Cluster, question: Question) -> Option<&Record> {
                 )
             )
         }),
-        Question::Last(node) => {
+        Question::LastEntry(node) => {
             let end = status(node)?.last;
             let changed = last(node, &|record| {
                 matches!(
@@ -376,7 +376,7 @@ fn last_change(cluster: &Cluster, question: Question) -> Option<&Record> {
                 EventKind::Node(Event::SnapshotTaken { .. } | Event::SnapshotReceived { .. })
             )
         }),
-        Question::Base(node) => last(node, &|record| {
+        Question::LogStart(node) => last(node, &|record| {
             matches!(
                 record.what,
                 EventKind::Node(Event::Compacted { .. } | Event::SnapshotReceived { .. })
@@ -399,7 +399,10 @@ fn last_change(cluster: &Cluster, question: Question) -> Option<&Record> {
                 _ => false,
             })
         }
-        Question::Answer(of) => journal.iter().rev().find(|record| concerns(&record.what, of)),
+        Question::Answer(of) => journal
+            .iter()
+            .rev()
+            .find(|record| belongs_to_submission(&record.what, of)),
         Question::Entry(node, index) => {
             let committed = last(
                 node,
@@ -430,7 +433,7 @@ fn last_change(cluster: &Cluster, question: Question) -> Option<&Record> {
 }
 
 /// Returns `true` if an event belongs to this client command.
-fn concerns(what: &EventKind, of: SubmissionId) -> bool {
+fn belongs_to_submission(what: &EventKind, of: SubmissionId) -> bool {
     match what {
         EventKind::Asked { submission, .. }
         | EventKind::Accepted { submission, .. }

@@ -20,7 +20,7 @@ use crate::stage::board::row::RowSvg;
 use crate::stage::board::table::{Cell, Status, Table, Viewport};
 use crate::stage::hues;
 use crate::stage::scene::Scene;
-use crate::stage::svg::{Drawn, add, clear, set, set_flag};
+use crate::stage::svg::{LastDrawn, add, clear, set, set_flag};
 use crate::stage::texts;
 use crate::ui::geometry::Rect;
 use raft_lessons::Sign;
@@ -29,9 +29,9 @@ use std::collections::BTreeMap;
 use web_sys::Element;
 
 /// Half the gap between two cells of a row.
-const GAP: f64 = 2.5;
+const HALF_CELL_GAP: f64 = 2.5;
 /// The height that a row gives to the leader's view of it.
-const PROGRESS_LINE: f64 = 10.0;
+const PROGRESS_LINE_HEIGHT: f64 = 10.0;
 /// The part of its column that an entry has while the one that it has replaced stands beside it.
 const REPLACEMENT_SHARE: f64 = 0.6;
 
@@ -44,13 +44,13 @@ pub(crate) struct BoardSvg {
     table: Table,
     notes: Vec<Note>,
     grid: Grid,
-    source: Drawn<Source>,
+    source: LastDrawn<TableCacheKey>,
     /// The cell that the Tab key reaches.
     tab_stop: Option<Element>,
 }
 
 /// What the table depends on. The last number advances while recent events fade.
-type Source = (Fingerprint, EventId, Option<Selection>, Rect, usize, u64);
+type TableCacheKey = (Fingerprint, EventId, Option<Selection>, Rect, usize, u64);
 
 /// The positions of a table's cells.
 struct Geometry<'a> {
@@ -74,7 +74,7 @@ impl BoardSvg {
             table: Table::default(),
             notes: Vec::new(),
             grid: Grid::default(),
-            source: Drawn::nothing(),
+            source: LastDrawn::nothing(),
             tab_stop: None,
         }
     }
@@ -238,7 +238,10 @@ impl Geometry<'_> {
     /// The left and right edge of a column's cells.
     fn span(&self, column: &Column) -> (f64, f64) {
         let x = |quarters: u32| self.grid.left + f64::from(quarters) * self.grid.slot / 4.0;
-        (x(column.offset) + GAP, x(column.offset + column.width) - GAP)
+        (
+            x(column.offset) + HALF_CELL_GAP,
+            x(column.offset + column.width) - HALF_CELL_GAP,
+        )
     }
 
     fn column(&self, index: u64) -> Option<&Column> {
@@ -255,8 +258,13 @@ impl Geometry<'_> {
         let island = |row: Option<&table::Row>| row.map_or(0, |row| row.head.island);
         let (top, bottom) = self.grid.row(at, island(rows.get(at)), island(rows.last()) + 1);
         let has_line = self.table.shows_progress() && self.grid.has_room_below_cells();
-        let bottom = bottom - if has_line { PROGRESS_LINE } else { 0.0 };
-        Rect::new(self.grid.left + GAP, top, self.grid.state - GAP, bottom)
+        let bottom = bottom - if has_line { PROGRESS_LINE_HEIGHT } else { 0.0 };
+        Rect::new(
+            self.grid.left + HALF_CELL_GAP,
+            top,
+            self.grid.state - HALF_CELL_GAP,
+            bottom,
+        )
     }
 
     /// The part of a node's row that has entries, or the first cell of an empty row.

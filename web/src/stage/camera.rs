@@ -9,7 +9,7 @@ const SCALE_MAX: f64 = 1.75;
 /// If the nodes cannot be magnified at least this much, the camera shows the whole stage.
 const SCALE_MIN: f64 = 1.06;
 /// Free space around the nodes that the camera zooms in on.
-const ROOM: f64 = 14.0;
+const PADDING: f64 = 14.0;
 const MOVE_MILLIS: f64 = 500.0;
 
 /// The visible part of the stage: its upper left corner in the stage's pixels, and its magnification.
@@ -97,7 +97,7 @@ fn bounds(layout: &Layout, near: &[Endpoint]) -> Option<Rect> {
         }
     };
     let all = near.iter().filter_map(of).flatten().reduce(Rect::and)?;
-    Some(all.grown(ROOM))
+    Some(all.grown(PADDING))
 }
 
 /// The camera's current view, and the move in progress.
@@ -203,7 +203,7 @@ mod tests {
                         corner(wanted.right, wanted.bottom),
                     );
                     // The free space around a node at the edge may extend beyond the stage.
-                    let window = stage.grown((ROOM + 6.0) * view.scale);
+                    let window = stage.grown((PADDING + 6.0) * view.scale);
                     assert!(
                         window.holds(Rect::new(first.x, first.y, last.x, last.y)),
                         "{count} nodes, {node}: {view:?} on {width}x{height}"

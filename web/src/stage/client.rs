@@ -4,7 +4,7 @@
 use crate::i18n;
 use crate::stage::layout::{LabelDetail, Layout};
 use crate::stage::scene::{ClientMark, ClientState};
-use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number, set_rect};
+use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number, set_rect};
 use crate::ui::format::shortened;
 use crate::ui::geometry::Point;
 use web_sys::Element;
@@ -16,14 +16,14 @@ pub(crate) struct ClientSvg {
     group: Element,
     line: Element,
     /// The centre of the node at which the line ends.
-    line_end: Drawn<Option<Point>>,
+    line_end: LastDrawn<Option<Point>>,
     body: Element,
     sign: Element,
     name: Element,
     label_group: Element,
     command: Element,
-    mark: Drawn<ClientMark>,
-    selected: Drawn<bool>,
+    mark: LastDrawn<ClientMark>,
+    selected: LastDrawn<bool>,
 }
 
 impl ClientSvg {
@@ -40,14 +40,14 @@ impl ClientSvg {
         Self {
             group,
             line: add(lines, "polyline", "client-line"),
-            line_end: Drawn::nothing(),
+            line_end: LastDrawn::nothing(),
             body,
             sign,
             name,
             command: add(&label_group, "text", "fact client-command"),
             label_group,
-            mark: Drawn::nothing(),
-            selected: Drawn::nothing(),
+            mark: LastDrawn::nothing(),
+            selected: LastDrawn::nothing(),
         }
     }
 

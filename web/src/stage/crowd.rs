@@ -19,11 +19,11 @@ const APPEARANCES_MAX: usize = 48;
 
 pub(crate) struct MessageBatches {
     layer: Element,
-    looks: Vec<(Appearance, Outline)>,
+    looks: Vec<(Appearance, BatchPath)>,
 }
 
 /// The shared path of all messages with the same appearance.
-struct Outline {
+struct BatchPath {
     group: Element,
     path: Element,
     text: String,
@@ -54,7 +54,7 @@ impl MessageBatches {
         let look = (mark.shape, looks, opacity(mark), mark.hue);
         let known = self.looks.iter().position(|(known, _)| *known == look);
         let outline_index = known.unwrap_or_else(|| {
-            self.looks.push((look, Outline::new(&self.layer, look, scale)));
+            self.looks.push((look, BatchPath::new(&self.layer, look, scale)));
             self.looks.len() - 1
         });
         let text = &mut self.looks[outline_index].1.text;
@@ -89,7 +89,7 @@ impl MessageBatches {
     }
 }
 
-impl Outline {
+impl BatchPath {
     fn new(layer: &Element, (shape, looks, opacity, hue): Appearance, scale: f64) -> Self {
         let group = add(layer, "g", &class_of(shape, looks));
         set(&group, "data-hue", &hue.to_string());

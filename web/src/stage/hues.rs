@@ -6,9 +6,9 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-const HUES: u64 = 5;
+const HUE_COUNT: u64 = 5;
 /// The number of terms whose other colour is remembered.
-const CHANGED_MAX: usize = 256;
+const HUE_OVERRIDES_MAX: usize = 256;
 
 thread_local! {
     static CHANGED: RefCell<BTreeMap<u64, u64>> = const { RefCell::new(BTreeMap::new()) };
@@ -16,10 +16,10 @@ thread_local! {
 
 /// The number of a term's colour: 1 to 5, or 0 before the first term.
 pub fn hue(term: u64) -> u64 {
-    if term <= HUES {
+    if term <= HUE_COUNT {
         return term;
     }
-    CHANGED.with_borrow(|changed| changed.get(&term).copied().unwrap_or((term - 1) % HUES + 1))
+    CHANGED.with_borrow(|changed| changed.get(&term).copied().unwrap_or((term - 1) % HUE_COUNT + 1))
 }
 
 /// Gives the two terms of each pair different colours, as far as there are enough. Returns true if a colour has
@@ -35,10 +35,10 @@ pub(crate) fn separate(pairs: &[(u64, u64)]) -> bool {
             let is_other = |one, other| one == newer && other != newer && hue(other) == hue_of_other;
             pairs.iter().any(|&(a, b)| is_other(a, b) || is_other(b, a))
         };
-        let mut next = (0..HUES).map(|step| (hue(newer) + step) % HUES + 1);
+        let mut next = (0..HUE_COUNT).map(|step| (hue(newer) + step) % HUE_COUNT + 1);
         if let Some(free) = next.find(|next| !meets(*next)) {
             CHANGED.with_borrow_mut(|changed| {
-                if changed.len() >= CHANGED_MAX {
+                if changed.len() >= HUE_OVERRIDES_MAX {
                     changed.pop_first();
                 }
                 changed.insert(newer, free);

@@ -4,17 +4,17 @@
 use crate::i18n;
 use crate::stage::layout::{Island, Layout, count_as_f64};
 use crate::stage::scene::IslandMark;
-use crate::stage::svg::{Drawn, add, clear, set, set_line, set_number};
+use crate::stage::svg::{LastDrawn, add, clear, set, set_line, set_number};
 use web_sys::Element;
 
 /// The average width of a character in a title, relative to the font size.
 const CHAR_WIDTH: f64 = 0.55;
-const FONT_MIN: f64 = 8.5;
+const FONT_SIZE_MIN: f64 = 8.5;
 
 pub(crate) struct IslandSvg {
-    grounds: Element,
+    backgrounds: Element,
     titles: Element,
-    drawn: Drawn<(Vec<IslandMark>, Vec<Island>)>,
+    drawn: LastDrawn<(Vec<IslandMark>, Vec<Island>)>,
 }
 
 impl IslandSvg {
@@ -22,9 +22,9 @@ impl IslandSvg {
     /// above the links.
     pub(crate) fn new(layer: &Element, labels: &Element) -> Self {
         Self {
-            grounds: add(layer, "g", "islands"),
+            backgrounds: add(layer, "g", "islands"),
             titles: add(labels, "g", "island-titles"),
-            drawn: Drawn::nothing(),
+            drawn: LastDrawn::nothing(),
         }
     }
 
@@ -43,7 +43,7 @@ impl IslandSvg {
             return;
         }
         self.drawn.changes_to((marks.to_vec(), layout.islands.clone()));
-        for layer in [&self.grounds, &self.titles] {
+        for layer in [&self.backgrounds, &self.titles] {
             clear(layer);
         }
         let compact = layout.compact;
@@ -56,32 +56,32 @@ impl IslandSvg {
             let Some(mark) = marks.iter().find(here) else {
                 continue;
             };
-            let ground = add(&self.grounds, "rect", "island");
-            set(&ground, "data-hue", &mark.hue.to_string());
+            let background = add(&self.backgrounds, "rect", "island");
+            set(&background, "data-hue", &mark.hue.to_string());
             for (name, value) in [
-                ("x", island.ground.left),
-                ("y", island.ground.top),
-                ("width", island.ground.width()),
-                ("height", island.ground.height()),
+                ("x", island.bounds.left),
+                ("y", island.bounds.top),
+                ("width", island.bounds.width()),
+                ("height", island.bounds.height()),
                 ("rx", if compact { 14.0 } else { 22.0 }),
             ] {
-                set_number(&ground, name, value);
+                set_number(&background, name, value);
             }
             let title = add(&self.titles, "text", "island-title");
             set(&title, "text-anchor", "middle");
             set_number(
                 &title,
                 "x",
-                f64::midpoint(island.ground.left, island.ground.right),
+                f64::midpoint(island.bounds.left, island.bounds.right),
             );
-            set_number(&title, "y", island.ground.top + if compact { 14.0 } else { 21.0 });
-            let text = i18n::island(mark.voters, mark.of, mark.decides());
-            let (size, text) = fit(&text, if compact { 11.0 } else { 14.0 }, island.ground.width());
+            set_number(&title, "y", island.bounds.top + if compact { 14.0 } else { 21.0 });
+            let text = i18n::island(mark.voters, mark.of, mark.has_majority());
+            let (size, text) = fit(&text, if compact { 11.0 } else { 14.0 }, island.bounds.width());
             set_number(&title, "font-size", size);
             title.set_text_content(Some(text));
         }
         for (from, to) in layout.walls() {
-            set_line(&add(&self.grounds, "line", "wall-line"), from, to);
+            set_line(&add(&self.backgrounds, "line", "wall-line"), from, to);
         }
     }
 }
@@ -90,7 +90,7 @@ impl IslandSvg {
 fn fit(title: &str, font: f64, width: f64) -> (f64, &str) {
     let size = (width - 4.0) / (count_as_f64(title.chars().count()) * CHAR_WIDTH);
     match title.split_once(':') {
-        Some((count, _)) if size < FONT_MIN => (font, count),
+        Some((count, _)) if size < FONT_SIZE_MIN => (font, count),
         _ => (size.min(font), title),
     }
 }

@@ -14,22 +14,22 @@ use crate::ui::geometry::{Point, Rect, Size};
 pub use areas::{Areas, Frame};
 pub use island::{Island, Walls};
 pub(crate) use plan::crown_scale;
-use plan::{MANY, Plan};
+use plan::{MANY_NODES_MIN, Plan};
 use raft_sim::NodeId;
 pub use wall::TEXT_OFFSET;
 
 /// A narrower network uses shorter texts and a smaller font.
-const COMPACT_BELOW: f64 = 440.0;
+const COMPACT_BELOW_WIDTH: f64 = 440.0;
 /// Width of the rim around a disc, which holds the timer arc and the leader's border.
-const RIM: f64 = 8.0;
+const RIM_WIDTH: f64 = 8.0;
 /// Height of a leader's crown, which is above the rim.
-const CROWN: f64 = 15.0;
+const CROWN_HEIGHT: f64 = 15.0;
 /// Free space at the edges of the network.
 const MARGIN: f64 = 10.0;
 /// Free space between two elements.
 const GAP: f64 = 6.0;
 /// The size of the client's command field.
-const FORM: Size = Size::new(148.0, 36.0);
+const FORM_SIZE: Size = Size::new(148.0, 36.0);
 /// The number of page pixels per stage pixel. It is above 1 on large pages, where everything is drawn larger.
 pub fn scale(page: Size) -> f64 {
     let room = (page.width / 1_280.0).min(page.height / 640.0);
@@ -128,7 +128,7 @@ impl Layout {
     /// islands do not fit, all nodes share one ring.
     pub fn new(count: usize, size: Size, areas: Areas, groups: &[Vec<usize>]) -> Self {
         let network = areas.network;
-        let compact = network.width() < COMPACT_BELOW || network.height() < 300.0;
+        let compact = network.width() < COMPACT_BELOW_WIDTH || network.height() < 300.0;
         let largest = (network.width().min(network.height() * 1.3) * 0.07)
             .round()
             .clamp(22.0, 44.0);
@@ -147,7 +147,7 @@ impl Layout {
         let split = island::can_draw(groups).then_some(groups);
         for groups in split.into_iter().chain([&[][..]]) {
             for (label_detail, smallest) in styles {
-                let smallest = if label_detail == LabelDetail::All && count >= MANY {
+                let smallest = if label_detail == LabelDetail::All && count >= MANY_NODES_MIN {
                     19.0
                 } else {
                     smallest
@@ -160,7 +160,7 @@ impl Layout {
                         Self::of(plan(label_detail, radius, number > 0), size, areas, groups, below)
                     };
                     let mut attempts = (0..3).map(attempt);
-                    if let Some(layout) = attempts.find(|layout| layout.fault().is_none()) {
+                    if let Some(layout) = attempts.find(|layout| layout.first_problem().is_none()) {
                         return layout;
                     }
                 }
@@ -185,7 +185,7 @@ impl Layout {
     pub fn sample(radius: f64) -> Self {
         let mut layout = Self::new(1, Size::default(), Areas::default(), &[]);
         layout.nodes[0].centre = Point::default();
-        (layout.radius, layout.rim) = (radius, radius + RIM);
+        (layout.radius, layout.rim) = (radius, radius + RIM_WIDTH);
         layout
     }
 
@@ -197,7 +197,7 @@ impl Layout {
         let client_radius = if plan.compact && !has_form {
             12.0
         } else {
-            FORM.height / 2.0
+            FORM_SIZE.height / 2.0
         };
         let corner = Point::new(
             area.left + if plan.compact { MARGIN } else { 2.0 * MARGIN },
@@ -209,7 +209,8 @@ impl Layout {
         );
         let body = Rect::new(0.0, 0.0, font * 5.8, 2.0 * client_radius).moved(corner);
         let form = has_form.then(|| {
-            Rect::new(GAP, 0.0, GAP + FORM.width, FORM.height).moved(Point::new(body.right, body.top))
+            Rect::new(GAP, 0.0, GAP + FORM_SIZE.width, FORM_SIZE.height)
+                .moved(Point::new(body.right, body.top))
         });
         let words = match (has_form, plan.label_detail) {
             (true, _) => Size::new(120.0, 46.0),
@@ -322,11 +323,17 @@ impl Layout {
 
     fn crown(&self, position: &Position) -> Rect {
         let scale = crown_scale(self.radius);
-        Rect::new(-13.0 * scale, -self.rim - CROWN * scale, 13.0 * scale, -self.rim).moved(position.centre)
+        Rect::new(
+            -13.0 * scale,
+            -self.rim - CROWN_HEIGHT * scale,
+            13.0 * scale,
+            -self.rim,
+        )
+        .moved(position.centre)
     }
 
     /// Returns the first problem with the layout, if there is one.
-    fn fault(&self) -> Option<&'static str> {
+    fn first_problem(&self) -> Option<&'static str> {
         let client = [
             Some(self.client_body()),
             Some(self.client.label),
@@ -335,7 +342,7 @@ impl Layout {
         let around = |position: &Position| [position.label, self.crown(position)];
         let has_area = |rect: &Rect| rect.width() > 0.0 && rect.height() > 0.0;
         for (at, position) in self.nodes.iter().enumerate() {
-            let island = self.island(at).map(|island| self.islands[island].ground);
+            let island = self.island(at).map(|island| self.islands[island].bounds);
             let disc = Rect::around(position.centre, self.rim);
             let area = island.unwrap_or(self.areas.network);
             if !around(position)
@@ -349,7 +356,7 @@ impl Layout {
             // The link between two nodes must be long enough to click.
             let min_distance = 2.0 * self.rim
                 + self.radius.max(
-                    if self.nodes.len() < MANY && self.label_detail == LabelDetail::All {
+                    if self.nodes.len() < MANY_NODES_MIN && self.label_detail == LabelDetail::All {
                         30.0
                     } else {
                         14.0

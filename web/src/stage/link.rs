@@ -4,7 +4,7 @@ use crate::i18n;
 use crate::stage::layout::Layout;
 use crate::stage::outline;
 use crate::stage::scene::{Cut, LinkMark};
-use crate::stage::svg::{Drawn, add, move_to, set, set_flag, set_line};
+use crate::stage::svg::{LastDrawn, add, move_to, set, set_flag, set_line};
 use crate::ui::geometry::Point;
 use raft_sim::{letter, node_name};
 use web_sys::Element;
@@ -17,9 +17,9 @@ pub(crate) struct LinkSvg {
     cross: Element,
     /// Points along the direction that is cut, if the other one works.
     arrow: Element,
-    cut: Drawn<Cut>,
-    selected: Drawn<bool>,
-    usage: Drawn<(bool, bool)>,
+    cut: LastDrawn<Cut>,
+    selected: LastDrawn<bool>,
+    usage: LastDrawn<(bool, bool)>,
     span: (Point, Point),
 }
 
@@ -44,9 +44,9 @@ impl LinkSvg {
             broken,
             hit,
             cross,
-            cut: Drawn::nothing(),
-            selected: Drawn::nothing(),
-            usage: Drawn::nothing(),
+            cut: LastDrawn::nothing(),
+            selected: LastDrawn::nothing(),
+            usage: LastDrawn::nothing(),
             span: Default::default(),
         }
     }

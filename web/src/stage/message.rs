@@ -10,7 +10,7 @@ use crate::stage::crowd::{MessageBatches, OPACITY_STEPS, class_of, opacity};
 use crate::stage::layout::Layout;
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::{MessageMark, Payload, Scene, Shape, hue};
-use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number};
+use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, push_decimal};
 use raft_lessons::Sign;
@@ -19,39 +19,39 @@ use std::collections::BTreeMap;
 use web_sys::Element;
 
 /// The scale of messages on a small stage.
-const COMPACT: f64 = 0.8;
+const COMPACT_SCALE: f64 = 0.8;
 /// The part of its link that a message travels at least, even if the discs then cover its edges.
-const TRAVEL_MIN: f64 = 0.3;
+const TRAVEL_FRACTION_MIN: f64 = 0.3;
 /// The length of an arrowhead.
-const ARROW: f64 = 8.0;
+const ARROWHEAD_LENGTH: f64 = 8.0;
 /// The font size of an envelope, and half its height.
-const FONT: f64 = 12.0;
+const FONT_SIZE: f64 = 12.0;
 const HALF_HEIGHT: f64 = 10.0;
 /// The maximum number of unused elements that are kept for reuse.
-const SPARE_MAX: usize = 300;
+const POOLED_ELEMENTS_MAX: usize = 300;
 
 pub(crate) struct Messages {
     layer: Element,
     crowd: MessageBatches,
     /// The scale of the messages in the crowd, or `None` while no crowd is drawn.
-    crowded: Option<f64>,
+    batch_scale: Option<f64>,
     /// The last value of the `data-crowd` attribute, which is the number of messages in the crowd.
-    counted: Drawn<usize>,
+    counted: LastDrawn<usize>,
     drawn: BTreeMap<MessageId, MessageSvg>,
     spare: Vec<MessageSvg>,
     round: u64,
     text: String,
     /// The ring around the selected message.
     halo: Element,
-    halo_shown: Drawn<bool>,
+    halo_shown: LastDrawn<bool>,
     /// True if a message is in flight, not counting heartbeats and appends without entries.
-    busy: Drawn<bool>,
+    busy: LastDrawn<bool>,
     /// The message that the Tab key reaches. From there, the arrow keys move the focus to the others.
     stop: Option<MessageId>,
 }
 
 /// What the label of a message depends on. Its name is not enough: in another run, another message has that name.
-type Described = (MessageId, PacketKind, bool, u64, Option<LossReason>);
+type LabelCacheKey = (MessageId, PacketKind, bool, u64, Option<LossReason>);
 
 struct MessageSvg {
     group: Element,
@@ -59,15 +59,15 @@ struct MessageSvg {
     path: Element,
     text: Element,
     title: Element,
-    look: Drawn<(Shape, [bool; 4], u64)>,
+    look: LastDrawn<(Shape, [bool; 4], u64)>,
     /// Names the entry that precedes those of an append.
     after: Element,
     /// How far that text reaches beyond each side of the envelope.
     overhang: f64,
     payload: Option<(Payload, Option<LogId>)>,
-    at: Drawn<(i64, i64)>,
-    opacity: Drawn<u32>,
-    description: Drawn<Described>,
+    at: LastDrawn<(i64, i64)>,
+    opacity: LastDrawn<u32>,
+    description: LastDrawn<LabelCacheKey>,
     round: u64,
 }
 
@@ -78,16 +78,16 @@ impl Messages {
         set(&halo, "display", "none");
         Self {
             crowd: MessageBatches::new(&layer),
-            crowded: None,
-            counted: Drawn::nothing(),
+            batch_scale: None,
+            counted: LastDrawn::nothing(),
             layer,
             drawn: BTreeMap::new(),
             spare: Vec::new(),
             round: 0,
             text: String::new(),
             halo,
-            halo_shown: Drawn::nothing(),
-            busy: Drawn::nothing(),
+            halo_shown: LastDrawn::nothing(),
+            busy: LastDrawn::nothing(),
             stop: None,
         }
     }
@@ -120,8 +120,8 @@ impl Messages {
         }
         self.round += 1;
         let mut haloed = false;
-        let crowded = is_batched.then_some(scale(layout));
-        if crowded.is_some() && self.crowded != crowded {
+        let batch_scale = is_batched.then_some(scale(layout));
+        if batch_scale.is_some() && self.batch_scale != batch_scale {
             self.crowd.forget();
         }
         self.crowd.begin();
@@ -137,7 +137,7 @@ impl Messages {
             if selected == Some(mark.name) {
                 haloed = true;
                 move_to(&self.halo, at, &mut self.text);
-            } else if let Some(scale) = crowded {
+            } else if let Some(scale) = batch_scale {
                 self.crowd.add(mark, at, scale, is_dimmed);
                 continue;
             }
@@ -158,17 +158,17 @@ impl Messages {
                 shapes.paint(mark, at, layout.compact, is_dimmed, &mut self.text);
             }
         }
-        if crowded.is_some() || self.crowded.is_some() {
+        if batch_scale.is_some() || self.batch_scale.is_some() {
             self.crowd.show();
-            let count = if crowded.is_some() { marks.len() } else { 0 };
+            let count = if batch_scale.is_some() { marks.len() } else { 0 };
             if self.counted.changes_to(count) {
                 set(&self.layer, "data-crowd", &count.to_string());
             }
         }
-        self.crowded = crowded;
+        self.batch_scale = batch_scale;
         let round = self.round;
         for (_, mut shapes) in self.drawn.extract_if(.., |_, shapes| shapes.round != round) {
-            if self.spare.len() < SPARE_MAX {
+            if self.spare.len() < POOLED_ELEMENTS_MAX {
                 shapes.retire();
                 self.spare.push(shapes);
             } else {
@@ -219,11 +219,11 @@ impl MessageSvg {
         let arrow = add(&group, "path", "arrow");
         let path = add(&group, "path", "");
         let text = add(&group, "text", "");
-        set_number(&text, "y", FONT * 0.36);
-        set_number(&text, "font-size", FONT);
+        set_number(&text, "y", FONT_SIZE * 0.36);
+        set_number(&text, "font-size", FONT_SIZE);
         let after = add(&group, "text", "after");
         set_number(&after, "y", -HALF_HEIGHT - 6.0);
-        set_number(&after, "font-size", FONT);
+        set_number(&after, "font-size", FONT_SIZE);
         Self {
             group,
             arrow,
@@ -233,10 +233,10 @@ impl MessageSvg {
             after,
             overhang: 0.0,
             payload: None,
-            look: Drawn::nothing(),
-            at: Drawn::nothing(),
-            opacity: Drawn::nothing(),
-            description: Drawn::nothing(),
+            look: LastDrawn::nothing(),
+            at: LastDrawn::nothing(),
+            opacity: LastDrawn::nothing(),
+            description: LastDrawn::nothing(),
             round: 0,
         }
     }
@@ -291,7 +291,7 @@ impl MessageSvg {
         let after = previous.map(|previous| texts::after(previous.index.0, previous.term.0));
         self.after.set_text_content(after.as_deref());
         self.overhang = after.zip(payload).map_or(0.0, |(after, (payload, _))| {
-            (count_as_f64(after.chars().count()) * FONT * 0.5 - width(payload)) / 2.0
+            (count_as_f64(after.chars().count()) * FONT_SIZE * 0.5 - width(payload)) / 2.0
         });
         set(&self.after, "x", "0");
         // An envelope covers the signs that it meets. Moving a focused element would take its focus.
@@ -343,7 +343,7 @@ impl MessageSvg {
             move_to(&self.group, at, text);
             if compact {
                 text.push_str(" scale(");
-                push_decimal(text, COMPACT, 2);
+                push_decimal(text, COMPACT_SCALE, 2);
                 text.push(')');
                 set(&self.group, "transform", text);
             }
@@ -380,7 +380,7 @@ fn is_hidden(mark: &MessageMark, focus: &Focus) -> bool {
 }
 
 const fn scale(layout: &Layout) -> f64 {
-    if layout.compact { COMPACT } else { 1.0 }
+    if layout.compact { COMPACT_SCALE } else { 1.0 }
 }
 
 /// The unit vector from one point to another.
@@ -391,7 +391,7 @@ fn direction(from: Point, to: Point) -> Point {
 
 /// The width of an envelope.
 fn width(payload: &Payload) -> f64 {
-    count_as_f64(payload.text.chars().count()) * FONT * 0.6 + 12.0
+    count_as_f64(payload.text.chars().count()) * FONT_SIZE * 0.6 + 12.0
 }
 
 /// The corners of the arrowhead in front of an envelope at the origin.
@@ -399,7 +399,11 @@ fn arrowhead(from: Point, to: Point, width: f64) -> Vec<Point> {
     let Point { x, y } = direction(from, to);
     let edge = (width / 2.0 / x.abs().max(0.01)).min(HALF_HEIGHT / y.abs().max(0.01)) + 3.0;
     let corner = |along: f64, across: f64| Point::new(x * along - y * across, y * along + x * across);
-    vec![corner(edge, 5.0), corner(edge + ARROW, 0.0), corner(edge, -5.0)]
+    vec![
+        corner(edge, 5.0),
+        corner(edge + ARROWHEAD_LENGTH, 0.0),
+        corner(edge, -5.0),
+    ]
 }
 
 /// The SVG path of an envelope of this width, centred on the origin.
@@ -432,7 +436,7 @@ fn extent(mark: &MessageMark, payload: Option<&Payload>, Point { x, y }: Point) 
     match (payload, mark.shape) {
         (Some(payload), _) => {
             let half = width(payload) / 2.0 * x.abs() + HALF_HEIGHT * y.abs();
-            [half, half + ARROW]
+            [half, half + ARROWHEAD_LENGTH]
         }
         (None, Shape::Heartbeat | Shape::Commit) => [5.5; 2],
         (None, _) => [HALF_HEIGHT; 2],
@@ -448,7 +452,7 @@ fn position(mark: &MessageMark, payload: Option<&Payload>, layout: &Layout) -> O
     }
     let [begins, ends] = way(mark, layout)?;
     let [behind, ahead] = extent(mark, payload, direction(begins, ends));
-    let room = begins.distance(ends) * (1.0 - TRAVEL_MIN);
+    let room = begins.distance(ends) * (1.0 - TRAVEL_FRACTION_MIN);
     let fit = scale(layout).min(room / (behind + ahead));
     let first = begins.step_towards(ends, behind * fit);
     Some(first.towards(ends.step_towards(begins, ahead * fit), mark.along))

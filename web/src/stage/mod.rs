@@ -36,7 +36,7 @@ use crate::stage::message::Messages;
 use crate::stage::node::NodeSvg;
 use crate::stage::quorum::QuorumSvg;
 use crate::stage::scene::{Fact, NodeMark, Pace, Scene};
-use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
+use crate::stage::svg::{LastDrawn, add, make, push_number, set, set_flag, set_number};
 use crate::stage::wall::WallSvg;
 use crate::ui::geometry::{Line, Point, Rect, Size};
 use raft_lessons::Sign;
@@ -73,11 +73,11 @@ pub struct Stage {
     /// The groups of a split network, as node indices from 0.
     split: Vec<Vec<usize>>,
     layout: Layout,
-    moving: Option<Moving>,
+    moving: Option<LayoutTransition>,
     camera: Camera,
     /// The focus of the current step of the tour. Everything else is dimmed.
     focus: Focus,
-    drawn_focus: Drawn<Focus>,
+    drawn_focus: LastDrawn<Focus>,
     /// True if animations are off.
     still: bool,
     insets: Insets,
@@ -91,7 +91,7 @@ pub struct Stage {
 }
 
 /// A move of the nodes to new positions.
-struct Moving {
+struct LayoutTransition {
     from: Layout,
     to: Layout,
     since: f64,
@@ -147,7 +147,7 @@ impl Stage {
             moving: None,
             camera: Camera::new(),
             focus: Focus::default(),
-            drawn_focus: Drawn::nothing(),
+            drawn_focus: LastDrawn::nothing(),
             still: false,
             layout: Layout::new(1, Size::default(), Areas::default(), &[]),
             page_frame: Frame::default(),
@@ -214,7 +214,7 @@ impl Stage {
     /// Computes the layout for `count` nodes and applies it.
     fn arrange(&mut self, count: usize, size: Size) {
         self.moving = None;
-        self.layout = self.arranged(count.max(1), size);
+        self.layout = self.compute_layout(count.max(1), size);
         let layout = &self.layout;
         for (name, value) in [("width", size.width), ("height", size.height)] {
             set_number(&self.svg, name, value * self.scale);
@@ -252,7 +252,7 @@ impl Stage {
 
     /// Computes the layout for `count` nodes. The groups of a split network are in the order of their mean
     /// positions on the ring: from left to right if the stage is wide, otherwise from top to bottom.
-    fn arranged(&self, count: usize, size: Size) -> Layout {
+    fn compute_layout(&self, count: usize, size: Size) -> Layout {
         let mut areas = Areas::new(count, size, self.insets, self.page_frame);
         if self.focus.hides(Sign::Logs) {
             areas = areas.without_board(size);
@@ -306,7 +306,7 @@ impl Stage {
         let has_board_changed = self.focus.hides(Sign::Logs) != focus.hides(Sign::Logs);
         self.focus = focus;
         if has_board_changed {
-            self.glide();
+            self.start_layout_transition();
         }
         let to = View::near(&self.layout, &self.focus.near);
         let now = (!self.still).then(browser_now);
@@ -383,7 +383,7 @@ impl Stage {
         let is_batched = pace == Pace::Fast || pace == Pace::Slow && scene.messages.len() > BATCH_THRESHOLD;
         // While time passes, draw the timer arcs only in every second frame. This saves work, and the arcs
         // still look smooth.
-        let arcs = pace == Pace::Held || self.frame.is_multiple_of(2);
+        let arcs = pace == Pace::Paused || self.frame.is_multiple_of(2);
         // The board comes first, because it may give a new term another colour.
         (self.board).paint((cluster, scene, &self.focus), self.layout.areas.board, selection);
         for mark in &scene.nodes {
@@ -460,7 +460,7 @@ impl Stage {
         if self.nodes.len() == scene.nodes.len() && self.links.len() == scene.links.len() {
             if self.split != split {
                 self.split = split;
-                self.glide();
+                self.start_layout_transition();
             }
             return;
         }
@@ -491,7 +491,7 @@ impl Stage {
         self.arrange(scene.nodes.len(), self.layout.size);
         self.drawn_focus.forget();
         self.look(self.focus.clone());
-        self.moving = before.map(|from| Moving {
+        self.moving = before.map(|from| LayoutTransition {
             from,
             to: self.layout.clone(),
             since: browser_now(),
@@ -499,10 +499,10 @@ impl Stage {
     }
 
     /// Moves all nodes to the positions of a new layout.
-    fn glide(&mut self) {
+    fn start_layout_transition(&mut self) {
         let from = self.layout.clone();
         self.arrange(self.nodes.len(), from.size);
-        self.moving = (!self.still).then(|| Moving {
+        self.moving = (!self.still).then(|| LayoutTransition {
             from,
             to: self.layout.clone(),
             since: browser_now(),

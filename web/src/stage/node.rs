@@ -6,7 +6,7 @@ use crate::stage::board::signs::dots;
 use crate::stage::layout::{LabelDetail, Layout, Position, count_as_f64, crown_scale};
 use crate::stage::scene::{Fact, Membership, NodeMark, Votes, hue};
 use crate::stage::svg::{
-    Drawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
+    LastDrawn, add, add_rect, add_text, append, clear, make, move_to, push_number, set, set_flag, set_number,
 };
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, push_decimal};
@@ -24,7 +24,7 @@ pub(crate) struct NodeSvg {
     crown: Element,
     bars: Element,
     breaks: Element,
-    shown_name: Drawn<Option<Letter>>,
+    shown_name: LastDrawn<Option<Letter>>,
     fact_text: Element,
     /// The level of detail of the label.
     label_detail: LabelDetail,
@@ -32,25 +32,25 @@ pub(crate) struct NodeSvg {
     hides: [bool; 3],
     /// The latest value, such as `x=5`, which a lesson can show below the name.
     value: Element,
-    shown_value: Drawn<Option<String>>,
+    shown_value: LastDrawn<Option<String>>,
     /// The position of the label, and its font size.
     label: Option<(Position, f64)>,
     /// The badge with the name of the node that has this one's vote.
     ballot: Element,
     label_group: Element,
     moment: Element,
-    size: Drawn<(u64, u64)>,
-    status: Drawn<(Role, Running, Membership)>,
-    aria_label: Drawn<(Role, Running, Membership, u64, Option<i64>, bool)>,
-    arc: Drawn<u32>,
-    ticks: Drawn<bool>,
-    pips: Drawn<Option<Votes>>,
-    hue: Drawn<u64>,
-    fact: Drawn<(Fact, u64)>,
+    size: LastDrawn<(u64, u64)>,
+    status: LastDrawn<(Role, Running, Membership)>,
+    aria_label: LastDrawn<(Role, Running, Membership, u64, Option<i64>, bool)>,
+    arc: LastDrawn<u32>,
+    ticks: LastDrawn<bool>,
+    drawn_votes: LastDrawn<Option<Votes>>,
+    hue: LastDrawn<u64>,
+    fact: LastDrawn<(Fact, u64)>,
     /// The state at the last paint: true if the node was leader, and its commit index.
     before: Option<(bool, u64)>,
-    selected: Drawn<bool>,
-    broken: Drawn<bool>,
+    selected: LastDrawn<bool>,
+    broken: LastDrawn<bool>,
     radius: f64,
 }
 
@@ -112,27 +112,27 @@ impl NodeSvg {
             bars,
             breaks,
             name: name_text,
-            shown_name: Drawn::default(),
+            shown_name: LastDrawn::default(),
             fact_text,
             label_detail: LabelDetail::All,
             hides: [false; 3],
             value,
-            shown_value: Drawn::nothing(),
+            shown_value: LastDrawn::nothing(),
             label: None,
             ballot,
             label_group,
             moment,
-            size: Drawn::nothing(),
-            status: Drawn::nothing(),
-            aria_label: Drawn::nothing(),
-            arc: Drawn::nothing(),
-            ticks: Drawn::nothing(),
-            pips: Drawn::nothing(),
-            hue: Drawn::nothing(),
-            fact: Drawn::nothing(),
+            size: LastDrawn::nothing(),
+            status: LastDrawn::nothing(),
+            aria_label: LastDrawn::nothing(),
+            arc: LastDrawn::nothing(),
+            ticks: LastDrawn::nothing(),
+            drawn_votes: LastDrawn::nothing(),
+            hue: LastDrawn::nothing(),
+            fact: LastDrawn::nothing(),
             before: None,
-            selected: Drawn::nothing(),
-            broken: Drawn::nothing(),
+            selected: LastDrawn::nothing(),
+            broken: LastDrawn::nothing(),
             radius: 0.0,
         }
     }
@@ -166,7 +166,7 @@ impl NodeSvg {
             for (element, beyond) in &self.round {
                 set_number(element, "r", layout.radius + beyond);
             }
-            self.pips.forget();
+            self.drawn_votes.forget();
             self.shown_value.forget();
             self.write_value(None);
             move_to(&self.crown, Point::new(0.0, -layout.rim - 1.0), &mut text);
@@ -293,7 +293,7 @@ impl NodeSvg {
         if self.broken.changes_to(mark.breaks) {
             set_flag(&self.group, "data-breaks", mark.breaks);
         }
-        if self.pips.changes_to(mark.votes) {
+        if self.drawn_votes.changes_to(mark.votes) {
             self.paint_votes(mark.votes);
         }
         let hue = hue(mark.term);
@@ -408,9 +408,11 @@ impl NodeSvg {
 
 /// The last space at which a label's first line can end, if the text needs a second one.
 fn last_space(text: &str) -> Option<usize> {
-    const LINE: usize = 11;
+    const LINE_CHARS_MAX: usize = 11;
     let spaces = text.match_indices(' ').map(|(at, _)| at);
-    spaces.take_while(|at| *at <= LINE && text.len() > LINE).last()
+    spaces
+        .take_while(|at| *at <= LINE_CHARS_MAX && text.len() > LINE_CHARS_MAX)
+        .last()
 }
 
 /// The value of the `data-role` attribute.
@@ -433,7 +435,7 @@ fn fact_text(fact: Fact, term: u64) -> String {
         Fact::PreVotes(_) => texts::with_term(&texts::PRE_VOTING, term),
         Fact::Voted(candidate) => texts::voted(term, node_name(candidate)),
         Fact::HandsOver(to) => i18n::hands_over(node_name(to)),
-        Fact::ReceivingSnapshot(percent) => i18n::receives(percent),
+        Fact::ReceivingSnapshot(percent) => i18n::receiving_snapshot(percent),
         Fact::Learner => texts::with_term(&i18n::LEARNER, term),
         Fact::Outside => i18n::OUTSIDE.into(),
         Fact::Suspended => i18n::SUSPENDED.into(),

@@ -6,11 +6,11 @@
 use crate::ui::geometry::{Point, push_decimal};
 
 /// The cosine and the sine of 6 degrees, the step in which arcs are drawn.
-const STEP: (f64, f64) = (0.994_521_9, 0.104_528_5);
+const STEP_COS_SIN: (f64, f64) = (0.994_521_9, 0.104_528_5);
 /// Limit for the number of steps in an arc. A full circle has 60 steps.
 const STEPS_MAX: usize = 61;
 /// The maximum corner radius where the outline narrows between two nodes.
-const BEND: f64 = 12.0;
+const BEND_RADIUS_MAX: f64 = 12.0;
 
 /// The outline around the discs at `centres`, as an SVG path. `beside` is the distance of its straight parts
 /// from the line between two centres. If it is negative, they run on the inner side of that line.
@@ -90,7 +90,8 @@ impl Side {
         }
         // Both bends must fit between the discs.
         let half = length / 2.0;
-        let bend = ((half * half - radius * radius + beside * beside) / 2.0 / narrower).clamp(0.0, BEND);
+        let bend =
+            ((half * half - radius * radius + beside * beside) / 2.0 / narrower).clamp(0.0, BEND_RADIUS_MAX);
         let (reach, out) = (radius + bend, beside + bend);
         let along = (reach * reach - out * out).max(0.0).sqrt();
         let part = radius / reach;
@@ -129,7 +130,11 @@ const fn minus(a: Point, b: Point) -> Point {
 /// small steps and does not compute sines: the browser's sine function would need slow calls to JavaScript,
 /// and Rust's sine function would make the download larger.
 fn arc(corners: &mut Vec<Point>, middle: Point, from: Point, to: Point, clockwise: bool) {
-    let (cos, sin) = if clockwise { STEP } else { (STEP.0, -STEP.1) };
+    let (cos, sin) = if clockwise {
+        STEP_COS_SIN
+    } else {
+        (STEP_COS_SIN.0, -STEP_COS_SIN.1)
+    };
     let ahead = |at: Point| (at.x * to.y - at.y * to.x) * sin;
     let mut at = from;
     let steps = if from.distance(to) < 0.1 { 0 } else { STEPS_MAX };

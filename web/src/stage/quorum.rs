@@ -5,14 +5,14 @@ use crate::i18n;
 use crate::stage::layout::Layout;
 use crate::stage::outline::outline;
 use crate::stage::scene::{Joint, Quorum};
-use crate::stage::svg::{Drawn, add, move_to, push_number, set, set_flag, set_number};
+use crate::stage::svg::{LastDrawn, add, move_to, push_number, set, set_flag, set_number};
 use crate::ui::geometry::Point;
 use raft_sim::NodeId;
 use web_sys::Element;
 
 /// Two distances for each outline: from the discs, and from the lines between the centres of the discs. If
 /// the second distance is negative, the outline is on the inner side of these lines.
-const ROOM: [(f64, f64); 2] = [(9.0, -3.5), (13.0, 3.5)];
+const OUTLINE_OFFSETS: [(f64, f64); 2] = [(9.0, -3.5), (13.0, 3.5)];
 
 pub(crate) struct QuorumSvg {
     outlines: Element,
@@ -21,7 +21,7 @@ pub(crate) struct QuorumSvg {
     background: Element,
     samples: [Element; 2],
     lines: [Element; 3],
-    joint: Drawn<Option<Joint>>,
+    joint: LastDrawn<Option<Joint>>,
 }
 
 impl QuorumSvg {
@@ -48,7 +48,7 @@ impl QuorumSvg {
             background,
             samples,
             lines,
-            joint: Drawn::nothing(),
+            joint: LastDrawn::nothing(),
         };
         shapes.show(false);
         shapes
@@ -105,8 +105,10 @@ impl QuorumSvg {
     #[inline(never)]
     fn draw(&self, joint: &Joint, layout: &Layout) {
         let position = |node: &NodeId| layout.position(*node).map(|position| position.centre);
-        for ((quorum, path), (beyond, beside)) in
-            [&joint.old, &joint.new].into_iter().zip(&self.paths).zip(ROOM)
+        for ((quorum, path), (beyond, beside)) in [&joint.old, &joint.new]
+            .into_iter()
+            .zip(&self.paths)
+            .zip(OUTLINE_OFFSETS)
         {
             let centres: Vec<Point> = quorum.voters.iter().filter_map(position).collect();
             set(path, "d", &outline(&centres, layout.radius + beyond, beside));

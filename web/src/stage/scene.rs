@@ -12,10 +12,10 @@ mod of_lab;
 pub use crate::lab::links::{Cut, LinkMark, links};
 pub use crate::lab::membership::{Membership, authority};
 pub use crate::stage::hues::hue;
-pub(crate) use cargo::asked_for;
+pub(crate) use cargo::request_text;
 pub use cargo::{Payload, PayloadKind};
 pub use islands::IslandMark;
-pub use members::{Counted, Joint, Quorum};
+pub use members::{Joint, Quorum, ReplicaCount};
 pub use of_lab::Pace;
 pub(crate) use of_lab::recent_records;
 
@@ -427,7 +427,7 @@ impl ClientMark {
         };
         Self {
             command: last.command.to_string(),
-            short: asked_for(last.command),
+            short: request_text(last.command),
             node: Some(last.node),
             answer: match last.state {
                 SubmissionState::Read { answer, .. } => Some(crate::i18n::answered(answer)),

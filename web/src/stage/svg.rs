@@ -3,7 +3,7 @@
 use crate::ui::geometry::{Point, Rect, push_decimal};
 use web_sys::{Document, Element};
 
-const SVG: &str = "http://www.w3.org/2000/svg";
+const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
 
 pub(crate) fn document() -> Document {
     let window = web_sys::window().expect("the page runs in a window");
@@ -13,7 +13,7 @@ pub(crate) fn document() -> Document {
 /// Creates an SVG element with a class.
 pub(crate) fn make(name: &str, class: &str) -> Element {
     let element = document()
-        .create_element_ns(Some(SVG), name)
+        .create_element_ns(Some(SVG_NAMESPACE), name)
         .expect("the name is one of SVG's");
     if !class.is_empty() {
         set(&element, "class", class);
@@ -111,9 +111,9 @@ pub(crate) fn push_number(text: &mut String, value: f64) {
 
 /// The last value that was drawn. Comparing with it avoids unnecessary DOM writes.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Drawn<T>(Option<T>);
+pub(crate) struct LastDrawn<T>(Option<T>);
 
-impl<T: PartialEq> Drawn<T> {
+impl<T: PartialEq> LastDrawn<T> {
     pub(crate) const fn nothing() -> Self {
         Self(None)
     }
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn svg_values_are_drawn_again_only_if_they_have_changed() {
-        let mut drawn = Drawn::nothing();
+        let mut drawn = LastDrawn::nothing();
         assert!(drawn.changes_to(1));
         assert!(!drawn.changes_to(1));
         drawn.forget();

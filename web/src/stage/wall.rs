@@ -2,7 +2,7 @@
 //! the names of the nodes on each side are shown, too.
 
 use crate::stage::layout::{Layout, TEXT_OFFSET};
-use crate::stage::svg::{Drawn, add, set, set_flag, set_line, set_number};
+use crate::stage::svg::{LastDrawn, add, set, set_flag, set_line, set_number};
 use crate::ui::geometry::Line;
 use web_sys::Element;
 
@@ -13,7 +13,7 @@ pub(crate) struct WallSvg {
     groups: [Element; 2],
     line: Element,
     sides: [Element; 2],
-    drawn: Drawn<(Option<Line>, Sides)>,
+    drawn: LastDrawn<(Option<Line>, Sides)>,
     /// True if a wall is shown. `drawn` cannot be used for this, because it is cleared whenever the layout
     /// changes.
     is_shown: bool,
@@ -32,7 +32,7 @@ impl WallSvg {
             groups: [group, words],
             line,
             sides,
-            drawn: Drawn::nothing(),
+            drawn: LastDrawn::nothing(),
             is_shown: false,
         }
     }

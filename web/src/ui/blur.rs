@@ -10,7 +10,7 @@ use web_sys::{Element, Event, HtmlElement};
 
 /// Elements that keep the focus after a click, because they handle keys themselves: text fields, cells of the
 /// log, and everything in a dialog.
-const KEEPS_FOCUS: &str =
+const KEEPS_FOCUS_SELECTOR: &str =
     "input:not([type=range]):not([type=checkbox]):not([type=radio]), textarea, dialog, [role=gridcell]";
 
 pub fn listen() -> Vec<Listener<Event>> {
@@ -48,12 +48,12 @@ fn blur_control(event: &Event) {
         target.is_some_and(|target| target.closest(selector).ok().flatten().is_some())
     };
     // A click opens the list of a `<select>` element, and losing the focus would close the list.
-    if matches(KEEPS_FOCUS) || event.type_() == "click" && matches("select") {
+    if matches(KEEPS_FOCUS_SELECTOR) || event.type_() == "click" && matches("select") {
         return;
     }
     let focused = window().document().and_then(|document| document.active_element());
     if let Some(focused) = focused
-        && focused.closest(KEEPS_FOCUS).ok().flatten().is_none()
+        && focused.closest(KEEPS_FOCUS_SELECTOR).ok().flatten().is_none()
     {
         // The focused element may be an SVG element, which has `blur` too.
         let _ = focused.unchecked_ref::<HtmlElement>().blur();

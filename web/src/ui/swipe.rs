@@ -8,7 +8,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 /// The minimum length of a swipe, in pixels.
-const DISTANCE_MIN: f64 = 48.0;
+const SWIPE_DISTANCE_MIN: f64 = 48.0;
 
 /// Detects swipes. Stores the point where a finger touched the screen, until the finger is lifted.
 #[derive(Clone, Debug, Default)]
@@ -18,7 +18,7 @@ pub struct Swipe(Rc<Cell<Option<Point>>>);
 /// right, and `None` if the movement is not a swipe.
 fn is_forward(from: Point, to: Point) -> Option<bool> {
     let (x, y) = (to.x - from.x, to.y - from.y);
-    (x.abs() >= DISTANCE_MIN && x.abs() >= 2.0 * y.abs()).then_some(x < 0.0)
+    (x.abs() >= SWIPE_DISTANCE_MIN && x.abs() >= 2.0 * y.abs()).then_some(x < 0.0)
 }
 
 impl Swipe {

@@ -23,7 +23,7 @@ struct Page {
 }
 
 /// Number of attempts, 50 ms apart, before a test gives up.
-const ATTEMPTS: u32 = 1_200;
+const POLL_ATTEMPTS_MAX: u32 = 1_200;
 
 impl Page {
     async fn open() -> Self {
@@ -135,7 +135,7 @@ impl Drop for Page {
 }
 
 async fn until(what: &str, condition: impl Fn() -> bool) {
-    for _ in 0..ATTEMPTS {
+    for _ in 0..POLL_ATTEMPTS_MAX {
         if condition() {
             return;
         }

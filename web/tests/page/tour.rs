@@ -5,13 +5,13 @@ use raft_lessons::{Chapter, TOUR, autoplay};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// Number of seeds for each chapter, in addition to the chapter's own seed.
-const SEEDS: u64 = 3;
+const EXTRA_SEEDS_PER_CHAPTER: u64 = 3;
 
 #[wasm_bindgen_test]
 fn every_chapter_plays_to_its_end() {
     for text in TOUR {
         let chapter = Chapter::parse(text).expect("it can be read");
-        for seed in (100..100 + SEEDS).chain([chapter.seed]) {
+        for seed in (100..100 + EXTRA_SEEDS_PER_CHAPTER).chain([chapter.seed]) {
             match autoplay::play(&chapter, seed) {
                 Ok(played) => {
                     assert_eq!(played.stops.len(), chapter.stops.len(), "{}", chapter.name);

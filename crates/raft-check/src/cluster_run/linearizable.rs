@@ -15,13 +15,13 @@ const INDEFINITE_ERROR_CODES: [i64; 2] = [0, 13];
 type Operation = (usize, usize);
 
 #[derive(Default)]
-struct Group {
+struct OperationGroup {
     /// The operation that ends first, and the one that begins last.
     first: Option<Operation>,
     last: Option<Operation>,
 }
 
-impl Group {
+impl OperationGroup {
     fn add(&mut self, operation: Operation) {
         self.first = self
             .first
@@ -51,7 +51,7 @@ pub(super) fn check(transcript: &Transcript) -> Option<Violation> {
         index: None,
     };
     // The register is empty before the first event.
-    let mut groups = BTreeMap::from([(None, Group::default())]);
+    let mut groups = BTreeMap::from([(None, OperationGroup::default())]);
     let (mut writes, mut failed) = (BTreeMap::new(), BTreeMap::new());
     let mut reads = Vec::new();
     for (start, event) in transcript.events.iter().enumerate() {

@@ -19,10 +19,10 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 const NODES: usize = 3;
-const REQUESTS: u32 = 200;
+const REQUESTS_PER_RUN: u32 = 200;
 
 /// The lab's tester takes a snapshot after this many entries.
-const SNAPSHOT_EVERY: u32 = 10;
+const ENTRIES_PER_SNAPSHOT: u32 = 10;
 
 /// What goes wrong in a run. Each includes those before it, if the program supports them.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -244,7 +244,7 @@ impl Run<'_> {
             }
             if now >= next_request {
                 self.request();
-                next_request = now + length / REQUESTS;
+                next_request = now + length / REQUESTS_PER_RUN;
             }
         }
         if self.faults == Faults::Network || !self.spelling.has(Ability::Answers) {
@@ -284,7 +284,7 @@ impl Run<'_> {
         }
         if self.faults == Faults::Snapshots
             && !self.spelling.has(Ability::Adapter)
-            && self.random.u32(..SNAPSHOT_EVERY) < 2
+            && self.random.u32(..ENTRIES_PER_SNAPSHOT) < 2
         {
             let node = self.random.usize(..NODES);
             self.wire
@@ -296,7 +296,7 @@ impl Run<'_> {
         if self.faults == Faults::Snapshots && self.spelling.has(Ability::Adapter) {
             self.wire.control(
                 node,
-                json!({ "type": "take_snapshot", "every": SNAPSHOT_EVERY }),
+                json!({ "type": "take_snapshot", "every": ENTRIES_PER_SNAPSHOT }),
                 Meaning::Other,
             );
         }

@@ -133,7 +133,7 @@ impl Rules {
                     .replace((*index, number))
                     .unwrap_or((0, number));
                 self.restored[from] = *index;
-                event.bad_snapshot(applied).map_or(Ok(()), |text| {
+                event.snapshot_problem(applied).map_or(Ok(()), |text| {
                     let title = "A snapshot only moves the service forward, with the leader's data";
                     violation(
                         title,

@@ -1,7 +1,7 @@
 //! One attempt at an exam: the node under test, and the peers that answer it.
 
 use crate::exam::commits::Commits;
-use crate::exam::copies::Copies;
+use crate::exam::copies::NodeCopies;
 use crate::exam::peer::Peer;
 use crate::exam::script::{Behaviour, Line, Send, Step};
 use crate::json::printable;
@@ -64,7 +64,7 @@ pub(super) struct Attempt<'a> {
     /// The latest leader, and a heartbeat that says nothing new.
     pub(super) keep_alive: Option<(usize, Send)>,
     /// Without these, the checker fills in the hints of its replies by the rules that it has inferred.
-    copies: Option<&'a mut Copies>,
+    copies: Option<&'a mut NodeCopies>,
     pub(super) has_inferred_hints: bool,
     /// How long the node has waited for each copy.
     pub(super) pauses: Vec<Duration>,
@@ -77,7 +77,7 @@ impl<'a> Attempt<'a> {
         launch: &'a dyn Launch,
         spelling: &'a Spelling,
         nodes: usize,
-        copies: Option<&'a mut Copies>,
+        copies: Option<&'a mut NodeCopies>,
     ) -> Self {
         Self {
             launch,

@@ -95,7 +95,7 @@ impl Commits {
                 (self.applied, self.last_applied, self.snapshot) = (vec![index], index, index);
                 self.position = None;
                 transcript.events[number]
-                    .bad_snapshot(before)
+                    .snapshot_problem(before)
                     .map(|text| format!("You {text}."))
             }
             Meaning::Applied(index, value) => {

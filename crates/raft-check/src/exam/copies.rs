@@ -3,17 +3,17 @@
 use crate::json::{parts, set};
 use crate::message::Entry;
 use crate::nodes::{Launch, Problem};
-use crate::probe::{Reaction, ask_copy};
+use crate::probe::{Reaction, probe_node_copy};
 use crate::spelling::{Sample, Spelling};
 
 /// The limit for one exam.
-const COPIES_MAX: usize = 60;
+const NODE_COPIES_MAX: usize = 60;
 
 /// What copies have replied so far. Each costs a process, so all attempts at an exam share them.
 #[derive(Default)]
-pub(super) struct Copies(Vec<(Sample, Reaction)>);
+pub(super) struct NodeCopies(Vec<(Sample, Reaction)>);
 
-impl Copies {
+impl NodeCopies {
     pub(super) fn reaction_to(
         &mut self,
         launch: &dyn Launch,
@@ -22,10 +22,10 @@ impl Copies {
         sample: &Sample,
     ) -> Result<Reaction, Problem> {
         let Some((known, reaction)) = self.0.iter().find(|(known, _)| is_equivalent(known, sample)) else {
-            if self.0.len() == COPIES_MAX {
+            if self.0.len() == NODE_COPIES_MAX {
                 return Ok(Reaction::Unusable);
             }
-            let reaction = ask_copy(launch, spelling, nodes, sample)?;
+            let reaction = probe_node_copy(launch, spelling, nodes, sample)?;
             self.0.push((sample.clone(), reaction.clone()));
             return Ok(reaction);
         };

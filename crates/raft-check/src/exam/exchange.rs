@@ -1,7 +1,7 @@
 //! Sends a peer's request to the node, and judges its reply.
 
 use crate::exam::attempt::{Attempt, StopReason, TESTED_NODE};
-use crate::exam::script::{Expected, Send};
+use crate::exam::script::{ExpectedReply, Send};
 use crate::exam::steps::{StepResult, name, wrong};
 use crate::json::parts;
 use crate::message::{Kind, Reply, Request, length, prefix, term_at};
@@ -96,8 +96,10 @@ impl Attempt<'_> {
         let limits = match send.expected {
             _ if self.may_skip(peer, send) => [self.spelling.timeout / 8; 2],
             // A node that has a leader may ignore a vote request.
-            Expected::Yes if send.kind == Kind::Vote => [OPTIONAL_ANSWER_TIMEOUT, OPTIONAL_ANSWER_TIMEOUT],
-            Expected::Yes => [OPTIONAL_ANSWER_TIMEOUT, ANSWER_TIMEOUT],
+            ExpectedReply::Yes if send.kind == Kind::Vote => {
+                [OPTIONAL_ANSWER_TIMEOUT, OPTIONAL_ANSWER_TIMEOUT]
+            }
+            ExpectedReply::Yes => [OPTIONAL_ANSWER_TIMEOUT, ANSWER_TIMEOUT],
             _ => [OPTIONAL_ANSWER_TIMEOUT / 2, OPTIONAL_ANSWER_TIMEOUT / 2],
         };
         for limit in limits {
@@ -155,7 +157,7 @@ impl Attempt<'_> {
         // A refusal with a later term is never wrong.
         let is_outdated = has_later_term || is_newer_term(self.own_term) && self.own_term > known_term;
         if is_current && is_outdated
-            || send.expected == Expected::Yes && (has_later_term || self.own_term > request.term)
+            || send.expected == ExpectedReply::Yes && (has_later_term || self.own_term > request.term)
         {
             return Err(StopReason::TimerInterfered(format!(
                 "Your node was in a new term before it got {}'s {what}",
@@ -165,15 +167,15 @@ impl Attempt<'_> {
         let Some((number, reply)) = reply else {
             return match send.expected {
                 _ if self.may_skip(peer, send) => Ok(()),
-                Expected::Yes => Err(StopReason::Unclear(self.wire.with_stderr(
+                ExpectedReply::Yes => Err(StopReason::Unclear(self.wire.with_stderr(
                     TESTED_NODE,
                     format!(
                         "Your node did not answer {}'s {what} ({request}). Look for a deadlock",
                         name(peer)
                     ),
                 ))),
-                Expected::YesOrPass => Err(StopReason::Passed),
-                Expected::No | Expected::Any => Ok(()),
+                ExpectedReply::YesOrPassOnRefusal => Err(StopReason::Passed),
+                ExpectedReply::No | ExpectedReply::Any => Ok(()),
             };
         };
         self.proof_event = Some(number);
@@ -183,7 +185,7 @@ impl Attempt<'_> {
                 name(peer)
             )));
         }
-        if reply.is_success.is_none() && reply.term.is_none() && send.expected == Expected::No {
+        if reply.is_success.is_none() && reply.term.is_none() && send.expected == ExpectedReply::No {
             return Err(StopReason::Unclear(format!(
                 "Your reply to {}'s {what} has neither a term nor an outcome. Put your term into it.",
                 name(peer)
@@ -196,13 +198,13 @@ impl Attempt<'_> {
             ("accepted", "refused")
         };
         match (send.expected, is_success) {
-            (Expected::Yes, false) => wrong(format!("You {no} {}'s {what}.", name(peer))),
-            (Expected::No, true) if what == "append" && !self.spelling.writer.looks_accepted(&self.wire.event(number).body()) => {
+            (ExpectedReply::Yes, false) => wrong(format!("You {no} {}'s {what}.", name(peer))),
+            (ExpectedReply::No, true) if what == "append" && !self.spelling.writer.looks_accepted(&self.wire.event(number).body()) => {
                 Err(StopReason::Unclear("Your reply says success, but differs from those that accept entries. Name the field that tells the two apart as `success` in a mapping.".to_owned()))
             }
-            (Expected::No, true) => wrong(format!("You {yes} {}'s {what}.", name(peer))),
-            (Expected::YesOrPass, false) => Err(StopReason::Passed),
-            (Expected::YesOrPass, true) if what == "append" && !self.confirms_all(peer, request, number, &reply) => Err(StopReason::Passed),
+            (ExpectedReply::No, true) => wrong(format!("You {yes} {}'s {what}.", name(peer))),
+            (ExpectedReply::YesOrPassOnRefusal, false) => Err(StopReason::Passed),
+            (ExpectedReply::YesOrPassOnRefusal, true) if what == "append" && !self.confirms_all(peer, request, number, &reply) => Err(StopReason::Passed),
             _ => Ok(()),
         }
     }

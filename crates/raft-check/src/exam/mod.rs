@@ -10,7 +10,7 @@ mod script;
 mod steps;
 
 use crate::exam::attempt::{Attempt, StopReason};
-use crate::exam::copies::Copies;
+use crate::exam::copies::NodeCopies;
 use crate::exam::script::{Line, Step};
 use crate::message::Kind;
 use crate::nodes::{Launch, Problem};
@@ -24,7 +24,7 @@ const ATTEMPTS_MAX: usize = 7;
 const WRONG_ATTEMPTS_MIN: usize = 2;
 const OVERDUE_ATTEMPTS_MIN: usize = 3;
 
-const FILES: [&str; 6] = [
+const EXAM_FILES: [&str; 6] = [
     include_str!("../../exams/elections.toml"),
     include_str!("../../exams/replication.toml"),
     include_str!("../../exams/commit.toml"),
@@ -85,7 +85,7 @@ impl Exam {
                 .expect("the exams are part of this crate")
                 .exam
         };
-        FILES.into_iter().flat_map(read).collect()
+        EXAM_FILES.into_iter().flat_map(read).collect()
     }
 
     /// What the program must be able to do, the most basic first.
@@ -105,7 +105,7 @@ impl Exam {
     /// Gives the exam until its result is clear. Timing may disturb an attempt, and a failure must repeat to count.
     pub(crate) fn run_attempts(&self, launch: &dyn Launch, spelling: &Spelling) -> Result<Outcome, Problem> {
         let (mut wrong, mut overdue_count, mut unclear) = (0, 0, 0);
-        let (mut doubt, mut copies) = (String::new(), Copies::default());
+        let (mut doubt, mut copies) = (String::new(), NodeCopies::default());
         for number in 1..=ATTEMPTS_MAX {
             let copies = (number > 1 || self.real_replies).then_some(&mut copies);
             let mut attempt = Attempt::new(launch, spelling, self.nodes, copies);

@@ -14,12 +14,12 @@ pub(super) struct Line {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Expected {
+pub(super) enum ExpectedReply {
     Yes,
     No,
     Any,
     /// A refusal passes the exam, and so does a reply that confirms only a part of an append.
-    YesOrPass,
+    YesOrPassOnRefusal,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub(super) struct Send {
     pub(super) upto: Option<i64>,
     pub(super) commit: i64,
     pub(super) is_late: bool,
-    pub(super) expected: Expected,
+    pub(super) expected: ExpectedReply,
 }
 
 impl Send {
@@ -40,7 +40,7 @@ impl Send {
         upto: None,
         commit: 0,
         is_late: false,
-        expected: Expected::Any,
+        expected: ExpectedReply::Any,
     };
 }
 
@@ -124,10 +124,10 @@ impl Step {
     pub(super) const fn basic_exam(&self) -> Option<&'static str> {
         Some(match self {
             Self::Send(_, send) => match (send.kind, send.expected) {
-                (Kind::Vote, Expected::Yes) => "first-vote",
+                (Kind::Vote, ExpectedReply::Yes) => "first-vote",
                 (Kind::Vote, _) => "shorter-log",
                 (Kind::Heartbeat, _) => "quiet-follower",
-                (_, Expected::No) => "previous-term",
+                (_, ExpectedReply::No) => "previous-term",
                 _ => "append",
             },
             Self::Campaign { last: None, .. } => "new-term",
@@ -309,10 +309,10 @@ fn send(words: &[&str]) -> Option<Send> {
         commit: value("commit").unwrap_or(0),
         is_late: words.contains(&"late"),
         expected: match answer[1..] {
-            ["granted" | "accepted"] => Expected::Yes,
-            ["refused"] => Expected::No,
-            ["any"] => Expected::Any,
-            ["granted" | "accepted", "or", "pass"] => Expected::YesOrPass,
+            ["granted" | "accepted"] => ExpectedReply::Yes,
+            ["refused"] => ExpectedReply::No,
+            ["any"] => ExpectedReply::Any,
+            ["granted" | "accepted", "or", "pass"] => ExpectedReply::YesOrPassOnRefusal,
             _ => return None,
         },
     })

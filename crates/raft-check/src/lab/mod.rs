@@ -7,7 +7,7 @@ mod needed;
 use crate::directory::TempDirectory;
 use crate::json::printable;
 use crate::nodes::{Launch, Nodes, Problem};
-use crate::program::{CHECK_EVERY, Group, Limits, Program};
+use crate::program::{Group, Limits, POLL_INTERVAL, Program};
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read};
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// Our files, by their paths in the lab.
-const ADAPTER: [(&str, &str); 5] = [
+const ADAPTER_FILES: [(&str, &str); 5] = [
     ("labrpc/raftarium.go", include_str!("labrpc.go")),
     ("labrpc/raftarium_fields.go", include_str!("fields.go")),
     ("labrpc/raftarium_values.go", include_str!("values.go")),
@@ -23,11 +23,11 @@ const ADAPTER: [(&str, &str); 5] = [
     ("raftarium_check/snapshot.go", include_str!("snapshot.go")),
 ];
 /// The lab's package, since 2025 and before.
-const PACKAGES: [&str; 2] = ["raft1", "raft"];
+const RAFT_PACKAGE_NAMES: [&str; 2] = ["raft1", "raft"];
 /// The oldest Go that builds the adapter is 1.18.
-const GO_MIN: u32 = 18;
+const GO_MINOR_VERSION_MIN: u32 = 18;
 /// Packages of the standard library, with the version of Go that has added them.
-const NEW_PACKAGES: [(&str, u32); 6] = [
+const GO_VERSION_BY_PACKAGE: [(&str, u32); 6] = [
     ("cmp", 21),
     ("log/slog", 21),
     ("maps", 21),
@@ -81,7 +81,7 @@ impl Lab {
 fn find(path: &Path) -> Option<PathBuf> {
     let within = [path.to_owned(), path.join("src")]
         .into_iter()
-        .flat_map(|root| PACKAGES.map(|name| root.join(name)));
+        .flat_map(|root| RAFT_PACKAGE_NAMES.map(|name| root.join(name)));
     let mut packages = [path.to_owned()].into_iter().chain(within);
     packages.find(|package| package.join("raft.go").is_file())
 }
@@ -168,7 +168,7 @@ fn write_overlay(layout: &Layout, directory: &Path) -> io::Result<()> {
     let network =
         read(&root.join("labrpc/labrpc.go"))?.replace("*ClientEnd) Call(", "*ClientEnd) replacedCall(");
     let mut added = vec![("labrpc/labrpc.go", network)];
-    added.extend(ADAPTER.map(|(path, source)| (path, fill(source))));
+    added.extend(ADAPTER_FILES.map(|(path, source)| (path, fill(source))));
     added.extend((!tester.is_empty()).then(|| ("tester1/raftarium.go", annotations(&tester))));
     for (number, (path, text)) in added.into_iter().enumerate() {
         let file = directory.join(format!("{number}.go"));
@@ -216,7 +216,7 @@ fn compile(layout: &Layout, directory: &Path, binary: &Path, limits: &Limits) ->
         directory,
         limits,
     )?;
-    let wanted = wanted_go(&layout.root, &output);
+    let wanted = required_go_version(&layout.root, &output);
     let start = match minor_version(&version, "go1.") {
         Some(found) if found < wanted => format!(
             "the lab does not compile with Go 1.{found}, which is on the PATH. It is written for Go 1.{wanted} or \
@@ -232,18 +232,18 @@ fn compile(layout: &Layout, directory: &Path, binary: &Path, limits: &Limits) ->
 }
 
 /// Returns the minor version of Go that `go.mod` or a missing package asks for.
-fn wanted_go(root: &Path, errors: &str) -> u32 {
+fn required_go_version(root: &Path, errors: &str) -> u32 {
     let manifest = root
         .ancestors()
         .find_map(|module| read(&module.join("go.mod")).ok());
-    let missing = NEW_PACKAGES
+    let missing = GO_VERSION_BY_PACKAGE
         .iter()
         .filter(|(name, _)| errors.contains(&format!("package {name} is not in")));
     let declared = minor_version(&manifest.unwrap_or_default(), "\ngo 1.");
     missing
         .map(|(_, version)| *version)
         .chain(declared)
-        .fold(GO_MIN, u32::max)
+        .fold(GO_MINOR_VERSION_MIN, u32::max)
 }
 
 fn minor_version(text: &str, after: &str) -> Option<u32> {
@@ -261,7 +261,7 @@ fn run(go: &mut Command, directory: &Path, limits: &Limits) -> Result<(bool, Str
         .and_then(|log| Group::spawn(go.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log)));
     let mut process = started.map_err(|error| match error.kind() {
         io::ErrorKind::NotFound => Problem::Start(format!(
-            "--lab needs Go 1.{GO_MIN} or later, and `go` is not on the PATH"
+            "--lab needs Go 1.{GO_MINOR_VERSION_MIN} or later, and `go` is not on the PATH"
         )),
         _ => Problem::Start(format!("cannot start go: {error}")),
     })?;
@@ -269,7 +269,7 @@ fn run(go: &mut Command, directory: &Path, limits: &Limits) -> Result<(bool, Str
         limits.check()?;
         match process.0.try_wait().transpose() {
             Some(status) => break status,
-            None => std::thread::sleep(CHECK_EVERY),
+            None => std::thread::sleep(POLL_INTERVAL),
         }
     };
     Ok((

@@ -10,7 +10,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// No entry is a longer list.
-const POSITIONS_MAX: isize = 16;
+const ENTRY_FIELDS_MAX: isize = 16;
 
 /// `events` have their indexes as the program writes them.
 pub(crate) fn calibrate(mut reader: Reader, events: &[Event]) -> Reader {
@@ -34,7 +34,7 @@ pub(super) fn term_positions(reader: &Reader, events: &[Event]) -> Vec<isize> {
     }
     // Positions from the start and from the end may mean the same items.
     let mut matching_positions = BTreeMap::new();
-    for position in (0..POSITIONS_MAX).chain(-POSITIONS_MAX..0) {
+    for position in (0..ENTRY_FIELDS_MAX).chain(-ENTRY_FIELDS_MAX..0) {
         let reader = Reader {
             term_position: Some(position),
             ..reader.clone()
@@ -174,7 +174,7 @@ fn learn_outcomes(reader: &mut Reader, events: &[Event]) {
         // The first of equally frequent ones: the first request of a run has no reason to fail.
         let most_frequent = all.iter().rev().max_by_key(count);
         reader
-            .yes
+            .success_outcome
             .extend(most_frequent.map(|value| (kind, (*value).clone())));
     }
     reader.voted_for = find_voted_for(reader, &grants);

@@ -14,7 +14,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A calm run has no larger index.
-const INDEX_MAX: i64 = 100;
+const PLAUSIBLE_INDEX_MAX: i64 = 100;
 
 #[derive(Default)]
 pub(crate) struct Doubts {
@@ -274,7 +274,7 @@ fn candidate_fields(samples: &[&ObservedRequest<'_>], is_index: bool) -> Vec<Str
     let term = samples.iter().map(|seen| seen.request.term).max().unwrap_or(0);
     let is_plausible = |(_, values): &(String, Vec<Value>)| {
         let max_value = values.iter().filter_map(number).max();
-        max_value.is_some_and(|max_value| max_value < INDEX_MAX && (max_value > term) == is_index)
+        max_value.is_some_and(|max_value| max_value < PLAUSIBLE_INDEX_MAX && (max_value > term) == is_index)
     };
     // The previous index follows from the first entry. The commit index does not.
     let conflicts = |pointer: &String| {

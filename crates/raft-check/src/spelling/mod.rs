@@ -103,7 +103,7 @@ pub(crate) struct Spelling {
     /// A sentence about a node that has stopped answering in the calm run.
     pub(crate) hang: Option<String>,
     /// The run from which all this was learned.
-    pub(crate) calm_run: Transcript,
+    pub(crate) fault_free_run: Transcript,
 }
 
 impl Spelling {
@@ -122,7 +122,7 @@ impl Spelling {
     /// A program whose entry 1 was a no-op in the calm run need not apply that entry, whatever an exam puts there.
     pub(crate) fn begins_with_no_op(&self) -> bool {
         let mut entries = self
-            .calm_run
+            .fault_free_run
             .events
             .iter()
             .filter_map(Event::request)

@@ -8,8 +8,8 @@ use crate::spelling::template::Id;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-const VOTES: &[Kind] = &[Kind::Vote, Kind::PreVote];
-const FROM_LEADER: &[Kind] = &[Kind::Append, Kind::Heartbeat, Kind::Snapshot];
+const VOTE_KINDS: &[Kind] = &[Kind::Vote, Kind::PreVote];
+const LEADER_KINDS: &[Kind] = &[Kind::Append, Kind::Heartbeat, Kind::Snapshot];
 
 pub(crate) enum Read {
     Request(Request),
@@ -83,7 +83,7 @@ pub(crate) struct Reader {
     /// Appends without entries say nothing about the log.
     pub(crate) empty_is_heartbeat: bool,
     /// The outcome of a successful reply to each kind. Null if it has none.
-    pub(crate) yes: BTreeMap<Kind, Value>,
+    pub(crate) success_outcome: BTreeMap<Kind, Value>,
     /// The field in which a voter names its choice, if replies have that instead of a flag.
     pub(crate) voted_for: Option<(String, Id)>,
 }
@@ -156,9 +156,9 @@ impl Reader {
         {
             return Read::Reply(match () {
                 () if label_contains(&["prevote"]) => &[Kind::PreVote],
-                () if label_contains(&["vote"]) || has(Field::VoteGranted) => VOTES,
+                () if label_contains(&["vote"]) || has(Field::VoteGranted) => VOTE_KINDS,
                 () if label_contains(&["heartbeat"]) => &[Kind::Heartbeat],
-                () if label_contains(&["append", "snap"]) || has(Field::Success) => FROM_LEADER,
+                () if label_contains(&["append", "snap"]) || has(Field::Success) => LEADER_KINDS,
                 () => &[],
             });
         }
@@ -257,7 +257,10 @@ impl Reader {
             (body["type"] == "error").then(|| printable(body["text"].as_str().unwrap_or("no text"), 200));
         let outcome = self.mapping.outcome(&parts, !kind.is_from_leader());
         let outcome = outcome.filter(|_| error.is_none());
-        let yes = self.yes.get(&kind).filter(|yes| !yes.is_null());
+        let success_outcome = self
+            .success_outcome
+            .get(&kind)
+            .filter(|success_outcome| !success_outcome.is_null());
         let term = (self.mapping.find(&parts, Field::Term)).and_then(|(_, term)| number(term));
         let is_success = match outcome {
             _ if error.is_some() || asked.is_idle() && self.idle_replies_have_no_outcome => None,
@@ -265,9 +268,12 @@ impl Reader {
                 term.is_none_or(|term| term == asked.term) && self.names_node(body, choice, to)
             }),
             Some((pointer, Value::Bool(flag))) => Some(*flag != is_negative(pointer)),
-            Some((_, value)) => self.yes.get(&kind).map(|yes| yes == *value),
+            Some((_, value)) => self
+                .success_outcome
+                .get(&kind)
+                .map(|success_outcome| success_outcome == *value),
             // Go leaves out a field that is false or 0 if it has the tag `omitempty`.
-            None => yes.map(|yes| *yes == false || *yes == 0),
+            None => success_outcome.map(|success_outcome| *success_outcome == false || *success_outcome == 0),
         };
         Reply {
             request,

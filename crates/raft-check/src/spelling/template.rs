@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// Programs count from -1, 0 or 1, and some send the next index instead of the last.
-const OFFSET_MAX: i64 = 2;
+const INDEX_OFFSET_MAX: i64 = 2;
 /// A constant from this size on is hardly a flag or a starting value.
 const LARGE_CONSTANT_MIN: i64 = 3;
 const ID_WORDS: &[&str] = &[
@@ -31,7 +31,7 @@ const RECEIVER_WORDS: &[&str] = &["to", "dest", "dst", "target", "receiver"];
 
 /// What the sender of a message knew.
 #[derive(Clone, Debug)]
-pub(super) struct Facts {
+pub(super) struct SenderFacts {
     pub(super) from: usize,
     pub(super) to: usize,
     pub(super) dialect: Dialect,
@@ -70,7 +70,7 @@ enum Source {
 }
 
 impl Source {
-    fn value(&self, facts: &Facts) -> Value {
+    fn value(&self, facts: &SenderFacts) -> Value {
         match self {
             Self::Sender(form) => form.of(facts.from, facts.dialect),
             Self::Receiver(form) => form.of(facts.to, facts.dialect),
@@ -93,7 +93,7 @@ pub(super) struct Template {
 
 impl Template {
     /// `known` are the pointers that the caller fills in. `base` is what the program adds to its indexes.
-    pub(super) fn fit(samples: &[(Value, Facts)], known: &[&String], base: i64) -> Option<Self> {
+    pub(super) fn fit(samples: &[(Value, SenderFacts)], known: &[&String], base: i64) -> Option<Self> {
         let sample = &samples.first()?.0;
         let mut template = Self {
             sample: sample.clone(),
@@ -139,11 +139,11 @@ impl Template {
         Some(template)
     }
 
-    pub(super) fn fill(&self, facts: &Facts) -> Value {
+    pub(super) fn fill(&self, facts: &SenderFacts) -> Value {
         self.fill_into(self.sample.clone(), facts)
     }
 
-    pub(super) fn fill_into(&self, mut body: Value, facts: &Facts) -> Value {
+    pub(super) fn fill_into(&self, mut body: Value, facts: &SenderFacts) -> Value {
         for (pointer, sources) in &self.fields {
             json::set(&mut body, pointer, sources[0].value(facts));
         }
@@ -151,7 +151,7 @@ impl Template {
     }
 
     /// Returns the fields that no rule explains, and those whose rules disagree about these facts.
-    pub(super) fn guessed(&self, facts: &Facts) -> impl Iterator<Item = &String> {
+    pub(super) fn guessed(&self, facts: &SenderFacts) -> impl Iterator<Item = &String> {
         let is_ambiguous = |(_, sources): &&(String, Vec<Source>)| {
             (sources.iter()).any(|source| source.value(facts) != sources[0].value(facts))
         };
@@ -172,7 +172,12 @@ impl Template {
 
 /// Returns the rules that give `value` for these facts, the most likely first. If the samples do not vary, a rule fits
 /// by chance too easily, so the field's name or size must speak for it.
-fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Option<i64>) -> Vec<Source> {
+fn candidates(
+    pointer: &str,
+    value: &Value,
+    facts: &SenderFacts,
+    base_if_constant: Option<i64>,
+) -> Vec<Source> {
     let is_constant = base_if_constant.is_some();
     let (word, as_text) = (name(pointer, 1), value.is_string());
     let mut ids = [Source::Sender, Source::Receiver];
@@ -200,7 +205,7 @@ fn candidates(pointer: &str, value: &Value, facts: &Facts, base_if_constant: Opt
         let is_likely = |(fact_index, offset): &(usize, i64)| {
             let is_term = word.contains("term") && *fact_index == 0 && *offset == 0;
             match base_if_constant {
-                None => offset.abs() <= OFFSET_MAX,
+                None => offset.abs() <= INDEX_OFFSET_MAX,
                 Some(base) => is_term || (is_large && [0, base].contains(offset)),
             }
         };

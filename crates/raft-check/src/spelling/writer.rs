@@ -5,7 +5,7 @@ use crate::message::{Endpoint, Entry, Kind, Request, length, prefix, term_at};
 use crate::spelling::entries;
 use crate::spelling::names::{Field, is_negative};
 use crate::spelling::reader::{Dialect, Pointers, Reader};
-use crate::spelling::template::{Facts, Template};
+use crate::spelling::template::{SenderFacts, Template};
 use crate::wire::Transcript;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -46,7 +46,7 @@ impl Sample {
         (self.request.kind, self.case, self.request.entries.is_empty())
     }
 
-    fn facts(&self, dialect: Dialect) -> Facts {
+    fn facts(&self, dialect: Dialect) -> SenderFacts {
         let (request, log) = (&self.request, &self.log);
         let term = |index| term_at(log, index).unwrap_or(0);
         let first_of_term = |index: i64| {
@@ -72,7 +72,7 @@ impl Sample {
             term(self.commit),
             request.commit.unwrap_or(0),
         ];
-        Facts {
+        SenderFacts {
             from: self.from,
             to: self.to,
             dialect,
@@ -102,13 +102,13 @@ struct RequestFormat {
 pub(crate) struct Writer {
     /// By kind, and whether they have no entries.
     requests: BTreeMap<(Kind, bool), RequestFormat>,
-    replies: BTreeMap<(Kind, ReplyCase, bool), Vec<(Value, Facts)>>,
+    replies: BTreeMap<(Kind, ReplyCase, bool), Vec<(Value, SenderFacts)>>,
     /// Real entries by their values. An exam changes only their terms and indexes, so the program can apply them.
     entries: BTreeMap<i64, Value>,
     entry: Option<Template>,
 }
 
-fn request_facts(request: &Request, from: usize, to: usize, dialect: Dialect) -> Facts {
+fn request_facts(request: &Request, from: usize, to: usize, dialect: Dialect) -> SenderFacts {
     let Request {
         term,
         index,
@@ -116,7 +116,7 @@ fn request_facts(request: &Request, from: usize, to: usize, dialect: Dialect) ->
         ..
     } = *request;
     let (count, commit) = (length(&request.entries), request.commit.unwrap_or(0));
-    Facts {
+    SenderFacts {
         from,
         to,
         dialect,
@@ -134,8 +134,8 @@ fn request_facts(request: &Request, from: usize, to: usize, dialect: Dialect) ->
 }
 
 /// `index` is as the program counts. `writes` is the number of entries up to this one that are not no-ops.
-fn entry_facts(term: i64, index: i64, writes: i64) -> Facts {
-    Facts {
+fn entry_facts(term: i64, index: i64, writes: i64) -> SenderFacts {
+    SenderFacts {
         from: usize::MAX - 1,
         to: usize::MAX - 1,
         dialect: Dialect::default(),
@@ -364,7 +364,7 @@ impl Writer {
         let (key, samples) = keys.find_map(|key| self.replies.get_key_value(&key))?;
         let parts = parts(&samples.first()?.0);
         // Go may leave out a term that is 0.
-        let find_term = |(body, _): &(Value, Facts)| {
+        let find_term = |(body, _): &(Value, SenderFacts)| {
             Some(reader.mapping.find(&json::parts(body), Field::Term)?.0.clone())
         };
         let term = samples.iter().find_map(find_term);
@@ -407,7 +407,7 @@ impl Writer {
                     ((case == ReplyCase::Accepted) != is_negative(pointer)).into(),
                 );
             }
-            Some((pointer, value)) if !keeps_outcome && reader.yes.get(&kind) == Some(value) => {
+            Some((pointer, value)) if !keeps_outcome && reader.success_outcome.get(&kind) == Some(value) => {
                 guessed.push(name(pointer, 1));
             }
             _ => {}
@@ -440,7 +440,7 @@ impl Writer {
                     && !name(pointer, 1).ends_with("id")
                     && value.as_str().is_some_and(|text| !text.starts_with('n')))
         };
-        let has_same_flags = |(sample, _): &(Value, Facts)| {
+        let has_same_flags = |(sample, _): &(Value, SenderFacts)| {
             (parts(sample).into_iter().filter(is_flag))
                 .all(|(pointer, value)| body.pointer(&pointer) == Some(value))
         };
@@ -448,7 +448,7 @@ impl Writer {
     }
 }
 
-fn guesses(template: &Template, facts: &Facts, reader: &Reader) -> Vec<String> {
+fn guesses(template: &Template, facts: &SenderFacts, reader: &Reader) -> Vec<String> {
     let unexplained = template
         .guessed(facts)
         .filter(|pointer| !reader.mapping.ignores(pointer));
@@ -464,7 +464,7 @@ fn guesses(template: &Template, facts: &Facts, reader: &Reader) -> Vec<String> {
 impl RequestFormat {
     fn fit(
         kind: Kind,
-        samples: Vec<(Value, Facts)>,
+        samples: Vec<(Value, SenderFacts)>,
         transcript: &Transcript,
         reader: &Reader,
     ) -> Option<Self> {

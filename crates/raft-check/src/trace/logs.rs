@@ -5,7 +5,7 @@ use crate::wire::{Event, Transcript};
 use raft_tape::trace::{Cell, Row};
 use std::collections::{BTreeMap, BTreeSet};
 
-const COLUMNS: i64 = 7;
+const LOG_COLUMNS: i64 = 7;
 
 /// Returns the rows of all nodes after each of the `shown` events, with the columns around `index`.
 pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<Row>> {
@@ -25,7 +25,7 @@ pub(super) fn rows(evidence: &super::Evidence<'_>, shown: &[usize]) -> Vec<Vec<R
     }
     let all = steps.iter().flat_map(|(_, logs)| logs);
     let longest = all.map(Log::last).max().unwrap_or(0);
-    let first = (evidence.index.map_or(longest, |index| longest.min(index + 2)) - COLUMNS + 1).max(1);
+    let first = (evidence.index.map_or(longest, |index| longest.min(index + 2)) - LOG_COLUMNS + 1).max(1);
     let rows = |(number, logs): &(usize, Vec<Log>)| {
         let row = |(log, end): (&Log, &Log)| log.row(first, *number, &end.uncertain);
         logs.iter().zip(&run.logs).map(row).collect()
@@ -56,7 +56,7 @@ struct Log {
     /// The index and the last proof of each entry that may have gone at any time after that proof.
     uncertain: BTreeSet<(i64, usize)>,
     /// The event at which an exam has last set this peer's log.
-    set_at: usize,
+    set_at_event: usize,
 }
 
 impl Log {
@@ -197,7 +197,9 @@ impl Log {
             term: unsigned(self.term),
             leads: self.leads,
             commit: unsigned(self.commit),
-            cells: (first..=self.last().min(first + COLUMNS - 1)).map(cell).collect(),
+            cells: (first..=self.last().min(first + LOG_COLUMNS - 1))
+                .map(cell)
+                .collect(),
         }
     }
 }
@@ -222,7 +224,7 @@ impl Run<'_> {
             Meaning::Restart => (log.term, log.leads, log.led_term, log.commit) = (0, false, 0, 0),
             Meaning::State(term, entries) => {
                 *log = Log::default();
-                (log.term, log.set_at) = (*term, number);
+                (log.term, log.set_at_event) = (*term, number);
                 (1..)
                     .zip(entries)
                     .for_each(|(index, entry)| log.store(index, *entry, number));
@@ -271,7 +273,8 @@ impl Run<'_> {
         log.advance_term(reply.term.unwrap_or(0));
         // In a cluster run, several requests are on their way at once.
         let is_paired = reply.is_paired || self.is_exam;
-        if !is_paired || reply.error.is_some() || request.term < log.term || reply.request < log.set_at {
+        if !is_paired || reply.error.is_some() || request.term < log.term || reply.request < log.set_at_event
+        {
             return;
         }
         match (request.kind, reply.is_success) {

@@ -22,7 +22,7 @@ fn logs(step: &Step) -> Vec<String> {
     step.rows.iter().map(terms).collect()
 }
 
-fn intact(row: &Row) -> impl Iterator<Item = (u32, u32)> {
+fn intact_entries(row: &Row) -> impl Iterator<Item = (u32, u32)> {
     let cells = row.cells.iter().filter(|cell| !cell.is_lost);
     cells.filter_map(|cell| Some((cell.index, cell.term?)))
 }
@@ -37,7 +37,7 @@ fn sender(step: &Step) -> Option<usize> {
 /// Returns what is wrong with a node's row in a step.
 fn inconsistency(trace: &Trace, step: &Step, node: usize) -> Option<&'static str> {
     let (row, is_sender) = (&step.rows[node], sender(step) == Some(node));
-    let entries: Vec<_> = intact(row).collect();
+    let entries: Vec<_> = intact_entries(row).collect();
     let has_lost = row.cells.iter().any(|cell| cell.is_lost);
     let end = step.text.split_once("vote for me? My log ").filter(|_| is_sender);
     let end = end.filter(|_| trace.is_exam && !step.text.contains("would"));
@@ -91,12 +91,12 @@ pub(crate) fn assert_consistent(trace: &Trace) {
 fn delayed_success_shows_the_entries_of_its_request() {
     let trace = trace(&without("stale_append_replies_ignored"), "late-confirmation").unwrap();
     let rows = &trace.steps.last().unwrap().rows;
-    let has_new = |row: &Row| intact(row).any(|(_, term)| term > 1);
+    let has_new = |row: &Row| intact_entries(row).any(|(_, term)| term > 1);
     assert_eq!(
         rows.iter().map(has_new).collect::<Vec<_>>(),
         [true, false, false, true, false]
     );
-    assert!(intact(&rows[1]).count() >= 3);
+    assert!(intact_entries(&rows[1]).count() >= 3);
 }
 
 #[test]

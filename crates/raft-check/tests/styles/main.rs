@@ -38,7 +38,7 @@ fn seeds(sample: Range<u64>) -> Range<u64> {
 /// Checks a program with the mapping that its style needs.
 fn run(style: Style, seed: u64, only: &[String]) -> Result<Report, Problem> {
     let mapping = style
-        .odd_name
+        .unknown_field_name
         .map(|(field, name)| format!("[fields]\n{field} = {name:?}"));
     run_with(&mapping.unwrap_or_default(), style, seed, only)
 }
@@ -128,7 +128,7 @@ fn no_correct_style_is_broken_and_nine_of_ten_pass() {
         if grade(&result) != Grade::Passed {
             print(&format!("seed {seed}"), style, &result);
         }
-        if style.odd_name.is_some() && !asks_for_mapping(style, seed) {
+        if style.unknown_field_name.is_some() && !asks_for_mapping(style, seed) {
             without_draft.push(seed);
         }
     }
@@ -153,8 +153,8 @@ fn entries_under_an_unknown_name_accuse_nobody() {
 /// A small sample of seeds would miss these. Each is from a public program.
 #[test]
 fn rare_choices_pass_the_exams_that_they_affect() {
-    type Choice = fn(&mut Style);
-    let choices: [(Choice, &str); 8] = [
+    type StyleChange = fn(&mut Style);
+    let choices: [(StyleChange, &str); 8] = [
         (
             |style| style.entries = Entries::List(&["key", "value", "op", "term"]),
             "conflict",
@@ -222,10 +222,10 @@ fn follower_that_ignores_heartbeats_is_told_to_answer_them() {
 
 #[test]
 fn unknown_name_for_the_previous_index_asks_for_a_mapping() {
-    let odd_name = Some(("prev_log_index", "prevLog"));
+    let unknown_field_name = Some(("prev_log_index", "prevLog"));
     assert!(asks_for_mapping(
         Style {
-            odd_name,
+            unknown_field_name,
             ..Style::default()
         },
         0

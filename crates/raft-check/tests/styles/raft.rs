@@ -2,7 +2,7 @@
 
 use crate::bug::Bug;
 use crate::message::{Append, AppendReply, Entry, Message, Snapshot, VoteRequest};
-use crate::style::{AfterRestart, HeartbeatReply, Hint, InSnapshot, Style};
+use crate::style::{AfterRestart, AppendInsideSnapshot, HeartbeatReply, Hint, Style};
 use fastrand::Rng;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -12,7 +12,7 @@ use std::time::Duration;
 const TICK: Duration = Duration::from_millis(10);
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct Persistent {
+pub(crate) struct PersistentState {
     term: i64,
     voted_for: Option<usize>,
     /// The latest term that this node has led.
@@ -50,13 +50,13 @@ pub(crate) enum Effect {
 pub(crate) struct Raft {
     pub(crate) now: Duration,
     pub(crate) effects: Vec<Effect>,
-    pub(crate) disk: Persistent,
+    pub(crate) disk: PersistentState,
     pub(crate) leader: Option<usize>,
     style: Style,
     rng: Rng,
     me: usize,
     size: usize,
-    state: Persistent,
+    state: PersistentState,
     role: Role,
     commit: i64,
     applied: i64,
@@ -80,14 +80,14 @@ impl Raft {
     pub(crate) fn new(
         style: Style,
         (me, size): (usize, usize),
-        disk: Option<Persistent>,
+        disk: Option<PersistentState>,
         now: Duration,
         seed: u64,
     ) -> Self {
         let has_restarted = disk.is_some();
-        let disk = disk.unwrap_or_else(|| Persistent {
+        let disk = disk.unwrap_or_else(|| PersistentState {
             term: style.initial_term,
-            ..Persistent::default()
+            ..PersistentState::default()
         });
         let mut raft = Self {
             now,
@@ -372,10 +372,10 @@ impl Raft {
             None if self.has(Bug::MisplacesAppendFromStart) && previous == 0 => {
                 append.entries.iter_mut().for_each(|entry| entry.index += base);
             }
-            None => match self.style.in_snapshot {
-                InSnapshot::Trim => append.entries.retain(|entry| entry.index > base),
-                InSnapshot::Refuse => return retry(base + 1, 0),
-                InSnapshot::ConfirmCommitted => return success(self.commit),
+            None => match self.style.append_inside_snapshot {
+                AppendInsideSnapshot::Trim => append.entries.retain(|entry| entry.index > base),
+                AppendInsideSnapshot::Refuse => return retry(base + 1, 0),
+                AppendInsideSnapshot::ConfirmCommitted => return success(self.commit),
             },
             Some(term) if term != append.prev_log_term && !self.has(Bug::IgnoresPreviousTerm) => {
                 let first = self.state.log.iter().find(|entry| entry.term == term);

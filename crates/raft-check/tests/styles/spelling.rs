@@ -1,11 +1,11 @@
 //! Translates messages to and from the JSON of a style.
 
 use crate::message::Message;
-use crate::style::{Entries, Hint, Ids, Names, Outcome, Style};
+use crate::style::{Entries, Hint, Names, NodeIdFormat, Outcome, Style};
 use serde_json::{Map, Value, json};
 
 /// Each type and field: in full, abbreviated, and as Kleppmann has it.
-const TYPES: [[&str; 3]; 8] = [
+const MESSAGE_TYPE_NAMES: [[&str; 3]; 8] = [
     ["pre_vote", "prevote_req", "PreVoteRequest"],
     ["pre_vote_reply", "prevote_resp", "PreVoteResponse"],
     ["request_vote", "vote_req", "VoteRequest"],
@@ -15,7 +15,7 @@ const TYPES: [[&str; 3]; 8] = [
     ["install_snapshot", "snap_req", "SnapshotRequest"],
     ["install_snapshot_reply", "snap_resp", "SnapshotResponse"],
 ];
-const FIELDS: [[&str; 3]; 19] = [
+const FIELD_NAMES: [[&str; 3]; 19] = [
     ["term", "term", "term"],
     ["candidate_id", "cand", "cId"],
     ["last_log_index", "last_idx", "cLogLength"],
@@ -36,7 +36,7 @@ const FIELDS: [[&str; 3]; 19] = [
     ["last_included_term", "snap_term", "snapshotTerm"],
     ["data", "data", "data"],
 ];
-const WRAPPER: &str = "payload";
+const WRAPPER_KEY: &str = "payload";
 
 pub(crate) struct Spelling {
     pub(crate) style: Style,
@@ -60,14 +60,14 @@ impl Spelling {
     pub(crate) fn write(&self, message: &Message) -> Value {
         let plain = json!(message);
         let mut fields = Map::new();
-        for [field, ..] in FIELDS.into_iter().filter(|[field, ..]| self.has(field)) {
+        for [field, ..] in FIELD_NAMES.into_iter().filter(|[field, ..]| self.has(field)) {
             let value = plain.get(field).map(|value| self.write_field(field, value));
             if let Some(value) = value.filter(|value| !(self.style.omits_zeros && is_zero(value))) {
                 fields.insert(self.name(field), value);
             }
         }
         let mut body = if self.style.wraps_fields {
-            json!({ WRAPPER: fields })
+            json!({ WRAPPER_KEY: fields })
         } else {
             fields.into()
         };
@@ -77,16 +77,16 @@ impl Spelling {
 
     /// Like a typed program, it rejects a message with a missing or impossible field.
     pub(crate) fn read(&self, body: &Value) -> Option<Message> {
-        let [kind, ..] = TYPES
+        let [kind, ..] = MESSAGE_TYPE_NAMES
             .into_iter()
             .find(|[kind, ..]| body["type"] == self.name(kind))?;
         let fields = if self.style.wraps_fields {
-            &body[WRAPPER]
+            &body[WRAPPER_KEY]
         } else {
             body
         };
         let mut plain = json!({ "type": kind });
-        for [field, ..] in FIELDS {
+        for [field, ..] in FIELD_NAMES {
             let value = match fields.get(self.name(field)) {
                 _ if !self.has(field) => Some(0.into()),
                 Some(value) => self.read_field(field, value, &plain),
@@ -111,13 +111,16 @@ impl Spelling {
     }
 
     fn name(&self, plain: &str) -> String {
-        if let Some((_, odd)) = self.style.odd_name.filter(|(field, _)| *field == plain) {
+        if let Some((_, odd)) = self.style.unknown_field_name.filter(|(field, _)| *field == plain) {
             return odd.to_owned();
         }
         let is_enum = self.style.outcome == Outcome::Enum && ["vote_granted", "success"].contains(&plain);
         let plain = if is_enum { "status" } else { plain };
         let listed = |column: usize| {
-            let row = TYPES.iter().chain(&FIELDS).find(|row| row[0] == plain);
+            let row = MESSAGE_TYPE_NAMES
+                .iter()
+                .chain(&FIELD_NAMES)
+                .find(|row| row[0] == plain);
             row.map_or(plain, |row| row[column]).to_owned()
         };
         let capitalised = || {
@@ -140,9 +143,9 @@ impl Spelling {
             ("candidate_id" | "leader_id", _) => {
                 let node = usize::try_from(value.as_u64().unwrap()).unwrap();
                 match self.style.ids {
-                    Ids::Text => json!(self.node_ids[node]),
-                    Ids::Position => json!(node),
-                    Ids::NumberInName => self.node_ids[node][1..].parse().unwrap(),
+                    NodeIdFormat::Text => json!(self.node_ids[node]),
+                    NodeIdFormat::Position => json!(node),
+                    NodeIdFormat::NumberInName => self.node_ids[node][1..].parse().unwrap(),
                 }
             }
             (_, Value::Bool(is_yes)) => match (self.style.outcome, is_yes) {

@@ -16,7 +16,7 @@ pub(crate) enum Names {
 
 /// How a message names a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Ids {
+pub(crate) enum NodeIdFormat {
     #[default]
     Text,
     Position,
@@ -52,7 +52,7 @@ pub(crate) enum Hint {
 
 /// What a follower does with an append that begins inside its snapshot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum InSnapshot {
+pub(crate) enum AppendInsideSnapshot {
     #[default]
     Trim,
     Refuse,
@@ -84,12 +84,12 @@ pub(crate) enum AfterRestart {
 pub(crate) struct Style {
     pub(crate) names: Names,
     /// A field of Figure 2, and a name for it that the checker cannot know.
-    pub(crate) odd_name: Option<(&'static str, &'static str)>,
+    pub(crate) unknown_field_name: Option<(&'static str, &'static str)>,
     pub(crate) wraps_fields: bool,
     pub(crate) omits_zeros: bool,
     pub(crate) counts_from_zero: bool,
     pub(crate) initial_term: i64,
-    pub(crate) ids: Ids,
+    pub(crate) ids: NodeIdFormat,
     pub(crate) outcome: Outcome,
     pub(crate) entries: Entries,
     /// A snapshot's data is sent as an object, not encoded in a string.
@@ -100,7 +100,7 @@ pub(crate) struct Style {
     /// A follower whose log is too short says so with term -1. Its leader crashes on other refusals without a conflict.
     pub(crate) marks_short_log: bool,
     pub(crate) match_index: bool,
-    pub(crate) in_snapshot: InSnapshot,
+    pub(crate) append_inside_snapshot: AppendInsideSnapshot,
     pub(crate) heartbeat_reply: HeartbeatReply,
     pub(crate) batch_max: Option<usize>,
     pub(crate) sends_with_heartbeat: bool,
@@ -143,7 +143,7 @@ impl Style {
     pub(crate) fn draw(seed: u64) -> Self {
         let rng = &mut Rng::with_seed(seed);
         let one_in = |rng: &mut Rng, count| rng.u32(..count) == 0;
-        let odd_names = [
+        let unknown_field_names = [
             (3, ("prev_log_index", "prevLog")),
             (1, ("prev_log_term", "anchor")),
             (1, ("last_log_index", "tip")),
@@ -166,7 +166,11 @@ impl Style {
             (1, Entries::List(&["key", "value", "op", "term"])),
         ];
         let hints = [Hint::None, Hint::LogLength, Hint::Conflict, Hint::AfterCommit];
-        let in_snapshot = [InSnapshot::Trim, InSnapshot::Refuse, InSnapshot::ConfirmCommitted];
+        let append_inside_snapshot = [
+            AppendInsideSnapshot::Trim,
+            AppendInsideSnapshot::Refuse,
+            AppendInsideSnapshot::ConfirmCommitted,
+        ];
         let heartbeat_replies = [
             (22, HeartbeatReply::Normal),
             (2, HeartbeatReply::AlwaysFalse),
@@ -180,12 +184,19 @@ impl Style {
         ];
         let style = Self {
             names: pick(rng, &names),
-            odd_name: Some(pick(rng, &odd_names)).filter(|_| one_in(rng, 15)),
+            unknown_field_name: Some(pick(rng, &unknown_field_names)).filter(|_| one_in(rng, 15)),
             wraps_fields: one_in(rng, 6),
             omits_zeros: one_in(rng, 6),
             counts_from_zero: one_in(rng, 3),
             initial_term: one_in(rng, 5).into(),
-            ids: pick(rng, &[(5, Ids::Text), (2, Ids::Position), (1, Ids::NumberInName)]),
+            ids: pick(
+                rng,
+                &[
+                    (5, NodeIdFormat::Text),
+                    (2, NodeIdFormat::Position),
+                    (1, NodeIdFormat::NumberInName),
+                ],
+            ),
             outcome: pick(
                 rng,
                 &[(8, Outcome::Bool), (1, Outcome::Number), (1, Outcome::Enum)],
@@ -194,7 +205,7 @@ impl Style {
             omits_in_reply_to: one_in(rng, 4),
             hint: pick(rng, &hints.map(|hint| (1, hint))),
             match_index: one_in(rng, 3),
-            in_snapshot: pick(rng, &in_snapshot.map(|choice| (1, choice))),
+            append_inside_snapshot: pick(rng, &append_inside_snapshot.map(|choice| (1, choice))),
             heartbeat_reply: pick(rng, &heartbeat_replies),
             batch_max: pick(rng, &[(4, None), (1, Some(1)), (1, Some(3))]),
             sends_with_heartbeat: one_in(rng, 3),
@@ -228,13 +239,13 @@ impl Style {
         self.omits_in_reply_to &= self.heartbeat_reply != HeartbeatReply::AlwaysFalse;
         // Without the request, only the reply can say what it confirms.
         self.match_index |= self.omits_in_reply_to;
-        let can_make_progress = match self.in_snapshot {
-            InSnapshot::Trim => true,
-            InSnapshot::Refuse => matches!(self.hint, Hint::Conflict | Hint::AfterCommit),
-            InSnapshot::ConfirmCommitted => self.match_index,
+        let can_make_progress = match self.append_inside_snapshot {
+            AppendInsideSnapshot::Trim => true,
+            AppendInsideSnapshot::Refuse => matches!(self.hint, Hint::Conflict | Hint::AfterCommit),
+            AppendInsideSnapshot::ConfirmCommitted => self.match_index,
         };
         if !can_make_progress {
-            self.in_snapshot = InSnapshot::Trim;
+            self.append_inside_snapshot = AppendInsideSnapshot::Trim;
         }
         self
     }

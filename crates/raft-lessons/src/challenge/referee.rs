@@ -12,7 +12,7 @@ use raft_sim::{
 /// `after`, and each condition of the built-in solution, must become true within this number of events.
 const OPENING_EVENTS_MAX: u64 = 100_000;
 /// Maximum simulated time between the last action of the built-in solution and the goal.
-const TIME_MAX: Micros = Micros::from_millis(60_000);
+const SOLUTION_TIME_MAX: Micros = Micros::from_millis(60_000);
 
 /// The state of a challenge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -213,7 +213,7 @@ impl Referee {
                 run.act(action)?;
             }
         }
-        let end = run.cluster().now().plus(TIME_MAX);
+        let end = run.cluster().now().plus(SOLUTION_TIME_MAX);
         Ok(self.advance(run, end))
     }
 

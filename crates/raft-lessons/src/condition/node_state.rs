@@ -23,9 +23,9 @@ pub(crate) enum Property {
     /// A leader has committed the entry at this index, whether or not the node knows.
     Committed(u64),
     /// The state machine has this value.
-    Stores(String, i64),
+    StoresValue(String, i64),
     /// Both logs end with the same entry, and are therefore equal (§5.3).
-    Matches(NodeRef),
+    LogMatches(NodeRef),
     NextIndex(u64),
     MatchIndex(u64),
     /// The node is a voter in the latest configuration in this other node's log.
@@ -62,10 +62,10 @@ impl NodeState {
             Property::Committed(index) => {
                 entry(index).is_some_and(|entry| entry.committed || entry.committed_by_leader)
             }
-            Property::Stores(key, value) => {
+            Property::StoresValue(key, value) => {
                 cluster.machine(node.id).and_then(|machine| machine.get(key)) == Some(*value)
             }
-            Property::Matches(other) => node.status.last == view(other)?.status.last,
+            Property::LogMatches(other) => node.status.last == view(other)?.status.last,
             Property::NextIndex(index) => progress()?.0 == *index,
             Property::MatchIndex(index) => progress()?.1 == *index,
             Property::VoterFor(other) => view(other)?.status.configuration.is_voter(node.id),

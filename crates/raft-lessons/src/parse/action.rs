@@ -28,12 +28,12 @@ const FIRST_WORDS: [&str; 16] = [
 ];
 
 pub(super) fn read(words: &mut Words<'_>) -> Result<LessonAction, String> {
-    let action = one(words)?;
+    let action = read_action(words)?;
     words.end()?;
     Ok(action)
 }
 
-fn one(words: &mut Words<'_>) -> Result<LessonAction, String> {
+fn read_action(words: &mut Words<'_>) -> Result<LessonAction, String> {
     for (written, simple) in NodeAction::WRITTEN {
         if words.take(written) {
             return Ok(LessonAction::Node(simple, words.node_ref()?));

@@ -11,7 +11,12 @@ use crate::extras::Extras;
 use raft_sim::story::Language;
 
 /// Adds a `note` or `draw` line to `board`. A `note de` line translates the last note.
-pub(super) fn read(line: &Line<'_>, board: &mut Extras, called: &[String], nodes: u32) -> Result<(), String> {
+pub(super) fn read(
+    line: &Line<'_>,
+    board: &mut Extras,
+    node_names: &[String],
+    nodes: u32,
+) -> Result<(), String> {
     match (line.key, line.language) {
         ("draw", _) => {
             for word in line.value.split_whitespace() {
@@ -21,7 +26,7 @@ pub(super) fn read(line: &Line<'_>, board: &mut Extras, called: &[String], nodes
         (_, None) if board.notes.len() == Stop::NOTES_MAX => {
             return Err(format!("a stop has at most {} notes", Stop::NOTES_MAX));
         }
-        (_, None) => board.notes.push(note(&line.value, called, nodes)?),
+        (_, None) => board.notes.push(note(&line.value, node_names, nodes)?),
         (_, Some("de")) => match board.notes.last_mut() {
             Some(last) if line.value.is_empty() || last.text.has(Language::German) => {
                 return Err("a note has one German text: `note de: zwei Kopien`".into());
@@ -49,14 +54,14 @@ fn detail(word: &str) -> Result<Detail, String> {
     })
 }
 
-fn note(value: &str, called: &[String], nodes: u32) -> Result<Note, String> {
+fn note(value: &str, node_names: &[String], nodes: u32) -> Result<Note, String> {
     let parts: Vec<&str> = value.split('|').map(str::trim).collect();
     let (text, index, members) = match parts[..] {
         [text, members] if !parts.contains(&"") => (text, None, members),
         [text, index, members] if !parts.contains(&"") => (text, Some(entry_index(index)?), members),
         _ => return Err("a note needs a text and nodes: `note: two copies | 2 | A B`".into()),
     };
-    let mut words = Words::new(members, called, nodes);
+    let mut words = Words::new(members, node_names, nodes);
     let mut nodes = Vec::new();
     while !words.is_done() {
         nodes.push(words.node_ref()?);

@@ -9,7 +9,7 @@ use crate::chapter::Caption;
 use crate::condition::Condition;
 use crate::faults::{Fault, Faults};
 
-const KEYS: [&str; 11] = [
+const CHALLENGE_KEYS: [&str; 11] = [
     "task", "learned", "after", "do", "allowed", "goal", "never", "par", "hint", "then", "solve",
 ];
 
@@ -135,9 +135,9 @@ impl Draft {
             key => {
                 let fallback_hint = format!(
                     "a challenge has title, nodes, seed, speed, cluster, {}",
-                    KEYS.join(", ")
+                    CHALLENGE_KEYS.join(", ")
                 );
-                let suggestion = suggest::closest(key, KEYS);
+                let suggestion = suggest::closest(key, CHALLENGE_KEYS);
                 return Err(format!(
                     "unknown line \"{key}\"{}",
                     suggest::did_you_mean(suggestion, &fallback_hint)

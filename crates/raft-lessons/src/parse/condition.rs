@@ -46,8 +46,8 @@ const NODE_CONDITIONS: [&str; 14] = [
     "is no member",
 ];
 
-pub(super) fn read(text: &str, called: &[String], nodes: u32) -> Result<Condition, String> {
-    let condition = read_claim(text, called, nodes)?;
+pub(super) fn read(text: &str, node_names: &[String], nodes: u32) -> Result<Condition, String> {
+    let condition = read_claim(text, node_names, nodes)?;
     let is_event = |part: &ConditionPart| {
         matches!(
             part,
@@ -58,7 +58,7 @@ pub(super) fn read(text: &str, called: &[String], nodes: u32) -> Result<Conditio
         )
     };
     // Nothing has happened when a tour stop begins, so it would end at once.
-    let negates_event = |written: &&str| matches!(read_part(written, called, nodes), Ok(ConditionPart::Not(part)) if is_event(&part));
+    let negates_event = |written: &&str| matches!(read_part(written, node_names, nodes), Ok(ConditionPart::Not(part)) if is_event(&part));
     match text.split(" and ").map(str::trim).find(negates_event) {
         Some(written) => Err(format!(
             "`not` cannot be used with \"{}\", only with a state such as `A leads`",
@@ -69,7 +69,7 @@ pub(super) fn read(text: &str, called: &[String], nodes: u32) -> Result<Conditio
 }
 
 /// Like [`read`], but `not` may also stand before an event.
-pub(super) fn read_claim(text: &str, called: &[String], nodes: u32) -> Result<Condition, String> {
+pub(super) fn read_claim(text: &str, node_names: &[String], nodes: u32) -> Result<Condition, String> {
     if text.is_empty() {
         return Err("the condition is missing: for example `is elected`".into());
     }
@@ -79,23 +79,23 @@ pub(super) fn read_claim(text: &str, called: &[String], nodes: u32) -> Result<Co
         written: text.to_owned(),
     };
     for part in text.split(" and ").map(str::trim) {
-        match node_state::read(part, called, nodes)? {
+        match node_state::read(part, node_names, nodes)? {
             Some(state) => condition.node_states.push(state),
-            None => condition.parts.push(read_part(part, called, nodes)?),
+            None => condition.parts.push(read_part(part, node_names, nodes)?),
         }
     }
     Ok(condition)
 }
 
-fn read_part(text: &str, called: &[String], nodes: u32) -> Result<ConditionPart, String> {
+fn read_part(text: &str, node_names: &[String], nodes: u32) -> Result<ConditionPart, String> {
     if let Some(rest) = text.strip_prefix("not ") {
-        return Ok(ConditionPart::Not(Box::new(read_part(rest, called, nodes)?)));
+        return Ok(ConditionPart::Not(Box::new(read_part(rest, node_names, nodes)?)));
     }
-    let words = &mut Words::new(text, called, nodes);
+    let words = &mut Words::new(text, node_names, nodes);
     let part = state(words)?;
     let part = match part {
         Some(part) => part,
-        None => node_condition(words, text, called)?,
+        None => node_condition(words, text, node_names)?,
     };
     words.end()?;
     Ok(part)
@@ -163,7 +163,7 @@ fn unknown_invariant(name: &str) -> String {
 }
 
 /// Parses a condition about the state of a node, such as `B leads`, or about an event, such as `is elected`.
-fn node_condition(words: &mut Words<'_>, text: &str, called: &[String]) -> Result<ConditionPart, String> {
+fn node_condition(words: &mut Words<'_>, text: &str, node_names: &[String]) -> Result<ConditionPart, String> {
     let node_ref = words.optional_node_ref()?;
     if let Some(node_ref) = &node_ref {
         let node_ref = || node_ref.clone();
@@ -224,12 +224,12 @@ fn node_condition(words: &mut Words<'_>, text: &str, called: &[String]) -> Resul
             what,
             times,
         }),
-        None => Err(unknown_condition(text, node_ref.as_ref(), &rest, called)),
+        None => Err(unknown_condition(text, node_ref.as_ref(), &rest, node_names)),
     }
 }
 
 /// Returns the error message for an unknown condition.
-fn unknown_condition(text: &str, node_ref: Option<&NodeRef>, rest: &str, called: &[String]) -> String {
+fn unknown_condition(text: &str, node_ref: Option<&NodeRef>, rest: &str, node_names: &[String]) -> String {
     let events = || EVENTS.iter().map(|event| event.written);
     if let Some((first, rest)) = text.split_once(' ')
         && node_ref.is_none()
@@ -238,7 +238,7 @@ fn unknown_condition(text: &str, node_ref: Option<&NodeRef>, rest: &str, called:
             .chain(events())
             .any(|known| known == rest)
     {
-        return unknown_node(first, called);
+        return unknown_node(first, node_names);
     }
     if node_ref.is_none() && NODE_CONDITIONS.into_iter().any(|start| text.starts_with(start)) {
         return format!("\"{text}\" needs a node: `B {text}`");

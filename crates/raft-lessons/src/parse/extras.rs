@@ -8,7 +8,7 @@ use crate::extras::{Claim, Extras, Preparation};
 use crate::sign::Sign;
 
 impl Reader {
-    pub(super) fn extra(&mut self, line: &Line<'_>, extras: &mut Extras, nodes: u32) {
+    pub(super) fn read_extra(&mut self, line: &Line<'_>, extras: &mut Extras, nodes: u32) {
         let read = match line.key {
             "hide" | "reveal" => signs(&line.value).map(|signs| {
                 self.hidden.retain(|sign| !signs.contains(sign));

@@ -15,7 +15,7 @@ const KEYS: [&str; 8] = [
 ];
 /// The first words of all settings in a `cluster` line. The error for an unknown setting uses them to suggest
 /// a correction.
-const SETTINGS: [&str; 17] = [
+const SETTING_KEYWORDS: [&str; 17] = [
     "pre-vote",
     "check-quorum",
     "leases",
@@ -36,7 +36,7 @@ const SETTINGS: [&str; 17] = [
 ];
 
 /// The default slowdown of a chapter: the run is 50 times slower than real time.
-const SLOWNESS: u32 = 50;
+const DEFAULT_SLOWNESS: u32 = 50;
 
 /// The keys that differ between the headers of a chapter and of a challenge.
 pub(super) struct Format {
@@ -73,7 +73,7 @@ pub(super) fn read(format: &Format, lines: &[Line<'_>], faults: &mut Vec<Fault>)
         },
         seed: 1,
         recording: None,
-        slowness: SLOWNESS,
+        slowness: DEFAULT_SLOWNESS,
         stops: Vec::new(),
     };
     for line in lines {
@@ -189,7 +189,7 @@ pub(super) fn text(caption: &mut Caption, line: &Line<'_>) -> Result<(), String>
 fn cluster(text: &str, settings: &mut Settings) -> Result<(), String> {
     let mut words = Words::new(text, &[], settings.nodes);
     let wrong = || {
-        let suggestion = suggest::corrected(text, SETTINGS).filter(|suggestion| suggestion != text);
+        let suggestion = suggest::corrected(text, SETTING_KEYWORDS).filter(|suggestion| suggestion != text);
         let examples = "examples are `pre-vote on`, `latency 20ms` and `retry never`";
         format!(
             "unknown setting \"{text}\"{}",

@@ -5,7 +5,7 @@ use super::words::Words;
 use crate::look::{Family, Look};
 
 /// Words that a `look` line can contain. They are suggested if a word is misspelt.
-const WORDS: [&str; 11] = [
+const LOOK_KEYWORDS: [&str; 11] = [
     "client",
     "link",
     "logs",
@@ -37,7 +37,7 @@ pub(super) fn read(words: &mut Words<'_>) -> Result<Vec<Look>, String> {
             target
         } else {
             let word = words.next();
-            let suggestion = suggest::closest(word, WORDS);
+            let suggestion = suggest::closest(word, LOOK_KEYWORDS);
             let fallback_hint = "write nodes, `link A B`, `client`, `logs`, `timers`, `messages`, `votes`, `appends`, `heartbeats` or `snapshots`";
             return Err(format!("cannot look at \"{word}\"{}", suggest::did_you_mean(suggestion, fallback_hint)));
         });

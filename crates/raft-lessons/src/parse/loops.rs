@@ -12,7 +12,7 @@ use raft_sim::story::Language;
 pub(super) fn read(
     line: &Line<'_>,
     loops: &mut Vec<Loop>,
-    called: &[String],
+    node_names: &[String],
     nodes: u32,
 ) -> Result<(), String> {
     match line.language {
@@ -20,7 +20,7 @@ pub(super) fn read(
             if loops.len() == Stop::LOOPS_MAX {
                 return Err(format!("a stop has at most {} loops", Stop::LOOPS_MAX));
             }
-            loops.push(one(&line.value, called, nodes)?);
+            loops.push(one(&line.value, node_names, nodes)?);
         }
         Some("de") => match loops.last_mut() {
             Some(last) if line.value.is_empty() || last.text.has(Language::German) => {
@@ -34,12 +34,12 @@ pub(super) fn read(
     Ok(())
 }
 
-fn one(value: &str, called: &[String], nodes: u32) -> Result<Loop, String> {
+fn one(value: &str, node_names: &[String], nodes: u32) -> Result<Loop, String> {
     let (text, members) = value.split_once('|').unwrap_or((value, ""));
     if text.trim().is_empty() || members.trim().is_empty() {
         return Err("a loop needs a text and its members: `loop: a majority | A B C`".into());
     }
-    let mut words = Words::new(members, called, nodes);
+    let mut words = Words::new(members, node_names, nodes);
     let mut members = Vec::new();
     while !words.is_done() {
         let node_ref = words.node_ref()?;

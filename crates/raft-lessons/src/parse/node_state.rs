@@ -17,10 +17,10 @@ pub(super) const FIRST_WORDS: [&str; 8] = [
 ];
 
 /// Returns `None` if the text is a condition of another kind.
-pub(super) fn read(text: &str, called: &[String], nodes: u32) -> Result<Option<NodeState>, String> {
-    let words = &mut Words::new(text, called, nodes);
+pub(super) fn read(text: &str, node_names: &[String], nodes: u32) -> Result<Option<NodeState>, String> {
+    let words = &mut Words::new(text, node_names, nodes);
     let is_negated = words.take("not");
-    let mut committed = Words::new(text, called, nodes);
+    let mut committed = Words::new(text, node_names, nodes);
     committed.take("not");
     let index = committed.take("entry").then(|| committed.number()).flatten();
     let (node, property) = if let Some(index) = index {
@@ -61,7 +61,7 @@ fn property(words: &mut Words<'_>) -> Result<Option<Property>, String> {
     } else if words.take("is voter for") {
         Property::VoterFor(words.node_ref()?)
     } else if words.take("matches") {
-        Property::Matches(words.node_ref()?)
+        Property::LogMatches(words.node_ref()?)
     } else if words.take("has nextIndex") {
         Property::NextIndex(number(words, "has nextIndex 3")?)
     } else if words.take("has matchIndex") {
@@ -75,7 +75,7 @@ fn property(words: &mut Words<'_>) -> Result<Option<Property>, String> {
         let Some(Command::Set { key, value }) = command(words) else {
             return Err("`stores` needs a key and a value: `A stores x=5`".into());
         };
-        Property::Stores(key, value)
+        Property::StoresValue(key, value)
     } else if words.take("has")
         && let Some(command) = command(words)
     {

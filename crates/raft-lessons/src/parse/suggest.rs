@@ -3,12 +3,12 @@
 use strsim::osa_distance;
 
 /// Maximum length, in characters, of a text that gets a suggestion. A longer text is not a misspelt word.
-const CHARS_MAX: usize = 60;
+const TYPO_CHARS_MAX: usize = 60;
 
 /// Returns the known text that is closest to a misspelt one, if any is similar enough.
 pub(super) fn closest<'a>(typed: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let length = typed.chars().count();
-    if length > CHARS_MAX {
+    if length > TYPO_CHARS_MAX {
         return None;
     }
     let distances = known.into_iter().map(|known| (osa_distance(typed, known), known));

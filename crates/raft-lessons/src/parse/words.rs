@@ -138,9 +138,9 @@ impl<'a> Words<'a> {
 
 /// Returns the error message for a word that is not a node.
 pub(super) fn unknown_node(word: &str, called: &[String]) -> String {
-    const NODES: &str = "write `A`, `leader`, `follower 2` or a name from `call`";
+    const NODE_SYNTAX_HINT: &str = "write `A`, `leader`, `follower 2` or a name from `call`";
     if word.is_empty() {
-        return format!("a node is missing: {NODES}");
+        return format!("a node is missing: {NODE_SYNTAX_HINT}");
     }
     let known = ["leader", "follower"]
         .into_iter()
@@ -148,6 +148,6 @@ pub(super) fn unknown_node(word: &str, called: &[String]) -> String {
     let suggestion = suggest::closest(word, known);
     format!(
         "unknown node \"{word}\"{}",
-        suggest::did_you_mean(suggestion, NODES)
+        suggest::did_you_mean(suggestion, NODE_SYNTAX_HINT)
     )
 }

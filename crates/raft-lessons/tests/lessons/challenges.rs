@@ -187,12 +187,12 @@ fn recording_without_moves_does_not_solve_a_challenge() {
 fn challenge_texts_fit_on_two_lines() {
     for challenge in challenges() {
         for text in std::iter::once(&challenge.task).chain(&challenge.hints) {
-            for (language, most) in [(Language::English, 110), (Language::German, 125)] {
+            for (language, chars_max) in [(Language::English, 110), (Language::German, 125)] {
                 let text = text.plain(language);
                 let count = text.chars().count();
                 assert!(
-                    count <= most,
-                    "{}: {count} characters, at most {most}: {text}",
+                    count <= chars_max,
+                    "{}: {count} characters, at most {chars_max}: {text}",
                     challenge.name
                 );
             }

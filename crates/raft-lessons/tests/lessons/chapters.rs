@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 /// The number of seeds with which each chapter is played, in addition to its own seed.
-const SEEDS: u64 = 20;
+const EXTRA_SEED_COUNT: u64 = 20;
 
 fn files() -> Vec<(String, String)> {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("chapters");
@@ -40,7 +40,7 @@ fn tour_contains_every_chapter_file_in_order() {
 fn every_chapter_can_be_played_with_twenty_seeds() {
     let mut stuck = Vec::new();
     for (name, chapter) in chapters() {
-        for seed in (0..SEEDS).chain([chapter.seed]) {
+        for seed in (0..EXTRA_SEED_COUNT).chain([chapter.seed]) {
             match autoplay::play(&chapter, seed) {
                 Ok(played) => {
                     assert_eq!(played.stops.len(), chapter.stops.len(), "{name}");
@@ -127,26 +127,34 @@ fn chapter_played_twice_gives_the_same_recording() {
 fn texts(chapter: &Chapter) -> Vec<(String, &Caption, [usize; 2])> {
     /// Maximum number of characters in English and in German. Texts of this length fit on two lines of large
     /// type in a window 1280 pixels wide.
-    const CAPTION: [usize; 2] = [110, 125];
-    const ANSWER: [usize; 2] = [45, 50];
-    const LOOP: [usize; 2] = [30, 35];
+    const CAPTION_CHARS_MAX: [usize; 2] = [110, 125];
+    const ANSWER_CHARS_MAX: [usize; 2] = [45, 50];
+    const LOOP_CHARS_MAX: [usize; 2] = [30, 35];
     let mut texts = vec![
         (chapter.name.clone(), &chapter.title, [35, 35]),
-        (chapter.name.clone(), &chapter.summary, CAPTION),
+        (chapter.name.clone(), &chapter.summary, CAPTION_CHARS_MAX),
     ];
     for stop in &chapter.stops {
         let exercise = stop.exercise.iter();
         let predict = stop.predict.iter();
-        let said = std::iter::once(&stop.caption)
+        let captions = std::iter::once(&stop.caption)
             .chain(&stop.done)
             .chain(exercise.flat_map(|exercise| std::iter::once(&exercise.task).chain(&exercise.hint)))
             .chain(predict.clone().map(|predict| &predict.question));
         let answers = predict.flat_map(|predict| predict.answers.iter().map(|(answer, _)| answer));
         let name = format!("{}/{}", chapter.name, stop.name);
-        texts.extend(said.map(|text| (name.clone(), text, CAPTION)));
-        texts.extend(answers.map(|text| (name.clone(), text, ANSWER)));
-        texts.extend(stop.loops.iter().map(|one| (name.clone(), &one.text, LOOP)));
-        texts.extend(stop.notes().iter().map(|note| (name.clone(), &note.text, LOOP)));
+        texts.extend(captions.map(|text| (name.clone(), text, CAPTION_CHARS_MAX)));
+        texts.extend(answers.map(|text| (name.clone(), text, ANSWER_CHARS_MAX)));
+        texts.extend(
+            stop.loops
+                .iter()
+                .map(|one| (name.clone(), &one.text, LOOP_CHARS_MAX)),
+        );
+        texts.extend(
+            stop.notes()
+                .iter()
+                .map(|note| (name.clone(), &note.text, LOOP_CHARS_MAX)),
+        );
     }
     texts
 }
@@ -155,12 +163,12 @@ fn texts(chapter: &Chapter) -> Vec<(String, &Caption, [usize; 2])> {
 fn captions_fit_on_two_lines() {
     let mut long = Vec::new();
     for (_, chapter) in chapters() {
-        for (stop, text, most) in texts(&chapter) {
-            for (language, most) in [Language::English, Language::German].into_iter().zip(most) {
+        for (stop, text, chars_max) in texts(&chapter) {
+            for (language, chars_max) in [Language::English, Language::German].into_iter().zip(chars_max) {
                 let text = text.plain(language);
                 let count = text.chars().count();
-                if count > most {
-                    long.push(format!("{stop}: {count} characters, at most {most}: {text}"));
+                if count > chars_max {
+                    long.push(format!("{stop}: {count} characters, at most {chars_max}: {text}"));
                 }
             }
         }

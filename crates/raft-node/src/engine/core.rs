@@ -69,7 +69,7 @@ pub(crate) struct Core {
     pub(crate) membership: Membership,
     pub(crate) subscriptions: Subscriptions,
     /// The number of tickets that the core has issued itself.
-    pub(crate) own_tickets: u64,
+    pub(crate) own_ticket_count: u64,
     /// The nodes to which no messages are sent: see [`crate::Node::cut`].
     pub(crate) cut: Vec<NodeId>,
     /// The protocol's own thread sleeps until this time, unless another thread wakes it.
@@ -80,7 +80,7 @@ pub(crate) struct Core {
 }
 
 /// The core's own tickets start at this number, and those of requests at 1, so they never collide.
-const OWN_TICKETS: u64 = 1 << 63;
+const OWN_TICKET_BASE: u64 = 1 << 63;
 
 impl Core {
     fn now(&self) -> Instant {
@@ -89,8 +89,8 @@ impl Core {
     }
 
     const fn own_ticket(&mut self) -> Ticket {
-        self.own_tickets += 1;
-        Ticket(OWN_TICKETS + self.own_tickets)
+        self.own_ticket_count += 1;
+        Ticket(OWN_TICKET_BASE + self.own_ticket_count)
     }
 
     /// Handles the waiting events, and a timeout if it is due. Then passes the outputs to the other threads.
@@ -477,7 +477,7 @@ impl Core {
         if previous >= upto {
             return;
         }
-        let upto = self.snapshots.deletable(&self.node, previous, upto);
+        let upto = self.snapshots.deletable_upto(&self.node, previous, upto);
         self.input(Input::Compact { upto });
         // After a restart, the disk may still have entries that the protocol's log does not have.
         self.queue_disk_task(DiskTask::Compact(upto));

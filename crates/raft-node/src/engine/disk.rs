@@ -74,7 +74,7 @@ impl Disk {
         let Ok(mut writer) = self.writer.lock() else {
             return Next::Done;
         };
-        match (writer.do_next(), writer.has_ended) {
+        match (writer.run_next_task(), writer.has_ended) {
             (_, true) => Next::Done,
             (true, false) => Next::Now,
             (false, false) => Next::WhenWoken,
@@ -94,7 +94,7 @@ impl Disk {
         let is_done = self
             .writer
             .try_lock()
-            .is_ok_and(|mut writer| !writer.do_next() || !writer.has_next());
+            .is_ok_and(|mut writer| !writer.run_next_task() || !writer.has_next());
         if !is_done {
             self.wake();
         }
@@ -111,7 +111,7 @@ impl Writer {
     }
 
     /// Does the next task. All writes that are waiting count as one. Returns `false` if there is no task.
-    fn do_next(&mut self) -> bool {
+    fn run_next_task(&mut self) -> bool {
         if self.has_ended {
             return false;
         }

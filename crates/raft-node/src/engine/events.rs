@@ -127,7 +127,7 @@ impl Protocol {
         });
         let Ok(Turn {
             result: Some((until, disk)),
-            again,
+            run_again,
         }) = turn
         else {
             return Next::Done;
@@ -135,7 +135,7 @@ impl Protocol {
         if let Some(disk) = disk {
             disk.wake();
         }
-        if again { Next::Now } else { Next::At(until) }
+        if run_again { Next::Now } else { Next::At(until) }
     }
 
     fn wake(&self) {
@@ -156,9 +156,9 @@ impl Protocol {
         match turn {
             Ok(Some(Turn {
                 result: (is_late, disk),
-                again,
+                run_again,
             })) => {
-                if again || is_late {
+                if run_again || is_late {
                     self.wake();
                 }
                 if let Some(disk) = disk {

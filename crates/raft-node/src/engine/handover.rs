@@ -9,14 +9,14 @@ use std::sync::atomic::Ordering::SeqCst;
 pub(crate) struct Handover<T> {
     value: Mutex<T>,
     /// Set if a thread has found the lock taken.
-    again: AtomicBool,
+    run_again: AtomicBool,
 }
 
 /// The result of a turn with the lock.
 pub(crate) struct Turn<R> {
     pub(crate) result: R,
     /// Another thread has left work in the meantime. The caller must arrange another turn.
-    pub(crate) again: bool,
+    pub(crate) run_again: bool,
 }
 
 /// A thread has panicked during its turn.
@@ -26,7 +26,7 @@ impl<T> Handover<T> {
     pub(crate) fn new(value: T) -> Self {
         Self {
             value: Mutex::new(value),
-            again: AtomicBool::new(false),
+            run_again: AtomicBool::new(false),
         }
     }
 
@@ -36,13 +36,13 @@ impl<T> Handover<T> {
         Ok(self.end_turn(result))
     }
 
-    /// Calls `run` with the lock if it is free. If not, returns `None`, and the holder's turn ends with `again`.
+    /// Calls `run` with the lock if it is free. If not, returns `None`, and the holder's turn ends with `run_again`.
     pub(crate) fn try_run<R>(&self, run: impl FnOnce(&mut T) -> R) -> Result<Option<Turn<R>>, Poisoned> {
         let locked = self.value.try_lock().or_else(|_| {
             // A swap, because loom does not order a plain store with the swaps of other threads.
-            self.again.swap(true, SeqCst);
+            self.run_again.swap(true, SeqCst);
             fence(SeqCst);
-            // The holder may have checked `again` before it was set here, so try once more.
+            // The holder may have checked `run_again` before it was set here, so try once more.
             self.value.try_lock()
         });
         let result = match locked {
@@ -62,7 +62,7 @@ impl<T> Handover<T> {
     /// Must follow the unlock.
     fn end_turn<R>(&self, result: R) -> Turn<R> {
         fence(SeqCst);
-        let again = self.again.swap(false, SeqCst);
-        Turn { result, again }
+        let run_again = self.run_again.swap(false, SeqCst);
+        Turn { result, run_again }
     }
 }

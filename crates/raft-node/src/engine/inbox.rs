@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Estimated size of a message without its entries, in bytes.
-const MESSAGE_BYTES: usize = 128;
+const MESSAGE_OVERHEAD_BYTES: usize = 128;
 
 /// Receives messages and snapshots from the transport.
 #[derive(Clone)]
@@ -47,7 +47,7 @@ impl Inbox {
     /// millisecond later.
     #[must_use = "a returned message was not delivered"]
     pub fn try_message(&self, envelope: Envelope) -> Option<Envelope> {
-        let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
+        let bytes = MESSAGE_OVERHEAD_BYTES + entry_bytes(&envelope.message);
         if !self.backpressure.try_acquire(bytes) {
             return Some(envelope);
         }
@@ -62,7 +62,7 @@ impl Inbox {
     }
 
     fn handle_with_backpressure(&self, envelope: Envelope, write: fn(&Disk)) {
-        let bytes = MESSAGE_BYTES + entry_bytes(&envelope.message);
+        let bytes = MESSAGE_OVERHEAD_BYTES + entry_bytes(&envelope.message);
         self.backpressure.take(bytes);
         self.handle(envelope, bytes, write);
     }

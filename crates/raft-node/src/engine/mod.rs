@@ -9,7 +9,7 @@
 //! | worker | job | inputs | the `match` on them |
 //! |---|---|---|---|
 //! | protocol | runs Raft, never waits for I/O | [`Event`] | [`core::Core::handle`] |
-//! | disk | writes and loads the log | [`DiskTask`] | `Writer::do_next` in [`disk`] |
+//! | disk | writes and loads the log | [`DiskTask`] | `Writer::run_next_task` in [`disk`] |
 //! | machine | applies commands, answers clients | [`MachineTask`] | [`machine::Machine::run`] |
 //!
 //! One step of the protocol is [`core::Core::turn`]: it handles the waiting events, proposes the commands

@@ -18,7 +18,7 @@ pub(crate) type Proposal = (Ticket, Vec<u8>);
 #[derive(Clone)]
 pub(crate) struct Proposals {
     sender: Sender<Proposal>,
-    counts: Arc<Counts>,
+    counts: Arc<ProposalCounts>,
 }
 
 /// The batches, for the protocol.
@@ -27,11 +27,11 @@ pub(crate) struct Batches {
     /// The last entry of the previous batch. Later entries do not count as uncommitted: other nodes can forward
     /// requests all the time, and a batch must not wait for them.
     end: Index,
-    counts: Arc<Counts>,
+    counts: Arc<ProposalCounts>,
 }
 
 #[derive(Default)]
-struct Counts {
+struct ProposalCounts {
     /// The number of requests in the next batch so far.
     waiting: AtomicU64,
     /// The number of uncommitted entries when the protocol last looked for a batch.
@@ -41,7 +41,7 @@ struct Counts {
 impl Proposals {
     pub(crate) fn channel() -> (Self, Batches) {
         let (sender, receiver) = channel();
-        let counts = Arc::<Counts>::default();
+        let counts = Arc::<ProposalCounts>::default();
         let batches = Batches {
             receiver,
             end: Index::ZERO,

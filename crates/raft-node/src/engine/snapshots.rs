@@ -36,13 +36,13 @@ pub(crate) struct Snapshots {
     paused_until: Option<Instant>,
     next_pause: Duration,
     /// The nodes that are receiving a snapshot, or have received one and still need the entries after it.
-    sending: BTreeMap<NodeId, Sending>,
+    sending: BTreeMap<NodeId, SnapshotTransfer>,
     /// The requests that wait for a snapshot, each with the entry that it must have.
     pub(crate) requests: Vec<(Index, Sender<()>)>,
 }
 
 /// A snapshot for another node.
-struct Sending {
+struct SnapshotTransfer {
     /// The last entry that the other node has, or will have once the snapshot has arrived.
     upto: Index,
     has_arrived: bool,
@@ -78,7 +78,7 @@ impl Snapshots {
     /// the message `may_wait`, an [`Event::SnapshotLacksData`].
     pub(crate) fn send(&mut self, envelope: Envelope, transport: Arc<dyn Transport>, may_wait: bool) {
         if let Message::InstallSnapshot(snapshot) = &envelope.message {
-            let sending = Sending {
+            let sending = SnapshotTransfer {
                 upto: snapshot.last.index,
                 has_arrived: false,
                 later_snapshots: 0,
@@ -211,7 +211,7 @@ impl Snapshots {
     /// Returns the last entry that can be deleted after a snapshot up to `saved` has replaced one up to
     /// `previous`. Keeps the entries after a snapshot that another node is receiving, until that node has them,
     /// too. Without them, it would need another snapshot.
-    pub(crate) fn deletable(&mut self, node: &raft::Node, previous: Index, saved: Index) -> Index {
+    pub(crate) fn deletable_upto(&mut self, node: &raft::Node, previous: Index, saved: Index) -> Index {
         // Large entries would fill the disk if only their number had a limit.
         let upto = Index(saved.0.saturating_sub(self.kept_entries)).max(previous);
         if self.sending.is_empty() {

@@ -5,9 +5,9 @@ use crate::handshake::Peers;
 use raft::{Configuration, NodeId, Role, Term};
 
 /// A node says that it waits for a majority after this many rounds of the handshake without a leader.
-const LEADERLESS_ROUNDS: u32 = 3;
+const WARN_AFTER_LEADERLESS_ROUNDS: u32 = 3;
 /// A smaller difference between clocks, in seconds, may come from a delayed message.
-const CLOCK_ERROR_MIN: u64 = 5;
+const CLOCK_ERROR_SECONDS_MIN: u64 = 5;
 
 #[derive(Default)]
 pub(crate) struct StatusLog {
@@ -44,7 +44,7 @@ impl StatusLog {
     pub(crate) fn round_ended(&mut self, node: &raft::Node, peers: &Peers, clock: &LogClock) {
         if node.leader().is_none() && !node.is_paused() {
             self.leaderless_rounds = self.leaderless_rounds.saturating_add(1);
-            if self.leaderless_rounds == LEADERLESS_ROUNDS {
+            if self.leaderless_rounds == WARN_AFTER_LEADERLESS_ROUNDS {
                 let (voters, missing) = (
                     node.configuration().all_voters(),
                     peers.missing(node.configuration()),
@@ -61,7 +61,10 @@ impl StatusLog {
             }
         }
         let error = clock.own_error_seconds();
-        if has_changed(&mut self.is_clock_wrong, error.unsigned_abs() >= CLOCK_ERROR_MIN) {
+        if has_changed(
+            &mut self.is_clock_wrong,
+            error.unsigned_abs() >= CLOCK_ERROR_SECONDS_MIN,
+        ) {
             if self.is_clock_wrong {
                 let (seconds, direction) = (
                     error.unsigned_abs(),
@@ -75,7 +78,7 @@ impl StatusLog {
             }
         }
         let ahead = clock.log_ahead().as_secs();
-        if has_changed(&mut self.is_log_ahead, ahead >= CLOCK_ERROR_MIN) && self.is_log_ahead {
+        if has_changed(&mut self.is_log_ahead, ahead >= CLOCK_ERROR_SECONDS_MIN) && self.is_log_ahead {
             log::warn!(
                 "the log's time is {ahead} s ahead of the clocks: a majority of them is wrong, or was"
             );

@@ -65,7 +65,7 @@ fn check_against_log(caller: Caller, members: &Members) -> Result<(), String> {
         return Ok(());
     };
     if known.disk != caller.disk {
-        return Err(other_disk(node));
+        return Err(wrong_disk_message(node));
     }
     if caller.run < known.run || caller.has_entry < known.applied.0 {
         return Err(format!(
@@ -82,7 +82,7 @@ fn check_admission(
     members: &Members,
 ) -> Result<(), String> {
     if !members.has_same_disk(node, disk) {
-        return Err(other_disk(node));
+        return Err(wrong_disk_message(node));
     }
     let needed = members.version();
     if version < needed {
@@ -93,7 +93,7 @@ fn check_admission(
     Ok(())
 }
 
-fn other_disk(node: NodeId) -> String {
+fn wrong_disk_message(node: NodeId) -> String {
     format!(
         "node {node} has another disk than before. A node that lost its disk could vote twice: remove node {node} from the \
          cluster, and add the new one under another number"

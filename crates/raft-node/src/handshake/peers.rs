@@ -22,7 +22,7 @@ const LEGACY_AFTER_ROUNDS: u32 = 10;
 /// How long the reading of a peer's clock counts.
 const CLOCK_READING_TTL: Duration = Duration::from_secs(10);
 /// The number of messages that wait for a peer's hello. Raft repeats the ones that are dropped.
-const HELD_MAX: usize = 8;
+const HELD_MESSAGES_MAX: usize = 8;
 /// The number of peers that are remembered. Senders beyond it are ignored.
 const PEERS_MAX: usize = 1_000;
 /// Longer refusals are cut off, in characters.
@@ -127,7 +127,7 @@ impl Peers {
     /// Keeps a message until its receiver has accepted this node.
     pub(crate) fn hold(&mut self, envelope: Envelope) {
         if let Some(peer) = self.peer(envelope.to) {
-            if peer.held.len() == HELD_MAX {
+            if peer.held.len() == HELD_MESSAGES_MAX {
                 peer.held.pop_front();
             }
             peer.held.push_back(envelope);

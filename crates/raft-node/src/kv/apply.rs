@@ -1,6 +1,8 @@
 //! Applies a request from the log to the store.
 
-use crate::kv::limits::{self, EXPECT, EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, SET_QUOTA, WORK_BYTES_MAX};
+use crate::kv::limits::{
+    self, EXPECT_COMMAND, EXPIRED_PER_ENTRY, EXPIRED_PER_TICK, SET_QUOTA, WORK_BYTES_MAX,
+};
 use crate::kv::once::{self, StoredReply};
 use crate::kv::{ID_WAS_USED, KeyValue, Now, Reply, Request, Votes, Watched, store};
 
@@ -59,7 +61,7 @@ impl KeyValue {
                 }
                 let searches = commands
                     .iter()
-                    .take_while(|words| now.version >= 3 && words.first() == Some(&EXPECT));
+                    .take_while(|words| now.version >= 3 && words.first() == Some(&EXPECT_COMMAND));
                 let (searches, commands) = commands.split_at(searches.count());
                 if !searches.iter().all(
                     |words| matches!(&words[..], [_, hash, search @ ..] if *hash == self.search_hash(search)),
@@ -96,7 +98,7 @@ impl KeyValue {
         }
     }
 
-    /// Returns a hash of the reply to a command such as `KEYS`, for [`EXPECT`].
+    /// Returns a hash of the reply to a command such as `KEYS`, for [`EXPECT_COMMAND`].
     pub(super) fn search_hash(&self, words: &[&[u8]]) -> Vec<u8> {
         let reply = self.query(words, 0).unwrap_or(Reply::Nothing);
         format!("{:x}", store::stable_hash(&reply.encode())).into_bytes()

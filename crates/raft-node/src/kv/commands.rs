@@ -47,20 +47,20 @@ impl std::fmt::Debug for Spec {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CommandError {
     Syntax,
-    Integer,
-    Float,
+    InvalidInteger,
+    InvalidFloat,
     FloatOverflow,
-    Offset,
+    InvalidOffset,
     NoSuchKey,
     Overflow,
     /// `DECRBY` with the lowest number, which has no positive counterpart.
     DecrementOverflow,
-    Cursor,
+    InvalidCursor,
     /// The expiry time of this command is invalid.
-    Expiry(&'static str),
+    InvalidExpiry(&'static str),
     /// These options of `EXPIRE` contradict each other.
     ExpireOptions(&'static str),
-    Arity(&'static str),
+    WrongArity(&'static str),
     ValueTooLong,
     ReplyTooLong,
 }
@@ -69,15 +69,15 @@ impl From<CommandError> for Reply {
     fn from(error: CommandError) -> Self {
         Self::Error(match error {
             CommandError::Syntax => "ERR syntax error".to_owned(),
-            CommandError::Integer => "ERR value is not an integer or out of range".to_owned(),
-            CommandError::Float => "ERR value is not a valid float".to_owned(),
+            CommandError::InvalidInteger => "ERR value is not an integer or out of range".to_owned(),
+            CommandError::InvalidFloat => "ERR value is not a valid float".to_owned(),
             CommandError::FloatOverflow => "ERR increment would produce NaN or Infinity".to_owned(),
-            CommandError::Offset => "ERR offset is out of range".to_owned(),
+            CommandError::InvalidOffset => "ERR offset is out of range".to_owned(),
             CommandError::NoSuchKey => "ERR no such key".to_owned(),
             CommandError::Overflow => "ERR increment or decrement would overflow".to_owned(),
             CommandError::DecrementOverflow => "ERR decrement would overflow".to_owned(),
-            CommandError::Cursor => "ERR invalid cursor".to_owned(),
-            CommandError::Expiry(name) => format!("ERR invalid expire time in '{name}' command"),
+            CommandError::InvalidCursor => "ERR invalid cursor".to_owned(),
+            CommandError::InvalidExpiry(name) => format!("ERR invalid expire time in '{name}' command"),
             CommandError::ExpireOptions(names) => {
                 format!("ERR {names} options at the same time are not compatible")
             }
@@ -89,7 +89,7 @@ impl From<CommandError> for Reply {
                 "ERR the command ran, but the reply would exceed {} MiB: read less at once",
                 REPLY_BYTES_MAX >> 20
             ),
-            CommandError::Arity(name) => format!(
+            CommandError::WrongArity(name) => format!(
                 "ERR wrong number of arguments for '{}' command",
                 name.to_lowercase()
             ),
@@ -207,19 +207,19 @@ impl Spec {
         if arity_matches {
             Ok(())
         } else {
-            Err(CommandError::Arity(self.name))
+            Err(CommandError::WrongArity(self.name))
         }
     }
 }
 
 fn integer(bytes: &[u8]) -> Result<i64, CommandError> {
-    let text = std::str::from_utf8(bytes).map_err(|_| CommandError::Integer)?;
+    let text = std::str::from_utf8(bytes).map_err(|_| CommandError::InvalidInteger)?;
     // Rust accepts "+5", "05" and "-0", but Redis does not.
     let is_plain = text == "0" || !text.trim_start_matches('-').starts_with(['+', '0']);
     text.parse()
         .ok()
         .filter(|_| is_plain)
-        .ok_or(CommandError::Integer)
+        .ok_or(CommandError::InvalidInteger)
 }
 
 fn count(count: usize) -> Reply {
@@ -308,7 +308,7 @@ fn delete(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, Comma
 
 fn set_all(store: &mut KeyValue, args: &[&[u8]], now: Now, name: &'static str) -> Result<(), CommandError> {
     if !args.len().is_multiple_of(2) {
-        return Err(CommandError::Arity(name));
+        return Err(CommandError::WrongArity(name));
     }
     args.chunks(2)
         .for_each(|pair| store.set(pair[0], pair[1], 0, now));
@@ -334,14 +334,14 @@ fn parse_expiry(
     let value = u64::try_from(value)
         .ok()
         .filter(|value| *value > 0)
-        .ok_or(CommandError::Expiry(command))?;
+        .ok_or(CommandError::InvalidExpiry(command))?;
     value
         .checked_mul(unit)
         .and_then(|span| span.checked_add(from))
         // A time above `i64::MAX` is invalid, because `PTTL` answers with an `i64`.
         .filter(|time_ms| i64::try_from(*time_ms).is_ok())
         .map(Some)
-        .ok_or(CommandError::Expiry(command))
+        .ok_or(CommandError::InvalidExpiry(command))
 }
 
 fn set(store: &mut KeyValue, args: &[&[u8]], now: Now) -> Result<Reply, CommandError> {
@@ -423,7 +423,7 @@ fn expire(
     }
     let time_ms = i64::try_from(from_ms).unwrap_or(i64::MAX);
     let expires_ms = span.checked_mul(unit).and_then(|span| span.checked_add(time_ms));
-    let expires_ms = expires_ms.ok_or(CommandError::Expiry(name))?;
+    let expires_ms = expires_ms.ok_or(CommandError::InvalidExpiry(name))?;
     let expires_ms = u64::try_from(expires_ms).unwrap_or(0).max(1);
     let Some(value) = store.get(args[0]).cloned() else {
         return Ok(Reply::Number(0));
@@ -453,7 +453,7 @@ fn scan(store: &KeyValue, args: &[&[u8]], _: u64) -> Result<Reply, CommandError>
     let cursor = std::str::from_utf8(args[0])
         .ok()
         .and_then(|text| text.parse().ok());
-    let cursor = cursor.ok_or(CommandError::Cursor)?;
+    let cursor = cursor.ok_or(CommandError::InvalidCursor)?;
     let (mut pattern, mut count_max, mut type_matches) = (&b"*"[..], SCAN_COUNT, true);
     for option in args[1..].chunks(2) {
         let [name, value] = option else {

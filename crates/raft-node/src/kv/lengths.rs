@@ -2,9 +2,9 @@
 
 /// The number of strings by the number of bits in their length.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lengths([usize; 32]);
+pub(super) struct LengthHistogram([usize; 32]);
 
-impl Lengths {
+impl LengthHistogram {
     pub(super) fn add(&mut self, bytes: &[u8]) {
         *self.count(bytes) += 1;
     }

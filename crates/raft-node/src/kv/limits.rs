@@ -16,7 +16,7 @@ pub(super) const REPLY_BYTES_MAX: usize = 32 << 20;
 /// The bytes that one transaction may rewrite or search. A short `APPEND` rewrites its whole value.
 pub(super) const WORK_BYTES_MAX: u64 = 1 << 30;
 /// The work for each key that a search looks at.
-const SEARCH_BYTES: u64 = 64;
+const SEARCH_WORK_BYTES_PER_KEY: u64 = 64;
 /// The number of keys that `SCAN` looks at without `COUNT`.
 pub(super) const SCAN_COUNT: usize = 10;
 /// The number of expired keys, and of expired request ids, that a [`Request::Tick`] deletes.
@@ -29,7 +29,7 @@ pub(crate) const SET_QUOTA: &[u8] = b"SET-QUOTA";
 
 /// `EXPECT hash command…` at the start of a transaction lets it run only if the reply to that command has this hash.
 /// Only scripts send it.
-pub(super) const EXPECT: &[u8] = b"EXPECT";
+pub(super) const EXPECT_COMMAND: &[u8] = b"EXPECT";
 
 pub(super) const fn size(key: &[u8], value: &[u8]) -> u64 {
     key.len() as u64 + value.len() as u64 + OVERHEAD_BYTES
@@ -77,7 +77,7 @@ fn written<'a>(words: &[&'a [u8]]) -> impl Iterator<Item = (&'a [u8], usize)> {
                 Some((key, VALUE_BYTES_MAX.min(offset.unwrap_or(0)) + value.len())),
             )
         }
-        [_, _, key] if is_one_of(words, &RENAMES) => (&[][..], Some((key, 0))),
+        [_, _, key] if is_one_of(words, &RENAME_COMMANDS) => (&[][..], Some((key, 0))),
         _ => (&[][..], None),
     };
     let pairs = pairs.chunks(2);
@@ -86,9 +86,9 @@ fn written<'a>(words: &[&'a [u8]]) -> impl Iterator<Item = (&'a [u8], usize)> {
         .chain(other)
 }
 
-const RENAMES: [&str; 2] = ["RENAME", "RENAMENX"];
+const RENAME_COMMANDS: [&str; 2] = ["RENAME", "RENAMENX"];
 /// The commands that copy the whole value of their first key.
-const REWRITES: [&str; 11] = [
+const REWRITE_COMMANDS: [&str; 11] = [
     "APPEND",
     "EXPIRE",
     "EXPIREAT",
@@ -116,11 +116,11 @@ pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
     let mut work = 0;
     for words in commands {
         let words = match words[..] {
-            [EXPECT, _, ref search @ ..] => search,
+            [EXPECT_COMMAND, _, ref search @ ..] => search,
             _ => words,
         };
         for (key, mut bytes) in written(words) {
-            if is_one_of(words, &RENAMES) {
+            if is_one_of(words, &RENAME_COMMANDS) {
                 bytes = lengths.get(words[1]).copied().unwrap_or_else(|| stored(words[1]));
             }
             let length = lengths.entry(key).or_insert_with(|| stored(key));
@@ -132,15 +132,15 @@ pub(super) fn work(request: &Request<'_>, store: &Store) -> u64 {
         }
         let keys = (store.len() + lengths.len()) as u64;
         work += match words[..] {
-            [_, key, ..] if is_one_of(words, &REWRITES) => {
+            [_, key, ..] if is_one_of(words, &REWRITE_COMMANDS) => {
                 lengths.get(key).copied().unwrap_or_else(|| stored(key)) as u64
             }
             [_, _, ref options @ ..] if is_one_of(words, &["SCAN"]) => {
                 let counts = options.chunks_exact(2).filter(|pair| is_one_of(pair, &["COUNT"]));
                 let counts = counts.filter_map(|pair| str::from_utf8(pair[1]).ok()?.parse().ok());
-                keys.min(counts.max().unwrap_or(SCAN_COUNT as u64)) * SEARCH_BYTES
+                keys.min(counts.max().unwrap_or(SCAN_COUNT as u64)) * SEARCH_WORK_BYTES_PER_KEY
             }
-            _ if is_one_of(words, &["KEYS"]) => keys * SEARCH_BYTES,
+            _ if is_one_of(words, &["KEYS"]) => keys * SEARCH_WORK_BYTES_PER_KEY,
             _ => 0,
         };
     }

@@ -123,7 +123,7 @@ pub struct KeyValue {
     /// Sees each applied request with its reply.
     observer: RefCell<Option<Observer>>,
     /// Only a view for scripts has it.
-    touched: Option<RefCell<Touched>>,
+    touched: Option<RefCell<TouchedKeys>>,
     /// In a view, it is set when a search has to stop.
     is_late: Arc<AtomicBool>,
 }
@@ -132,7 +132,7 @@ type Observer = Box<dyn Fn(&Request<'_>, &Reply) + Send>;
 
 /// What commands have done in a view.
 #[derive(Default)]
-struct Touched {
+struct TouchedKeys {
     /// The keys that they have looked up or changed.
     keys: BTreeSet<Bytes>,
     /// The values from before their changes.
@@ -220,18 +220,18 @@ impl KeyValue {
     /// the time of the log: see [`KeyValue::next_expiry`].
     #[must_use]
     pub fn query(&self, words: &[&[u8]], time_ms: u64) -> Option<Reply> {
-        let reply = self.query_with_room(words, time_ms, REPLY_BYTES_MAX)?;
+        let reply = self.query_with_limit(words, time_ms, REPLY_BYTES_MAX)?;
         Some(reply.unwrap_or_else(Reply::from))
     }
 
     /// Like [`KeyValue::query`], but also returns `None` if the reply would be larger than `bytes_max`.
     #[cfg(feature = "server")]
     pub(crate) fn query_small(&self, words: &[&[u8]], time_ms: u64, bytes_max: usize) -> Option<Reply> {
-        let reply = self.query_with_room(words, time_ms, bytes_max)?;
+        let reply = self.query_with_limit(words, time_ms, bytes_max)?;
         (reply != Err(CommandError::ReplyTooLong)).then(|| reply.unwrap_or_else(Reply::from))
     }
 
-    fn query_with_room(
+    fn query_with_limit(
         &self,
         words: &[&[u8]],
         time_ms: u64,
@@ -415,7 +415,7 @@ impl KeyValue {
     /// In a view, keeps the value of a key that is about to change.
     fn keep_old_value(&self, key: &[u8], is_removal: bool) {
         let Some(touched) = &self.touched else { return };
-        let (Touched { keys, before }, value) = (&mut *touched.borrow_mut(), self.data.get(key));
+        let (TouchedKeys { keys, before }, value) = (&mut *touched.borrow_mut(), self.data.get(key));
         if let Some(key) = keys.get(key).filter(|_| value.is_some() || !is_removal) {
             before.entry(key.clone()).or_insert_with(|| value.cloned());
         }
@@ -463,7 +463,7 @@ impl KeyValue {
         };
         let has_expired = value.has_expired(self.time_ms);
         if now.version < 2 {
-            self.removals.forgotten = now.index;
+            self.removals.forgotten_upto = now.index;
         } else {
             self.removals.add(
                 key,
@@ -482,7 +482,7 @@ impl KeyValue {
     fn clear(&mut self, now: Now) {
         if self.data.len() > 0 {
             (self.data, self.removals) = Default::default();
-            (self.removals.forgotten, self.usage.has_flushed) = (now.index, true);
+            (self.removals.forgotten_upto, self.usage.has_flushed) = (now.index, true);
         }
     }
 

@@ -1,7 +1,7 @@
 //! The stored replies of requests with an id.
 
 use crate::kv::Request;
-use crate::kv::lengths::Lengths;
+use crate::kv::lengths::LengthHistogram;
 use crate::kv::limits::size;
 use crate::kv::store::{Bytes, stable_hash};
 use imbl::{OrdMap, OrdSet};
@@ -24,7 +24,7 @@ pub(super) struct Replies {
     by_id: OrdMap<Bytes, StoredReply>,
     by_time: OrdSet<(u64, Bytes)>,
     bytes: u64,
-    pub(super) lengths: Lengths,
+    pub(super) lengths: LengthHistogram,
 }
 
 const fn has_expired(answered_ms: u64, time_ms: u64) -> bool {

@@ -12,7 +12,7 @@ pub(super) struct Removals {
     by_hash: OrdMap<u64, u64>,
     by_index: OrdSet<(u64, u64)>,
     /// Any key may have been removed up to this index.
-    pub(super) forgotten: u64,
+    pub(super) forgotten_upto: u64,
 }
 
 impl Removals {
@@ -31,14 +31,14 @@ impl Removals {
             && let Some((index, hash)) = self.by_index.remove_min()
         {
             self.by_hash.remove(&hash);
-            self.forgotten = self.forgotten.max(index);
+            self.forgotten_upto = self.forgotten_upto.max(index);
         }
     }
 
     /// Returns the latest index at which the key may have been removed.
     pub(super) fn latest(&self, key: &[u8]) -> u64 {
         let known = self.by_hash.get(&position(key));
-        known.map_or(self.forgotten, |index| self.forgotten.max(*index))
+        known.map_or(self.forgotten_upto, |index| self.forgotten_upto.max(*index))
     }
 
     /// Returns the hash of each key, and the index of its removal.

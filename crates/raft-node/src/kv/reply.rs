@@ -18,7 +18,7 @@ pub enum Reply {
     Error(String),
 }
 
-const WORDS: [&str; 5] = ["OK", "string", "none", "PONG", "QUEUED"];
+const STATUS_WORDS: [&str; 5] = ["OK", "string", "none", "PONG", "QUEUED"];
 
 impl Reply {
     pub const OK: Self = Self::Word("OK");
@@ -69,7 +69,7 @@ impl Reply {
         Some(match kind {
             b'+' => {
                 let word = part()?;
-                Self::Word(WORDS.into_iter().find(|known| known.as_bytes() == word)?)
+                Self::Word(STATUS_WORDS.into_iter().find(|known| known.as_bytes() == word)?)
             }
             b'$' => Self::Bytes(part()?.to_vec()),
             b'-' => Self::Error(String::from_utf8_lossy(part()?).into_owned()),

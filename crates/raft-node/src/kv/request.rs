@@ -48,11 +48,11 @@ pub struct Checkpoint {
 
 /// The first byte of an encoded request is its kind. The number of a kind is never reused. The store must
 /// refuse a new kind until all nodes know it, like a new command: see [`VERSION`](super::VERSION).
-const RUN: u8 = 1;
-const TRANSACTION: u8 = 2;
-const ONCE: u8 = 3;
-const TICK: u8 = 4;
-const COMPARE: u8 = 5;
+const KIND_RUN: u8 = 1;
+const KIND_TRANSACTION: u8 = 2;
+const KIND_ONCE: u8 = 3;
+const KIND_TICK: u8 = 4;
+const KIND_COMPARE: u8 = 5;
 
 impl<'a> Request<'a> {
     #[must_use]
@@ -65,11 +65,11 @@ impl<'a> Request<'a> {
     fn encode_to(&self, bytes: &mut Vec<u8>) {
         match self {
             Self::Run(words) => {
-                bytes.push(RUN);
+                bytes.push(KIND_RUN);
                 write_words(words, bytes);
             }
             Self::Transaction { watched, commands } => {
-                bytes.push(TRANSACTION);
+                bytes.push(KIND_TRANSACTION);
                 write_number(watched.len() as u64, bytes);
                 for Watched { key, version } in watched {
                     write_number(*version, bytes);
@@ -79,13 +79,13 @@ impl<'a> Request<'a> {
                 commands.iter().for_each(|words| write_words(words, bytes));
             }
             Self::Once { id, request } => {
-                bytes.push(ONCE);
+                bytes.push(KIND_ONCE);
                 write_word(id, bytes);
                 request.encode_to(bytes);
             }
-            Self::Tick => bytes.push(TICK),
+            Self::Tick => bytes.push(KIND_TICK),
             Self::Compare(Checkpoint { node, index, hash }) => {
-                bytes.push(COMPARE);
+                bytes.push(KIND_COMPARE);
                 write_number(u64::from(*node), bytes);
                 write_number(*index, bytes);
                 bytes.extend(hash.to_le_bytes());
@@ -98,8 +98,8 @@ impl<'a> Request<'a> {
     pub fn decode(mut bytes: &'a [u8]) -> Option<Self> {
         let bytes = &mut bytes;
         let request = match *bytes.split_off_first()? {
-            RUN => Self::Run(read_words(bytes)?),
-            TRANSACTION => {
+            KIND_RUN => Self::Run(read_words(bytes)?),
+            KIND_TRANSACTION => {
                 let watched = read_number(bytes)?;
                 let watched = (0..watched).map(|_| {
                     let version = read_number(bytes)?;
@@ -113,10 +113,10 @@ impl<'a> Request<'a> {
                 let commands = (0..count).map(|_| read_words(bytes)).collect::<Option<_>>()?;
                 Self::Transaction { watched, commands }
             }
-            ONCE => {
+            KIND_ONCE => {
                 let id = read_word(bytes)?;
                 // Refuse a nested `Once` before decoding it, because deep nesting would overflow the stack.
-                if bytes.first() == Some(&ONCE) {
+                if bytes.first() == Some(&KIND_ONCE) {
                     return None;
                 }
                 let inner = Self::decode(bytes)?;
@@ -125,8 +125,8 @@ impl<'a> Request<'a> {
                     request: Box::new(inner),
                 });
             }
-            TICK => Self::Tick,
-            COMPARE => Self::Compare(Checkpoint {
+            KIND_TICK => Self::Tick,
+            KIND_COMPARE => Self::Compare(Checkpoint {
                 node: u32::try_from(read_number(bytes)?).ok()?,
                 index: read_number(bytes)?,
                 hash: u64::from_le_bytes(bytes.split_off(..8)?.try_into().ok()?),
@@ -216,8 +216,8 @@ mod tests {
     }
     #[test]
     fn deeply_nested_request_is_refused_without_stack_overflow() {
-        let mut bytes = [ONCE, 1, b'a'].repeat(1_000_000);
-        bytes.push(TICK);
+        let mut bytes = [KIND_ONCE, 1, b'a'].repeat(1_000_000);
+        bytes.push(KIND_TICK);
         assert_eq!(Request::decode(&bytes), None);
     }
 }

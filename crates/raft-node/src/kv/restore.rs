@@ -7,11 +7,11 @@ use crate::{Index, Options, StartError, Storage};
 
 /// A restored log begins after the next multiple of this. The old cluster may have gone on after the backup, but not
 /// so far.
-pub(super) const INDEX_STEP: u64 = 1_000_000_000_000;
+pub(super) const RESTORE_INDEX_STEP: u64 = 1_000_000_000_000;
 /// It begins at one of this many offsets, by the backup and the cluster's id, so that two restores are unlikely to
 /// share versions.
-const OFFSETS: u64 = 5_000;
-const OFFSET_STEP: u64 = 100_000_000;
+const INDEX_OFFSET_COUNT: u64 = 5_000;
+const INDEX_OFFSET_STEP: u64 = 100_000_000;
 
 /// Prepares empty storage, so that a node starts with the keys of `store`. Do this for all first members of
 /// the cluster, with the same backup, before you start any of them.
@@ -23,10 +23,12 @@ const OFFSET_STEP: u64 = 100_000_000;
 pub fn restore(options: &Options, storage: &impl Storage, mut store: KeyValue) -> Result<(), StartError> {
     // Two backups of one cluster differ in their index, even if they have the same keys.
     let hash = raft::draw::mix(store.data.hash(), store.index);
-    let version = (store.index / INDEX_STEP)
+    let version = (store.index / RESTORE_INDEX_STEP)
         .saturating_add(1)
-        .saturating_mul(INDEX_STEP)
-        .saturating_add(raft::draw::mix(hash, options.config.cluster.0.into()) % OFFSETS * OFFSET_STEP);
+        .saturating_mul(RESTORE_INDEX_STEP)
+        .saturating_add(
+            raft::draw::mix(hash, options.config.cluster.0.into()) % INDEX_OFFSET_COUNT * INDEX_OFFSET_STEP,
+        );
     for (key, value) in store.data.clone().iter() {
         store
             .data
@@ -52,5 +54,5 @@ fn one_backup_gets_other_versions_in_a_cluster_with_another_id() {
         storage.open_snapshot().unwrap().unwrap().snapshot.last.index.0
     };
     assert_eq!(first_index(1), first_index(1));
-    assert!(first_index(1).abs_diff(first_index(2)) >= OFFSET_STEP);
+    assert!(first_index(1).abs_diff(first_index(2)) >= INDEX_OFFSET_STEP);
 }

@@ -22,7 +22,12 @@ const FORMAT_3: u8 = 3;
 
 pub(super) fn freeze(store: &KeyValue) -> Frozen {
     let (data, replies, removals) = (store.data.clone(), store.replies.clone(), store.removals.clone());
-    let mut numbers = vec![store.time_ms, store.index, removals.forgotten, data.len() as u64];
+    let mut numbers = vec![
+        store.time_ms,
+        store.index,
+        removals.forgotten_upto,
+        data.len() as u64,
+    ];
     let (version, quota) = (store.command_version, store.quota());
     Box::new(move |file| {
         let mut head = vec![if version < 2 { FORMAT_2 } else { FORMAT_3 }];
@@ -77,7 +82,7 @@ impl Reader<'_> {
     fn fill(&mut self, store: &mut KeyValue) -> io::Result<()> {
         let format = self.byte()?;
         (store.time_ms, store.index) = (self.number()?, self.number()?);
-        store.removals.forgotten = self.number()?;
+        store.removals.forgotten_upto = self.number()?;
         let keys = self.number()?;
         match format {
             FORMAT_2 => {}

@@ -7,7 +7,7 @@ mod value;
 pub(crate) use key::Key;
 pub(crate) use value::Value;
 
-use crate::kv::lengths::Lengths;
+use crate::kv::lengths::LengthHistogram;
 use crate::kv::limits::size;
 use equivalent::{Comparable, Equivalent};
 use std::cmp::Ordering;
@@ -28,7 +28,7 @@ pub(super) struct Store {
     /// The sum of the hashes of all keys with their values.
     hash: u64,
     bytes: u64,
-    pub(super) lengths: Lengths,
+    pub(super) lengths: LengthHistogram,
 }
 
 /// Finds a number with a key in a map, without copying the key.

@@ -4,9 +4,9 @@
 //! transaction of `SET` and `DEL`, which runs only if everything that they have seen is still true. So the log never
 //! contains a script, and a replica never runs one.
 
-use crate::kv::limits::{EXPECT, is_one_of};
+use crate::kv::limits::{EXPECT_COMMAND, is_one_of};
 use crate::kv::store::{Bytes, Value};
-use crate::kv::{KeyValue, Now, Reply, Request, Touched, Watched};
+use crate::kv::{KeyValue, Now, Reply, Request, TouchedKeys, Watched};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
@@ -83,7 +83,7 @@ impl View {
         self.now.time_ms
     }
 
-    fn touched(&mut self) -> &mut Touched {
+    fn touched(&mut self) -> &mut TouchedKeys {
         self.own.touched.get_or_insert_default().get_mut()
     }
 
@@ -214,7 +214,7 @@ impl View {
         }
         let expect = |search: &Words| {
             let hash = self.base.search_hash(&as_slices(search));
-            [&[EXPECT.to_vec(), hash], &search[..]].concat()
+            [&[EXPECT_COMMAND.to_vec(), hash], &search[..]].concat()
         };
         let searches: Vec<_> = self.searches.iter().map(expect).collect();
         // An expiry time is absolute, so that the key ends exactly when the script was told.

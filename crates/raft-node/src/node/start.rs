@@ -154,7 +154,7 @@ impl<M: StateMachine> Node<M> {
             forwarded: HashMap::new(),
             membership: Membership::default(),
             subscriptions: subscriptions.clone(),
-            own_tickets: 0,
+            own_ticket_count: 0,
             cut: Vec::new(),
             sleeps_until: started,
             failed: None,

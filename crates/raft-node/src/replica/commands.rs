@@ -6,7 +6,7 @@ use raft::sessions::{Limits, Outcome, Request as SessionRequest};
 use raft::{ClientId, Serial};
 
 /// The maximum number of commands in a call of [`StateMachine::apply_all`].
-const BATCH_MAX: usize = 1_024;
+const BATCH_COMMANDS_MAX: usize = 1_024;
 
 /// The number of a command's request if this node must answer it, and its session with its serial number.
 type Sender = (Option<u64>, Option<(ClientId, Serial)>);
@@ -124,7 +124,7 @@ impl<M: StateMachine> Replica<M> {
         batch.commands.push(command);
         batch.senders.push(sender);
         // A state machine in memory gains nothing from a batch, and its clients would wait longer.
-        if self.is_durable() && batch.commands.len() < BATCH_MAX {
+        if self.is_durable() && batch.commands.len() < BATCH_COMMANDS_MAX {
             return Ok(());
         }
         self.flush(batch)
@@ -191,9 +191,9 @@ mod tests {
     use std::io::{self, Cursor, Read};
 
     /// Has already applied the log up to entry 2.
-    struct Durable;
+    struct DurableMachine;
 
-    impl StateMachine for Durable {
+    impl StateMachine for DurableMachine {
         fn apply(&mut self, _: Command<'_>) -> Vec<u8> {
             b"row 7".to_vec()
         }
@@ -212,7 +212,7 @@ mod tests {
     }
 
     fn apply(
-        replica: &mut Replica<Durable>,
+        replica: &mut Replica<DurableMachine>,
         index: u64,
         request: SessionRequest<'_>,
     ) -> Result<Vec<u8>, RequestError> {
@@ -242,7 +242,7 @@ mod tests {
             acknowledged: Serial(serial),
             command: b"insert",
         };
-        let mut replica = Replica::offline(Durable);
+        let mut replica = Replica::offline(DurableMachine);
         apply(&mut replica, 1, SessionRequest::Register).unwrap();
         for index in [2, 3] {
             assert_eq!(
@@ -250,7 +250,7 @@ mod tests {
                 Err(RequestError::AnswerLost)
             );
         }
-        let (mut data, mut other) = (Vec::new(), Replica::offline(Durable));
+        let (mut data, mut other) = (Vec::new(), Replica::offline(DurableMachine));
         replica.freeze()(&mut data).unwrap();
         let mut reader = SnapshotReader {
             snapshot: Snapshot {

@@ -6,12 +6,12 @@ use std::sync::{Arc, OnceLock};
 
 /// Gets the index before which the log has no other command, and the command. Without a command, the state has jumped
 /// to that index.
-type Observe = Box<dyn Fn(Index, Option<&Command<'_>>) + Send + Sync>;
+type ObserverFn = Box<dyn Fn(Index, Option<&Command<'_>>) + Send + Sync>;
 
 /// Clones share the function, but each has its own position.
 #[derive(Clone, Default)]
 pub(crate) struct Observer {
-    observe: Arc<OnceLock<Observe>>,
+    observe: Arc<OnceLock<ObserverFn>>,
     previous: Index,
 }
 

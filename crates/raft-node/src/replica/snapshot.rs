@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use std::io::{self, Cursor, ErrorKind, Read, Write};
 
 /// The first byte of the header is its format.
-const WITH_DATA: u8 = 1;
+const FORMAT_WITH_DATA: u8 = 1;
 /// Nothing follows the header, because the state machine has its data on its own disk.
-const WITHOUT_DATA: u8 = 2;
+const FORMAT_WITHOUT_DATA: u8 = 2;
 /// Stands for the applied index of a state machine in memory, if lost answers follow it.
 const NO_INDEX: Index = Index(u64::MAX);
 
@@ -42,7 +42,7 @@ struct Header {
 impl<M: StateMachine> Replica<M> {
     /// Captures the replicated state. The returned function writes it while the node applies further commands.
     pub(crate) fn freeze(&mut self) -> Frozen {
-        let (header, data) = (self.header(WITH_DATA), self.machine.freeze());
+        let (header, data) = (self.header(FORMAT_WITH_DATA), self.machine.freeze());
         Box::new(move |file: &mut dyn Write| {
             file.write_all(&header)?;
             data(file)
@@ -52,7 +52,7 @@ impl<M: StateMachine> Replica<M> {
     /// Like [`Replica::freeze`], but makes a durable state machine sync its data instead of copying it.
     pub(crate) fn freeze_without_data(&mut self) -> io::Result<Frozen> {
         self.machine.sync()?;
-        let header = self.header(WITHOUT_DATA);
+        let header = self.header(FORMAT_WITHOUT_DATA);
         Ok(Box::new(move |file: &mut dyn Write| file.write_all(&header)))
     }
 
@@ -153,7 +153,7 @@ pub(crate) fn has_data(reader: &mut SnapshotReader) -> io::Result<bool> {
     reader.data.read_exact(&mut start)?;
     let rest = std::mem::replace(&mut reader.data, Box::new(io::empty()));
     reader.data = Box::new(Cursor::new(start).chain(rest));
-    Ok(start[8] != WITHOUT_DATA)
+    Ok(start[8] != FORMAT_WITHOUT_DATA)
 }
 
 impl Header {
@@ -163,8 +163,8 @@ impl Header {
         let mut bytes = Vec::new();
         data.take(u64::from_le_bytes(length)).read_to_end(&mut bytes)?;
         let problem = match bytes.first() {
-            Some(format) if *format > WITHOUT_DATA => format!(
-                "the snapshot has format {format}, and this version reads formats up to {WITHOUT_DATA}: update this node"
+            Some(format) if *format > FORMAT_WITHOUT_DATA => format!(
+                "the snapshot has format {format}, and this version reads formats up to {FORMAT_WITHOUT_DATA}: update this node"
             ),
             _ => "the snapshot's header is damaged".to_owned(),
         };
@@ -173,8 +173,8 @@ impl Header {
 
     fn decode(mut bytes: &[u8]) -> Option<Self> {
         let has_data = match *bytes.split_off_first()? {
-            WITH_DATA => true,
-            WITHOUT_DATA => false,
+            FORMAT_WITH_DATA => true,
+            FORMAT_WITHOUT_DATA => false,
             _ => return None,
         };
         let (time_ms, parts) = (read_number(&mut bytes)?, read_number(&mut bytes)?);

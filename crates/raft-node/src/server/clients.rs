@@ -16,11 +16,11 @@ const RESERVED_FILES: usize = 128;
 /// restarts a node that does not answer its probe.
 pub(super) const RESERVED_HTTP_SLOTS: usize = 32;
 /// The number of idle HTTP connections, each of which has buffers.
-const IDLE_MAX: usize = 2_048;
+const IDLE_CONNECTIONS_MAX: usize = 2_048;
 /// How long a new client waits until an evicted connection has closed.
 const EVICTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of refused clients whose connections may stay open until they have read the reason.
-const REFUSED_MAX: usize = 32;
+const REFUSED_CONNECTIONS_MAX: usize = 32;
 /// After this time without traffic, TCP checks whether a client still exists.
 const KEEPALIVE_TIME: Duration = Duration::from_secs(60);
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
@@ -29,7 +29,7 @@ const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 pub(super) struct Clients {
     max: usize,
     slots: Arc<Semaphore>,
-    idle: Mutex<Idle>,
+    idle: Mutex<IdleConnections>,
     refused: Arc<Semaphore>,
     has_warned: AtomicBool,
 }
@@ -37,13 +37,13 @@ pub(super) struct Clients {
 /// The HTTP connections that have no request in progress. They give way to new clients, so that they cannot
 /// lock out a probe.
 #[derive(Default)]
-struct Idle {
+struct IdleConnections {
     /// The signal that closes each connection, by a ticket that rises. The first has been idle longest.
     connections: BTreeMap<u64, Arc<Notify>>,
     tickets: u64,
 }
 
-impl Idle {
+impl IdleConnections {
     fn evict_oldest(&mut self) {
         if let Some((_, close)) = self.connections.pop_first() {
             close.notify_one();
@@ -67,12 +67,12 @@ impl Clients {
             max,
             slots: Arc::new(Semaphore::new(max)),
             idle: Mutex::default(),
-            refused: Arc::new(Semaphore::new(REFUSED_MAX)),
+            refused: Arc::new(Semaphore::new(REFUSED_CONNECTIONS_MAX)),
             has_warned: AtomicBool::new(false),
         }
     }
 
-    fn idle(&self) -> MutexGuard<'_, Idle> {
+    fn idle(&self) -> MutexGuard<'_, IdleConnections> {
         self.idle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -139,12 +139,12 @@ impl Clients {
 pub(super) struct Activity {
     clients: Arc<Clients>,
     close: Arc<Notify>,
-    /// The connection's latest key in [`Idle`].
+    /// The connection's latest key in [`IdleConnections`].
     ticket: AtomicU64,
 }
 
 /// A request in progress. Its connection is idle again when this is dropped.
-pub(super) struct Busy(Arc<Activity>);
+pub(super) struct BusyGuard(Arc<Activity>);
 
 impl Activity {
     pub(super) fn new(clients: Arc<Clients>) -> Arc<Self> {
@@ -158,8 +158,8 @@ impl Activity {
     }
 
     /// Starts a request. Returns `None` if the connection has been evicted.
-    pub(super) fn begin(self: &Arc<Self>) -> Option<Busy> {
-        self.leave_idle().then(|| Busy(self.clone()))
+    pub(super) fn begin(self: &Arc<Self>) -> Option<BusyGuard> {
+        self.leave_idle().then(|| BusyGuard(self.clone()))
     }
 
     /// Waits until the connection has to close.
@@ -169,7 +169,7 @@ impl Activity {
 
     fn enter_idle(&self) {
         let mut idle = self.clients.idle();
-        if idle.connections.len() >= IDLE_MAX {
+        if idle.connections.len() >= IDLE_CONNECTIONS_MAX {
             idle.evict_oldest();
         }
         idle.tickets += 1;
@@ -190,7 +190,7 @@ impl Drop for Activity {
     }
 }
 
-impl Drop for Busy {
+impl Drop for BusyGuard {
     fn drop(&mut self) {
         self.0.enter_idle();
     }
@@ -241,7 +241,7 @@ mod tests {
         let open = || Activity::new(clients.clone());
         let busy = open();
         let request = busy.begin().unwrap();
-        let idle: Vec<_> = (0..=IDLE_MAX).map(|_| open()).collect();
+        let idle: Vec<_> = (0..=IDLE_CONNECTIONS_MAX).map(|_| open()).collect();
         assert!(idle[0].begin().is_none() && idle[1].begin().is_some());
         drop((idle, request));
         assert!(busy.begin().is_some());

@@ -13,13 +13,13 @@ const BYTES_MAX: usize = 64 << 20;
 /// The recent changes of a store.
 #[derive(Debug, Default)]
 pub struct Feed {
-    recent: Mutex<Recent>,
+    recent: Mutex<RecentChanges>,
     updated: Notify,
     pub(super) gauges: Arc<Gauges>,
 }
 
 #[derive(Debug, Default)]
-struct Recent {
+struct RecentChanges {
     /// Oldest first.
     entries: VecDeque<Arc<Entry>>,
     /// The number of changes in `entries`.
@@ -124,7 +124,7 @@ impl Feed {
     }
 }
 
-impl Recent {
+impl RecentChanges {
     /// Drops the oldest entries above [`CHANGES_MAX`] and [`BYTES_MAX`].
     fn drop_oldest(&mut self) {
         while self.entries.len() > 1

@@ -10,14 +10,14 @@ use tokio::io::DuplexStream;
 use tokio::task::JoinSet;
 
 /// Dropping it closes all connections, as the end of a process does.
-pub(crate) struct InMemory {
+pub(crate) struct InMemoryServer {
     requests: Requests,
     settings: Arc<Settings>,
     shared: Arc<Shared>,
     tasks: JoinSet<()>,
 }
 
-impl InMemory {
+impl InMemoryServer {
     pub(crate) fn start(node: Node<KeyValue>, settings: Settings) -> Self {
         let requests = Requests::new(node, settings.limit);
         let settings = Arc::new(settings);

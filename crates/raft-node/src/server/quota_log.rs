@@ -61,7 +61,7 @@ pub(super) async fn run(node: Node<KeyValue>, gauges: Arc<Gauges>) {
                 quota_advice(bytes, gauges.id_bytes.load(Relaxed), quota)
             ),
             Some(Transition::Accepts) => {
-                log::info!("accepts writes again ({bytes} of {quota} bytes are used)")
+                log::info!("accepts writes again ({bytes} of {quota} bytes are used)");
             }
             None => {}
         }

@@ -25,7 +25,7 @@ use crate::server::clients::{Clients, RESERVED_HTTP_SLOTS};
 use crate::server::pipeline::{Pipeline, now_or_never};
 use crate::server::redis::large_replies::LargeReplies;
 use crate::server::redis::memory::{Memory, MemoryShare};
-use crate::server::redis::scripts::{Done, Job, Scripts};
+use crate::server::redis::scripts::{Job, JobResult, Scripts};
 use crate::server::redis::sentinel::Subscriptions;
 use crate::server::redis::socket::Socket;
 use crate::server::redis::transaction::Transaction;
@@ -57,8 +57,8 @@ const BATCH_COMMANDS_MAX: usize = 1_024;
 const BATCH_BYTES_MAX: usize = 1 << 20;
 
 /// Redis servers refuse surplus clients with the same words.
-const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
-const NEEDS_TLS: &[u8] = b"-ERR this port needs TLS: use rediss:// or --tls\r\n";
+const TOO_MANY_CLIENTS_REPLY: &[u8] = b"-ERR max number of clients reached\r\n";
+const NEEDS_TLS_REPLY: &[u8] = b"-ERR this port needs TLS: use rediss:// or --tls\r\n";
 /// Timeout of a TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -72,7 +72,10 @@ pub(super) async fn serve(
     loop {
         match listener.accept().await {
             Ok((stream, from)) => {
-                let Some((stream, slot)) = clients.admit(stream, RESERVED_HTTP_SLOTS, TOO_MANY).await else {
+                let Some((stream, slot)) = clients
+                    .admit(stream, RESERVED_HTTP_SLOTS, TOO_MANY_CLIENTS_REPLY)
+                    .await
+                else {
                     continue;
                 };
                 let _ = stream.set_nodelay(true);
@@ -83,7 +86,7 @@ pub(super) async fn serve(
                         match tls {
                             Some(tls) => {
                                 connection
-                                    .run(tls.accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS).await?)
+                                    .run(tls.accept(stream, HANDSHAKE_TIMEOUT, NEEDS_TLS_REPLY).await?)
                                     .await
                             }
                             None => connection.run(stream).await,
@@ -406,14 +409,14 @@ impl Connection {
         }
         for done in done {
             match done {
-                Done::Ran(reply) => out.append(reply),
-                Done::Refused(error) => write_reply(&error, self.version, out),
+                JobResult::Ran(reply) => out.append(reply),
+                JobResult::Refused(error) => write_reply(&error, self.version, out),
             }
         }
     }
 
     /// Returns the results of the first jobs: of one at least.
-    async fn run_jobs(&mut self, jobs: &[Arc<Job>]) -> Vec<Done> {
+    async fn run_jobs(&mut self, jobs: &[Arc<Job>]) -> Vec<JobResult> {
         let done = self.pipeline.run(self.shared.scripts.run(jobs)).await;
         done.unwrap_or_else(|error| {
             let reply = match error {
@@ -422,7 +425,7 @@ impl Connection {
                 }
                 error => answer(Err(error)),
             };
-            jobs.iter().map(|_| Done::Refused(reply.clone())).collect()
+            jobs.iter().map(|_| JobResult::Refused(reply.clone())).collect()
         })
     }
 }

@@ -19,7 +19,7 @@ const LENGTH_LINE_BYTES_MAX: usize = 24;
 const INVALID_LENGTH: &str = "ERR Protocol error: invalid length";
 /// The client may be a browser. The error closes the connection, so that the body of its request is not run
 /// as commands.
-const OTHER_PROTOCOL: &str =
+const WRONG_PROTOCOL_ERROR: &str =
     "ERR this port speaks the Redis protocol: use redis-cli or a Redis client; HTTP has another port";
 
 /// The words of a command.
@@ -119,7 +119,7 @@ impl Parser {
         if is_in_list && first != b'$' {
             Err("ERR Protocol error: expected '$'")
         } else if !first.is_ascii_graphic() && !first.is_ascii_whitespace() {
-            Err(OTHER_PROTOCOL)
+            Err(WRONG_PROTOCOL_ERROR)
         } else if (is_in_list || first == b'*') && self.line.len() > LENGTH_LINE_BYTES_MAX {
             Err(INVALID_LENGTH)
         } else if self.line.len() > LINE_BYTES_MAX {
@@ -134,7 +134,7 @@ impl Parser {
             self.command =
                 parse_inline(&self.line).ok_or("ERR Protocol error: unbalanced quotes in request")?;
             return if is_http(&self.command.words()) {
-                Err(OTHER_PROTOCOL)
+                Err(WRONG_PROTOCOL_ERROR)
             } else {
                 Ok(())
             };

@@ -93,7 +93,7 @@ impl TurnId {
     }
 }
 
-struct Queued {
+struct QueuedTurn {
     id: TurnId,
     keys: Keys,
     /// No earlier turn has one of its keys.
@@ -102,7 +102,7 @@ struct Queued {
     since: Instant,
 }
 
-impl Queued {
+impl QueuedTurn {
     fn time_left(&self) -> Duration {
         let timeout = if self.has_begun {
             TURN_TIMEOUT
@@ -116,7 +116,7 @@ impl Queued {
 /// The turns that have not ended, in the order of the log.
 #[derive(Default)]
 pub(crate) struct Turns {
-    queue: Mutex<Vec<Queued>>,
+    queue: Mutex<Vec<QueuedTurn>>,
     changed: Notify,
     ids: AtomicU32,
 }
@@ -150,7 +150,7 @@ impl Turns {
         }
         if let ([hashes], true) = (rest, queue.len() < TURNS_MAX) {
             let hashes = hashes.as_chunks().0.iter().take(KEYS_MAX);
-            queue.push(Queued {
+            queue.push(QueuedTurn {
                 id,
                 keys: Keys(hashes.map(|hash| u32::from_le_bytes(*hash)).collect()),
                 has_begun: false,
@@ -161,7 +161,7 @@ impl Turns {
     }
 
     /// Locks the queue, and removes the turns that have expired.
-    fn queue(&self) -> MutexGuard<'_, Vec<Queued>> {
+    fn queue(&self) -> MutexGuard<'_, Vec<QueuedTurn>> {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         let count = queue.len();
         queue.retain(|turn| !turn.time_left().is_zero());
@@ -171,7 +171,7 @@ impl Turns {
         queue
     }
 
-    fn begin_next(&self, queue: &mut [Queued]) {
+    fn begin_next(&self, queue: &mut [QueuedTurn]) {
         for position in 0..queue.len() {
             let (earlier, later) = queue.split_at_mut(position);
             let turn = &mut later[0];
@@ -211,18 +211,18 @@ impl Turns {
         let mut keys = Keys::default();
         (writes.iter().filter_map(|bytes| Request::decode(bytes)))
             .for_each(|request| keys.add_written(&request));
-        let is_blocking = |turn: &&Queued| turn.has_begun && turn.keys.overlaps(&keys);
+        let is_blocking = |turn: &&QueuedTurn| turn.has_begun && turn.keys.overlaps(&keys);
         let ids: Vec<_> = (self.queue().iter().filter(is_blocking).map(|turn| turn.id)).collect();
         self.wait_while(|turn| turn.has_begun && ids.contains(&turn.id))
             .await;
     }
 
-    async fn wait_while(&self, remains: impl Fn(&Queued) -> bool) {
+    async fn wait_while(&self, remains: impl Fn(&QueuedTurn) -> bool) {
         loop {
             let changed = pin!(self.changed.notified());
             let next_expiry = {
                 let queue = self.queue();
-                let first = queue.iter().map(Queued::time_left).min();
+                let first = queue.iter().map(QueuedTurn::time_left).min();
                 first.filter(|_| queue.iter().any(&remains))
             };
             let Some(next_expiry) = next_expiry else { return };

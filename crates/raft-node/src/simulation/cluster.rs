@@ -7,7 +7,7 @@ use crate::simulation::plan::Plan;
 use crate::simulation::random::Random;
 use crate::simulation::report;
 use crate::simulation::workload::Workload;
-use crate::storage::{Segments, Simulated};
+use crate::storage::{Segments, SimulatedDirectory};
 use crate::{Node, NodeId, Options, StartError, Transport};
 use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ pub(super) type Database = Arc<Mutex<Option<Vec<u8>>>>;
 
 #[derive(Clone)]
 pub(super) struct Disk {
-    pub(super) files: Simulated,
+    pub(super) files: SimulatedDirectory,
     pub(super) database: Database,
     pub(super) founders: Vec<NodeId>,
     /// The same for all disks that began with the same data.
@@ -45,7 +45,7 @@ pub(super) struct Disk {
 pub(super) struct Server<W: Workload> {
     pub(super) machine: Arc<Machine>,
     pub(super) disk: Disk,
-    pub(super) running: Option<Running<W>>,
+    pub(super) running: Option<RunningNode<W>>,
     /// The supervisor restarts the node when it has ended.
     pub(super) is_enabled: bool,
     /// The disk has been told to fail.
@@ -65,7 +65,7 @@ pub(super) enum Damage {
     Salvaged,
 }
 
-pub(super) struct Running<W: Workload> {
+pub(super) struct RunningNode<W: Workload> {
     pub(super) node: Node<W::Machine>,
     pub(super) server: W::Server,
     port: Arc<Port>,
@@ -99,7 +99,7 @@ impl<W: Workload> Cluster<W> {
     }
 
     pub(super) fn empty_disk(&self, founders: Vec<NodeId>, lineage: u64) -> Disk {
-        let files = Simulated::healthy();
+        let files = SimulatedDirectory::healthy();
         files.disk().id = u128::from(self.random.next());
         Disk {
             files,
@@ -200,7 +200,7 @@ impl<W: Workload> Cluster<W> {
         );
         let host: Arc<dyn Host> = server.machine.clone();
         let node = Node::start_on(&host, &options, Arc::new(storage), port.clone(), machine)?;
-        server.running = Some(Running {
+        server.running = Some(RunningNode {
             server: W::serve(&node),
             node,
             port,
@@ -213,7 +213,7 @@ impl<W: Workload> Cluster<W> {
     pub(super) fn stop(&self, id: NodeId) {
         let mut server = self.server(id);
         server.is_enabled = false;
-        let Some(Running {
+        let Some(RunningNode {
             node,
             server,
             port,

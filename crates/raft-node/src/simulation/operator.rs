@@ -17,7 +17,7 @@ pub(super) const NODES_MAX: usize = 11;
 /// The time in which a cluster must recover, once the faults have ended.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Three clients, the announcements and the leader's chores never need this many open requests.
-const WAITING_MAX: usize = 100;
+const WAITING_REQUESTS_MAX: usize = 100;
 
 pub(super) async fn supervise(cluster: Rc<Cluster<impl Workload>>) {
     loop {
@@ -27,7 +27,7 @@ pub(super) async fn supervise(cluster: Rc<Cluster<impl Workload>>) {
             if let Some(waiting) = node
                 .as_ref()
                 .map(crate::Node::waiting)
-                .filter(|count| *count > WAITING_MAX)
+                .filter(|count| *count > WAITING_REQUESTS_MAX)
             {
                 finding("unbounded queue", format!("{waiting} requests wait at node {id}"));
             }

@@ -90,7 +90,7 @@ impl Plan {
         let random = Random::new(seed);
         let nodes = random.pick(&[3, 3, 3, 3, 3, 3, 3, 5, 5, 1]);
         // Each run uses only some kinds of faults, so that these meet each other more often.
-        let mut kinds: Vec<_> = (0..Fault::KINDS).filter(|_| random.percent(40)).collect();
+        let mut kinds: Vec<_> = (0..Fault::KIND_COUNT).filter(|_| random.percent(40)).collect();
         kinds.extend([0, 1, 2]);
         let step = |fault| Step {
             fault,
@@ -142,7 +142,7 @@ impl std::fmt::Display for Plan {
 }
 
 impl Fault {
-    const KINDS: u64 = 25;
+    const KIND_COUNT: u64 = 25;
 
     fn of_kind(kind: u64, random: &Random) -> Self {
         // Most faults are short, and a few last very long.

@@ -82,7 +82,7 @@ impl Storage for Memory {
                 content.log.clear();
             }
             if let Some(first) = write.truncate_from {
-                keep(&mut content.log, |chunk| chunk.ending_at(first.previous()));
+                trim_chunks(&mut content.log, |chunk| chunk.ending_at(first.previous()));
             }
             if !write.entries.is_empty() {
                 content.log.push_back(write.entries.clone());
@@ -96,7 +96,7 @@ impl Storage for Memory {
     }
 
     fn compact(&self, upto: Index) -> Result<(), StorageError> {
-        keep(&mut self.content().log, |chunk| chunk.starting_at(upto.next()));
+        trim_chunks(&mut self.content().log, |chunk| chunk.starting_at(upto.next()));
         Ok(())
     }
 
@@ -133,7 +133,7 @@ impl Storage for Memory {
 }
 
 /// Replaces each chunk of the log with the result of `part`, and removes empty chunks.
-fn keep(log: &mut VecDeque<Entries>, part: impl Fn(&Entries) -> Entries) {
+fn trim_chunks(log: &mut VecDeque<Entries>, part: impl Fn(&Entries) -> Entries) {
     log.iter_mut().for_each(|chunk| *chunk = part(chunk));
     log.retain(|chunk| !chunk.is_empty());
 }

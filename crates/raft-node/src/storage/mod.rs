@@ -5,7 +5,7 @@ mod disk;
 mod memory;
 
 #[cfg(feature = "testing")]
-pub(crate) use disk::simulated::Simulated;
+pub(crate) use disk::simulated::SimulatedDirectory;
 pub use disk::{IntactPart, Segments};
 pub use memory::Memory;
 

@@ -52,7 +52,7 @@ pub(crate) struct Replay<'a, M> {
 }
 
 /// The results of the first pass, which applies one entry at a time.
-struct Expected {
+struct ExpectedResults {
     answers: Vec<Vec<u8>>,
     /// The state before each entry, and after the last.
     states: Vec<Box<dyn State>>,
@@ -91,7 +91,7 @@ impl<M: StateMachine> Replay<'_, M> {
         (1..self.log.len()).step_by(self.log.len().div_ceil(count).max(1))
     }
 
-    fn first_pass(&self) -> Result<Expected, BrokenRule> {
+    fn first_pass(&self) -> Result<ExpectedResults, BrokenRule> {
         let mut machine = (self.new)();
         let (mut answers, mut states) = (Vec::new(), vec![(self.state)(&machine)]);
         for (position, entry) in self.log.iter().enumerate() {
@@ -105,13 +105,13 @@ impl<M: StateMachine> Replay<'_, M> {
                 check_members_index(&machine, entry.index(), states)
             })?;
         }
-        Ok(Expected { answers, states })
+        Ok(ExpectedResults { answers, states })
     }
 
     /// Applies the entries at the positions `from..end`, and compares the results.
     fn replay(
         &self,
-        expected: &Expected,
+        expected: &ExpectedResults,
         machine: &mut M,
         mut from: usize,
         end: usize,
@@ -142,7 +142,7 @@ impl<M: StateMachine> Replay<'_, M> {
     }
 
     /// Checks that the state is the one after the first `count` entries.
-    fn compare(&self, expected: &Expected, machine: &M, count: usize) -> CheckResult {
+    fn compare(&self, expected: &ExpectedResults, machine: &M, count: usize) -> CheckResult {
         let states = [&*expected.states[count], &*(self.state)(machine)];
         difference(["expected", "found"], states).map_or(Ok(()), |lines| {
             Err(format!("the state after entry {} is wrong:{lines}", self.last_of(count)).into())
@@ -159,7 +159,7 @@ impl<M: StateMachine> Replay<'_, M> {
             .partition_point(|entry| Some(entry.index()) <= machine.applied())
     }
 
-    fn check_reopening(&self, expected: &Expected, reopen: &dyn Fn(M) -> M) -> Result<(), BrokenRule> {
+    fn check_reopening(&self, expected: &ExpectedResults, reopen: &dyn Fn(M) -> M) -> Result<(), BrokenRule> {
         let after_members = (1..=self.log.len()).filter(|end| self.log[end - 1].command().is_none());
         let mut points: Vec<_> = self.points(REOPENINGS).chain(after_members).collect();
         points.push(self.log.len());
@@ -186,7 +186,7 @@ impl<M: StateMachine> Replay<'_, M> {
     }
 
     /// A reopened database may have lost transactions, but must have the state that its index names.
-    fn check_reopened(&self, expected: &Expected, machine: &M) -> Result<(), BrokenRule> {
+    fn check_reopened(&self, expected: &ExpectedResults, machine: &M) -> Result<(), BrokenRule> {
         let (state, count) = ((self.state)(machine), self.applied_count(machine));
         let is_found = |known: &dyn State| State::equals(known, &*state);
         if !is_found(&*expected.states[count])
@@ -206,7 +206,7 @@ impl<M: StateMachine> Replay<'_, M> {
         })
     }
 
-    fn check_snapshot(&self, expected: &Expected, point: usize) -> Result<(), BrokenRule> {
+    fn check_snapshot(&self, expected: &ExpectedResults, point: usize) -> Result<(), BrokenRule> {
         let end = self.log.len();
         let (mut used, applied, data) = check(BAD_SNAPSHOT, "a frozen state can be written", || {
             let (mut machine, mut data) = ((self.new)(), Vec::new());
@@ -241,7 +241,7 @@ impl<M: StateMachine> Replay<'_, M> {
     /// Reopens the database after a `restore` that was synced, that was cut off, and that was not synced.
     fn check_stored_restore(
         &self,
-        expected: &Expected,
+        expected: &ExpectedResults,
         reopen: &dyn Fn(M) -> M,
         mut used: M,
         data: &[u8],

@@ -8,7 +8,7 @@ use std::fmt::{Debug, Write};
 /// The number of lines that a difference lists for each state.
 const LINES_MAX: usize = 10;
 /// The number of equal bytes that are shown before the difference in a long line.
-const CONTEXT: usize = 100;
+const DIFF_CONTEXT_BYTES: usize = 100;
 
 pub(crate) trait State: Any + Debug + Send {
     fn equals(&self, other: &dyn State) -> bool;
@@ -40,7 +40,7 @@ pub(crate) fn difference(names: [&str; 2], states: [&dyn State; 2]) -> Option<St
     for (name, lines) in names.into_iter().zip(own) {
         for (position, line) in lines.iter().enumerate().take(LINES_MAX) {
             let start = line.floor_char_boundary(if position == 0 {
-                equal.saturating_sub(CONTEXT)
+                equal.saturating_sub(DIFF_CONTEXT_BYTES)
             } else {
                 0
             });

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 const NODES: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 const LIMIT: Duration = Duration::from_secs(60);
 /// What the node adds to a command in a session, at most.
-const ENTRY_OVERHEAD: usize = 128;
+const ENTRY_OVERHEAD_BYTES: usize = 128;
 
 /// Checks a transport with a cluster of three real nodes, which takes some seconds.
 ///
@@ -39,7 +39,7 @@ pub fn check_transport<T: Transport>(
     })?;
     rule("the longest command arrives", || {
         let longest = Options::new(last, NODES).config.command_bytes_max as usize;
-        cluster.write(last, longest - ENTRY_OVERHEAD)
+        cluster.write(last, longest - ENTRY_OVERHEAD_BYTES)
     })?;
     rule("a stopped node does not hold the others up", || {
         cluster.stop(last);
@@ -63,7 +63,8 @@ pub fn check_transport<T: Transport>(
         cluster.write(last, 10)
     })?;
     rule("a node with a wiped disk learns of it", || {
-        let knows_disk = |node: &Node<Bytes>| node.members().get(last).is_some_and(|member| member.disk != 0);
+        let knows_disk =
+            |node: &Node<BytesMachine>| node.members().get(last).is_some_and(|member| member.disk != 0);
         wait_for("the announcement", || cluster.nodes.values().all(knows_disk))?;
         cluster.stop(last);
         cluster.disks.remove(&last);
@@ -80,7 +81,7 @@ pub fn check_transport<T: Transport>(
 struct Cluster {
     addresses: BTreeMap<NodeId, String>,
     disks: BTreeMap<NodeId, Memory>,
-    nodes: BTreeMap<NodeId, Node<Bytes>>,
+    nodes: BTreeMap<NodeId, Node<BytesMachine>>,
     /// The checksum of all commands.
     checksum: u32,
 }
@@ -94,8 +95,10 @@ impl Cluster {
         options.config.election_timeout_min = Micros::from_millis(1_000);
         options.config.election_timeout_max = Micros::from_millis(2_000);
         let disk = self.disks.entry(id).or_default().clone();
-        self.nodes
-            .insert(id, Node::start(&options, disk, transport, Bytes::default())?);
+        self.nodes.insert(
+            id,
+            Node::start(&options, disk, transport, BytesMachine::default())?,
+        );
         Ok(())
     }
 
@@ -149,12 +152,12 @@ fn wait_for(what: &str, mut is_done: impl FnMut() -> bool) -> CheckResult {
 
 /// A state machine that appends all commands.
 #[derive(Default)]
-struct Bytes {
+struct BytesMachine {
     all: Vec<u8>,
     checksum: u32,
 }
 
-impl StateMachine for Bytes {
+impl StateMachine for BytesMachine {
     fn apply(&mut self, command: Command<'_>) -> Vec<u8> {
         self.all.extend_from_slice(command.bytes);
         self.checksum = crc32c::crc32c_append(self.checksum, command.bytes);

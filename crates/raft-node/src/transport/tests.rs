@@ -8,7 +8,7 @@ use crate::engine::proposals::Proposals;
 use crate::handshake::is_hello;
 use crate::members::REMOVAL_GRACE_PERIOD;
 use crate::storage::Memory;
-use crate::transport::tcp::{Plain, Purpose, call};
+use crate::transport::tcp::{PlainConnector, Purpose, call};
 use crate::transport::{Inbox, Tcp, Tls, Transport, Udp, certificate_name};
 use crate::{Member, Members, Storage};
 use raft::{ClusterId, Entries, Envelope, Index, LogId, Message, NodeId, Round, Snapshot, Term};
@@ -118,16 +118,16 @@ fn snapshot(from: u32, to: u32) -> Envelope {
 }
 
 /// The answer that accepts a handshake: its length, then the protocol version.
-const ACCEPTED: &[u8] = &[2, 0, 0, 0, 8, 1];
+const HANDSHAKE_ACCEPTED: &[u8] = &[2, 0, 0, 0, 8, 1];
 
 /// Endless data. The first read sends a message to `began`. If `resume` is set, each later read waits for a
 /// message from it.
-struct Stalled {
+struct StalledReader {
     began: Option<Sender<()>>,
     resume: Option<Receiver<()>>,
 }
 
-impl Read for Stalled {
+impl Read for StalledReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if let Some(began) = self.began.take() {
             began.send(()).map_err(io::Error::other)?;
@@ -145,7 +145,7 @@ fn heartbeats_are_not_delayed_by_a_snapshot_transfer() {
     let ((began, began_receiver), (resume, resume_receiver)) = (channel(), channel());
     let tcp = first.tcp.clone();
     let transfer = thread::spawn(move || {
-        let mut data = Stalled {
+        let mut data = StalledReader {
             began: Some(began),
             resume: Some(resume_receiver),
         };
@@ -316,7 +316,7 @@ fn connection_is_replaced_soon_if_the_receiver_reads_nothing() {
     thread::spawn(move || {
         for stream in hanging.incoming() {
             let mut stream = stream.unwrap();
-            stream.write_all(ACCEPTED).unwrap();
+            stream.write_all(HANDSHAKE_ACCEPTED).unwrap();
             accepted.send(stream).unwrap();
         }
     });
@@ -383,7 +383,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
     members.set_version(2);
     members.set_on_disk(Index(3));
     let (own, _events) = inbox(1, &members);
-    call(&Plain, NodeId(2), Purpose::Urgent, &own).unwrap();
+    call(&PlainConnector, NodeId(2), Purpose::Urgent, &own).unwrap();
     let cases: [(&str, u32, Misconfigure, &str); 7] = [
         (
             "another cluster",
@@ -431,7 +431,7 @@ fn connection_with_wrong_identity_or_version_is_refused() {
     let accepted = cases.into_iter().filter(|(_, to, misconfigure, reason)| {
         let mut own = own.clone();
         misconfigure(&mut own);
-        let called = call(&Plain, NodeId(*to), Purpose::Urgent, &own);
+        let called = call(&PlainConnector, NodeId(*to), Purpose::Urgent, &own);
         !called.is_err_and(|error| error.to_string().contains(reason))
     });
     let accepted: Vec<_> = accepted.map(|(name, ..)| name).collect();
@@ -443,15 +443,15 @@ fn node_with_replaced_disk_is_refused_until_it_is_added_again() {
     let members = Members::default();
     let _second = Endpoint::of(2, &members);
     let (mut first, events) = inbox(1, &members);
-    call(&Plain, NodeId(2), Purpose::Urgent, &first).unwrap();
+    call(&PlainConnector, NodeId(2), Purpose::Urgent, &first).unwrap();
     first.own.disk = 9;
-    let refused = call(&Plain, NodeId(2), Purpose::Urgent, &first).err();
+    let refused = call(&PlainConnector, NodeId(2), Purpose::Urgent, &first).err();
     assert!(refused.is_some_and(|error| error.to_string().contains("another disk than before")));
     // The refusal brings the hello from which the node learns that it must halt.
     assert!(matches!(events.try_recv(), Ok(Event::Message(message, _)) if is_hello(&message)));
     // An operator removes node 1 and adds it again. Its new disk is then accepted.
     members.insert(NodeId(1), Member::at("127.0.0.1:1"));
-    call(&Plain, NodeId(2), Purpose::Urgent, &first).unwrap();
+    call(&PlainConnector, NodeId(2), Purpose::Urgent, &first).unwrap();
 }
 
 #[test]
@@ -464,7 +464,7 @@ fn removed_node_is_refused_and_its_open_connection_ends() {
     members.insert(NodeId(1), Member { disk: 1, ..known });
     members.set_committed_configuration(vec![NodeId(2)]);
     thread::sleep(REMOVAL_GRACE_PERIOD);
-    let refused = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).err();
+    let refused = call(&PlainConnector, NodeId(2), Purpose::Urgent, &first.inbox).err();
     assert!(refused.is_some_and(|error| {
         error
             .to_string()
@@ -524,21 +524,21 @@ fn stopped_transport_ends_stalled_transfers_in_both_directions() {
     members.insert(NodeId(2), Member::at(&hanging.local_addr().unwrap().to_string()));
     let ((began, began_receiver), tcp) = (channel(), first.tcp.clone());
     let sent = thread::spawn(move || {
-        let mut data = Stalled {
+        let mut data = StalledReader {
             began: Some(began),
             resume: None,
         };
         tcp.send_snapshot(snapshot(1, 2), 1 << 40, &mut data)
     });
     let (mut stream, _) = hanging.accept().unwrap();
-    stream.write_all(ACCEPTED).unwrap();
+    stream.write_all(HANDSHAKE_ACCEPTED).unwrap();
     began_receiver.recv_timeout(LIMIT).unwrap();
     // Node 2 may have a slow disk, so the sender must continue to wait.
     thread::sleep(ELECTION_TIMEOUT * 10);
     assert!(!sent.is_finished(), "the transfer ended too early");
     // Node 3 opens a connection for a snapshot, and then sends nothing.
     let (third, _events) = inbox(3, &members);
-    let mut received = call(&Plain, NodeId(1), Purpose::Snapshot, &third).unwrap();
+    let mut received = call(&PlainConnector, NodeId(1), Purpose::Snapshot, &third).unwrap();
 
     first.tcp.stop();
     let error = sent.join().unwrap().unwrap_err();
@@ -575,7 +575,7 @@ fn invalid_message_closes_only_its_own_connection() {
             frame(&heartbeat(3, 2).encode()),
         ),
     ] {
-        let mut stream = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).unwrap();
+        let mut stream = call(&PlainConnector, NodeId(2), Purpose::Urgent, &first.inbox).unwrap();
         stream.write_all(&bytes).unwrap();
         let closed = stream.read(&mut [0]);
         assert!(
@@ -584,7 +584,7 @@ fn invalid_message_closes_only_its_own_connection() {
         );
     }
     // This connection announces a long message and never sends it.
-    let mut unfinished = call(&Plain, NodeId(2), Purpose::Urgent, &first.inbox).unwrap();
+    let mut unfinished = call(&PlainConnector, NodeId(2), Purpose::Urgent, &first.inbox).unwrap();
     unfinished.write_all(&(1_u32 << 29).to_le_bytes()).unwrap();
     first.tcp.send(heartbeat(1, 2));
     assert_eq!(

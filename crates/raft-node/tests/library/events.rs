@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-const NEW: NodeId = NodeId(4);
+const NEW_NODE: NodeId = NodeId(4);
 
 fn cluster() -> (Local, [Memory; 3], [Node<Counter>; 3]) {
     let (network, disks) = (Local::new(), FOUNDERS.map(|_| Memory::new()));
@@ -93,9 +93,9 @@ fn async_reader_learns_of_a_new_leader_and_of_the_end() {
 fn one_call_at_a_follower_adds_a_voter() {
     let (network, _, nodes) = cluster();
     let mut events = nodes[0].events();
-    let added = follower(&nodes).add_member(NEW, "four", LIMIT);
-    events_until(&mut events, ClusterEvent::Joined(NEW));
-    let new = start(NEW, Memory::new(), network.join(NEW));
+    let added = follower(&nodes).add_member(NEW_NODE, "four", LIMIT);
+    events_until(&mut events, ClusterEvent::Joined(NEW_NODE));
+    let new = start(NEW_NODE, Memory::new(), network.join(NEW_NODE));
     added.wait().unwrap();
     let has_three_configurations = |voters: &Vec<Vec<u32>>| voters.len() == 3;
     let voters = eventually(|| {
@@ -105,21 +105,21 @@ fn one_call_at_a_follower_adds_a_voter() {
             .filter(has_three_configurations)
     });
     assert_eq!(voters, [vec![1, 2, 3], vec![1, 2, 3], vec![1, 2, 3, 4]]);
-    assert_eq!(nodes[1].add_member(NEW, "four", LIMIT).wait(), Ok(()));
+    assert_eq!(nodes[1].add_member(NEW_NODE, "four", LIMIT).wait(), Ok(()));
 }
 
 #[test]
 fn new_node_keeps_the_address_under_which_it_was_added_however_late_it_applies_the_log() {
     let (network, _, nodes) = cluster();
-    let new = start(NEW, Memory::new(), network.join(NEW));
+    let new = start(NEW_NODE, Memory::new(), network.join(NEW_NODE));
     // The state machine applies nothing while this closure runs.
     let (release, held) = std::sync::mpsc::channel::<()>();
     let _read = new.read_local(move |_| held.recv());
-    nodes[0].add_member(NEW, "four", LIMIT).wait().unwrap();
+    nodes[0].add_member(NEW_NODE, "four", LIMIT).wait().unwrap();
     // Several attempts to announce fit into this time.
     std::thread::sleep(Duration::from_millis(500));
     drop(release);
-    let announced = eventually(|| nodes[0].members().get(NEW).filter(|member| member.disk != 0));
+    let announced = eventually(|| nodes[0].members().get(NEW_NODE).filter(|member| member.disk != 0));
     assert_eq!(announced.address, "four");
 }
 
@@ -127,25 +127,25 @@ fn new_node_keeps_the_address_under_which_it_was_added_however_late_it_applies_t
 fn learner_that_never_answers_is_not_promoted() {
     let (_network, _, nodes) = cluster();
     let error = nodes[0]
-        .add_member(NEW, "nowhere", Duration::from_secs(1))
+        .add_member(NEW_NODE, "nowhere", Duration::from_secs(1))
         .wait()
         .unwrap_err();
     assert!(
         matches!(
             error,
-            RequestError::NotJoined { node: NEW } | RequestError::NoLeader
+            RequestError::NotJoined { node: NEW_NODE } | RequestError::NoLeader
         ),
         "{error}"
     );
-    change(&nodes, Step::AddLearner(NEW));
-    let is_refused = |node: &Node<Counter>| match node.change_members(Change::one(Step::AddVoter(NEW))).wait()
-    {
-        Ok(()) => panic!("it was promoted"),
-        Err(error) => matches!(
-            error,
-            RequestError::Members(ChangeError::NotCaughtUp { node: NEW, .. })
-        ),
-    };
+    change(&nodes, Step::AddLearner(NEW_NODE));
+    let is_refused =
+        |node: &Node<Counter>| match node.change_members(Change::one(Step::AddVoter(NEW_NODE))).wait() {
+            Ok(()) => panic!("it was promoted"),
+            Err(error) => matches!(
+                error,
+                RequestError::Members(ChangeError::NotCaughtUp { node: NEW_NODE, .. })
+            ),
+        };
     eventually(|| nodes.iter().any(is_refused).then_some(()));
 }
 
@@ -180,11 +180,11 @@ fn local_read_works_without_a_majority() {
 
 #[test]
 fn watcher_is_not_notified_again_when_another_one_subscribes() {
-    let options = Options::new(NEW, [NEW]);
+    let options = Options::new(NEW_NODE, [NEW_NODE]);
     let node = Node::start(
         &options,
         Memory::new(),
-        Local::new().join(NEW),
+        Local::new().join(NEW_NODE),
         Counter::default(),
     )
     .unwrap();
@@ -237,9 +237,15 @@ fn missing_addresses_are_named_as_the_reason_for_no_leader() {
 
 #[test]
 fn real_node_refuses_to_switch_a_rule_off() {
-    let mut options = Options::new(NEW, [NEW]);
-    let start =
-        |options: &Options| Node::start(options, Memory::new(), Local::new().join(NEW), Counter::default());
+    let mut options = Options::new(NEW_NODE, [NEW_NODE]);
+    let start = |options: &Options| {
+        Node::start(
+            options,
+            Memory::new(),
+            Local::new().join(NEW_NODE),
+            Counter::default(),
+        )
+    };
     let mut broken = raft::Rules::ALL;
     broken.apply_waits_for_disk = false;
     let changed = start(&options)

@@ -2,7 +2,7 @@
 //! datagrams.
 
 use crate::support::{LIMIT, wait_until};
-use crate::{Cluster, Text, length, submit};
+use crate::{Cluster, TextMachine, length, submit};
 use raft::NodeId;
 use raft_node::transport::Udp;
 use std::io;
@@ -91,7 +91,7 @@ fn cluster(network: &Arc<Network>) -> Cluster {
     }
     for id in cluster.founders.clone() {
         let udp = Udp::with(cluster.port(id)).unwrap();
-        cluster.start_with(id, udp, Text::default());
+        cluster.start_with(id, udp, TextMachine::default());
     }
     cluster
 }

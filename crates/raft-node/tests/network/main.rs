@@ -22,9 +22,9 @@ use tempfile::TempDir;
 
 /// A state machine that collects bytes. Its snapshot contains everything that was submitted.
 #[derive(Debug, Default)]
-struct Text(Vec<u8>);
+struct TextMachine(Vec<u8>);
 
-impl StateMachine for Text {
+impl StateMachine for TextMachine {
     fn apply(&mut self, command: Command<'_>) -> Vec<u8> {
         self.0.extend(command.bytes);
         Vec::new()
@@ -41,7 +41,7 @@ impl StateMachine for Text {
     }
 }
 
-type Cluster = support::Cluster<Text, Directory>;
+type Cluster = support::Cluster<TextMachine, Directory>;
 
 /// Returns a cluster that takes snapshots early. Its nodes have not started yet.
 fn cluster(count: u32) -> Cluster {
@@ -52,7 +52,7 @@ fn cluster(count: u32) -> Cluster {
 }
 
 #[track_caller]
-fn length(node: &Node<Text>) -> usize {
+fn length(node: &Node<TextMachine>) -> usize {
     read(node, |text| text.0.len())
 }
 
@@ -153,7 +153,7 @@ fn node_refuses_data_of_another_node_and_leaves_it_unchanged() {
         let options = Options::new(NodeId(id), [NodeId(id)]);
         let disk = Segments::open(data, NodeId(id), cluster_id).unwrap();
         let tcp = Tcp::listen("127.0.0.1:0").unwrap();
-        let started = Node::start(&options, disk, tcp, Text::default());
+        let started = Node::start(&options, disk, tcp, TextMachine::default());
         started.unwrap_err().to_string()
     };
     let own = Options::new(NodeId(1), [NodeId(1)]).config.cluster;

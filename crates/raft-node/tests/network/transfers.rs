@@ -1,7 +1,7 @@
 //! Tests clusters in which a snapshot takes a long time to arrive.
 
-use crate::support::{Gate, LIMIT, Slow, timeouts, wait_until};
-use crate::{Cluster, Text, cluster, length, submit};
+use crate::support::{Gate, LIMIT, SlowTransport, timeouts, wait_until};
+use crate::{Cluster, TextMachine, cluster, length, submit};
 use raft_node::{Ended, Node, NodeId};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,26 +13,26 @@ use std::thread;
 fn cluster_with_late_node(gate: &Arc<Gate>) -> (Cluster, NodeId, usize) {
     let mut cluster = cluster(3).with(|options| timeouts::set(&mut options.config, 500));
     for id in [1, 2].map(NodeId) {
-        let slow = Slow(cluster.port(id), gate.clone());
-        cluster.start_with(id, slow, Text::default());
+        let slow = SlowTransport(cluster.port(id), gate.clone());
+        cluster.start_with(id, slow, TextMachine::default());
     }
     let leader = cluster.steady_leader();
     write(&cluster[leader], 3);
     cluster.start(NodeId(3));
     wait_until(|| gate.snapshots() > 0);
-    (cluster, leader, 3 * ROUND)
+    (cluster, leader, 3 * BYTES_PER_SNAPSHOT)
 }
 
 /// The number of bytes to submit for each snapshot. It is larger than `Options::snapshot_bytes`, so the nodes
 /// take a snapshot and delete old entries.
-const ROUND: usize = 250_000;
+const BYTES_PER_SNAPSHOT: usize = 250_000;
 
 /// Submits commands until the node has taken `snapshots` more snapshots.
-fn write(node: &Node<Text>, snapshots: u64) {
+fn write(node: &Node<TextMachine>, snapshots: u64) {
     for _ in 0..snapshots {
         let before = node.metrics().snapshots.load(Ordering::Relaxed);
         for _ in 0..25 {
-            submit(node, &[7; ROUND / 25]);
+            submit(node, &[7; BYTES_PER_SNAPSHOT / 25]);
         }
         wait_until(|| node.metrics().snapshots.load(Ordering::Relaxed) > before);
     }
@@ -45,7 +45,7 @@ fn leader_keeps_later_log_entries_during_a_snapshot_transfer() {
     let (cluster, leader, bytes) = cluster_with_late_node(&gate);
     write(&cluster[leader], 3);
     drop(closed);
-    assert_eq!(length(&cluster[NodeId(3)]), bytes + 3 * ROUND);
+    assert_eq!(length(&cluster[NodeId(3)]), bytes + 3 * BYTES_PER_SNAPSHOT);
     assert_eq!(gate.snapshots(), 1, "snapshots were sent");
 }
 

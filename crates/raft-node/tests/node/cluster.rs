@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
-const FIRST: NodeId = NodeId(1);
+const FIRST_NODE: NodeId = NodeId(1);
 
 /// A state machine that stores the submitted numbers in order, and answers with their count.
 #[derive(Default)]
@@ -163,22 +163,22 @@ fn added_node_votes_and_removed_node_does_not() {
     let mut cluster = cluster(1);
     let [second, third] = [2, 3].map(NodeId);
     let change = |node: &Node<Ledger>, step| node.change_members(Change::one(step)).wait_for(LIMIT);
-    submit(&cluster[FIRST], 7);
+    submit(&cluster[FIRST_NODE], 7);
     for id in [second, third] {
         cluster.start(id);
         cluster.reconfigure(timeouts::steady);
-        change(&cluster[FIRST], Step::AddLearner(id)).unwrap();
-        retry(|| change(&cluster[FIRST], Step::AddVoter(id)));
+        change(&cluster[FIRST_NODE], Step::AddLearner(id)).unwrap();
+        retry(|| change(&cluster[FIRST_NODE], Step::AddVoter(id)));
     }
-    cluster[FIRST]
+    cluster[FIRST_NODE]
         .transfer_leadership(second)
         .wait_for(LIMIT)
         .unwrap();
     wait_until(|| cluster.leader() == second);
     submit(&cluster[second], 8);
     // The new leader refuses until node 3 has answered it.
-    retry(|| change(&cluster[second], Step::Remove(FIRST)));
-    cluster.kill(FIRST);
+    retry(|| change(&cluster[second], Step::Remove(FIRST_NODE)));
+    cluster.kill(FIRST_NODE);
     assert_eq!(read(&cluster[third]), [7, 8]);
     assert_eq!(cluster.status(third).configuration.voters(), [second, third]);
 }
@@ -236,7 +236,7 @@ fn paused_node_refuses_requests_until_it_is_resumed() {
 #[test]
 fn settings_can_be_changed_while_the_node_is_running() {
     let cluster = cluster(1);
-    let node = &cluster[FIRST];
+    let node = &cluster[FIRST_NODE];
     cluster.leader();
     node.reconfigure(|config| config.command_bytes_max = 40)
         .wait()
@@ -264,9 +264,9 @@ fn members_learn_each_others_addresses_from_the_log() {
 
 /// A state machine that needs 50 ms for each command, and counts them.
 #[derive(Default)]
-struct Slow(Arc<AtomicU64>);
+struct SlowMachine(Arc<AtomicU64>);
 
-impl StateMachine for Slow {
+impl StateMachine for SlowMachine {
     fn apply(&mut self, _command: Command<'_>) -> Vec<u8> {
         thread::sleep(Duration::from_millis(50));
         self.0.fetch_add(1, Ordering::SeqCst);
@@ -286,16 +286,20 @@ impl StateMachine for Slow {
 fn node_shuts_down_without_applying_all_entries_if_no_client_waits() {
     let (mut fast, commands) = (Cluster::<Ledger>::new(1).started(), 100);
     for number in 0..commands {
-        submit(&fast[FIRST], number);
+        submit(&fast[FIRST_NODE], number);
     }
-    fast.kill(FIRST);
+    fast.kill(FIRST_NODE);
     let (mut slow, applied) = (Cluster::new(1), Arc::<AtomicU64>::default());
     slow.disks = fast.disks;
-    slow.start_with(FIRST, slow.network.join(FIRST), Slow(applied.clone()));
+    slow.start_with(
+        FIRST_NODE,
+        slow.network.join(FIRST_NODE),
+        SlowMachine(applied.clone()),
+    );
     wait_until(|| applied.load(Ordering::SeqCst) > 0);
     // The node then also waits for the announcement of its address.
     thread::sleep(Duration::from_millis(700));
-    slow[FIRST].shut_down();
+    slow[FIRST_NODE].shut_down();
     assert!(applied.load(Ordering::SeqCst) < commands);
 }
 

@@ -1,6 +1,6 @@
 //! Tests how a node reacts to a disk that fails, hangs, or is replaced by an old copy, and what it deletes.
 
-use crate::support::{self, Counter, Directory, Gate, LIMIT, Slow, retry, timeouts, wait_until};
+use crate::support::{self, Counter, Directory, Gate, LIMIT, SlowTransport, retry, timeouts, wait_until};
 use raft::{Change, Micros, ProgressState, Step};
 use raft_node::storage::{Memory, Origin, Segments, SnapshotReader, SnapshotWriter, StorageError, Stored};
 use raft_node::{Ended, Index, Node, NodeId, Options, Storage};
@@ -225,7 +225,7 @@ fn while_a_snapshot_is_sent(test: impl FnOnce(&Cluster, &Gate, MutexGuard<'_, ()
     let held = gate.closed.lock().unwrap();
     cluster.start_with(
         ONE,
-        Slow(cluster.network.join(ONE), gate.clone()),
+        SlowTransport(cluster.network.join(ONE), gate.clone()),
         Counter::default(),
     );
     save_snapshot(&cluster[ONE]);

@@ -235,7 +235,7 @@ fn commands_of_version_3_answer_as_in_redis() {
 
 #[test]
 fn flush_aborts_transactions_and_notifies_listeners() {
-    let (mut log, (sender, heard)) = (Log::default(), std::sync::mpsc::channel());
+    let (mut log, (sender, received_changes)) = (Log::default(), std::sync::mpsc::channel());
     log.run("SET other 1");
     let missing = log.store.version(b"x");
     log.run("SET x 1");
@@ -244,7 +244,7 @@ fn flush_aborts_transactions_and_notifies_listeners() {
         .listen(Box::new(move |event| sender.send(format!("{event:?}")).is_ok()));
     log.run("FLUSHDB");
     assert_eq!(
-        heard.try_iter().collect::<Vec<_>>(),
+        received_changes.try_iter().collect::<Vec<_>>(),
         [format!("Replaced({})", log.index)]
     );
     log.restart();
@@ -422,9 +422,9 @@ fn snapshot_restores_the_complete_key_value_store() {
 fn listener_receives_each_change_until_it_unsubscribes() {
     let mut log = Log::default();
     let (sender, receiver) = std::sync::mpsc::channel();
-    log.store.listen(Box::new(move |heard| {
-        let Heard::Changes([change]) = heard else {
-            panic!("{heard:?}")
+    log.store.listen(Box::new(move |received_changes| {
+        let Heard::Changes([change]) = received_changes else {
+            panic!("{received_changes:?}")
         };
         sender.send((change.index, change.value.clone())).is_ok() && change.index < 3
     }));
@@ -561,8 +561,10 @@ fn append_stops_at_16_mib_and_listeners_do_not_get_every_copy() {
     let mut log = Log::default();
     log.run(&format!("SET v {}", "x".repeat((16 << 20) - 7)));
     let (sender, receiver) = std::sync::mpsc::channel();
-    log.store.listen(Box::new(move |heard| {
-        let Heard::Changes(changes) = heard else { panic!() };
+    log.store.listen(Box::new(move |received_changes| {
+        let Heard::Changes(changes) = received_changes else {
+            panic!()
+        };
         let lengths = changes.iter().map(|change| change.value.as_ref().unwrap().len());
         sender.send(lengths.collect::<Vec<_>>()).is_ok()
     }));

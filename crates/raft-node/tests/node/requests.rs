@@ -97,12 +97,12 @@ fn panic_while_a_snapshot_is_saved_stops_the_node() {
 
 /// A transport that panics when it sends a message, either on the protocol's own thread or on others.
 #[derive(Clone)]
-struct Broken {
+struct PanickingTransport {
     on_own_thread: bool,
     inbox: Arc<OnceLock<Inbox>>,
 }
 
-impl Transport for Broken {
+impl Transport for PanickingTransport {
     fn start(&self, inbox: Inbox) -> Result<(), TransportError> {
         self.inbox.set(inbox).unwrap();
         Ok(())
@@ -123,7 +123,7 @@ impl Transport for Broken {
 /// Starts one node of two. `send` must make it send a message on the thread on which that panics.
 fn panic_in_transport(on_own_thread: bool, send: impl FnOnce(&Node<Empty>, &Inbox)) {
     let inbox = Arc::default();
-    let transport = Broken { on_own_thread, inbox };
+    let transport = PanickingTransport { on_own_thread, inbox };
     let node = start(&[ID, NodeId(2)], transport.clone(), Empty::default());
     send(&node, transport.inbox.get().unwrap());
     // A request that is handled before the message is sent finds a running node without a leader.

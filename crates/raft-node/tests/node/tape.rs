@@ -11,7 +11,7 @@ use std::thread::{self, JoinHandle, sleep};
 use std::time::{Duration, Instant};
 
 /// The size in bytes of a tape that keeps all steps of a test.
-const LARGE: usize = 1 << 30;
+const LARGE_TAPE_BYTES: usize = 1 << 30;
 
 fn cluster(tape_bytes: fn(NodeId) -> usize) -> Cluster<Counter> {
     let cluster = Cluster::new(3).with(move |options| {
@@ -23,12 +23,12 @@ fn cluster(tape_bytes: fn(NodeId) -> usize) -> Cluster<Counter> {
     cluster.started()
 }
 
-type Seen = Arc<Mutex<Vec<Status>>>;
+type SeenStatuses = Arc<Mutex<Vec<Status>>>;
 
 /// Collects the statuses that nodes report, with a thread for each node.
 #[derive(Default)]
 struct Observer {
-    threads: BTreeMap<NodeId, (JoinHandle<()>, Seen)>,
+    threads: BTreeMap<NodeId, (JoinHandle<()>, SeenStatuses)>,
     /// The running nodes, to which the client threads send their commands.
     nodes: Arc<Mutex<Vec<Node<Counter>>>>,
     ended: Vec<(Tape, Vec<Status>)>,
@@ -42,7 +42,7 @@ impl Observer {
     }
 
     fn add(&mut self, node: &Node<Counter>) {
-        let seen = Seen::default();
+        let seen = SeenStatuses::default();
         let (watched, statuses) = (node.clone(), seen.clone());
         let thread = thread::spawn(move || {
             while let Ok(status) = watched.status().wait() {
@@ -151,7 +151,7 @@ fn compare_logs(one: &raft::Node, other: &raft::Node) {
 #[test]
 fn replay_reproduces_every_status_that_a_busy_node_reported() {
     // The tape of node 3 is so small that it keeps only the latest steps.
-    let mut cluster = cluster(|id| if id == NodeId(3) { 1 } else { LARGE });
+    let mut cluster = cluster(|id| if id == NodeId(3) { 1 } else { LARGE_TAPE_BYTES });
     let (stop, answered) = (Arc::default(), Arc::default());
     let mut observer = Observer::of(&cluster);
     let clients = clients(&observer, &stop, &answered);
@@ -218,7 +218,7 @@ fn replay_reproduces_every_status_that_a_busy_node_reported() {
 
 #[test]
 fn tape_read_in_parts_contains_each_step_exactly_once() {
-    let mut cluster = cluster(|_| LARGE);
+    let mut cluster = cluster(|_| LARGE_TAPE_BYTES);
     let (stop, answered) = (Arc::default(), Arc::default());
     let mut observer = Observer::of(&cluster);
     let clients = clients(&observer, &stop, &answered);
@@ -252,7 +252,7 @@ fn tape_read_in_parts_contains_each_step_exactly_once() {
 
 #[test]
 fn node_sends_nothing_to_a_node_that_is_cut_off() {
-    let cluster = cluster(|_| LARGE);
+    let cluster = cluster(|_| LARGE_TAPE_BYTES);
     let leader = cluster.steady_leader();
     let other = NodeId(leader.0 % 3 + 1);
     let (sender, receiver) = (&cluster[leader], &cluster[other]);
@@ -285,7 +285,7 @@ fn node_sends_nothing_to_a_node_that_is_cut_off() {
 fn entry_cache_of_a_node_with_a_tape_is_at_most_16_mib() {
     let node = |tape_bytes| alone::<Counter>(move |options| options.tape_bytes = tape_bytes);
     assert!(node(0).tape().is_none());
-    let recorded = node(LARGE);
+    let recorded = node(LARGE_TAPE_BYTES);
     for cache in [0, 1 << 30, 1_000] {
         let change = move |config: &mut Config| config.entry_cache_bytes_max = cache;
         recorded.reconfigure(change).wait().unwrap();
@@ -381,7 +381,7 @@ fn processor_time() -> f64 {
 
 #[cfg(feature = "server")]
 mod http {
-    use super::{LARGE, replay};
+    use super::{LARGE_TAPE_BYTES, replay};
     use crate::support::{Cluster, Response, http};
     use raft::{NodeId, Role};
     use raft_node::Node;
@@ -413,7 +413,7 @@ mod http {
 
     #[test]
     fn tape_can_be_read_in_several_http_requests() {
-        let (node, server) = start(LARGE, false);
+        let (node, server) = start(LARGE_TAPE_BYTES, false);
         let earlier = micros();
         let first = post(&server, "/v1/tape", "secret", r#"{"seconds": 60}"#);
         let now: u64 = first.header("x-now").parse().unwrap();
@@ -455,7 +455,7 @@ mod http {
 
     #[test]
     fn http_request_can_cut_links_only_to_other_members() {
-        let (_node, server) = start(LARGE, true);
+        let (_node, server) = start(LARGE_TAPE_BYTES, true);
         for (body, expected) in [
             (r#"{"to": 1, "cut": true}"#, 409),
             (r#"{"to": 9, "cut": true}"#, 409),

@@ -4,7 +4,7 @@ use crate::support::{Servers, wait_until};
 use raft_node::NodeId;
 use std::time::{Duration, Instant};
 
-const MASTER: &str = "SENTINEL get-master-addr-by-name raftarium";
+const GET_MASTER_COMMAND: &str = "SENTINEL get-master-addr-by-name raftarium";
 
 fn cluster() -> Servers {
     Servers::start(|settings| {
@@ -26,7 +26,7 @@ fn cut_off_leader(cluster: &Servers) -> usize {
 fn every_node_names_the_leader_and_the_other_nodes() {
     let cluster = cluster();
     let mut client = cluster.redis(0);
-    wait_until(|| client.ask(MASTER) == format!("::{}|7000", cluster.leader_and_others()[0] + 1));
+    wait_until(|| client.ask(GET_MASTER_COMMAND) == format!("::{}|7000", cluster.leader_and_others()[0] + 1));
     assert_eq!(
         client.ask("SENTINEL SENTINELS raftarium"),
         "name|::2:7000|ip|::2|port|7000|flags|sentinel|name|::3:7000|ip|::3|port|7000|flags|sentinel"
@@ -48,7 +48,7 @@ fn node_without_other_addresses_names_itself() {
     let cluster = Servers::start(|_| {});
     for (node, server) in cluster.servers.iter().enumerate() {
         let own = format!("127.0.0.1|{}", server.redis().unwrap().port());
-        wait_until(|| cluster.redis(node).ask(MASTER) == own);
+        wait_until(|| cluster.redis(node).ask(GET_MASTER_COMMAND) == own);
     }
 }
 
@@ -57,7 +57,7 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
     let cluster = cluster();
     let [_, other, _] = cluster.leader_and_others();
     let (mut by_name, mut by_pattern) = (cluster.redis(other), cluster.redis(other));
-    wait_until(|| by_name.ask(MASTER) != "*-1");
+    wait_until(|| by_name.ask(GET_MASTER_COMMAND) != "*-1");
     assert_eq!(
         by_name.ask("SUBSCRIBE +switch-master"),
         "subscribe|+switch-master|:1"
@@ -69,7 +69,7 @@ fn new_leader_is_announced_and_the_old_one_names_no_master() {
     // On a busy machine, another node may lead by now.
     let old = cluster.leader_and_others()[0];
     cluster.cut_off(old);
-    wait_until(|| cluster.redis(old).ask(MASTER) == "*-1");
+    wait_until(|| cluster.redis(old).ask(GET_MASTER_COMMAND) == "*-1");
     assert!(
         cluster
             .redis(old)

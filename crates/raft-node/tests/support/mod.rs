@@ -18,5 +18,5 @@ pub(crate) use http::{Connection, Response, http};
 pub(crate) use redis::Client;
 #[cfg(feature = "server")]
 pub(crate) use servers::Servers;
-pub(crate) use slow::{Gate, Slow};
+pub(crate) use slow::{Gate, SlowTransport};
 pub(crate) use wait::{LIMIT, eventually, retry, wait_until};

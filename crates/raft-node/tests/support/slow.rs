@@ -7,7 +7,7 @@ use std::io::{self, Read};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-pub(crate) struct Slow<T>(pub(crate) T, pub(crate) Arc<Gate>);
+pub(crate) struct SlowTransport<T>(pub(crate) T, pub(crate) Arc<Gate>);
 
 #[derive(Default)]
 pub(crate) struct Gate {
@@ -24,7 +24,7 @@ impl Gate {
     }
 }
 
-impl<T: Transport> Transport for Slow<T> {
+impl<T: Transport> Transport for SlowTransport<T> {
     fn start(&self, inbox: Inbox) -> Result<(), TransportError> {
         self.0.start(inbox)
     }

@@ -10,7 +10,7 @@ use crate::settings::{NodeSetting, Row, Settings};
 use raft::{Change, Micros, NodeId, Step, Transition};
 
 /// Number of optional fields in a [`SerializedAction`].
-const PARTS: u32 = 15;
+const OPTIONAL_FIELD_COUNT: u32 = 15;
 
 impl Action {
     /// Largest number of groups in a partition, and of nodes in a group.
@@ -86,7 +86,7 @@ impl Action {
             value,
         } = self.clone().into();
         packer.number(kind as u64);
-        let parts: [bool; PARTS as usize] = [
+        let parts: [bool; OPTIONAL_FIELD_COUNT as usize] = [
             node.is_some(),
             from.is_some(),
             to.is_some(),
@@ -160,7 +160,7 @@ impl Action {
             .and_then(|position| ActionKind::ALL.get(position))
             .ok_or(PackError::Unknown("an action"))?;
         let parts = from.number()?;
-        if parts >> PARTS != 0 {
+        if parts >> OPTIONAL_FIELD_COUNT != 0 {
             return Err(PackError::Unknown("a part of an action"));
         }
         let has = |bit: u32| parts >> bit & 1 == 1;

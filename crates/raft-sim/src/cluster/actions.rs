@@ -46,7 +46,7 @@ impl Cluster {
             }
             Action::Partition { groups } => self.partition(&groups, event),
             Action::MendAll => {
-                self.for_each_link(|cluster, from, to| cluster.network.set_cut(from, to, None))
+                self.for_each_link(|cluster, from, to| cluster.network.set_cut(from, to, None));
             }
             Action::SetLink { from, to, dials } => self.network.set_link_settings(from, to, dials),
             Action::SetAllLinks { dials } => {
@@ -85,7 +85,7 @@ impl Cluster {
             Action::Transfer { node, to } => self.transfer(node, to, event),
             Action::TakeSnapshot { node } => self.take_snapshot(node, causes),
             Action::Compact { node } => {
-                if let Some(upto) = self.server(node).map(|server| server.disk.saved_upto()) {
+                if let Some(upto) = self.server(node).map(|server| server.disk.snapshot_index()) {
                     self.compact(node, upto, event);
                 }
             }
@@ -98,7 +98,7 @@ impl Cluster {
                 self.adjust_clock(node, event, |clock, now| clock.set(now, dial));
             }
             Action::JumpClock { node, by } => {
-                self.adjust_clock(node, event, |clock, now| clock.jump(now, by))
+                self.adjust_clock(node, event, |clock, now| clock.jump(now, by));
             }
             Action::StallDisk { node } => self.stall_disk(node),
             Action::UnstallDisk { node } => self.unstall_disk(node, event),

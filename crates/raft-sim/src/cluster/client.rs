@@ -18,10 +18,10 @@ use raft::sessions::Request;
 use raft::{ClientId, Index, Instant, Micros, NodeId, Serial};
 
 /// Maximum number of settled submissions to keep.
-const SETTLED_MAX: usize = 64;
+const SETTLED_SUBMISSIONS_MAX: usize = 64;
 /// In a session, the number of a new command minus the number of the oldest unanswered command must be less
 /// than this limit. The limit is half the number of answers that a state machine keeps for each session.
-const WINDOW: u64 = 32;
+const SESSION_SERIAL_WINDOW: u64 = 32;
 /// Delay before the next attempt if no leader is known.
 pub(crate) const NO_LEADER_BACKOFF: Micros = Micros::from_millis(100);
 
@@ -30,7 +30,7 @@ pub(crate) struct Submission {
     pub(crate) ask: ClientRequest,
     pub(crate) node: NodeId,
     /// Last node chosen by round robin. Leader hints do not change it, so every node is tried eventually.
-    pub(crate) tried: NodeId,
+    pub(crate) round_robin_node: NodeId,
     pub(crate) attempts: u32,
     pub(crate) since: Instant,
     /// Highest log index of all requests that were answered before this one was made. Used only by the
@@ -72,7 +72,7 @@ pub(crate) struct Client {
     rules: HostRules,
     session: Option<Session>,
     /// Unanswered request for a new session.
-    registering: Option<SubmissionId>,
+    pending_registration: Option<SubmissionId>,
 }
 
 impl Session {
@@ -80,7 +80,7 @@ impl Session {
     fn has_room(&self) -> bool {
         self.open
             .first()
-            .is_none_or(|first| self.next.0 - first.0 < WINDOW)
+            .is_none_or(|first| self.next.0 - first.0 < SESSION_SERIAL_WINDOW)
     }
 }
 
@@ -99,7 +99,7 @@ impl Client {
         let submission = Submission {
             ask,
             node,
-            tried: node,
+            round_robin_node: node,
             attempts: 0,
             since: now,
             after: Index::ZERO,
@@ -111,7 +111,7 @@ impl Client {
             session_serial: None,
         };
         self.submissions.insert(id, submission);
-        while self.settled > SETTLED_MAX {
+        while self.settled > SETTLED_SUBMISSIONS_MAX {
             self.settled -= 1;
             let oldest = self.submissions.iter().find(|(_, one)| one.state.is_settled());
             if let Some(oldest) = oldest.map(|(id, _)| *id) {
@@ -138,7 +138,7 @@ impl Client {
 
     /// Node to ask for a new session, if submissions wait for one and none has been requested.
     pub(crate) fn needs_session(&self) -> Option<NodeId> {
-        let without = self.session.is_none() && self.registering.is_none();
+        let without = self.session.is_none() && self.pending_registration.is_none();
         let first = without.then(|| self.waiting().next()).flatten()?;
         self.submissions.get(&first).map(|submission| submission.node)
     }
@@ -154,16 +154,16 @@ impl Client {
 
     /// Creates a request for a session, unless a session or such a request exists.
     pub(crate) fn register(&mut self, node: NodeId, now: Instant) -> Option<SubmissionId> {
-        if self.registering.is_some() || self.session.is_some() {
+        if self.pending_registration.is_some() || self.session.is_some() {
             return None;
         }
         let id = self.add(ClientRequest::Register, node, now);
-        self.registering = Some(id);
+        self.pending_registration = Some(id);
         Some(id)
     }
 
     pub(crate) fn registered(&mut self, client: ClientId) {
-        self.registering = None;
+        self.pending_registration = None;
         self.session = Some(Session {
             client,
             next: Serial(1),

@@ -153,7 +153,7 @@ impl Disk {
     /// Adds a snapshot if none covers the entries that are missing at the beginning of the log. Without it, a
     /// node could not start from this disk.
     pub(crate) fn ensure_base_snapshot(&mut self, configuration: Configuration) {
-        if self.base.index > self.saved_upto() {
+        if self.base.index > self.snapshot_index() {
             let last = self.base;
             self.snapshot = Some(self.snapshot_without_data(&Snapshot { last, configuration }));
         }
@@ -289,7 +289,7 @@ impl Disk {
     pub(crate) fn configuration(&self) -> Option<(Index, Configuration)> {
         let latest = self.configurations.iter().rev();
         latest
-            .take_while(|index| **index > self.saved_upto())
+            .take_while(|index| **index > self.snapshot_index())
             .find_map(|index| match self.get(*index)?.payload {
                 Payload::Configuration(bytes) => Some((*index, Configuration::decode(bytes).ok()?)),
                 _ => None,
@@ -297,7 +297,7 @@ impl Disk {
     }
 
     /// Last index that the snapshot covers; 0 without a snapshot.
-    pub(crate) fn saved_upto(&self) -> Index {
+    pub(crate) fn snapshot_index(&self) -> Index {
         self.snapshot
             .as_ref()
             .map_or(Index::ZERO, |saved| saved.snapshot.last.index)

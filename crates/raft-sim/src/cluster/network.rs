@@ -29,7 +29,7 @@ const DUPLICATE_SALT: u64 = 4;
 /// Mixed into the seed to give the network its own random numbers.
 const NETWORK_SALT: u64 = 0x6e65_7477_6f72_6b00;
 /// Maximum number of lost messages to keep for display.
-const LOST_MAX: usize = 64;
+const LOST_MESSAGES_MAX: usize = 64;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Content {
@@ -261,7 +261,7 @@ impl Network {
         at: Instant,
         why: LossReason,
     ) {
-        if self.lost.len() == LOST_MAX {
+        if self.lost.len() == LOST_MESSAGES_MAX {
             self.lost.pop_front();
         }
         self.lost.push_back(view(packet, sent, arrives, Some((at, why))));

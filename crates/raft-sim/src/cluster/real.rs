@@ -29,7 +29,7 @@ use tapes::{RealEvent, RealEventKind, TapeCursor, Tapes};
 
 /// Maximum length of `RealCluster::late`. It contains messages that are shown as lost, because the tapes do
 /// not contain their arrival yet.
-const LATE_MAX: usize = 256;
+const LATE_MESSAGES_MAX: usize = 256;
 
 /// The state of a replay.
 #[derive(Clone, Debug)]
@@ -174,11 +174,11 @@ impl Cluster {
         let Some(server) = self.server_mut(node) else {
             return;
         };
-        server.clock = NodeClock::showing(event.local, now);
+        server.clock = NodeClock::starting_at(event.local, now);
         self.catch_up(node, event.at);
         match &event.what {
             RealEventKind::TapeStart { node: state, started } => {
-                self.start_real_node(node, &state.0, *started)
+                self.start_real_node(node, &state.0, *started);
             }
             RealEventKind::Step(step) => self.replay_step(node, step.clone()),
             RealEventKind::Ended => self.stop_real_node(node),

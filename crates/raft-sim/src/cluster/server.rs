@@ -21,10 +21,10 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Number of recent inputs whose events are kept, to look up the causes of outputs.
-const INPUTS_MAX: u64 = 4_096;
+const RECENT_INPUTS_MAX: u64 = 4_096;
 
 /// Number of recent answers of the state machine that are kept.
-const ANSWERS_MAX: u64 = 1_024;
+const RECENT_ANSWERS_MAX: u64 = 1_024;
 
 #[derive(Clone, Debug)]
 pub(crate) struct NodeTimer {
@@ -171,7 +171,7 @@ impl Server {
 
     /// Answer of the state machine to an entry, if it is still stored.
     pub(crate) fn answer(&self, index: Index) -> Option<ApplyOutcome> {
-        let latest = self.answers.end().saturating_sub(ANSWERS_MAX);
+        let latest = self.answers.end().saturating_sub(RECENT_ANSWERS_MAX);
         let output = self.answers.iter_from(latest).find(|(entry, _)| *entry == index);
         output.map(|(_, output)| output.clone())
     }
@@ -181,7 +181,7 @@ impl Server {
         if self.tickets.is_empty() {
             self.answers = AppendList::default();
         }
-        self.answers.drop_oldest(ANSWERS_MAX);
+        self.answers.drop_oldest(RECENT_ANSWERS_MAX);
     }
 
     /// Records `event` as the cause of the latest input.
@@ -191,7 +191,7 @@ impl Server {
         for _ in self.events.end()..=last {
             self.events.push(event);
         }
-        self.events.drop_oldest(INPUTS_MAX);
+        self.events.drop_oldest(RECENT_INPUTS_MAX);
     }
 
     /// Events that caused an output. Returns only the event `now` if the core reports no causes, or if they

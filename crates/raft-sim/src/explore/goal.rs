@@ -244,7 +244,7 @@ fn is_role_change(event: &Event, why: impl Fn(&RoleReason) -> bool) -> bool {
 }
 
 /// Returns at most [`LOOK_BACK_RECORDS`] journal records before `record`, newest first.
-fn before<'a>(cluster: &'a Cluster, record: &Record) -> impl Iterator<Item = &'a Record> + use<'a> {
+fn records_before<'a>(cluster: &'a Cluster, record: &Record) -> impl Iterator<Item = &'a Record> + use<'a> {
     let id = record.id;
     let older = cluster
         .journal()
@@ -286,7 +286,7 @@ fn role_at(cluster: &Cluster, node: NodeId, record: &Record) -> Option<Role> {
         Some(_) => {}
         None => return cluster.role(node),
     }
-    let own = before(cluster, record).filter(|older| older.node == Some(node));
+    let own = records_before(cluster, record).filter(|older| older.node == Some(node));
     own.filter_map(state_change)
         .find_map(|(_, state_change)| match state_change {
             NodeState::HasRole(role, _) => Some(role),
@@ -298,13 +298,13 @@ fn role_at(cluster: &Cluster, node: NodeId, record: &Record) -> Option<Role> {
 /// Returns `true` if a split vote ends with this record: the node is the last of several candidates in its
 /// term to give up, and the term has no leader.
 fn votes_split(cluster: &Cluster, record: &Record, node: NodeId) -> bool {
-    let own = before(cluster, record).filter(|older| older.node == Some(node));
+    let own = records_before(cluster, record).filter(|older| older.node == Some(node));
     let last = own.filter_map(state_change).next();
     let Some((_, NodeState::HasRole(Role::Candidate, term))) = last else {
         return false;
     };
     let (mut candidates, mut seen) = (BTreeSet::from([node]), BTreeSet::from([node]));
-    for (other, state_change) in before(cluster, record).filter_map(state_change) {
+    for (other, state_change) in records_before(cluster, record).filter_map(state_change) {
         let latest = seen.insert(other);
         match state_change {
             NodeState::HasRole(Role::Leader, led) if led == term => return false,
@@ -322,7 +322,7 @@ fn votes_split(cluster: &Cluster, record: &Record, node: NodeId) -> bool {
 /// Returns `true` if a majority had stored one of the removed entries, according to an earlier
 /// `CommitHeldBack` event of a leader.
 fn was_on_a_majority(cluster: &Cluster, record: &Record, first: LogId, last: LogId) -> bool {
-    before(cluster, record).any(|older| match &older.what {
+    records_before(cluster, record).any(|older| match &older.what {
         EventKind::Node(Event::CommitHeldBack { entry, .. }) => {
             (first.index..=last.index).contains(&entry.index)
                 && (first.term..=last.term).contains(&entry.term)

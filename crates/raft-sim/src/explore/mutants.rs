@@ -52,10 +52,10 @@ type Row = (
     Option<&'static str>,
 );
 
-const CORE: usize = Rules::RULES.len();
-const COUNT: usize = CORE + HostRules::RULES.len();
+const CORE_RULE_COUNT: usize = Rules::RULES.len();
+const MUTANT_COUNT: usize = CORE_RULE_COUNT + HostRules::RULES.len();
 
-const MUTANTS: [Mutant; COUNT] = {
+const MUTANTS: [Mutant; MUTANT_COUNT] = {
     let (name, part, german, laws, equivalent) = table::ROWS[0];
     let (section, says) = ("", "");
     let mut mutants = [Mutant {
@@ -66,9 +66,9 @@ const MUTANTS: [Mutant; COUNT] = {
         german,
         laws,
         equivalent,
-    }; COUNT];
+    }; MUTANT_COUNT];
     let mut index = 0;
-    while index < COUNT {
+    while index < MUTANT_COUNT {
         let Rule { section, says, .. } = rule(index);
         let (name, part, german, laws, equivalent) = table::ROWS[index];
         mutants[index] = Mutant {
@@ -88,10 +88,10 @@ const MUTANTS: [Mutant; COUNT] = {
 /// Returns the rule at this position in the list of all rules: first those of `Rules`, then those of
 /// `HostRules`.
 const fn rule(index: usize) -> Rule {
-    if index < CORE {
+    if index < CORE_RULE_COUNT {
         Rules::RULES[index]
     } else {
-        HostRules::RULES[index - CORE]
+        HostRules::RULES[index - CORE_RULE_COUNT]
     }
 }
 
@@ -163,7 +163,12 @@ mod tests {
         let rows: Vec<_> = Mutant::ALL.iter().map(|mutant| mutant.name).collect();
         assert_eq!(rows, rules);
         for (index, mutant) in Mutant::ALL.iter().enumerate() {
-            assert_eq!(mutant.part == RuleOwner::Core, index < CORE, "{}", mutant.name);
+            assert_eq!(
+                mutant.part == RuleOwner::Core,
+                index < CORE_RULE_COUNT,
+                "{}",
+                mutant.name
+            );
             assert_eq!(Mutant::named(mutant.name), Some(mutant));
         }
     }

@@ -61,7 +61,7 @@ pub(crate) struct BestRun {
     /// Violation at `event`, if there is one, and `true` if it is the first violation of the run.
     violation: Option<(Violation, bool)>,
     /// Unrepaired faults at each time when the cluster was expected to recover.
-    recoveries: Recoveries,
+    recoveries: FaultsAtRecovery,
     /// Checkpoints of the run, each with the number of actions before it.
     checkpoints: Vec<(usize, Cluster)>,
 }
@@ -75,13 +75,13 @@ struct Trial {
     checkpoints: Vec<(usize, Cluster)>,
     spacing: u64,
     /// Unrepaired faults at each time when the cluster was expected to recover.
-    recoveries: Recoveries,
+    recoveries: FaultsAtRecovery,
     /// The run, once it has met the goal. It is kept here while `replay` repeats it with all rules on.
     met: Option<Box<BestRun>>,
 }
 
 /// Times at which the cluster was expected to recover, each with the unrepaired faults.
-type Recoveries = Vec<(Instant, SortedSet<Fault>)>;
+type FaultsAtRecovery = Vec<(Instant, SortedSet<Fault>)>;
 
 /// Size of a run, to compare the given run with the smallest one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default, serde::Serialize)]
@@ -129,7 +129,7 @@ impl Shrink {
                 replay,
                 events_max: Recording::EVENTS_MAX,
                 checkpoints: Vec::new(),
-                spacing: SPACING_MIN,
+                spacing: EVENTS_PER_CHECKPOINT_MIN,
                 recoveries: Vec::new(),
                 met: None,
             }),
@@ -352,16 +352,16 @@ impl Shrink {
 }
 
 /// Minimum number of events between two checkpoints. Replaying fewer events is cheaper than a checkpoint.
-const SPACING_MIN: u64 = 100;
+const EVENTS_PER_CHECKPOINT_MIN: u64 = 100;
 /// Approximate number of checkpoints per run.
-const CHECKPOINTS: u64 = 40;
+const CHECKPOINTS_PER_RUN: u64 = 40;
 /// Number of journal records in a checkpoint if the goal is not a violated invariant but a situation, which
 /// is recognized from the latest records.
-const CHECKPOINT_RECORDS: u64 = 8_000;
+const RECORDS_PER_CHECKPOINT: u64 = 8_000;
 
 impl Trial {
     fn of(candidate: Candidate, best: &BestRun, events_max: u64) -> Option<Self> {
-        let spacing = (best.events / CHECKPOINTS).max(SPACING_MIN);
+        let spacing = (best.events / CHECKPOINTS_PER_RUN).max(EVENTS_PER_CHECKPOINT_MIN);
         let until = Stamp {
             at: Instant(u64::MAX),
             after: 0,
@@ -406,7 +406,7 @@ impl Trial {
         let (events, done) = (self.replay.cluster().events(), self.replay.done().len());
         let last = self.checkpoints.last().map_or(0, |(_, cluster)| cluster.events());
         if events >= last + self.spacing {
-            let records = if invariant { 1 } else { CHECKPOINT_RECORDS };
+            let records = if invariant { 1 } else { RECORDS_PER_CHECKPOINT };
             self.checkpoints
                 .push((done, self.replay.cluster().checkpoint(records)));
         }

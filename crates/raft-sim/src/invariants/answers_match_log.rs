@@ -156,7 +156,7 @@ mod tests {
     }
 
     /// Reason why the answer to a command is wrong; `None` if it is correct.
-    fn wrong_answer(term: u64, index: u64, text: &str, answer: &Answer, after: u64) -> Option<WrongAnswer> {
+    fn check_answer(term: u64, index: u64, text: &str, answer: &Answer, after: u64) -> Option<WrongAnswer> {
         let entry = LogId::new(Term(term), Index(index));
         let hashes = (hash_command(None, &command(text)), answer.hash());
         let mut answer_checker = AnswerChecker::default();
@@ -173,32 +173,32 @@ mod tests {
 
     #[test]
     fn answer_that_matches_the_reference_machine_is_accepted() {
-        assert_eq!(wrong_answer(2, 1, "set 5", &value("x", 5), 0), None);
-        assert_eq!(wrong_answer(2, 2, "add 2", &value("x", 7), 1), None);
-        assert_eq!(wrong_answer(2, 3, "set y 1", &value("y", 1), 2), None);
+        assert_eq!(check_answer(2, 1, "set 5", &value("x", 5), 0), None);
+        assert_eq!(check_answer(2, 2, "add 2", &value("x", 7), 1), None);
+        assert_eq!(check_answer(2, 3, "set y 1", &value("y", 1), 2), None);
     }
 
     #[test]
     fn wrong_answers_to_commands_are_reported() {
         let seven = value("x", 7);
         assert_eq!(
-            wrong_answer(2, 2, "add 2", &value("x", 9), 1),
+            check_answer(2, 2, "add 2", &value("x", 9), 1),
             Some(WrongAnswer::Answer)
         );
         assert_eq!(
-            wrong_answer(2, 2, "add 3", &seven, 1),
+            check_answer(2, 2, "add 3", &seven, 1),
             Some(WrongAnswer::NotAsked)
         );
         assert_eq!(
-            wrong_answer(3, 2, "add 2", &seven, 1),
+            check_answer(3, 2, "add 2", &seven, 1),
             Some(WrongAnswer::NotCommitted)
         );
         assert_eq!(
-            wrong_answer(2, 4, "add 2", &seven, 1),
+            check_answer(2, 4, "add 2", &seven, 1),
             Some(WrongAnswer::NotCommitted)
         );
-        assert_eq!(wrong_answer(2, 2, "add 2", &seven, 2), Some(WrongAnswer::Order));
-        assert_eq!(wrong_answer(2, 2, "add 2", &seven, 3), Some(WrongAnswer::Order));
+        assert_eq!(check_answer(2, 2, "add 2", &seven, 2), Some(WrongAnswer::Order));
+        assert_eq!(check_answer(2, 2, "add 2", &seven, 3), Some(WrongAnswer::Order));
     }
 
     fn read(upto: u64, key: &str, answer: &Answer, after: u64) -> Option<WrongAnswer> {

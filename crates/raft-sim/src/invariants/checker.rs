@@ -8,7 +8,7 @@ mod tests;
 use super::answers_match_log::AnswerChecker;
 use super::command_counts::Requests;
 use super::committed_stays;
-use super::committed_stays::Holders;
+use super::committed_stays::LastCommit;
 use super::index_order;
 use super::index_order::LogPositions;
 use super::membership::Members;
@@ -39,7 +39,7 @@ pub(crate) struct InvariantChecker {
     leaders: election_safety::Leaders,
     leader_commits: leader_completeness::Committed,
     committed: committed_is_durable::Committed,
-    holders: Holders,
+    holders: LastCommit,
     applied: state_machine_safety::Applied,
     reference: ReferenceMachine,
     /// `None` until a client sends the first request.
@@ -55,7 +55,7 @@ pub(crate) struct InvariantChecker {
 
 /// State of a node's disk, apart from the log.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct OnDisk {
+pub(crate) struct DiskState {
     /// Last entry in the snapshot on the disk.
     pub(crate) snapshot: Index,
 }
@@ -331,7 +331,7 @@ impl InvariantChecker {
     pub(crate) fn observe(
         &mut self,
         node: &Node,
-        disk: OnDisk,
+        disk: DiskState,
         disk_holds: impl Fn(NodeId, Index, u64) -> bool,
         violations: &mut Vec<Violation>,
     ) {

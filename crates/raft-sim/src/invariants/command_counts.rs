@@ -4,7 +4,7 @@
 //! `exactly_once` checks which entry answers which request.
 
 use super::Violation;
-use crate::append_list::{AppendList, CHUNK};
+use crate::append_list::{AppendList, ITEMS_PER_CHUNK};
 use crate::sorted::SortedMap;
 use raft::Index;
 
@@ -31,8 +31,8 @@ impl Requests {
         }
         self.open.insert(command_hash, 1);
         self.order.push(command_hash);
-        if self.order.len() >= COMMANDS_MAX + CHUNK as u64 {
-            for oldest in self.order.iter().take(CHUNK) {
+        if self.order.len() >= COMMANDS_MAX + ITEMS_PER_CHUNK as u64 {
+            for oldest in self.order.iter().take(ITEMS_PER_CHUNK) {
                 self.open.remove(oldest);
             }
             self.order.drop_oldest(COMMANDS_MAX);
@@ -78,7 +78,7 @@ mod tests {
     #[test]
     fn applied_command_is_accepted_if_its_request_was_discarded() {
         let mut requests = Requests::default();
-        let chunk = CHUNK as u64;
+        let chunk = ITEMS_PER_CHUNK as u64;
         (0..COMMANDS_MAX + chunk).for_each(|command_hash| requests.asked(command_hash));
         assert_eq!(requests.open.len() as u64, COMMANDS_MAX);
         assert_eq!(requests.done(0, Index(1)), None);

@@ -15,12 +15,12 @@ pub(crate) fn check(node: NodeId, index: Index, hash: u64, before: u64) -> Optio
 
 /// Last entry that a leader has committed, and the cluster configuration at that time.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Holders {
+pub(crate) struct LastCommit {
     last: Option<(Index, u64)>,
     configuration: Option<Configuration>,
 }
 
-impl Holders {
+impl LastCommit {
     /// Records that a leader has committed up to `index`.
     pub(crate) fn note(&mut self, index: Index, hash: u64, configuration: &Configuration) {
         if self.last.is_some_and(|(last, _)| index < last) {
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn committed_entry_must_stay_on_a_majority() {
-        let mut holders = Holders::default();
+        let mut holders = LastCommit::default();
         assert_eq!(holders.check(A, |_, _, _| false), None);
         holders.note(Index(4), 44, &three());
         let held_by = |count: u32| {
@@ -98,7 +98,7 @@ mod tests {
     /// An outdated leader may commit fewer entries than a newer leader has already committed.
     #[test]
     fn majority_check_uses_latest_committed_entry_and_its_voters() {
-        let mut holders = Holders::default();
+        let mut holders = LastCommit::default();
         holders.note(Index(4), 44, &three());
         holders.note(Index(3), 33, &Configuration::of([A]).unwrap());
         assert_eq!(holders.check(A, |voter, _, _| voter == A), lost(4, 1, 2));

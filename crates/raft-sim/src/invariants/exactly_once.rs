@@ -17,9 +17,9 @@ const ANSWERS_MAX: usize = 4_096;
 
 /// Set of serial numbers, stored as ranges because the commands of a session take effect nearly in order.
 #[derive(Clone, Debug, Default)]
-struct Ranges(SortedMap<Serial, Serial>);
+struct SerialRanges(SortedMap<Serial, Serial>);
 
-impl Ranges {
+impl SerialRanges {
     /// Adds a number. Returns `true` if it is new.
     fn add(&mut self, serial: Serial) -> bool {
         let before = self
@@ -42,7 +42,7 @@ impl Ranges {
 /// Commands that took effect, and requests that were answered.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ExecutedCommands {
-    clients: SortedMap<ClientId, Ranges>,
+    clients: SortedMap<ClientId, SerialRanges>,
     /// The latest answered requests, by the index of the entry whose result was the answer.
     answered_by_index: SortedMap<Index, SubmissionId>,
 }
@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     fn consecutive_serial_numbers_are_merged_into_one_range() {
-        let mut ranges = Ranges::default();
+        let mut ranges = SerialRanges::default();
         for number in [5, 3, 1, 2, 4, 7, 6] {
             assert!(ranges.add(Serial(number)));
         }
@@ -121,7 +121,7 @@ mod tests {
     proptest! {
         #[test]
         fn serial_number_ranges_behave_like_a_set(numbers in prop::collection::vec(0..24_u64, 0..60)) {
-            let (mut ranges, mut set) = (Ranges::default(), BTreeSet::new());
+            let (mut ranges, mut set) = (SerialRanges::default(), BTreeSet::new());
             for number in numbers {
                 prop_assert_eq!(ranges.add(Serial(number)), set.insert(number));
             }

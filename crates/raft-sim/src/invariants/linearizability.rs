@@ -96,7 +96,7 @@ impl History {
         self.logical_time += 1;
         match self.requests.get_mut(&request) {
             Some(request) if request.returned.is_none() => {
-                request.returned = Some((self.logical_time, answer))
+                request.returned = Some((self.logical_time, answer));
             }
             Some(_) => {}
             None => self.has_gap = true,

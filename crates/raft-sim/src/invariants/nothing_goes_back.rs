@@ -221,7 +221,7 @@ mod tests {
 
     const GRANTED: Message = Message::RequestVoteReply { granted: true };
     const REFUSED: Message = Message::RequestVoteReply { granted: false };
-    const ASKED: Message = Message::RequestVote {
+    const VOTE_REQUEST: Message = Message::RequestVote {
         last: LogId::ZERO,
         transfer: false,
     };
@@ -229,7 +229,7 @@ mod tests {
     fn unsaved(term: u64, message: Message, disk: HardState) -> bool {
         let vote = match message {
             GRANTED => Some(B),
-            ASKED => Some(A),
+            VOTE_REQUEST => Some(A),
             _ => None,
         };
         let expected = Violation::Unsaved {
@@ -253,8 +253,8 @@ mod tests {
         assert!(unsaved(3, GRANTED, disk(3, None)));
         assert!(unsaved(3, GRANTED, disk(3, Some(A))));
         assert!(unsaved(3, GRANTED, disk(2, Some(B))));
-        assert!(!unsaved(3, ASKED, disk(3, Some(A))));
-        assert!(unsaved(3, ASKED, disk(3, Some(B))));
+        assert!(!unsaved(3, VOTE_REQUEST, disk(3, Some(A))));
+        assert!(unsaved(3, VOTE_REQUEST, disk(3, Some(B))));
         // With a later term on disk, the node can never vote in term 3 again.
         assert!(!unsaved(3, GRANTED, disk(4, None)));
     }
@@ -293,7 +293,7 @@ mod tests {
         let mut promised = PromisedState::default();
         assert_eq!(promised.check_sent(&envelope(3, GRANTED), disk(3, Some(B))), None);
         assert_eq!(promised.check_sent(&envelope(4, REFUSED), disk(4, None)), None);
-        promised.check_sent(&envelope(1, ASKED), disk(4, None));
+        promised.check_sent(&envelope(1, VOTE_REQUEST), disk(4, None));
         (promised.applied, promised.snapshot) = (Index(5), Index(2));
         promised
     }
@@ -320,7 +320,7 @@ mod tests {
         assert_eq!(check(Some(C)), back(MonotonicValue::Vote, 2, 3));
         assert_eq!(promised.check(A, (Term(4), Some(C)), Index(0), Index(0)), None);
         // After a second vote in the same term, the first one is still remembered.
-        promised.check_sent(&envelope(3, ASKED), disk(3, Some(A)));
+        promised.check_sent(&envelope(3, VOTE_REQUEST), disk(3, Some(A)));
         assert_eq!(promised.vote, Some((Term(3), B)));
     }
 }

@@ -7,7 +7,7 @@
 
 use super::Violation;
 use super::exactly_once::ExecutedCommands;
-use crate::append_list::{AppendList, CHUNK};
+use crate::append_list::{AppendList, ITEMS_PER_CHUNK};
 use crate::fingerprint::hash_bytes;
 use crate::kv::{Command, Machine};
 use crate::sorted::SortedMap;
@@ -161,8 +161,8 @@ impl ReferenceMachine {
         let answer = self.machine.run(command);
         if self.machine.hash() != content_hash {
             self.changes.push(Change { index, key, before });
-            if self.changes.len() >= CHANGES_MAX + CHUNK as u64 {
-                let last = self.changes.iter().take(CHUNK).last();
+            if self.changes.len() >= CHANGES_MAX + ITEMS_PER_CHUNK as u64 {
+                let last = self.changes.iter().take(ITEMS_PER_CHUNK).last();
                 self.forgotten = last.map_or(self.forgotten, |change| change.index);
                 self.changes.drop_oldest(CHANGES_MAX);
             }
@@ -354,7 +354,7 @@ mod tests {
     #[test]
     fn reference_machine_discards_its_oldest_values_and_entries() {
         let mut reference = ReferenceMachine::new(false);
-        let chunk = CHUNK as u64;
+        let chunk = ITEMS_PER_CHUNK as u64;
         for index in 1..=CHANGES_MAX + chunk {
             reference.take(entry(index, &command("add 1")), true);
         }

@@ -3,7 +3,7 @@
 //!
 //! A request may stay open while a leader can still complete it. It must not stay open at a node that has
 //! halted, that has applied every entry the request could depend on, or that has not heard from a leader for
-//! [`LEADERLESS_TIMEOUTS`] election timeouts. The node and its host, the program around the Raft core, must also
+//! [`LEADERLESS_TIMEOUTS_MAX`] election timeouts. The node and its host, the program around the Raft core, must also
 //! have the same open requests. A request that only the host has would never be answered, and one that only
 //! the node has would be answered twice.
 
@@ -14,7 +14,7 @@ use raft::{Index, Instant, Micros, NodeId, Ticket};
 use serde::Serialize;
 
 /// Number of election timeouts without a leader after which a node gives up requests that need a leader.
-const LEADERLESS_TIMEOUTS: u64 = 20;
+const LEADERLESS_TIMEOUTS_MAX: u64 = 20;
 /// Interval between two checks of a node's requests.
 const CHECK_INTERVAL: Micros = Micros::from_millis(100);
 /// After a longer interval between two checks, all waiting times start again at zero.
@@ -201,7 +201,7 @@ impl RequestTracker {
         let silent = node_requests.now.since(self.leader_contact).0 * u64::from(self.index_bound.is_some());
         // The `+ 1` is for a leader that cannot reach a majority: it may take one timeout to step down, and
         // starts to wait for a new leader only after that.
-        (silent > self.timeout.0.saturating_mul(LEADERLESS_TIMEOUTS + 1) + 3 * CHECK_INTERVAL.0)
+        (silent > self.timeout.0.saturating_mul(LEADERLESS_TIMEOUTS_MAX + 1) + 3 * CHECK_INTERVAL.0)
             .then_some(UnansweredReason::NoLeader)
     }
 }

@@ -40,25 +40,25 @@ fn put_text(bytes: &mut Vec<u8>, text: &str) {
     bytes.extend_from_slice(text.as_bytes().get(..usize::from(length)).unwrap_or_default());
 }
 
-const VALUE: u8 = 1;
-const DELETED: u8 = 2;
-const NOT_THERE: u8 = 3;
-const OVERFLOW: u8 = 4;
-const IGNORED: u8 = 5;
-const MISSING: u8 = 6;
-const UNEQUAL: u8 = 7;
+const VALUE_TAG: u8 = 1;
+const DELETED_TAG: u8 = 2;
+const NOT_THERE_TAG: u8 = 3;
+const OVERFLOW_TAG: u8 = 4;
+const IGNORED_TAG: u8 = 5;
+const MISSING_TAG: u8 = 6;
+const UNEQUAL_TAG: u8 = 7;
 
 impl Answer {
     /// Tag, key and optional number of the answer.
     fn parts(&self) -> (u8, &str, Option<i64>) {
         match self {
-            Self::Value { key, value } => (VALUE, key, Some(*value)),
-            Self::Deleted { key, existed: true } => (DELETED, key, None),
-            Self::Deleted { key, existed: false } => (NOT_THERE, key, None),
-            Self::Overflow { key, value } => (OVERFLOW, key, Some(*value)),
-            Self::Missing { key } => (MISSING, key, None),
-            Self::Unequal { key, value } => (UNEQUAL, key, Some(*value)),
-            Self::Ignored => (IGNORED, "", None),
+            Self::Value { key, value } => (VALUE_TAG, key, Some(*value)),
+            Self::Deleted { key, existed: true } => (DELETED_TAG, key, None),
+            Self::Deleted { key, existed: false } => (NOT_THERE_TAG, key, None),
+            Self::Overflow { key, value } => (OVERFLOW_TAG, key, Some(*value)),
+            Self::Missing { key } => (MISSING_TAG, key, None),
+            Self::Unequal { key, value } => (UNEQUAL_TAG, key, Some(*value)),
+            Self::Ignored => (IGNORED_TAG, "", None),
         }
     }
 
@@ -88,22 +88,22 @@ impl Answer {
         let mut reader = Reader(bytes);
         let (tag, key) = (reader.byte()?, reader.text()?);
         let answer = match tag {
-            VALUE => Self::Value {
+            VALUE_TAG => Self::Value {
                 key,
                 value: reader.number()?,
             },
-            DELETED => Self::Deleted { key, existed: true },
-            NOT_THERE => Self::Deleted { key, existed: false },
-            OVERFLOW => Self::Overflow {
+            DELETED_TAG => Self::Deleted { key, existed: true },
+            NOT_THERE_TAG => Self::Deleted { key, existed: false },
+            OVERFLOW_TAG => Self::Overflow {
                 key,
                 value: reader.number()?,
             },
-            MISSING => Self::Missing { key },
-            UNEQUAL => Self::Unequal {
+            MISSING_TAG => Self::Missing { key },
+            UNEQUAL_TAG => Self::Unequal {
                 key,
                 value: reader.number()?,
             },
-            IGNORED if key.is_empty() => Self::Ignored,
+            IGNORED_TAG if key.is_empty() => Self::Ignored,
             _ => return None,
         };
         reader.end(answer)

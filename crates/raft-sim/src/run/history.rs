@@ -11,7 +11,7 @@ mod jumps;
 mod tests;
 
 use super::recording::{DifferenceCause, Recording, ReplayError, Stamp, Stamped};
-use super::replay::{self, Missing, ReplayStep};
+use super::replay::{self, OnMissingPosition, ReplayStep};
 use super::timeline::{Place, Timeline};
 use crate::action::{ActError, Action};
 use crate::cluster::{Cluster, Tapes};
@@ -22,7 +22,7 @@ use raft::Instant;
 use std::sync::Arc;
 
 /// Minimum number of events between two new checkpoints.
-const CHECKPOINT_SPACING: u64 = 2_000;
+const EVENTS_PER_CHECKPOINT_MIN: u64 = 2_000;
 /// Approximate limit for all checkpoints together, in bytes. Above it, the least useful checkpoint is
 /// dropped.
 const CHECKPOINT_BYTES_MAX: u64 = 80 << 20;
@@ -31,7 +31,7 @@ const CHECKPOINT_BYTES_MAX: u64 = 80 << 20;
 const RECENT_EVENTS: u64 = 2_000_000;
 /// Number of recent journal records that a checkpoint stores. When the checkpoint is loaded, older records
 /// are copied from the current journal if it still has them.
-const CHECKPOINT_RECORDS: u64 = 128;
+const RECORDS_PER_CHECKPOINT: u64 = 128;
 /// Minimum number of events that are replayed to restore journal records.
 const RESTORED_EVENTS_MIN: u64 = 8_000;
 
@@ -193,7 +193,8 @@ impl Run {
         // A jump forward loads a checkpoint only if that skips many events, because a checkpoint has few
         // journal records.
         let jumps = |checkpoint: &Arc<Cluster>| {
-            checkpoint.stamp().at < to && checkpoint.events() > events.saturating_add(CHECKPOINT_SPACING)
+            checkpoint.stamp().at < to
+                && checkpoint.events() > events.saturating_add(EVENTS_PER_CHECKPOINT_MIN)
         };
         if to < here || self.checkpoints.iter().any(jumps) {
             self.load_checkpoint(|checkpoint| checkpoint.stamp().at < to);
@@ -207,7 +208,7 @@ impl Run {
         let (here, stamp) = (self.place(), self.present.stamp());
         let journal = self.present.journal();
         if journal.start().0 == 0
-            || journal.end().0 - journal.start().0 > CHECKPOINT_RECORDS + RESTORED_EVENTS_MIN
+            || journal.end().0 - journal.start().0 > RECORDS_PER_CHECKPOINT + RESTORED_EVENTS_MIN
         {
             return;
         }
@@ -221,7 +222,7 @@ impl Run {
     /// event, returns `false` and changes nothing.
     pub fn seek_event(&mut self, event: EventId) -> bool {
         let here = self.place();
-        let events = self.present.events().saturating_add(CHECKPOINT_SPACING);
+        let events = self.present.events().saturating_add(EVENTS_PER_CHECKPOINT_MIN);
         let jumps =
             |checkpoint: &Arc<Cluster>| checkpoint.journal().end() <= event && checkpoint.events() > events;
         if self.present.journal().end() > event || self.checkpoints.iter().any(jumps) {
@@ -240,7 +241,7 @@ impl Run {
     /// Handles the next event or action. Returns `false` if there is none.
     pub fn step_event(&mut self) -> bool {
         let next = self.timeline.actions.get(self.next);
-        let played = replay::step(&mut self.present, next, None, Missing::Stop);
+        let played = replay::step(&mut self.present, next, None, OnMissingPosition::Stop);
         match played {
             ReplayStep::Event | ReplayStep::End => {}
             // The result is ignored: the cluster refuses a recorded action only if the run differs from its
@@ -313,7 +314,7 @@ impl Run {
     }
 
     /// Adds the current place to the timeline if it is new. Takes a checkpoint if the last one is at least
-    /// `CHECKPOINT_SPACING` events older.
+    /// `EVENTS_PER_CHECKPOINT_MIN` events older.
     fn update_timeline(&mut self) {
         self.extend_end();
         let stamp = self.present.stamp();
@@ -323,7 +324,7 @@ impl Run {
         }
         self.seen = place;
         let since = std::mem::replace(&mut self.first_unseen_event, self.present.journal().end());
-        Arc::make_mut(&mut self.timeline).look(&self.present, place, since);
+        Arc::make_mut(&mut self.timeline).update_from(&self.present, place, since);
         self.events_before_action
             .resize(self.events_before_action.len().max(self.next), place.events);
         let last = self.checkpoints.last().map_or(0, |last| last.events());
@@ -331,9 +332,9 @@ impl Run {
         let actions = &self.timeline.actions;
         let undone = actions.get(self.next).is_none_or(has_other_stamp);
         let done = self.next.checked_sub(1).and_then(|index| actions.get(index));
-        if place.events >= last + CHECKPOINT_SPACING && undone && done.is_none_or(has_other_stamp) {
-            let checkpoint = self.present.checkpoint(CHECKPOINT_RECORDS);
-            self.checkpoint_bytes += checkpoint.checkpoint_bytes(CHECKPOINT_RECORDS);
+        if place.events >= last + EVENTS_PER_CHECKPOINT_MIN && undone && done.is_none_or(has_other_stamp) {
+            let checkpoint = self.present.checkpoint(RECORDS_PER_CHECKPOINT);
+            self.checkpoint_bytes += checkpoint.checkpoint_bytes(RECORDS_PER_CHECKPOINT);
             self.checkpoints.push(Arc::new(checkpoint));
             while self.checkpoint_bytes > CHECKPOINT_BYTES_MAX && self.drop_least_useful_checkpoint() {}
         }
@@ -342,7 +343,7 @@ impl Run {
     fn recount_checkpoint_bytes(&mut self) {
         let weights = self.checkpoints.iter().skip(1);
         self.checkpoint_bytes = weights
-            .map(|checkpoint| checkpoint.checkpoint_bytes(CHECKPOINT_RECORDS))
+            .map(|checkpoint| checkpoint.checkpoint_bytes(RECORDS_PER_CHECKPOINT))
             .sum();
     }
 
@@ -360,7 +361,7 @@ impl Run {
         };
         let dropped = self.checkpoints.remove(index + 1);
         self.checkpoint_bytes -= dropped
-            .checkpoint_bytes(CHECKPOINT_RECORDS)
+            .checkpoint_bytes(RECORDS_PER_CHECKPOINT)
             .min(self.checkpoint_bytes);
         true
     }

@@ -58,7 +58,7 @@ fn ends_link(c: char) -> bool {
 }
 
 /// Position in a text where the part after the first link's `#` begins.
-fn begin(text: &str) -> Option<usize> {
+fn find_link_start(text: &str) -> Option<usize> {
     text.match_indices("run=").find_map(|(offset, _)| {
         let word = text.get(..offset)?.rsplit(ends_link).next()?;
         let before = word.split_once('#').map_or(word, |(_, fragment)| fragment);
@@ -97,7 +97,7 @@ fn unwrapped_candidates(text: &str) -> Vec<String> {
 }
 
 /// Maximum number of characters that an error quotes from an invalid part of a link.
-const SHOWN_MAX: usize = 24;
+const QUOTED_CHARS_MAX: usize = 24;
 
 impl Link {
     /// The maximum number of bytes after the `#`.
@@ -170,7 +170,7 @@ impl Link {
     /// Reads the first link in a text, even if a mail program has broken it over several lines. Returns
     /// `None` if there is no link.
     pub(crate) fn from_text(text: &str) -> Option<Result<Self, LinkError>> {
-        let unwrapped_candidates = unwrapped_candidates(text.get(begin(text)?..)?);
+        let unwrapped_candidates = unwrapped_candidates(text.get(find_link_start(text)?..)?);
         // A line after the link may look like part of it. Only the checksum shows whether it is.
         let mut read = unwrapped_candidates
             .iter()
@@ -254,7 +254,7 @@ fn parse_event(value: &str) -> Result<EventId, LinkError> {
 }
 
 fn shown(text: &str) -> String {
-    text.chars().take(SHOWN_MAX).collect()
+    text.chars().take(QUOTED_CHARS_MAX).collect()
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ pub use file::FileError;
 pub use saved::Saved;
 
 use super::player::Player;
-use super::replay::{self, Missing, ReplayStep};
+use super::replay::{self, OnMissingPosition, ReplayStep};
 use crate::action::{ActError, Action};
 use crate::cluster::Cluster;
 use crate::fingerprint::Fingerprint;
@@ -247,7 +247,7 @@ impl Recording {
         let mut number = 0;
         loop {
             let next = self.actions.get(number);
-            match replay::step(&mut cluster, next, Some(self.end), Missing::Stop) {
+            match replay::step(&mut cluster, next, Some(self.end), OnMissingPosition::Stop) {
                 ReplayStep::Event if cluster.events() > Self::EVENTS_MAX => {
                     let most = Self::EVENTS_MAX;
                     return Err(ReplayError::TooLong { most });

@@ -11,7 +11,7 @@ use raft::Instant;
 
 /// What [`step`] does if the run does not have the position of the next action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Missing {
+pub(super) enum OnMissingPosition {
     /// Stop with [`ReplayStep::NoSuchPlace`].
     Stop,
     /// Perform the action at the next position.
@@ -39,7 +39,7 @@ pub(super) fn step(
     cluster: &mut Cluster,
     next: Option<&Stamped>,
     end: Option<Stamp>,
-    missing: Missing,
+    missing: OnMissingPosition,
 ) -> ReplayStep {
     let Some(target) = next.map(|stamped| stamped.stamp).or(end) else {
         return if cluster.step() {
@@ -53,7 +53,7 @@ pub(super) fn step(
         return ReplayStep::Event;
     }
     cluster.advance_time_to(target.at);
-    if missing == Missing::Stop && cluster.stamp() != target {
+    if missing == OnMissingPosition::Stop && cluster.stamp() != target {
         return ReplayStep::NoSuchPlace(target);
     }
     let Some(Stamped { action, .. }) = next else {
@@ -169,7 +169,12 @@ impl Replay {
     /// Handles the next action or event. Returns `false` at the end.
     pub fn step(&mut self) -> bool {
         let next = self.actions.get(self.next);
-        match step(&mut self.cluster, next, Some(self.end), Missing::UseNext) {
+        match step(
+            &mut self.cluster,
+            next,
+            Some(self.end),
+            OnMissingPosition::UseNext,
+        ) {
             ReplayStep::Event => true,
             ReplayStep::Action(stamp, result) => {
                 self.next += 1;

@@ -124,7 +124,7 @@ impl JumpTo {
 impl Timeline {
     /// Adds what has happened in a cluster since the previous place. `place` is its current place, which must
     /// not be in the timeline yet. `since` is the first journal record after the previous place.
-    pub(crate) fn look(&mut self, cluster: &Cluster, place: Place, since: EventId) {
+    pub(crate) fn update_from(&mut self, cluster: &Cluster, place: Place, since: EventId) {
         let at = cluster.stamp().at;
         for node in cluster.ids() {
             let leads = cluster
@@ -135,7 +135,7 @@ impl Timeline {
                 .reigns
                 .iter_mut()
                 .rev()
-                .take(LEADERS_AT_ONCE)
+                .take(REIGN_LOOK_BACK)
                 .find(|reign| reign.leader == node && reign.to.is_none());
             match (open, leads) {
                 (Some(reign), Some(term)) if reign.term == term => {}
@@ -222,5 +222,5 @@ impl Timeline {
     }
 }
 
-/// Number of latest `reigns` in which `look` searches for a node's unfinished reign.
-const LEADERS_AT_ONCE: usize = 256;
+/// Number of latest `reigns` in which `update_from` searches for a node's unfinished reign.
+const REIGN_LOOK_BACK: usize = 256;

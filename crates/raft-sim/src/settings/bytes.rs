@@ -1,4 +1,4 @@
-//! Binary encoding of settings as rows of numbers. Values that equal those in `DEFAULTS` are left out. `DEFAULTS`
+//! Binary encoding of settings as rows of numbers. Values that equal those in `SLOT_DEFAULTS` are left out. `SLOT_DEFAULTS`
 //! contains the defaults of the first version, and must stay the same if a default changes.
 
 use super::{
@@ -11,7 +11,7 @@ use raft::{Micros, Rule, RuleSet, Rules};
 #[rustfmt::skip]
 /// Values of the numbers in [`slots`] that a link leaves out. For a new number, choose the value with which
 /// older links behave as before.
-const DEFAULTS: [u64; 30] = [
+const SLOT_DEFAULTS: [u64; 30] = [
     5, 150_000, 300_000, 50_000, 1, 1, // nodes, timeouts, heartbeat, pre-vote, check-quorum
     20_000, 4_000, 0, 0, // link
     2_000, 500, // disk
@@ -23,8 +23,8 @@ const DEFAULTS: [u64; 30] = [
     0, // forward proposals
 ];
 
-/// The settings as a row of numbers. Add a new number at the end, and its value at the end of `DEFAULTS`.
-fn slots(settings: &mut Settings) -> [Slot<'_>; DEFAULTS.len()] {
+/// The settings as a row of numbers. Add a new number at the end, and its value at the end of `SLOT_DEFAULTS`.
+fn slots(settings: &mut Settings) -> [Slot<'_>; SLOT_DEFAULTS.len()] {
     let Settings {
         nodes,
         election_timeout_min,
@@ -112,16 +112,16 @@ fn slots(settings: &mut Settings) -> [Slot<'_>; DEFAULTS.len()] {
 /// The rules of the core and of its host, serialized as one map. No two rules have the same name.
 struct AllRules(Rules, HostRules);
 
-const CORE_RULES: usize = Rules::RULES.len();
+const CORE_RULE_COUNT: usize = Rules::RULES.len();
 
-const ALL_RULES: [Rule; CORE_RULES + HostRules::RULES.len()] = {
-    let mut rules = [Rules::RULES[0]; CORE_RULES + HostRules::RULES.len()];
+const ALL_RULES: [Rule; CORE_RULE_COUNT + HostRules::RULES.len()] = {
+    let mut rules = [Rules::RULES[0]; CORE_RULE_COUNT + HostRules::RULES.len()];
     let mut index = 0;
     while index < rules.len() {
-        rules[index] = if index < CORE_RULES {
+        rules[index] = if index < CORE_RULE_COUNT {
             Rules::RULES[index]
         } else {
-            HostRules::RULES[index - CORE_RULES]
+            HostRules::RULES[index - CORE_RULE_COUNT]
         };
         index += 1;
     }
@@ -134,12 +134,12 @@ impl RuleSet for AllRules {
 
     fn is_kept(&self, index: usize) -> bool {
         index
-            .checked_sub(CORE_RULES)
+            .checked_sub(CORE_RULE_COUNT)
             .map_or_else(|| self.0.is_kept(index), |index| self.1.is_kept(index))
     }
 
     fn switch(&mut self, index: usize, enabled: bool) {
-        match index.checked_sub(CORE_RULES) {
+        match index.checked_sub(CORE_RULE_COUNT) {
             Some(index) => self.1.switch(index, enabled),
             None => self.0.switch(index, enabled),
         }
@@ -160,13 +160,13 @@ impl<'de> serde::Deserialize<'de> for AllRules {
 
 impl Settings {
     pub(crate) fn pack(&self, packer: &mut Packer) {
-        packer.row(&slots(&mut self.clone()), &DEFAULTS);
+        packer.row(&slots(&mut self.clone()), &SLOT_DEFAULTS);
         packer.put(&AllRules(self.rules, self.host_rules));
     }
 
     pub(crate) fn unpack(unpacker: &mut Unpacker<'_>) -> Result<Self, PackError> {
         let mut settings = Self::default();
-        unpacker.row("a setting", &mut slots(&mut settings), &DEFAULTS)?;
+        unpacker.row("a setting", &mut slots(&mut settings), &SLOT_DEFAULTS)?;
         AllRules(settings.rules, settings.host_rules) = unpacker.take()?;
         Ok(settings)
     }
@@ -289,7 +289,7 @@ mod tests {
         let defaults = serde_json::to_value(Settings::default()).unwrap();
         let mut paths = Vec::new();
         leaves(&defaults, String::new(), &mut paths);
-        assert!(paths.len() >= DEFAULTS.len(), "{paths:?}");
+        assert!(paths.len() >= SLOT_DEFAULTS.len(), "{paths:?}");
         for path in paths {
             let mut changed = defaults.clone();
             let leaf = changed.pointer_mut(&path).unwrap();
@@ -303,12 +303,12 @@ mod tests {
         }
     }
 
-    /// If `DEFAULTS` changed, existing links would open different runs. If you change a default, leave `DEFAULTS`
+    /// If `SLOT_DEFAULTS` changed, existing links would open different runs. If you change a default, leave `SLOT_DEFAULTS`
     /// as it is, and change the expected settings in this test.
     #[test]
     fn settings_that_links_omit_have_their_default_values() {
         let mut settings = Settings::default();
-        for (slot, defaults) in slots(&mut settings).iter_mut().zip(DEFAULTS) {
+        for (slot, defaults) in slots(&mut settings).iter_mut().zip(SLOT_DEFAULTS) {
             slot.set(defaults).unwrap();
         }
         assert_eq!(settings, Settings::default());
@@ -317,7 +317,7 @@ mod tests {
     #[test]
     fn unknown_setting_or_invalid_value_cannot_be_unpacked() {
         let mut packer = Packer::default();
-        packer.number(1 << DEFAULTS.len());
+        packer.number(1 << SLOT_DEFAULTS.len());
         packer.number(1);
         packer.put(&Settings::default().rules);
         assert_eq!(unpacked(&packer.done()), Err(PackError::Unknown("a setting")));

@@ -6,7 +6,7 @@ use raft::{Config, Micros, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// The largest integer that every JSON parser reads exactly.
-const NUMBER_MAX: u64 = (1 << 53) - 1;
+const JSON_INTEGER_MAX: u64 = (1 << 53) - 1;
 
 macro_rules! node_settings {
     ($($variant:ident = $kind:ident($field:ident),)+) => {
@@ -96,7 +96,9 @@ impl NodeSetting {
             Slot::U32(_) => ValueKind::Number {
                 most: u32::MAX as u64,
             },
-            Slot::U64(_) | Slot::OptionalU64(_) => ValueKind::Number { most: NUMBER_MAX },
+            Slot::U64(_) | Slot::OptionalU64(_) => ValueKind::Number {
+                most: JSON_INTEGER_MAX,
+            },
         }
     }
 

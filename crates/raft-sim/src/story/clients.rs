@@ -8,7 +8,7 @@ use crate::kv::{Answer, ClientRequest};
 use raft::Outcome;
 
 /// Request with which a client opens a session.
-const REGISTER: &str = "register";
+const REGISTER_COMMAND: &str = "register";
 
 /// Formats a command for a sentence. A long command is shortened, and a missing key is replaced by the
 /// default one.
@@ -166,7 +166,7 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 _ => Importance::Main,
             };
             let node = node_name(*node);
-            let says = if text == REGISTER {
+            let says = if text == REGISTER_COMMAND {
                 tr!(
                     language,
                     "asks {node} for a session",
@@ -365,7 +365,7 @@ fn ask_reason(language: Language, why: AskReason, command: &str) -> &'static str
             "the previous node did not answer in time",
             "der vorige Knoten hat nicht rechtzeitig geantwortet",
         ),
-        AskReason::Session if command == REGISTER => (
+        AskReason::Session if command == REGISTER_COMMAND => (
             "a session numbers its commands, so that none is applied twice",
             "eine Sitzung nummeriert seine Befehle, damit keiner zweimal angewendet wird",
         ),

@@ -188,9 +188,8 @@ pub(super) fn describe(language: Language, who: &str, what: &EventKind) -> Descr
                 "in seinem Speicher ist nur ein Teil des Logs",
             ))
         }
-        EventKind::CannotStart { why } => {
-            say("cannot start", "kann nicht starten", Importance::Main).because(recovery(language, why))
-        }
+        EventKind::CannotStart { why } => say("cannot start", "kann nicht starten", Importance::Main)
+            .because(describe_recover_error(language, why)),
         EventKind::Broken(violation) => {
             let invariant = violation.invariant();
             description(
@@ -273,7 +272,7 @@ fn snapshot(language: Language, who: &str, what: &EventKind) -> Description {
 
 /// Describes the problem with the saved data of a node that cannot start. The English text comes from the
 /// core.
-fn recovery(language: Language, why: &RecoverError) -> String {
+fn describe_recover_error(language: Language, why: &RecoverError) -> String {
     if language == Language::English {
         // The text after the colon is advice for developers who implement their own storage.
         return why.to_string().split(':').next().unwrap_or_default().to_owned();

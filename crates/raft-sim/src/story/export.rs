@@ -14,9 +14,9 @@ use crate::story::{Importance, Language, describe, invariant_name};
 use std::fmt::Write as _;
 
 /// Maximum number of lines in a summary. A longer summary loses its first lines.
-const STORY_LINES: usize = 60;
+const STORY_LINES_MAX: usize = 60;
 /// Nesting depth down to which JSON is split into lines. Deeper values stay on one line.
-const LINES_DEPTH: usize = 2;
+const LINE_BREAK_DEPTH_MAX: usize = 2;
 
 /// Returns a recording as readable JSON, with one setting or action per line. [`Recording::from_json`] reads
 /// it.
@@ -28,7 +28,7 @@ pub fn text(recording: &Recording) -> String {
     lines
 }
 
-/// Splits a JSON text into lines, down to the nesting depth `LINES_DEPTH`.
+/// Splits a JSON text into lines, down to the nesting depth `LINE_BREAK_DEPTH_MAX`.
 fn break_lines(json: &str) -> String {
     let mut lines = String::with_capacity(json.len() * 2);
     let (mut depth, mut quoted, mut escaped) = (0_usize, false, false);
@@ -49,18 +49,18 @@ fn break_lines(json: &str) -> String {
                 depth += 1;
                 lines.push(character);
                 let empty = characters.peek().is_some_and(|next| matches!(next, '}' | ']'));
-                if depth <= LINES_DEPTH && !empty {
+                if depth <= LINE_BREAK_DEPTH_MAX && !empty {
                     line(&mut lines, depth);
                 }
             }
             '}' | ']' => {
                 depth = depth.saturating_sub(1);
-                if depth < LINES_DEPTH && !lines.ends_with(['{', '[']) {
+                if depth < LINE_BREAK_DEPTH_MAX && !lines.ends_with(['{', '[']) {
                     line(&mut lines, depth);
                 }
                 lines.push(character);
             }
-            ',' if depth <= LINES_DEPTH => {
+            ',' if depth <= LINE_BREAK_DEPTH_MAX => {
                 lines.push(character);
                 line(&mut lines, depth);
             }
@@ -89,7 +89,7 @@ pub fn story(recording: &Recording) -> Vec<String> {
 
 fn story_of(cluster: &Cluster) -> Vec<String> {
     let story: Vec<_> = cluster.journal().iter().filter_map(story_line).collect();
-    let skipped = story.len().saturating_sub(STORY_LINES);
+    let skipped = story.len().saturating_sub(STORY_LINES_MAX);
     let mut lines = Vec::new();
     if skipped > 0 || cluster.journal().start() > EventId(0) {
         lines.push("          ...".to_owned());

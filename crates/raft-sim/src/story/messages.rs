@@ -103,7 +103,7 @@ pub(super) fn message(language: Language, name: MessageId) -> String {
 }
 
 /// Importance of a message. Heartbeats are routine.
-const fn weight(packet: &Packet) -> Importance {
+const fn packet_importance(packet: &Packet) -> Importance {
     match packet.kind {
         PacketKind::Raft(MessageKind::Heartbeat | MessageKind::HeartbeatReply) => Importance::Noise,
         PacketKind::Raft(_)
@@ -119,7 +119,7 @@ pub(super) fn sent(language: Language, packet: &Packet) -> Description {
     description(
         end(language, packet.name.from),
         tr!(language, "sends {what} to {to}", "sendet {what} an {to}"),
-        weight(packet),
+        packet_importance(packet),
     )
 }
 
@@ -164,7 +164,7 @@ pub(super) fn waits(language: Language, who: &str, packet: &Packet) -> Descripti
         "is paused, so {what} {from} must wait",
         "ist angehalten, also wartet {what} {from}"
     );
-    description(who, says, weight(packet))
+    description(who, says, packet_importance(packet))
 }
 
 pub(super) fn duplicated(language: Language, packet: &Packet) -> Description {
@@ -223,7 +223,7 @@ pub(super) fn lost(language: Language, packet: &Packet, why: LossReason) -> Desc
     let many = packet.kind == PacketKind::Raft(MessageKind::AppendEntries) && packet.entries > 1;
     let importance = match why {
         LossReason::Dropped => Importance::Main,
-        _ => weight(packet),
+        _ => packet_importance(packet),
     };
     let what = message_name(language, packet);
     description(

@@ -9,7 +9,7 @@ use crate::id::node_name;
 use raft::{AppendSource, DropReason, Event, LogId, NodeId, RoleReason};
 
 pub(super) fn describe(language: Language, who: &str, event: &Event) -> Description {
-    let description = inside(language, who, event);
+    let description = describe_event(language, who, event);
     match event {
         // In the paper, a candidate does not give up when too many voters refuse, so there is no section to
         // cite.
@@ -21,7 +21,7 @@ pub(super) fn describe(language: Language, who: &str, event: &Event) -> Descript
     }
 }
 
-fn inside(language: Language, who: &str, event: &Event) -> Description {
+fn describe_event(language: Language, who: &str, event: &Event) -> Description {
     let say = |says: String, importance| description(who, says, importance);
     let word = |english, german| language.choose(english, german);
     let is_itself = |node: NodeId| node_name(node).to_string() == who;
@@ -85,7 +85,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Description {
         )
         .because(timer(language, *why)),
         Event::Appended { first, last, source } => appended(language, who, *first, *last, *source),
-        Event::Truncated { .. } | Event::AppendRefused { .. } => conflict(language, who, event),
+        Event::Truncated { .. } | Event::AppendRefused { .. } => describe_conflict(language, who, event),
         Event::Matched { .. }
         | Event::SteppedBack { .. }
         | Event::Probing { .. }
@@ -109,7 +109,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Description {
         Event::Discarded { .. } | Event::MessageDropped { .. } => ignored(language, who, event),
         Event::MembershipAppended { .. }
         | Event::MembershipCommitted { .. }
-        | Event::MembershipReverted { .. } => membership(language, who, event),
+        | Event::MembershipReverted { .. } => describe_membership(language, who, event),
         Event::SnapshotTaken { .. }
         | Event::Compacted { .. }
         | Event::SnapshotSent { .. }
@@ -120,7 +120,7 @@ fn inside(language: Language, who: &str, event: &Event) -> Description {
 
 /// Describes conflicts between logs (§5.3).
 #[inline(never)]
-fn conflict(language: Language, who: &str, event: &Event) -> Description {
+fn describe_conflict(language: Language, who: &str, event: &Event) -> Description {
     let say = |says: String, importance| description(who, says, importance);
     match event {
         Event::Truncated {
@@ -489,7 +489,7 @@ fn peer(language: Language, who: &str, event: &Event) -> Description {
 
 /// Describes membership changes (§6).
 #[inline(never)]
-fn membership(language: Language, who: &str, event: &Event) -> Description {
+fn describe_membership(language: Language, who: &str, event: &Event) -> Description {
     let say = |says: String| description(who, says, Importance::Main);
     match event {
         Event::MembershipAppended { index, configuration } => {

@@ -75,7 +75,7 @@ fn example_records() -> impl Iterator<Item = Record> {
 }
 
 /// Words to avoid. docs/translating.md lists a better word for each.
-const AVOIDED: [&[&str]; 2] = [
+const AVOIDED_WORDS: [&[&str]; 2] = [
     &[
         "campaign",
         "nobody",
@@ -121,7 +121,7 @@ fn fault(language: Language, description: &Description) -> Option<String> {
         if words(text) > words_max {
             return Some(format!("{} words: {text:?}", words(text)));
         }
-        if let Some(word) = AVOIDED[language as usize]
+        if let Some(word) = AVOIDED_WORDS[language as usize]
             .iter()
             .find(|word| text.contains(**word))
         {
@@ -190,7 +190,7 @@ fn rule_texts(language: Language) -> Vec<&'static str> {
 #[test]
 fn texts_of_invariants_goals_and_rules_are_short_and_plain() {
     for language in LANGUAGES {
-        let avoided = AVOIDED[language as usize];
+        let avoided = AVOIDED_WORDS[language as usize];
         let is_wrong = |text: &&str| words(text) > 22 || avoided.iter().any(|word| text.contains(word));
         let wrong: Vec<_> = rule_texts(language).into_iter().filter(is_wrong).collect();
         assert_eq!(wrong, Vec::<&str>::new());

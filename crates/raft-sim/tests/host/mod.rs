@@ -7,7 +7,7 @@ use raft_sim::raft::{
 use raft_tape::{Chunk, Life, RecordedNode, Tape};
 use std::collections::BTreeMap;
 
-pub(crate) const EPOCH: u64 = 1_797_000_000_000_000;
+pub(crate) const START_UNIX_MICROS: u64 = 1_797_000_000_000_000;
 const TAPE_BYTES: usize = 1 << 20;
 
 /// A simple host for several nodes. Its network, disks and state machines have fixed delays.
@@ -74,7 +74,7 @@ impl Host {
         let life = Life {
             node: id,
             run: self.runs,
-            epoch: EPOCH,
+            epoch: START_UNIX_MICROS,
         };
         let tape = Tape::new(life, TAPE_BYTES);
         let node = RecordedNode::new(node, Some(&tape), Instant(self.now));

@@ -6,11 +6,11 @@ use raft_sim::faults::{FaultProfile, FaultRun};
 use raft_sim::mutants::Mutant;
 
 const LENGTH: Micros = Micros::from_millis(30_000);
-const FAULT_RUNS: u64 = 100;
+const FAULT_RUN_COUNT: u64 = 100;
 
 /// Mutants that change none of the fault runs in this test. The core's tests cover the first, and the
 /// others have a run in `tests/counterexamples`.
-const DIRECTED: [&str; 3] = [
+const MUTANTS_TESTED_ELSEWHERE: [&str; 3] = [
     "leader_waits_for_own_vote",
     "late_write_vouches_for_its_own",
     "snapshot_keeps_matching_tail",
@@ -34,7 +34,7 @@ fn fault_run_fingerprints_detect_all_mutants_except_three() {
             .chain([41])
             .map(|corner| FaultProfile::FIRST_EXTREME_RUN + corner)
     };
-    let numbers = || (0..FAULT_RUNS).chain(corners());
+    let numbers = || (0..FAULT_RUN_COUNT).chain(corners());
     let sound: Vec<_> = numbers().map(|number| fingerprint(number, None)).collect();
     let alike = |mutant: &&'static Mutant| {
         let mut numbers = numbers().zip(&sound);
@@ -45,5 +45,5 @@ fn fault_run_fingerprints_detect_all_mutants_except_three() {
         .filter(alike)
         .map(|mutant| mutant.name)
         .collect();
-    assert_eq!(same, DIRECTED);
+    assert_eq!(same, MUTANTS_TESTED_ELSEWHERE);
 }

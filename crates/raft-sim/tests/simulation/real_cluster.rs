@@ -1,12 +1,12 @@
 //! Replays tapes of nodes that ran outside the simulator, and compares the result with these nodes.
 
-use crate::host::{EPOCH, Host};
+use crate::host::{Host, START_UNIX_MICROS};
 use raft_sim::raft::{Index, Input, Instant, Micros, Node, NodeId, Role, Ticket};
 use raft_sim::{Action, Cluster, Event, EventKind, Observed, Run, Running, StoreEntry, Tapes};
 use raft_tape::{Chunk, TapeError};
 
 fn replayed(host: &Host) -> Cluster {
-    let tapes = Tapes::new(&host.pieces(0), EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&host.pieces(0), START_UNIX_MICROS + host.now).unwrap();
     tapes.close();
     let mut cluster = Cluster::of_tapes(&tapes, u32::try_from(host.nodes.len()).unwrap()).unwrap();
     while cluster.step() {}
@@ -132,7 +132,7 @@ fn replay_shows_a_cut_off_node_and_a_restart() {
     host.start(restarted, 3, |_| {});
     host.run_for(1_000);
     host.write(2);
-    let tapes = Tapes::new(&before, EPOCH + ended).unwrap();
+    let tapes = Tapes::new(&before, START_UNIX_MICROS + ended).unwrap();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
     cluster.run_until(Instant(u64::MAX));
     assert!(
@@ -144,7 +144,7 @@ fn replay_shows_a_cut_off_node_and_a_restart() {
         let (_, tape) = &host.nodes[&chunk.life.node];
         tapes.add(&tape.read(chunk.next)).unwrap();
     }
-    tapes.complete_until(EPOCH + host.now);
+    tapes.complete_until(START_UNIX_MICROS + host.now);
     cluster.run_until(Instant(ended + 20_000));
     assert_eq!(cluster.running(restarted), Some(Running::Stopped));
     tapes.close();
@@ -183,7 +183,7 @@ fn replay_can_begin_long_after_the_nodes_have_started() {
             pieces_and_rest.push(more);
         }
     }
-    let tapes = Tapes::new(&pieces_and_rest, EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&pieces_and_rest, START_UNIX_MICROS + host.now).unwrap();
     tapes.close();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
     while cluster.step() {}
@@ -197,7 +197,7 @@ fn tapes_of_a_node_with_too_high_a_number_are_refused() {
     host.run_for(1_000);
     let mut pieces = host.pieces(0);
     pieces.retain(|chunk| [1, 2, 12].contains(&chunk.life.node.0));
-    let refused = |pieces: &[Chunk]| Tapes::new(pieces, EPOCH + host.now).map(drop);
+    let refused = |pieces: &[Chunk]| Tapes::new(pieces, START_UNIX_MICROS + host.now).map(drop);
     let (node, highest) = (NodeId(12), 11);
     let error = TapeError::HighNumber { node, highest };
     assert_eq!(refused(&pieces), Err(error.clone()));
@@ -214,7 +214,7 @@ fn user_action_turns_a_replay_into_a_simulation() {
     let mut host = Host::new(3, |_| {});
     host.run_for(1_000);
     host.write(10);
-    let tapes = Tapes::new(&host.pieces(0), EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&host.pieces(0), START_UNIX_MICROS + host.now).unwrap();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
     cluster.run_until(Instant(1_010_000));
     assert!(cluster.follows_tapes());
@@ -252,7 +252,7 @@ fn replay_can_go_back_in_time_while_the_tapes_grow() {
     host.write(5);
     host.run_for(300);
     let pieces = host.pieces(0);
-    let tapes = Tapes::new(&pieces, EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&pieces, START_UNIX_MICROS + host.now).unwrap();
     let mut run = Run::of_tapes(&tapes, 3).unwrap();
     run.advance_to(Instant(u64::MAX));
     let (end, commit) = (run.end(), run.cluster().commit_of_leader());
@@ -266,7 +266,7 @@ fn replay_can_go_back_in_time_while_the_tapes_grow() {
             .add(&host.nodes[&chunk.life.node].1.read(chunk.next))
             .unwrap();
     }
-    tapes.complete_until(EPOCH + host.now);
+    tapes.complete_until(START_UNIX_MICROS + host.now);
     run.seek(end);
     assert_eq!(run.cluster().commit_of_leader(), commit);
     run.advance_to(Instant(u64::MAX));
@@ -290,7 +290,7 @@ fn times_of_a_real_node_are_converted_to_the_time_of_the_run() {
     let mut host = Host::new(3, |_| {});
     host.run_for(60_000);
     host.write(5);
-    let tapes = Tapes::new(&host.pieces(50_000_000), EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&host.pieces(50_000_000), START_UNIX_MICROS + host.now).unwrap();
     tapes.close();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
     while cluster.step() {}
@@ -344,7 +344,7 @@ fn cut_link_is_one_event_and_ends_with_a_restart_of_the_sender() {
         let (_, tape) = &host.nodes[&chunk.life.node];
         pieces.extend(tape.read_on(tape.read(chunk.next), usize::MAX).0);
     }
-    let tapes = Tapes::new(&pieces, EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&pieces, START_UNIX_MICROS + host.now).unwrap();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
     cluster.run_until(Instant(u64::MAX));
     let cut = EventKind::Acted(Action::Cut { from, to });
@@ -366,7 +366,7 @@ fn changed_clock_of_a_node_does_not_look_like_a_restart() {
     let mut host = Host::new(3, |_| {});
     host.run_for(1_000);
     let before = host.pieces(0);
-    let tapes = Tapes::new(&before, EPOCH + host.now).unwrap();
+    let tapes = Tapes::new(&before, START_UNIX_MICROS + host.now).unwrap();
     host.write(5);
     host.run_for(1_000);
     // After the machine has slept for an hour, the times of its nodes are an hour behind.
@@ -376,7 +376,7 @@ fn changed_clock_of_a_node_does_not_look_like_a_restart() {
         later.life.epoch += slept;
         tapes.add(&later).unwrap();
     }
-    tapes.complete_until(EPOCH + slept + host.now);
+    tapes.complete_until(START_UNIX_MICROS + slept + host.now);
     tapes.close();
     let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
     while cluster.step() {}

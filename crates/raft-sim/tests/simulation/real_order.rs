@@ -1,7 +1,7 @@
 //! Replays the tapes of nodes whose clocks differ, tapes that arrive late, and tapes without their last
 //! steps. The real nodes work correctly, so the replay must not report a violated invariant.
 
-use crate::host::{EPOCH, Host};
+use crate::host::{Host, START_UNIX_MICROS};
 use raft_sim::raft::{Index, Instant, NodeId, Outcome, Role};
 use raft_sim::{Action, Cluster, Event, EventKind, LossReason, Record, Tapes, story};
 use raft_tape::Chunk;
@@ -39,7 +39,7 @@ fn messages_arrive_after_they_were_sent_even_if_clocks_differ() {
         host.write(50);
         let pieces = host.pieces(0).into_iter().zip(ahead);
         let pieces: Vec<_> = pieces.map(|(chunk, ahead)| with_clock(chunk, ahead)).collect();
-        let tapes = Tapes::new(&pieces, EPOCH + host.now).unwrap();
+        let tapes = Tapes::new(&pieces, START_UNIX_MICROS + host.now).unwrap();
         tapes.close();
         let mut cluster = Cluster::of_tapes(&tapes, 3).unwrap();
         while cluster.step() {}
@@ -62,7 +62,7 @@ struct Reader {
 impl Reader {
     fn new(host: &Host) -> Self {
         let pieces = host.pieces(0);
-        let tapes = Tapes::new(&pieces, EPOCH + host.now).unwrap();
+        let tapes = Tapes::new(&pieces, START_UNIX_MICROS + host.now).unwrap();
         let cluster = Cluster::of_tapes(&tapes, 3).unwrap();
         Self {
             tapes,
@@ -82,7 +82,7 @@ impl Reader {
                 self.tapes.add(chunk).unwrap();
             }
         }
-        self.tapes.complete_until(EPOCH + host.now);
+        self.tapes.complete_until(START_UNIX_MICROS + host.now);
         self.cluster.run_until(self.cluster.playable());
     }
 
@@ -214,7 +214,7 @@ fn crashed_leader(host: &mut Host, before_crash: impl FnOnce(&mut Host, NodeId))
         }
     }
     reader.tapes.ended(leader);
-    reader.tapes.complete_until(EPOCH + host.now);
+    reader.tapes.complete_until(START_UNIX_MICROS + host.now);
     host.run_for(2_000);
     reader.read(host, None);
     (reader.end(), leader)

@@ -1,12 +1,12 @@
 //! Tests the encodings of tapes: chunks of a tape, incident files, and live feeds.
 
 use crate::cluster::Cluster;
-use crate::{LARGE, read_since};
+use crate::{LARGE_TAPE_BYTES, read_since};
 use raft::{Instant, NodeId};
 use raft_tape::{Chunk, Contact, Feed, Incident, Missing, TapeError, WatchedNode};
 
 fn pieces() -> Vec<Chunk> {
-    let mut cluster = Cluster::start(2, LARGE);
+    let mut cluster = Cluster::start(2, LARGE_TAPE_BYTES);
     cluster.run(25);
     read_since(&cluster.host(1).tape, Instant::ZERO)
 }

@@ -9,7 +9,7 @@ use raft_tape::{Chunk, Place, Step, Tape};
 
 const SEEDS: std::ops::Range<u64> = 0..4;
 /// The size in bytes of a tape that keeps all steps of a test.
-const LARGE: usize = 1 << 30;
+const LARGE_TAPE_BYTES: usize = 1 << 30;
 
 /// Returns all chunks since a time. The first one contains a state.
 fn read_since(tape: &Tape, since: Instant) -> Vec<Chunk> {
@@ -43,7 +43,7 @@ fn steps(pieces: &[Chunk]) -> Vec<u8> {
 #[test]
 fn replay_from_any_part_of_a_tape_ends_in_the_nodes_current_state() {
     for seed in SEEDS {
-        let mut cluster = Cluster::start(seed, LARGE);
+        let mut cluster = Cluster::start(seed, LARGE_TAPE_BYTES);
         cluster.run(70);
         let mut committed = 0;
         for (id, host) in &cluster.hosts {
@@ -77,7 +77,7 @@ fn replay_matches_node_after_tape_has_dropped_its_oldest_parts() {
 
 #[test]
 fn tape_reader_gets_every_step_exactly_once() {
-    let mut cluster = Cluster::start(3, LARGE);
+    let mut cluster = Cluster::start(3, LARGE_TAPE_BYTES);
     let (mut place, mut pieces) = (Place::default(), Vec::new());
     for round in 0..60 {
         let chunk = cluster.host(1).tape.read(place);
@@ -107,17 +107,17 @@ fn tape_reader_gets_full_state_if_it_missed_steps_or_node_restarted() {
 
 #[test]
 fn tape_reader_that_starts_before_the_recording_gets_the_first_state() {
-    let life = Cluster::start(0, LARGE).host(1).tape.life();
-    let tape = Tape::new(life, LARGE);
+    let life = Cluster::start(0, LARGE_TAPE_BYTES).host(1).tape.life();
+    let tape = Tape::new(life, LARGE_TAPE_BYTES);
     let place = tape.read(Place::default()).next;
-    let node = read_since(&Cluster::start(0, LARGE).host(1).tape, Instant::ZERO)[0].node();
+    let node = read_since(&Cluster::start(0, LARGE_TAPE_BYTES).host(1).tape, Instant::ZERO)[0].node();
     let _recorded = raft_tape::RecordedNode::new(node.unwrap().unwrap(), Some(&tape), Instant::ZERO);
     assert!(tape.read(place).state.is_some());
 }
 
 #[test]
 fn tape_can_be_read_in_several_parts_of_limited_size() {
-    let mut cluster = Cluster::start(5, LARGE);
+    let mut cluster = Cluster::start(5, LARGE_TAPE_BYTES);
     cluster.run(70);
     let tape = &cluster.host(1).tape;
     let all = read_since(tape, Instant::ZERO);
@@ -136,7 +136,7 @@ fn tape_can_be_read_in_several_parts_of_limited_size() {
 
 #[test]
 fn replay_of_tape_with_erased_commands_ends_in_same_status() {
-    let mut cluster = Cluster::start(11, LARGE);
+    let mut cluster = Cluster::start(11, LARGE_TAPE_BYTES);
     cluster.run(50);
     let has_secret = |pieces: &[Chunk]| {
         let bytes = Chunk::encode_all(pieces);
@@ -160,7 +160,7 @@ fn replay_of_tape_with_erased_commands_ends_in_same_status() {
 
 #[test]
 fn each_part_of_a_tape_records_which_nodes_are_cut_off() {
-    let mut cluster = Cluster::start(1, LARGE);
+    let mut cluster = Cluster::start(1, LARGE_TAPE_BYTES);
     let now = cluster.now();
     for (to, cut) in [(2, true), (3, true), (2, false)] {
         cluster.host(1).node.cut(now, NodeId(to), cut);
@@ -179,7 +179,7 @@ fn each_part_of_a_tape_records_which_nodes_are_cut_off() {
 
 #[test]
 fn tape_counts_as_incomplete_until_all_outputs_are_polled() {
-    let mut cluster = Cluster::start(1, LARGE);
+    let mut cluster = Cluster::start(1, LARGE_TAPE_BYTES);
     let host = cluster.host(1);
     host.node.expect_inputs(Instant(10));
     assert_eq!(host.tape.complete_until(Instant(50)), Instant(10));

@@ -110,7 +110,7 @@ impl Node {
         if self.loads.has_loaded_entries() {
             self.request_flush();
         }
-        self.bound_cache();
+        self.trim_cache();
         while let Some((ticket, outcome)) = self.proposals.next_applied(self.applied, &self.log) {
             self.output(
                 Output::Reply(ticket, outcome),

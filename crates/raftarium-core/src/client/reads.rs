@@ -167,7 +167,7 @@ impl Node {
 
     /// Computes the fields that are not serialized.
     #[cfg(feature = "serde")]
-    pub(crate) fn index_reads(&mut self) {
+    pub(crate) fn restore_derived_read_state(&mut self) {
         let indexes = self.reads.confirmed.iter().map(|(index, ..)| *index);
         self.reads.highest = indexes.max().unwrap_or_default();
         if let RoleState::Leader(leader) = &mut self.state {

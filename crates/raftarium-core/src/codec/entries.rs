@@ -13,14 +13,14 @@ use prost::encoding::{
     encoded_len_varint, key_len, skip_field, uint32, uint64,
 };
 
-const NEEDS_VERSION: u32 = 1;
-const FIRST_INDEX: u32 = 2;
-const ENTRIES: u32 = 3;
+const NEEDS_VERSION_TAG: u32 = 1;
+const FIRST_INDEX_TAG: u32 = 2;
+const ENTRIES_TAG: u32 = 3;
 
-const TERM: u32 = 1;
-const COMMAND: u32 = 2;
-const CONFIGURATION: u32 = 3;
-const BLANK: u32 = 4;
+const TERM_TAG: u32 = 1;
+const COMMAND_TAG: u32 = 2;
+const CONFIGURATION_TAG: u32 = 3;
+const BLANK_TAG: u32 = 4;
 
 #[derive(Default)]
 pub(super) struct Entries {
@@ -39,7 +39,7 @@ impl Entries {
     pub(super) fn new(entries: &crate::Entries) -> Self {
         let len = entries.iter().map(|entry| {
             let len = entry_len(entry);
-            key_len(ENTRIES) + encoded_len_varint(len as u64) + len
+            key_len(ENTRIES_TAG) + encoded_len_varint(len as u64) + len
         });
         Self {
             first_index: entries.first().map_or(0, |first| first.index.0),
@@ -102,32 +102,32 @@ pub(super) fn read(entries: Option<Entries>) -> Result<crate::Entries, DecodeErr
 fn entry_len(entry: Entry<'_>) -> usize {
     let term = match entry.id.term {
         Term::ZERO => 0,
-        Term(term) => uint64::encoded_len(TERM, &term),
+        Term(term) => uint64::encoded_len(TERM_TAG, &term),
     };
     let payload = match entry.payload {
         // One byte for the key, one for "true".
         Payload::Blank => 2,
         Payload::Command(bytes) | Payload::Configuration(bytes) => {
-            key_len(COMMAND) + encoded_len_varint(bytes.len() as u64) + bytes.len()
+            key_len(COMMAND_TAG) + encoded_len_varint(bytes.len() as u64) + bytes.len()
         }
     };
     term + payload
 }
 
 fn write_entry(entry: Entry<'_>, buffer: &mut impl BufMut) {
-    encode_key(ENTRIES, WireType::LengthDelimited, buffer);
+    encode_key(ENTRIES_TAG, WireType::LengthDelimited, buffer);
     encode_varint(entry_len(entry) as u64, buffer);
     if entry.id.term != Term::ZERO {
-        uint64::encode(TERM, &entry.id.term.0, buffer);
+        uint64::encode(TERM_TAG, &entry.id.term.0, buffer);
     }
     let (tag, bytes) = match entry.payload {
         Payload::Blank => {
-            encode_key(BLANK, WireType::Varint, buffer);
+            encode_key(BLANK_TAG, WireType::Varint, buffer);
             buffer.put_u8(1);
             return;
         }
-        Payload::Command(bytes) => (COMMAND, bytes),
-        Payload::Configuration(bytes) => (CONFIGURATION, bytes),
+        Payload::Command(bytes) => (COMMAND_TAG, bytes),
+        Payload::Configuration(bytes) => (CONFIGURATION_TAG, bytes),
     };
     encode_key(tag, WireType::LengthDelimited, buffer);
     encode_varint(bytes.len() as u64, buffer);
@@ -143,12 +143,12 @@ fn read_entry<'a>(
     while !bytes.is_empty() {
         let (tag, wire_type) = decode_key(&mut bytes)?;
         match tag {
-            TERM => uint64::merge(wire_type, &mut term, &mut bytes, context.clone())?,
-            COMMAND => payload = Some(Payload::Command(take(tag, wire_type, &mut bytes, context)?)),
-            CONFIGURATION => {
+            TERM_TAG => uint64::merge(wire_type, &mut term, &mut bytes, context.clone())?,
+            COMMAND_TAG => payload = Some(Payload::Command(take(tag, wire_type, &mut bytes, context)?)),
+            CONFIGURATION_TAG => {
                 payload = Some(Payload::Configuration(take(tag, wire_type, &mut bytes, context)?));
             }
-            BLANK => {
+            BLANK_TAG => {
                 skip_field(wire_type, tag, &mut bytes, context.clone())?;
                 payload = Some(Payload::Blank);
             }
@@ -177,7 +177,7 @@ fn take<'a>(
 impl prost::Message for Entries {
     fn encode_raw(&self, buffer: &mut impl BufMut) {
         if self.first_index != 0 {
-            uint64::encode(FIRST_INDEX, &self.first_index, buffer);
+            uint64::encode(FIRST_INDEX_TAG, &self.first_index, buffer);
         }
         for entry in self.entries.iter() {
             write_entry(entry, buffer);
@@ -192,9 +192,9 @@ impl prost::Message for Entries {
         context: DecodeContext,
     ) -> Result<(), prost::DecodeError> {
         match tag {
-            NEEDS_VERSION => uint32::merge(wire_type, &mut self.needs_version, buffer, context),
-            FIRST_INDEX => uint64::merge(wire_type, &mut self.first_index, buffer, context),
-            ENTRIES => {
+            NEEDS_VERSION_TAG => uint32::merge(wire_type, &mut self.needs_version, buffer, context),
+            FIRST_INDEX_TAG => uint64::merge(wire_type, &mut self.first_index, buffer, context),
+            ENTRIES_TAG => {
                 // The codec decodes from a single slice, so this chunk has all remaining bytes.
                 let mut rest = buffer.chunk();
                 let before = rest.len();
@@ -211,7 +211,7 @@ impl prost::Message for Entries {
     fn encoded_len(&self) -> usize {
         let first_index = match self.first_index {
             0 => 0,
-            first => uint64::encoded_len(FIRST_INDEX, &first),
+            first => uint64::encoded_len(FIRST_INDEX_TAG, &first),
         };
         first_index + self.len
     }

@@ -54,7 +54,7 @@ impl Loads {
 
     /// Called when the entries at `first` and later were removed from the log. Drops loaded copies of them,
     /// and marks running loads that include them, so that the results are ignored.
-    pub(crate) fn void_from(&mut self, first: Index) {
+    pub(crate) fn invalidate_from(&mut self, first: Index) {
         self.loaded.retain(|run| run.last_index() < first);
         for load in self.under_way.iter_mut().filter(|load| load.upto >= first) {
             load.void = true;
@@ -63,7 +63,7 @@ impl Loads {
 
     /// Called when the log was compacted up to `last`. Marks running loads of compacted entries, because the
     /// host may have deleted these entries before it could load them.
-    pub(crate) fn void_compacted(&mut self, last: Index) {
+    pub(crate) fn invalidate_compacted(&mut self, last: Index) {
         for load in &mut self.under_way {
             load.void |= load.from <= last;
         }
@@ -159,7 +159,7 @@ impl Node {
 
     /// Drops the oldest applied entries from memory if the cache exceeds its limit.
     #[inline(always)]
-    pub(crate) fn bound_cache(&mut self) {
+    pub(crate) fn trim_cache(&mut self) {
         let most = self.config.entry_cache_bytes_max;
         if most > 0 {
             // Normally, applied entries are on disk. If a simulator has switched off `apply_waits_for_disk`,

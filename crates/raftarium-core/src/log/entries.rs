@@ -61,7 +61,7 @@ impl Kind {
 }
 
 #[derive(Clone, Copy)]
-struct Head {
+struct EntryHeader {
     term: Term,
     /// The end of the entry's bytes in the segment. They start at the end of the previous entry.
     end: u32,
@@ -69,9 +69,9 @@ struct Head {
 }
 
 /// Segments with at most this many bytes are copied when they are sealed. Larger ones are moved.
-const COPIED_BYTES: usize = 4_096;
+const COPY_ON_SEAL_BYTES_MAX: usize = 4_096;
 /// A new segment reserves memory for at most this many entries, and for at most this many bytes of commands.
-const RESERVED_MAX: usize = 1 << 18;
+const RESERVED_CAPACITY_MAX: usize = 1 << 18;
 
 /// The cache's limit counts only what a segment uses, so a sealed one must not hold much more. `shrink_to_fit` is not
 /// enough: an allocator may keep a block that is half used.
@@ -88,7 +88,7 @@ fn trim_capacity<T: Clone>(items: Vec<T>) -> Vec<T> {
 #[derive(Clone)]
 pub(crate) struct Segment {
     first: Index,
-    heads: Vec<Head>,
+    heads: Vec<EntryHeader>,
     bytes: Vec<u8>,
     /// If `true`, no term is 0, and the terms never decrease. If `false`, the terms must be checked.
     in_order: bool,
@@ -138,7 +138,7 @@ impl Segment {
         let before = self.heads.last().map_or(Term(1), |head| head.term);
         self.in_order &= before <= term;
         self.may_contain_configuration |= kind == Kind::Configuration;
-        self.heads.push(Head { term, end, kind });
+        self.heads.push(EntryHeader { term, end, kind });
     }
 
     /// Appends copies of entries. The caller must check `has_room_for` first.
@@ -159,7 +159,7 @@ impl Segment {
         self.in_order &= segment.in_order;
         self.may_contain_configuration |= segment.may_contain_configuration;
         self.bytes.extend_from_slice(&segment.bytes[start..end]);
-        self.heads.extend(heads.iter().map(|head| Head {
+        self.heads.extend(heads.iter().map(|head| EntryHeader {
             end: head.end - removed + shift,
             ..*head
         }));
@@ -203,7 +203,7 @@ impl Segment {
     /// Returns all entries as a sealed segment, and empties this one, which then starts at `next`. A small
     /// segment is copied, so that its memory can be reused; a large one is moved.
     pub(crate) fn seal(&mut self, next: Index) -> Entries {
-        let (heads, bytes) = if self.bytes.len() <= COPIED_BYTES {
+        let (heads, bytes) = if self.bytes.len() <= COPY_ON_SEAL_BYTES_MAX {
             let copies = (self.heads.as_slice().into(), self.bytes.as_slice().into());
             self.heads.clear();
             self.bytes.clear();
@@ -211,8 +211,8 @@ impl Segment {
         } else {
             // The next segment will probably have a similar size.
             let room = (
-                Vec::with_capacity(self.heads.len().min(RESERVED_MAX)),
-                Vec::with_capacity(self.bytes.len().min(RESERVED_MAX)),
+                Vec::with_capacity(self.heads.len().min(RESERVED_CAPACITY_MAX)),
+                Vec::with_capacity(self.bytes.len().min(RESERVED_CAPACITY_MAX)),
             );
             (
                 trim_capacity(mem::replace(&mut self.heads, room.0)),
@@ -304,7 +304,7 @@ impl Entries {
     }
 
     /// Returns an upper bound for [`Entries::bytes`]. It is faster to compute than the exact size.
-    pub(crate) fn bytes_at_most(&self) -> u64 {
+    pub(crate) fn bytes_upper_bound(&self) -> u64 {
         self.segment
             .as_ref()
             .map_or(0, |segment| segment.bytes.len() as u64)
@@ -441,7 +441,7 @@ impl Entries {
     /// Returns `true` if all entries certainly fit into `budget` bytes. If `false`, they may still fit.
     #[inline]
     pub(crate) fn surely_within(&self, budget: u64) -> bool {
-        self.bytes_at_most() <= budget && self.len() <= Config::entries_within(budget)
+        self.bytes_upper_bound() <= budget && self.len() <= Config::entries_within(budget)
     }
 
     /// Returns the first entries that fit into `budget` bytes, but at least one. [`Config::entries_within`]
@@ -462,7 +462,7 @@ impl Entries {
 }
 
 struct Iter<'a> {
-    heads: slice::Iter<'a, Head>,
+    heads: slice::Iter<'a, EntryHeader>,
     bytes: &'a [u8],
     /// The offset of `bytes` in the segment.
     start: usize,

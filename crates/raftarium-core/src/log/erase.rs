@@ -9,9 +9,9 @@ use crate::client::forwarding::ForwardedProposals;
 use crate::client::proposals::Proposals;
 use crate::client::reads::Reads;
 use crate::log::cache::Loads;
-use crate::log::persistence::{Durable, Withheld};
+use crate::log::persistence::{PersistenceState, WithheldMessage};
 use crate::role::state::{Campaign, Follower, Leader, RoleState};
-use crate::snapshot::Installing;
+use crate::snapshot::PendingInstall;
 use crate::{Entries, Entry, Envelope, Index, Message, Node, Output, Payload, Write};
 use alloc::sync::Arc;
 use alloc::vec;
@@ -84,7 +84,7 @@ impl Node {
         } = forwarded;
         match installing {
             None
-            | Some(Installing {
+            | Some(PendingInstall {
                 snapshot: _,
                 until: _,
                 causes: _,
@@ -186,7 +186,7 @@ impl Loads {
     }
 }
 
-impl Durable {
+impl PersistenceState {
     fn erase_commands(&mut self) {
         let Self {
             saved: _,
@@ -201,7 +201,7 @@ impl Durable {
             withheld,
         } = self;
         for message in withheld {
-            let Withheld {
+            let WithheldMessage {
                 until: _,
                 send,
                 causes: _,

@@ -25,13 +25,13 @@ use alloc::vec::Vec;
 
 /// The number of consecutive small chunks that are joined into one. Every entry is copied at most twice, and
 /// a million entries need only a few hundred chunks.
-const JOIN_CHUNKS: usize = 64;
+const CHUNKS_PER_JOIN: usize = 64;
 /// Pieces with this many entries or more are not joined.
-const JOIN_ENTRIES: u64 = (JOIN_CHUNKS * JOIN_CHUNKS) as u64;
+const JOIN_ENTRIES_LIMIT: u64 = (CHUNKS_PER_JOIN * CHUNKS_PER_JOIN) as u64;
 /// Pieces with this many bytes or more are not joined: that would save little.
-const JOIN_BYTES: u64 = 1 << 16;
+const JOIN_BYTES_LIMIT: u64 = 1 << 16;
 /// Pieces are also not joined if the average size of their entries is at least this many bytes.
-const JOIN_ENTRY_BYTES: u64 = 512;
+const JOIN_ENTRY_BYTES_LIMIT: u64 = 512;
 
 /// The first entry of a term.
 #[derive(Clone, Copy, Debug)]
@@ -343,7 +343,7 @@ impl Log {
         self.sealed_bytes += memory_of(&chunk);
         self.sealed.push_back(chunk);
         self.unjoined += 1;
-        if self.unjoined == JOIN_CHUNKS {
+        if self.unjoined == CHUNKS_PER_JOIN {
             self.join_last_chunks();
             // The joined chunk may complete a group of larger chunks, which can then be joined as well.
             self.join_last_chunks();
@@ -357,24 +357,24 @@ impl Log {
         let Some(size) = self.sealed.back().map(Entries::len) else {
             return;
         };
-        let small = if size < JOIN_CHUNKS as u64 {
-            JOIN_CHUNKS as u64
+        let small = if size < CHUNKS_PER_JOIN as u64 {
+            CHUNKS_PER_JOIN as u64
         } else {
-            JOIN_ENTRIES
+            JOIN_ENTRIES_LIMIT
         };
-        let Some(start) = self.sealed.len().checked_sub(JOIN_CHUNKS) else {
+        let Some(start) = self.sealed.len().checked_sub(CHUNKS_PER_JOIN) else {
             return;
         };
         let (mut entries, mut bytes) = (0, 0);
         for chunk in self.sealed.range(start..) {
             let (chunk_entries, chunk_bytes) = (chunk.len(), chunk.bytes());
-            if chunk_entries >= small || chunk_bytes >= JOIN_BYTES {
+            if chunk_entries >= small || chunk_bytes >= JOIN_BYTES_LIMIT {
                 return;
             }
             entries += chunk_entries;
             bytes += chunk_bytes;
         }
-        if bytes >= entries * JOIN_ENTRY_BYTES {
+        if bytes >= entries * JOIN_ENTRY_BYTES_LIMIT {
             return;
         }
         let first = self.sealed.get(start).map_or(Index::ZERO, Entries::first_index);
@@ -419,15 +419,15 @@ impl Log {
         };
         let view = chunk.between(first, last).within(bytes_max);
         let ends_early = view.last_index() == chunk.last_index() && view.last_index() < last;
-        if !ends_early || view.len() >= JOIN_CHUNKS as u64 || view.bytes() >= JOIN_BYTES {
+        if !ends_early || view.len() >= CHUNKS_PER_JOIN as u64 || view.bytes() >= JOIN_BYTES_LIMIT {
             return view;
         }
-        let end = (position + JOIN_CHUNKS).min(self.sealed.len());
+        let end = (position + CHUNKS_PER_JOIN).min(self.sealed.len());
         let (mut entries, mut bytes, mut parts) = (0, 0, Vec::new());
         for chunk in self.sealed.range(position..end) {
             let part = chunk.between(first, last);
             let part_bytes = part.bytes();
-            let full = bytes + part_bytes > bytes_max.min(JOIN_BYTES)
+            let full = bytes + part_bytes > bytes_max.min(JOIN_BYTES_LIMIT)
                 || entries + part.len() > Config::entries_within(bytes_max);
             if part.is_empty() || full && !parts.is_empty() {
                 break;

@@ -15,7 +15,7 @@ const QUEUE_CAPACITY: usize = 4;
 /// A write that has not completed yet, and the state of the disk after it.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Outstanding {
+pub(crate) struct OutstandingWrite {
     pub(crate) id: WriteId,
     pub(crate) hard_state: HardState,
     pub(crate) since: Instant,
@@ -27,14 +27,14 @@ pub(crate) struct Outstanding {
 /// A message that waits for a write.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Withheld {
+pub(crate) struct WithheldMessage {
     pub(crate) until: WriteId,
     #[cfg_attr(feature = "serde", serde(with = "sent"))]
     pub(crate) send: Output,
     pub(crate) causes: Causes,
 }
 
-impl Withheld {
+impl WithheldMessage {
     const fn envelope(&self) -> Option<&Envelope> {
         let Output::Send(envelope) = &self.send else {
             return None;
@@ -46,12 +46,12 @@ impl Withheld {
 /// What this node knows about its disk: pending and completed writes, and the messages that wait for them.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Durable {
+pub(crate) struct PersistenceState {
     pub(crate) saved: HardState,
     pub(crate) saved_last: Index,
     pub(crate) issued: WriteId,
     pub(crate) persisted: WriteId,
-    pub(crate) outstanding: VecDeque<Outstanding>,
+    pub(crate) outstanding: VecDeque<OutstandingWrite>,
     /// The term and vote that will be on disk after all issued writes.
     pub(crate) written: HardState,
     /// The last entry that will be on disk after all issued writes.
@@ -59,10 +59,10 @@ pub(crate) struct Durable {
     pub(crate) truncate_from: Option<Index>,
     /// A snapshot for the next write. It replaces all earlier entries.
     pub(crate) snapshot: Option<Box<Snapshot>>,
-    pub(crate) withheld: VecDeque<Withheld>,
+    pub(crate) withheld: VecDeque<WithheldMessage>,
 }
 
-impl Durable {
+impl PersistenceState {
     pub(crate) fn recovered(hard_state: HardState, last: Index) -> Self {
         Self {
             saved: hard_state,
@@ -171,7 +171,7 @@ impl Durable {
         self.issued = self.issued.next();
         let mut entries = log.view(self.written_last.next(), log.last().index, u64::MAX);
         let last = entries.last().map_or(self.written_last, |id| id.index);
-        self.outstanding.push_back(Outstanding {
+        self.outstanding.push_back(OutstandingWrite {
             id: self.issued,
             hard_state,
             since: now,
@@ -222,7 +222,7 @@ impl Durable {
     #[inline]
     pub(crate) fn withhold(&mut self, until: WriteId, envelope: Envelope, causes: Causes) {
         let send = Output::Send(envelope);
-        self.withheld.push_back(Withheld { until, send, causes });
+        self.withheld.push_back(WithheldMessage { until, send, causes });
     }
 
     /// Returns the next message whose write has completed.
@@ -280,7 +280,7 @@ mod tests {
         }
     }
 
-    fn write(durable: &mut Durable, term: u64, log: &mut Log) -> WriteId {
+    fn write(durable: &mut PersistenceState, term: u64, log: &mut Log) -> WriteId {
         log.seal();
         durable
             .next_write(Instant::ZERO, hard_state_in_term(term), log, &Rules::ALL)
@@ -300,7 +300,7 @@ mod tests {
     /// one.
     #[test]
     fn late_write_does_not_confirm_replaced_entries() {
-        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
+        let mut durable = PersistenceState::recovered(hard_state_in_term(1), Index(0));
         let mut log = log(&[1, 1, 1]);
         let first = write(&mut durable, 1, &mut log);
         log.truncate_from(Index(2));
@@ -316,7 +316,7 @@ mod tests {
 
     #[test]
     fn writes_reported_out_of_order_never_lower_the_saved_index() {
-        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
+        let mut durable = PersistenceState::recovered(hard_state_in_term(1), Index(0));
         let mut log = log(&[1]);
         let first = write(&mut durable, 1, &mut log);
         log.push(Term(1), Payload::Blank);
@@ -330,7 +330,7 @@ mod tests {
     /// on disk.
     #[test]
     fn entries_are_in_same_write_as_term_and_vote() {
-        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
+        let mut durable = PersistenceState::recovered(hard_state_in_term(1), Index(0));
         let mut log = log(&[2]);
         log.seal();
         let vote = Some(NodeId(3));
@@ -348,7 +348,7 @@ mod tests {
 
     #[test]
     fn message_waits_for_its_write_or_is_discarded_when_term_rises() {
-        let mut durable = Durable::recovered(hard_state_in_term(1), Index(0));
+        let mut durable = PersistenceState::recovered(hard_state_in_term(1), Index(0));
         let envelope = |term| Envelope {
             from: NodeId(1),
             to: NodeId(2),

@@ -71,14 +71,14 @@ pub(crate) mod command {
 /// An entry without its index, which follows from its position.
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "Entry")]
-struct Written<B> {
+struct SerializedEntry<B> {
     term: Term,
-    payload: WrittenPayload<B>,
+    payload: SerializedPayload<B>,
 }
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "Payload")]
-enum WrittenPayload<B> {
+enum SerializedPayload<B> {
     Blank,
     Command(B),
     Configuration(B),
@@ -88,12 +88,12 @@ struct List<'a>(&'a Entries);
 
 impl Serialize for List<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(self.0.iter().map(|entry| Written {
+        serializer.collect_seq(self.0.iter().map(|entry| SerializedEntry {
             term: entry.id.term,
             payload: match entry.payload {
-                Payload::Blank => WrittenPayload::Blank,
-                Payload::Command(bytes) => WrittenPayload::Command(Bytes(bytes)),
-                Payload::Configuration(bytes) => WrittenPayload::Configuration(Bytes(bytes)),
+                Payload::Blank => SerializedPayload::Blank,
+                Payload::Command(bytes) => SerializedPayload::Command(Bytes(bytes)),
+                Payload::Configuration(bytes) => SerializedPayload::Configuration(Bytes(bytes)),
             },
         }))
     }
@@ -110,20 +110,20 @@ impl Serialize for Entries {
 
 #[derive(Deserialize)]
 #[serde(rename = "Entries", deny_unknown_fields)]
-struct WrittenEntries {
+struct SerializedEntries {
     first: Index,
-    entries: Vec<Written<OwnedBytes>>,
+    entries: Vec<SerializedEntry<OwnedBytes>>,
 }
 
 impl<'de> Deserialize<'de> for Entries {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let written = WrittenEntries::deserialize(deserializer)?;
+        let written = SerializedEntries::deserialize(deserializer)?;
         let mut builder = EntriesBuilder::starting_at(written.first);
-        for Written { term, payload } in &written.entries {
+        for SerializedEntry { term, payload } in &written.entries {
             let payload = match payload {
-                WrittenPayload::Blank => Payload::Blank,
-                WrittenPayload::Command(bytes) => Payload::Command(&bytes.0),
-                WrittenPayload::Configuration(bytes) => Payload::Configuration(&bytes.0),
+                SerializedPayload::Blank => Payload::Blank,
+                SerializedPayload::Command(bytes) => Payload::Command(&bytes.0),
+                SerializedPayload::Configuration(bytes) => Payload::Configuration(&bytes.0),
             };
             if !builder.has_room_for(payload.bytes().len()) {
                 return Err(D::Error::custom("entries have more than 4 GiB together"));

@@ -3,7 +3,7 @@
 //! The deserialized log has the same chunks as the original, because the chunks determine how many entries
 //! one append message contains, and which entries the cache drops.
 
-use super::{JOIN_CHUNKS, memory_of};
+use super::{CHUNKS_PER_JOIN, memory_of};
 use crate::node::recovery::{check_entries, check_unloaded};
 use crate::{Entries, Index, Log, LogId, Unloaded};
 use alloc::collections::VecDeque;
@@ -14,7 +14,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 /// The serialized fields of a log. The other fields are computed from them.
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "Log")]
-struct Written {
+struct SerializedLog {
     base: LogId,
     dropped: Index,
     /// The first entry of each term among the entries that are only on disk.
@@ -25,7 +25,7 @@ struct Written {
     unjoined: usize,
 }
 
-impl From<&Log> for Written {
+impl From<&Log> for SerializedLog {
     fn from(log: &Log) -> Self {
         let Log {
             base,
@@ -61,18 +61,18 @@ impl From<&Log> for Written {
 }
 
 pub(crate) fn serialize<S: Serializer>(log: &Log, serializer: S) -> Result<S::Ok, S::Error> {
-    Written::from(log).serialize(serializer)
+    SerializedLog::from(log).serialize(serializer)
 }
 
 pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Log, D::Error> {
-    let Written {
+    let SerializedLog {
         base,
         dropped,
         dropped_terms,
         chunks,
         revision,
         unjoined,
-    } = Written::deserialize(deserializer)?;
+    } = SerializedLog::deserialize(deserializer)?;
     let unloaded = Unloaded {
         terms: dropped_terms,
         upto: if dropped == base.index {
@@ -92,7 +92,7 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
         log.sealed_bytes += memory_of(&chunk);
         log.sealed.push_back(chunk);
     }
-    if last.index > Index::LAST || revision > Index::LAST.0 || unjoined >= JOIN_CHUNKS {
+    if last.index > Index::LAST || revision > Index::LAST.0 || unjoined >= CHUNKS_PER_JOIN {
         return Err(D::Error::custom("a number of the log is too high"));
     }
     log.open.restart(last.index.next());

@@ -287,7 +287,7 @@ impl Configuration {
     pub fn encode(&self) -> Vec<u8> {
         let lists = [&self.voters, &self.outgoing, &self.learners, &self.learners_next];
         let mut bytes = Vec::with_capacity(6 + 4 * lists.iter().map(|list| list.len()).sum::<usize>());
-        bytes.extend([ENCODING, u8::from(self.auto_leave)]);
+        bytes.extend([ENCODING_VERSION, u8::from(self.auto_leave)]);
         for list in lists {
             bytes.push(u8::try_from(list.len()).unwrap_or(u8::MAX));
             bytes.extend(list.iter().flat_map(|node| node.0.to_le_bytes()));
@@ -301,7 +301,7 @@ impl Configuration {
     /// The bytes are not an encoded configuration, or not a valid one.
     pub fn decode(bytes: &[u8]) -> Result<Self, ConfigurationError> {
         let unreadable = ConfigurationError::Unreadable { bytes: bytes.len() };
-        let [ENCODING, auto_leave @ (0 | 1), lists @ ..] = bytes else {
+        let [ENCODING_VERSION, auto_leave @ (0 | 1), lists @ ..] = bytes else {
             return Err(unreadable);
         };
         let mut rest = lists;
@@ -334,7 +334,7 @@ impl Configuration {
     }
 }
 
-const ENCODING: u8 = 1;
+const ENCODING_VERSION: u8 = 1;
 
 impl ClusterId {
     /// Derives a cluster id from the initial members, for [`crate::Config::cluster`]. Nodes that were started

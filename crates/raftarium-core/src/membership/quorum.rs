@@ -68,7 +68,7 @@ pub const fn joint(one: VoteResult, other: VoteResult) -> VoteResult {
 }
 
 /// The maximum number of voters that are sorted on the stack. More are sorted on the heap.
-const ON_STACK: usize = 9;
+const STACK_VOTERS_MAX: usize = 9;
 
 /// Returns the highest value that a majority has reached or passed (§5.3, §5.4.2), or `unbounded` if there
 /// are no voters.
@@ -95,8 +95,8 @@ pub(crate) fn reached_by<T: Ord + Copy>(
             .copied()
             .unwrap_or(unbounded)
     };
-    if voters <= ON_STACK {
-        let mut slots = [unbounded; ON_STACK];
+    if voters <= STACK_VOTERS_MAX {
+        let mut slots = [unbounded; STACK_VOTERS_MAX];
         for (slot, value) in slots.iter_mut().zip(values) {
             *slot = value;
         }

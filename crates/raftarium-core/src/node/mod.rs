@@ -13,11 +13,11 @@ use crate::client::proposals::Proposals;
 use crate::client::reads::Reads;
 use crate::event::transition::Transitions;
 use crate::log::cache::Loads;
-use crate::log::persistence::Durable;
+use crate::log::persistence::PersistenceState;
 use crate::membership::history::Membership;
 use crate::role::lease::Promises;
 use crate::role::state::RoleState;
-use crate::snapshot::Installing;
+use crate::snapshot::PendingInstall;
 use crate::{
     AppendSource, Causes, Config, Configuration, Envelope, HaltReason, HardState, Index, Input, InputError,
     InputId, Instant, Log, LogId, Micros, NodeId, Output, Payload, ProposeError, Role, RoleReason, Snapshot,
@@ -56,8 +56,8 @@ pub struct Node {
     pub(crate) log: Log,
     /// The latest snapshot that this node has taken or received.
     pub(crate) snapshot: Option<Snapshot>,
-    pub(crate) installing: Option<Installing>,
-    pub(crate) durable: Durable,
+    pub(crate) installing: Option<PendingInstall>,
+    pub(crate) durable: PersistenceState,
     /// `commitIndex` in figure 2.
     pub(crate) commit: Index,
     /// The inputs that led to the latest commit.
@@ -125,7 +125,7 @@ impl Node {
             }
             // The other inputs are less frequent. Matching them in this function would slow down every
             // commit.
-            uncommon => self.handle_uncommon(now, uncommon)?,
+            rare_input => self.handle_rare_input(now, rare_input)?,
         }
         self.hand_out();
         Ok(())
@@ -134,8 +134,8 @@ impl Node {
     /// Handles the less frequent inputs. They have a separate function, because a smaller [`Node::handle`]
     /// makes commits faster.
     #[inline(never)]
-    fn handle_uncommon(&mut self, now: Instant, input: Input) -> Result<(), InputError> {
-        self.check_uncommon(now, &input)?;
+    fn handle_rare_input(&mut self, now: Instant, input: Input) -> Result<(), InputError> {
+        self.check_rare_input(now, &input)?;
         self.begin_input(now);
         match input {
             Input::Timeout => self.on_timeout(),
@@ -293,7 +293,7 @@ impl Node {
         Ok(())
     }
 
-    fn check_uncommon(&self, now: Instant, input: &Input) -> Result<(), InputError> {
+    fn check_rare_input(&self, now: Instant, input: &Input) -> Result<(), InputError> {
         let node = self.config.id;
         match input {
             Input::SnapshotTaken { upto } => self.check_snapshot_taken(*upto),

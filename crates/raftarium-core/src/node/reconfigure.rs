@@ -34,7 +34,7 @@ impl Node {
             }
         }
         if self.config.entry_cache_bytes_max != old.entry_cache_bytes_max {
-            self.bound_cache();
+            self.trim_cache();
         }
         self.transitions.truncate(self.config.transitions_max);
         if !self.config.events {

@@ -5,7 +5,7 @@ use crate::client::proposals::Proposals;
 use crate::client::reads::Reads;
 use crate::event::transition::{Transitioned, Transitions};
 use crate::log::cache::Loads;
-use crate::log::persistence::Durable;
+use crate::log::persistence::PersistenceState;
 use crate::membership::history::Membership;
 use crate::role::lease::Promises;
 use crate::role::state::{Follower, RoleState};
@@ -68,7 +68,7 @@ impl Node {
             causes: Causes::NONE,
             term: hard_state.term,
             vote: hard_state.vote,
-            durable: Durable::recovered(hard_state, log.last().index),
+            durable: PersistenceState::recovered(hard_state, log.last().index),
             log,
             snapshot,
             installing: None,

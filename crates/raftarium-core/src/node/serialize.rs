@@ -9,12 +9,12 @@ use crate::client::proposals::Proposals;
 use crate::client::reads::Reads;
 use crate::event::transition::Transitions;
 use crate::log::cache::Loads;
-use crate::log::persistence::Durable;
+use crate::log::persistence::PersistenceState;
 use crate::membership::history::Membership;
 use crate::role::lease::Promises;
 use crate::role::progress::Flow;
 use crate::role::state::{Leader, RoleState};
-use crate::snapshot::Installing;
+use crate::snapshot::PendingInstall;
 use crate::{
     Causes, Config, Configuration, HaltReason, Index, InputId, Instant, Log, LogId, Micros, Node, NodeId,
     Output, Snapshot, Term, Violation,
@@ -27,7 +27,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 /// when all outputs were polled.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Node", rename = "Node")]
-struct Written {
+struct SerializedNode {
     config: Config,
     configuration: Configuration,
     membership: Membership,
@@ -39,8 +39,8 @@ struct Written {
     #[serde(with = "crate::log::whole")]
     log: Log,
     snapshot: Option<Snapshot>,
-    installing: Option<Installing>,
-    durable: Durable,
+    installing: Option<PendingInstall>,
+    durable: PersistenceState,
     commit: Index,
     commit_causes: Causes,
     handed_out: Index,
@@ -75,14 +75,14 @@ impl Serialize for Node {
                 "this node still has outputs: poll all of them first",
             ));
         }
-        Written::serialize(self, serializer)
+        SerializedNode::serialize(self, serializer)
     }
 }
 
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let mut node = Written::deserialize(deserializer)?;
-        node.index_reads();
+        let mut node = SerializedNode::deserialize(deserializer)?;
+        node.restore_derived_read_state();
         node.config.validate().map_err(de::Error::custom)?;
         check_hard_state(node.hard_state(), node.log.last()).map_err(de::Error::custom)?;
         node.check_invariants().map_err(de::Error::custom)?;

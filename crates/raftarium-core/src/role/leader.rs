@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 impl Node {
     /// Returns when the leader last heard from a majority, including itself.
-    pub(crate) fn quorum_heard(&self, leader: &Leader) -> Instant {
+    pub(crate) fn last_quorum_contact(&self, leader: &Leader) -> Instant {
         let heard = |voter| {
             if voter == self.config.id {
                 self.now
@@ -131,7 +131,7 @@ impl Node {
         let RoleState::Leader(leader) = &self.state else {
             return;
         };
-        let heard_since = self.quorum_heard(leader);
+        let heard_since = self.last_quorum_contact(leader);
         let silence = self.now.since(heard_since);
         let timeout = self.config.election_timeout_min;
         let mut next_check = (silence < timeout).then(|| heard_since.plus(timeout));

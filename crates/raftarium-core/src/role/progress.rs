@@ -11,7 +11,7 @@ use alloc::collections::VecDeque;
 /// An unanswered append.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Flight {
+pub(crate) struct InflightAppend {
     pub(crate) last: Index,
     pub(crate) bytes: u64,
     pub(crate) round: Round,
@@ -36,12 +36,12 @@ pub(crate) enum Flow {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(crate) struct Window {
-    pub(crate) flights: VecDeque<Flight>,
+    pub(crate) flights: VecDeque<InflightAppend>,
     pub(crate) bytes: u64,
 }
 
 impl Window {
-    fn sent(&mut self, flight: Flight) {
+    fn sent(&mut self, flight: InflightAppend) {
         self.bytes += flight.bytes;
         self.flights.push_back(flight);
     }
@@ -135,7 +135,7 @@ impl Progress {
             (Flow::Probe { sent }, _) => *sent = Some(round),
             (Flow::Stream(window), Some(last)) => {
                 self.next = last.next();
-                window.sent(Flight {
+                window.sent(InflightAppend {
                     last,
                     bytes,
                     round,

@@ -33,7 +33,7 @@ impl Node {
         let (leader, heard) = match &self.state {
             // If the known leader itself asks for votes, it has stepped down, so it does not count as leader.
             RoleState::Follower(follower) => follower.leader.filter(|(leader, _)| *leader != candidate)?,
-            RoleState::Leader(leader) => (self.config.id, self.quorum_heard(leader)),
+            RoleState::Leader(leader) => (self.config.id, self.last_quorum_contact(leader)),
             RoleState::PreCandidate(_) | RoleState::Candidate(_) => return None,
         };
         let heard: Micros = now.since(heard);

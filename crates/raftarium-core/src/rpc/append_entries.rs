@@ -88,7 +88,7 @@ impl Node {
         let removed = LogId::new(self.log.term_at(first.index).unwrap_or_default(), first.index);
         self.log.truncate_from(first.index);
         self.durable.truncated_from(first.index, &self.config.rules);
-        self.loads.void_from(first.index);
+        self.loads.invalidate_from(first.index);
         if_off!(self.truncation_decides_nothing => self.fail_truncated(first));
         self.revert_membership(first.index.previous());
         self.emit(|| Event::Truncated {

@@ -3,7 +3,7 @@
 use crate::event::transition::Transitioned;
 use crate::membership::history::Membership;
 use crate::role::state::RoleState;
-use crate::snapshot::{Installing, Snapshot};
+use crate::snapshot::{PendingInstall, Snapshot};
 use crate::{
     AppendReply, DropReason, Event, Index, Log, LogId, Message, MessageKind, Node, NodeId, Outcome, Output,
     Term,
@@ -50,7 +50,7 @@ impl Node {
             self.durable.barrier(self.hard_state(), &self.log),
             self.causes.clone(),
         );
-        self.installing = Some(Installing {
+        self.installing = Some(PendingInstall {
             snapshot,
             until,
             causes,
@@ -63,7 +63,7 @@ impl Node {
 
     fn replace_log(&mut self, snapshot: &Snapshot) {
         self.log = Log::starting_after(snapshot.last, self.log.revision() + 1);
-        self.loads.void_from(Index::ZERO);
+        self.loads.invalidate_from(Index::ZERO);
         // Of the old entries on disk, only the committed ones still count as saved, because the others may
         // conflict with the snapshot.
         self.durable.replaced_by(snapshot, self.commit);
@@ -102,7 +102,7 @@ impl Node {
         {
             return;
         }
-        if let Some(Installing { snapshot, causes, .. }) = self.installing.take() {
+        if let Some(PendingInstall { snapshot, causes, .. }) = self.installing.take() {
             self.handed_out = snapshot.last.index;
             let causes = self.and_current_input(causes);
             self.output(Output::InstallSnapshot(Box::new(snapshot)), causes);

@@ -66,7 +66,7 @@ impl Node {
             return;
         }
         self.log.compact(upto);
-        self.loads.void_compacted(upto);
+        self.loads.invalidate_compacted(upto);
         self.membership.forget_before(upto);
         let base = self.log.base();
         self.emit(|| Event::Compacted { base });

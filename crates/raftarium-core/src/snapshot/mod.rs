@@ -19,7 +19,7 @@ pub struct Snapshot {
 /// yet.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(crate) struct Installing {
+pub(crate) struct PendingInstall {
     pub(crate) snapshot: Snapshot,
     pub(crate) until: WriteId,
     pub(crate) causes: Causes,

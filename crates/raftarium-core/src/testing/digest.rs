@@ -13,11 +13,11 @@ use crate::client::forwarding::{ForwardedProposals, ReceivedProposals, SeenNumbe
 use crate::client::proposals::{OpenProposal, Proposals};
 use crate::client::reads::{LeaderReads, PendingRead, Reads, Requester};
 use crate::log::cache::{Load, Loads};
-use crate::log::persistence::{Durable, Outstanding, Withheld};
+use crate::log::persistence::{OutstandingWrite, PersistenceState, WithheldMessage};
 use crate::membership::history::Membership;
-use crate::role::progress::{Flight, Flow, Progress, Window};
+use crate::role::progress::{Flow, InflightAppend, Progress, Window};
 use crate::role::state::{Campaign, Follower, Leader, Peer, RoleState, Transfer};
-use crate::snapshot::Installing;
+use crate::snapshot::PendingInstall;
 use crate::{
     Configuration, Entries, Envelope, HardState, Index, Log, LogId, Node, NodeId, Output, Payload, Snapshot,
     Write, WriteId,
@@ -27,9 +27,9 @@ use core::hash::Hasher;
 
 /// Collects the numbers of one item instead of hashing them, so that [`Digest::set`] can sort the items and
 /// remove duplicates.
-struct Words(Vec<u64>);
+struct WordCollector(Vec<u64>);
 
-impl Hasher for Words {
+impl Hasher for WordCollector {
     fn write(&mut self, bytes: &[u8]) {
         self.0.extend(bytes.iter().copied().map(u64::from));
     }
@@ -44,28 +44,28 @@ impl Hasher for Words {
 }
 
 struct Digest<'a> {
-    named: &'a dyn Fn(NodeId) -> NodeId,
+    rename_node: &'a dyn Fn(NodeId) -> NodeId,
     into: &'a mut dyn Hasher,
 }
 
 impl Node {
     /// Hashes all state that affects this node's future behaviour, except settings and times. All outputs
-    /// must have been polled. `named` renames nodes.
-    pub fn digest(&self, named: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
-        Digest { named, into }.whole_node(self);
+    /// must have been polled. `rename_node` renames nodes.
+    pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
+        Digest { rename_node, into }.whole_node(self);
     }
 }
 
 impl Envelope {
-    /// Hashes the whole message. `named` renames nodes.
-    pub fn digest(&self, named: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
-        Digest { named, into }.envelope(self);
+    /// Hashes the whole message. `rename_node` renames nodes.
+    pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
+        Digest { rename_node, into }.envelope(self);
     }
 }
 
 impl Write {
-    /// Hashes the contents of the write, but not its id. `named` renames nodes.
-    pub fn digest(&self, named: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
+    /// Hashes the contents of the write, but not its id. `rename_node` renames nodes.
+    pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
         let Self {
             id: _,
             hard_state,
@@ -73,7 +73,7 @@ impl Write {
             truncate_from,
             entries,
         } = self;
-        let mut digest = Digest { named, into };
+        let mut digest = Digest { rename_node, into };
         digest.option(*hard_state, Digest::hard_state);
         digest.option(snapshot.as_deref(), Digest::snapshot);
         digest.option(*truncate_from, Digest::index);
@@ -82,9 +82,9 @@ impl Write {
 }
 
 impl Entries {
-    /// Hashes the ids and the contents of these entries. `named` renames nodes.
-    pub fn digest(&self, named: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
-        Digest { named, into }.entries(self);
+    /// Hashes the ids and the contents of these entries. `rename_node` renames nodes.
+    pub fn digest(&self, rename_node: &dyn Fn(NodeId) -> NodeId, into: &mut dyn Hasher) {
+        Digest { rename_node, into }.entries(self);
     }
 }
 
@@ -121,7 +121,7 @@ impl Digest<'_> {
     }
 
     fn node(&mut self, node: NodeId) {
-        let name = (self.named)(node);
+        let name = (self.rename_node)(node);
         self.word(u64::from(name.0));
     }
 
@@ -129,9 +129,9 @@ impl Digest<'_> {
     fn set<T>(&mut self, items: impl Iterator<Item = T>, mut each: impl FnMut(&mut Digest<'_>, T)) {
         let mut all: Vec<Vec<u64>> = items
             .map(|item| {
-                let mut words = Words(Vec::new());
+                let mut words = WordCollector(Vec::new());
                 let mut digest = Digest {
-                    named: self.named,
+                    rename_node: self.rename_node,
                     into: &mut words,
                 };
                 each(&mut digest, item);
@@ -266,7 +266,7 @@ impl Digest<'_> {
         self.log(log);
         self.option(snapshot.as_ref(), Self::snapshot);
         self.option(installing.as_ref(), |digest, installing| {
-            let Installing {
+            let PendingInstall {
                 snapshot,
                 until,
                 causes: _,
@@ -304,12 +304,12 @@ impl Digest<'_> {
 
     /// Hashes how many writes must complete until this one is on disk. The id of the write has no other
     /// effect.
-    fn writes_until(&mut self, write: WriteId, durable: &Durable) {
+    fn writes_until(&mut self, write: WriteId, durable: &PersistenceState) {
         self.word(write.0.saturating_sub(durable.persisted.0));
     }
 
-    fn durable(&mut self, durable: &Durable) {
-        let Durable {
+    fn durable(&mut self, durable: &PersistenceState) {
+        let PersistenceState {
             saved,
             saved_last,
             issued,
@@ -325,7 +325,7 @@ impl Digest<'_> {
         self.index(*saved_last);
         self.writes_until(*issued, durable);
         self.each(outstanding.iter(), |digest, outstanding| {
-            let Outstanding {
+            let OutstandingWrite {
                 id,
                 hard_state,
                 since: _,
@@ -343,7 +343,7 @@ impl Digest<'_> {
         self.set(
             withheld.iter(),
             |digest,
-             Withheld {
+             WithheldMessage {
                  until,
                  send,
                  causes: _,
@@ -356,7 +356,7 @@ impl Digest<'_> {
         );
     }
 
-    fn state(&mut self, state: &RoleState, durable: &Durable) {
+    fn state(&mut self, state: &RoleState, durable: &PersistenceState) {
         self.word(state.role() as u64);
         match state {
             RoleState::Follower(Follower { leader, verified }) => {
@@ -478,7 +478,7 @@ impl Digest<'_> {
                 self.each(
                     flights.iter(),
                     |digest,
-                     Flight {
+                     InflightAppend {
                          last,
                          bytes,
                          round,

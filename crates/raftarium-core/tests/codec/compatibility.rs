@@ -8,7 +8,7 @@ use raftarium_core::{
 };
 use std::fmt::Debug;
 
-const STORED: &str = include_str!("compatibility.txt");
+const STORED_ENCODINGS: &str = include_str!("compatibility.txt");
 
 pub fn entries() -> Entries {
     let members = Configuration::of([1, 2, 3].map(NodeId)).unwrap();
@@ -111,7 +111,7 @@ pub fn messages() -> Vec<(&'static str, Message)> {
 
 /// Returns the bytes that `compatibility.txt` contains for `name`.
 fn stored(name: &str) -> Option<Vec<u8>> {
-    let line = STORED
+    let line = STORED_ENCODINGS
         .lines()
         .find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?;
     let pairs = line
@@ -122,12 +122,12 @@ fn stored(name: &str) -> Option<Vec<u8>> {
 }
 
 #[derive(Default)]
-struct Checked {
+struct CompatibilityReport {
     names: usize,
-    wrong: String,
+    mismatches: String,
 }
 
-impl Checked {
+impl CompatibilityReport {
     fn check<T: PartialEq + Debug>(
         &mut self,
         name: &str,
@@ -145,14 +145,14 @@ impl Checked {
         }
         if stored(name).as_deref() != Some(encoded) {
             let hex: String = encoded.iter().map(|byte| format!("{byte:02x}")).collect();
-            self.wrong += &format!("{name} {hex}\n");
+            self.mismatches += &format!("{name} {hex}\n");
         }
     }
 }
 
 #[test]
 fn encoding_and_decoding_match_saved_bytes() {
-    let mut checked = Checked::default();
+    let mut checked = CompatibilityReport::default();
     for (name, message) in messages() {
         let envelope = envelope(message);
         checked.check(name, &envelope, &envelope.encode(), Envelope::decode);
@@ -161,10 +161,13 @@ fn encoding_and_decoding_match_saved_bytes() {
     checked.check("snapshot", &snapshot(), &snapshot().encode(), Snapshot::decode);
     checked.check("entries", &entries(), &entries().encode(), Entries::decode);
     assert!(
-        checked.wrong.is_empty(),
+        checked.mismatches.is_empty(),
         "not as in compatibility.txt:\n{}",
-        checked.wrong
+        checked.mismatches
     );
-    let lines = STORED.lines().filter(|line| !line.starts_with('#')).count();
+    let lines = STORED_ENCODINGS
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .count();
     assert_eq!(lines, checked.names, "a line of compatibility.txt is not checked");
 }

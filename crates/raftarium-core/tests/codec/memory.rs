@@ -11,10 +11,10 @@ use std::sync::{Mutex, PoisonError};
 static MEMORY: PeakAlloc = PeakAlloc;
 
 /// Locked by each test, because parallel tests would add to the measured memory.
-static MEASURING: Mutex<()> = Mutex::new(());
+static MEASUREMENT_LOCK: Mutex<()> = Mutex::new(());
 
 /// The maximum memory for each byte of input, in bytes, as documented in `raftarium_core::codec`.
-const TIMES_MAX: usize = 16;
+const MEMORY_PER_INPUT_BYTE_MAX: usize = 16;
 
 #[track_caller]
 fn check<T>(decode: fn(&[u8]) -> Result<T, DecodeError>, bytes: &[u8]) {
@@ -24,7 +24,7 @@ fn check<T>(decode: fn(&[u8]) -> Result<T, DecodeError>, bytes: &[u8]) {
     let taken = MEMORY.peak_usage().saturating_sub(before);
     drop(decoded);
     assert!(
-        taken <= TIMES_MAX * bytes.len() + 1_000,
+        taken <= MEMORY_PER_INPUT_BYTE_MAX * bytes.len() + 1_000,
         "{taken} bytes for {}",
         bytes.len()
     );
@@ -32,7 +32,7 @@ fn check<T>(decode: fn(&[u8]) -> Result<T, DecodeError>, bytes: &[u8]) {
 
 #[test]
 fn decoder_memory_is_at_most_sixteen_times_the_input_length() {
-    let _measuring = MEASURING.lock().unwrap_or_else(PoisonError::into_inner);
+    let _measuring = MEASUREMENT_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let count = (1 << 18) + 1;
     let mut blank = EntriesBuilder::starting_at(Index(1));
     for _ in 0..count {
@@ -60,8 +60,8 @@ fn decoder_memory_is_at_most_sixteen_times_the_input_length() {
 fn damaged_length_in_serialized_node_does_not_cause_large_allocation() {
     use raftarium_core::{Config, Configuration, Input, Instant, Node, NodeId, Recovered, Ticket};
 
-    const MEMORY_MAX: usize = 8 << 20;
-    let _measuring = MEASURING.lock().unwrap_or_else(PoisonError::into_inner);
+    const MEMORY_BYTES_MAX: usize = 8 << 20;
+    let _measuring = MEASUREMENT_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let recovered = Recovered::fresh(Configuration::of([NodeId(1)]).unwrap());
     let mut node = Node::recover(Config::new(NodeId(1), 7), recovered, Instant::ZERO).unwrap();
     node.handle(Instant::ZERO, Input::Campaign).unwrap();
@@ -85,7 +85,10 @@ fn damaged_length_in_serialized_node_does_not_cause_large_allocation() {
             MEMORY.reset_peak_usage();
             assert!(rmp_serde::from_slice::<Node>(&damaged).is_err());
             let taken = MEMORY.peak_usage().saturating_sub(before);
-            assert!(taken <= MEMORY_MAX, "{taken} bytes for {marker:x} at {position}");
+            assert!(
+                taken <= MEMORY_BYTES_MAX,
+                "{taken} bytes for {marker:x} at {position}"
+            );
         }
     }
 }

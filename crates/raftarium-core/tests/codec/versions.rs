@@ -5,10 +5,10 @@ use raftarium_core::codec::{DecodeError, VERSION};
 use raftarium_core::{Entries, Envelope, Message, Snapshot, Write};
 
 /// The encoded field 1, which contains the format version that a decoder needs. Here it is the next version.
-const NEEDS_NEXT: [u8; 2] = [0x08, 2];
+const NEEDS_NEXT_VERSION: [u8; 2] = [0x08, 2];
 
 /// Unknown fields with number 100, one for each wire type of protobuf.
-const UNKNOWN: [&[u8]; 5] = [
+const UNKNOWN_FIELDS: [&[u8]; 5] = [
     &[0xa0, 0x06, 0x96, 0x01],
     &[0xa1, 0x06, 1, 2, 3, 4, 5, 6, 7, 8],
     &[0xa2, 0x06, 3, b'n', b'e', b'w'],
@@ -18,7 +18,7 @@ const UNKNOWN: [&[u8]; 5] = [
 
 #[test]
 fn decoder_skips_unknown_fields() {
-    for unknown in UNKNOWN {
+    for unknown in UNKNOWN_FIELDS {
         for (name, message) in messages() {
             let envelope = envelope(message);
             let bytes = [unknown, &envelope.encode(), unknown].concat();
@@ -48,7 +48,7 @@ fn decoder_accepts_fields_in_any_order() {
 fn error_for_unknown_message_names_required_version() {
     let head = &envelope(Message::TimeoutNow).encode()[..11];
     let kind_100: &[u8] = &[0xa2, 0x06, 0];
-    let error = Envelope::decode(&[&NEEDS_NEXT, head, kind_100].concat()).unwrap_err();
+    let error = Envelope::decode(&[&NEEDS_NEXT_VERSION, head, kind_100].concat()).unwrap_err();
     let (needed, known) = (VERSION + 1, VERSION);
     assert_eq!(error, DecodeError::NeedsVersion { needed, known });
     assert_eq!(
@@ -70,7 +70,7 @@ fn error_for_unknown_entry_names_required_version() {
     let entry_of_kind_9: &[u8] = &[0x10, 7, 0x1a, 4, 0x08, 2, 0x48, 1];
     let (needed, known) = (VERSION + 1, VERSION);
     assert_eq!(
-        Entries::decode(&[&NEEDS_NEXT, entry_of_kind_9].concat()),
+        Entries::decode(&[&NEEDS_NEXT_VERSION, entry_of_kind_9].concat()),
         Err(DecodeError::NeedsVersion { needed, known })
     );
     assert_eq!(
@@ -79,7 +79,7 @@ fn error_for_unknown_entry_names_required_version() {
             part: "Entry.payload"
         })
     );
-    let write = [&NEEDS_NEXT, write().encode().as_slice()].concat();
+    let write = [&NEEDS_NEXT_VERSION, write().encode().as_slice()].concat();
     assert_eq!(
         Write::decode(&write),
         Err(DecodeError::NeedsVersion { needed, known })

@@ -8,7 +8,7 @@ fn check_quorum(config: &mut Config) {
     config.check_quorum = true;
 }
 
-const MIN: Micros = Micros::from_millis(150);
+const ELECTION_TIMEOUT_MIN: Micros = Micros::from_millis(150);
 
 /// Dissertation §6.2: "a leader in Raft steps down if an election timeout elapses without a successful round
 /// of heartbeats to a majority of its cluster".
@@ -21,11 +21,11 @@ fn leader_steps_down_after_election_timeout_without_majority() {
     assert_eq!(cluster.role(N1), Role::Leader);
     cluster.run_timers(N1, 1);
     assert_eq!((cluster.role(N1), cluster.term(N1)), (Role::Follower, 1));
-    assert_eq!(cluster.now.since(elected), MIN);
+    assert_eq!(cluster.now.since(elected), ELECTION_TIMEOUT_MIN);
     let why = RoleReason::NoQuorum {
         heard: 1,
         needed: 3,
-        silence: MIN,
+        silence: ELECTION_TIMEOUT_MIN,
     };
     assert_eq!(cluster.role_reason(N1), why);
     assert_eq!(cluster.nodes[&N1].leader(), None);
@@ -72,7 +72,7 @@ fn leader_steps_down_one_timeout_after_majority_last_replied() {
     let why = RoleReason::NoQuorum {
         heard: 2,
         needed: 3,
-        silence: MIN,
+        silence: ELECTION_TIMEOUT_MIN,
     };
     assert_eq!((cluster.role(N1), cluster.role_reason(N1)), (Role::Follower, why));
 }
@@ -129,14 +129,14 @@ fn follower_ignores_vote_requests_while_it_hears_its_leader() {
         } else {
             vote_request(last)
         };
-        cluster.now = Instant(heard.0 + MIN.0 - 1);
+        cluster.now = Instant(heard.0 + ELECTION_TIMEOUT_MIN.0 - 1);
         cluster.inject(N3, N2, 5, request.clone());
         assert_eq!((cluster.term(N2), cluster.nodes[&N2].leader()), (1, Some(N1)));
         assert!(cluster.messages_from(N2).is_empty());
         let why = VoteRefusal::HearsLeader {
             leader: N1,
-            heard: Micros(MIN.0 - 1),
-            timeout: MIN,
+            heard: Micros(ELECTION_TIMEOUT_MIN.0 - 1),
+            timeout: ELECTION_TIMEOUT_MIN,
         };
         assert_eq!(cluster.refusal_reason(N2), Some(why));
         cluster.advance_clock(1);

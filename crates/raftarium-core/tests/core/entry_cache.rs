@@ -8,10 +8,10 @@ use raftarium_core::{
 };
 
 /// The size of a small cache in bytes: enough for three entries of ten bytes each.
-const CACHE: u64 = 3 * (10 + Config::ENTRY_BYTES);
+const CACHE_BYTES: u64 = 3 * (10 + Config::ENTRY_BYTES);
 
 fn with_small_cache(config: &mut Config) {
-    config.entry_cache_bytes_max = CACHE;
+    config.entry_cache_bytes_max = CACHE_BYTES;
     // Two entries of ten bytes fit into each append, each load from disk and each batch of entries to apply.
     config.append_bytes_max = 20;
     config.apply_bytes_max = 20;

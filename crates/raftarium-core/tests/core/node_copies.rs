@@ -96,7 +96,7 @@ const SETTINGS: [fn(&mut Config); 3] = [
 
 /// Counts how many nodes were copied in each situation, such as a leader with waiting reads.
 #[derive(Debug, Default)]
-struct Copied {
+struct CopyCoverage {
     leaders: usize,
     waiting_reads: usize,
     forwards: usize,
@@ -119,7 +119,7 @@ fn contains_command(bytes: &[u8]) -> bool {
 
 struct Run {
     cluster: Cluster,
-    copied: Copied,
+    copied: CopyCoverage,
 }
 
 impl Run {
@@ -127,7 +127,7 @@ impl Run {
         let mut cluster = Cluster::with_config(4, configure);
         (cluster.disks_are_instant, cluster.loads_are_instant) = (false, false);
         cluster.loaded_at_start = 3;
-        let copied = Copied::default();
+        let copied = CopyCoverage::default();
         Self { cluster, copied }
     }
 
@@ -330,7 +330,7 @@ fn copied_nodes_produce_the_same_outputs_in_random_schedules() {
         ..ProptestConfig::default()
     };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
-    let total = RefCell::new(Copied::default());
+    let total = RefCell::new(CopyCoverage::default());
     let result = runner.run(&(0..SETTINGS.len(), steps()), |(settings, steps)| {
         let mut run = Run::of(SETTINGS[settings]);
         for step in steps {
@@ -500,13 +500,13 @@ fn truncated_node_state_is_refused() {
 fn decoding_damaged_node_state_never_panics() {
     /// The MessagePack markers for a 64-bit integer, a list with a 32-bit length, and a byte string with a
     /// 32-bit length.
-    const MARKERS: [u8; 3] = [0xcf, 0xdd, 0xc6];
+    const MSGPACK_MARKERS: [u8; 3] = [0xcf, 0xdd, 0xc6];
     let (mut refused, mut used) = (0, 0);
     for (_, node) in busy_nodes() {
         let bytes = serialize_node(&node);
         for position in 0..bytes.len() {
             let flipped = bytes[position] ^ (1 << (position % 8));
-            for byte in MARKERS.into_iter().chain([flipped]) {
+            for byte in MSGPACK_MARKERS.into_iter().chain([flipped]) {
                 let mut damaged = bytes.clone();
                 damaged[position] = byte;
                 match deserialize_node(&damaged) {

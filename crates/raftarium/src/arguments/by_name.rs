@@ -36,14 +36,14 @@ pub(crate) fn suggestion<'a>(given: &str, names: impl Iterator<Item = &'a str>) 
 }
 
 /// A name, its description, and the value that it stands for.
-type Named<T> = (String, &'static str, T);
+type NamedValue<T> = (String, &'static str, T);
 
 /// A clap parser that finds a value by its name.
 #[derive(Clone)]
 pub(crate) struct Names<T> {
     /// Description of the values in error messages, such as "rule of the core".
     kind: &'static str,
-    all: fn() -> Vec<Named<T>>,
+    all: fn() -> Vec<NamedValue<T>>,
     /// The command that lists all names.
     list_command: &'static str,
 }
@@ -71,7 +71,7 @@ pub(crate) const CORE_RULES: Names<&'static Mutant> = Names {
     list_command: "raftarium mutants --list",
 };
 
-fn rules(wanted: impl Fn(&Mutant) -> bool) -> Vec<Named<&'static Mutant>> {
+fn rules(wanted: impl Fn(&Mutant) -> bool) -> Vec<NamedValue<&'static Mutant>> {
     let rules = Mutant::ALL.iter().filter(|rule| wanted(rule));
     rules
         .map(|rule| (rule.name.to_owned(), rule.says, rule))

@@ -13,14 +13,14 @@ pub(crate) struct ClusterFile {
         long = "cluster",
         value_name = "FILE",
         global = true,
-        default_value = ClusterFile::DEFAULT
+        default_value = ClusterFile::DEFAULT_PATH
     )]
     pub(crate) path: PathBuf,
 }
 
 impl ClusterFile {
     /// The file that `raftarium cluster up` writes.
-    pub(crate) const DEFAULT: &str = "raftarium-cluster/cluster.toml";
+    pub(crate) const DEFAULT_PATH: &str = "raftarium-cluster/cluster.toml";
 
     pub(crate) fn read(&self) -> Result<Config, Error> {
         if !self.path.exists() {

@@ -5,7 +5,8 @@ use crate::arguments::cluster::ClusterFile;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::backup_file::{
-    self, Destination, Replace, UnfinishedBackup, Writer, cannot_write, describe_summary, format_key_count,
+    self, Destination, ReplacePolicy, UnfinishedBackup, Writer, cannot_write, describe_summary,
+    format_key_count,
 };
 use crate::nodes::client::{Client, check, problem};
 use crate::output::terminal::{note, say};
@@ -37,9 +38,9 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     }
     let config = args.cluster.read()?;
     let replace = if args.force {
-        Replace::AnyFile
+        ReplacePolicy::AnyFile
     } else {
-        Replace::EarlierBackup
+        ReplacePolicy::EarlierBackup
     };
     let destination = Destination::new(&path, replace)?;
     let response = stop.wait_for(move || check(Client::new(&config).get(None, "/v1/backup")?));

@@ -21,7 +21,7 @@ use std::path::Path;
 use std::time::{Duration, SystemTime};
 
 /// The directory for the certificates if the config file names none. It is next to that file.
-pub(crate) const DIRECTORY: &str = "certs";
+pub(crate) const DEFAULT_DIRECTORY: &str = "certs";
 /// Days for which the certificate of a node is valid.
 pub(crate) const VALIDITY_DAYS: u64 = 365;
 /// Days for which the certificate of the authority is valid.
@@ -51,7 +51,7 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     let directory = config
         .certificates
         .clone()
-        .unwrap_or_else(|| path.with_file_name(DIRECTORY));
+        .unwrap_or_else(|| path.with_file_name(DEFAULT_DIRECTORY));
     let created = create_certificates(&config, &directory, args.days)?;
     let display_path = directory.display();
     if created.is_empty() {
@@ -72,7 +72,7 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
     }
     if config.certificates.is_none() {
         note(&format!(
-            "the nodes do not use the certificates yet: write certificates = \"{DIRECTORY}\" at the top of {}, then restart all nodes",
+            "the nodes do not use the certificates yet: write certificates = \"{DEFAULT_DIRECTORY}\" at the top of {}, then restart all nodes",
             path.display()
         ));
     }
@@ -89,7 +89,7 @@ pub(crate) fn create_certificates(
     fs::create_dir_all(directory).map_err(|error| failed(directory, &reason(&error)))?;
     let authority = read_authority(directory)?;
     let mut created = Vec::new();
-    for (node, addresses) in config.numbered() {
+    for (node, addresses) in config.nodes_by_number() {
         let files = Files::of_node(directory, node);
         let names = client_tls::names(config, addresses);
         let has_name = |name: &String| client_tls::is_valid_for(&files.certificate, name);

@@ -8,7 +8,7 @@ use crate::error::{Error, reason};
 use crate::interrupt::Stop;
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use course::Course;
 use raft_check::{Lab, Launch, Limits, Mapping, Problem, Program, Report, Settings, Starter, Topic, Verdict};
 use serde_json::Value;
@@ -87,7 +87,7 @@ impl From<Problem> for Error {
     }
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     if let Some(language) = args.starter {
         let starter = match language {
             Language::Python => Starter::Python,
@@ -121,7 +121,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     Ok(terminal::outcome(outcome, error.as_ref()))
 }
 
-fn list(common: &Common) {
+fn list(common: &CommonOptions) {
     let exams = raft_check::exams();
     if common.json {
         let mut document = serde_json::json!({ "command": "check", "exams": exams });

@@ -17,7 +17,7 @@ use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
-const PORT: u16 = 7_000;
+const DEFAULT_BASE_PORT: u16 = 7_000;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -41,7 +41,7 @@ struct Up {
     data: PathBuf,
     /// First port of a new cluster. The page uses PORT. Node N uses PORT+N for Redis, PORT+STEP+N for HTTP,
     /// and PORT+2*STEP+N for Raft.
-    #[arg(long, value_name = "PORT", default_value_t = PORT)]
+    #[arg(long, value_name = "PORT", default_value_t = DEFAULT_BASE_PORT)]
     port: u16,
     /// Distance between the ports for Redis, HTTP and Raft. With 10, a new cluster needs only the 30 ports from
     /// PORT on.
@@ -64,8 +64,12 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
         }
         check_ports(&config, &[])?;
         if up.tls {
-            certs::create_certificates(&config, &up.data.join(certs::DIRECTORY), certs::VALIDITY_DAYS)?;
-            config.certificates = Some(certs::DIRECTORY.into());
+            certs::create_certificates(
+                &config,
+                &up.data.join(certs::DEFAULT_DIRECTORY),
+                certs::VALIDITY_DAYS,
+            )?;
+            config.certificates = Some(certs::DEFAULT_DIRECTORY.into());
         }
         write(&config, &path)?;
     }
@@ -81,7 +85,7 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
                 config.nodes.len()
             ));
         }
-        if up.port != PORT && up.port != page_port(&config) {
+        if up.port != DEFAULT_BASE_PORT && up.port != page_port(&config) {
             note(&format!(
                 "{} names the ports, so --port was not used",
                 path.display()
@@ -119,7 +123,7 @@ fn page_port(config: &Config) -> u16 {
     let redis = config.node(1).ok().and_then(|node| port_of(node.redis.as_ref()?));
     let port = redis.map_or(0, |port| port.saturating_sub(1));
     let mut addresses = config
-        .numbered()
+        .nodes_by_number()
         .into_iter()
         .flat_map(|(_, node)| node.addresses());
     if addresses.any(|address| port_of(address) == Some(port)) {
@@ -130,7 +134,7 @@ fn page_port(config: &Config) -> u16 {
 
 /// Checks the ports before any process starts, so that a port in use causes a single clear error.
 fn check_ports(config: &Config, removed: &[u32]) -> Result<(), Error> {
-    for (node, settings) in config.numbered() {
+    for (node, settings) in config.nodes_by_number() {
         for address in settings.addresses().filter(|_| !removed.contains(&node)) {
             if let Err(error) = TcpListener::bind(address) {
                 let why = crate::error::reason(&error);
@@ -161,7 +165,7 @@ fn print_overview(config: &Config, path: &Path, is_new: bool, removed: &[u32], s
     let directory = path.parent().unwrap_or(Path::new(".")).display();
     let what = if is_new { "A new cluster" } else { "The cluster" };
     say!("{BOLD}{what} in {directory}{BOLD:#}");
-    for (node, addresses) in config.numbered() {
+    for (node, addresses) in config.nodes_by_number() {
         if removed.contains(&node) {
             say!("  node {node}   was removed, and is not started");
             continue;
@@ -176,7 +180,7 @@ fn print_overview(config: &Config, path: &Path, is_new: bool, removed: &[u32], s
         );
     }
     // `raftarium shell` needs `-c` only if the config file is not the default one.
-    let file = if path == Path::new(ClusterFile::DEFAULT) {
+    let file = if path == Path::new(ClusterFile::DEFAULT_PATH) {
         String::new()
     } else {
         format!(" -c {}", path.display())

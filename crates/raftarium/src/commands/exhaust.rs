@@ -10,7 +10,7 @@ use crate::output::format::{group_digits, invariant_title, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BAD, DIM, GOOD, WARN, say};
 use crate::recording::save::quoted;
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::Rules;
 use raft_sim::exhaustive::{Broken, Explorer, Report, Scope, Trace};
 use raft_sim::mutants::Mutant;
@@ -101,7 +101,7 @@ struct Document<'a> {
     error: Option<&'a String>,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let mut rules = Rules::ALL;
     if let Some(rule) = args.mutant {
         // This cannot fail, because the argument parser accepts only rules of the core.
@@ -183,8 +183,8 @@ fn document<'a>(report: &Report, seconds: f64, error: Option<&'a String>) -> Doc
 
 fn print(report: &Report, seconds: f64, stop: &Stop) {
     if let Some(trace) = &report.violation {
-        for (number, moved) in (1..).zip(&trace.moves) {
-            say!("{number:3}. {moved}");
+        for (number, next_move) in (1..).zip(&trace.moves) {
+            say!("{number:3}. {next_move}");
         }
         say!("{BAD}violated{BAD:#}: {}", format_violation(&trace.broken));
     } else if report.complete {

@@ -5,9 +5,9 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::file::Destination;
 use crate::output::terminal;
-use crate::recording::load::{Loaded, RECORDING, load};
+use crate::recording::load::{LoadedRecording, RECORDING_PLACEHOLDER, load};
 use crate::recording::play::play;
-use crate::{Common, Outcome, page};
+use crate::{CommonOptions, Outcome, page};
 use raft_sim::goal::Goal;
 use raft_sim::link::Link;
 use std::io::IsTerminal;
@@ -24,7 +24,7 @@ Examples:
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// Recording: a file, a link, or `-` for standard input.
-    #[arg(value_name = RECORDING)]
+    #[arg(value_name = RECORDING_PLACEHOLDER)]
     recording: String,
     /// Output format.
     #[arg(long = "as", value_enum, value_name = "FORMAT")]
@@ -53,7 +53,7 @@ enum Form {
     Test,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     if common.json && args.out.is_none() {
         return Err(Error::Usage(
             "--json uses standard output: choose a file for the recording with --out FILE".to_owned(),
@@ -65,7 +65,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
             "a terminal cannot show packed bytes: choose a file with --out FILE".to_owned(),
         ));
     }
-    let Loaded { recording, event } = load(&args.recording, stop)?;
+    let LoadedRecording { recording, event } = load(&args.recording, stop)?;
     let recording = play(&args.recording, &recording, stop)?.recording;
     let bytes = match args.form {
         Form::Json => raft_sim::export::text(&recording).into_bytes(),

@@ -11,7 +11,7 @@ use crate::output::date::Date;
 use crate::output::format::{invariant_title, pluralize, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, note, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_node::raft::{self, Event, Instant, NodeId, Role};
 use raft_sim::{Action, Cluster, EventId, EventKind, Observed, Record, Tapes, Violation, letter};
 use raft_tape::{Chunk, Incident};
@@ -61,7 +61,7 @@ struct Check {
     file: PathBuf,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     match &args.action {
         Subcommand::Save(args) => save::run(args, common, stop),
         Subcommand::Check(args) => check(args, common, stop),
@@ -70,10 +70,10 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     }
 }
 
-fn check(args: &Check, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+fn check(args: &Check, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let replay = Replay::read(&args.file, usize::MAX)?;
     if !common.json {
-        replay.introduce();
+        replay.print_header();
     }
     let mut lines = Vec::new();
     let played = replay.play(stop, |record| {
@@ -150,7 +150,7 @@ impl Replay {
     }
 
     /// Prints when the incident happened, and the letters that stand for its nodes.
-    fn introduce(&self) {
+    fn print_header(&self) {
         let names: Vec<_> = (1..=self.nodes)
             .map(|node| letter(NodeId(node)).to_string())
             .collect();

@@ -5,23 +5,23 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::output::terminal::{self, say};
 use crate::page;
-use crate::recording::load::{Loaded, RECORDING, load};
+use crate::recording::load::{LoadedRecording, RECORDING_PLACEHOLDER, load};
 use crate::recording::play::play;
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::EventId;
 use raft_sim::link::Link;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Recording: a file, a link, or `-` for standard input.
-    #[arg(value_name = RECORDING)]
+    #[arg(value_name = RECORDING_PLACEHOLDER)]
     recording: String,
     /// Event that the page shows first [default: the first violation, or the last event].
     #[arg(long, value_name = "N", value_parser = number(0..=u64::MAX))]
     event: Option<u64>,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let loaded = load(&args.recording, stop)?;
     let link = link_to(&args.recording, loaded, args.event, stop)?.with_page(&common.page)?;
     if common.json {
@@ -34,8 +34,13 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 }
 
 /// Replays a recording, and chooses the event that the page shows first.
-pub(super) fn link_to(source: &str, loaded: Loaded, wanted: Option<u64>, stop: &Stop) -> Result<Link, Error> {
-    let Loaded { recording, event } = loaded;
+pub(super) fn link_to(
+    source: &str,
+    loaded: LoadedRecording,
+    wanted: Option<u64>,
+    stop: &Stop,
+) -> Result<Link, Error> {
+    let LoadedRecording { recording, event } = loaded;
     let replayed = play(source, &recording, stop)?;
     let (recording, end) = (replayed.recording, replayed.events);
     let event = match wanted.map(EventId) {

@@ -11,8 +11,8 @@ use std::io::{BufRead, Read};
 use std::sync::mpsc::{RecvTimeoutError, sync_channel};
 use std::time::{Duration, Instant};
 
-const LINE_MAX: u64 = 16 << 20;
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+const LINE_BYTES_MAX: u64 = 16 << 20;
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 const EXAMPLES: &str = "\
 Examples:
@@ -55,7 +55,7 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     std::thread::spawn(move || {
         let (mut stdin, mut line) = (std::io::stdin().lock(), String::new());
         while (&mut stdin)
-            .take(LINE_MAX)
+            .take(LINE_BYTES_MAX)
             .read_line(&mut line)
             .is_ok_and(|length| length > 0)
         {
@@ -64,10 +64,10 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     });
     let started = Instant::now();
     while !stop.is_set() {
-        let left = node
-            .deadline()
-            .map_or(CHECK_EVERY, |deadline| deadline.saturating_sub(started.elapsed()));
-        let line = match lines.recv_timeout(left.min(CHECK_EVERY)) {
+        let left = node.deadline().map_or(POLL_INTERVAL, |deadline| {
+            deadline.saturating_sub(started.elapsed())
+        });
+        let line = match lines.recv_timeout(left.min(POLL_INTERVAL)) {
             Ok(line) => Some(line),
             Err(RecvTimeoutError::Timeout) => None,
             Err(RecvTimeoutError::Disconnected) => break,

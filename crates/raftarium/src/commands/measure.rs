@@ -10,7 +10,7 @@ use crate::output::file::Destination;
 use crate::output::format::{exact_duration, group_digits, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, WARN, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use chart::{Curve, format_short, svg};
 use raft_sim::metrics::{Distribution, Figures, Trial};
 use raft_sim::{LinkSettings, Micros, Settings};
@@ -138,7 +138,7 @@ const METRICS: [Metric; 6] = [
 ];
 
 /// Distributions store thousandths of a unit: microseconds for "ms", and thousandths of a message or byte.
-const SCALE: f64 = 1e3;
+const THOUSANDTHS_PER_UNIT: f64 = 1e3;
 
 /// The percentiles in the output: their names, and their ranks in thousandths.
 const PERCENTILES: [(&str, u64); 4] = [("p50", 500), ("p90", 900), ("p99", 990), ("max", 1_000)];
@@ -156,7 +156,7 @@ struct Document<'a> {
     error: Option<&'a String>,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let destination = Destination::of(args.out.as_ref(), common)?;
     // `--json --as json` needs no file: standard output then contains only the distributions, as a valid JSON
     // document.
@@ -299,7 +299,7 @@ fn csv(figures: &Figures) -> String {
         for (value, count) in values.iter() {
             cumulative += count;
             let share = cumulative as f64 / values.len() as f64;
-            let value = value as f64 / SCALE;
+            let value = value as f64 / THOUSANDTHS_PER_UNIT;
             let _ = writeln!(text, "{key},{unit},{value},{count},{share:.6}");
         }
     }
@@ -318,7 +318,10 @@ fn print(title: &str, figures: &Figures) {
     for curve in curves(figures) {
         let [p50, p90, p99, max] = PERCENTILES.map(|(_, part)| {
             let value = curve.values.per_thousand(part);
-            value.map_or_else(|| "-".to_owned(), |value| format_short(value as f64 / SCALE))
+            value.map_or_else(
+                || "-".to_owned(),
+                |value| format_short(value as f64 / THOUSANDTHS_PER_UNIT),
+            )
         });
         let title = if curve.unit.is_empty() {
             curve.title.to_owned()

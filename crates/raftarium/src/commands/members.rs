@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::client::{Client, check, has_same_leader, refusal};
 use crate::output::terminal::{self, BOLD, note, say};
-use crate::{Common, Outcome, interruptible};
+use crate::{CommonOptions, Outcome, interruptible};
 use serde_json::{Value, json as object};
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -26,7 +26,7 @@ const NODE_START_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time for the members to hear from a leader that has just been elected.
 const FIRST_HEARTBEAT_WAIT: Duration = Duration::from_millis(500);
 /// Interval between two reports about a member that cannot vote yet.
-const REPORT_EVERY: Duration = Duration::from_secs(5);
+const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -67,7 +67,7 @@ enum Change {
     },
 }
 
-pub(crate) fn run(args: Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     // An interrupt is the usual end of `members watch`, not an error.
     if matches!(args.change, Some(Change::Watch { .. })) {
         return list_or_change(&args, common, stop);
@@ -76,7 +76,7 @@ pub(crate) fn run(args: Args, common: &Common, stop: &Stop) -> Result<Outcome, E
     interruptible(stop, move || list_or_change(&args, &common, &stopped))
 }
 
-fn list_or_change(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+fn list_or_change(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let config = args.cluster.read()?;
     let client = Client::new(&config);
     match &args.change {
@@ -213,7 +213,7 @@ fn retry(stop: &Stop, attempt: impl Fn() -> Result<Option<String>, Error>) -> Re
         if started.elapsed() > CATCH_UP_TIMEOUT {
             return Err(Error::Node(problem));
         }
-        if reported.elapsed() > REPORT_EVERY {
+        if reported.elapsed() > REPORT_INTERVAL {
             note(&problem);
             reported = Instant::now();
         }
@@ -245,7 +245,7 @@ fn is_cut_off(member: &Value, cluster: &Value) -> bool {
     runs && member["knows_leader"] == false && !cluster["leader"].is_null()
 }
 
-fn list(cluster: &Value, common: &Common) {
+fn list(cluster: &Value, common: &CommonOptions) {
     if common.json {
         return terminal::json(cluster);
     }
@@ -292,11 +292,11 @@ fn list(cluster: &Value, common: &Common) {
         }
     }
     if leader.is_null() {
-        note(&why_no_leader(cluster));
+        note(&no_leader_reason(cluster));
     }
 }
 
-fn why_no_leader(cluster: &Value) -> String {
+fn no_leader_reason(cluster: &Value) -> String {
     let members = cluster["members"].as_array().into_iter().flatten();
     let voters: Vec<_> = members.filter(|member| member["votes"] == true).collect();
     let is_running = |voter: &&&Value| voter["answers"] == true && voter["paused"] != true;

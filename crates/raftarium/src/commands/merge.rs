@@ -9,7 +9,7 @@ use crate::output::file::Destination;
 use crate::output::terminal;
 use crate::recording::load;
 use crate::recording::save::RunDirectory;
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::faults::FaultRunOutcome;
 use serde::Serialize;
 use std::borrow::Cow;
@@ -48,7 +48,7 @@ struct Document<'a> {
     results: &'a Results,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let destination = Destination::of(args.out.as_ref(), common)?;
     let mut merged: Option<Results> = None;
     for path in &args.files {
@@ -105,11 +105,11 @@ fn read(path: &Path, stop: &Stop) -> Result<Results, Error> {
             "this file was not written by `raftarium simulate --out`: {error}"
         ))
     })?;
-    if results.format != Results::FORMAT {
+    if results.format != Results::FORMAT_VERSION {
         return Err(invalid(format!(
             "the file has format {}, but this program reads format {}: use the raftarium that wrote it",
             results.format,
-            Results::FORMAT
+            Results::FORMAT_VERSION
         )));
     }
     results.plan.check()?;

@@ -14,7 +14,7 @@ use crate::interrupt::Stop;
 use crate::output::progress::Progress;
 use crate::output::terminal;
 use crate::recording::save::{RunDirectory, SavedRun};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use hunt::MutantSearch;
 use raft_sim::mutants::Mutant;
 use serde::Serialize;
@@ -106,7 +106,7 @@ struct Document<'a> {
     seconds: f64,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let rules = args.rules();
     if args.list {
         report::list(&rules, common);
@@ -118,10 +118,10 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         None => None,
     };
     let mut progress = Progress::of(Some(rules.len() as u64), "rules");
-    let hunt = MutantSearch::new(args, &plan, directory.as_ref(), common, stop);
-    let rows = hunt.search_all(&rules, &mut progress);
+    let search = MutantSearch::new(args, &plan, directory.as_ref(), common, stop);
+    let rows = search.search_all(&rules, &mut progress);
     let events: u64 = rows.iter().map(|row| row.events).sum();
-    let correct = hunt.run_correct(events, rows.len() as u64, &mut progress)?;
+    let correct = search.run_unmutated(events, rows.len() as u64, &mut progress)?;
     progress.clear();
     let not_caught: Vec<_> = rows
         .iter()

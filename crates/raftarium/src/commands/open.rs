@@ -6,8 +6,8 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::Server;
 use crate::output::terminal::{self, DIM, note, say, stderr_line};
-use crate::recording::load::{self, Content, RECORDING};
-use crate::{Common, Outcome, page};
+use crate::recording::load::{self, Content, RECORDING_PLACEHOLDER};
+use crate::{CommonOptions, Outcome, page};
 use raft_lessons::{Fault, Lesson, LessonLink};
 use raft_sim::link::{Link, LinkError};
 use raft_tape::Trace;
@@ -33,7 +33,7 @@ The page is built into this binary. It is served on 127.0.0.1 until Ctrl-C. If t
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// Recording: a file, a link, or `-` for standard input. Or a lesson file, or a trace from `raftarium check`.
-    #[arg(value_name = RECORDING)]
+    #[arg(value_name = RECORDING_PLACEHOLDER)]
     recording: Option<String>,
     /// Event that the page shows first [default: the first violation, or the last event].
     #[arg(long, value_name = "N", value_parser = number(0..=u64::MAX), requires = "recording")]
@@ -55,7 +55,7 @@ enum Target {
     Lesson(String),
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     if let Some(trace) = args
         .recording
         .as_deref()
@@ -94,11 +94,11 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
         return Ok(args.show_and_exit(&link, common));
     }
 
-    let port = args.port.unwrap_or(page::PORT);
+    let port = args.port.unwrap_or(page::DEFAULT_PORT);
     let server = match Server::of_lab(port) {
         Ok(server) => server,
         Err(_) if port != 0 && page::is_served_on(port, stop)? => {
-            let address = page::on_port(port);
+            let address = page::url_on_port(port);
             note(&format!("the page is already served at {address}"));
             return Ok(args.show_and_exit(&args.link(&target, &address)?, common));
         }
@@ -152,7 +152,7 @@ impl Target {
 }
 
 impl Args {
-    fn serve(&self, server: &Server, link: &str, common: &Common, stop: &Stop) -> Outcome {
+    fn serve(&self, server: &Server, link: &str, common: &CommonOptions, stop: &Stop) -> Outcome {
         if common.json {
             let mut document = document(link);
             document["address"] = server.address().into();
@@ -168,7 +168,7 @@ impl Args {
         Outcome::Success
     }
 
-    fn serve_trace(&self, path: &Path, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+    fn serve_trace(&self, path: &Path, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
         let bytes = load::read(path, Trace::BYTES_MAX as u64, stop)?;
         if !serde_json::from_slice::<Trace>(&bytes).is_ok_and(|trace| trace.is_valid()) {
             return Err(Error::Results {
@@ -180,7 +180,7 @@ impl Args {
     }
 
     /// Serves a page that fetches its content from this process, because no link can hold it.
-    fn serve_file(&self, bytes: Vec<u8>, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+    fn serve_file(&self, bytes: Vec<u8>, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
         let server = Server::of_file(self.port.unwrap_or(0), bytes)?;
         Ok(self.serve(&server, server.address(), common, stop))
     }
@@ -213,7 +213,7 @@ impl Args {
 
     /// Opens a page that another process serves. Starting the browser is then the command's only job, so it
     /// is an error if that fails.
-    fn show_and_exit(&self, link: &str, common: &Common) -> Outcome {
+    fn show_and_exit(&self, link: &str, common: &CommonOptions) -> Outcome {
         let error = self.browse(link).err().map(|error| error.to_string());
         if common.json {
             let mut document = document(link);

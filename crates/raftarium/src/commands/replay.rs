@@ -8,9 +8,9 @@ use crate::fault_runs::finding::explanation;
 use crate::interrupt::Stop;
 use crate::output::format::{group_digits, invariant_title, pluralize, seconds};
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
-use crate::recording::load::{Loaded, RECORDING, load};
+use crate::recording::load::{LoadedRecording, RECORDING_PLACEHOLDER, load};
 use crate::recording::play::Playback;
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::mutants::off_in;
 use raft_sim::{EventId, EventKind, Instant, Invariant, Observed, Player, Record, letter};
 use serde::Serialize;
@@ -34,26 +34,26 @@ Exit status: 0 no violation, 1 an invariant was violated, 2 error, 130 interrupt
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// Recording: a file, a link, or `-` for standard input.
-    #[arg(value_name = RECORDING)]
+    #[arg(value_name = RECORDING_PLACEHOLDER)]
     recording: String,
     /// Stop at a simulated time (12.5s) or after an event (4711).
     #[arg(long, value_name = "TIME|EVENT", value_parser = until)]
-    until: Option<Until>,
+    until: Option<StopPoint>,
     /// Events to print.
     #[arg(long, value_enum, default_value_t = Detail::Brief)]
     story: Detail,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Until {
+enum StopPoint {
     Time(Instant),
     Event(EventId),
 }
 
 /// Parses `--until`: an event number, or a duration such as `12.5s`.
-fn until(text: &str) -> Result<Until, String> {
+fn until(text: &str) -> Result<StopPoint, String> {
     if let Some(event) = parse_integer(text.trim_start_matches('#')) {
-        return Ok(Until::Event(EventId(event)));
+        return Ok(StopPoint::Event(EventId(event)));
     }
     // Users should be able to copy the time of a printed event. These times have fractions, which `duration`
     // does not accept.
@@ -65,12 +65,12 @@ fn until(text: &str) -> Result<Until, String> {
         .and_then(parse_seconds)
         .and_then(|time| u64::try_from(time.as_micros()).ok())
     {
-        return Ok(Until::Time(Instant(micros)));
+        return Ok(StopPoint::Time(Instant(micros)));
     }
-    duration(text).map(|time| Until::Time(Instant(time.0)))
+    duration(text).map(|time| StopPoint::Time(Instant(time.0)))
 }
 
-impl Until {
+impl StopPoint {
     fn reached(self, player: &Player<'_>) -> bool {
         match self {
             Self::Event(event) => player.cluster().journal().end() > event,
@@ -112,8 +112,8 @@ struct Document {
     story: Vec<story::Line>,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
-    let Loaded { recording, event } = load(&args.recording, stop)?;
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
+    let LoadedRecording { recording, event } = load(&args.recording, stop)?;
     for rule in off_in(&recording.settings).filter(|_| !common.json) {
         say!(
             "{WARN}rule off{WARN:#}     {BOLD}{}{BOLD:#}: in correct Raft, {}",
@@ -128,7 +128,7 @@ pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
     loop {
         let mut records = Vec::new();
         for record in playback.cluster().journal().since(next_to_print) {
-            if let Until::Event(last) = args.until.unwrap_or(Until::Event(EventId(u64::MAX)))
+            if let StopPoint::Event(last) = args.until.unwrap_or(StopPoint::Event(EventId(u64::MAX)))
                 && record.id > last
             {
                 break;

@@ -34,13 +34,13 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
         Some(node) => drop(config.node(node)?),
         None => check_one_machine(&config, args)?,
     }
-    if let Some((number, _)) = config.numbered().into_iter().find(|(_, node)| node.joins) {
+    if let Some((number, _)) = config.nodes_by_number().into_iter().find(|(_, node)| node.joins) {
         note(&format!(
             "node {number} has `joins = true`, so it is no member of the restored cluster. To restore the present members, \
              delete the `joins` lines and the sections of removed nodes first"
         ));
     }
-    let nodes = config.numbered().into_iter();
+    let nodes = config.nodes_by_number().into_iter();
     let chosen: Vec<_> = nodes
         .filter(|(number, node)| args.node.map_or(!node.joins, |only| only == *number))
         .map(|(number, _)| number)

@@ -4,7 +4,7 @@ use crate::Outcome;
 use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::backup_file::{
-    self, Destination, Replace, UnfinishedBackup, cannot_write, describe_summary, format_key_count,
+    self, Destination, ReplacePolicy, UnfinishedBackup, cannot_write, describe_summary, format_key_count,
 };
 use crate::nodes::data_directory;
 use crate::output::terminal::{note, say};
@@ -40,9 +40,9 @@ struct Source {
 pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     // The last regular backup may have more than the sources.
     let replace = if args.force {
-        Replace::AnyFile
+        ReplacePolicy::AnyFile
     } else {
-        Replace::Nothing
+        ReplacePolicy::Nothing
     };
     let destination = Destination::new(&args.file, replace)?;
     let paths = args.sources.clone();

@@ -11,7 +11,7 @@ use crate::output::format::{pluralize, seconds};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
 use crate::recording::save::{RunDirectory, SavedRun, quoted};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::goal::Goal;
 use raft_sim::search::{Found, SearchProgress};
 use serde::Serialize;
@@ -71,7 +71,7 @@ struct Document {
     saved: Option<SavedRun>,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let destination = Destination::of(args.out.as_ref(), common)?;
     let runs = args.seeds.end - args.seeds.start;
     let mut progress = Progress::of(Some(runs), "runs").may_end_early();

@@ -1,11 +1,11 @@
 //! `raftarium settings`: lists the settings for random faults, with their meaning and default.
 
 use crate::output::terminal::{self, BOLD, DIM, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::faults::FaultProfile;
 use std::collections::BTreeMap;
 
-pub(crate) fn run(common: &Common) -> Outcome {
+pub(crate) fn run(common: &CommonOptions) -> Outcome {
     let defaults = FaultProfile::default();
     if common.json {
         let defaults: BTreeMap<_, _> = defaults.iter().collect();

@@ -10,7 +10,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::nodes::config::Config;
 use crate::output::terminal;
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use connection::Connector;
 use raft_node::kv;
 use redis::{Cmd, Value};
@@ -44,7 +44,7 @@ pub(crate) struct Args {
     command: Vec<OsString>,
 }
 
-pub(crate) fn run(args: Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let config = args.cluster.read()?;
     let session = Session::new(&config, args.node)?;
     let as_json = common.json;

@@ -9,9 +9,9 @@ use crate::output::file::Destination;
 use crate::output::format::{group_digits, pluralize};
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, BOLD, GOOD, WARN, say};
-use crate::recording::load::{RECORDING, load};
+use crate::recording::load::{RECORDING_PLACEHOLDER, load};
 use crate::recording::save::{RunDirectory, SavedRun};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::ReplayError;
 use raft_sim::goal::Goal;
 use raft_sim::shrink::{Shrink, ShrinkProgress, Sizes};
@@ -32,7 +32,7 @@ Examples:
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
     /// Recording: a file, a link, or `-` for standard input.
-    #[arg(value_name = RECORDING)]
+    #[arg(value_name = RECORDING_PLACEHOLDER)]
     recording: String,
     /// What the small run must still show: a situation, or a violation of the named invariant.
     #[arg(long, value_name = "GOAL", value_parser = GOALS, default_value = "any-law")]
@@ -61,7 +61,7 @@ struct Document {
     saved: SavedRun,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let destination = Destination::of(args.out.as_ref(), common)?;
     let loaded = load(&args.recording, stop)?;
     let invalid = |error: ReplayError| Error::Recording {

@@ -17,7 +17,7 @@ use crate::output::format::pluralize;
 use crate::output::progress::Progress;
 use crate::output::terminal::{self, WARN, say};
 use crate::recording::save::RunDirectory;
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::faults::{CoverageMark, FaultProfile, FaultRunOutcome};
 pub(crate) use report::print as print_report;
 use serde::Serialize;
@@ -94,7 +94,7 @@ struct Document<'a> {
     results: &'a Results,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let (full_range, batch) = args.batch()?;
     let destination = Destination::of(args.out.as_ref(), common)?;
     let directory = RunDirectory::of(args.keep.as_ref())?;

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 /// Time limit for a node to become leader after `raftarium transfer`. The old leader gives up after an election
 /// timeout.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -52,6 +52,6 @@ pub(crate) fn run(args: &Args) -> Result<Outcome, Error> {
                 None => format!("node {node} did not become leader, and the cluster has no leader"),
             }));
         }
-        std::thread::sleep(CHECK_EVERY);
+        std::thread::sleep(POLL_INTERVAL);
     }
 }

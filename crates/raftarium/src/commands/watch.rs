@@ -5,7 +5,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::{LiveCluster, Server};
 use crate::output::terminal::{self, BOLD, DIM, note, say};
-use crate::{Common, Outcome, page};
+use crate::{CommonOptions, Outcome, page};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -19,7 +19,7 @@ pub(crate) struct Args {
     open: bool,
 }
 
-pub(crate) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(crate) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let cluster = LiveCluster::new(args.cluster.path.clone(), args.cluster.read()?, None);
     let server = Server::start(args.port, cluster)?;
     let address = server.address();

@@ -11,7 +11,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 /// Maximum time between two progress reports.
-const REPORT_EVERY: Duration = Duration::from_millis(100);
+const REPORT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Returns the requested number of threads, or one per processor.
 pub(crate) fn jobs(requested: Option<NonZero<usize>>) -> NonZero<usize> {
@@ -88,7 +88,7 @@ impl Batch {
             }
             drop(sender);
             loop {
-                match finished.recv_timeout(REPORT_EVERY) {
+                match finished.recv_timeout(REPORT_INTERVAL) {
                     Ok((number, run)) => results.add(number, &run),
                     Err(RecvTimeoutError::Timeout) => {}
                     Err(RecvTimeoutError::Disconnected) => break,

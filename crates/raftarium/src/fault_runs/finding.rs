@@ -1,6 +1,6 @@
 //! A violation that a run found, and how to reproduce it.
 
-use crate::Common;
+use crate::CommonOptions;
 use crate::fault_runs::plan::Plan;
 use crate::interrupt::Stop;
 use crate::output::format::{invariant_title, seconds};
@@ -87,7 +87,7 @@ impl Finding {
         plan: &Plan,
         recording: Option<&Recording>,
         directory: &RunDirectory,
-        (common, stop): (&Common, &Stop),
+        (common, stop): (&CommonOptions, &Stop),
     ) -> Reproduction {
         let (name, event) = (format!("storm-{}", self.number), self.event.map(EventId));
         Reproduction {

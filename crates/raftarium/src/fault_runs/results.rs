@@ -1,7 +1,7 @@
 //! The results of many runs. The merged results of all shards equal the results of a single machine that ran
 //! everything.
 
-use crate::Common;
+use crate::CommonOptions;
 use crate::fault_runs::finding::{Finding, Reproduction};
 use crate::fault_runs::plan::Plan;
 use crate::fault_runs::shard::{MissingRuns, NumberRange, ShardedRange, gaps};
@@ -18,7 +18,7 @@ use std::ops::Range;
 /// only counted.
 const FINDINGS_MAX: usize = 1_000;
 /// Maximum number of findings to save as recordings.
-const REPRODUCED_MAX: usize = 3;
+const REPRODUCED_FINDINGS_MAX: usize = 3;
 
 /// The results of many runs. This is the format of `simulate --out`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,11 +65,11 @@ pub(crate) const fn json_verdict(verdict: FaultRunOutcome) -> &'static str {
 
 impl Results {
     /// The format version that this program writes and reads.
-    pub(crate) const FORMAT: u32 = 1;
+    pub(crate) const FORMAT_VERSION: u32 = 1;
 
     pub(crate) fn new(plan: Plan) -> Self {
         Self {
-            format: Self::FORMAT,
+            format: Self::FORMAT_VERSION,
             core: Recording::CORE,
             commit: crate::COMMIT.to_owned(),
             plan,
@@ -205,14 +205,18 @@ impl Results {
     pub(crate) fn reproduce_first(
         &self,
         directory: &RunDirectory,
-        (common, stop): (&Common, &Stop),
+        (common, stop): (&CommonOptions, &Stop),
     ) -> Vec<Reproduction> {
         let reproduce = |finding: &Finding| {
             let known = self.recordings.get(&finding.number).cloned();
             let run = known.or_else(|| Some(self.plan.run(finding.number, stop)?.recording()));
             finding.reproduce(&self.plan, run.as_ref(), directory, (common, stop))
         };
-        self.findings.iter().take(REPRODUCED_MAX).map(reproduce).collect()
+        self.findings
+            .iter()
+            .take(REPRODUCED_FINDINGS_MAX)
+            .map(reproduce)
+            .collect()
     }
 
     /// Returns the content of a `simulate --out` file.
@@ -223,7 +227,7 @@ impl Results {
     fn drop_later_findings(&mut self) {
         self.findings.sort_unstable();
         self.findings.truncate(FINDINGS_MAX);
-        while self.recordings.len() > REPRODUCED_MAX {
+        while self.recordings.len() > REPRODUCED_FINDINGS_MAX {
             self.recordings.pop_last();
         }
     }

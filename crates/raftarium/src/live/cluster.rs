@@ -26,13 +26,13 @@ const LOCAL_TIMEOUT: Duration = Duration::from_millis(300);
 const REMOTE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time between two requests with the limit [`REMOTE_TIMEOUT`] to a node that does not answer. Every such request
 /// delays the whole page.
-const REMOTE_PROBE_EVERY: Duration = Duration::from_secs(30);
+const REMOTE_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 /// Time limit for a request whose answer can be long: the whole state of a node, or all its steps since a
 /// request that was long ago.
 const LONG_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit for the first answer of a node after its start.
 const START_TIMEOUT: Duration = Duration::from_secs(10);
-const CHECK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Maximum delay of the page because of a busy node, in microseconds. The page shows all nodes at the same
 /// point in time, so it must wait for the node that reports last.
 const BUSY_DELAY_MAX_MICROS: u64 = 1_000_000;
@@ -120,7 +120,7 @@ impl LiveCluster {
             self.tapes.add_nodes(newer);
         }
         let config = self.tapes.config();
-        config.numbered().iter().map(|(node, _)| *node).collect()
+        config.nodes_by_number().iter().map(|(node, _)| *node).collect()
     }
 
     /// Returns which node runs but does not send its tape, and why. If there are several, returns the first.
@@ -210,7 +210,7 @@ impl LiveCluster {
             self.tapes.check(node, LOCAL_TIMEOUT)?;
         } else {
             let asked = Instant::now();
-            let is_due = probed_at.is_none_or(|probed_at| probed_at.elapsed() > REMOTE_PROBE_EVERY);
+            let is_due = probed_at.is_none_or(|probed_at| probed_at.elapsed() > REMOTE_PROBE_INTERVAL);
             if is_due {
                 self.read_states().entry(node).or_default().probed_at = Some(asked);
             }
@@ -292,7 +292,7 @@ impl LiveCluster {
                     "node {node} was started, but does not answer"
                 )));
             }
-            sleep(CHECK_EVERY);
+            sleep(POLL_INTERVAL);
         }
         let cuts: Vec<_> = self
             .cuts()

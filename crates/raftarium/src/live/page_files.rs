@@ -61,7 +61,7 @@ fn accepts_deflate(headers: &HeaderMap) -> bool {
 /// Returns the media type of a file. Browsers compile a WebAssembly program during its download only if its
 /// type is `application/wasm`.
 fn content_type(name: &str) -> &'static str {
-    match name.rsplit_once('.').map(|(_, ending)| ending) {
+    match name.rsplit_once('.').map(|(_, extension)| extension) {
         Some("html") => "text/html; charset=utf-8",
         Some("js" | "mjs") => "text/javascript; charset=utf-8",
         Some("css") => "text/css; charset=utf-8",

@@ -14,9 +14,9 @@ use std::time::{Duration, Instant};
 
 /// A node that does not stop within this time is killed, which loses no data.
 const STOP_TIMEOUT: Duration = Duration::from_secs(8);
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// After all processes have ended, how often to check whether another program runs a node.
-const CHECK_OTHERS_EVERY: Duration = Duration::from_secs(1);
+const EXTERNAL_NODE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The processes of a cluster, one for each node. Clones share them.
 #[derive(Clone)]
@@ -32,7 +32,7 @@ struct Shared {
 
 enum Process {
     /// [`Processes::run`] will start it.
-    Wanted,
+    StartRequested,
     Running(Child),
     Paused(Child),
     /// Stopped on request.
@@ -51,7 +51,7 @@ pub(crate) enum State {
 impl Processes {
     /// Prepares the processes. [`Processes::run`] starts them, except those of `removed` nodes.
     pub(crate) fn new(path: PathBuf, config: &Config, removed: &[u32]) -> Self {
-        let node_configs = config.numbered();
+        let node_configs = config.nodes_by_number();
         let addresses = node_configs
             .iter()
             .map(|(_, node_config)| node_config.http.as_ref().unwrap_or(&node_config.raft).clone())
@@ -60,7 +60,7 @@ impl Processes {
             if removed.contains(node) {
                 Process::Failed
             } else {
-                Process::Wanted
+                Process::StartRequested
             }
         };
         let nodes = node_configs
@@ -92,9 +92,9 @@ impl Processes {
                 if !self.any_runs_externally() {
                     return Err(Error::Node("every node has ended: see above".to_owned()));
                 }
-                sleep(CHECK_OTHERS_EVERY);
+                sleep(EXTERNAL_NODE_POLL_INTERVAL);
             }
-            sleep(CHECK_EVERY);
+            sleep(POLL_INTERVAL);
         }
         self.stop_all();
         Ok(())
@@ -110,7 +110,7 @@ impl Processes {
     /// Starts the process if that was requested. Reports a process that cannot start or has ended.
     fn update(&self, node: u32, process: &mut Process) {
         let problem = match process {
-            Process::Wanted => match self.spawn(node) {
+            Process::StartRequested => match self.spawn(node) {
                 Ok(child) => {
                     *process = Process::Running(child);
                     return;
@@ -118,7 +118,7 @@ impl Processes {
                 Err(error) => format!("node {node} cannot start: {error}"),
             },
             Process::Running(child) | Process::Paused(child) => match child.try_wait() {
-                Ok(Some(status)) if status.code() == Some(Error::DATA_STATUS.into()) => {
+                Ok(Some(status)) if status.code() == Some(Error::DATA_EXIT_STATUS.into()) => {
                     format!(
                         "node {node} has ended ({status}), and a restart alone does not help: see its error above"
                     )
@@ -152,7 +152,7 @@ impl Processes {
     /// Returns the state of a node's process. `None` if there is no such node.
     pub(crate) fn state(&self, node: u32) -> Option<State> {
         Some(match self.nodes().get(&node)? {
-            Process::Wanted | Process::Running(_) => State::Running,
+            Process::StartRequested | Process::Running(_) => State::Running,
             Process::Paused(_) => State::Paused,
             Process::Stopped | Process::Failed => State::Ended,
         })
@@ -161,7 +161,7 @@ impl Processes {
     /// Asks [`Processes::run`] to start a node.
     pub(crate) fn start(&self, node: u32) -> Result<(), Error> {
         self.change(node, |process| match process {
-            Process::Stopped | Process::Failed => Ok(Process::Wanted),
+            Process::Stopped | Process::Failed => Ok(Process::StartRequested),
             running => Err((running, "is already running")),
         })
     }
@@ -228,7 +228,7 @@ impl Processes {
                         signal(&child, Signal::Resume);
                         Some((*node, child))
                     }
-                    Process::Wanted | Process::Stopped | Process::Failed => None,
+                    Process::StartRequested | Process::Stopped | Process::Failed => None,
                 },
             )
             .collect();
@@ -243,7 +243,7 @@ impl Processes {
                     let _ = child.kill();
                     let _ = child.wait();
                 }
-                sleep(CHECK_EVERY);
+                sleep(POLL_INTERVAL);
             }
         }
     }

@@ -17,9 +17,9 @@ const CLOCK_TOLERANCE_MICROS: u64 = 5_000;
 /// a node's clock stands still while its machine sleeps. In microseconds.
 const CLOCK_JUMP_MICROS: u64 = 2_000_000;
 /// Maximum size of an answer, in bytes. A node sends at most 16 MiB at once, unless a single state is larger.
-const BYTES_MAX: u64 = 1 << 30;
+const ANSWER_BYTES_MAX: u64 = 1 << 30;
 /// Maximum number of measurements of a clock that seems to differ from this machine's.
-const MEASUREMENTS: u32 = 3;
+const CLOCK_MEASUREMENTS_MAX: u32 = 3;
 /// Header with a time in microseconds since 1970, on the node's clock. The answer contains all steps until
 /// this time. It is the current time, or an earlier one if the node is busy.
 const NOW_HEADER: &str = "x-now";
@@ -186,7 +186,7 @@ impl TapeReader {
         limit: Duration,
     ) -> Result<i64, ReadError> {
         let (mut offset, before) = (i64::MIN, update.until);
-        for _ in 0..MEASUREMENTS {
+        for _ in 0..CLOCK_MEASUREMENTS_MAX {
             let Some(last) = update.pieces.last() else {
                 return Ok(known.map_or(0, |clock| clock.offset));
             };
@@ -247,7 +247,11 @@ impl TapeReader {
         let until = header(NOW_HEADER)
             .and_then(|until| until.parse().ok())
             .unwrap_or(requested_at);
-        let bytes = response.body_mut().with_config().limit(BYTES_MAX).read_to_vec()?;
+        let bytes = response
+            .body_mut()
+            .with_config()
+            .limit(ANSWER_BYTES_MAX)
+            .read_to_vec()?;
         let chunks = Chunk::decode_all(&bytes).map_err(|error| ReadError::Refused(error.to_string()))?;
         Ok(Answer {
             update: TapeUpdate {
@@ -300,8 +304,8 @@ pub(super) mod tests {
     use std::net::{TcpListener, TcpStream};
     use std::thread;
 
-    const LIMIT: Duration = Duration::from_secs(2);
-    const HOUR: u64 = 3_600_000_000;
+    const READ_TIMEOUT: Duration = Duration::from_secs(2);
+    const HOUR_MICROS: u64 = 3_600_000_000;
 
     /// Reads a request. Returns `false` if the connection has ended.
     fn read_request(reader: &mut BufReader<TcpStream>) -> bool {
@@ -377,36 +381,39 @@ pub(super) mod tests {
 
     #[test]
     fn clock_is_measured_again_after_the_machine_has_slept() {
-        let behind = |request| if request < 3 { 0 } else { HOUR };
+        let behind = |request| if request < 3 { 0 } else { HOUR_MICROS };
         let reader = TapeReader::new(fake_node(Duration::ZERO, move |request| now() - behind(request)));
         let read = |start| {
-            let update = reader.read(1, start, LIMIT).unwrap();
+            let update = reader.read(1, start, READ_TIMEOUT).unwrap();
             (
                 now().abs_diff(update.until),
                 update.pieces.last().unwrap().clone(),
             )
         };
         let (differs, first) = read(Start::LastMinute);
-        assert!(differs < HOUR / 2 && first.life.epoch == 0);
+        assert!(differs < HOUR_MICROS / 2 && first.life.epoch == 0);
         read(Start::After(first.next));
         for _ in 0..2 {
             let (differs, chunk) = read(Start::After(first.next));
-            assert!(differs < HOUR / 2, "{differs} µs");
-            assert!(chunk.life.epoch.abs_diff(HOUR) < HOUR / 2);
+            assert!(differs < HOUR_MICROS / 2, "{differs} µs");
+            assert!(chunk.life.epoch.abs_diff(HOUR_MICROS) < HOUR_MICROS / 2);
         }
     }
 
     #[test]
     fn clock_of_a_busy_node_is_not_measured_again() {
         let frozen = now();
-        let time = move |request| if request < 3 { now() } else { frozen - HOUR };
+        let time = move |request| if request < 3 { now() } else { frozen - HOUR_MICROS };
         let reader = TapeReader::new(fake_node(Duration::ZERO, time));
-        let read = || reader.read(1, Start::LastMinute, LIMIT).unwrap();
+        let read = || reader.read(1, Start::LastMinute, READ_TIMEOUT).unwrap();
         read();
         read();
         for _ in 0..2 {
             let update = read();
-            assert_eq!((update.until, update.pieces[0].life.epoch), (frozen - HOUR, 0));
+            assert_eq!(
+                (update.until, update.pieces[0].life.epoch),
+                (frozen - HOUR_MICROS, 0)
+            );
         }
     }
 

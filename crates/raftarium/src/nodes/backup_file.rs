@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 /// The extension of a backup that is being written. A random number follows.
 const UNFINISHED_SUFFIX: &str = "unfinished";
 /// As many as Linux follows.
-const LINKS_MAX: usize = 40;
+const SYMLINKS_MAX: usize = 40;
 /// How long to wait for another process that is replacing the same file.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -33,7 +33,7 @@ pub(crate) fn invalid(path: &Path) -> impl FnOnce(io::Error) -> Error {
 
 /// Which existing files a new backup replaces.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Replace {
+pub(crate) enum ReplacePolicy {
     Nothing,
     EarlierBackup,
     AnyFile,
@@ -44,11 +44,11 @@ pub(crate) enum Replace {
 pub(crate) struct Destination {
     /// After all symbolic links.
     path: PathBuf,
-    replace: Replace,
+    replace: ReplacePolicy,
 }
 
 impl Destination {
-    pub(crate) fn new(given: &Path, replace: Replace) -> Result<Self, Error> {
+    pub(crate) fn new(given: &Path, replace: ReplacePolicy) -> Result<Self, Error> {
         let display_path = given.display();
         if given == Path::new("-") {
             return Err(Error::Usage(
@@ -61,14 +61,14 @@ impl Destination {
                     "{display_path} is not a regular file: choose another name"
                 )));
             }
-            Ok(_) if replace == Replace::Nothing => return Err(exists(given)),
+            Ok(_) if replace == ReplacePolicy::Nothing => return Err(exists(given)),
             Err(error) if error.kind() != ErrorKind::NotFound => return Err(cannot_write(given)(error)),
             _ => {}
         }
         // `canonicalize` fails for a link whose target does not exist yet.
         let target = |link: &PathBuf| Some(link.parent()?.join(fs::read_link(link).ok()?));
         let paths = std::iter::successors(Some(given.to_owned()), target);
-        let path = paths.take(LINKS_MAX + 1).last().unwrap_or_default();
+        let path = paths.take(SYMLINKS_MAX + 1).last().unwrap_or_default();
         Ok(Self { path, replace })
     }
 
@@ -112,7 +112,7 @@ impl Destination {
                     Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
                     Err(_) => return rename(),
                 },
-                Err(_) if self.replace == Replace::AnyFile => return rename(),
+                Err(_) if self.replace == ReplacePolicy::AnyFile => return rename(),
                 Err(error) => return Err(Error::read(path)(error)),
                 // On a file system without locks, the check is still worth making.
                 Ok(old)
@@ -133,14 +133,14 @@ impl Destination {
 
     fn check(&self, old: &File, new: &Summary) -> Result<(), Error> {
         match self.replace {
-            Replace::Nothing => Err(exists(&self.path)),
-            Replace::EarlierBackup => {
+            ReplacePolicy::Nothing => Err(exists(&self.path)),
+            ReplacePolicy::EarlierBackup => {
                 let mut header = Vec::new();
                 let read = old.take(HEADER_BYTES as u64).read_to_end(&mut header);
                 read.map_err(Error::read(&self.path))?;
                 check_replacement(&header, new).map_err(|refusal| refused(&self.path, &refusal, new))
             }
-            Replace::AnyFile => Ok(()),
+            ReplacePolicy::AnyFile => Ok(()),
         }
     }
 }

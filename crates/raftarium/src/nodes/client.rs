@@ -162,7 +162,7 @@ impl<'a> Client<'a> {
     ) -> Result<Response<ureq::Body>, Error> {
         client_tls::authority(self.config)?;
         let (mut problems, mut unavailable) = (Vec::new(), None);
-        for (number, addresses) in self.config.numbered() {
+        for (number, addresses) in self.config.nodes_by_number() {
             let (true, Some(address)) = (node.is_none_or(|node| node == number), &addresses.http) else {
                 continue;
             };

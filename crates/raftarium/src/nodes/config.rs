@@ -191,7 +191,7 @@ impl Config {
     }
 
     /// Returns all nodes, sorted by number.
-    pub(crate) fn numbered(&self) -> Vec<(u32, &NodeConfig)> {
+    pub(crate) fn nodes_by_number(&self) -> Vec<(u32, &NodeConfig)> {
         let mut nodes: Vec<_> = self
             .nodes
             .iter()
@@ -237,14 +237,14 @@ impl Config {
     }
 
     pub(crate) fn redis_addresses(&self) -> Vec<(NodeId, String)> {
-        let nodes = self.numbered().into_iter();
+        let nodes = self.nodes_by_number().into_iter();
         nodes
             .filter_map(|(node, addresses)| Some((NodeId(node), addresses.redis.clone()?)))
             .collect()
     }
 
     pub(crate) fn options(&self, node: u32) -> Options {
-        let nodes = self.numbered();
+        let nodes = self.nodes_by_number();
         let first = nodes
             .iter()
             .filter(|(_, addresses)| !addresses.joins)

@@ -4,7 +4,7 @@ use crate::error::Error;
 use std::fs::{self, DirEntry, File, TryLockError};
 use std::path::Path;
 
-const LOCK: &str = "lock";
+const LOCK_FILE: &str = "lock";
 
 /// Returns the content of a directory, except for what a new volume has.
 fn files(directory: &Path) -> impl Iterator<Item = DirEntry> {
@@ -14,7 +14,7 @@ fn files(directory: &Path) -> impl Iterator<Item = DirEntry> {
 
 /// Returns whether a directory contains anything but a lock file, which a failed start may have left.
 pub(crate) fn is_used(directory: &Path) -> bool {
-    files(directory).any(|file| file.file_name() != LOCK)
+    files(directory).any(|file| file.file_name() != LOCK_FILE)
 }
 
 /// Deletes the files in a directory, as far as that is possible.
@@ -56,7 +56,7 @@ pub(crate) fn check(directory: &Path) -> Result<(), Error> {
 
 /// Fails if a node runs with this directory. Otherwise, none can start until the result is dropped.
 pub(crate) fn lock(directory: &Path) -> Result<Option<File>, Error> {
-    let lock = File::open(directory.join(LOCK)).ok();
+    let lock = File::open(directory.join(LOCK_FILE)).ok();
     match lock.as_ref().map(File::try_lock_shared) {
         Some(Err(TryLockError::WouldBlock)) => Err(Error::Usage(format!(
             "a node is running with {}: stop it first. If the cluster has a leader, use `raftarium backup`",

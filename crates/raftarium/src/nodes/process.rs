@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::sync::mpsc::RecvTimeoutError;
 use std::time::{Duration, SystemTime};
 
-const CHECK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs a node until it ends, or until one of the flags is set. `cluster_stops` means that all nodes stop, so a
 /// leader needs no successor.
@@ -181,7 +181,7 @@ fn start_error(error: StartError) -> Error {
 fn wait(node: &Node<KeyValue>, stop: &Stop, cluster_stops: &Stop) -> Ended {
     let (notices, mut leader) = (node.watch(), None);
     while !stop.is_set() && !cluster_stops.is_set() {
-        match notices.recv_timeout(CHECK_EVERY) {
+        match notices.recv_timeout(POLL_INTERVAL) {
             Ok(notice) => {
                 if notice.leader != leader && notice.leader != Some(node.id()) {
                     match notice.leader {

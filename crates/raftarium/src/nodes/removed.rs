@@ -41,7 +41,7 @@ impl History {
 /// Returns the nodes of the config file that were members, and no longer are by the most recent log. Misses a
 /// removal that a snapshot has replaced: the other nodes then refuse that node.
 pub(crate) fn removed_nodes(config: &Config) -> Vec<u32> {
-    let nodes = config.numbered();
+    let nodes = config.nodes_by_number();
     let histories = nodes.iter().filter_map(|(node, _)| {
         let mut history = History::default();
         Segments::inspect(&config.data_directory_of(*node), &mut |write| history.read(write)).ok()?;

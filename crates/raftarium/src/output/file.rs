@@ -1,7 +1,7 @@
 //! Writes results to files, pipes, devices or standard output. The destination is checked before the work
 //! starts. An existing file keeps its symbolic and hard links, its permissions and its owner.
 
-use crate::Common;
+use crate::CommonOptions;
 use crate::error::{Error, reason};
 use crate::interrupt::Stop;
 use crate::output::{platform, terminal};
@@ -18,7 +18,7 @@ pub(crate) enum Destination {
 
 impl Destination {
     /// Checks the path of `--out` without opening it.
-    pub(crate) fn of(path: Option<&PathBuf>, common: &Common) -> Result<Option<Self>, Error> {
+    pub(crate) fn of(path: Option<&PathBuf>, common: &CommonOptions) -> Result<Option<Self>, Error> {
         let Some(path) = path else { return Ok(None) };
         if path.as_os_str() != "-" && !fs::metadata(path).is_ok_and(|file| platform::is_stdout(&file)) {
             check(path).map_err(|why| cannot_write(path, why))?;

@@ -8,9 +8,9 @@ use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
 /// Interval between two lines if standard error is not a terminal.
-const LOG_EVERY: Duration = Duration::from_secs(30);
+const LOG_INTERVAL: Duration = Duration::from_secs(30);
 /// Delay before the remaining time is shown, because early estimates vary too much.
-const ESTIMATED_AFTER: Duration = Duration::from_secs(2);
+const ESTIMATE_DELAY: Duration = Duration::from_secs(2);
 
 pub(crate) struct Progress {
     bar: ProgressBar,
@@ -97,8 +97,8 @@ impl Progress {
         if let Some(left) = share.and_then(|share| time_left(self.started.elapsed(), share)) {
             message = format!("{} {}, {message}", brief_duration(left), self.left);
         }
-        if let Some(logged) = self.logged.filter(|logged| logged.elapsed() >= LOG_EVERY) {
-            self.logged = logged.checked_add(LOG_EVERY);
+        if let Some(logged) = self.logged.filter(|logged| logged.elapsed() >= LOG_INTERVAL) {
+            self.logged = logged.checked_add(LOG_INTERVAL);
             stderr_line(format_args!(
                 "{:>6.0} s  {done} {}  {message}",
                 self.elapsed_seconds(),
@@ -128,7 +128,7 @@ fn time_left(elapsed: Duration, share: f64) -> Option<Duration> {
     let left = elapsed.as_secs_f64() * (1.0 - share) / share;
     Duration::try_from_secs_f64(left)
         .ok()
-        .filter(|_| elapsed >= ESTIMATED_AFTER)
+        .filter(|_| elapsed >= ESTIMATE_DELAY)
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::{Duration, Instant};
 
 /// Further lines are dropped while this many wait.
-const LINES_MAX: usize = 10_000;
+const QUEUED_LINES_MAX: usize = 10_000;
 /// How long a process that ends waits for its last lines to be written.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -73,7 +73,7 @@ impl Queue {
     }
 
     fn push(&self, line: String) {
-        if self.waiting.load(SeqCst) >= LINES_MAX {
+        if self.waiting.load(SeqCst) >= QUEUED_LINES_MAX {
             self.dropped.fetch_add(1, SeqCst);
         } else {
             self.waiting.fetch_add(1, SeqCst);
@@ -96,19 +96,19 @@ impl Queue {
 
 #[cfg(test)]
 mod tests {
-    use super::{LINES_MAX, Queue};
+    use super::{QUEUED_LINES_MAX, Queue};
 
     #[test]
     fn full_queue_drops_lines_and_reports_their_number() {
         let ((queue, lines), mut out) = (Queue::new(), Vec::new());
-        for count in [LINES_MAX + 7, 1] {
+        for count in [QUEUED_LINES_MAX + 7, 1] {
             (0..count).for_each(|_| queue.push("line\n".to_owned()));
             lines.try_iter().for_each(|line| queue.write(&line, &mut out));
         }
         assert_eq!(
             str::from_utf8(&out)
                 .unwrap()
-                .strip_prefix(&"line\n".repeat(LINES_MAX)),
+                .strip_prefix(&"line\n".repeat(QUEUED_LINES_MAX)),
             Some("note: 7 log lines were dropped, because standard error was blocked\nline\n")
         );
     }

@@ -70,7 +70,7 @@ fn stdout_failed(error: &std::io::Error) -> ! {
         to: "to standard output".to_owned(),
         why: reason(error),
     });
-    std::process::exit(i32::from(Error::STATUS));
+    std::process::exit(i32::from(Error::EXIT_STATUS));
 }
 
 /// Prints the JSON document of `--json`.

@@ -11,10 +11,10 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 /// Placeholder for a recording in help texts.
-pub(crate) const RECORDING: &str = "FILE|LINK";
+pub(crate) const RECORDING_PLACEHOLDER: &str = "FILE|LINK";
 
 #[derive(Clone, Debug)]
-pub(crate) struct Loaded {
+pub(crate) struct LoadedRecording {
     pub recording: Recording,
     /// The event that the file or link points to.
     pub event: Option<EventId>,
@@ -22,19 +22,19 @@ pub(crate) struct Loaded {
 
 /// What `raftarium open` can show.
 pub(crate) enum Content {
-    Recording(Box<Loaded>),
+    Recording(Box<LoadedRecording>),
     /// The text of a lesson, which is not checked yet.
     Lesson(String),
 }
 
 /// Loads a recording. `source` is a link, a file, or `-` for standard input. A file may contain a link.
-pub(crate) fn load(source: &str, stop: &Stop) -> Result<Loaded, Error> {
+pub(crate) fn load(source: &str, stop: &Stop) -> Result<LoadedRecording, Error> {
     if is_link(source) {
         return from_link(source);
     }
     let bytes = read_whole(source, stop)?;
     match Saved::read(&bytes) {
-        Ok(Saved { recording, event }) => Ok(Loaded { recording, event }),
+        Ok(Saved { recording, event }) => Ok(LoadedRecording { recording, event }),
         Err(_) if matches!(Opened::read(&bytes), Ok(Opened::Lesson(_))) => Err(Error::Usage(format!(
             "{source} is a lesson: use `raftarium open` to check it and show it"
         ))),
@@ -54,7 +54,7 @@ pub(crate) fn recording_or_lesson(source: &str, stop: &Stop) -> Result<Content, 
         Ok(Opened::Lesson(text)) => Ok(Content::Lesson(text)),
         Ok(Opened::Recording(saved)) => {
             let Saved { recording, event } = *saved;
-            Ok(Content::Recording(Box::new(Loaded { recording, event })))
+            Ok(Content::Recording(Box::new(LoadedRecording { recording, event })))
         }
         Err(error) => Err(Error::Usage(format!("{source}: {error}"))),
     }
@@ -104,7 +104,7 @@ fn is_link(text: &str) -> bool {
     has_link_prefix || text.contains("#run=") && !Path::new(text).exists()
 }
 
-fn from_link(text: &str) -> Result<Loaded, Error> {
+fn from_link(text: &str) -> Result<LoadedRecording, Error> {
     let Link { recording, event } = Link::from_address(text)?;
-    Ok(Loaded { recording, event })
+    Ok(LoadedRecording { recording, event })
 }

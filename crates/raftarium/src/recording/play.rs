@@ -116,7 +116,7 @@ fn replay_error(from: &str, error: ReplayError) -> Error {
 }
 
 /// The result of a replay.
-pub(crate) struct Replayed {
+pub(crate) struct ReplayedRecording {
     /// The recording with the fingerprint of this replay. The original has a different one if it was edited
     /// or made by another version of the core.
     pub recording: Recording,
@@ -127,7 +127,7 @@ pub(crate) struct Replayed {
 }
 
 /// Replays a whole recording before it is shared, to update its fingerprint.
-pub(crate) fn play(from: &str, recording: &Recording, stop: &Stop) -> Result<Replayed, Error> {
+pub(crate) fn play(from: &str, recording: &Recording, stop: &Stop) -> Result<ReplayedRecording, Error> {
     let mut playback = Playback::new(from, recording, stop)?;
     while playback.step()? {}
     playback.clear();
@@ -140,7 +140,7 @@ pub(crate) fn play(from: &str, recording: &Recording, stop: &Stop) -> Result<Rep
     }
     let cluster = playback.cluster();
     let violation = cluster.violations().next().map(|(event, _)| event);
-    Ok(Replayed {
+    Ok(ReplayedRecording {
         recording: playback.player().recording(),
         events: cluster.journal().end(),
         violation,

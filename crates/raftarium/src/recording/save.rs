@@ -1,6 +1,6 @@
 //! Saves a run to a file, and creates a link and a command to replay it.
 
-use crate::Common;
+use crate::CommonOptions;
 use crate::error::{Error, reason};
 use crate::interrupt::Stop;
 use crate::output::file::{self, Destination};
@@ -76,7 +76,7 @@ impl SavedRun {
     pub(crate) fn in_directory(
         (recording, event): (&Recording, Option<EventId>),
         (directory, name): (&RunDirectory, &str),
-        common: &Common,
+        common: &CommonOptions,
         stop: &Stop,
     ) -> Self {
         let file = directory.file(name, recording).map(Destination::File);
@@ -87,7 +87,7 @@ impl SavedRun {
     pub(crate) fn at(
         run: (&Recording, Option<EventId>),
         destination: &Destination,
-        common: &Common,
+        common: &CommonOptions,
         stop: &Stop,
     ) -> Self {
         Self::save(run, Ok(destination.clone()), common, stop)
@@ -96,7 +96,7 @@ impl SavedRun {
     fn save(
         (recording, event): (&Recording, Option<EventId>),
         destination: Result<Destination, Error>,
-        common: &Common,
+        common: &CommonOptions,
         stop: &Stop,
     ) -> Self {
         let text = || raft_sim::export::text(recording).into_bytes();

@@ -107,7 +107,7 @@ fn invalid_output_path_is_refused_before_the_run() {
         format!("measure {long} --as csv"),
         "exhaust --terms 9 --commands 9 --crashes 9".to_owned(),
     ] {
-        for (out, said) in [
+        for (out, expected_error) in [
             ("nowhere/x.json", "there is no directory"),
             ("file/x.json", "cannot write"),
             ("", "it is a directory"),
@@ -115,7 +115,7 @@ fn invalid_output_path_is_refused_before_the_run() {
             let out = directory.join(out);
             let ran = raftarium(&format!("{arguments} --out {}", out.display()));
             assert_eq!(ran.status, Some(2), "{arguments}: {}", ran.err);
-            assert!(ran.err.contains(said), "{arguments}: {}", ran.err);
+            assert!(ran.err.contains(expected_error), "{arguments}: {}", ran.err);
             assert!(
                 ran.err.contains(&out.display().to_string()),
                 "{arguments}: {}",

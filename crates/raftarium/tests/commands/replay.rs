@@ -107,7 +107,7 @@ fn invalid_recording_gives_a_one_line_error() {
     let recording = generate::recording(3);
     let json = recording.to_json();
     let directory = new_directory("refused");
-    for (name, text, said) in [
+    for (name, text, expected_error) in [
         ("empty", "", "is empty"),
         ("cut", &json[..json.len() / 2], "ends too early"),
         ("prose", "hello", "starts with \"hello\""),
@@ -121,11 +121,13 @@ fn invalid_recording_gives_a_one_line_error() {
         std::fs::write(&path, text).expect("written");
         let ran = raftarium(&format!("replay {}", path.display()));
         assert_eq!(ran.status, Some(2), "{name}: {}", ran.out);
-        assert!(ran.err.contains(said), "{name}: {}", ran.err);
+        assert!(ran.err.contains(expected_error), "{name}: {}", ran.err);
         assert_eq!(ran.err.trim().lines().count(), 1, "{name}: {}", ran.err);
         let json = raftarium(&format!("replay {} --json --story none", path.display())).json();
         assert!(
-            json["error"].as_str().is_some_and(|error| error.contains(said)),
+            json["error"]
+                .as_str()
+                .is_some_and(|error| error.contains(expected_error)),
             "{json}"
         );
     }

@@ -91,7 +91,7 @@ fn output_has_colours_only_on_a_terminal_or_on_request() {
 /// Parse errors from the Rust standard library would not help users.
 #[test]
 fn error_for_a_wrong_argument_names_the_valid_values() {
-    for (arguments, said) in [
+    for (arguments, expected_error) in [
         ("simulate --jobs 0", "at least 1"),
         ("simulate --jobs x", "at least 1"),
         ("simulate --from=-1", "whole number"),
@@ -108,7 +108,7 @@ fn error_for_a_wrong_argument_names_the_valid_values() {
     ] {
         let ran = raftarium(arguments);
         assert_eq!(ran.status, Some(2), "{arguments}: {}", ran.err);
-        assert!(ran.err.contains(said), "{arguments}: {}", ran.err);
+        assert!(ran.err.contains(expected_error), "{arguments}: {}", ran.err);
         for rust_error in ["non-zero type", "invalid digit", "too large to fit", "is not in"] {
             assert!(!ran.err.contains(rust_error), "{arguments}: {}", ran.err);
         }

@@ -57,7 +57,7 @@ fn end(cluster: &Cluster, mut backup: Child) -> CommandOutput {
 
 #[test]
 fn backup_reports_a_lost_connection_to_the_node_and_leaves_no_file() {
-    let cluster = Cluster::described("cut-off", 1, "");
+    let cluster = Cluster::configured("cut-off", 1, "");
     let (backup, connection) = partial_backup(&cluster, "", 5);
     drop(connection);
     let ran = end(&cluster, backup);
@@ -69,7 +69,7 @@ fn backup_reports_a_lost_connection_to_the_node_and_leaves_no_file() {
 #[test]
 fn interrupted_backup_leaves_no_file() {
     use rustix::process::{Pid, Signal, kill_process};
-    let cluster = Cluster::described("interrupted", 1, "");
+    let cluster = Cluster::configured("interrupted", 1, "");
     let (backup, _connection) = partial_backup(&cluster, "", 5);
     wait_for_partial_files(&cluster, 1);
     let process = Pid::from_raw(i32::try_from(backup.id()).unwrap()).unwrap();
@@ -81,7 +81,7 @@ fn interrupted_backup_leaves_no_file() {
 fn of_overlapping_backups_the_latest_complete_one_stays() {
     // A node of an earlier version sends no headers.
     for headers in ["", "Raft-Term: 1\r\nRaft-Cluster: 00000000000000aa\r\n"] {
-        let cluster = Cluster::described("overlapping", 1, "");
+        let cluster = Cluster::configured("overlapping", 1, "");
         let [older, newer, (failing, connection)] =
             [5, 6, 7].map(|index| partial_backup(&cluster, headers, index));
         wait_for_partial_files(&cluster, 3);
@@ -103,7 +103,7 @@ fn of_overlapping_backups_the_latest_complete_one_stays() {
 
 #[test]
 fn backup_deletes_the_partial_file_of_a_killed_one() {
-    let cluster = Cluster::described("killed-backup", 1, "");
+    let cluster = Cluster::configured("killed-backup", 1, "");
     let (mut killed, _connection) = partial_backup(&cluster, "", 5);
     wait_for_partial_files(&cluster, 1);
     killed.kill().unwrap();
@@ -189,7 +189,7 @@ fn backup_and_salvage_follow_links_and_replace_no_other_kind_of_file() {
 #[cfg(unix)]
 #[test]
 fn restore_ignores_lost_and_found_and_leaves_nothing_after_a_failure() {
-    let cluster = Cluster::described("failed-restore", 3, "");
+    let cluster = Cluster::configured("failed-restore", 3, "");
     assert_done(&complete(partial_backup(&cluster, "", 5)));
     let volume = cluster.directory.join("node-1");
     fs::create_dir_all(volume.join("lost+found")).unwrap();
@@ -222,7 +222,7 @@ fn damaged_backup_is_neither_verified_nor_restored() {
         "{verified:?}"
     );
 
-    let new = Cluster::described("verify-new", 1, "");
+    let new = Cluster::configured("verify-new", 1, "");
     let mut bytes = fs::read(cluster.directory.join("keys.raft")).unwrap();
     let value = bytes.windows(4).position(|part| part == b"1000").unwrap();
     bytes[value] = b'9';
@@ -275,7 +275,7 @@ fn restore_for_several_machines_requires_the_number_of_a_node() {
     let backup = cluster.directory.join("keys.raft");
     let backup = backup.display();
 
-    let new = Cluster::described("new-machines", 3, "");
+    let new = Cluster::configured("new-machines", 3, "");
     let description = new.directory.join("cluster.toml");
     let text = fs::read_to_string(&description).unwrap();
     let port = new.ports[1][0];

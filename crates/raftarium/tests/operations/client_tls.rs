@@ -8,7 +8,7 @@ const SETTINGS: &str =
     "certificates = \"certs\"\nclient_tls = true\npassword = \"secret\"\nnames = [\"store.example\"]\n";
 
 fn start(name: &str, count: usize) -> Cluster {
-    let mut cluster = Cluster::described(name, count, SETTINGS);
+    let mut cluster = Cluster::configured(name, count, SETTINGS);
     succeed(&cluster, "certs");
     (1..=count).for_each(|node| cluster.start_node(node));
     cluster.wait_until_ready();
@@ -117,7 +117,7 @@ fn client_with_other_tls_settings_than_the_node_is_told_why_it_fails() {
 
 #[test]
 fn certificate_that_lacks_a_name_is_refused_and_then_replaced() {
-    let cluster = Cluster::described("tls-names", 1, SETTINGS);
+    let cluster = Cluster::configured("tls-names", 1, SETTINGS);
     succeed(&cluster, "certs");
     edit_config(
         &cluster,

@@ -48,13 +48,13 @@ fn node_gives_the_same_answers_as_a_redis_server() {
     let _ = eventually(|| TcpStream::connect(format!("127.0.0.1:{port}")).is_ok());
     let commands = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/operations/commands.redis");
     let answers = |port: &str| output("redis-cli", &["-p", port, "--no-raw"], Some(&commands));
-    let (expected, got) = (answers(&port), answers(&cluster.ports[0][1].to_string()));
+    let (expected, actual) = (answers(&port), answers(&cluster.ports[0][1].to_string()));
     server.kill().unwrap();
     server.wait().unwrap();
-    for (line, (got, expected)) in got.lines().zip(expected.lines()).enumerate() {
-        assert_eq!(got, expected, "line {} of the answers", line + 1);
+    for (line, (actual, expected)) in actual.lines().zip(expected.lines()).enumerate() {
+        assert_eq!(actual, expected, "line {} of the answers", line + 1);
     }
-    assert_eq!(got.len(), expected.len());
+    assert_eq!(actual.len(), expected.len());
 }
 
 #[test]

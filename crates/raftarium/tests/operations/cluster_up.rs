@@ -6,7 +6,7 @@ use std::fs::{self, File};
 use std::process::Command;
 
 /// Runs `cluster up` until a condition is met, and ends it as Ctrl-C does. Returns what it and the nodes printed.
-fn up_until(cluster: &Cluster, mut is_met: impl FnMut(&str) -> bool) -> String {
+fn run_cluster_up_until(cluster: &Cluster, mut is_met: impl FnMut(&str) -> bool) -> String {
     let path = cluster.directory.join("up.txt");
     let (output, printed) = (File::create(&path).unwrap(), || {
         fs::read_to_string(&path).unwrap()
@@ -26,13 +26,13 @@ fn up_until(cluster: &Cluster, mut is_met: impl FnMut(&str) -> bool) -> String {
 
 #[test]
 fn interrupt_stops_the_cluster_without_an_election() {
-    let cluster = Cluster::described("up-interrupt", 3, "");
+    let cluster = Cluster::configured("up-interrupt", 3, "");
     cluster.edit_config(|text| text.replace("election_timeout_ms = 200", "election_timeout_ms = 1500"));
     // A stall of the machine can also cause an election, but not in each attempt.
     let mut printed = String::new();
     let stops_quietly = (0..3).any(|_| {
         let mut length = 0;
-        printed = up_until(&cluster, |so_far| {
+        printed = run_cluster_up_until(&cluster, |so_far| {
             length = so_far.len();
             let is_followed = |node| so_far.contains(&format!("node {node} follows node 1 "));
             cluster.run("transfer 1").status == Some(0) && (2..=3).all(is_followed)
@@ -60,7 +60,7 @@ fn removed_node_is_not_started_and_no_futile_restart_is_advised() {
     fs::remove_file(cluster.directory.join("node-2/identity")).unwrap();
     // Node 5 waits to be added.
     cluster.add_joining_node_to_config();
-    let printed = up_until(&cluster, |so_far| {
+    let printed = run_cluster_up_until(&cluster, |so_far| {
         so_far.contains("node 2 has ended")
             && so_far.contains("node 5 starting")
             && cluster.ask(4, "dbsize").is_some()

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::AtomicBool;
 use std::thread::sleep;
 use std::time::Duration;
-use torture::{Cluster, FAULTS, Needs, Plan, Reply, reserve_ports, run};
+use torture::{Cluster, FAULTS, Plan, Reply, Requirement, reserve_ports, run};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftarium");
 
@@ -89,9 +89,13 @@ fn survives_faults(transport: &str) {
             .filter(|fault| ["kill", "kill-all", "pause", "torn-tail"].contains(&fault.name))
             .collect(),
         transport: Some(transport.to_owned()),
-        separate: false,
+        separate_network: false,
     };
-    assert!(plan.faults.iter().all(|fault| fault.needs == Needs::Nothing));
+    assert!(
+        plan.faults
+            .iter()
+            .all(|fault| fault.needs == Requirement::Nothing)
+    );
     let report = run(&plan, &AtomicBool::new(false), &mut |line| println!("{line}")).unwrap();
     assert!(report.failure.is_none(), "{}", report.failure.unwrap());
     assert!(report.rows.values().any(|row| row.rounds > 0), "{report:?}");
@@ -114,7 +118,7 @@ fn time_in_which_a_node_is_frozen_does_not_count_against_its_scripts() {
                 cluster.freeze(1, Duration::from_millis(800));
             }
         });
-        let mut redis = torture::Redis::connect(port, torture::LIMIT).unwrap();
+        let mut redis = torture::Redis::connect(port, torture::STEP_TIMEOUT).unwrap();
         let mut runs = 0;
         while runs == 0 || !freezes.is_finished() {
             match redis.ask(&["EVAL", SCRIPT, "0"]).unwrap() {

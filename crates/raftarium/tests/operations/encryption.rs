@@ -10,8 +10,8 @@ use std::process::{Command, Stdio};
 use torture::{Reply, reserve_ports};
 
 /// Describes three nodes in three files: with certificates, with those of another authority, and without any.
-fn described(name: &str, settings: &str) -> Cluster {
-    let cluster = Cluster::described(&format!("encryption-{name}"), 3, settings);
+fn configured(name: &str, settings: &str) -> Cluster {
+    let cluster = Cluster::configured(&format!("encryption-{name}"), 3, settings);
     cluster.copy_config("plain.toml", |text| text);
     cluster.copy_config("foreign.toml", |text| {
         format!("certificates = \"foreign\"\n{text}")
@@ -38,7 +38,7 @@ fn expect_x(cluster: &Cluster, node: usize) {
 
 #[test]
 fn encrypted_cluster_refuses_nodes_without_their_own_valid_certificate() {
-    let mut cluster = described("refusals", "");
+    let mut cluster = configured("refusals", "");
     // Node 3 gets its certificate later, from the same authority.
     cluster.copy_config("two.toml", |text| {
         text.split_once("[nodes.3]").unwrap().0.to_owned()
@@ -105,7 +105,7 @@ fn expire(directory: &Path) {
 
 #[test]
 fn expired_certificate_is_reported_and_replaced() {
-    let mut cluster = described("expired", "");
+    let mut cluster = configured("expired", "");
     cluster.run("certs --days 20");
     expire(&cluster.directory.join("certs"));
     for node in 1..=3 {
@@ -137,7 +137,7 @@ fn expired_certificate_is_reported_and_replaced() {
 #[cfg(feature = "grpc")]
 #[test]
 fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
-    let mut cluster = described("grpc", "transport = \"grpc\"\n");
+    let mut cluster = configured("grpc", "transport = \"grpc\"\n");
     for file in ["cluster.toml", "foreign.toml"] {
         certs(&cluster, file);
     }
@@ -153,7 +153,7 @@ fn encrypted_grpc_cluster_refuses_a_certificate_from_another_authority() {
 
 #[test]
 fn encrypted_cluster_can_use_udp() {
-    let mut cluster = described("udp", "transport = \"udp\"\n");
+    let mut cluster = configured("udp", "transport = \"udp\"\n");
     certs(&cluster, "cluster.toml");
     for node in 1..=3 {
         cluster.start_node(node);
@@ -201,7 +201,7 @@ fn cluster_up_with_tls_refuses_plain_connections() {
 
 #[test]
 fn error_for_missing_certificate_files_says_how_to_make_them() {
-    let mut cluster = described("no-certificates", "");
+    let mut cluster = configured("no-certificates", "");
     cluster.start_node(1);
     cluster.wait_for_log(
         &[1],
@@ -224,7 +224,7 @@ fn error_for_missing_certificate_files_says_how_to_make_them() {
 
 #[test]
 fn certs_command_replaces_a_certificate_whose_key_is_missing() {
-    let mut cluster = described("lost-key", "");
+    let mut cluster = configured("lost-key", "");
     certs(&cluster, "cluster.toml");
     let key = cluster.directory.join("certs/node-2.key");
     fs::remove_file(&key).unwrap();

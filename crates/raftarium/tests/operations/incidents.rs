@@ -1,7 +1,7 @@
 //! Tests saving, checking and opening incident files of real clusters. All traffic stays on 127.0.0.1.
 
 use crate::page::{ClusterDirectory, Page};
-use crate::{LIMIT, agent, eventually};
+use crate::{STEP_TIMEOUT, agent, eventually};
 use raft_node::kv::KeyValue;
 use raft_node::raft::{self, RuleSet};
 use raft_node::storage::Memory;
@@ -133,7 +133,7 @@ fn incident_without(rule: &str) -> Incident {
         options.config.rules.set(rule, false).unwrap();
         Node::start(&options, Memory::new(), network.join(id), KeyValue::default()).unwrap()
     });
-    nodes[0].wait_for_leader(LIMIT).unwrap();
+    nodes[0].wait_for_leader(STEP_TIMEOUT).unwrap();
     let pieces = nodes.iter().flat_map(|node| {
         let tape = node.tape().unwrap();
         tape.read_on(tape.read(Place::default()), usize::MAX).0

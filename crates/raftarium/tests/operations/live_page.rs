@@ -129,14 +129,14 @@ fn up_command_keeps_running_while_a_manually_started_node_runs() {
         page.wait_for("the end of a node", || !fs::exists(&entry).unwrap());
     };
     kill(&page, 1);
-    let mut by_hand = directory.command("node -c cluster.toml -n 1").spawn().unwrap();
+    let mut external_node = directory.command("node -c cluster.toml -n 1").spawn().unwrap();
     page.wait_for("the node", || directory.state(1).is_some());
     kill(&page, 2);
     kill(&page, 3);
     sleep(Duration::from_millis(1_500));
     let ended = page.program.try_wait().unwrap();
-    by_hand.kill().unwrap();
-    by_hand.wait().unwrap();
+    external_node.kill().unwrap();
+    external_node.wait().unwrap();
     assert_eq!(ended, None);
     assert!(!page.program.wait().unwrap().success(), "no node runs");
 }
@@ -217,9 +217,12 @@ fn live_server_errors_are_in_the_requested_language() {
         let headers = [token, ("accept-language", language)];
         page.request("/live/act", &headers, "{\"stop\":2}").1
     };
-    let says = |answer: &[u8], text: &str| String::from_utf8_lossy(answer).contains(text);
-    assert!(says(&error("en"), "this page only watches the cluster"));
-    assert!(says(&error("de"), "Diese Seite kann den Cluster nur beobachten"));
+    let contains_text = |answer: &[u8], text: &str| String::from_utf8_lossy(answer).contains(text);
+    assert!(contains_text(&error("en"), "this page only watches the cluster"));
+    assert!(contains_text(
+        &error("de"),
+        "Diese Seite kann den Cluster nur beobachten"
+    ));
 }
 
 #[test]

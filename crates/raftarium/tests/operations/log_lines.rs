@@ -10,7 +10,7 @@ fn expect(cluster: &Cluster, text: &str) -> usize {
 
 #[test]
 fn lone_node_logs_whom_it_waits_for_and_why() {
-    let mut cluster = Cluster::described("log-alone", 3, "");
+    let mut cluster = Cluster::configured("log-alone", 3, "");
     cluster.start_node(1);
     for line in [
         "warning: has not reached node 2 yet: ",
@@ -39,7 +39,7 @@ fn node_logs_lost_peers_snapshots_and_member_changes() {
 
 #[test]
 fn full_quota_names_the_request_ids_and_is_logged_until_writes_work_again() {
-    let mut cluster = Cluster::described("log-quota", 1, "quota_mib = 1\n");
+    let mut cluster = Cluster::configured("log-quota", 1, "quota_mib = 1\n");
     cluster.start_node(1);
     let memory = || cluster.ask(1, "info memory").unwrap_or_default();
     let value = "x".repeat(400_000);

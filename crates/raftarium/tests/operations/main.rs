@@ -46,7 +46,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
 
-const LIMIT: Duration = Duration::from_secs(30);
+const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The result of running the program.
 #[derive(Debug)]
@@ -93,7 +93,7 @@ struct Cluster {
 impl Cluster {
     /// Starts a cluster, and waits until it has a leader.
     fn start(name: &str, count: usize) -> Self {
-        let mut cluster = Self::described(name, count, "");
+        let mut cluster = Self::configured(name, count, "");
         (1..=count).for_each(|node| cluster.start_node(node));
         cluster.wait_until_ready();
         cluster
@@ -102,7 +102,7 @@ impl Cluster {
     /// Starts a cluster for a test that an unplanned election would break: its leader outlasts a stall of the
     /// machine.
     fn with_stable_leader(name: &str, count: usize, settings: &str) -> Self {
-        let mut cluster = Self::described(name, count, settings);
+        let mut cluster = Self::configured(name, count, settings);
         cluster.edit_config(|text| text.replace("election_timeout_ms = 200", "election_timeout_ms = 1500"));
         (1..=count).for_each(|node| cluster.start_node(node));
         cluster.wait_until_ready();
@@ -111,7 +111,7 @@ impl Cluster {
 
     /// Writes the description of a cluster without starting its nodes. `settings` contains additional lines
     /// for the description.
-    fn described(name: &str, count: usize, settings: &str) -> Self {
+    fn configured(name: &str, count: usize, settings: &str) -> Self {
         let settings = format!("election_timeout_ms = 200\nheartbeat_interval_ms = 40\n{settings}");
         let (directory, ports) = describe(&format!("operations-{name}"), count, &settings);
         Self {
@@ -291,10 +291,10 @@ impl Drop for Cluster {
     }
 }
 
-/// Repeats a check until it succeeds. Returns `false` if that takes longer than [`LIMIT`].
+/// Repeats a check until it succeeds. Returns `false` if that takes longer than [`STEP_TIMEOUT`].
 #[must_use]
 fn eventually(is_met: impl FnMut() -> bool) -> bool {
-    wait::within(LIMIT, is_met)
+    wait::within(STEP_TIMEOUT, is_met)
 }
 
 /// Returns a client that treats every status as an answer, and uses no proxy.
@@ -306,7 +306,7 @@ fn agent() -> ureq::Agent {
 }
 
 /// Encodes a Redis command, for tests that decide themselves when it is sent and when its answer is read.
-fn resp(line: &str) -> Vec<u8> {
+fn encode_resp(line: &str) -> Vec<u8> {
     let words: Vec<_> = line.split(' ').collect();
     redis::Cmd::new().arg(words).get_packed_command()
 }
@@ -315,7 +315,7 @@ fn resp(line: &str) -> Vec<u8> {
 #[cfg(unix)]
 fn redis(port: u16, line: &str) -> Option<torture::Reply> {
     let words: Vec<_> = line.split(' ').collect();
-    torture::Redis::connect(port, LIMIT).ok()?.ask(&words).ok()
+    torture::Redis::connect(port, STEP_TIMEOUT).ok()?.ask(&words).ok()
 }
 
 /// Returns ports that no other test gets.

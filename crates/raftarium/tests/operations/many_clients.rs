@@ -1,6 +1,6 @@
 //! Tests nodes with more clients than they may have open files.
 
-use crate::{Cluster, LIMIT, resp};
+use crate::{Cluster, STEP_TIMEOUT, encode_resp};
 use std::fs::File;
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 
 /// Starts a cluster of one node. `limit` is a shell command that sets the node's limit of open files.
 fn cluster_with_file_limit(name: &str, limit: &str) -> Cluster {
-    let mut cluster = Cluster::described(name, 1, "");
+    let mut cluster = Cluster::configured(name, 1, "");
     let node = cluster.command("node --with-parent -n 1");
     let node_log = File::create(cluster.directory.join("1.txt")).unwrap();
     let mut shell = Command::new("sh");
@@ -25,7 +25,7 @@ fn cluster_with_file_limit(name: &str, limit: &str) -> Cluster {
 
 fn connect(port: u16) -> TcpStream {
     let stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
-    stream.set_read_timeout(Some(LIMIT)).unwrap();
+    stream.set_read_timeout(Some(STEP_TIMEOUT)).unwrap();
     stream
 }
 
@@ -51,7 +51,7 @@ fn node_with_too_many_clients_refuses_further_ones_and_keeps_writing() {
     let mut writer = connect(redis);
     let mut idle: Vec<_> = (0..300).map(|_| connect(redis)).collect();
     // The node needs new files for its log and for a snapshot after 64 MiB.
-    let set = resp(&format!("SET x {}", "x".repeat(1 << 20)));
+    let set = encode_resp(&format!("SET x {}", "x".repeat(1 << 20)));
     for _ in 0..100 {
         check(&cluster, &mut writer, &set, "+OK\r\n");
     }
@@ -94,6 +94,6 @@ fn node_raises_its_soft_limit_of_open_files() {
     let cluster = cluster_with_file_limit("soft-limit", "ulimit -S -n 256");
     let mut clients: Vec<_> = (0..300).map(|_| connect(cluster.ports[0][1])).collect();
     for client in &mut clients {
-        check(&cluster, client, &resp("PING"), "+PONG\r\n");
+        check(&cluster, client, &encode_resp("PING"), "+PONG\r\n");
     }
 }

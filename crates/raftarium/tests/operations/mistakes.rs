@@ -67,7 +67,7 @@ fn cluster_with_data(name: &str) -> Cluster {
 
 #[test]
 fn error_for_an_unknown_setting_lists_the_known_ones() {
-    let cluster = Cluster::described("setting", 1, "election_timeout = 5\n");
+    let cluster = Cluster::configured("setting", 1, "election_timeout = 5\n");
     let error = refused(&cluster, 1);
     assert_has(
         &error,
@@ -77,7 +77,7 @@ fn error_for_an_unknown_setting_lists_the_known_ones() {
 
 #[test]
 fn error_for_a_port_in_use_contains_its_address() {
-    let cluster = Cluster::described("port", 1, "");
+    let cluster = Cluster::configured("port", 1, "");
     for port in cluster.ports[0] {
         let address = format!("127.0.0.1:{port}");
         let _taken = TcpListener::bind(&address).unwrap();
@@ -104,7 +104,7 @@ fn data_directory_of_another_node_is_refused() {
 fn disk_error_during_the_start_has_the_status_of_a_failed_disk() {
     // A directory with the name of a file causes an error of the operating system, as a broken disk does.
     for file in ["identity", "lock"] {
-        let cluster = Cluster::described(&format!("disk-error-{file}"), 1, "");
+        let cluster = Cluster::configured(&format!("disk-error-{file}"), 1, "");
         fs::create_dir_all(cluster.directory.join("node-1").join(file)).unwrap();
         let error = refused_with_status(4, &cluster, 1);
         assert_has(&error, &["the disk failed", "node-1"]);
@@ -113,7 +113,7 @@ fn disk_error_during_the_start_has_the_status_of_a_failed_disk() {
 
 #[test]
 fn data_directory_that_is_a_file_is_not_a_failed_disk() {
-    let cluster = Cluster::described("file", 1, "");
+    let cluster = Cluster::configured("file", 1, "");
     fs::write(cluster.directory.join("node-1"), "").unwrap();
     assert_has(
         &refused(&cluster, 1),

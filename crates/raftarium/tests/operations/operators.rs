@@ -81,7 +81,7 @@ fn members_add_waits_until_the_new_node_is_ready() {
 
 #[test]
 fn commands_work_with_a_password_outside_ascii() {
-    let mut cluster = Cluster::described("password", 1, "password = \"Schlüssel\"\n");
+    let mut cluster = Cluster::configured("password", 1, "password = \"Schlüssel\"\n");
     cluster.start_node(1);
     cluster.wait_until_ready();
     let listed = cluster.run("members");
@@ -224,7 +224,7 @@ fn paused_node_refuses_clients_until_the_pause_ends() {
 
 #[test]
 fn members_shows_a_node_of_another_cluster_as_without_contact() {
-    let mut cluster = Cluster::described("other-name", 3, "");
+    let mut cluster = Cluster::configured("other-name", 3, "");
     cluster.copy_config("old.toml", |text| {
         format!("name = \"old\"\ndata = \"old\"\n{text}")
     });
@@ -274,7 +274,7 @@ fn new_cluster_starts_from_the_backup_of_a_running_one() {
         &["node-1", "needs an empty directory", "-c"],
     );
 
-    let mut restored = Cluster::described("restored", 3, "");
+    let mut restored = Cluster::configured("restored", 3, "");
     let cut = fs::read(&backup).unwrap();
     fs::write(restored.directory.join("cut.raft"), &cut[..cut.len() - 1]).unwrap();
     assert_refused(&restored.run("restore cut.raft"), &["cut.raft: it is cut off"]);
@@ -335,7 +335,7 @@ fn log_command_shows_what_a_node_has_written() {
 
 #[test]
 fn error_for_a_stopped_cluster_says_how_to_start_it() {
-    let cluster = Cluster::described("stopped", 2, "");
+    let cluster = Cluster::configured("stopped", 2, "");
     for command in [
         "members",
         "members remove 1",
@@ -365,7 +365,7 @@ fn error_for_a_stopped_cluster_says_how_to_start_it() {
 
 #[test]
 fn removed_node_cannot_connect_although_its_certificate_is_valid() {
-    let mut cluster = Cluster::described("removed", 3, "certificates = \"certs\"\n");
+    let mut cluster = Cluster::configured("removed", 3, "certificates = \"certs\"\n");
     assert_done(&cluster.run("certs"));
     (1..=3).for_each(|node| cluster.start_node(node));
     cluster.wait_for("the announcements of all nodes", || {
@@ -383,13 +383,13 @@ fn removed_node_cannot_connect_although_its_certificate_is_valid() {
 #[cfg(unix)]
 #[test]
 fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
-    use crate::resp;
+    use crate::encode_resp;
     use rustix::process::{Pid, Signal, WaitOptions, kill_process, waitpid};
     use std::io::{Read, Write};
     use std::net::TcpStream;
     use std::ops::Range;
 
-    let mut cluster = Cluster::described("frozen", 3, "");
+    let mut cluster = Cluster::configured("frozen", 3, "");
     (2..=3).for_each(|node| cluster.start_node(node));
     cluster.wait_until_ready();
     // With a timeout of 20 seconds, node 1 still regards itself as the leader when it resumes.
@@ -403,11 +403,11 @@ fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
 
     let connect = || {
         let mut client = TcpStream::connect(("127.0.0.1", cluster.ports[0][1])).unwrap();
-        client.write_all(&resp("PING")).unwrap();
+        client.write_all(&encode_resp("PING")).unwrap();
         client.read_exact(&mut [0; 7]).unwrap();
         client
     };
-    let set = |number| resp(&format!("SET key-{number} 1"));
+    let set = |number| encode_resp(&format!("SET key-{number} 1"));
     let sets = |numbers: Range<u32>| numbers.flat_map(set).collect::<Vec<_>>();
     let (mut reader, mut writer) = (connect(), connect());
     let process = i32::try_from(cluster.running[0].as_ref().unwrap().id()).unwrap();
@@ -419,9 +419,11 @@ fn resumed_leader_serves_no_stale_read_and_loses_no_confirmed_write() {
     // answer the read.
     waitpid(Some(process), WaitOptions::UNTRACED).unwrap();
     writer
-        .write_all(&[sets(500..1_000), resp("QUIT")].concat())
+        .write_all(&[sets(500..1_000), encode_resp("QUIT")].concat())
         .unwrap();
-    reader.write_all(&["GET x", "QUIT"].map(resp).concat()).unwrap();
+    reader
+        .write_all(&["GET x", "QUIT"].map(encode_resp).concat())
+        .unwrap();
     let written = cluster.run("shell --node 2 set x new");
     kill_process(process, Signal::CONT).unwrap();
     assert_eq!(written.out, "OK\n", "{written:?}");

@@ -6,7 +6,7 @@
 //! RAFTARIUM_OUTAGE_SECONDS=600 cargo test -p raftarium --test operations outage -- --nocapture
 //! ```
 
-use crate::{Cluster, LIMIT, resp};
+use crate::{Cluster, STEP_TIMEOUT, encode_resp};
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -24,7 +24,7 @@ struct Client {
 impl Client {
     fn connect(port: u16, requests: Vec<u8>, count: usize) -> Self {
         let stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
-        stream.set_read_timeout(Some(LIMIT)).unwrap();
+        stream.set_read_timeout(Some(STEP_TIMEOUT)).unwrap();
         Self {
             stream: BufReader::new(stream),
             requests,
@@ -33,7 +33,7 @@ impl Client {
     }
 
     fn redis(port: u16, commands: &[&str]) -> Self {
-        let requests = commands.iter().copied().flat_map(resp).collect();
+        let requests = commands.iter().copied().flat_map(encode_resp).collect();
         Self::connect(port, requests, commands.len())
     }
 

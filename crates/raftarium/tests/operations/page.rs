@@ -14,7 +14,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
 
 /// Maximum size of an answer, in bytes. The state of a node that has just started has up to 16 MiB.
-const BYTES_MAX: u64 = 1 << 30;
+const ANSWER_BYTES_MAX: u64 = 1 << 30;
 /// The file name of the program in a test's directory.
 const PROGRAM: &str = "raftarium";
 
@@ -127,7 +127,7 @@ impl Page {
             request = request.header(*name, *value);
         }
         let mut response = request.send(body).unwrap();
-        let body = response.body_mut().with_config().limit(BYTES_MAX);
+        let body = response.body_mut().with_config().limit(ANSWER_BYTES_MAX);
         let body = body.read_to_vec().unwrap();
         (response.status().as_u16(), body)
     }
@@ -150,7 +150,7 @@ impl Page {
     pub(crate) fn feed(&self, after: &[(u32, Place)]) -> Feed {
         let after = after
             .iter()
-            .map(|(node, place)| (NodeId(*node), *place))
+            .map(|(node, position)| (NodeId(*node), *position))
             .collect();
         let request = serde_json::to_string(&FeedRequest { after }).unwrap();
         let headers = [("x-raftarium-token", self.token.as_str())];

@@ -2,7 +2,7 @@
 
 use crate::backup::{complete, partial_backup};
 use crate::mistakes::content;
-use crate::{Cluster, LIMIT, agent, assert_done, assert_refused};
+use crate::{Cluster, STEP_TIMEOUT, agent, assert_done, assert_refused};
 use std::fs;
 use std::io::{BufRead, BufReader};
 use ureq::http::Request;
@@ -38,7 +38,7 @@ fn http(
     let url = format!("http://127.0.0.1:{}{path}", cluster.ports[0][2]);
     let request = Request::builder().method(method).uri(url);
     let config = agent().configure_request(request.header(header.0, header.1).body("").unwrap());
-    let request = config.max_redirects(0).timeout_global(Some(LIMIT)).build();
+    let request = config.max_redirects(0).timeout_global(Some(STEP_TIMEOUT)).build();
     let (head, body) = agent().run(request).unwrap().into_parts();
     let lines = BufReader::new(body.into_reader()).lines();
     (head.status.as_u16(), lines.map(Result::unwrap))
@@ -295,7 +295,7 @@ mod clocks {
     use std::process::Command;
 
     /// A library that sets the clock of a process a year ahead.
-    const YEAR_AHEAD: &str = "#include <sys/syscall.h>\n#include <time.h>\n#include <unistd.h>\n\
+    const YEAR_AHEAD_LIBRARY_SOURCE: &str = "#include <sys/syscall.h>\n#include <time.h>\n#include <unistd.h>\n\
         int clock_gettime(clockid_t clock, struct timespec *time) {\n\
             int failed = syscall(SYS_clock_gettime, clock, time);\n\
             if (clock == CLOCK_REALTIME) time->tv_sec += 365 * 86400;\n\
@@ -304,7 +304,7 @@ mod clocks {
 
     fn restart_a_year_ahead(cluster: &mut Cluster, node: usize) {
         let library = cluster.directory.join(format!("ahead-{node}.so"));
-        fs::write(cluster.directory.join("ahead.c"), YEAR_AHEAD).unwrap();
+        fs::write(cluster.directory.join("ahead.c"), YEAR_AHEAD_LIBRARY_SOURCE).unwrap();
         let mut compiler = Command::new("cc");
         compiler.args(["-shared", "-fPIC", "ahead.c", "-o"]).arg(&library);
         assert!(

@@ -9,13 +9,13 @@ use std::fs::{self, File};
 use std::path::Path;
 
 const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/operations");
-const COMMITS: [&str; 2] = ["03ce0a09", "ad1e8522"];
+const RELEASE_COMMITS: [&str; 2] = ["03ce0a09", "ad1e8522"];
 /// The original length of each log. The repository omits most of the zeros at its end.
 const LOG_BYTES: u64 = 1_048_647;
 
 /// Returns a stopped cluster with a copy of the files. Its `cluster.toml` has free ports.
 fn copy_of_release(commit: &str, name: &str) -> Cluster {
-    let cluster = Cluster::described(&format!("released-{commit}-{name}"), 1, "");
+    let cluster = Cluster::configured(&format!("released-{commit}-{name}"), 1, "");
     for directory in ["", "node-1"] {
         let to = cluster.directory.join(directory);
         fs::create_dir_all(&to).unwrap();
@@ -51,14 +51,14 @@ fn assert_has_all_data(cluster: &mut Cluster) {
 
 #[test]
 fn released_data_directories_and_configs_open() {
-    for commit in COMMITS {
+    for commit in RELEASE_COMMITS {
         assert_has_all_data(&mut copy_of_release(commit, "data"));
     }
 }
 
 #[test]
 fn released_backups_are_verified_and_restored() {
-    for commit in COMMITS {
+    for commit in RELEASE_COMMITS {
         let mut cluster = copy_of_release(commit, "backup");
         let verified = cluster.run_offline("backup --verify keys.raft");
         let has_checksum = commit != "03ce0a09";
@@ -88,7 +88,7 @@ fn released_backups_are_verified_and_restored() {
 
 #[test]
 fn released_data_directories_can_be_salvaged() {
-    for commit in COMMITS {
+    for commit in RELEASE_COMMITS {
         let mut cluster = copy_of_release(commit, "salvage");
         assert_done(&cluster.run_offline("salvage node-1 salvaged.raft"));
         fs::remove_dir_all(cluster.directory.join("node-1")).unwrap();
@@ -99,7 +99,7 @@ fn released_data_directories_can_be_salvaged() {
 
 #[test]
 fn released_incidents_replay() {
-    for commit in COMMITS {
+    for commit in RELEASE_COMMITS {
         let checked = copy_of_release(commit, "incident").run_offline("incident check election.incident");
         assert_eq!(checked.status, Some(0), "{checked:?}");
         assert!(

@@ -1,6 +1,6 @@
 //! Replays the tapes of real nodes, and compares the result with the nodes. All traffic stays on 127.0.0.1.
 
-use crate::LIMIT;
+use crate::STEP_TIMEOUT;
 use crate::page::{ClusterDirectory, Page};
 use raft_node::raft::{Entry, Role, Status};
 use raft_node::storage::Segments;
@@ -22,11 +22,11 @@ use torture::{Redis, Reply};
 const NODES: u32 = 3;
 /// The environment variable with the length of the long test in seconds.
 const DURATION_VARIABLE: &str = "RAFTARIUM_REPLAY_SECONDS";
-const COMPARE_EVERY: Duration = Duration::from_secs(10);
+const COMPARE_INTERVAL: Duration = Duration::from_secs(10);
 /// The test reads the new steps of the nodes at this interval, as the page does.
-const FOLLOW_EVERY: Duration = Duration::from_millis(250);
+const FOLLOW_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between two commands to the same node.
-const WRITE_EVERY: Duration = Duration::from_millis(100);
+const WRITE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The hash of each entry in a log, by index.
 type Log = BTreeMap<u64, u64>;
@@ -42,13 +42,13 @@ fn hash(entry: &Entry<'_>) -> u64 {
 /// Reads the log of a node from its disk. The node may be running.
 fn log_on_disk(directory: &Path) -> Log {
     let mut log = Log::new();
-    let see = &mut |write: &raft_node::raft::Write| {
+    let apply_write = &mut |write: &raft_node::raft::Write| {
         if let Some(first) = write.truncate_from {
             log.split_off(&first.0);
         }
         log.extend(write.entries.iter().map(|entry| (entry.id.index.0, hash(&entry))));
     };
-    Segments::inspect(directory, see).unwrap();
+    Segments::inspect(directory, apply_write).unwrap();
     log
 }
 
@@ -202,7 +202,7 @@ fn write(port: u16, stop: &AtomicBool, written: &AtomicU64) {
             Some(Ok(_)) => {}
             Some(Err(_)) | None => client = None,
         }
-        next = (next + WRITE_EVERY).max(Instant::now());
+        next = (next + WRITE_INTERVAL).max(Instant::now());
         sleep(next - Instant::now().min(next));
     }
 }
@@ -297,11 +297,11 @@ fn replay_matches_real_cluster_under_load_and_faults() {
                 next = Instant::now() + fault_interval;
             }
         });
-        let (mut compare_at, mut is_saved) = (started + COMPARE_EVERY, false);
+        let (mut compare_at, mut is_saved) = (started + COMPARE_INTERVAL, false);
         while started.elapsed() < length {
             replay.follow();
             if Instant::now() > compare_at {
-                compare_at = Instant::now() + COMPARE_EVERY;
+                compare_at = Instant::now() + COMPARE_INTERVAL;
                 comparisons += 1;
                 let compared = replay.compare(directory);
                 println!(
@@ -318,13 +318,13 @@ fn replay_matches_real_cluster_under_load_and_faults() {
                 let saved = directory.run("incident save -c cluster.toml ../replay.incident");
                 println!("{}", String::from_utf8_lossy(&saved.stdout));
             }
-            sleep(FOLLOW_EVERY);
+            sleep(FOLLOW_INTERVAL);
         }
         stop.store(true, Ordering::Relaxed);
     });
 
     // Without writes, the state of the nodes soon stops changing. The replay must reach the same state.
-    let until = Instant::now() + LIMIT;
+    let until = Instant::now() + STEP_TIMEOUT;
     let states = loop {
         replay.follow();
         let states: Vec<_> = (1..=NODES)
@@ -333,7 +333,7 @@ fn replay_matches_real_cluster_under_load_and_faults() {
         if states.iter().all(|(replayed, real)| replayed == real) || Instant::now() > until {
             break states;
         }
-        sleep(FOLLOW_EVERY);
+        sleep(FOLLOW_INTERVAL);
     };
     comparisons += 1;
     let compared = replay.compare(&directory);

@@ -1,6 +1,6 @@
 //! Tests nodes and commands whose terminal closes, interrupts them, or accepts no output.
 
-use crate::{Cluster, LIMIT, eventually};
+use crate::{Cluster, STEP_TIMEOUT, eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::File;
 use std::net::TcpListener;
@@ -14,7 +14,7 @@ fn send(child: &Child, signal: Signal) {
 
 #[test]
 fn node_runs_although_it_cannot_write_log_lines() {
-    let mut cluster = Cluster::described("full", 1, "");
+    let mut cluster = Cluster::configured("full", 1, "");
     let full = File::options().write(true).open("/dev/full").unwrap();
     let mut command = cluster.command("node --with-parent -n 1");
     cluster.running[0] = Some(command.stderr(full).spawn().unwrap());
@@ -25,7 +25,7 @@ fn node_runs_although_it_cannot_write_log_lines() {
 #[test]
 fn node_serves_and_ends_although_nobody_reads_its_log() {
     use std::io::Write;
-    let mut cluster = Cluster::described("blocked", 1, "");
+    let mut cluster = Cluster::configured("blocked", 1, "");
     let (mut log, _reader) = std::os::unix::net::UnixStream::pair().unwrap();
     log.set_nonblocking(true).unwrap();
     while log.write(b"\n").is_ok() {}
@@ -47,12 +47,12 @@ fn node_serves_and_ends_although_nobody_reads_its_log() {
 
 #[test]
 fn first_log_line_has_the_date_version_directory_and_addresses_in_one_write() {
-    let mut cluster = Cluster::described("first-line", 1, "name = \"orders\"\n");
+    let mut cluster = Cluster::configured("first-line", 1, "name = \"orders\"\n");
     // Each write is a datagram. Nodes that share a log would mix lines that take several writes.
     let (log, reader) = std::os::unix::net::UnixDatagram::pair().unwrap();
     let mut command = cluster.command("node --with-parent -n 1");
     cluster.running[0] = Some(command.stderr(std::os::fd::OwnedFd::from(log)).spawn().unwrap());
-    reader.set_read_timeout(Some(LIMIT)).unwrap();
+    reader.set_read_timeout(Some(STEP_TIMEOUT)).unwrap();
     let mut line = [0; 4_096];
     let length = reader.recv(&mut line).unwrap();
     let line = String::from_utf8_lossy(&line[..length]);
@@ -103,7 +103,7 @@ fn command_started_with_nohup_survives_the_end_of_its_terminal() {
 #[test]
 fn interrupt_ends_members_commands_while_nodes_do_not_answer() {
     for (command, status) in [("members", 130), ("members remove 1", 130), ("members watch", 0)] {
-        let cluster = Cluster::described("silent", 2, "");
+        let cluster = Cluster::configured("silent", 2, "");
         let listen = |node: usize| TcpListener::bind(("127.0.0.1", cluster.ports[node - 1][2])).unwrap();
         let (first, second) = (listen(1), listen(2));
         let mut child = cluster.command(command).stderr(Stdio::null()).spawn().unwrap();

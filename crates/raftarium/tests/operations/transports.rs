@@ -1,6 +1,6 @@
 //! Tests gRPC and ZeroMQ between real processes, and with the standard clients of both.
 
-use crate::{Cluster, LIMIT, assert_done, free_ports};
+use crate::{Cluster, STEP_TIMEOUT, assert_done, free_ports};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -13,7 +13,7 @@ fn start(mut cluster: Cluster) -> Cluster {
 }
 
 fn with_transport(name: &str, transport: &str) -> Cluster {
-    Cluster::described(
+    Cluster::configured(
         &format!("{name}-{transport}"),
         3,
         &format!("transport = \"{transport}\"\n"),
@@ -129,10 +129,15 @@ fn documented_subscriber_follows_the_writes_with_pyzmq() {
     );
     let ((sender, lines), output) = (channel(), BufReader::new(subscriber.0.stdout.take().unwrap()));
     std::thread::spawn(move || output.lines().try_for_each(|line| sender.send(line.unwrap())));
-    assert!(lines.recv_timeout(LIMIT).unwrap().starts_with("following after"));
+    assert!(
+        lines
+            .recv_timeout(STEP_TIMEOUT)
+            .unwrap()
+            .starts_with("following after")
+    );
     cluster.run_with("shell", "SET x 5\nMULTI\nINCR x\nDEL y\nEXEC\n");
     for command in ["[b'SET', b'x', b'5']", "[b'INCR', b'x']", "[b'DEL', b'y']"] {
-        let line = lines.recv_timeout(LIMIT).unwrap();
+        let line = lines.recv_timeout(STEP_TIMEOUT).unwrap();
         assert!(line.ends_with(command), "{line}");
     }
 }

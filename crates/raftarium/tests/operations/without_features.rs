@@ -7,7 +7,7 @@ use std::process::Command;
 fn missing_transport_is_named_before_any_data_is_written() {
     for feature in ["grpc", "zeromq"] {
         let settings = format!("transport = \"{feature}\"\n");
-        let cluster = Cluster::described(&format!("without-{feature}"), 3, &settings);
+        let cluster = Cluster::configured(&format!("without-{feature}"), 3, &settings);
         let mut up = Command::new(env!("CARGO_BIN_EXE_raftarium"));
         up.args(["cluster", "up", "--data"]).arg(&cluster.directory);
         for ran in [

@@ -123,12 +123,14 @@ impl Reader {
             return Some(());
         }
         if let Some(rest) = line.strip_prefix("HardState ") {
-            return self.hard(rest);
+            return self.hard_state(rest);
         }
         if let Some(rest) = line.strip_prefix("Lead:") {
             let (leader, rest) = scan::number(rest)?;
             let role = rest.strip_prefix(" State:State")?.to_owned();
-            self.shown.soft.insert(self.node, SoftState { role, leader });
+            self.shown
+                .soft_state
+                .insert(self.node, SoftState { role, leader });
             return Some(());
         }
         if let Some(covers) = line.strip_prefix("Snapshot Index:") {
@@ -186,16 +188,16 @@ impl Reader {
         Some(())
     }
 
-    fn hard(&mut self, text: &str) -> Option<()> {
-        let hard = self.shown.hard.entry(self.node).or_default();
-        *hard = super::facts::HardState::default();
+    fn hard_state(&mut self, text: &str) -> Option<()> {
+        let hard_state = self.shown.hard_state.entry(self.node).or_default();
+        *hard_state = super::facts::HardState::default();
         for word in text.split_whitespace() {
             let (name, value) = word.split_once(':')?;
             let value = value.parse().ok()?;
             match name {
-                "Term" => hard.term = value,
-                "Vote" => hard.vote = value,
-                "Commit" => hard.commit = value,
+                "Term" => hard_state.term = value,
+                "Vote" => hard_state.vote = value,
+                "Commit" => hard_state.commit = value,
                 _ => return None,
             }
         }
@@ -230,13 +232,13 @@ fn happened(node: u64, rest: &str) -> Option<LoggedEvent> {
             _ => return None,
         };
         let (role, term) = (role.to_owned(), scan::number(term)?.0);
-        return Some(LoggedEvent::Became { node, role, term });
+        return Some(LoggedEvent::RoleChanged { node, role, term });
     }
     if let Some(tally) = rest.strip_prefix("has received ") {
         let (yes, rest) = scan::number(tally)?;
         let (kind, rest) = rest.trim_start().split_once(" votes and ")?;
         let (pre, no) = (kind == "MsgPreVoteResp", scan::number(rest)?.0);
-        return Some(LoggedEvent::Tally { node, pre, yes, no });
+        return Some(LoggedEvent::VoteTally { node, pre, yes, no });
     }
     if let Some(back) = rest.strip_prefix("decreased progress of ") {
         let (peer, rest) = scan::number(back)?;

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 #[derive(Debug, Default)]
 pub(crate) struct EtcdState {
-    pub(crate) hard: BTreeMap<u64, HardState>,
-    pub(crate) soft: BTreeMap<u64, SoftState>,
+    pub(crate) hard_state: BTreeMap<u64, HardState>,
+    pub(crate) soft_state: BTreeMap<u64, SoftState>,
     logs: BTreeMap<u64, BTreeMap<u64, Entry>>,
     committed: BTreeMap<u64, u64>,
     /// The entries that each node has passed to its state machine.
@@ -26,10 +26,18 @@ impl EtcdState {
 
     /// Adds the output of a command to the collected state.
     pub(crate) fn learn(&mut self, printed: &CommandOutput, level: Level) {
-        self.hard
-            .extend(printed.hard.iter().map(|(node, hard)| (*node, *hard)));
-        self.soft
-            .extend(printed.soft.iter().map(|(node, soft)| (*node, soft.clone())));
+        self.hard_state.extend(
+            printed
+                .hard_state
+                .iter()
+                .map(|(node, hard_state)| (*node, *hard_state)),
+        );
+        self.soft_state.extend(
+            printed
+                .soft_state
+                .iter()
+                .map(|(node, soft_state)| (*node, soft_state.clone())),
+        );
         if level > Level::Info {
             self.members.clear();
         }
@@ -63,18 +71,26 @@ impl EtcdState {
         let mut found = Vec::new();
         for peer in &cluster.peers {
             let node = peer.id;
-            if let Some(expected) = self.hard.get(&node).filter(|hard| **hard != peer.hard) {
+            if let Some(expected) = self
+                .hard_state
+                .get(&node)
+                .filter(|hard_state| **hard_state != peer.hard_state)
+            {
                 found.push(Difference::HardState {
                     node,
                     expected: *expected,
-                    got: peer.hard,
+                    got: peer.hard_state,
                 });
             }
-            if let Some(expected) = self.soft.get(&node).filter(|soft| **soft != peer.soft) {
+            if let Some(expected) = self
+                .soft_state
+                .get(&node)
+                .filter(|soft_state| **soft_state != peer.soft_state)
+            {
                 found.push(Difference::SoftState {
                     node,
                     expected: expected.clone(),
-                    got: peer.soft.clone(),
+                    got: peer.soft_state.clone(),
                 });
             }
             for (index, expected) in self.handed_out.get(&node).into_iter().flatten() {

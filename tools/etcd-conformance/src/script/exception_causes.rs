@@ -11,7 +11,7 @@ use raft::{Configuration, Role};
 
 /// Returns the configuration of the leader with the latest term. Without a leader, returns that of the node
 /// with the latest log entry.
-pub(crate) fn latest(cluster: &Cluster) -> Option<&Configuration> {
+pub(crate) fn latest_configuration(cluster: &Cluster) -> Option<&Configuration> {
     let leads = |peer: &&Peer| peer.node.role() == Role::Leader;
     let leader = cluster
         .peers
@@ -26,7 +26,7 @@ pub(crate) fn is_removed(cluster: &Cluster, node: u64) -> bool {
     let peer = cluster.peers.iter().find(|peer| peer.id == node);
     peer.is_some_and(|peer| {
         peer.applied_members.is_some()
-            && latest(cluster).is_some_and(|members| !members.is_member(peer.node.id()))
+            && latest_configuration(cluster).is_some_and(|members| !members.is_member(peer.node.id()))
     })
 }
 
@@ -43,7 +43,7 @@ pub(crate) fn is_change_pending(cluster: &Cluster) -> bool {
         .any(|peer| is_pending(peer) && !is_removed(cluster, peer.id))
 }
 
-pub(crate) fn waits(cluster: &Cluster) -> bool {
+pub(crate) fn has_held_requests(cluster: &Cluster) -> bool {
     cluster.peers.iter().any(|peer| !peer.held.is_empty())
 }
 
@@ -131,9 +131,9 @@ pub(crate) fn removed_leader(
     };
     let gone = |node: u64| {
         let led = etcd_state
-            .soft
+            .soft_state
             .get(&node)
-            .is_none_or(|soft| soft.role == "Leader");
+            .is_none_or(|soft_state| soft_state.role == "Leader");
         led && cluster.peers.iter().any(|peer| peer.id == node && outside(peer))
     };
     let nobody_leads = || {
@@ -155,7 +155,7 @@ pub(crate) fn removed_leader(
         Difference::NodeStatus { what, .. } => gone(what.node),
         Difference::LoggedEvent {
             side: Side::Ours,
-            what: LoggedEvent::Became { node, role, .. },
+            what: LoggedEvent::RoleChanged { node, role, .. },
         } => role == "Follower" && gone(*node),
         Difference::Message {
             side: Side::Theirs,
@@ -185,7 +185,7 @@ pub(crate) fn removed(found: &Difference, cluster: &Cluster) -> Option<Exception
         Difference::Members { node, expected, .. } => gone(*node) && was_ever_used(cluster, expected),
         Difference::LoggedEvent {
             side: Side::Ours,
-            what: LoggedEvent::Tally { node, .. },
+            what: LoggedEvent::VoteTally { node, .. },
         } => gone(*node),
         Difference::NodeStatus { what, .. } => {
             gone(what.node)
@@ -203,7 +203,7 @@ pub(crate) fn removed(found: &Difference, cluster: &Cluster) -> Option<Exception
         }
         Difference::LoggedEvent {
             side: Side::Ours,
-            what: LoggedEvent::Became { node, role, .. },
+            what: LoggedEvent::RoleChanged { node, role, .. },
         } => role.ends_with("Candidate") && gone(*node),
         Difference::OtherLine { text, .. } => {
             text == "raft: cannot step as peer not found" && cluster.peers.iter().any(|peer| gone(peer.id))

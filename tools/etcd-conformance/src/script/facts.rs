@@ -80,7 +80,7 @@ pub(crate) struct Progress {
 /// An event that etcd prints, such as a role change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum LoggedEvent {
-    Became {
+    RoleChanged {
         node: u64,
         role: String,
         term: u64,
@@ -102,7 +102,7 @@ pub(crate) enum LoggedEvent {
         pre: bool,
     },
     /// The votes that a candidate has received so far.
-    Tally {
+    VoteTally {
         node: u64,
         pre: bool,
         yes: u64,
@@ -137,8 +137,8 @@ pub(crate) struct CommandOutput {
     pub(crate) sent: Vec<Message>,
     pub(crate) received: Vec<Message>,
     pub(crate) dropped: Vec<Message>,
-    pub(crate) hard: BTreeMap<u64, HardState>,
-    pub(crate) soft: BTreeMap<u64, SoftState>,
+    pub(crate) hard_state: BTreeMap<u64, HardState>,
+    pub(crate) soft_state: BTreeMap<u64, SoftState>,
     /// Entries that each node writes, in order. A new entry replaces the one at its index and removes all
     /// later ones.
     pub(crate) written: BTreeMap<u64, Vec<Entry>>,
@@ -167,8 +167,8 @@ impl CommandOutput {
         self.sent.append(&mut other.sent);
         self.received.append(&mut other.received);
         self.dropped.append(&mut other.dropped);
-        self.hard.append(&mut other.hard);
-        self.soft.append(&mut other.soft);
+        self.hard_state.append(&mut other.hard_state);
+        self.soft_state.append(&mut other.soft_state);
         for (node, entries) in other.written {
             self.written.entry(node).or_default().extend(entries);
         }
@@ -189,8 +189,8 @@ impl CommandOutput {
         self.sent.is_empty()
             && self.received.is_empty()
             && self.dropped.is_empty()
-            && self.hard.is_empty()
-            && self.soft.is_empty()
+            && self.hard_state.is_empty()
+            && self.soft_state.is_empty()
             && self.written.is_empty()
             && self.committed.is_empty()
             && self.installed.is_empty()
@@ -245,13 +245,13 @@ impl fmt::Display for LoggedEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let vote = |pre: &bool| if *pre { "pre-vote" } else { "vote" };
         match self {
-            Self::Became { node, role, term } => write!(f, "{node} became {role} in term {term}"),
+            Self::RoleChanged { node, role, term } => write!(f, "{node} became {role} in term {term}"),
             Self::VoteCast { node, to, pre } => write!(f, "{node} gave its {} to {to}", vote(pre)),
             Self::Rejected { node, to, pre } => write!(f, "{node} refused {to} its {}", vote(pre)),
             Self::Ignored { node, to, pre } => {
                 write!(f, "{node} ignored {to}, which asked for a {}", vote(pre))
             }
-            Self::Tally { node, pre, yes, no } => {
+            Self::VoteTally { node, pre, yes, no } => {
                 write!(f, "{node} has {yes} {} and {no} refusals", vote(pre))
             }
             Self::RefusedAppend { node, index } => write!(f, "{node} lacks entry {index}"),

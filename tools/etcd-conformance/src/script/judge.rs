@@ -6,8 +6,8 @@ use super::cluster::Cluster;
 use super::difference::{Difference, Side, Stage};
 use super::etcd_state::EtcdState;
 use super::exception_causes::{
-    equal_except_voter, forwarded, is_change_pending, outdated_answer, refused_change, removed,
-    removed_leader, waiting_vote_request, waits, was_ever_used,
+    equal_except_voter, forwarded, has_held_requests, is_change_pending, outdated_answer, refused_change,
+    removed, removed_leader, waiting_vote_request, was_ever_used,
 };
 use super::facts::{CommandOutput, Content, LoggedEvent, Message};
 use super::peer::Peer;
@@ -20,27 +20,27 @@ pub(crate) struct Judge {
     /// True if a membership change was in progress at any time during this case.
     change: bool,
     /// True if a leader delays a change until it has committed an entry of its own term.
-    waits: bool,
+    has_held_requests: bool,
     /// Messages that only one side sent, each with the exception that explains this. The exception also
     /// explains why only that side receives the message.
     one_sided_messages: Vec<(Side, Message, Exception)>,
     /// Replies to messages from an old term: the sender and the receiver of each reply.
     stale: Vec<(u64, u64)>,
-    stale_theirs: Vec<(u64, u64)>,
+    etcd_stale_replies: Vec<(u64, u64)>,
     /// Log indexes at which our nodes have appended an empty entry instead of a change that they refused.
     /// `etcd_refused` is true if etcd's nodes have done the same.
     replaced: Vec<u64>,
     etcd_refused: bool,
     /// Removed leaders that have stepped down in etcd. Our leaders step down later, when their removal is
     /// committed.
-    to_step_down: Vec<u64>,
+    pending_step_downs: Vec<u64>,
 }
 
 impl Judge {
     /// Finds the causes that exist at the beginning of a case. Must be called before each case.
     pub(crate) fn begin(&mut self, cluster: &Cluster) {
         self.change = is_change_pending(cluster);
-        self.waits = waits(cluster);
+        self.has_held_requests = has_held_requests(cluster);
     }
 
     /// Adds the causes that appeared during a case. Must be called after each case.
@@ -50,14 +50,14 @@ impl Judge {
             entries.into_iter().any(|entry| entry.content == Content::Change)
         };
         self.change |= is_change_pending(cluster) || changes(printed) || changes(got);
-        self.waits |= waits(cluster);
+        self.has_held_requests |= has_held_requests(cluster);
         self.etcd_refused |= printed.refused_change;
         for peer in &mut cluster.peers {
             self.replaced.append(&mut peer.replaced);
             let answered = peer.stale.drain(..).map(|to| (peer.id, to));
             let answered: Vec<_> = answered.collect();
             self.stale.extend(&answered);
-            self.stale_theirs.extend(&answered);
+            self.etcd_stale_replies.extend(&answered);
         }
     }
 
@@ -119,7 +119,7 @@ impl Judge {
             }
             Side::Theirs => {
                 let empty = message.kind == "MsgAppResp" && message.index == 0 && message.refused.is_none();
-                (&mut self.stale_theirs, empty)
+                (&mut self.etcd_stale_replies, empty)
             }
         };
         let at = list
@@ -148,16 +148,16 @@ impl Judge {
             Difference::NodeStatus { what, .. } => leads(what.node),
             Difference::LoggedEvent {
                 side,
-                what: LoggedEvent::Became { node, role, .. },
+                what: LoggedEvent::RoleChanged { node, role, .. },
             } if role == "Follower" => {
-                let owed = self.to_step_down.iter().position(|owed| owed == node);
+                let owed = self.pending_step_downs.iter().position(|owed| owed == node);
                 match (side, owed) {
                     (Side::Theirs, _) if leads(*node) => {
-                        self.to_step_down.push(*node);
+                        self.pending_step_downs.push(*node);
                         true
                     }
                     (Side::Ours, Some(at)) => {
-                        self.to_step_down.remove(at);
+                        self.pending_step_downs.remove(at);
                         true
                     }
                     _ => false,
@@ -171,7 +171,7 @@ impl Judge {
     /// During a membership change, commit indexes and related messages may differ, but terms, votes and roles
     /// may not.
     fn during_change(&self, found: &Difference, cluster: &Cluster) -> Option<Exception> {
-        if !self.change && !self.waits {
+        if !self.change && !self.has_held_requests {
             return None;
         }
         let follows = match found {
@@ -179,7 +179,9 @@ impl Judge {
                 (expected.term, expected.vote) == (got.term, got.vote)
             }
             Difference::Log { expected, got, .. } => expected.is_none() || got.is_none(),
-            Difference::Members { expected, .. } => self.waits || was_ever_used(cluster, expected),
+            Difference::Members { expected, .. } => {
+                self.has_held_requests || was_ever_used(cluster, expected)
+            }
             Difference::Committed { .. } | Difference::Installed { .. } | Difference::Progress { .. } => true,
             Difference::Message { message, .. } => {
                 ["MsgApp", "MsgAppResp", "MsgSnap", "MsgHeartbeat"].contains(&message.kind.as_str())
@@ -196,7 +198,7 @@ impl Judge {
                 .any(|ours| equal_except_voter(ours, what)),
             Difference::SoftState { .. } | Difference::OtherLine { .. } => false,
         };
-        let why = if self.waits {
+        let why = if self.has_held_requests {
             Exception::ChangeWaitsForOwnTerm
         } else {
             Exception::MembershipOnAppend

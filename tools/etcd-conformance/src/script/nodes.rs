@@ -81,12 +81,16 @@ impl Cluster {
         members: Option<&Configuration>,
         index: u64,
     ) -> Result<Recovered, String> {
-        const NOBODY: NodeId = NodeId(u32::MAX);
+        const PLACEHOLDER_NODE: NodeId = NodeId(u32::MAX);
         let Some(members) = members else {
             let existing = self.peers.iter().find_map(|peer| peer.applied_members.as_ref());
             let voters = existing.map_or(&[][..], Configuration::voters);
             let others: Vec<_> = voters.iter().copied().filter(|voter| *voter != id).collect();
-            let configuration = Configuration::of(if others.is_empty() { vec![NOBODY] } else { others });
+            let configuration = Configuration::of(if others.is_empty() {
+                vec![PLACEHOLDER_NODE]
+            } else {
+                others
+            });
             return Ok(Recovered::fresh(
                 configuration.map_err(|error| error.to_string())?,
             ));

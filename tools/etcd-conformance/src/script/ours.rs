@@ -149,7 +149,7 @@ pub(crate) const fn waits_at_etcd(envelope: &Envelope) -> bool {
     )
 }
 
-pub(crate) fn hard(of: &Node) -> HardState {
+pub(crate) fn hard_state(of: &Node) -> HardState {
     HardState {
         term: term(of.term()),
         vote: of.vote().map_or(0, node),
@@ -157,7 +157,7 @@ pub(crate) fn hard(of: &Node) -> HardState {
     }
 }
 
-pub(crate) fn soft(of: &Node) -> SoftState {
+pub(crate) fn soft_state(of: &Node) -> SoftState {
     SoftState {
         role: role(of.role()).to_owned(),
         leader: of.leader().map_or(0, node),
@@ -169,7 +169,7 @@ pub(crate) fn happened(at: u64, event: &Event) -> Option<LoggedEvent> {
     let happened = match event {
         Event::RoleChanged {
             to, term: in_term, ..
-        } => LoggedEvent::Became {
+        } => LoggedEvent::RoleChanged {
             node: at,
             role: role(*to).to_owned(),
             term: term(*in_term),
@@ -190,7 +190,7 @@ pub(crate) fn happened(at: u64, event: &Event) -> Option<LoggedEvent> {
                 _ => LoggedEvent::Rejected { node: at, to, pre },
             }
         }
-        Event::VoteCounted { pre, yes, no, .. } => LoggedEvent::Tally {
+        Event::VoteCounted { pre, yes, no, .. } => LoggedEvent::VoteTally {
             node: at,
             pre: *pre,
             yes: u64::from(*yes),

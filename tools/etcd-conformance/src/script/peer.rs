@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 /// Committed entries that the core returned together.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Page {
+pub(crate) struct ApplyPage {
     pub(crate) entries: Vec<Entry>,
     /// The configurations in `entries`.
     pub(super) configurations: Vec<Configuration>,
@@ -66,13 +66,13 @@ pub(crate) struct Peer {
     /// The last time at which this leader checked that it reaches a majority.
     pub(crate) last_quorum_check: Option<Instant>,
     /// The state that was printed last.
-    pub(crate) hard: HardState,
-    pub(crate) soft: SoftState,
+    pub(crate) hard_state: HardState,
+    pub(crate) soft_state: SoftState,
     pub(super) writes: Vec<Write>,
     pub(super) sends: Vec<Envelope>,
-    pub(super) to_apply: VecDeque<Page>,
+    pub(super) to_apply: VecDeque<ApplyPage>,
     pub(crate) append_work: VecDeque<AppendWork>,
-    pub(crate) apply_work: VecDeque<Page>,
+    pub(crate) apply_work: VecDeque<ApplyPage>,
     /// For each message that waits for a write, the number of the Ready to which it belongs.
     pub(super) withheld: VecDeque<u64>,
     /// Messages that our node would already send, with the numbers of their Readys. etcd sends them later,
@@ -100,8 +100,8 @@ impl Peer {
         let base = node.log().base().index.get();
         let mut peer = Self {
             id,
-            hard: ours::hard(&node),
-            soft: ours::soft(&node),
+            hard_state: ours::hard_state(&node),
+            soft_state: ours::soft_state(&node),
             node,
             now: Instant::ZERO,
             asynchronous: false,
@@ -251,7 +251,7 @@ impl Peer {
         match event {
             Event::TermRaised { to, by, .. } if *by != self.node.id() => {
                 self.election_ticks = None;
-                self.term_raised_event = Some(LoggedEvent::Became {
+                self.term_raised_event = Some(LoggedEvent::RoleChanged {
                     node: self.id,
                     role: ours::role(Role::Follower).to_owned(),
                     term: ours::term(*to),
@@ -304,12 +304,12 @@ impl Peer {
     }
 }
 
-fn read_page(page: &Entries) -> Page {
+fn read_page(page: &Entries) -> ApplyPage {
     let configurations = page.iter().filter_map(|entry| match entry.payload {
         Payload::Configuration(bytes) => Configuration::decode(bytes).ok(),
         _ => None,
     });
-    Page {
+    ApplyPage {
         configurations: configurations.collect(),
         entries: ours::entries(page),
     }

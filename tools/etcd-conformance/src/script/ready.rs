@@ -3,7 +3,7 @@
 
 use super::facts::{CommandOutput, Content, Entry};
 use super::ours;
-use super::peer::{AppendWork, Page, Peer};
+use super::peer::{AppendWork, ApplyPage, Peer};
 use crate::members;
 use raft::{Envelope, Index, Input, Role, Write, WriteId};
 use std::collections::BTreeMap;
@@ -13,30 +13,30 @@ impl Peer {
         !self.writes.is_empty()
             || !self.sends.is_empty()
             || !self.to_apply.is_empty()
-            || self.hard != ours::hard(&self.node)
-            || self.soft != ours::soft(&self.node)
+            || self.hard_state != ours::hard_state(&self.node)
+            || self.soft_state != ours::soft_state(&self.node)
     }
 
     /// Processes all outputs of the node, and returns the messages to send.
     pub(crate) fn ready(&mut self, shown: &mut CommandOutput) -> Vec<Envelope> {
-        let (hard, soft) = (ours::hard(&self.node), ours::soft(&self.node));
+        let (hard_state, soft_state) = (ours::hard_state(&self.node), ours::soft_state(&self.node));
         if !self.asynchronous {
             shown.happened.extend(self.own_vote.take());
         }
-        let hard_changed = hard != self.hard;
-        if hard_changed {
-            shown.hard.insert(self.id, hard);
+        let hard_state_changed = hard_state != self.hard_state;
+        if hard_state_changed {
+            shown.hard_state.insert(self.id, hard_state);
         }
-        if soft != self.soft {
-            shown.soft.insert(self.id, soft.clone());
+        if soft_state != self.soft_state {
+            shown.soft_state.insert(self.id, soft_state.clone());
         }
-        (self.hard, self.soft) = (hard, soft);
+        (self.hard_state, self.soft_state) = (hard_state, soft_state);
         let mut writes = std::mem::take(&mut self.writes);
         self.show_writes(&writes, shown);
         let mut out = std::mem::take(&mut self.sends);
         if self.asynchronous {
             let waits = self.withheld.back() == Some(&self.number);
-            let has_work = !writes.is_empty() || hard_changed || waits;
+            let has_work = !writes.is_empty() || hard_state_changed || waits;
             if self.node.role() == Role::Candidate && self.append_work.is_empty() {
                 // etcd sends vote requests without waiting for the disk. Our nodes have to wait, so a
                 // candidate's writes finish at once, unless earlier writes are pending.
@@ -59,7 +59,7 @@ impl Peer {
             self.persisted(upto, shown, &mut out);
         }
         self.number += 1;
-        let page = self.page(hard.commit);
+        let page = self.page(hard_state.commit);
         if let Some(last) = page.entries.last() {
             self.commit_shown = last.index;
             let handed_out = page.entries.iter().map(|entry| (entry.index, entry.clone()));
@@ -172,8 +172,8 @@ impl Peer {
 
     /// Returns the entries to apply in a Ready: all that were committed when it was created, or only one page
     /// of them if `pages` is true.
-    fn page(&mut self, commit: u64) -> Page {
-        let mut all = Page::default();
+    fn page(&mut self, commit: u64) -> ApplyPage {
+        let mut all = ApplyPage::default();
         while let Some(page) = self.to_apply.front_mut() {
             let fits = page.entries.partition_point(|entry| entry.index <= commit);
             if fits == 0 || self.pages && !all.entries.is_empty() {
@@ -193,7 +193,7 @@ impl Peer {
             if rest.is_empty() {
                 self.to_apply.pop_front();
             } else {
-                *page = Page {
+                *page = ApplyPage {
                     entries: rest,
                     configurations: later,
                 };
@@ -203,7 +203,7 @@ impl Peer {
         all
     }
 
-    fn apply(&mut self, page: &Page, shown: &mut CommandOutput) {
+    fn apply(&mut self, page: &ApplyPage, shown: &mut CommandOutput) {
         if let Some(last) = page.entries.last() {
             self.applied = self.applied.max(last.index);
         }

@@ -8,7 +8,7 @@ use super::facts::CommandOutput;
 use super::peer::Peer;
 use raft::{Config, Input, Instant, Micros, Role};
 
-pub(crate) const TICK: u64 = 1_000_000;
+pub(crate) const TICK_MICROS: u64 = 1_000_000;
 /// Minimum election timeout in ticks.
 pub(crate) const ELECTION_TICKS: u64 = 3;
 
@@ -16,9 +16,9 @@ pub(crate) const ELECTION_TICKS: u64 = 3;
 pub(crate) fn config(id: raft::NodeId) -> Config {
     let max = u64::MAX;
     let mut config = Config::new(id, 1);
-    config.heartbeat_interval = Micros(TICK / 2);
-    config.election_timeout_min = Micros(ELECTION_TICKS * TICK - TICK / 2);
-    config.election_timeout_max = Micros(2 * ELECTION_TICKS * TICK - TICK / 2);
+    config.heartbeat_interval = Micros(TICK_MICROS / 2);
+    config.election_timeout_min = Micros(ELECTION_TICKS * TICK_MICROS - TICK_MICROS / 2);
+    config.election_timeout_max = Micros(2 * ELECTION_TICKS * TICK_MICROS - TICK_MICROS / 2);
     config.append_patience = 0;
     config.answer_commit_notices = true;
     config.forward_proposals = true;
@@ -50,7 +50,7 @@ impl Clock {
     /// Advances the clock by an election timeout without firing a timer.
     pub(crate) fn skip(&mut self, peer: &mut Peer, shown: &mut CommandOutput) {
         self.ticks += ELECTION_TICKS;
-        peer.now = peer.now.max(Instant(self.ticks * TICK));
+        peer.now = peer.now.max(Instant(self.ticks * TICK_MICROS));
         // A node restarts its election timer when it resumes after a pause, so the timer does not expire.
         for input in [Input::Pause, Input::Resume] {
             let _ = peer.handle(input, shown);
@@ -59,7 +59,7 @@ impl Clock {
 
     pub(crate) fn tick(&mut self, peer: &mut Peer, shown: &mut CommandOutput) {
         self.ticks += 1;
-        peer.now = peer.now.max(Instant(self.ticks * TICK));
+        peer.now = peer.now.max(Instant(self.ticks * TICK_MICROS));
         if peer.node.role() == Role::Leader {
             self.tick_leader(peer, shown);
         } else if let Some(ticks) = peer.election_ticks {
@@ -74,7 +74,7 @@ impl Clock {
     }
 
     fn ticks_since(&self, moment: Instant) -> u64 {
-        self.ticks.saturating_sub(moment.as_micros() / TICK)
+        self.ticks.saturating_sub(moment.as_micros() / TICK_MICROS)
     }
 
     /// Advances a leader by one tick.
@@ -93,7 +93,7 @@ impl Clock {
             // advances the clock by one.
             let span = peer.now.since(since).as_micros() + 2;
             config.election_timeout_min = Micros(span);
-            config.election_timeout_max = Micros(span + TICK);
+            config.election_timeout_max = Micros(span + TICK_MICROS);
             peer.last_quorum_check = Some(peer.now);
         }
         let _ = peer.handle(Input::Reconfigure(Box::new(config)), shown);

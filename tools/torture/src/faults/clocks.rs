@@ -1,7 +1,7 @@
 //! Wrong wall clocks. One of them must not change when keys expire, or how long `ONCE` remembers an id.
 
 use super::disks::failed;
-use crate::cluster::{LIMIT, Launch};
+use crate::cluster::{LaunchOptions, STEP_TIMEOUT};
 use crate::redis::Reply;
 use crate::rounds::Harness;
 use std::fs;
@@ -9,30 +9,32 @@ use std::path::Path;
 use std::time::Duration;
 
 /// Paths of the library in Debian's package `libfaketime`.
-const FAKETIME: [&str; 2] = [
+const FAKETIME_LIBRARY_PATHS: [&str; 2] = [
     "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
     "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
 ];
 /// Errors of a clock, as libfaketime reads them.
-const OFFSETS: [&str; 4] = ["+1h", "-1h", "+365d", "-365d"];
+const CLOCK_OFFSETS: [&str; 4] = ["+1h", "-1h", "+365d", "-365d"];
 /// Longer than a fault lasts, and shorter than the smallest error of a clock.
 const LONG_TTL_SECONDS: i64 = 1_800;
 /// Part of the warning of a node that has noticed its wrong clock.
-const WARNING: &str = "the majority's, and is ignored";
+const WRONG_CLOCK_WARNING: &str = "the majority's, and is ignored";
 
 pub(super) fn faketime() -> Option<&'static str> {
-    FAKETIME.into_iter().find(|path| Path::new(path).exists())
+    FAKETIME_LIBRARY_PATHS
+        .into_iter()
+        .find(|path| Path::new(path).exists())
 }
 
 /// Lets the clock of a running node jump twice.
 pub(super) fn clock(harness: &mut Harness<'_>) -> Result<bool, String> {
-    let mut offsets = OFFSETS;
+    let mut offsets = CLOCK_OFFSETS;
     harness.random.shuffle(&mut offsets);
     with_clock(harness, &["+0", offsets[0], offsets[1]])
 }
 
 pub(super) fn boot_clock(harness: &mut Harness<'_>) -> Result<bool, String> {
-    let offset = OFFSETS[harness.random.usize(..OFFSETS.len())];
+    let offset = CLOCK_OFFSETS[harness.random.usize(..CLOCK_OFFSETS.len())];
     with_clock(harness, &[offset])
 }
 
@@ -47,7 +49,7 @@ fn with_clock(harness: &mut Harness<'_>, offsets: &[&str]) -> Result<bool, Strin
         let written = fs::write(&new, format!("{offset}\n"));
         written.and_then(|()| fs::rename(&new, &file)).map_err(failed)
     };
-    let launch = Launch {
+    let launch = LaunchOptions {
         wrapper: Vec::new(),
         environment: vec![
             ("LD_PRELOAD", faketime().unwrap_or_default().into()),
@@ -73,10 +75,10 @@ fn with_clock(harness: &mut Harness<'_>, offsets: &[&str]) -> Result<bool, Strin
         checked.map_err(|error| format!("with the clock of node {victim} at {offset}, {error}"))?;
     }
     let warned = harness.wait_until("", Duration::from_secs(10), |harness| {
-        harness.cluster.report(victim).contains(WARNING)
+        harness.cluster.report(victim).contains(WRONG_CLOCK_WARNING)
     });
     harness.check_running(victim)?;
-    harness.restart_with(victim, &Launch::default())?;
+    harness.restart_with(victim, &LaunchOptions::default())?;
     check(harness, victim, &probes)
         .map_err(|error| format!("after the clock of node {victim} was at {offsets:?}, {error}"))?;
     Ok(warned.is_ok())
@@ -84,16 +86,20 @@ fn with_clock(harness: &mut Harness<'_>, offsets: &[&str]) -> Result<bool, Strin
 
 fn make_leader(harness: &mut Harness<'_>, node: u32) -> Result<(), String> {
     let body = format!("{{\"to\":{node}}}");
-    harness.wait_until(&format!("node {node} did not become leader"), LIMIT, |harness| {
-        let leader = harness.cluster.leader();
-        leader.is_some_and(|leader| {
-            leader == node
-                || harness
-                    .cluster
-                    .post_admin_command(leader, "/v1/transfer", &body)
-                    .is_ok()
-        })
-    })
+    harness.wait_until(
+        &format!("node {node} did not become leader"),
+        STEP_TIMEOUT,
+        |harness| {
+            let leader = harness.cluster.leader();
+            leader.is_some_and(|leader| {
+                leader == node
+                    || harness
+                        .cluster
+                        .post_admin_command(leader, "/v1/transfer", &body)
+                        .is_ok()
+            })
+        },
+    )
 }
 
 /// Checks that a key with a short TTL, written at `node`, expires, and that all members still have the probes.
@@ -103,7 +109,7 @@ fn check(harness: &mut Harness<'_>, node: u32, probes: &[Probe]) -> Result<(), S
     })?;
     for member in harness.members.clone() {
         let what = format!("a key with a TTL of 1 s did not expire at node {member}");
-        harness.wait_until(&what, LIMIT, |harness| {
+        harness.wait_until(&what, STEP_TIMEOUT, |harness| {
             harness.cluster.ask(member, "GET clock-short") == Some(Reply::Nothing)
         })?;
         probes.iter().try_for_each(|probe| probe.check(harness, member))?;
@@ -146,13 +152,17 @@ fn expect(
     is_expected: impl Fn(&Reply) -> bool,
 ) -> Result<(), String> {
     let mut reply = None;
-    harness.wait_until(&format!("node {node} did not answer {line}"), LIMIT, |harness| {
-        reply = harness.cluster.ask(node, line);
-        match &reply {
-            Some(Reply::Error(error)) => !error.starts_with("TRYAGAIN") && !error.starts_with("UNKNOWN"),
-            other => other.is_some(),
-        }
-    })?;
+    harness.wait_until(
+        &format!("node {node} did not answer {line}"),
+        STEP_TIMEOUT,
+        |harness| {
+            reply = harness.cluster.ask(node, line);
+            match &reply {
+                Some(Reply::Error(error)) => !error.starts_with("TRYAGAIN") && !error.starts_with("UNKNOWN"),
+                other => other.is_some(),
+            }
+        },
+    )?;
     match reply {
         Some(reply) if !is_expected(&reply) => Err(format!("node {node} answered {line} with {reply:?}")),
         _ => Ok(()),

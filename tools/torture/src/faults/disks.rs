@@ -1,6 +1,6 @@
 //! Disk faults: damaged, lost or outdated data, slow and full disks, and crashes while a node syncs a file.
 
-use crate::cluster::{LIMIT, Launch};
+use crate::cluster::{LaunchOptions, STEP_TIMEOUT};
 use crate::disk;
 use crate::rounds::Harness;
 use rustix::process::Signal;
@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 /// in this time.
 const FAULT_TIMEOUT: Duration = Duration::from_secs(8);
 /// Exit status of a node whose disk failed.
-const DISK_FAILED: i32 = 4;
+const DISK_FAILED_EXIT_STATUS: i32 = 4;
 
 fn log_of(harness: &Harness<'_>, node: u32) -> Result<PathBuf, String> {
     disk::log_file(&harness.cluster.data(node)).ok_or_else(|| format!("node {node} has no log"))
@@ -48,7 +48,7 @@ pub(super) fn damage(harness: &mut Harness<'_>) -> Result<bool, String> {
     let offset = harness.random.usize(..length / 2);
     disk::flip_byte(&path, offset).map_err(failed)?;
     harness.start(victim)?;
-    let status = harness.cluster.wait_for_exit(victim, LIMIT);
+    let status = harness.cluster.wait_for_exit(victim, STEP_TIMEOUT);
     let report = harness.cluster.report(victim);
     let refused = status.is_some_and(|status| status.code().is_some_and(|code| code > 0));
     if !refused || !report.contains("damaged") {
@@ -159,7 +159,7 @@ pub(super) fn old_copy(harness: &mut Harness<'_>) -> Result<bool, String> {
         // After its start, a node reports the id of its disk in a log entry, and later its progress in
         // another one. From these entries, the other nodes recognize an old copy of its data.
         let what = format!("node {victim} did not announce its progress");
-        harness.wait_until(&what, LIMIT, |harness| {
+        harness.wait_until(&what, STEP_TIMEOUT, |harness| {
             harness.wait(300..500);
             announcements(harness, victim, last).is_ok_and(|count| count >= 2)
         })?;
@@ -230,7 +230,7 @@ fn lose_unsynced(harness: &mut Harness<'_>, trace: &Path) -> Result<bool, String
 
 /// Returns options that start a node under strace, and the common beginning of the trace files' paths. strace
 /// injects `change`, a signal or an error, into one random sync.
-fn inject_at_sync(harness: &mut Harness<'_>, change: &str) -> (Launch, PathBuf) {
+fn inject_at_sync(harness: &mut Harness<'_>, change: &str) -> (LaunchOptions, PathBuf) {
     // strace counts the syncs of each thread separately. The first few syncs happen while the node starts,
     // when it also syncs its data directory.
     let (call, numbers) = match harness.random.u32(..4) {
@@ -259,7 +259,7 @@ pub(super) fn kill_at_sync(harness: &mut Harness<'_>) -> Result<bool, String> {
             lose_unsynced(harness, &trace)?;
         }
     }
-    harness.restart_with(victim, &Launch::default())?;
+    harness.restart_with(victim, &LaunchOptions::default())?;
     Ok(happened)
 }
 
@@ -297,13 +297,15 @@ pub(super) fn sync_error(harness: &mut Harness<'_>) -> Result<bool, String> {
     }
     let failed = traces(&trace).iter().any(|trace| trace.contains("EIO"));
     lose_unsynced(harness, &trace)?;
-    harness.restart_with(victim, &Launch::default())?;
+    harness.restart_with(victim, &LaunchOptions::default())?;
     match ended {
         None if failed => Err(format!("node {victim} continued after a failed sync:\n{report}")),
         None => Ok(false),
         // If the sync fails while the node starts, the node prints the error and ends with another exit
         // status.
-        Some(status) if status.code() == Some(DISK_FAILED) || report.contains("Input/output error") => {
+        Some(status)
+            if status.code() == Some(DISK_FAILED_EXIT_STATUS) || report.contains("Input/output error") =>
+        {
             Ok(true)
         }
         Some(status) => Err(format!(
@@ -319,11 +321,13 @@ pub(super) fn slow_sync(harness: &mut Harness<'_>) -> Result<bool, String> {
     harness.restart_with(victim, &launch)?;
     let before = harness.written();
     // The other nodes are a majority, so the cluster must continue to accept writes.
-    harness.wait_until("a slow disk stopped the cluster: no writes", LIMIT, |harness| {
-        harness.written() > before + 100
-    })?;
+    harness.wait_until(
+        "a slow disk stopped the cluster: no writes",
+        STEP_TIMEOUT,
+        |harness| harness.written() > before + 100,
+    )?;
     harness.wait(500..2_000);
-    harness.restart_with(victim, &Launch::default())?;
+    harness.restart_with(victim, &LaunchOptions::default())?;
     let traces = traces(&trace);
     // The fault happened if a sync was delayed. strace writes `DELAYED` only after the delay, so a sync that
     // was still delayed when the node was killed looks interrupted.
@@ -344,11 +348,11 @@ pub(super) fn full_disk(harness: &mut Harness<'_>) -> Result<bool, String> {
     shell("cp", &["-a"], &[&aside.join("."), &data])?;
     harness.start(victim)?;
     let what = format!("node {victim} did not answer");
-    harness.wait_until(&what, LIMIT, |harness| {
+    harness.wait_until(&what, STEP_TIMEOUT, |harness| {
         harness.cluster.info(victim, "state").is_some()
     })?;
     // Shrink the file system while the node uses it. Try again if the node has written more in the meantime.
-    harness.wait_until("the disk did not shrink", LIMIT, |harness| {
+    harness.wait_until("the disk did not shrink", STEP_TIMEOUT, |harness| {
         let files = fs::read_dir(&data).into_iter().flatten().flatten();
         let used: u64 = files.filter_map(|file| Some(file.metadata().ok()?.len())).sum();
         let size = format!("remount,size={}", used + harness.random.u64(200_000..3_000_000));
@@ -370,7 +374,7 @@ pub(super) fn full_disk(harness: &mut Harness<'_>) -> Result<bool, String> {
     }
     let report = harness.cluster.report(victim);
     // The node may start on the full disk, or refuse to start, but it must not panic.
-    harness.restart_with(victim, &Launch::default())?;
+    harness.restart_with(victim, &LaunchOptions::default())?;
     harness.wait(300..1_000);
     let again = harness.cluster.report(victim);
     harness.cluster.kill(&[victim]);
@@ -390,7 +394,7 @@ pub(super) fn full_disk(harness: &mut Harness<'_>) -> Result<bool, String> {
     harness.start(victim)?;
     match ended {
         None => Ok(false),
-        Some(status) if status.code() == Some(DISK_FAILED) => Ok(true),
+        Some(status) if status.code() == Some(DISK_FAILED_EXIT_STATUS) => Ok(true),
         Some(status) => Err(format!(
             "node {victim} has ended with {status} when its disk was full:\n{report}"
         )),

@@ -42,10 +42,10 @@ pub(super) fn long_cut(harness: &mut Harness<'_>) -> Result<bool, String> {
         harness.wait(OUTAGE_MS);
         members.iter().try_for_each(|node| harness.check_running(*node))?;
     } else {
-        let how = random_cut_kind(harness);
+        let cut_kind = random_cut_kind(harness);
         for from in &members {
             for to in &members {
-                harness.cluster.links().cut(*from, *to, how);
+                harness.cluster.links().cut(*from, *to, cut_kind);
             }
         }
         wait_without_majority(harness, &members)?;

@@ -4,7 +4,7 @@ use super::{Source, sources};
 
 /// Enums of the core that the page explains. The explanations are in the simulator. The compiler does not
 /// report missing explanations, because the enums are `non_exhaustive`.
-const EXPLAINED: &[&str] = &[
+const EXPLAINED_ENUMS: &[&str] = &[
     "AppendSource",
     "ChangeError",
     "CommitReason",
@@ -43,7 +43,7 @@ fn page_explains_every_event_of_the_core() {
         text("crates/raft-sim/src/story"),
     );
     let unexplained = |story: &str| {
-        let cases = EXPLAINED.iter().flat_map(|name| variants(&core, name));
+        let cases = EXPLAINED_ENUMS.iter().flat_map(|name| variants(&core, name));
         Vec::from_iter(cases.filter(|case| !story.contains(case) && !CALLER_ERRORS.contains(&case.as_str())))
     };
     assert_eq!(

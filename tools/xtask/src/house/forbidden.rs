@@ -107,7 +107,7 @@ fn colours_in_page_sources_are_distinguished_from_other_text() {
 
 /// The spell checker cannot do this: it skips German texts, and finds no parts of compound words.
 fn avoided_german(source: &Source) -> Vec<String> {
-    static AVOIDED: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
+    static AVOIDED_WORDS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         patterns(&[
             ("Anführer", "say Leader"),
             ("Amtszeit", "say Term"),
@@ -131,7 +131,7 @@ fn avoided_german(source: &Source) -> Vec<String> {
         "tools/page-build/src/boot.js",
     ];
     let has_german = source.has_texts() || others.iter().any(|path| source.name.starts_with(path));
-    matches(source, if has_german { &AVOIDED } else { &[] })
+    matches(source, if has_german { &AVOIDED_WORDS } else { &[] })
 }
 
 #[test]

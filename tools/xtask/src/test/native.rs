@@ -26,7 +26,7 @@ fn nextest() -> Result<Cmd<'static>> {
 }
 
 /// Selects the crates of the first tier, without the features that need C++.
-pub(super) fn first_build() -> Vec<String> {
+pub(super) fn first_tier_build_args() -> Vec<String> {
     let crates = FIRST_TIER_CRATES.iter().chain(&["raft-node", "raftarium"]);
     let options = crates.map(|name| format!("--package={name}"));
     options.chain(["--no-default-features".to_owned()]).collect()
@@ -41,17 +41,17 @@ fn first_tier_filter() -> String {
 
 pub(super) fn first() -> Result<()> {
     // Naming the test programs spares the build of the nodes' other ones. A test checks that none is missing.
-    let programs = PROGRAMS.split(' ');
+    let programs = FIRST_TIER_TARGET_ARGS.split(' ');
     let filter = format!("{} | {FIRST_TIER_NODE_TESTS}", first_tier_filter());
     run_checked(
         nextest()?
-            .args(first_build())
+            .args(first_tier_build_args())
             .args(programs)
             .args(["-E", &filter]),
     )
 }
 
-const PROGRAMS: &str = "--lib --test=core --test=codec --test=codec_memory --example=three_nodes --test=tape --test=memory \
+const FIRST_TIER_TARGET_ARGS: &str = "--lib --test=core --test=codec --test=codec_memory --example=three_nodes --test=tape --test=memory \
     --test=replay --test=simulation --test=lessons --test=check --test=cluster --test=compatibility --test=exported \
     --test=operations --test=styles";
 
@@ -103,14 +103,14 @@ pub(super) fn clients() -> Result<()> {
 
 /// Uses the checkout of etcd's raft in RAFTARIUM_PEERS, or else clones one.
 pub(super) fn etcd() -> Result<()> {
-    const COMMIT: &str = "cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2";
+    const ETCD_RAFT_COMMIT: &str = "cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2";
     let given = sh().var_os("RAFTARIUM_PEERS");
     let data = root().join(given.clone().unwrap_or_else(|| ".tools/etcd-raft".into()));
     if given.is_none() {
         if !data.exists() {
             cmd!("git clone --quiet https://github.com/etcd-io/raft {data}").run()?;
         }
-        cmd!("git -C {data} checkout --quiet {COMMIT}").run()?;
+        cmd!("git -C {data} checkout --quiet {ETCD_RAFT_COMMIT}").run()?;
     }
     let tests = nextest()?.args(["--package", "etcd-conformance", "--run-ignored", "only"]);
     run_checked(tests.env("RAFTARIUM_PEERS", data))
@@ -148,7 +148,7 @@ mod tests {
             assert!(!programs.is_empty(), "{listed}");
             for program in programs {
                 assert!(
-                    PROGRAMS
+                    FIRST_TIER_TARGET_ARGS
                         .split(' ')
                         .any(|option| option == format!("--test={program}")),
                     "{program}"
@@ -164,7 +164,10 @@ mod tests {
         let tree = |options: &[String]| {
             cmd!("cargo tree --prefix none --no-dedupe --format '{p} [{f}]' {options...}").read()
         };
-        let (first, second) = (tree(&first_build())?, tree(&["--workspace".to_owned()])?);
+        let (first, second) = (
+            tree(&first_tier_build_args())?,
+            tree(&["--workspace".to_owned()])?,
+        );
         assert!(second.contains("luau0-src") && !first.contains("luau0-src"));
         let differs = |line: &&str| !line.is_empty() && !second.contains(line);
         let names = first

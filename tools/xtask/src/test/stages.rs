@@ -8,7 +8,7 @@ use xshell::Cmd;
 
 use super::{Stage, native, output_of, run_checked};
 use crate::shell::{self, cmd, target};
-use crate::tools::{self, WASM, pinned, system};
+use crate::tools::{self, WASM_TARGET, pinned, system};
 use crate::visit::BrowserSession;
 use crate::{bench, dist, mistakes, package, page, serve};
 
@@ -63,7 +63,7 @@ const LONG_TIER: &[Stage] = &[
 
 /// `cargo xtask check`.
 #[rustfmt::skip]
-pub(super) const CHECK: &[Stage] = &[
+pub(super) const CHECK_STAGES: &[Stage] = &[
     ("format", format, "rustfmt would change nothing"),
     ("house", native::house, "this project's own lints, and the tests of xtask"),
     ("clippy", native_clippy, "clippy finds nothing"),
@@ -75,7 +75,7 @@ fn install_tools() -> Result<()> {
     system::programs(&[("cc", "gcc")])?;
     system::driver()?;
     tools::npm_packages()?;
-    tools::target(WASM)?;
+    tools::target(WASM_TARGET)?;
     pinned::install(&[
         &pinned::NEXTEST,
         &pinned::WASM_PACK,
@@ -160,7 +160,7 @@ fn native_clippy() -> Result<()> {
 fn clippy() -> Result<()> {
     native_clippy()?;
     // The code that stands in for missing features.
-    let first = native::first_build();
+    let first = native::first_tier_build_args();
     run_checked(cmd!("cargo clippy {first...} --all-targets -- -D warnings"))?;
     run_checked(cmd!(
         "cargo clippy --package raft-node --no-default-features -- -D warnings"
@@ -168,9 +168,9 @@ fn clippy() -> Result<()> {
     run_checked(cmd!(
         "cargo clippy --package raftarium-core --all-targets -- -D warnings"
     ))?;
-    tools::target(WASM)?;
+    tools::target(WASM_TARGET)?;
     run_checked(cmd!(
-        "cargo clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM} -- -D warnings"
+        "cargo clippy --package raftarium-web --package raftarium-element --all-targets --target {WASM_TARGET} -- -D warnings"
     ))
 }
 
@@ -189,8 +189,8 @@ fn benches() -> Result<()> {
 
 /// The stages that need these builds run them again: they wait for Cargo's lock, and report the errors.
 fn prebuild() -> Result<()> {
-    tools::target(WASM)?;
-    let page = cmd!("cargo build --package raftarium-web --bins --target {WASM} --profile page");
+    tools::target(WASM_TARGET)?;
+    let page = cmd!("cargo build --package raftarium-web --bins --target {WASM_TARGET} --profile page");
     let builds = [page.envs(page::without_local_paths()?)]
         .into_iter()
         .chain(lint_other_workspaces()?);
@@ -209,10 +209,10 @@ fn core() -> Result<()> {
         ))?;
     }
     // This target has no operating system.
-    const BARE_ARM: &str = "thumbv7em-none-eabi";
-    tools::target(BARE_ARM)?;
+    const BARE_METAL_TARGET: &str = "thumbv7em-none-eabi";
+    tools::target(BARE_METAL_TARGET)?;
     ["--no-default-features", "--all-features"].into_iter().try_for_each(|features| {
-        run_checked(cmd!("cargo build --package raftarium-core --target {BARE_ARM} {features} --config profile.dev.package.raftarium-core.opt-level=0"))
+        run_checked(cmd!("cargo build --package raftarium-core --target {BARE_METAL_TARGET} {features} --config profile.dev.package.raftarium-core.opt-level=0"))
     })
 }
 
@@ -240,18 +240,22 @@ fn systems() -> Result<()> {
             "cargo clippy --target {system} --package xtask --package page-build --package raftarium --package raft-node"
         ))
     };
-    const MACOS: &str = "aarch64-apple-darwin";
-    let no_compiler = ["CC", "AR"].map(|tool| (format!("{tool}_{MACOS}"), "true"));
+    const MACOS_TARGET: &str = "aarch64-apple-darwin";
+    let no_compiler = ["CC", "AR"].map(|tool| (format!("{tool}_{MACOS_TARGET}"), "true"));
     run_checked(
-        clippy(MACOS)?
+        clippy(MACOS_TARGET)?
             .args(["--all-targets", "--", "-Dwarnings"])
             .envs(no_compiler),
     )?;
     // Here the build scripts look for their output, so they are skipped, by the names of their libraries. The tests need Unix.
-    const WINDOWS: &str = "x86_64-pc-windows-msvc";
+    const WINDOWS_TARGET: &str = "x86_64-pc-windows-msvc";
     let no_scripts = ["ring_core_0_17_14_", "mimalloc"]
-        .map(|library| format!("--config=target.{WINDOWS}.{library}.rustc-cfg=[]"));
-    run_checked(clippy(WINDOWS)?.args(no_scripts).args(["--", "-Dwarnings"]))
+        .map(|library| format!("--config=target.{WINDOWS_TARGET}.{library}.rustc-cfg=[]"));
+    run_checked(
+        clippy(WINDOWS_TARGET)?
+            .args(no_scripts)
+            .args(["--", "-Dwarnings"]),
+    )
 }
 
 /// Runs a part of the browser tests. tests/e2e/playwright.config.ts defines the parts.

@@ -15,7 +15,7 @@ pub(crate) struct Tool {
     programs: &'static [&'static str],
     version: &'static str,
     /// True if a later version on PATH will do.
-    or_later: bool,
+    accepts_newer: bool,
     /// True if conda-forge has this version, under the name of the first program.
     on_conda: bool,
     /// The address of the makers' archive below github.com, with the placeholders of [`Tool::address`].
@@ -28,7 +28,7 @@ const DEFAULTS: Tool = Tool {
     package: "",
     programs: &[],
     version: "",
-    or_later: false,
+    accepts_newer: false,
     on_conda: true,
     archive: "",
     options: "",
@@ -72,7 +72,7 @@ pub(crate) const NEXTEST: Tool = Tool {
     package: "cargo-nextest",
     programs: &["cargo-nextest"],
     version: "0.9.132",
-    or_later: true,
+    accepts_newer: true,
     archive: "nextest-rs/nextest/releases/download/cargo-nextest-{version}/cargo-nextest-{version}-{universal}.tar.gz",
     ..DEFAULTS
 };
@@ -106,7 +106,7 @@ pub(crate) const CARGO_FUZZ: Tool = Tool {
 pub(crate) const GRPCURL: Tool = Tool {
     programs: &["grpcurl"],
     version: "1.9.3",
-    or_later: true,
+    accepts_newer: true,
     archive: "fullstorydev/grpcurl/releases/download/v{version}/grpcurl_{version}_{os_cpu}.tar.gz",
     ..DEFAULTS
 };
@@ -139,7 +139,7 @@ pub(crate) fn install(tools: &[&Tool]) -> Result<()> {
 impl Tool {
     fn is_installed(&self) -> bool {
         let (found, wanted) = (version_of(self.programs[0]), version_in(self.version));
-        found == wanted || (self.or_later && found > wanted)
+        found == wanted || (self.accepts_newer && found > wanted)
     }
 
     fn address(&self, os: &str, arch: &str) -> String {

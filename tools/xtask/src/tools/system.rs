@@ -53,17 +53,17 @@ pub(crate) fn browser() -> Result<PathBuf> {
     const ADVICE: &str =
         "Chromium or Google Chrome is needed (on Ubuntu, Chrome: the snap cannot be tested with)";
     if found().is_none() {
-        apt(&["chromium", "chromium-driver", HEADLESS]).context(ADVICE)?;
+        apt(&["chromium", "chromium-driver", HEADLESS_PROGRAM]).context(ADVICE)?;
     }
     found().context(ADVICE)
 }
 
-const HEADLESS: &str = "chromium-headless-shell";
+const HEADLESS_PROGRAM: &str = "chromium-headless-shell";
 
 /// Returns Chromium's headless shell, which needs a fifth less CPU time, or else the browser itself.
 pub(crate) fn headless_browser() -> Result<PathBuf> {
     let browser = browser()?;
-    Ok(find(HEADLESS).unwrap_or(browser))
+    Ok(find(HEADLESS_PROGRAM).unwrap_or(browser))
 }
 
 /// Installs the driver of Debian's Chromium. For other browsers, wasm-pack downloads one.

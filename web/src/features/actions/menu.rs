@@ -24,7 +24,7 @@ const COMMANDS: [Command; 6] = [
 ];
 
 /// Commands of the inspector that exercises ask for. The tour has no inspector.
-const IN_EXERCISES: [Command; 2] = [Command::Remove, Command::TakeSnapshot];
+const EXERCISE_COMMANDS: [Command; 2] = [Command::Remove, Command::TakeSnapshot];
 
 /// The CSS selector of a node on the stage.
 pub(super) fn selector(node: NodeId) -> String {
@@ -42,7 +42,7 @@ pub(super) fn view(
     let in_tour = tour::in_chapter(page.lab);
     let commands = COMMANDS
         .into_iter()
-        .chain(IN_EXERCISES.into_iter().filter(|_| in_tour));
+        .chain(EXERCISE_COMMANDS.into_iter().filter(|_| in_tour));
     let run = send.reform(move |command| Msg::Run(node, command));
     html! {
         <Card key={format!("node {}", node.0)} label={texts::node_actions(node_name(node))} of={selector(node)}

@@ -3,11 +3,11 @@
 use crate::ui::geometry::{Point, Rect, Size};
 
 /// Distance between a card and its target, in pixels.
-const GAP: f64 = 12.0;
+const TARGET_GAP: f64 = 12.0;
 /// Minimum distance between a card and the edge of the stage, in pixels.
 const EDGE_MARGIN: f64 = 8.0;
 /// Distance between two candidate positions, in pixels.
-const STEP: f64 = 12.0;
+const CANDIDATE_SPACING: f64 = 12.0;
 
 /// Areas to consider when placing a card, in pixels relative to the stage's top left corner.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -48,12 +48,12 @@ impl Surroundings {
         } in [self.target, whole]
         {
             for y in steps(top - height, bottom) {
-                consider(right + GAP, y);
-                consider(left - GAP - width, y);
+                consider(right + TARGET_GAP, y);
+                consider(left - TARGET_GAP - width, y);
             }
             for x in steps(left - width, right) {
-                consider(x, bottom + GAP);
-                consider(x, top - GAP - height);
+                consider(x, bottom + TARGET_GAP);
+                consider(x, top - TARGET_GAP - height);
             }
         }
         best.1
@@ -92,12 +92,12 @@ fn overlap_area(a: Rect, b: Rect) -> f64 {
     width.max(0.0) * height.max(0.0)
 }
 
-/// Values from `from` to `to` inclusive, in steps of `STEP`.
+/// Values from `from` to `to` inclusive, in steps of `CANDIDATE_SPACING`.
 fn steps(from: f64, to: f64) -> impl Iterator<Item = f64> {
     let mut next = Some(from);
     std::iter::from_fn(move || {
         let at = next?;
-        next = (at < to).then(|| (at + STEP).min(to));
+        next = (at < to).then(|| (at + CANDIDATE_SPACING).min(to));
         Some(at)
     })
 }

@@ -51,7 +51,7 @@ pub struct Popovers {
     pub(super) menu: Option<NodeId>,
     /// True if the run was playing before the user started to choose partition sides; `None` if the user is
     /// not choosing them.
-    pub(super) choosing: Option<bool>,
+    pub(super) resume_after_choosing: Option<bool>,
     /// The seed and the instant of the run that opening a message's card has paused.
     paused_run: Option<(u64, Instant)>,
     pub(super) send: Callback<Msg>,
@@ -61,7 +61,7 @@ impl Popovers {
     pub const fn new(send: Callback<Msg>) -> Self {
         Self {
             menu: None,
-            choosing: None,
+            resume_after_choosing: None,
             paused_run: None,
             send,
         }
@@ -141,7 +141,7 @@ impl Popovers {
             Msg::MessageCommand(command) => return Request::Command(command).into(),
             Msg::CloseMenu | Msg::Redraw => {}
             Msg::SidesChosen(side) => {
-                let resume = Request::Play(self.choosing.take().unwrap_or_default());
+                let resume = Request::Play(self.resume_after_choosing.take().unwrap_or_default());
                 return side
                     .map_or(Reply::RENDER, |side| Request::Partition(side).into())
                     .and(resume);
@@ -158,7 +158,7 @@ impl Popovers {
         {
             return Request::Open(Overlay::Partition).into();
         }
-        self.choosing = Some(lab.playing());
+        self.resume_after_choosing = Some(lab.playing());
         // Pause the run, unless the action applies to a real cluster, which cannot be paused.
         if !lab.controls_real_cluster() {
             lab.play(false);

@@ -25,12 +25,12 @@ use raft_sim::{MessageId, NodeId, Observed};
 use yew::prelude::*;
 
 /// Distance between a node and the ring that shows its side of a partition, in pixels.
-const SIDE_RING: f64 = 5.0;
+const SIDE_RING_OFFSET: f64 = 5.0;
 
 impl Popovers {
     /// Renders the cards, hints and forms on the stage.
     pub fn view(&self, page: &Page, stage: &Stage) -> Html {
-        if self.choosing.is_some() {
+        if self.resume_after_choosing.is_some() {
             return html! { <>{ self.sides_view(page, stage) }<FormPosition room={form_area(page, stage)} /></> };
         }
         let can_act = !is_narrated(page.lab);
@@ -104,7 +104,7 @@ impl Popovers {
                     f64::midpoint(disc.left, disc.right),
                     f64::midpoint(disc.top, disc.bottom),
                 ),
-                radius: disc.width() / 2.0 + SIDE_RING,
+                radius: disc.width() / 2.0 + SIDE_RING_OFFSET,
                 votes: members.is_voter(node),
             }
         });

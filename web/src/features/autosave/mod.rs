@@ -13,7 +13,7 @@ use raft_sim::{EventId, Recording, Run};
 use yew::prelude::*;
 
 /// Delay between a change of the run and saving the run.
-const DELAY_MILLIS: i32 = 1_000;
+const SAVE_DELAY_MILLIS: i32 = 1_000;
 /// Time after which a restored run is considered safe, because it has not crashed the page.
 const CRASH_MARK_MILLIS: i32 = 1_500;
 
@@ -37,7 +37,7 @@ pub struct Autosave {
     /// The run from the last visit, until it is restored.
     last: Option<Box<SavedRun>>,
     /// Start time of the current run, which identifies it among the recent runs.
-    begun: u64,
+    started_at: u64,
     /// While a lesson or a gallery card is shown: start time of the run to which the user returns afterwards.
     own_start_time: Option<u64>,
     /// `true` while a save is scheduled.
@@ -72,7 +72,7 @@ impl Autosave {
         }
         Self {
             last: last.map(Box::new),
-            begun: saved_runs::clock(),
+            started_at: saved_runs::unix_millis(),
             own_start_time: None,
             save_scheduled: false,
             warned: false,
@@ -95,9 +95,9 @@ impl Autosave {
         match msg {
             Msg::Write => self.save_scheduled = false,
             Msg::RestoreSucceeded => saved_runs::set_crash_mark(false),
-            Msg::Forget(begun) => {
+            Msg::Forget(started_at) => {
                 let mut list = recent();
-                list.retain(|run| run.begun != begun);
+                list.retain(|run| run.started_at != started_at);
                 saved_runs::save_recent(&write_recent(&list));
             }
             Msg::ForgetAll => saved_runs::save_recent(""),
@@ -108,14 +108,14 @@ impl Autosave {
     /// Must be called after each change of the run: schedules saving it, and stores its recording for the
     /// error page.
     pub fn changed(&mut self, lab: &Lab) {
-        crash::keep(lab.replayable_recording());
+        crash::set_recording(lab.replayable_recording());
         self.schedule();
     }
 
     pub fn schedule(&mut self) {
         if self.enabled && !std::mem::replace(&mut self.save_scheduled, true) {
             let send = self.send.clone();
-            set_timeout(DELAY_MILLIS, move || send.emit(Msg::Write));
+            set_timeout(SAVE_DELAY_MILLIS, move || send.emit(Msg::Write));
         }
     }
 
@@ -123,13 +123,13 @@ impl Autosave {
     pub fn new_run(&mut self, lab: &Lab) {
         self.own_start_time = lab
             .is_in_lesson()
-            .then_some(self.own_start_time.unwrap_or(self.begun));
-        self.begun = saved_runs::clock().max(self.begun.saturating_add(1));
+            .then_some(self.own_start_time.unwrap_or(self.started_at));
+        self.started_at = saved_runs::unix_millis().max(self.started_at.saturating_add(1));
     }
 
     /// Continues the entry of the user's own run, after a lesson or a gallery card.
     pub fn return_to_own(&mut self) {
-        self.begun = self.own_start_time.take().unwrap_or(self.begun);
+        self.started_at = self.own_start_time.take().unwrap_or(self.started_at);
     }
 
     /// Makes the run of a lesson or a gallery card the user's own.
@@ -155,10 +155,10 @@ impl Autosave {
         if !lab.is_worth_keeping() || lab.cluster().is_real() {
             return true;
         }
-        let own_start_time = self.own_start_time.unwrap_or(self.begun);
+        let own_start_time = self.own_start_time.unwrap_or(self.started_at);
         let text = lab.to_saved(own_start_time, &browser::query());
         let done = text.map_or_else(|| lab.is_in_lesson(), |text| saved_runs::save_run(Some(&text)));
-        if let Some(run) = Recent::of(&lab.recording(), self.begun) {
+        if let Some(run) = Recent::of(&lab.recording(), self.started_at) {
             let mut list = recent();
             remember(&mut list, run);
             saved_runs::save_recent(&write_recent(&list));
@@ -181,7 +181,7 @@ impl Autosave {
         let Some(last) = self.last.take() else {
             return Some(run);
         };
-        self.begun = last.begun;
+        self.started_at = last.started_at;
         // If the page shows an error message, for example about an invalid address, keep this message instead
         // of reporting that the run was restored.
         let error_notice = lab.notice().filter(|notice| notice.is_error).cloned();
@@ -190,7 +190,7 @@ impl Autosave {
             Some(notice) => lab.show_error(notice.text),
             None => lab.notify(branches_texts::RUN_RESTORED, Some(Command::StartFresh)),
         }
-        crash::keep(lab.replayable_recording());
+        crash::set_recording(lab.replayable_recording());
         let send = self.send.clone();
         set_timeout(CRASH_MARK_MILLIS, move || {
             send.emit(Msg::RestoreSucceeded);
@@ -212,6 +212,9 @@ fn recent() -> Vec<Recent> {
 }
 
 /// Returns the recording of the recent run with this start time.
-pub fn recent_run(begun: u64) -> Option<Recording> {
-    recent().into_iter().find(|run| run.begun == begun)?.recording()
+pub fn recent_run(started_at: u64) -> Option<Recording> {
+    recent()
+        .into_iter()
+        .find(|run| run.started_at == started_at)?
+        .recording()
 }

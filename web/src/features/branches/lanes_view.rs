@@ -18,7 +18,7 @@ pub struct LanesProps {
 }
 
 /// Height of a lane in pixels.
-const HEIGHT: f64 = 15.0;
+const LANE_HEIGHT: f64 = 15.0;
 
 #[component]
 pub fn Lanes(props: &LanesProps) -> Html {
@@ -54,7 +54,7 @@ fn percent(part: f64) -> String {
 #[allow(clippy::cast_precision_loss, reason = "a handful of lanes")]
 fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
     let id = lane.id;
-    let middle = HEIGHT * (at as f64 + 0.5);
+    let middle = LANE_HEIGHT * (at as f64 + 0.5);
     let y = decimal(middle, 1);
     let handlers = |what: &Callback<BranchId>| {
         let pressed = what.clone();
@@ -85,7 +85,7 @@ fn lane(lane: &Lane, at: usize, props: &LanesProps) -> Html {
             }
             <svg x={percent(lane.from)} width={percent(lane.to - lane.from)} y="0" height="100%" overflow="hidden">
                 <line class="lane-line" x1={if lane.diverges { "12" } else { "0" }} x2="100%" y1={y.clone()} y2={y.clone()} />
-                <rect class="lane-room" x="0" width="100%" y={decimal(middle - HEIGHT / 2.0, 1)} height={decimal(HEIGHT, 1)} />
+                <rect class="lane-room" x="0" width="100%" y={decimal(middle - LANE_HEIGHT / 2.0, 1)} height={decimal(LANE_HEIGHT, 1)} />
             </svg>
             <svg x={percent(by)} y={y.clone()} overflow="visible">
                 <text class="lane-name" x={dx} y="4" text-anchor={anchor}>{ &lane.name }</text>

@@ -30,14 +30,14 @@ pub fn RecentRuns(props: &RecentRunsProps) -> Html {
             if props.list.is_empty() { <p>{ texts::RECENT_NONE }</p> }
             <ul class="branch-list">
                 { for props.list.iter().map(|run| {
-                    let begun = run.begun;
-                    let when = saved_runs::format_date(begun, locale);
+                    let started_at = run.started_at;
+                    let when = saved_runs::format_date(started_at, locale);
                     let button = |name: &'static str, does: i18n::Text, onclick: Callback<u64>| html! {
                         <button type="button" class="button" data-command={name} aria-label={texts::branch_button(&does, &when)}
-                                onclick={onclick.reform(move |_: MouseEvent| begun)}>{ does }</button>
+                                onclick={onclick.reform(move |_: MouseEvent| started_at)}>{ does }</button>
                     };
                     html! {
-                        <li class="branch" key={begun} data-recent={format!("{:x}", run.seed)}>
+                        <li class="branch" key={started_at} data-recent={format!("{:x}", run.seed)}>
                             <p><b>{ &when }</b></p>
                             <p class="quiet">{ texts::recent_run(run.seed, run.nodes, run.actions) }</p>
                             <div class="actions">

@@ -4,7 +4,7 @@ use crate::features::branches::content::BranchRow;
 use crate::features::branches::texts;
 use crate::features::command_button::CommandButton;
 use crate::i18n;
-use crate::lab::branches::{BranchId, NAME_MAX};
+use crate::lab::branches::{BranchId, NAME_CHARS_MAX};
 use crate::lab::command::{Command, Facts};
 use crate::ui::dialogs::Dialog;
 use crate::ui::widgets::TextField;
@@ -58,7 +58,7 @@ fn branch(row: &BranchRow, is_only_branch: bool, onaction: &Callback<(BranchId, 
     html! {
         <li class="branch" key={id.0} data-branch={id.0.to_string()} data-here={if row.here { "true" } else { "false" }}>
             <div class="branch-head">
-                <TextField name="branch-name" value={row.name.clone()} max_length={NAME_MAX}
+                <TextField name="branch-name" value={row.name.clone()} max_length={NAME_CHARS_MAX}
                            label={AttrValue::from(texts::branch_name_field(&row.name))} {onchange} />
                 if row.here { <b class="branch-here">{ texts::BRANCH_CURRENT }</b> }
             </div>

@@ -11,7 +11,7 @@ use raft_sim::kv::Answer;
 use raft_sim::{Cluster, Observed, SubmissionId, SubmissionState, SubmissionView, node_name};
 
 /// Maximum number of commands listed.
-const LISTED_MAX: usize = 50;
+const LISTED_COMMANDS_MAX: usize = 50;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Submission {
@@ -53,7 +53,7 @@ impl Mood {
 /// The latest commands of the client, newest first.
 pub fn submissions(cluster: &Cluster) -> Vec<Submission> {
     let all: Vec<_> = cluster.submissions().collect();
-    let latest = all.iter().rev().take(LISTED_MAX);
+    let latest = all.iter().rev().take(LISTED_COMMANDS_MAX);
     latest.map(|submission| row(cluster, submission)).collect()
 }
 
@@ -124,7 +124,7 @@ fn progress(cluster: &Cluster, submission: &SubmissionView<'_>) -> (String, Mood
             (i18n::done(entry.index.0, &answer_text(answer)), Mood::Good)
         }
         SubmissionState::Superseded { by, .. } => (i18n::superseded(by.0), Mood::Bad),
-        SubmissionState::Unknown { .. } => (i18n::UNKNOWN_FATE.to_owned(), Mood::Bad),
+        SubmissionState::Unknown { .. } => (i18n::OUTCOME_UNKNOWN.to_owned(), Mood::Bad),
     }
 }
 

@@ -39,7 +39,7 @@ impl CommandForm {
     pub fn update(&mut self, Msg::Submit(command, recipient): Msg, lab: &mut Lab) -> Reply {
         // Reject `delete` without a key, because the cluster would treat it as `delete x`.
         if command.trim().eq_ignore_ascii_case("delete") {
-            lab.show_error(i18n::DELETE_WHAT);
+            lab.show_error(i18n::DELETE_NEEDS_KEY);
             self.refused = true;
             return Reply::RENDER;
         }

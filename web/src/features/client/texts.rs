@@ -1,7 +1,7 @@
 //! Texts of the command form.
 
 use crate::i18n::Text;
-use crate::lab::silence::Silence;
+use crate::lab::silence::NoAnswerReason;
 use crate::say;
 use raft_sim::Letter;
 
@@ -14,12 +14,12 @@ pub fn to_node(node: Letter) -> String {
     say!("to: {node}", "an: {node}")
 }
 
-pub fn no_answer(node: Letter, silence: Silence, again: Option<&str>) -> String {
+pub fn no_answer(node: Letter, silence: NoAnswerReason, again: Option<&str>) -> String {
     let why = match silence {
-        Silence::Stopped => say!("{node} is stopped", "{node} ist gestoppt"),
-        Silence::Paused => say!("{node} is paused", "{node} ist angehalten"),
-        Silence::RequestLost(_) => say!("request to {node} lost", "Anfrage an {node} verloren"),
-        Silence::AnswerLost(_) => say!("answer from {node} lost", "Antwort von {node} verloren"),
+        NoAnswerReason::Stopped => say!("{node} is stopped", "{node} ist gestoppt"),
+        NoAnswerReason::Paused => say!("{node} is paused", "{node} ist angehalten"),
+        NoAnswerReason::RequestLost(_) => say!("request to {node} lost", "Anfrage an {node} verloren"),
+        NoAnswerReason::AnswerLost(_) => say!("answer from {node} lost", "Antwort von {node} verloren"),
     };
     match again {
         Some(at) => say!("{why}; retry at {at}", "{why}; nächster Versuch bei {at}"),

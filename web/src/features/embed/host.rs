@@ -4,7 +4,7 @@
 
 use crate::browser::listen::Listener;
 use crate::browser::window;
-use crate::features::embed::talk::{HostRequest, HostRequestError, Message, Outgoing};
+use crate::features::embed::talk::{HostRequest, HostRequestError, Message, OutgoingMessage};
 use serde::Serialize;
 use serde_wasm_bindgen::{Serializer, from_value};
 use wasm_bindgen::JsValue;
@@ -51,7 +51,7 @@ impl Host {
     }
 
     /// Sends a message. The browser delivers it only if the host page has the expected origin.
-    pub fn post(&self, outgoing: &Outgoing) {
+    pub fn post(&self, outgoing: &OutgoingMessage) {
         let fields = Serializer::new().serialize_missing_as_null(true);
         if let Ok(message) = outgoing.serialize(&fields) {
             let _ = self.parent.post_message(&message, &self.origin);

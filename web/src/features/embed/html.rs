@@ -1,7 +1,7 @@
 //! HTML code that embeds a run in another page.
 
 /// Height of the frame in pixels. The frame is as wide as the surrounding text.
-const HEIGHT: u32 = 520;
+const IFRAME_HEIGHT: u32 = 520;
 
 /// Builds the `<iframe>` element. `page` is the address of this page without query and fragment, `fragment`
 /// the fragment of a link to the run, and `title` the description for screen readers.
@@ -13,7 +13,7 @@ pub fn code(page: &str, fragment: &str, title: &str) -> String {
     code.push_str("\" title=\"");
     push_escaped(&mut code, title);
     code.push_str(&format!(
-        "\" width=\"100%\" height=\"{HEIGHT}\" loading=\"lazy\"></iframe>"
+        "\" width=\"100%\" height=\"{IFRAME_HEIGHT}\" loading=\"lazy\"></iframe>"
     ));
     code
 }

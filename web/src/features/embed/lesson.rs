@@ -13,7 +13,7 @@ use raft_lessons::{Kind, LessonAction, Progress};
 pub fn press(press: Press, tour: &Tour, lab: &mut Lab, runs: &mut Runs) -> Reply {
     let stays_in_lesson = match press {
         Press::Continue => !has_ended(lab),
-        Press::Back | Press::Again | Press::Show | Press::Hint | Press::Guess(_) => true,
+        Press::Back | Press::TryAgain | Press::Show | Press::Hint | Press::Guess(_) => true,
         _ => false,
     };
     if !stays_in_lesson {

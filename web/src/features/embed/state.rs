@@ -4,7 +4,9 @@ use crate::browser::listen::VisibilityObserver;
 use crate::browser::{address, now, set_timeout};
 use crate::features::command_button::CommandButton;
 use crate::features::embed::host::Host;
-use crate::features::embed::talk::{HostRequest, HostRequestError, Outgoing, SendTime, State, Throttle};
+use crate::features::embed::talk::{
+    HostRequest, HostRequestError, OutgoingMessage, SendTime, State, Throttle,
+};
 use crate::features::embed::texts;
 use crate::features::page::Page;
 use crate::features::request::{Reply, Request};
@@ -82,11 +84,11 @@ impl Embedded {
                 self.throttle.timer_fired();
                 self.notify_host(lab, ready);
             }
-            Msg::Received(Err(error)) => self.post(&Outgoing::Error(error)),
-            Msg::Received(Ok(_)) if !ready => self.post(&Outgoing::Error(HostRequestError::NotReady)),
+            Msg::Received(Err(error)) => self.post(&OutgoingMessage::Error(error)),
+            Msg::Received(Ok(_)) if !ready => self.post(&OutgoingMessage::Error(HostRequestError::NotReady)),
             Msg::Received(Ok(request)) => match self.handle_request(request, lab) {
                 Ok(render) => return Reply::render_if(render),
-                Err(error) => self.post(&Outgoing::Error(error)),
+                Err(error) => self.post(&OutgoingMessage::Error(error)),
             },
         }
         Reply::NOTHING
@@ -104,14 +106,14 @@ impl Embedded {
             }
             HostRequest::Speed(speed) => lab.set_speed(speed),
             HostRequest::State => {
-                self.post(&Outgoing::State(state(lab)));
+                self.post(&OutgoingMessage::State(state(lab)));
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    fn post(&self, outgoing: &Outgoing) {
+    fn post(&self, outgoing: &OutgoingMessage) {
         if let Some(host) = &self.host {
             host.post(outgoing);
         }
@@ -130,9 +132,9 @@ impl Embedded {
             SendTime::Now => {
                 let first = self.last_sent.replace(state.clone()).is_none();
                 if first {
-                    self.post(&Outgoing::Ready);
+                    self.post(&OutgoingMessage::Ready);
                 }
-                self.post(&Outgoing::State(state));
+                self.post(&OutgoingMessage::State(state));
             }
             SendTime::In(millis) => {
                 let send = self.send.clone();

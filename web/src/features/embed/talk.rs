@@ -151,7 +151,7 @@ fn micros(millis: f64) -> Option<u64> {
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "raftarium", rename_all = "lowercase")]
-pub enum Outgoing {
+pub enum OutgoingMessage {
     /// The run is loaded, and the frame accepts messages.
     Ready,
     State(State),
@@ -199,7 +199,7 @@ impl State {
 
 /// Reason why a message from the host page had no effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(into = "Complaint")]
+#[serde(into = "ErrorJson")]
 pub enum HostRequestError {
     /// The field `raftarium` is missing or not a string.
     NoMessage,
@@ -243,12 +243,12 @@ impl HostRequestError {
 
 /// JSON form of a fault.
 #[derive(Serialize)]
-struct Complaint {
+struct ErrorJson {
     code: &'static str,
     says: String,
 }
 
-impl From<HostRequestError> for Complaint {
+impl From<HostRequestError> for ErrorJson {
     fn from(error: HostRequestError) -> Self {
         Self {
             code: error.code(),

@@ -11,15 +11,15 @@ use std::f64::consts::TAU;
 use yew::prelude::*;
 
 /// Width and height of every picture, in SVG units.
-const SIZE: (f64, f64) = (280.0, 124.0);
-const RADIUS: f64 = 13.0;
-/// The logs are drawn in this area, which has the proportions of `SIZE`, and then scaled down.
+const PICTURE_SIZE: (f64, f64) = (280.0, 124.0);
+const NODE_RADIUS: f64 = 13.0;
+/// The logs are drawn in this area, which has the proportions of `PICTURE_SIZE`, and then scaled down.
 const LOGS_SIZE: (f64, f64) = (336.0, 149.0);
 
 /// Draws a picture. If `picture` is `None`, draws an empty frame of the same size.
 pub fn drawing(picture: Option<&Picture>) -> Html {
     let is_logs = matches!(picture, Some(Picture::Logs(_)));
-    let (width, height) = if is_logs { LOGS_SIZE } else { SIZE };
+    let (width, height) = if is_logs { LOGS_SIZE } else { PICTURE_SIZE };
     let view_box = format!("0 0 {width} {height}");
     let (kind, drawn) = match picture {
         None => ("none", html! {}),
@@ -54,9 +54,9 @@ fn crown(at: Point) -> Html {
 fn disc(node: &Disc, at: Point) -> Html {
     html! {
         <g class="sketch-node" data-of={node.name.clone()} data-hue={hue(node.term).to_string()} data-leads={node.leads.then_some("true")}>
-            <circle cx={number(at.x)} cy={number(at.y)} r={number(RADIUS)} />
+            <circle cx={number(at.x)} cy={number(at.y)} r={number(NODE_RADIUS)} />
             <text x={number(at.x)} y={number(at.y)}>{ &node.name }</text>
-            if node.leads { { crown(Point::new(at.x, at.y - RADIUS - 4.0)) } }
+            if node.leads { { crown(Point::new(at.x, at.y - NODE_RADIUS - 4.0)) } }
         </g>
     }
 }
@@ -66,7 +66,10 @@ fn ring(nodes: &[Disc], links: &[(NodeId, NodeId)]) -> Html {
     #[allow(clippy::cast_precision_loss, reason = "a cluster has few nodes")]
     let centre = |at: usize| {
         let angle = TAU * (at as f64 / nodes.len() as f64 - 0.25);
-        Point::new(SIZE.0 / 2.0 + 84.0 * angle.cos(), 68.0 + 39.0 * angle.sin())
+        Point::new(
+            PICTURE_SIZE.0 / 2.0 + 84.0 * angle.cos(),
+            68.0 + 39.0 * angle.sin(),
+        )
     };
     let position = |id: NodeId| nodes.iter().position(|node| node.id == id).map(centre);
     let line = |(from, to): &(NodeId, NodeId)| {
@@ -76,10 +79,10 @@ fn ring(nodes: &[Disc], links: &[(NodeId, NodeId)]) -> Html {
     let differ = nodes.iter().any(|node| node.term != nodes[0].term);
     let term = |(at, node): (usize, &Disc)| {
         let centre = centre(at);
-        let (x, side) = if centre.x > SIZE.0 / 2.0 - 1.0 {
-            (centre.x + RADIUS + 6.0, "start")
+        let (x, side) = if centre.x > PICTURE_SIZE.0 / 2.0 - 1.0 {
+            (centre.x + NODE_RADIUS + 6.0, "start")
         } else {
-            (centre.x - RADIUS - 6.0, "end")
+            (centre.x - NODE_RADIUS - 6.0, "end")
         };
         html! { <text class="sketch-term" data-side={side} x={number(x)} y={number(centre.y)}>{ i18n::term(node.term) }</text> }
     };

@@ -16,7 +16,7 @@ type PictureCache = BTreeMap<(usize, String), Option<Rc<Picture>>>;
 
 thread_local! {
     /// Pictures by language and card name. They are kept after the gallery is closed.
-    static MADE: RefCell<PictureCache> = const { RefCell::new(BTreeMap::new()) };
+    static PICTURE_CACHE: RefCell<PictureCache> = const { RefCell::new(BTreeMap::new()) };
 }
 
 fn key(name: &str) -> (usize, String) {
@@ -25,7 +25,7 @@ fn key(name: &str) -> (usize, String) {
 
 /// Returns a card's picture, or `None` if it has not been created.
 pub fn made(name: &str) -> Option<Rc<Picture>> {
-    MADE.with_borrow(|made| made.get(&key(name)).cloned().flatten())
+    PICTURE_CACHE.with_borrow(|made| made.get(&key(name)).cloned().flatten())
 }
 
 /// Creates the missing pictures of these cards one by one, and renders the component again after each.
@@ -33,14 +33,15 @@ pub fn made(name: &str) -> Option<Rc<Picture>> {
 pub fn use_pictures(names: Vec<String>, make: impl Fn(usize) -> Option<Picture> + 'static) {
     let count = use_state(|| 0_usize);
     use_effect_with((names, *count), move |(names, _)| {
-        let missing = MADE.with_borrow(|made| names.iter().position(|name| !made.contains_key(&key(name))));
+        let missing =
+            PICTURE_CACHE.with_borrow(|made| names.iter().position(|name| !made.contains_key(&key(name))));
         let alive = Rc::new(());
         if let Some(at) = missing {
             let (name, weak_alive) = (names[at].clone(), Rc::downgrade(&alive));
             set_timeout(PAUSE_MILLIS, move || {
                 if weak_alive.upgrade().is_some() {
                     let picture = make(at).map(Rc::new);
-                    MADE.with_borrow_mut(|made| made.insert(key(&name), picture));
+                    PICTURE_CACHE.with_borrow_mut(|made| made.insert(key(&name), picture));
                     count.set(*count + 1);
                 }
             });

@@ -181,7 +181,7 @@ impl Component for CardDialog {
                 { for card.no_search_reason().map(|why| html! { <p class="quiet" data-no-search="">{ why }</p> }) }
                 if is_searchable { { self.task.view() } }
                 <div class="actions">
-                    if found { { button("card-open", i18n::OPEN_IT, true, link.callback(|_| CardMsg::Open)) } }
+                    if found { { button("card-open", i18n::OPEN_FOUND_RUN, true, link.callback(|_| CardMsg::Open)) } }
                     if running {
                         { button("card-cancel", i18n::CANCEL, false, link.callback(|_| CardMsg::Cancel)) }
                     } else if is_searchable {

@@ -35,18 +35,18 @@ pub const PENDING_READS: Text = Text::new("Unanswered reads", "Noch nicht beantw
 pub const WAITING_MESSAGES: Text = Text::new("Unprocessed messages", "Noch nicht bearbeitete Nachrichten");
 pub const DISK_STALLED: Text = Text::new("Disk stalled", "Platte hängt");
 pub const MORE_ACTIONS: Text = Text::new("More actions", "Weitere Aktionen");
-pub const OTHERS: Text = Text::new(
+pub const PEERS_TITLE: Text = Text::new(
     "What the leader knows about the others",
     "Was der Leader über die anderen weiß",
 );
-pub const OTHERS_COLUMNS: [Text; 5] = [
+pub const PEERS_COLUMNS: [Text; 5] = [
     Text::same("matchIndex"),
     Text::same("nextIndex"),
     Text::new("Sending", "Sendet"),
     Text::new("In flight", "Unter\u{ad}wegs"),
     Text::new("Silent for", "Stumm seit"),
 ];
-pub const OTHERS_LEGEND: Text = Text::new(
+pub const PEERS_LEGEND: Text = Text::new(
     "matchIndex: the last entry that the node has confirmed. nextIndex: the next entry to send, a guess that goes back when the node refuses.",
     "matchIndex: der letzte Eintrag, den der Knoten bestätigt hat. nextIndex: der nächste Eintrag, der gesendet wird; eine Vermutung, die sinkt, wenn der Knoten ablehnt.",
 );
@@ -57,9 +57,9 @@ pub fn within(span: &str) -> String {
     say!("within {span}", "binnen {span}")
 }
 
-/// Text for a real node that does not answer. `standing` is its last known role and term.
-pub fn last_known(standing: &str) -> String {
-    say!("last known: {standing}", "zuletzt bekannt: {standing}")
+/// Text for a real node that does not answer. `status_text` is its last known role and term.
+pub fn last_known(status_text: &str) -> String {
+    say!("last known: {status_text}", "zuletzt bekannt: {status_text}")
 }
 
 pub fn halted(why: HaltReason) -> String {

@@ -106,7 +106,7 @@ fn violation_view(row: &BrokenRow, onseek: &Callback<EventId>) -> Html {
             <p class="quiet">
                 <button type="button" class="button" data-command="see-event" data-event={event.0.to_string()}
                         onclick={onseek.reform(move |_| event)}>
-                    { i18n::SEE_IT }{ " " }{ seconds(row.at) }
+                    { i18n::SEE_VIOLATION_AT }{ " " }{ seconds(row.at) }
                 </button>
                 <button type="button" class="button" data-command="why-broken" data-why={event.0.to_string()}>
                     { i18n::WHY_BUTTON }

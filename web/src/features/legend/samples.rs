@@ -16,7 +16,7 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 /// The attributes that make elements of the stage clickable, focusable or visible to screen readers.
-const INTERACTIVE: [&str; 7] = [
+const INTERACTIVE_ATTRIBUTES: [&str; 7] = [
     "data-node",
     "data-link",
     "data-disc",
@@ -32,7 +32,7 @@ pub const PICTURES: [fn(&Element); 12] = [
     |svg| drop(cell(svg, 0.0, "x=5", Status::Uncommitted)),
     |svg| {
         cell(svg, 0.0, "x=5", Status::Committed);
-        cell(svg, 60.0, "x=5", Status::Known);
+        cell(svg, 60.0, "x=5", Status::KnownCommitted);
     },
     |svg| drop(cell(svg, 0.0, "y=1", Status::Lost)),
     |svg| signs::snapshot(svg, slot(0.0).and(slot(24.0)), Some(slot(0.0).and(slot(24.0))), 8),
@@ -70,7 +70,7 @@ pub const PICTURES: [fn(&Element); 12] = [
     cut_link,
     |svg| {
         for x in [1.0, 62.0] {
-            cell(svg, x, "x=5", Status::Known);
+            cell(svg, x, "x=5", Status::KnownCommitted);
             signs::frame(svg, slot(x));
         }
     },
@@ -96,7 +96,7 @@ pub fn picture(draw: fn(&Element)) -> Element {
     set(&svg, "viewBox", "-4 -32 128 58");
     set(&svg, "focusable", "false");
     draw(&svg);
-    for name in INTERACTIVE {
+    for name in INTERACTIVE_ATTRIBUTES {
         let Ok(found) = svg.query_selector_all(&format!("[{name}]")) else {
             continue;
         };
@@ -111,9 +111,9 @@ const fn slot(x: f64) -> Rect {
 }
 
 fn cell(svg: &Element, x: f64, text: &str, status: Status) -> CellSvg {
-    let art = CellSvg::new(svg);
-    art.draw(&Cell::new(1, 1, text.to_owned(), status), slot(x));
-    art
+    let shape = CellSvg::new(svg);
+    shape.draw(&Cell::new(1, 1, text.to_owned(), status), slot(x));
+    shape
 }
 
 fn at(svg: &Element, x: f64) -> Element {
@@ -123,11 +123,11 @@ fn at(svg: &Element, x: f64) -> Element {
 }
 
 fn node(svg: &Element, x: f64, mark: &NodeMark) {
-    let mut art = NodeSvg::new(mark, &at(svg, x), &make("g", ""));
+    let mut shape = NodeSvg::new(mark, &at(svg, x), &make("g", ""));
     let layout = Layout::sample(16.0);
-    art.place(&layout, &layout.nodes[0]);
-    art.paint(mark, false, false);
-    art.paint_timer(mark.timer);
+    shape.place(&layout, &layout.nodes[0]);
+    shape.paint(mark, false, false);
+    shape.paint_timer(mark.timer);
 }
 
 fn terms(svg: &Element) {
@@ -167,7 +167,7 @@ fn candidate(svg: &Element) {
     );
     let count = add(svg, "g", "count");
     set(&count, "data-hue", "1");
-    signs::dots(&count, Point::new(82.0, 0.0), (2, 3), signs::DOT_STEP);
+    signs::dots(&count, Point::new(82.0, 0.0), (2, 3), signs::DOT_SPACING);
 }
 
 fn messages(svg: &Element) {
@@ -185,11 +185,11 @@ fn messages(svg: &Element) {
 fn cut_link(svg: &Element) {
     let (a, b, cut) = (NodeId(1), NodeId(2), Cut::Both);
     let mark = LinkMark { a, b, cut };
-    let mut art = LinkSvg::new(&mark, svg);
-    art.place(
+    let mut shape = LinkSvg::new(&mark, svg);
+    shape.place(
         &Layout::sample(0.0),
         Point::new(-10.0, 0.0),
         Point::new(120.0, 0.0),
     );
-    art.paint(&mark, false);
+    shape.paint(&mark, false);
 }

@@ -29,7 +29,7 @@ const EVENTS_PER_STEP: u64 = 20_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Msg {
     /// The timer with this number has expired: request new events.
-    Ask(u32),
+    Poll(u32),
     /// The new events, encoded, or the reason why the request failed.
     Report(Result<Vec<u8>, RequestError>),
     /// Compute the next part of a replay. The replay is shown when it is complete.
@@ -39,7 +39,7 @@ pub enum Msg {
     /// An action on the real nodes has ended: its description, and its outcome.
     Done(String, Result<Option<String>, RequestError>),
     /// Return from a simulation to the incident from which it was started.
-    ToIncident,
+    ReturnToIncident,
 }
 
 /// The connection of a page that watches a running cluster.
@@ -98,7 +98,7 @@ impl Live {
         }
     }
 
-    pub const fn watches(&self) -> bool {
+    pub const fn is_watching(&self) -> bool {
         self.connection.is_some()
     }
 
@@ -112,7 +112,7 @@ impl Live {
     #[inline(never)]
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, runs: &mut Runs, visibility: Visibility) -> Reply {
         match msg {
-            Msg::Ask(timer) => {
+            Msg::Poll(timer) => {
                 if self.connection.as_ref().is_some_and(|live| live.timer == timer) {
                     self.next_feed_request(lab, visibility);
                 }
@@ -126,7 +126,7 @@ impl Live {
             Msg::Done(_, Err(RequestError::Refused(why))) => lab.show_error(why),
             Msg::Done(_, Err(RequestError::StaleToken)) => lab.show_error(texts::ADDRESS_EXPIRED),
             Msg::Done(_, Err(RequestError::Unreachable)) => lab.show_error(texts::NO_CONNECTION),
-            Msg::ToIncident => lab.return_to_incident(),
+            Msg::ReturnToIncident => lab.return_to_incident(),
         }
         Reply::RENDER
     }
@@ -182,7 +182,7 @@ impl Live {
         live.timer += 1;
         live.delay_millis = interval;
         let (send, timer) = (self.send.clone(), live.timer);
-        set_timeout(interval, move || send.emit(Msg::Ask(timer)));
+        set_timeout(interval, move || send.emit(Msg::Poll(timer)));
     }
 
     fn take_report(

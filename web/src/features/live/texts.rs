@@ -6,7 +6,7 @@ use crate::say;
 
 // ---- what the page shows ----------------------------------------------------------------------------------
 
-pub const OPENING: Text = Text::new(
+pub const CONNECTING: Text = Text::new(
     "Connecting to the cluster \u{2026}",
     "Verbindung zum Cluster wird aufgebaut \u{2026}",
 );
@@ -20,7 +20,7 @@ pub const WHAT_IF_SHORT: Text = Text::new("What if? (simulated)", "Was wäre, we
 /// Returns the text that says what the page shows. `time` is the time of day of a past moment or an incident.
 pub fn says(moment: Moment, time: &str, compact: bool) -> String {
     match moment {
-        Moment::Opening => OPENING.to_owned(),
+        Moment::Opening => CONNECTING.to_owned(),
         Moment::Present => PRESENT.to_owned(),
         Moment::WhatIf if compact => WHAT_IF_SHORT.to_owned(),
         Moment::WhatIf => WHAT_IF.to_owned(),

@@ -89,7 +89,7 @@ pub fn LiveBanner(props: &LiveBannerProps) -> Html {
             }
             if !live && *moment == Moment::WhatIf {
                 <button type="button" class="button strong real-back" data-command="to-incident"
-                        onclick={props.onlive.reform(|_: MouseEvent| Msg::ToIncident)}>{ texts::BACK_TO_INCIDENT }</button>
+                        onclick={props.onlive.reform(|_: MouseEvent| Msg::ReturnToIncident)}>{ texts::BACK_TO_INCIDENT }</button>
             }
             // On a phone, there is no room for the switch next to the button that returns to the present.
             if live && *moment != Moment::Opening && (!props.compact || *moment == Moment::Present) {

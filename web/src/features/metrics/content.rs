@@ -13,14 +13,14 @@ use raft_sim::EventId;
 use raft_sim::metrics::{Kind, Sample};
 
 /// Metrics in the order in which they are shown.
-pub const SHOWN: [Kind; 4] = [Kind::Election, Kind::Commit, Kind::Messages, Kind::Bytes];
+pub const SHOWN_KINDS: [Kind; 4] = [Kind::Election, Kind::Commit, Kind::Messages, Kind::Bytes];
 /// Number of histogram columns between zero and `Plot::end`.
 pub const COLUMNS: u64 = 48;
 /// Width of the gap before the column that counts the values above [`Plot::end`]. The unit is the width of a
 /// column.
-const GAP: u64 = 2;
+const OVERFLOW_GAP_COLUMNS: u64 = 2;
 /// Minimum value of [`Plot::end`], in microseconds or in thousandths of a message or byte.
-const END_MIN: u64 = 1_000;
+const PLOT_END_MIN: u64 = 1_000;
 /// If the maximum is more than this many times the 90th percentile, the largest values are counted in a
 /// separate column. Otherwise, a few large values would stretch the scale so much that all other values would
 /// be in one column.
@@ -28,8 +28,8 @@ const OUTLIER_FACTOR: u64 = 4;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MetricsView {
-    /// One item per metric in [`SHOWN`]; `None` if the metric has no measurements yet.
-    pub metrics: [Option<Metric>; SHOWN.len()],
+    /// One item per metric in [`SHOWN_KINDS`]; `None` if the metric has no measurements yet.
+    pub metrics: [Option<Metric>; SHOWN_KINDS.len()],
     /// Number of old samples that were discarded.
     pub dropped: u64,
 }
@@ -84,9 +84,9 @@ pub fn metrics_of(lab: &Lab) -> MetricsView {
 impl MetricsView {
     /// Computes the metrics from samples in chronological order.
     pub fn of<'a>(samples: impl Iterator<Item = &'a Sample>, dropped: u64) -> Self {
-        let mut kinds: [Vec<Measurement>; SHOWN.len()] = Default::default();
+        let mut kinds: [Vec<Measurement>; SHOWN_KINDS.len()] = Default::default();
         for sample in samples {
-            if let Some(position) = SHOWN.iter().position(|kind| *kind == sample.kind) {
+            if let Some(position) = SHOWN_KINDS.iter().position(|kind| *kind == sample.kind) {
                 kinds[position].push(Measurement {
                     value: sample.value,
                     event: sample.event,
@@ -122,7 +122,7 @@ impl Plot {
     /// Expects the numbers in ascending order.
     fn of(numbers: &[Measurement], p90: u64, worst: u64) -> Self {
         let has_outliers = worst > p90.saturating_mul(OUTLIER_FACTOR);
-        let end = round(if has_outliers {
+        let end = round_up_axis_end(if has_outliers {
             p90.saturating_mul(2)
         } else {
             worst
@@ -156,7 +156,7 @@ impl Plot {
         if self.overflow_count() == 0 {
             COLUMNS
         } else {
-            COLUMNS + GAP + 1
+            COLUMNS + OVERFLOW_GAP_COLUMNS + 1
         }
     }
 
@@ -170,7 +170,7 @@ impl Plot {
     #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
     pub fn x(&self, value: u64) -> f64 {
         if value > self.end {
-            return (COLUMNS + GAP) as f64 + 0.5;
+            return (COLUMNS + OVERFLOW_GAP_COLUMNS) as f64 + 0.5;
         }
         value as f64 / self.end as f64 * COLUMNS as f64
     }
@@ -203,7 +203,11 @@ impl Plot {
 /// Left edge of a column, in columns from the left.
 #[allow(clippy::cast_precision_loss, reason = "a part of a plot's width")]
 pub fn left(column: &Column) -> f64 {
-    let gap = if column.bucket == COLUMNS { GAP } else { 0 };
+    let gap = if column.bucket == COLUMNS {
+        OVERFLOW_GAP_COLUMNS
+    } else {
+        0
+    };
     (column.bucket + gap) as f64
 }
 
@@ -216,9 +220,9 @@ fn bucket_of(value: u64, end: u64) -> u64 {
     u64::try_from(bucket).unwrap_or(COLUMNS).min(COLUMNS - 1)
 }
 
-/// Rounds up to 1, 2, 3, 4, 5, 6 or 8 times a power of ten, and to at least [`END_MIN`].
-fn round(number: u64) -> u64 {
-    let mut unit = END_MIN;
+/// Rounds up to 1, 2, 3, 4, 5, 6 or 8 times a power of ten, and to at least [`PLOT_END_MIN`].
+fn round_up_axis_end(number: u64) -> u64 {
+    let mut unit = PLOT_END_MIN;
     loop {
         for multiple in [1, 2, 3, 4, 5, 6, 8] {
             let end = unit.saturating_mul(multiple);

@@ -1,7 +1,7 @@
 //! Metrics panel: a histogram per metric, with statistics below it that link to the measured events.
 
 use crate::features::command_button::CommandButton;
-use crate::features::metrics::content::{Column, Measurement, Metric, MetricsView, Plot, SHOWN, left};
+use crate::features::metrics::content::{Column, Measurement, Metric, MetricsView, Plot, SHOWN_KINDS, left};
 use crate::features::metrics::texts;
 use crate::i18n::Text;
 use crate::lab::command::{Command, Facts};
@@ -15,9 +15,9 @@ use yew::prelude::*;
 /// Vertical position of the baseline, in pixels from the top.
 const BASELINE_Y: f64 = 34.0;
 /// Maximum height of a column, in pixels.
-const HEIGHT: f64 = 30.0;
+const COLUMN_HEIGHT_MAX: f64 = 30.0;
 /// Maximum height that one measured value adds to its column, in pixels.
-const STEP: f64 = 6.0;
+const COLUMN_HEIGHT_PER_SAMPLE_MAX: f64 = 6.0;
 
 pub fn metrics(
     view: &MetricsView,
@@ -27,7 +27,7 @@ pub fn metrics(
 ) -> Html {
     html! {
         <div class="figures" data-figures="">
-            { for SHOWN.iter().zip(&view.metrics).map(|(kind, metric)| part(*kind, metric.as_ref(), onseek)) }
+            { for SHOWN_KINDS.iter().zip(&view.metrics).map(|(kind, metric)| part(*kind, metric.as_ref(), onseek)) }
             if view.dropped > 0 { <p class="quiet">{ texts::discarded(view.dropped) }</p> }
             <CommandButton command={Command::SaveMetrics} {facts} class="small" onclick={oncommand.clone()} />
         </div>
@@ -151,7 +151,7 @@ impl Scale {
     fn of(plot: &Plot) -> Self {
         Self {
             width: plot.width() as f64,
-            step: (HEIGHT / plot.max_count() as f64).min(STEP),
+            step: (COLUMN_HEIGHT_MAX / plot.max_count() as f64).min(COLUMN_HEIGHT_PER_SAMPLE_MAX),
         }
     }
 

@@ -85,7 +85,7 @@ impl Opening {
         if lab.is_in_lesson() || loading {
             lab.frame(wall_micros);
         } else if self.play(lab, wall_micros) {
-            crash::keep(lab.replayable_recording());
+            crash::set_recording(lab.replayable_recording());
         }
     }
 
@@ -98,7 +98,7 @@ impl Opening {
                 self.reading
                     .show(&self.caption(lab).unwrap_or_else(|| lab.caption()));
             }
-            if self.reading.holds(wall_micros) {
+            if self.reading.pauses_frame(wall_micros) {
                 return false;
             }
         }

@@ -3,7 +3,7 @@
 use crate::lab::story::caption::Caption;
 
 /// What happens next takes time too, so a sentence stands longer than this per word.
-const WORD_MICROS: u64 = 220_000;
+const MICROS_PER_WORD: u64 = 220_000;
 /// A long line of the story must not look like a frozen page.
 const HOLD_MAX_MICROS: u64 = 4_000_000;
 /// A hidden tab gets no frames, and nobody reads it.
@@ -24,17 +24,17 @@ impl ReadingPause {
         let kind: String = words.filter(is_general).collect();
         if !self.read.contains(&kind) {
             self.read.push(kind);
-            self.remaining_micros = (word_count(caption) * WORD_MICROS).min(HOLD_MAX_MICROS);
+            self.remaining_micros = (word_count(caption) * MICROS_PER_WORD).min(HOLD_MAX_MICROS);
         }
     }
 
     /// Returns `true` if time holds in a frame of this length.
-    pub(super) fn holds(&mut self, wall_micros: u64) -> bool {
-        let holds = self.remaining_micros > 0;
+    pub(super) fn pauses_frame(&mut self, wall_micros: u64) -> bool {
+        let is_paused = self.remaining_micros > 0;
         self.remaining_micros = self
             .remaining_micros
             .saturating_sub(wall_micros.min(FRAME_MAX_MICROS));
-        holds
+        is_paused
     }
 }
 

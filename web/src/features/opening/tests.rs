@@ -11,7 +11,7 @@ use raft_sim::{Action, Cluster, Index, Instant, Micros, NodeId, Observed, Role, 
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of moments at which each action is tried.
-const MOMENTS: u64 = 12;
+const START_TIMES_PER_ACTION: u64 = 12;
 const FRAME_MICROS: u64 = 100_000;
 const NODES: [NodeId; 5] = [NodeId(1), NodeId(2), NodeId(3), NodeId(4), NodeId(5)];
 
@@ -232,7 +232,7 @@ fn whatever_a_visitor_does_ends_cleanly_and_is_described_correctly() {
     let mut findings = Findings::default();
     let mut seed: u64 = 41;
     for action in actions() {
-        for _ in 0..MOMENTS {
+        for _ in 0..START_TIMES_PER_ACTION {
             seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             visit(&action, Instant(140_000 + (seed >> 33) % 520_000), &mut findings);
         }
@@ -283,7 +283,7 @@ fn most_obvious_partition_elects_a_leader_at_the_first_or_second_try() {
 #[test]
 fn visitor_who_only_watches_can_read_each_sentence_and_sees_a_failover_within_90_seconds() {
     /// 240 words a minute.
-    const WORD_MICROS: u64 = 250_000;
+    const MICROS_PER_WORD: u64 = 250_000;
     let (mut opening, mut lab) = first_visit();
     let mut captions: Vec<(Caption, u64)> = Vec::new();
     for now in (0..90_000_000 / FRAME_MICROS).map(|frame| frame * FRAME_MICROS) {
@@ -297,7 +297,7 @@ fn visitor_who_only_watches_can_read_each_sentence_and_sees_a_failover_within_90
     for ((caption, begins), (_, ends)) in captions.iter().zip(&captions[1..]) {
         println!("{:5.1} s  {} {}", *begins as f64 / 1e6, caption.says, caption.why);
         assert!(
-            ends - begins >= word_count(caption) * WORD_MICROS,
+            ends - begins >= word_count(caption) * MICROS_PER_WORD,
             "{caption:?}: {begins} to {ends}"
         );
     }

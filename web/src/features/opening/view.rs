@@ -64,7 +64,7 @@ pub fn head(page: &Page, notices: Html) -> Html {
 }
 
 /// Renders the caption, the invitations, and the ways out of the opening.
-pub fn foot(page: &Page, caption: &Caption, invitations: &Invitations, onpress: &Callback<Press>) -> Html {
+pub fn footer(page: &Page, caption: &Caption, invitations: &Invitations, onpress: &Callback<Press>) -> Html {
     let buttons = invitations.buttons.iter();
     html! {
         <div class="opening-foot">

@@ -6,7 +6,7 @@ use crate::features::runs::{Msg, Runs};
 use crate::i18n::{self, language};
 use crate::lab::Lab;
 use crate::lab::lesson::OpenLesson;
-use crate::lab::opening::{Opened, Opening, Recorded};
+use crate::lab::opening::{OpenProgress, Opening, RecordingDetails};
 use crate::ui::format::with_capital;
 use raft_lessons::Verdict;
 use raft_sim::{DifferenceCause, EventId, Recording, Run};
@@ -61,13 +61,13 @@ impl Runs {
             return Reply::RENDER;
         };
         match replay.step(EVENTS_PER_STEP) {
-            Ok(Opened::NotYet(replay)) => {
+            Ok(OpenProgress::NotYet(replay)) => {
                 lab.notify(i18n::opening(replay.percent()), None);
                 self.loading = Some(replay);
                 let send = self.send.clone();
                 set_timeout(0, move || send.emit(Msg::LoadMore));
             }
-            Ok(Opened::Ready(run, recorded)) => {
+            Ok(OpenProgress::Ready(run, recorded)) => {
                 self.starting = false;
                 if let Some(run) = self.autosave.restore(*run, lab) {
                     self.show(run, *recorded, lab);
@@ -80,8 +80,8 @@ impl Runs {
         Reply::RENDER
     }
 
-    fn show(&mut self, run: Run, recorded: Recorded, lab: &mut Lab) {
-        let Recorded {
+    fn show(&mut self, run: Run, recorded: RecordingDetails, lab: &mut Lab) {
+        let RecordingDetails {
             recording,
             difference,
         } = recorded;
@@ -97,7 +97,7 @@ impl Runs {
             lab.play(autoplay);
         }
         self.after_new_run(lab);
-        crash::keep(Some(recording));
+        crash::set_recording(Some(recording));
         self.autosave.schedule();
     }
 

@@ -72,7 +72,7 @@ impl Runs {
         } else if !start.errors.is_empty() {
             lab.show_error(start.errors.join(" "));
         }
-        crash::keep(lab.replayable_recording());
+        crash::set_recording(lab.replayable_recording());
         let autoplay = start.embed.as_ref().map(|embed| embed.autoplay);
         let runs = Self {
             autosave,
@@ -98,9 +98,9 @@ impl Runs {
             autosave::Msg::Write => Reply::render_if(self.save(lab)),
             autosave::Msg::RestoreSucceeded => Reply::NOTHING,
             autosave::Msg::Forget(_) | autosave::Msg::ForgetAll => Reply::RENDER,
-            autosave::Msg::Open(begun) => {
+            autosave::Msg::Open(started_at) => {
                 let close = Reply::from(Request::CloseOverlay);
-                let Some(recording) = autosave::recent_run(begun) else {
+                let Some(recording) = autosave::recent_run(started_at) else {
                     lab.show_error(i18n::SAVED_UNREADABLE);
                     return close;
                 };
@@ -172,7 +172,7 @@ impl Runs {
         self.before_new_run(lab);
         lab.go_home();
         self.autosave.return_to_own();
-        crash::keep(lab.replayable_recording());
+        crash::set_recording(lab.replayable_recording());
         // If the page was opened with a lesson, the run of the last visit must still be restored.
         if self.loading.is_none() {
             self.restore_last(lab);
@@ -197,6 +197,6 @@ impl Runs {
         self.autosave.new_run(lab);
         self.opening.reset_for_run(true);
         lab.skip_initial_wait();
-        crash::keep(lab.replayable_recording());
+        crash::set_recording(lab.replayable_recording());
     }
 }

@@ -36,7 +36,7 @@ impl ScenePlayer {
         let (nodes, watch) = (lab.cluster().nodes(), texts::watch(&scene_nodes));
         self.hint = Some(match nodes == nodes_before {
             true => watch,
-            false => format!("{} {watch}", texts::other_size(nodes)),
+            false => format!("{} {watch}", texts::cluster_resized(nodes)),
         });
         runs.after_new_run(lab);
         if let SceneNodes::SplitNetwork { minority, .. } | SceneNodes::TwoLeaders { minority, .. } =

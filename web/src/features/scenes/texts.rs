@@ -1,7 +1,7 @@
 //! Texts for the scenes.
 
 use crate::i18n::Text;
-use crate::lab::scenes::{LOST_OF_TEN, SceneNodes};
+use crate::lab::scenes::{LOST_MESSAGES_PER_TEN, SceneNodes};
 use crate::say;
 use raft_sim::letter;
 
@@ -52,15 +52,15 @@ pub fn watch(scene_nodes: &SceneNodes) -> String {
         SceneNodes::LoseMessages { leader } => {
             let leader = letter(leader);
             say!(
-                "{LOST_OF_TEN} of 10 messages are lost: watch {leader} resend them until a majority stores each entry.",
-                "{LOST_OF_TEN} von 10 Nachrichten gehen verloren: Achte darauf, wie {leader} sie noch einmal sendet, bis eine Mehrheit jeden Eintrag speichert."
+                "{LOST_MESSAGES_PER_TEN} of 10 messages are lost: watch {leader} resend them until a majority stores each entry.",
+                "{LOST_MESSAGES_PER_TEN} von 10 Nachrichten gehen verloren: Achte darauf, wie {leader} sie noch einmal sendet, bis eine Mehrheit jeden Eintrag speichert."
             )
         }
     }
 }
 
 /// Returns the sentence that tells the user that a scene has replaced a cluster of another size.
-pub fn other_size(nodes: u32) -> String {
+pub fn cluster_resized(nodes: u32) -> String {
     say!(
         "This scene uses {nodes} nodes.",
         "Diese Szene hat {nodes} Knoten."

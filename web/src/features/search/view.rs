@@ -116,7 +116,7 @@ impl Component for Find {
                 <div class="actions">
                     if found {
                         <button type="button" class="button strong" data-command="find-open"
-                                onclick={link.callback(|_| Msg::Open)}>{ i18n::OPEN_IT }</button>
+                                onclick={link.callback(|_| Msg::Open)}>{ i18n::OPEN_FOUND_RUN }</button>
                     }
                     if running {
                         <button type="button" class="button" data-command="find-cancel"

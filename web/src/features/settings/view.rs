@@ -20,7 +20,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The largest value of the slider for the assumed maximum clock drift, in milliseconds.
-const DRIFT_MAX: u32 = 140;
+const DRIFT_MAX_MILLIS: u32 = 140;
 
 const TIMERS: [Command; 3] = [
     Command::SpreadTimers,
@@ -155,7 +155,7 @@ fn start_settings(props: &SettingsProps) -> Html {
                 { rule(Rule::LeaseReads, "lease-reads", words::LEASE_READS, words::LEASE_READS_HELP) }
                 if settings.reads.lease {
                     <Slider name="drift" label={words::DRIFT} unit="ms" value={millis(settings.reads.clock_drift_max)}
-                          max={DRIFT_MAX} onchange={ondrift} />
+                          max={DRIFT_MAX_MILLIS} onchange={ondrift} />
                 }
                 { rule(Rule::Forward, "forward", words::FORWARD, words::FORWARD_HELP) }
             </section>
@@ -203,7 +203,7 @@ fn SeedField(props: &SeedFieldProps) -> Html {
             <span>{ i18n::SEED }</span>
             <input ref={field} class="field mono" data-field="seed" autocomplete="off" spellcheck="false" {onchange}
                    aria-invalid={is_invalid.then_some("true")} aria-describedby="seed-fault" />
-            <small id="seed-fault" class="fault" role="alert">{ if *is_invalid { i18n::SEED_WRONG.now() } else { "" } }</small>
+            <small id="seed-fault" class="fault" role="alert">{ if *is_invalid { i18n::INVALID_SEED.now() } else { "" } }</small>
         </label>
     }
 }

@@ -7,7 +7,7 @@
 use crate::ui::geometry::{Rect, Size};
 
 /// On a stage that is narrower than this number of pixels, texts get more lines and a smaller font.
-const NARROW_BELOW: f64 = 640.0;
+const NARROW_BELOW_WIDTH: f64 = 640.0;
 /// The height of the empty space that the picture keeps above the network and the board, in pixels.
 const TOP_MARGIN: f64 = 16.0;
 /// The space between the text and the edge of the picture, in pixels.
@@ -48,7 +48,7 @@ pub struct Caption {
 impl Caption {
     /// Lays out the texts below a stage. `drawn` is the part that contains the network and the log board.
     pub fn of(stage: Size, drawn: Rect, [what, why, when]: [&str; 3]) -> Self {
-        let narrow = stage.width < NARROW_BELOW;
+        let narrow = stage.width < NARROW_BELOW_WIDTH;
         let (big, small, max_lines) = if narrow { (16.0, 12.0, 2) } else { (19.0, 13.0, 1) };
         let parts = [
             (LineKind::What, what, big, max_lines),
@@ -138,11 +138,11 @@ mod tests {
         width: 877.0,
         height: 564.0,
     };
-    const DRAWN: Rect = Rect::new(0.0, 58.0, 877.0, 442.0);
+    const DRAWN_AREA: Rect = Rect::new(0.0, 58.0, 877.0, 442.0);
 
     #[test]
     fn lines_of_text_below_an_exported_stage_do_not_overlap() {
-        let caption = Caption::of(WIDE, DRAWN, ["B leads.", "It was first", "seed 2a"]);
+        let caption = Caption::of(WIDE, DRAWN_AREA, ["B leads.", "It was first", "seed 2a"]);
         let lines: Vec<_> = caption
             .lines
             .iter()
@@ -162,7 +162,7 @@ mod tests {
         assert!(ordered, "no line lies on another: {caption:?}");
         for line in &caption.lines {
             assert!(
-                line.y - line.size >= DRAWN.bottom,
+                line.y - line.size >= DRAWN_AREA.bottom,
                 "it lies on the stage: {line:?}"
             );
             assert!(line.y < caption.view.bottom, "{line:?}");
@@ -179,8 +179,8 @@ mod tests {
             },
         ] {
             let long = "word ".repeat(60);
-            let one = Caption::of(size, DRAWN, ["B leads.", "", "1"]);
-            let other = Caption::of(size, DRAWN, [long.as_str(); 3]);
+            let one = Caption::of(size, DRAWN_AREA, ["B leads.", "", "1"]);
+            let other = Caption::of(size, DRAWN_AREA, [long.as_str(); 3]);
             assert_eq!(one.view, other.view);
             assert!(other.lines.iter().all(|line| {
                 line.text.chars().count() <= chars_per_line(size.width - 2.0 * MARGIN, line.size)

@@ -20,10 +20,10 @@ const MIME_TYPE: &str = "video/webm";
 /// Pictures per second: enough for smooth movement, and few enough not to slow down the page.
 const FRAME_RATE: f64 = 15.0;
 /// Maximum length of a clip, in milliseconds.
-const LENGTH_MAX: f64 = 60_000.0;
+const LENGTH_MAX_MILLIS: f64 = 60_000.0;
 /// Maximum time that one frame adds to the length of the clip, in milliseconds. If more time has passed since
 /// the previous frame, the browser delayed the frame.
-const FRAME_MAX: f64 = 250.0;
+const FRAME_MAX_MILLIS: f64 = 250.0;
 
 /// A clip that is being recorded. Dropping the clip discards the recording.
 pub struct Clip {
@@ -107,7 +107,7 @@ impl Clip {
     /// picture of this frame.
     pub fn frame(&mut self, millis: f64) -> bool {
         if let Some(last) = self.last.replace(millis) {
-            self.length += (millis - last).clamp(0.0, FRAME_MAX);
+            self.length += (millis - last).clamp(0.0, FRAME_MAX_MILLIS);
         }
         let due = self.length - self.last_picture_at >= 1_000.0 / FRAME_RATE && !self.busy.get();
         if due {
@@ -123,7 +123,7 @@ impl Clip {
 
     /// Returns `true` if the clip has reached its maximum length.
     pub fn is_full(&self) -> bool {
-        self.length >= LENGTH_MAX
+        self.length >= LENGTH_MAX_MILLIS
     }
 
     /// Draws a picture onto the canvas, scaled to fit, as soon as the browser has loaded it.

@@ -42,20 +42,20 @@ impl Import {
         }
     }
 
-    /// `watches` is `true` if the page watches a real cluster.
+    /// `is_watching` is `true` if the page watches a real cluster.
     #[inline(never)]
-    pub fn update(&mut self, msg: Msg, lab: &mut Lab, watches: bool) -> Reply {
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab, is_watching: bool) -> Reply {
         match msg {
             Msg::Dragged(dragged) => {
                 return Reply::render_if(std::mem::replace(&mut self.dragged, dragged) != dragged);
             }
             Msg::Dropped(files) => {
                 self.dragged = false;
-                self.read(files, lab, watches);
+                self.read(files, lab, is_watching);
             }
             Msg::FileChosen => {
                 if let Some(input) = self.input.cast::<HtmlInputElement>() {
-                    self.read(input.files(), lab, watches);
+                    self.read(input.files(), lab, is_watching);
                     // Clear the field. The browser reports a choice only if it differs from the previous one.
                     input.set_value("");
                 }
@@ -72,12 +72,12 @@ impl Import {
     }
 
     /// Reads a file. Reports an error if there is not exactly one file, or if it is too large.
-    fn read(&self, files: Option<FileList>, lab: &mut Lab, watches: bool) {
+    fn read(&self, files: Option<FileList>, lab: &mut Lab, is_watching: bool) {
         let Some(file) = files
             .filter(|files| files.length() == 1)
             .and_then(|files| files.get(0))
         else {
-            return lab.show_error(i18n::ONE_FILE);
+            return lab.show_error(i18n::ONLY_ONE_FILE);
         };
         #[allow(
             clippy::cast_possible_truncation,
@@ -85,7 +85,7 @@ impl Import {
             reason = "a number of bytes"
         )]
         let bytes = file.size() as u64;
-        if watches {
+        if is_watching {
             lab.notify(lab_texts::NO_OTHER_RUNS, None);
             return;
         }

@@ -20,7 +20,7 @@ pub enum Annotation {
     /// Set the note that people see when they open the link.
     Note(String),
     /// Add the current moment to the lesson.
-    Keep,
+    KeepMoment,
     /// Change the text of the moment with this index. An empty text removes the moment.
     SetText(usize, String),
     /// Play the moments as a lesson.
@@ -33,13 +33,13 @@ pub fn update(annotation: Annotation, lab: &mut Lab) -> Reply {
     match annotation {
         Annotation::Note(note) => lab.set_note(note),
         Annotation::SetText(number, says) => lab.set_moment_text(number, &says),
-        Annotation::Keep if lab.keep_moment() => {
+        Annotation::KeepMoment if lab.keep_moment() => {
             return Request::Confirm(words::moment_saved(lab.moments().len())).into();
         }
-        Annotation::Keep if lab.keeps_moments() => {
+        Annotation::KeepMoment if lab.keeps_moments() => {
             return Request::Confirm(words::MOMENT_IS_SAVED.to_owned()).into();
         }
-        Annotation::Keep => lab.show_error(words::no_more_moments(lab.moments().len())),
+        Annotation::KeepMoment => lab.show_error(words::no_more_moments(lab.moments().len())),
         Annotation::Play | Annotation::Save => {
             match lab.moments_as_lesson(&words::LESSON_TITLE, &words::LESSON_SUMMARY) {
                 Ok(text) if annotation == Annotation::Play => {
@@ -107,7 +107,7 @@ pub fn annotations_view(page: &Page, send: &Callback<Annotation>) -> Html {
             }
             <div class="actions">
                 <button type="button" class="button" data-command="keep-moment" disabled={!page.lab.keeps_moments()}
-                        onclick={on_click(Annotation::Keep)}>{ words::KEEP_MOMENT }</button>
+                        onclick={on_click(Annotation::KeepMoment)}>{ words::KEEP_MOMENT }</button>
                 <button type="button" class="button" data-command="play-moments" disabled={moments.is_empty()}
                         onclick={on_click(Annotation::Play)}>{ words::PLAY_MOMENTS }</button>
                 <button type="button" class="button" data-command="save-moments" disabled={moments.is_empty()}

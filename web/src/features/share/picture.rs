@@ -15,10 +15,10 @@ use web_sys::{
     HtmlImageElement, Node, Url, XmlSerializer,
 };
 
-const SVG: &str = "http://www.w3.org/2000/svg";
+const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
 
 /// CSS properties that are copied for visible lines and outlines.
-const STROKE: [&str; 5] = [
+const STROKE_PROPERTIES: [&str; 5] = [
     "stroke-width",
     "stroke-opacity",
     "stroke-dasharray",
@@ -169,7 +169,10 @@ fn inline_styles(copied: &Element, name: &str, of: &impl Fn(&str) -> String) -> 
     }
     if stroked {
         set(copied, "stroke", &stroke);
-        for (property, default) in STROKE.into_iter().zip(["1px", "1", "none", "butt", "miter"]) {
+        for (property, default) in STROKE_PROPERTIES
+            .into_iter()
+            .zip(["1px", "1", "none", "butt", "miter"])
+        {
             set_unless_default(copied, property, &of(property), default);
         }
         set_unless_default(copied, "paint-order", &of("paint-order"), "normal");
@@ -242,7 +245,7 @@ fn style(element: &Element) -> Option<CssStyleDeclaration> {
 }
 
 fn make(document: &Document, name: &str) -> Option<Element> {
-    document.create_element_ns(Some(SVG), name).ok()
+    document.create_element_ns(Some(SVG_NAMESPACE), name).ok()
 }
 
 fn add(document: &Document, parent: &Element, name: &str) -> Option<Element> {

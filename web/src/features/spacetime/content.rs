@@ -43,7 +43,7 @@ pub struct Spacetime {
     /// One dot for all events of a lane at an instant, ordered by time and lane.
     pub dots: Vec<Dot>,
     /// The user's actions, which are drawn across all lanes.
-    pub acts: Vec<(EventId, Instant)>,
+    pub user_actions: Vec<(EventId, Instant)>,
     pub now: Instant,
     /// The start of the diagram if earlier events are missing, because the journal has dropped them or there
     /// are too many. Otherwise zero.
@@ -143,7 +143,7 @@ impl Spacetime {
             lanes,
             message_lines,
             dots,
-            acts: collector.acts,
+            user_actions: collector.user_actions,
             now: cluster.now(),
             start_time,
             heartbeats_hidden,
@@ -246,7 +246,7 @@ fn first_event_from(journal: &Journal, at: Instant) -> EventId {
 struct Collector {
     message_lines: BTreeMap<MessageId, MessageLine>,
     dots: BTreeMap<(usize, Instant), Dot>,
-    acts: Vec<(EventId, Instant)>,
+    user_actions: Vec<(EventId, Instant)>,
 }
 
 impl Collector {
@@ -269,7 +269,7 @@ impl Collector {
                     message_line.along = 1.0;
                 }
             }
-            EventKind::Acted(_) if inside => self.acts.push((record.id, record.at)),
+            EventKind::Acted(_) if inside => self.user_actions.push((record.id, record.at)),
             _ => {}
         }
         let position = lane_of(record).and_then(|end| lanes.iter().position(|lane| lane.end == end));

@@ -9,9 +9,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent, WheelEvent};
 use yew::Callback;
 
-pub(super) fn wheel(art: &Element, send: &Callback<Msg>) -> Listener<WheelEvent> {
+pub(super) fn wheel(svg: &Element, send: &Callback<Msg>) -> Listener<WheelEvent> {
     let send = send.clone();
-    Listener::new(art, "wheel", move |event: WheelEvent| {
+    Listener::new(svg, "wheel", move |event: WheelEvent| {
         event.prevent_default();
         let msg = if event.ctrl_key() || event.meta_key() {
             Msg::Zoom(
@@ -29,12 +29,12 @@ pub(super) fn wheel(art: &Element, send: &Callback<Msg>) -> Listener<WheelEvent>
 type Finger = (i32, f64, f64);
 
 /// Handles touches: dragging scrolls the diagram, two fingers zoom it, and a tap picks an event.
-pub(super) fn touches(art: &Element, send: &Callback<Msg>) -> Vec<Listener<PointerEvent>> {
+pub(super) fn touches(svg: &Element, send: &Callback<Msg>) -> Vec<Listener<PointerEvent>> {
     let fingers: Rc<RefCell<Vec<Finger>>> = Rc::default();
     let tapped: Rc<RefCell<Option<Element>>> = Rc::default();
     let down = {
-        let (fingers, tapped, capture_target) = (Rc::clone(&fingers), Rc::clone(&tapped), art.clone());
-        Listener::new(art, "pointerdown", move |event: PointerEvent| {
+        let (fingers, tapped, capture_target) = (Rc::clone(&fingers), Rc::clone(&tapped), svg.clone());
+        Listener::new(svg, "pointerdown", move |event: PointerEvent| {
             let _ = capture_target.set_pointer_capture(event.pointer_id());
             let mut fingers = fingers.borrow_mut();
             let target = event
@@ -49,9 +49,9 @@ pub(super) fn touches(art: &Element, send: &Callback<Msg>) -> Vec<Listener<Point
         })
     };
     let moved = {
-        let (fingers, tapped, send, art) =
-            (Rc::clone(&fingers), Rc::clone(&tapped), send.clone(), art.clone());
-        Listener::new(&art.clone(), "pointermove", move |event: PointerEvent| {
+        let (fingers, tapped, send, svg) =
+            (Rc::clone(&fingers), Rc::clone(&tapped), send.clone(), svg.clone());
+        Listener::new(&svg.clone(), "pointermove", move |event: PointerEvent| {
             let mut fingers = fingers.borrow_mut();
             let Some(at) = fingers.iter().position(|finger| finger.0 == event.pointer_id()) else {
                 return;
@@ -61,7 +61,7 @@ pub(super) fn touches(art: &Element, send: &Callback<Msg>) -> Vec<Listener<Point
             let msg = match fingers.get(1 - at.min(1)).filter(|_| fingers.len() == 2) {
                 Some((_, other_x, other_y)) => {
                     let distance = |x: f64, y: f64| (x - other_x).hypot(y - other_y).max(1.0);
-                    let top = art.get_bounding_client_rect().top();
+                    let top = svg.get_bounding_client_rect().top();
                     Msg::Zoom(
                         distance(x, y) / distance(before.1, before.2),
                         Some((y + other_y) / 2.0 - top),
@@ -79,7 +79,7 @@ pub(super) fn touches(art: &Element, send: &Callback<Msg>) -> Vec<Listener<Point
     };
     let up = |kind: &'static str| {
         let (fingers, tapped, send) = (Rc::clone(&fingers), Rc::clone(&tapped), send.clone());
-        Listener::new(art, kind, move |event: PointerEvent| {
+        Listener::new(svg, kind, move |event: PointerEvent| {
             fingers
                 .borrow_mut()
                 .retain(|finger| finger.0 != event.pointer_id());

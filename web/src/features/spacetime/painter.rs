@@ -6,10 +6,10 @@
 use crate::features::spacetime::content::{Chart, Dot, LaneState, MessageLine, Segment, Spacetime, Weight};
 use crate::features::spacetime::texts;
 use crate::i18n::message as message_text;
-use crate::lab::cause::{Highlights, Picked};
+use crate::lab::cause::{Highlights, PickedEvent};
 use crate::stage::message::{class, shape};
 use crate::stage::scene::hue;
-use crate::stage::svg::{Drawn, add, make, push_number, set, set_flag, set_number};
+use crate::stage::svg::{LastDrawn, add, make, push_number, set, set_flag, set_number};
 use crate::ui::geometry::{Point, decimal};
 use raft_sim::{Endpoint, EventId, Instant, Role};
 use std::collections::BTreeMap;
@@ -25,12 +25,12 @@ pub struct Diagram {
     layers: [Element; 4],
     names: Element,
     now: Element,
-    lanes: Drawn<(Vec<(String, bool)>, i64)>,
-    ticks: Vec<(Element, Drawn<(i64, String)>)>,
+    lanes: LastDrawn<(Vec<(String, bool)>, i64)>,
+    ticks: Vec<(Element, LastDrawn<(i64, String)>)>,
     mark_svgs: BTreeMap<Key, MarkSvg>,
     /// The width, a hash of the scale and the origin, and the number of lanes. If one changes, every mark is
     /// redrawn.
-    frame: Drawn<(i64, i64, usize)>,
+    frame: LastDrawn<(i64, i64, usize)>,
     origin: Instant,
     round: u64,
     text: String,
@@ -52,7 +52,7 @@ struct MarkSvg {
     group: Element,
     paths: Vec<Element>,
     mark: Option<Mark>,
-    flags: Drawn<(bool, bool, bool)>,
+    flags: LastDrawn<(bool, bool, bool)>,
     round: u64,
 }
 
@@ -70,7 +70,7 @@ impl Diagram {
         let now = add(&svg, "path", "st-now");
         let names = add(&svg, "g", "st-names");
         let ticks = (0..60)
-            .map(|_| (add(&ticks, "g", "st-tick"), Drawn::nothing()))
+            .map(|_| (add(&ticks, "g", "st-tick"), LastDrawn::nothing()))
             .collect();
         Self {
             svg,
@@ -78,10 +78,10 @@ impl Diagram {
             layers,
             names,
             now,
-            lanes: Drawn::nothing(),
+            lanes: LastDrawn::nothing(),
             ticks,
             mark_svgs: BTreeMap::new(),
-            frame: Drawn::nothing(),
+            frame: LastDrawn::nothing(),
             origin: Instant::ZERO,
             round: 0,
             text: String::new(),
@@ -98,7 +98,7 @@ impl Diagram {
         view: &Spacetime,
         chart: &Chart,
         highlights: &Highlights,
-        picked: Option<&Picked>,
+        picked: Option<&PickedEvent>,
     ) {
         self.round += 1;
         set(&self.svg, "aria-label", &texts::SPACETIME_LABEL);
@@ -118,7 +118,7 @@ impl Diagram {
                 (is_highlighted, true, false),
             );
         }
-        for (event, at) in &view.acts {
+        for (event, at) in &view.user_actions {
             let state = state(highlights, picked, &[*event], *event);
             self.mark((1, event.0, 0), Mark::Act(*at, *event), chart, offset, state);
         }
@@ -141,8 +141,11 @@ impl Diagram {
             self.dot(dot, chart, offset, state);
         }
         let round = self.round;
-        for (_, art) in self.mark_svgs.extract_if(.., |_, art| art.round != round) {
-            art.group.remove();
+        for (_, mark_svg) in self
+            .mark_svgs
+            .extract_if(.., |_, mark_svg| mark_svg.round != round)
+        {
+            mark_svg.group.remove();
         }
     }
 
@@ -165,7 +168,9 @@ impl Diagram {
             view.lanes.len(),
         );
         if self.frame.changes_to(frame) {
-            self.mark_svgs.values_mut().for_each(|art| art.mark = None);
+            self.mark_svgs
+                .values_mut()
+                .for_each(|mark_svg| mark_svg.mark = None);
         }
         self.text.clear();
         self.text.push_str("translate(0 ");
@@ -228,19 +233,19 @@ impl Diagram {
     /// Draws a mark, if it is new or has changed.
     fn mark(&mut self, key: Key, mark: Mark, chart: &Chart, offset: f64, flags: (bool, bool, bool)) {
         let layer = &self.layers[usize::from(key.0)];
-        let art = self
+        let mark_svg = self
             .mark_svgs
             .entry(key)
             .or_insert_with(|| MarkSvg::new(layer, &mark));
-        art.round = self.round;
-        if art.mark.as_ref() != Some(&mark) {
-            art.draw(&mark, chart, offset);
-            art.mark = Some(mark);
+        mark_svg.round = self.round;
+        if mark_svg.mark.as_ref() != Some(&mark) {
+            mark_svg.draw(&mark, chart, offset);
+            mark_svg.mark = Some(mark);
         }
-        if art.flags.changes_to(flags) {
-            set_flag(&art.group, "data-lit", flags.0);
-            set_flag(&art.group, "data-caused", flags.1);
-            set_flag(&art.group, "data-picked", flags.2);
+        if mark_svg.flags.changes_to(flags) {
+            set_flag(&mark_svg.group, "data-lit", flags.0);
+            set_flag(&mark_svg.group, "data-caused", flags.1);
+            set_flag(&mark_svg.group, "data-picked", flags.2);
         }
     }
 }
@@ -255,7 +260,7 @@ impl Default for Diagram {
 /// event, and it contains the picked event.
 fn state(
     highlights: &Highlights,
-    picked: Option<&Picked>,
+    picked: Option<&PickedEvent>,
     events: &[EventId],
     main: EventId,
 ) -> (bool, bool, bool) {
@@ -286,7 +291,7 @@ impl MarkSvg {
             group,
             paths,
             mark: None,
-            flags: Drawn::nothing(),
+            flags: LastDrawn::nothing(),
             round: 0,
         }
     }

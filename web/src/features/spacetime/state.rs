@@ -222,7 +222,7 @@ impl DiagramPanel {
         let emit = |msg: fn() -> Msg| self.send.reform(move |()| msg());
         html! {
             <SpacetimePanel
-                art={self.diagram.element().clone()} host={self.host.clone()}
+                svg={self.diagram.element().clone()} host={self.host.clone()}
                 picked={picked.clone()} follows={page.lab.cause().look.until.is_none()}
                 heartbeats_hidden={self.view.heartbeats_hidden} wide={(!page.layout.compact).then_some(self.wide)}
                 onzoom={self.send.reform(|factor| Msg::Zoom(factor, None))}

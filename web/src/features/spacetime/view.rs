@@ -2,7 +2,7 @@
 
 use crate::features::spacetime::texts;
 use crate::i18n;
-use crate::lab::cause::Picked;
+use crate::lab::cause::PickedEvent;
 use crate::lab::story::feed::Line;
 use crate::ui::format::{seconds, with_capital};
 use crate::ui::icons::Icon;
@@ -17,13 +17,13 @@ pub struct PickedView {
     /// The picked event, followed by the other events of the same dot.
     pub lines: Vec<Rc<Line>>,
     /// The picked event, with its highlighted causes or effects.
-    pub picked: Option<Picked>,
+    pub picked: Option<PickedEvent>,
 }
 
 #[derive(Properties, PartialEq)]
 pub struct SpacetimeProps {
     /// The SVG element that the painter draws in.
-    pub art: Element,
+    pub svg: Element,
     /// The element that contains the diagram.
     pub host: NodeRef,
     pub picked: Rc<PickedView>,
@@ -66,7 +66,7 @@ pub fn SpacetimePanel(props: &SpacetimeProps) -> Html {
                 }
                 if props.heartbeats_hidden { <span class="quiet">{ texts::HEARTBEATS_HIDDEN }</span> }
             </div>
-            <div class="st-host" ref={props.host.clone()}>{ Html::VRef(props.art.clone().into()) }</div>
+            <div class="st-host" ref={props.host.clone()}>{ Html::VRef(props.svg.clone().into()) }</div>
             <div class="st-said" aria-live="polite" data-picked="">{ picked_details(props) }</div>
         </div>
     }

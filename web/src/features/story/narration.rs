@@ -12,7 +12,7 @@ const INTERVAL_MILLIS: f64 = 1_000.0;
 /// The period in which recent events are counted, in milliseconds.
 const RATE_WINDOW_MILLIS: f64 = 5_000.0;
 /// The maximum number of events in that period. If there are more, they are not narrated.
-const EVENTS_MAX: usize = 5;
+const EVENTS_PER_WINDOW_MAX: usize = 5;
 /// The maximum number of events in one sentence.
 const EVENTS_PER_SENTENCE: usize = 3;
 
@@ -40,7 +40,7 @@ impl Narrator {
         let mut new = Vec::new();
         let mut newest = None;
         // When a line reports something new, it gets a newer event. The line is then narrated again.
-        for line in lines.iter().take(2 * EVENTS_MAX) {
+        for line in lines.iter().take(2 * EVENTS_PER_WINDOW_MAX) {
             newest = newest.max(Some(line.event));
             if Some(line.event) > self.last_event {
                 new.push(line.title());
@@ -66,7 +66,7 @@ impl Narrator {
         if self.said.is_some_and(|said| now - said < INTERVAL_MILLIS) {
             return None;
         }
-        if self.recent.len() > EVENTS_MAX {
+        if self.recent.len() > EVENTS_PER_WINDOW_MAX {
             self.waiting.clear();
             if std::mem::replace(&mut self.too_fast, true) {
                 return None;

@@ -13,17 +13,17 @@ const LANES_MAX: usize = 3;
 /// The minimum overlap of two leaders that get separate lanes, in simulated microseconds. Shorter overlaps
 /// are common, because an old leader learns of its successor a few milliseconds later. Separate lanes for
 /// them would make the timeline flicker.
-const FORK_MIN: u64 = 10_000;
+const LEADER_OVERLAP_MIN_MICROS: u64 = 10_000;
 /// The minimum length of a fork (a period with several leaders), as a fraction of the timeline. Shorter forks
 /// are not drawn, because their bars would consist only of bends.
-const FORK_WIDTH_MIN: f64 = 0.04;
-/// The largest value of [`Bar::reached`]. That value only decides how much room a label has, and every label
-/// fits into a quarter of the timeline. The limit and the rounding to `REACHED_STEPS` keep `reached` constant
+const LEADER_OVERLAP_WIDTH_MIN: f64 = 0.04;
+/// The largest value of [`Bar::elapsed_width`]. That value only decides how much room a label has, and every label
+/// fits into a quarter of the timeline. The limit and the rounding to `ELAPSED_WIDTH_STEPS` keep `elapsed_width` constant
 /// for many frames while the run plays, so that the timeline is not redrawn in every frame.
-const REACHED_MAX: f64 = 0.25;
-const REACHED_STEPS: f64 = 64.0;
+const ELAPSED_WIDTH_MAX: f64 = 0.25;
+const ELAPSED_WIDTH_STEPS: f64 = 64.0;
 /// The maximum number of items of each kind to draw. More of them would overlap.
-const DRAWN_MAX: usize = 400;
+const DRAWN_ITEMS_MAX: usize = 400;
 /// The number of leaders to check that were elected before the visible part of the timeline. Their bars may
 /// extend into the visible part. The latest ones are checked.
 const EARLIER_LEADERS_MAX: usize = 16;
@@ -35,15 +35,15 @@ pub struct TimelineView {
     /// Start and end of the visible part as fractions of the whole timeline. `None` if the whole timeline is
     /// visible.
     pub part: Option<(f64, f64)>,
-    pub bands: Vec<Band>,
+    pub bands: Vec<TermBand>,
     pub bars: Vec<Bar>,
     pub ticks: Vec<Tick>,
-    pub flags: Vec<Flag>,
+    pub flags: Vec<ViolationFlag>,
 }
 
 /// The band of a term, which ends where the next term begins.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Band {
+pub struct TermBand {
     pub from: f64,
     pub to: f64,
     pub term: u64,
@@ -55,8 +55,8 @@ pub struct Bar {
     pub from: f64,
     pub to: f64,
     /// The length of the bar up to the end of the run, as a fraction of the timeline. Rounded down to a
-    /// multiple of 1/64, and at most `REACHED_MAX`.
-    pub reached: f64,
+    /// multiple of 1/64, and at most `ELAPSED_WIDTH_MAX`.
+    pub elapsed_width: f64,
     /// The lanes that the bar passes through, each with the position where it begins.
     pub lanes: Vec<(f64, Lane)>,
     pub term: u64,
@@ -66,11 +66,11 @@ pub struct Bar {
 
 impl Bar {
     /// Returns the position up to which the bar has room for its label: the end of the bar or of the run,
-    /// whichever is earlier. If `reached` is `REACHED_MAX`, every label fits, so the exact end of the run
+    /// whichever is earlier. If `elapsed_width` is `ELAPSED_WIDTH_MAX`, every label fits, so the exact end of the run
     /// does not matter.
     pub fn label_limit(&self) -> f64 {
-        if self.reached < REACHED_MAX {
-            self.from + self.reached
+        if self.elapsed_width < ELAPSED_WIDTH_MAX {
+            self.from + self.elapsed_width
         } else {
             self.to
         }
@@ -99,13 +99,13 @@ pub struct Tick {
     /// The label below the mark: a command, `split`, or nothing.
     pub text: String,
     /// True if the action split the network.
-    pub splits: bool,
+    pub is_partition: bool,
     pub title: String,
 }
 
 /// A flag at the time when an invariant was violated.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Flag {
+pub struct ViolationFlag {
     pub at: f64,
     pub event: EventId,
     pub title: String,
@@ -113,20 +113,20 @@ pub struct Flag {
 
 /// Returns the indices of the items to draw. `items` must be sorted by time. If too many items are
 /// visible, some are skipped at regular intervals.
-fn drawn<T>(shown: Span, items: &[T], at: impl Fn(&T) -> Instant) -> Vec<usize> {
+fn indices_to_draw<T>(shown: Span, items: &[T], at: impl Fn(&T) -> Instant) -> Vec<usize> {
     let first = items.partition_point(|item| at(item) < shown.from);
     let last = items.partition_point(|item| at(item) <= shown.to);
-    if last - first <= DRAWN_MAX {
+    if last - first <= DRAWN_ITEMS_MAX {
         return (first..last).collect();
     }
     let width = shown.to.0 - shown.from.0;
-    let mut drawn: Vec<usize> = (0..=DRAWN_MAX as u64)
-        .map(|step| Instant(shown.from.0 + width / DRAWN_MAX as u64 * step))
+    let mut indices_to_draw: Vec<usize> = (0..=DRAWN_ITEMS_MAX as u64)
+        .map(|step| Instant(shown.from.0 + width / DRAWN_ITEMS_MAX as u64 * step))
         .map(|from| items.partition_point(|item| at(item) < from))
         .filter(|number| *number < last)
         .collect();
-    drawn.dedup();
-    drawn
+    indices_to_draw.dedup();
+    indices_to_draw
 }
 
 /// Returns the timeline of the lab's run.
@@ -140,7 +140,7 @@ impl TimelineView {
         let at = |instant| shown.position(instant);
         let clamped = |instant| at(instant).clamp(0.0, 1.0);
         // Add the last term that began before the visible part, because it lasts into that part.
-        let mut terms = drawn(shown, &timeline.terms, |(from, _)| *from);
+        let mut terms = indices_to_draw(shown, &timeline.terms, |(from, _)| *from);
         let before = timeline.terms.partition_point(|(from, _)| *from < shown.from);
         before
             .checked_sub(1)
@@ -150,7 +150,7 @@ impl TimelineView {
             let (from, term) = timeline.terms[*number];
             let next = terms.get(position + 1).map(|next| timeline.terms[*next].0);
             let (from, to) = (clamped(from), next.map_or(1.0, clamped));
-            Band {
+            TermBand {
                 from,
                 to,
                 term: term.0,
@@ -162,22 +162,24 @@ impl TimelineView {
             reign.to.is_none_or(|to| to > shown.from)
         });
         let reigns: Vec<&Reign> = earlier
-            .chain(drawn(shown, &timeline.reigns, |reign| reign.from))
+            .chain(indices_to_draw(shown, &timeline.reigns, |reign| reign.from))
             .map(|number| &timeline.reigns[number])
             .collect();
-        let forks = forks(&reigns, &timeline.terms, end);
-        let forks: Vec<Fork> = forks
+        let overlaps = overlaps(&reigns, &timeline.terms, end);
+        let overlaps: Vec<LeaderOverlap> = overlaps
             .into_iter()
-            .filter(|fork| clamped(fork.to.min(end)) - clamped(fork.from) >= FORK_WIDTH_MIN)
+            .filter(|overlap| {
+                clamped(overlap.to.min(end)) - clamped(overlap.from) >= LEADER_OVERLAP_WIDTH_MIN
+            })
             .collect();
         let bars = reigns.iter().enumerate().map(|(number, reign)| {
             let (from, to) = (clamped(reign.from), reign.to.map_or(1.0, clamped));
-            let reached = (to.min(clamped(end)) - from).clamp(0.0, REACHED_MAX);
-            let lanes = lanes(number, reign, &forks);
+            let elapsed_width = (to.min(clamped(end)) - from).clamp(0.0, ELAPSED_WIDTH_MAX);
+            let lanes = lanes(number, reign, &overlaps);
             Bar {
                 from,
                 to,
-                reached: (reached * REACHED_STEPS).floor() / REACHED_STEPS,
+                elapsed_width: (elapsed_width * ELAPSED_WIDTH_STEPS).floor() / ELAPSED_WIDTH_STEPS,
                 lanes: lanes
                     .into_iter()
                     .map(|(from, lane)| (clamped(from), lane))
@@ -188,21 +190,21 @@ impl TimelineView {
             }
         });
         let timed = |at: Instant, what: &str| format!("{}: {what}", seconds(at));
-        let ticks = drawn(shown, &timeline.actions, |done| done.stamp.at);
+        let ticks = indices_to_draw(shown, &timeline.actions, |done| done.stamp.at);
         let ticks = ticks.into_iter().map(|number| {
             let Stamped { stamp, action } = &timeline.actions[number];
             Tick {
                 at: at(stamp.at),
                 action: number,
                 text: texts::mark(action),
-                splits: matches!(action, Action::Partition { .. }),
+                is_partition: matches!(action, Action::Partition { .. }),
                 title: timed(stamp.at, &i18n::action(action)),
             }
         });
         let flags = flags(timeline)
             .into_iter()
             .filter(|(instant, _, _)| (shown.from..=shown.to).contains(instant));
-        let flags = flags.map(|(instant, event, invariant)| Flag {
+        let flags = flags.map(|(instant, event, invariant)| ViolationFlag {
             at: at(instant),
             event,
             title: timed(instant, &i18n::broken(i18n::invariant_name(invariant))),
@@ -233,7 +235,7 @@ fn flags(timeline: &Timeline) -> Vec<(Instant, EventId, Invariant)> {
 
 /// A period with several leaders, each of which has a separate lane.
 #[derive(Debug)]
-struct Fork {
+struct LeaderOverlap {
     from: Instant,
     to: Instant,
     /// The leaders of this period, as indices into `reigns`, each with its lane number.
@@ -245,27 +247,27 @@ struct Fork {
 /// Returns the periods with several leaders. `reigns` must be sorted by start. A period starts when the later
 /// leader's term begins, which is before that leader is elected, because the nodes are in different terms
 /// from then on.
-fn forks(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<Fork> {
+fn overlaps(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<LeaderOverlap> {
     let until = |reign: &Reign| reign.to.unwrap_or(end).min(end);
     let term_start = |term: Term| {
         let position = terms.partition_point(|(_, other)| *other < term);
         terms.get(position).map(|(at, _)| *at)
     };
-    let mut forks: Vec<Fork> = Vec::new();
+    let mut overlaps: Vec<LeaderOverlap> = Vec::new();
     // The earlier reign that ends last. If the next reign overlaps with any earlier one, it overlaps with
     // this one.
     let mut longest: Option<&Reign> = None;
     for reign in reigns {
         if let Some(earlier) = longest {
             let to = until(earlier).min(until(reign));
-            if to.since(reign.from).0 >= FORK_MIN {
+            if to.since(reign.from).0 >= LEADER_OVERLAP_MIN_MICROS {
                 let open = earlier.to.is_none() && reign.to.is_none();
                 let to = if open { Instant(u64::MAX) } else { to };
                 let from = term_start(reign.term).map_or(reign.from, |at| at.min(reign.from));
                 let from = from.max(earlier.from);
-                match forks.last_mut().filter(|last| from <= last.to) {
+                match overlaps.last_mut().filter(|last| from <= last.to) {
                     Some(last) => last.to = last.to.max(to),
-                    None => forks.push(Fork {
+                    None => overlaps.push(LeaderOverlap {
                         from,
                         to,
                         members: Vec::new(),
@@ -278,16 +280,16 @@ fn forks(reigns: &[&Reign], terms: &[(Instant, Term)], end: Instant) -> Vec<Fork
             longest = Some(reign);
         }
     }
-    for fork in &mut forks {
-        fork.fill(reigns);
+    for overlap in &mut overlaps {
+        overlap.assign_lanes(reigns);
     }
-    forks
+    overlaps
 }
 
-impl Fork {
+impl LeaderOverlap {
     /// Gives each leader the first lane that is free when it is elected. If all [`LANES_MAX`] lanes are
     /// taken, the leader shares the last lane.
-    fn fill(&mut self, reigns: &[&Reign]) {
+    fn assign_lanes(&mut self, reigns: &[&Reign]) {
         // The time at which each lane becomes free.
         let mut taken: Vec<Instant> = Vec::new();
         for (number, reign) in reigns.iter().enumerate() {
@@ -309,22 +311,22 @@ impl Fork {
 }
 
 /// Returns the lanes of a leader's bar, each with the time at which the bar enters it.
-fn lanes(number: usize, reign: &Reign, forks: &[Fork]) -> Vec<(Instant, Lane)> {
+fn lanes(number: usize, reign: &Reign, overlaps: &[LeaderOverlap]) -> Vec<(Instant, Lane)> {
     let mut lanes = vec![(reign.from, Lane::WHOLE)];
-    for fork in forks {
-        let Some((_, lane)) = fork.members.iter().find(|(member, _)| *member == number) else {
+    for overlap in overlaps {
+        let Some((_, lane)) = overlap.members.iter().find(|(member, _)| *member == number) else {
             continue;
         };
         let lane = Lane {
             number: *lane,
-            count: fork.count,
+            count: overlap.count,
         };
-        if fork.from <= reign.from {
+        if overlap.from <= reign.from {
             lanes.clear();
         }
-        lanes.push((fork.from.max(reign.from), lane));
-        if reign.to.is_none_or(|to| to > fork.to) && fork.to != Instant(u64::MAX) {
-            lanes.push((fork.to, Lane::WHOLE));
+        lanes.push((overlap.from.max(reign.from), lane));
+        if reign.to.is_none_or(|to| to > overlap.to) && overlap.to != Instant(u64::MAX) {
+            lanes.push((overlap.to, Lane::WHOLE));
         }
     }
     lanes
@@ -374,7 +376,7 @@ mod tests {
         };
         let end = Instant(100_000_000);
         let whole = TimelineView::of(&timeline, Span::whole(end), end);
-        assert!(whole.ticks.len() <= DRAWN_MAX + 1 && whole.bands.len() <= DRAWN_MAX + 2);
+        assert!(whole.ticks.len() <= DRAWN_ITEMS_MAX + 1 && whole.bands.len() <= DRAWN_ITEMS_MAX + 2);
         assert_eq!(whole.part, None);
         let span = Span {
             from: Instant(20_000_000),

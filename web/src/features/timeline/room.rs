@@ -9,7 +9,7 @@ const CHAR_WIDTH: f64 = 6.3;
 /// Space between two texts, or between a text and the end of its bar, in pixels.
 const GAP: f64 = 6.0;
 /// Space between the start of a bar and its text, in pixels. It is needed because the bar has a round end.
-pub const INDENT: f64 = 7.0;
+pub const LABEL_INDENT: f64 = 7.0;
 
 /// The timeline's labels, shortened if there is little room. A label that still does not fit is empty.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -44,7 +44,7 @@ impl FittedLabels {
 fn marks(ticks: &[Tick], width: f64) -> Vec<bool> {
     let mut taken: Vec<(f64, f64)> = Vec::new();
     let mut fits = vec![false; ticks.len()];
-    for splits in [true, false] {
+    for is_partition in [true, false] {
         for (tick, fits) in ticks.iter().zip(&mut fits) {
             let (middle, half) = (tick.at * width, text_width(&tick.text) / 2.0);
             let (from, to) = (middle - half, middle + half);
@@ -53,7 +53,7 @@ fn marks(ticks: &[Tick], width: f64) -> Vec<bool> {
                     .iter()
                     .all(|(left, right)| to + GAP <= *left || right + GAP <= from)
             };
-            if tick.splits == splits && !tick.text.is_empty() && free() {
+            if tick.is_partition == is_partition && !tick.text.is_empty() && free() {
                 taken.push((from, to));
                 *fits = true;
             }
@@ -68,7 +68,7 @@ fn name(bar: &Bar, width: f64) -> (usize, String) {
     let ends = bar.lanes.iter().skip(1).map(|(from, _)| *from);
     let lane_widths = bar.lanes.iter().zip(ends.chain([bar.to]));
     let lane_widths =
-        lane_widths.map(|((from, _), to)| (to.min(bar.label_limit()) - from) * width - INDENT - GAP);
+        lane_widths.map(|((from, _), to)| (to.min(bar.label_limit()) - from) * width - LABEL_INDENT - GAP);
     let lane_widths: Vec<f64> = lane_widths.collect();
     let names = [texts::leads(&bar.name), bar.name.clone()];
     let mut fitting = names.into_iter().filter_map(|name| {
@@ -86,9 +86,9 @@ fn text_width(text: &str) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::features::timeline::content::{Band, Lane};
+    use crate::features::timeline::content::{Lane, TermBand};
 
-    fn bar(from: f64, reached: f64, lanes: &[(f64, usize)]) -> Bar {
+    fn bar(from: f64, elapsed_width: f64, lanes: &[(f64, usize)]) -> Bar {
         let lane = |(from, number): &(f64, usize)| {
             let lane = Lane {
                 number: *number,
@@ -99,7 +99,7 @@ mod tests {
         Bar {
             from,
             to: 1.0,
-            reached,
+            elapsed_width,
             lanes: lanes.iter().map(lane).collect(),
             term: 1,
             name: "B".to_owned(),
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn term_label_is_shortened_to_its_number_in_a_narrow_band() {
-        let band = |from, to, term| Band { from, to, term };
+        let band = |from, to, term| TermBand { from, to, term };
         let view = TimelineView {
             bands: vec![
                 band(0.0, 0.2, 0),
@@ -129,7 +129,7 @@ mod tests {
             at,
             action: 0,
             text: text.to_owned(),
-            splits: text == "split",
+            is_partition: text == "split",
             title: String::new(),
         };
         let view = TimelineView {

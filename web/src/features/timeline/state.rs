@@ -31,14 +31,14 @@ pub fn update(msg: Msg, lab: &mut Lab) {
     }
 }
 
-/// Runs a command about time. `watches` is `true` if the page watches a real cluster.
-pub fn command(command: Command, lab: &mut Lab, watches: bool) {
+/// Runs a command about time. `is_watching` is `true` if the page watches a real cluster.
+pub fn command(command: Command, lab: &mut Lab, is_watching: bool) {
     match command {
         Command::Play => lab.play(!lab.playing()),
         Command::Step => lab.step(),
         Command::StepBack => lab.step_back(),
         Command::Start => lab.seek(Instant::ZERO),
-        Command::Live if !watches => lab.seek(lab.end()),
+        Command::Live if !is_watching => lab.seek(lab.end()),
         Command::Live | Command::GoLive => lab.go_live(),
         Command::Jump(to, direction) => lab.jump(to, direction),
         Command::ZoomIn => lab.zoom_by(0.5),

@@ -8,7 +8,7 @@ use raft_sim::kv::ClientRequest;
 use raft_sim::{Action, EntryText};
 
 /// The maximum length of a command in a label, in characters. Longer commands are shortened.
-const COMMAND_MAX: usize = 9;
+const COMMAND_CHARS_MAX: usize = 9;
 
 pub fn leads(name: &str) -> String {
     say!("{name} leads", "Leader {name}")
@@ -32,9 +32,9 @@ pub fn mark(action: &Action) -> String {
     match action {
         Action::Submit { command, .. } => match ClientRequest::parse(command) {
             Ok(ClientRequest::Command(command)) => {
-                shortened(&short(&EntryText::Command(command)), COMMAND_MAX)
+                shortened(&short(&EntryText::Command(command)), COMMAND_CHARS_MAX)
             }
-            _ => shortened(command, COMMAND_MAX),
+            _ => shortened(command, COMMAND_CHARS_MAX),
         },
         Action::Partition { .. } => SPLIT.to_owned(),
         _ => String::new(),

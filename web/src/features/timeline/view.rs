@@ -1,9 +1,9 @@
 //! The timeline component. yew renders it when the run changes; the playhead and the clock are updated in
 //! every frame without yew.
 
-use crate::browser::listen::SizeWatch;
-use crate::features::timeline::content::{Band, Bar, Flag, Lane, Tick, TimelineView};
-use crate::features::timeline::room::{FittedLabels, INDENT};
+use crate::browser::listen::SizeObserver;
+use crate::features::timeline::content::{Bar, Lane, TermBand, Tick, TimelineView, ViolationFlag};
+use crate::features::timeline::room::{FittedLabels, LABEL_INDENT};
 use crate::i18n;
 use crate::lab::span::Span;
 use crate::lab::time::Zoom;
@@ -24,14 +24,14 @@ pub struct Playhead {
     /// The playhead, a vertical line at the current time.
     pub line: NodeRef,
     /// The shading of the time after the end of the run.
-    pub beyond: NodeRef,
+    pub future_shading: NodeRef,
     pub clock: NodeRef,
     drawn: Rc<Positions>,
 }
 
 /// The number of steps between the two ends of the timeline. The playhead moves in whole steps, each about
 /// half a pixel wide.
-const STEPS: f64 = 2_000.0;
+const PLAYHEAD_STEPS: f64 = 2_000.0;
 
 /// An element and the position, in steps, at which it was last drawn.
 type Position = Option<(Option<Node>, i32)>;
@@ -40,7 +40,7 @@ type Position = Option<(Option<Node>, i32)>;
 #[derive(Default, PartialEq)]
 struct Positions {
     line: RefCell<Position>,
-    beyond: RefCell<Position>,
+    future_shading: RefCell<Position>,
 }
 
 impl Playhead {
@@ -50,7 +50,7 @@ impl Playhead {
         // is skipped.
         let shift = |node: &NodeRef, drawn: &RefCell<Position>, part: f64| {
             #[allow(clippy::cast_possible_truncation, reason = "a part of the timeline")]
-            let steps = (part * STEPS).round() as i32;
+            let steps = (part * PLAYHEAD_STEPS).round() as i32;
             let position = Some((node.get(), steps));
             if *drawn.borrow() != position
                 && let Some(element) = node.cast::<HtmlElement>()
@@ -58,7 +58,7 @@ impl Playhead {
                 drawn.replace(position);
                 let _ = element.style().set_property(
                     "transform",
-                    &format!("translateX({})", percent(f64::from(steps) / STEPS)),
+                    &format!("translateX({})", percent(f64::from(steps) / PLAYHEAD_STEPS)),
                 );
             }
         };
@@ -74,8 +74,8 @@ impl Playhead {
         }
         shift(&self.line, &self.drawn.line, here.clamp(0.0, 1.0));
         shift(
-            &self.beyond,
-            &self.drawn.beyond,
+            &self.future_shading,
+            &self.drawn.future_shading,
             shown.position(end).clamp(0.0, 1.0),
         );
     }
@@ -137,8 +137,8 @@ const WHEEL_ZOOM_FACTOR: f64 = 1.25;
 const STRIP_TOP: f64 = 67.0;
 /// The vertical position and the height of the bands, in pixels. They must match `.timeline-frame` in
 /// style.css. The labels of terms are above the bands, those of commands below.
-const TOP: f64 = 16.0;
-const HEIGHT: f64 = 32.0;
+const BAND_TOP: f64 = 16.0;
+const BAND_HEIGHT: f64 = 32.0;
 /// The horizontal distance over which a bar bends on each side of a lane change, in pixels.
 const BEND_WIDTH: f64 = 8.0;
 
@@ -151,7 +151,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         use_effect_with((), move |()| {
             let watch = slider.cast::<Element>().map(|slider| {
                 let element = slider.clone();
-                SizeWatch::new(&slider, move || width.set(f64::from(element.client_width())))
+                SizeObserver::new(&slider, move || width.set(f64::from(element.client_width())))
             });
             move || drop(watch)
         });
@@ -184,10 +184,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             let Some(part) = fraction_of(event.client_x()).filter(|_| event.button() == 0) else {
                 return;
             };
-            if let Some(broken) = named(&event, "data-flag") {
+            if let Some(broken) = number_attribute(&event, "data-flag") {
                 return onevent.emit(EventId(broken));
             }
-            if let Some(action) = named(&event, "data-action") {
+            if let Some(action) = number_attribute(&event, "data-action") {
                 return onaction.emit(usize::try_from(action).unwrap_or(usize::MAX));
             }
             if let Some(slider) = slider.cast::<Element>() {
@@ -226,7 +226,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 [(_, one), (_, two)] => {
                     let other = if which == 0 { two } else { one };
                     let times = (before - other).abs() / (part - other).abs().max(0.01);
-                    onzoom.emit(Zoom::About {
+                    onzoom.emit(Zoom::ScaleAround {
                         position: other,
                         times,
                     });
@@ -260,7 +260,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 } else {
                     1.0 / WHEEL_ZOOM_FACTOR
                 };
-                onzoom.emit(Zoom::About { position, times });
+                onzoom.emit(Zoom::ScaleAround { position, times });
             }
         })
     };
@@ -283,9 +283,9 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         <div class="timeline" ref={props.head.slider.clone()} data-timeline="" role="slider" tabindex="0"
              aria-label={i18n::TIMELINE} aria-valuemin="0" aria-valuenow="0" {onkeydown} {onpointerdown}
              {onwheel} data-zoomed={if zoomed { "true" } else { "false" }} {onpointermove} onpointerup={release.clone()} onpointercancel={release}>
-            <TimelineArt view={props.view.clone()} width={*width} />
+            <TimelineSvg view={props.view.clone()} width={*width} />
             <div class="timeline-head" aria-hidden="true">
-                <div class="timeline-frame"><div ref={props.head.beyond.clone()} class="beyond" /></div>
+                <div class="timeline-frame"><div ref={props.head.future_shading.clone()} class="beyond" /></div>
                 <div ref={props.head.line.clone()} class="head-place">
                     <svg class="head-sign" width="12" height="68" viewBox="-6 0 12 68">
                         <path class="head-line" d="M0 13V50" />
@@ -298,22 +298,22 @@ pub fn Timeline(props: &TimelineProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct TimelineArtProps {
+struct TimelineSvgProps {
     view: Rc<TimelineView>,
     width: f64,
 }
 
 /// The bands, bars, marks and flags, rendered only when one of them changes.
 #[component]
-fn TimelineArt(props: &TimelineArtProps) -> Html {
+fn TimelineSvg(props: &TimelineSvgProps) -> Html {
     let (view, width) = (&props.view, props.width);
     let fitting = FittedLabels::of(view, width);
     let x = |position: f64| pixels(position * width);
-    let band = |(band, name): (&Band, &String)| {
+    let band = |(band, name): (&TermBand, &String)| {
         html! {
             <>
-                <rect class="band" data-hue={hue(band.term).to_string()} x={x(band.from)} y={pixels(TOP)}
-                      width={x(band.to - band.from)} height={pixels(HEIGHT)} />
+                <rect class="band" data-hue={hue(band.term).to_string()} x={x(band.from)} y={pixels(BAND_TOP)}
+                      width={x(band.to - band.from)} height={pixels(BAND_HEIGHT)} />
                 if !name.is_empty() { <text class="band-label" x={pixels(band.from * width + 2.0)} y="11">{ name }</text> }
             </>
         }
@@ -321,10 +321,10 @@ fn TimelineArt(props: &TimelineArtProps) -> Html {
     let bars = view.bars.iter().zip(&fitting.bars);
     html! {
         <svg class="timeline-art" width="100%" height="100%" aria-hidden="true">
-            <rect class="timeline-paper" width="100%" y={pixels(TOP)} height={pixels(HEIGHT)} />
+            <rect class="timeline-paper" width="100%" y={pixels(BAND_TOP)} height={pixels(BAND_HEIGHT)} />
             { for view.bands.iter().zip(&fitting.bands).map(band) }
             { for view.bars.iter().map(|bar| lanes(bar, width)) }
-            { for view.ticks.iter().filter(|tick| tick.splits).map(|tick| html! {
+            { for view.ticks.iter().filter(|tick| tick.is_partition).map(|tick| html! {
                 <path class="split" d={format!("M{} 14V50", x(tick.at))} />
             }) }
             { for bars.map(|(shown, (lane, name))| bar(shown, *lane, name, width)) }
@@ -351,11 +351,11 @@ fn pixels(length: f64) -> String {
 #[allow(clippy::cast_precision_loss, reason = "a handful of lanes")]
 impl Lane {
     fn height(self) -> f64 {
-        HEIGHT / self.count as f64
+        BAND_HEIGHT / self.count as f64
     }
 
     fn top(self) -> f64 {
-        TOP + self.height() * self.number as f64
+        BAND_TOP + self.height() * self.number as f64
     }
 
     fn middle(self) -> f64 {
@@ -410,7 +410,7 @@ fn bar(bar: &Bar, named: usize, name: &str, width: f64) -> Html {
                 <title>{ &bar.title }</title>
             </path>
             if !name.is_empty() {
-                <text class="bar-name" x={pixels(at * width + INDENT + bend_offset)} y={pixels(lane.middle() + 3.5)}>{ name }</text>
+                <text class="bar-name" x={pixels(at * width + LABEL_INDENT + bend_offset)} y={pixels(lane.middle() + 3.5)}>{ name }</text>
             }
         </g>
     }
@@ -431,7 +431,7 @@ fn mark(tick: &Tick, named: bool, width: f64) -> Html {
 
 /// The flag of a violated invariant. Its hit area is wide enough for a finger, and starts below the labels of
 /// the terms so that it does not cover them.
-fn flag(flag: &Flag, width: f64) -> Html {
+fn flag(flag: &ViolationFlag, width: f64) -> Html {
     let at = flag.at * width;
     html! {
         <g class="flag" data-flag={flag.event.0.to_string()}>
@@ -444,8 +444,8 @@ fn flag(flag: &Flag, width: f64) -> Html {
 
 /// Returns the number in attribute `name` of the element under the pointer, or of its closest ancestor with
 /// that attribute.
-fn named(event: &PointerEvent, name: &str) -> Option<u64> {
+fn number_attribute(event: &PointerEvent, name: &str) -> Option<u64> {
     let target: Element = event.target()?.dyn_into().ok()?;
-    let named = target.closest(&format!("[{name}]")).ok()??;
-    named.get_attribute(name)?.parse().ok()
+    let element = target.closest(&format!("[{name}]")).ok()??;
+    element.get_attribute(name)?.parse().ok()
 }

@@ -24,7 +24,7 @@ pub(crate) fn challenge_view(
         .allowed
         .iter()
         .map(|kind| match kind {
-            Kind::Cut => format!("{} ({})", lab_texts::kind(*kind), words::CUTS_COST),
+            Kind::Cut => format!("{} ({})", lab_texts::kind(*kind), words::CUT_COST_NOTE),
             _ => lab_texts::kind(*kind).to_owned(),
         })
         .collect();
@@ -61,7 +61,7 @@ pub(crate) fn challenge_view(
             </div>
             <div class="course-buttons">
                 if !solved { <span class="course-moves">{ words::moves(moves, challenge.par) }</span> }
-                { button("course-again", words::AGAIN, if lost { "strong" } else { "quiet-button" }, Press::Again, onpress) }
+                { button("course-again", words::AGAIN, if lost { "strong" } else { "quiet-button" }, Press::TryAgain, onpress) }
                 if solved {
                     { button("course-proof", words::COPY_SOLUTION, if next.is_some() { "quiet-button" } else { "strong" }, Press::CopySolution, onpress) }
                 } else if hints < challenge.hints.len() {
@@ -85,6 +85,6 @@ fn standing(moves: u32, par: u32, playing: bool) -> AttrValue {
     match (moves < par, playing) {
         (true, true) => words::TIME_RUNNING.into(),
         (true, false) => words::TIME_PAUSED.into(),
-        (false, _) => words::at_par(moves, par).into(),
+        (false, _) => words::over_par_advice(moves, par).into(),
     }
 }

@@ -52,7 +52,7 @@ pub(crate) fn chapter_view(
 ) -> Html {
     let stop = guide.stop();
     let done = at.progress == Progress::Done;
-    let turn = onpress.reform(|forth: bool| if forth { Press::Continue } else { Press::Back });
+    let turn = onpress.reform(|forward: bool| if forward { Press::Continue } else { Press::Back });
     let [onpointerdown, onpointerup, onpointercancel] = swipe.handlers(&turn);
     html! {
         <div class="course" {onpointerdown} {onpointerup} {onpointercancel} data-tour={guide.chapter().name.clone()} data-stop={stop.name.clone()}
@@ -103,9 +103,9 @@ fn exercise_view(exercise: &Exercise, at: &LessonPosition, tools: Html, onpress:
             <p>{ rich_text(&exercise.task, onpress) }
                 { " " }
                 if done { <b>{ words::DONE }</b> } else if at.showing { <b data-showing="">{ words::SHOWING }</b> } else { { tools } }
-                if hint.is_some() && !at.hinted { { " " }{ button("course-hint", words::HINT, "quiet-button", Press::Hint, onpress) } }
+                if hint.is_some() && !at.is_hint_shown { { " " }{ button("course-hint", words::HINT, "quiet-button", Press::Hint, onpress) } }
             </p>
-            { for hint.filter(|_| at.hinted).map(|hint| html! { <p class="quiet">{ rich_text(hint, onpress) }</p> }) }
+            { for hint.filter(|_| at.is_hint_shown).map(|hint| html! { <p class="quiet">{ rich_text(hint, onpress) }</p> }) }
         </div>
     }
 }

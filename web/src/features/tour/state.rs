@@ -196,7 +196,7 @@ fn handle(press: Press, lab: &mut Lab, runs: &mut Runs) -> Option<Request> {
             }
         }
         Press::Back => lab.go_back(),
-        Press::Again => lab.try_again(),
+        Press::TryAgain => lab.try_again(),
         Press::Show => lab.show_solution(),
         Press::Hint => lab.hint(),
         Press::Guess(answer) => lab.guess(answer),

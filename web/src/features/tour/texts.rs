@@ -48,7 +48,7 @@ pub const TIME_RUNNING: Text = Text::new(
     "Time is running: make a move whenever you like.",
     "Die Zeit läuft: Mach einen Zug, wann du willst.",
 );
-pub const CUTS_COST: Text = Text::new(
+pub const CUT_COST_NOTE: Text = Text::new(
     "each link counts as one move",
     "jede Verbindung zählt als ein Zug",
 );
@@ -91,7 +91,7 @@ pub fn moves(moves: u32, par: u32) -> String {
 
 /// Advice for a challenge that is not solved yet, although the user has already made as many moves as the
 /// best solution needs, or more.
-pub fn at_par(moves: u32, par: u32) -> String {
+pub fn over_par_advice(moves: u32, par: u32) -> String {
     if moves > par {
         say!(
             "More moves than the best solution. Continue, or go back in time to use fewer.",

@@ -11,7 +11,7 @@ pub enum Press {
     Continue,
     Back,
     /// Restart the challenge, or the current step of the chapter.
-    Again,
+    TryAgain,
     /// Show the solution.
     Show,
     Hint,

@@ -13,7 +13,7 @@ pub(super) const CARD: Text = Text::new(
     "See what happens without this rule",
     "Ansehen, was ohne diese Regel passiert",
 );
-pub(super) const EXAM: Text = Text::new(
+pub(super) const EXAM_HELP: Text = Text::new(
     "The first row is your node. The logs show what the messages so far prove.",
     "Die erste Zeile ist dein Knoten. Die Logs zeigen, was die bisherigen Nachrichten beweisen.",
 );

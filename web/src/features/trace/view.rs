@@ -58,7 +58,7 @@ pub fn TracePage(TraceProps { trace, onclose }: &TraceProps) -> Html {
                 if let Some(step) = trace.steps.get(selected) {
                     <figure>
                         { board(trace, step) }
-                        <figcaption>{ if trace.is_exam { texts::EXAM } else { texts::CLUSTER } }</figcaption>
+                        <figcaption>{ if trace.is_exam { texts::EXAM_HELP } else { texts::CLUSTER } }</figcaption>
                     </figure>
                     <div ref={list} class="trace-steps" role="radiogroup" aria-label={texts::MESSAGES} lang="en">
                         { for trace.steps.iter().enumerate().map(line) }

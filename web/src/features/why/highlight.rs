@@ -1,7 +1,7 @@
 //! Highlights everything on the page that is related to the element under the pointer.
 
 use crate::browser::window;
-use crate::lab::cause::{Highlights, Hovered};
+use crate::lab::cause::{Highlights, HoverTarget};
 use crate::stage::pointer;
 use raft_sim::{EventId, Index, letter};
 use wasm_bindgen::JsCast;
@@ -73,7 +73,7 @@ fn selectors(highlights: &Highlights) -> String {
 }
 
 /// Returns the node, message, event or entry that an element represents.
-pub(super) fn hovered(element: &Element) -> Option<Hovered> {
+pub(super) fn hovered(element: &Element) -> Option<HoverTarget> {
     let named = |name: &str| {
         element
             .closest(&format!("[{name}]"))
@@ -82,16 +82,19 @@ pub(super) fn hovered(element: &Element) -> Option<Hovered> {
             .get_attribute(name)
     };
     if let Some(name) = named("data-message") {
-        return pointer::message(&name).map(Hovered::Message);
+        return pointer::message(&name).map(HoverTarget::Message);
     }
     if let Some(event) = named("data-event") {
-        return event.parse().ok().map(|event| Hovered::Event(EventId(event)));
+        return event.parse().ok().map(|event| HoverTarget::Event(EventId(event)));
     }
     if let (Some(name), Some(index)) = (named("data-log"), named("data-index")) {
-        return Some(Hovered::Entry(pointer::node(&name)?, Index(index.parse().ok()?)));
+        return Some(HoverTarget::Entry(
+            pointer::node(&name)?,
+            Index(index.parse().ok()?),
+        ));
     }
     let node = ["data-node", "data-log", "data-node-lane"]
         .into_iter()
         .find_map(named)?;
-    pointer::node(&node).map(Hovered::Node)
+    pointer::node(&node).map(HoverTarget::Node)
 }

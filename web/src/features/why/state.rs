@@ -7,7 +7,7 @@ use crate::features::request::{Reply, Request};
 use crate::features::spacetime::state::DiagramPanel;
 use crate::features::why::highlight::{highlight, hovered};
 use crate::features::why::view::WhyPanel;
-use crate::lab::cause::Hovered;
+use crate::lab::cause::HoverTarget;
 use crate::lab::why::Question;
 use crate::lab::{Lab, Selection};
 use crate::ui::keys::target;
@@ -22,7 +22,7 @@ use yew::prelude::*;
 pub enum Msg {
     /// The pointer or the focus has moved to another element. `None` if the element shows no event, message,
     /// node or log entry.
-    Point(Option<Hovered>),
+    Point(Option<HoverTarget>),
     /// Ask a "Why?" question.
     Ask(Question),
     /// Go to the answer's step with this index, and to the time of its event.
@@ -76,7 +76,7 @@ impl Why {
                 return Reply::from(Request::ShowAll).and(Request::Show(Panel::Inspector));
             }
             Msg::GoToStep(to) => {
-                lab.walk(to);
+                lab.go_to_why_step(to);
                 if let Some(event) = lab.event() {
                     diagram.scroll_to(event, lab);
                 }
@@ -180,7 +180,7 @@ fn question_for(element: &Element) -> Option<Question> {
             .ok()
             .flatten()?,
     )? {
-        Hovered::Entry(node, index) => Some(Question::Entry(node, index)),
+        HoverTarget::Entry(node, index) => Some(Question::Entry(node, index)),
         _ => None,
     }
 }

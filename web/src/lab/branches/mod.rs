@@ -59,7 +59,7 @@ impl Branch {
 
 /// A saved branch: its kind, the name chosen by the user, its parent, and its run. The run is `None` for the
 /// current branch, because the lab stores it.
-pub(crate) type Restored = (Kind, Option<String>, Option<(BranchId, Stamp)>, Option<Run>);
+pub(crate) type RestoredBranch = (Kind, Option<String>, Option<(BranchId, Stamp)>, Option<Run>);
 
 #[derive(Debug)]
 pub struct Branches {
@@ -79,11 +79,11 @@ pub struct Branches {
 /// first.
 pub const BRANCHES_MAX: usize = 32;
 /// Number of deleted branches that can be restored.
-const DELETED_MAX: usize = 4;
+const DELETED_BRANCHES_MAX: usize = 4;
 /// Maximum length of a name, in characters.
-pub const NAME_MAX: usize = 40;
+pub const NAME_CHARS_MAX: usize = 40;
 /// Number of checkpoints that a branch keeps while it is not shown.
-pub(crate) const CHECKPOINTS: usize = 8;
+pub(crate) const INACTIVE_BRANCH_CHECKPOINTS: usize = 8;
 
 impl Default for Branches {
     /// Creates one branch, for the run that the lab starts with.
@@ -294,7 +294,7 @@ impl Branches {
         let id = self.add(Kind::Run(number), None);
         (self.current, self.previous) = (current, previous);
         if let Some(branch) = self.get_mut(id) {
-            branch.custom_name = Some(plain(name));
+            branch.custom_name = Some(sanitize_name(name));
             branch.run = Some(Box::new(run));
         }
         self.evict_excess();
@@ -323,7 +323,7 @@ impl Branches {
         let current = self.current;
         if let Some(branch) = self.get_mut(current) {
             branch.was_playing = was_playing;
-            branch.run = Some(Box::new(old.thinned(CHECKPOINTS)));
+            branch.run = Some(Box::new(old.thinned(INACTIVE_BRANCH_CHECKPOINTS)));
         }
     }
 
@@ -335,13 +335,13 @@ impl Branches {
     /// Drops most checkpoints of a branch that is not shown, to save memory.
     pub(crate) fn thin_checkpoints(&mut self, id: BranchId) {
         if let Some(run) = self.run_mut(id) {
-            *run = run.thinned(CHECKPOINTS);
+            *run = run.thinned(INACTIVE_BRANCH_CHECKPOINTS);
         }
     }
 
     /// Renames a branch. An empty name restores the default one.
     pub(crate) fn rename(&mut self, id: BranchId, name: &str) {
-        let name = plain(name);
+        let name = sanitize_name(name);
         if let Some(branch) = self.get_mut(id) {
             branch.custom_name = Some(name).filter(|name| !name.is_empty());
         }
@@ -356,7 +356,7 @@ impl Branches {
         let branch = self.all.remove(at);
         let name = branch.name();
         self.deleted.push(branch);
-        if self.deleted.len() > DELETED_MAX {
+        if self.deleted.len() > DELETED_BRANCHES_MAX {
             self.deleted.remove(0);
         }
         Some(name)
@@ -385,7 +385,7 @@ impl Branches {
     }
 
     /// Restores saved branches and keeps their order. The branch without a run becomes the current branch.
-    pub(crate) fn restore(saved: Vec<Restored>) -> Self {
+    pub(crate) fn restore(saved: Vec<RestoredBranch>) -> Self {
         let mut branches = Self {
             all: Vec::new(),
             ..Self::default()
@@ -399,7 +399,7 @@ impl Branches {
             }
             if let Some(branch) = branches.get_mut(id) {
                 branch.custom_name = custom_name
-                    .map(|name| plain(&name))
+                    .map(|name| sanitize_name(&name))
                     .filter(|name| !name.is_empty());
                 branch.run = run.map(Box::new);
             }
@@ -409,13 +409,13 @@ impl Branches {
     }
 }
 
-/// Removes control characters and surrounding spaces, and truncates the name to `NAME_MAX` characters.
-fn plain(name: &str) -> String {
+/// Removes control characters and surrounding spaces, and truncates the name to `NAME_CHARS_MAX` characters.
+fn sanitize_name(name: &str) -> String {
     let printable: String = name
         .trim()
         .chars()
         .filter(|ch| !ch.is_control())
-        .take(NAME_MAX)
+        .take(NAME_CHARS_MAX)
         .collect();
     printable.trim_end().to_owned()
 }

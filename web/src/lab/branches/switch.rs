@@ -2,7 +2,7 @@
 //! a new branch.
 
 use crate::i18n;
-use crate::lab::branches::{BranchId, Branches, CHECKPOINTS};
+use crate::lab::branches::{BranchId, Branches, INACTIVE_BRANCH_CHECKPOINTS};
 use crate::lab::command::Command;
 use crate::lab::texts;
 use crate::lab::{FEED_LINES, Invariants, Lab, Selection, conditions};
@@ -27,7 +27,7 @@ impl Lab {
     /// only extends the run. Always returns a copy of the replay of a real cluster.
     pub(in crate::lab) fn before_acting(&self) -> Option<Run> {
         let stays = !self.run.is_at_end() || self.cluster().follows_tapes();
-        stays.then(|| self.run.thinned(CHECKPOINTS))
+        stays.then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS))
     }
 
     /// Keeps `before`, the run without the last action, as a branch, and tells the user about it. `before` is
@@ -105,7 +105,7 @@ impl Lab {
         if of_another_core {
             self.notify(i18n::OPENED_OF_ANOTHER_CORE, offers);
         } else if is_old_run_saved {
-            self.notify(i18n::OPENED, offers);
+            self.notify(i18n::RECORDING_OPENED, offers);
         }
     }
 
@@ -118,7 +118,7 @@ impl Lab {
         self.stop_comparing();
         self.leave_lesson();
         let idle = self.is_idle();
-        let home = self.home(idle.then(|| self.run.thinned(CHECKPOINTS)));
+        let home = self.home(idle.then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS)));
         let before = self.replace(run);
         self.home = visited.or(Some(home));
         let gone = self
@@ -143,7 +143,7 @@ impl Lab {
         let visited = self.home.take().filter(|_| self.is_in_lesson());
         self.stop_comparing();
         let stays = visited.is_none() && self.is_worth_keeping() && !self.is_idle();
-        let home = self.home((!stays).then(|| self.run.thinned(CHECKPOINTS)));
+        let home = self.home((!stays).then(|| self.run.thinned(INACTIVE_BRANCH_CHECKPOINTS)));
         (self.lesson, self.card) = (None, None);
         let before = self.replace(run);
         if let Some(home) = &visited {

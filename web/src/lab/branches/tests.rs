@@ -89,7 +89,7 @@ fn branch_can_be_named_deleted_and_restored() {
     let (old, new) = (BranchId(0), lab.branches().current());
     lab.rename_branch(new, "  A \n falls ");
     lab.rename_branch(old, &"x".repeat(100));
-    assert_eq!(names(&lab), ["x".repeat(NAME_MAX), "A  falls".to_owned()]);
+    assert_eq!(names(&lab), ["x".repeat(NAME_CHARS_MAX), "A  falls".to_owned()]);
     lab.rename_branch(old, " ");
     lab.delete_branch(new);
     assert_eq!(

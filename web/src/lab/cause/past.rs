@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Maximum number of events that `past` and `effects` return, including the event itself.
 pub(crate) const EVENTS_MAX: usize = 600;
 /// Maximum number of journal records that are searched for the causes or the effects of one event.
-pub(crate) const LOOK_BACK_MAX: usize = 6_000;
+pub(crate) const SEARCHED_RECORDS_MAX: usize = 6_000;
 /// `siblings` ignores causes that are more than this number of records before the event.
 const SIBLING_DISTANCE_MAX: u64 = 400;
 
@@ -40,7 +40,7 @@ pub fn past(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
 /// Returns an event with its direct and indirect effects. Beyond `EVENTS_MAX`, the latest are omitted.
 pub fn effects(journal: &Journal, event: EventId) -> BTreeSet<EventId> {
     let mut found = BTreeSet::from([event]);
-    for record in journal.since(EventId(event.0 + 1)).take(LOOK_BACK_MAX) {
+    for record in journal.since(EventId(event.0 + 1)).take(SEARCHED_RECORDS_MAX) {
         if found.len() >= EVENTS_MAX {
             break;
         }
@@ -112,7 +112,7 @@ fn decision_inputs(journal: &Journal, record: &Record, node: NodeId) -> Vec<Even
     let own = || {
         let before = journal.iter().rev().skip_while(|other| other.id >= record.id);
         before
-            .take(LOOK_BACK_MAX)
+            .take(SEARCHED_RECORDS_MAX)
             .filter(|other| other.node == Some(node))
     };
     match &record.what {
@@ -122,24 +122,24 @@ fn decision_inputs(journal: &Journal, record: &Record, node: NodeId) -> Vec<Even
             | RoleReason::LostElection { .. } => {
                 let yes = !matches!(why, RoleReason::LostElection { .. });
                 let asked = matches!(why, RoleReason::WonPreVote { .. });
-                campaign(own(), asked, yes)
+                deciding_votes(own(), asked, yes)
             }
             RoleReason::NoQuorum { .. } => {
                 let before = journal.iter().rev().skip_while(|other| other.id >= record.id);
-                silent_peers(before.take(LOOK_BACK_MAX), node)
+                silent_peers(before.take(SEARCHED_RECORDS_MAX), node)
             }
-            _ if *to == Role::Leader => campaign(own(), false, true),
+            _ if *to == Role::Leader => deciding_votes(own(), false, true),
             _ => Vec::new(),
         },
         EventKind::Node(Event::Committed { upto, why, .. }) => {
             let mut found: Vec<EventId> = stored(own(), *upto).into_iter().collect();
             if matches!(why, CommitReason::Majority { .. }) {
-                found.extend(holders(own(), *upto));
+                found.extend(storage_confirmations(own(), *upto));
             }
             found
         }
         EventKind::Node(Event::CommitHeldBack { entry, .. }) => {
-            let mut found = holders(own(), entry.index);
+            let mut found = storage_confirmations(own(), entry.index);
             found.extend(stored(own(), entry.index));
             found
         }
@@ -154,7 +154,7 @@ fn decision_inputs(journal: &Journal, record: &Record, node: NodeId) -> Vec<Even
 
 /// Returns the votes that decided an election, and the role change that started it. `asked` is `true` for a
 /// pre-vote, and `yes` is `true` if the node won.
-fn campaign<'a>(own: impl Iterator<Item = &'a Record>, asked: bool, yes: bool) -> Vec<EventId> {
+fn deciding_votes<'a>(own: impl Iterator<Item = &'a Record>, asked: bool, yes: bool) -> Vec<EventId> {
     let mut found = Vec::new();
     for record in own {
         match &record.what {
@@ -180,7 +180,7 @@ fn stored<'a>(mut own: impl Iterator<Item = &'a Record>, index: Index) -> Option
 
 /// Returns the events from which the leader learned that an entry is stored: the first one for each other
 /// node, and the first one for its own disk.
-fn holders<'a>(own: impl Iterator<Item = &'a Record>, index: Index) -> Vec<EventId> {
+fn storage_confirmations<'a>(own: impl Iterator<Item = &'a Record>, index: Index) -> Vec<EventId> {
     let mut first: Vec<(Option<NodeId>, EventId)> = Vec::new();
     for record in own {
         let holder = match &record.what {
@@ -227,7 +227,7 @@ fn silence_causes(journal: &Journal, record: &Record) -> Vec<EventId> {
             .iter()
             .rev()
             .skip_while(|other| other.id >= record.id)
-            .take(LOOK_BACK_MAX)
+            .take(SEARCHED_RECORDS_MAX)
     };
     let leader = before().find_map(|other| match &other.what {
         EventKind::Node(

@@ -1,6 +1,6 @@
 //! Tests of the causes and effects of an event, and of the nodes, messages and entries that it highlights.
 
-use crate::lab::cause::past::{EVENTS_MAX, LOOK_BACK_MAX, direct_causes};
+use crate::lab::cause::past::{EVENTS_MAX, SEARCHED_RECORDS_MAX, direct_causes};
 use crate::lab::cause::*;
 use raft_sim::faults::FaultRun;
 use raft_sim::{Action, Cluster, Instant, Micros, Observed, Settings, generate};
@@ -89,7 +89,7 @@ fn each_effect_of_an_event_is_caused_by_it_or_by_another_effect() {
                         .iter()
                         .any(|cause| effects.contains(cause))
                 );
-                assert!(effect.0 - event.0 <= LOOK_BACK_MAX as u64);
+                assert!(effect.0 - event.0 <= SEARCHED_RECORDS_MAX as u64);
             }
         }
     }
@@ -133,18 +133,18 @@ fn pointing_at_an_event_message_or_entry_highlights_related_items() {
             && matches!(&record.what, EventKind::Node(Event::Appended { first, .. }) if first.index == Index(2))
     };
     let record = find(journal, stores);
-    let highlights = Highlights::of(Hovered::Event(record.id), journal);
+    let highlights = Highlights::of(HoverTarget::Event(record.id), journal);
     let at = record.node.unwrap();
     assert_eq!(highlights.nodes, BTreeSet::from([at]));
     assert_eq!(highlights.entries, BTreeSet::from([(at, Index(2))]));
     let message = *highlights.messages.first().unwrap();
     assert_eq!((message.from.node(), message.to.node()), (Some(node), Some(at)));
     // The message highlights its sender and its receiver.
-    let highlights = Highlights::of(Hovered::Message(message), journal);
+    let highlights = Highlights::of(HoverTarget::Message(message), journal);
     assert_eq!(highlights.nodes, BTreeSet::from([node, at]));
     assert_eq!(highlights.events.len(), 2);
     // The entry highlights the events that stored and committed it, and the node that sent it.
-    let highlights = Highlights::of(Hovered::Entry(at, Index(2)), journal);
+    let highlights = Highlights::of(HoverTarget::Entry(at, Index(2)), journal);
     assert!(highlights.events.contains(&record.id) && highlights.events.len() == 2);
     assert_eq!(highlights.nodes, BTreeSet::from([node, at]));
 }
@@ -165,8 +165,8 @@ fn event_highlights_a_limited_number_of_entries() {
     cluster.run_until(Instant(2_000_000));
     let journal = cluster.journal();
     let stores = |record: &raft_sim::Record| matches!(&record.what, EventKind::Node(Event::Appended { first, last, .. }) if last.index.0 - first.index.0 > 90);
-    let highlights = Highlights::of(Hovered::Event(find(journal, stores).id), journal);
-    assert_eq!(highlights.entries.len(), HIGHLIGHTED_MAX);
+    let highlights = Highlights::of(HoverTarget::Event(find(journal, stores).id), journal);
+    assert_eq!(highlights.entries.len(), HIGHLIGHTED_ENTRIES_MAX);
 }
 
 #[test]
@@ -174,12 +174,16 @@ fn pointing_at_the_same_node_again_changes_nothing() {
     let (cluster, node) = submitted();
     let journal = cluster.journal();
     let mut cause = Cause::default();
-    assert!(cause.point(Some(Hovered::Node(node)), journal));
-    assert!(!cause.point(Some(Hovered::Node(node)), journal));
+    assert!(cause.point(Some(HoverTarget::Node(node)), journal));
+    assert!(!cause.point(Some(HoverTarget::Node(node)), journal));
     assert!(cause.point(None, journal) && cause.highlights().is_empty());
     // An unknown event highlights no node.
     let unknown = EventId(u64::MAX);
-    assert!(Highlights::of(Hovered::Event(unknown), journal).nodes.is_empty());
+    assert!(
+        Highlights::of(HoverTarget::Event(unknown), journal)
+            .nodes
+            .is_empty()
+    );
 }
 
 #[test]

@@ -10,12 +10,12 @@ use raft_lessons::Kind;
 pub struct Allowed {
     /// One bit per allowed kind. `None` allows all kinds.
     kinds: Option<u16>,
-    by: Limit,
+    by: Restriction,
 }
 
 /// The reason why some kinds are not allowed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Limit {
+enum Restriction {
     #[default]
     Challenge,
     /// The actions apply to real nodes.
@@ -29,14 +29,14 @@ impl Allowed {
     pub fn only(kinds: &[Kind]) -> Self {
         Self {
             kinds: Some(kinds.iter().fold(0, |all, kind| all | bit(*kind))),
-            by: Limit::Challenge,
+            by: Restriction::Challenge,
         }
     }
 
     /// Allows only what the page can do to real nodes.
     pub fn on_real_nodes() -> Self {
         Self {
-            by: Limit::RealNodes,
+            by: Restriction::RealNodes,
             ..Self::only(&[Kind::Cut, Kind::Stop, Kind::Pause, Kind::Submit])
         }
     }
@@ -47,7 +47,7 @@ impl Allowed {
     pub const fn in_replay() -> Self {
         Self {
             kinds: Some(!bit(Kind::Dials)),
-            by: Limit::Replay,
+            by: Restriction::Replay,
         }
     }
 
@@ -66,9 +66,9 @@ impl Allowed {
     fn reason(self, allowed: u16) -> String {
         let all = Kind::WRITTEN.into_iter().map(|(_, kind)| kind);
         match self.by {
-            Limit::Challenge => texts::only(all.filter(|kind| allowed & bit(*kind) != 0)),
-            Limit::RealNodes => texts::NOT_ON_REAL_NODES.to_owned(),
-            Limit::Replay => texts::NO_CONDITIONS.to_owned(),
+            Restriction::Challenge => texts::only(all.filter(|kind| allowed & bit(*kind) != 0)),
+            Restriction::RealNodes => texts::NOT_ON_REAL_NODES.to_owned(),
+            Restriction::Replay => texts::NO_CONDITIONS.to_owned(),
         }
     }
 }
@@ -125,7 +125,7 @@ impl Command {
             return None;
         }
         // A wiped disk is of no kind that a challenge can allow, so its referee always refuses it.
-        if let (Self::WipeDisk, Limit::Challenge, Some(allowed)) =
+        if let (Self::WipeDisk, Restriction::Challenge, Some(allowed)) =
             (self, facts.allowed.by, facts.allowed.kinds)
         {
             return Some(facts.allowed.reason(allowed));

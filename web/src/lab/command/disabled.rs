@@ -17,11 +17,11 @@ impl Facts {
             let times_out = self.allowed.refusal(&[Kind::TimeOut]).is_none();
             texts::no_leader_to_ask(member.followed, times_out)
         } else if member.hands_over {
-            texts::HANDS_OVER_NOW.into()
+            texts::TRANSFER_IN_PROGRESS.into()
         } else if member.pending {
             texts::CHANGE_PENDING.into()
         } else if member.joint {
-            texts::JOINT_NOW.into()
+            texts::JOINT_IN_PROGRESS.into()
         } else {
             return None;
         })
@@ -47,7 +47,7 @@ impl Command {
             Self::MakeLeader if matches!(facts.node, Some(Running::Running)) => {
                 let votes = facts.member.selected == Some(Membership::Voter);
                 if facts.member.has_leader && !facts.member.hands_over && !votes {
-                    texts::MUST_VOTE
+                    texts::LEADER_MUST_BE_VOTER
                 } else {
                     return facts.change_refusal();
                 }

@@ -6,7 +6,7 @@ use raft_sim::{NodeId, Running};
 
 /// A node that other nodes still follow, although no running node is the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Followed {
+pub struct StaleLeader {
     pub node: NodeId,
     pub running: Running,
     /// Number of running nodes that follow it.
@@ -21,7 +21,7 @@ pub struct MemberFacts {
     /// `true` if a running node is the leader.
     pub has_leader: bool,
     /// The node with the most followers, if no running node is the leader.
-    pub followed: Option<Followed>,
+    pub followed: Option<StaleLeader>,
     /// `true` if the cluster is in a joint configuration.
     pub joint: bool,
     /// `true` if a membership change is not committed yet.

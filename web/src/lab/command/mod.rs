@@ -12,7 +12,7 @@ mod table;
 
 use crate::i18n::{self, Text};
 pub use crate::lab::command::allowed::Allowed;
-pub use crate::lab::command::member::{Followed, MemberFacts};
+pub use crate::lab::command::member::{MemberFacts, StaleLeader};
 pub use crate::lab::command::real::RealFacts;
 pub use crate::lab::command::table::TABLE;
 use crate::lab::control::Rule;
@@ -312,7 +312,7 @@ pub fn node_of_digit(key: &str, nodes: u32) -> Option<raft_sim::NodeId> {
 }
 
 /// Prefix of shortcuts with Control, or with Command on a Mac.
-pub const CHORD: &str = "Ctrl+";
+pub const CTRL_PREFIX: &str = "Ctrl+";
 
 /// Returns the display name of a key.
 pub fn key_name(key: &str) -> String {
@@ -327,7 +327,9 @@ pub fn key_name(key: &str) -> String {
         "End" => i18n::KEY_END.to_owned(),
         "PageUp" => i18n::KEY_PAGE_UP.to_owned(),
         "PageDown" => i18n::KEY_PAGE_DOWN.to_owned(),
-        chord if chord.starts_with(CHORD) => format!("{CHORD}{}", key_name(&chord[CHORD.len()..])),
+        chord if chord.starts_with(CTRL_PREFIX) => {
+            format!("{CTRL_PREFIX}{}", key_name(&chord[CTRL_PREFIX.len()..]))
+        }
         other if other.chars().count() == 1 => other.to_ascii_uppercase(),
         other => other.to_owned(),
     }

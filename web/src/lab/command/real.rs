@@ -15,7 +15,7 @@ pub struct RealFacts {
 }
 
 /// What a command needs. Not every run of a real cluster provides it.
-enum Need {
+enum Requirement {
     Nothing,
     Recording,
     Seed,
@@ -33,25 +33,27 @@ impl RealFacts {
 
     #[inline(never)]
     fn reason(self, command: Command) -> Option<Text> {
-        match need(command) {
-            Need::Recording if self.live => Some(texts::NO_RECORDING),
-            Need::Recording if self.replays => Some(texts::SHARE_THE_FILE),
-            Need::Seed | Need::OtherRuns if self.live => Some(texts::NO_OTHER_RUNS),
-            Need::Seed if self.replays => Some(texts::NO_SEED),
-            Need::Nothing | Need::Recording | Need::Seed | Need::OtherRuns => None,
+        match requirement(command) {
+            Requirement::Recording if self.live => Some(texts::NO_RECORDING),
+            Requirement::Recording if self.replays => Some(texts::SHARE_THE_FILE),
+            Requirement::Seed | Requirement::OtherRuns if self.live => Some(texts::NO_OTHER_RUNS),
+            Requirement::Seed if self.replays => Some(texts::NO_SEED),
+            Requirement::Nothing | Requirement::Recording | Requirement::Seed | Requirement::OtherRuns => {
+                None
+            }
         }
     }
 }
 
-const fn need(command: Command) -> Need {
+const fn requirement(command: Command) -> Requirement {
     match command {
         Command::CopyLink
         | Command::CopyEmbed
         | Command::Save
         | Command::SaveTest
         | Command::KeepMoment
-        | Command::WhatIf(_) => Need::Recording,
-        Command::NewSeed | Command::Reset => Need::Seed,
+        | Command::WhatIf(_) => Requirement::Recording,
+        Command::NewSeed | Command::Reset => Requirement::Seed,
         Command::Scene(_)
         | Command::RecentRuns
         | Command::StartFresh
@@ -60,7 +62,7 @@ const fn need(command: Command) -> Need {
         | Command::Lab
         | Command::Tour
         | Command::Gallery
-        | Command::Challenges => Need::OtherRuns,
+        | Command::Challenges => Requirement::OtherRuns,
         Command::Play
         | Command::Step
         | Command::StepBack
@@ -135,7 +137,7 @@ const fn need(command: Command) -> Need {
         | Command::Slides
         | Command::UpdatePage
         | Command::Glossary
-        | Command::Escape => Need::Nothing,
+        | Command::Escape => Requirement::Nothing,
     }
 }
 

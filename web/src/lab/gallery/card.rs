@@ -11,7 +11,7 @@ use raft_sim::{Invariant, NodeId, Recording, Settings};
 use std::rc::Rc;
 
 /// Defaults of all cards. The timeouts are long, so that only the script starts elections.
-const DEFAULTS: &str = "nodes: 3\nspeed: 1/30\ncluster: retry never, jitter 0ms, timeouts 1500ms 2s\n";
+const CARD_DEFAULTS: &str = "nodes: 3\nspeed: 1/30\ncluster: retry never, jitter 0ms, timeouts 1500ms 2s\n";
 
 /// The rule or feature that a card disables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,9 +55,9 @@ impl DisabledRule {
 
 /// A text in English and German.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Translated(pub(super) [String; 2]);
+pub(super) struct TranslatedText(pub(super) [String; 2]);
 
-impl Translated {
+impl TranslatedText {
     fn now(&self) -> &str {
         &self.0[usize::from(language() == Language::German)]
     }
@@ -66,7 +66,7 @@ impl Translated {
 /// The damage that a card ends in, and the entries that show it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Loss {
-    pub(super) text: Translated,
+    pub(super) text: TranslatedText,
     index: Option<u64>,
     nodes: Vec<NodeId>,
 }
@@ -100,8 +100,8 @@ pub struct Card {
     /// Index of the step with the bet. The step after it explains the result.
     pub bet: usize,
     pub(super) loss: Loss,
-    why: Translated,
-    no_search_reason: Translated,
+    why: TranslatedText,
+    no_search_reason: TranslatedText,
 }
 
 impl Card {
@@ -164,9 +164,9 @@ impl Card {
 
     /// Takes the lines that only cards have, and parses the others as a lesson.
     fn read(name: &str, text: &str) -> Result<Self, String> {
-        let mut lesson = format!("chapter: {name}\n{DEFAULTS}");
+        let mut lesson = format!("chapter: {name}\n{CARD_DEFAULTS}");
         let (mut off, mut replay_from, mut steps) = (None, None, Vec::<Vec<ScriptLine>>::new());
-        let (mut why, mut no_search_reason) = (Translated::default(), Translated::default());
+        let (mut why, mut no_search_reason) = (TranslatedText::default(), TranslatedText::default());
         let (mut breaks, mut loss) = (None, Loss::default());
         for line in text.lines() {
             let (key, value) = line.split_once(": ").unwrap_or_default();

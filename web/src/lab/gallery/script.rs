@@ -5,7 +5,7 @@ use raft_lessons::{Chapter, Condition, LessonAction, NodeNames};
 use raft_sim::{Action, EventId, Instant, Micros, Observed, Run};
 
 /// Minimum simulated time between two actions, so that they are seen one after the other.
-const GAP: Micros = Micros::from_millis(25);
+const ACTION_INTERVAL_MIN: Micros = Micros::from_millis(25);
 /// Simulated time after which a `wait` fails.
 const WAIT_MAX: Micros = Micros::from_millis(3_000);
 
@@ -94,7 +94,7 @@ fn play(run: &mut Run, lines: &[ScriptLine]) -> Result<(), String> {
                 wipes,
             } => {
                 if let Some(previous) = run.actions().last().filter(|_| !at_once) {
-                    run.advance_to(previous.stamp.at.plus(GAP));
+                    run.advance_to(previous.stamp.at.plus(ACTION_INTERVAL_MIN));
                 }
                 since = mark(run);
                 let actions = action.actions(run.cluster(), &names);

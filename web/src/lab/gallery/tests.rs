@@ -48,7 +48,7 @@ fn state(lab: &Lab) -> String {
 }
 
 /// The steps of the first release, whose addresses must keep working.
-const RELEASED: [(&str, &str); 6] = [
+const RELEASED_STEPS: [(&str, &str); 6] = [
     (
         "double-vote half-is-enough lease-and-drift no-previous no-start-entry",
         "fault loss",
@@ -154,7 +154,7 @@ fn stage_shows_no_damage_until_the_bet_is_decided_and_then_for_one_more_step() {
 
 #[test]
 fn released_addresses_of_steps_still_open_them() {
-    for (names, steps) in RELEASED {
+    for (names, steps) in RELEASED_STEPS {
         for card in names.split(' ').map(named) {
             for step in steps.split(' ').chain(["rule", "rule-on"]) {
                 let lab = opened(&card, card.step(step).unwrap_or(0));

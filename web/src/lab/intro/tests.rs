@@ -5,7 +5,7 @@ use crate::lab::story::caption::Caption;
 use crate::lab::story::feed::Feed;
 
 /// Real time of a frame in which one simulated millisecond passes, in microseconds.
-const FRAME: u64 = 50_000;
+const FRAME_MICROS: u64 = 50_000;
 
 fn start() -> (Intro, Lab) {
     let mut lab = lab(Speed::default());
@@ -17,7 +17,7 @@ fn start() -> (Intro, Lab) {
 fn play_until(intro: &mut Intro, lab: &mut Lab, done: impl Fn(&Intro, &Lab) -> bool) {
     let limit = lab.now().plus(Micros::from_millis(3_000));
     while !done(intro, lab) {
-        intro.frame(lab, FRAME, true);
+        intro.frame(lab, FRAME_MICROS, true);
         assert!(lab.now() < limit, "waited in vain");
     }
 }
@@ -33,7 +33,7 @@ fn stagger() -> (u64, u64, usize) {
     let (mut intro, mut lab) = start();
     let (mut votes, mut acks, mut candidates) = (0, 0, std::collections::BTreeSet::new());
     while lab.now() < Instant(600_000) {
-        intro.frame(&mut lab, FRAME, true);
+        intro.frame(&mut lab, FRAME_MICROS, true);
         for node in lab.cluster().node_ids() {
             let status = lab.cluster().core(node).unwrap().status();
             if status.role != Role::Follower {
@@ -126,7 +126,7 @@ fn elections_of_a_cut_off_follower_do_not_replace_the_caption_of_a_command() {
 fn page_stops_no_node_for_a_returning_visitor() {
     let (mut intro, mut lab) = start();
     while lab.now() < Instant(1_500_000) {
-        intro.frame(&mut lab, FRAME, false);
+        intro.frame(&mut lab, FRAME_MICROS, false);
     }
     let actions: Vec<_> = lab.run.actions().iter().map(|stamped| &stamped.action).collect();
     assert!(matches!(actions[..], [Action::Submit { .. }]), "{actions:?}");

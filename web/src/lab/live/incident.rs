@@ -4,7 +4,7 @@
 use crate::lab::Lab;
 use crate::lab::branches::BranchId;
 use crate::lab::command::Command;
-use crate::lab::live::{Prepared, Preparing};
+use crate::lab::live::{PendingReplay, ReplaySource};
 use crate::lab::texts;
 use raft_sim::{NodeId, Run, Settings, Tapes, raft};
 use raft_tape::{Incident, TapeError};
@@ -64,9 +64,9 @@ impl Lab {
             events: tapes.events() as u64,
             is_of_another_core: core != raft::VERSION,
         };
-        self.real.preparing = Some(Box::new(Preparing {
+        self.real.preparing = Some(Box::new(PendingReplay {
             run: run.expect("the number of nodes is in range"),
-            of: Prepared::Incident(incident),
+            of: ReplaySource::Incident(incident),
         }));
         Ok(())
     }
@@ -103,7 +103,7 @@ impl Lab {
     /// Stops opening an incident.
     pub fn cancel_incident(&mut self) {
         let preparing = self.real.preparing.as_deref();
-        if preparing.is_some_and(|preparing| matches!(preparing.of, Prepared::Incident(_))) {
+        if preparing.is_some_and(|preparing| matches!(preparing.of, ReplaySource::Incident(_))) {
             self.real.preparing = None;
         }
     }

@@ -34,7 +34,7 @@ struct TapeCursor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Absence {
     node: NodeId,
-    why: Reason,
+    why: AbsenceReason,
     from: Instant,
     /// The end of the period, or `None` if it has not ended.
     to: Option<Instant>,
@@ -43,7 +43,7 @@ struct Absence {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Reason {
+pub(crate) enum AbsenceReason {
     /// The node does not answer.
     Silent,
     /// The node's tape does not cover this time.
@@ -121,7 +121,7 @@ impl Reports {
     }
 
     /// Returns why the state of a node is not known at a time, and for how long it has not been known.
-    pub(crate) fn absence(&self, node: NodeId, now: Instant) -> Option<(Reason, Micros)> {
+    pub(crate) fn absence(&self, node: NodeId, now: Instant) -> Option<(AbsenceReason, Micros)> {
         let mut absences = self.absences.iter().rev().filter(|absence| absence.node == node);
         let absence = absences.find(|absence| absence.from <= now && absence.to.is_none_or(|to| now < to))?;
         Some((absence.why, now.since(absence.from)))
@@ -143,7 +143,7 @@ impl Reports {
                 if let Some(chunk) = watched.pieces.iter().find(is_after_gap) {
                     self.absences.push(Absence {
                         node,
-                        why: Reason::NoTape,
+                        why: AbsenceReason::NoTape,
                         from: known.answered,
                         to: Some(at(chunk.life.epoch.saturating_add(chunk.since.0))),
                         is_recorded: false,
@@ -170,8 +170,8 @@ impl Reports {
                 self.cursors.insert(node, cursor);
             }
             let why = match contact {
-                Contact::Silent => Some(Reason::Silent),
-                Contact::Answers if !self.cursors.contains_key(&node) => Some(Reason::NoTape),
+                Contact::Silent => Some(AbsenceReason::Silent),
+                Contact::Answers if !self.cursors.contains_key(&node) => Some(AbsenceReason::NoTape),
                 Contact::Answers | Contact::Ended => None,
             };
             let is_after_gap = watched.pieces.iter().all(|chunk| chunk.state.is_none());
@@ -182,7 +182,7 @@ impl Reports {
     /// Stores whether the state of a node is known. `why` is the reason why it is not known since `from`, or
     /// `None` if it is known. `goes_on` is `true` if the latest report continues the node's tape without a
     /// gap.
-    fn set_absent(&mut self, node: NodeId, why: Option<Reason>, from: Instant, goes_on: bool) {
+    fn set_absent(&mut self, node: NodeId, why: Option<AbsenceReason>, from: Instant, goes_on: bool) {
         let mut absences = self.absences.iter_mut();
         let open = absences.find(|absence| absence.node == node && absence.to.is_none());
         if open.as_ref().map(|absence| absence.why) == why {
@@ -190,7 +190,7 @@ impl Reports {
         }
         if let Some(open) = open {
             open.to = Some(self.now);
-            open.is_recorded = goes_on && why.is_none() && open.why == Reason::Silent;
+            open.is_recorded = goes_on && why.is_none() && open.why == AbsenceReason::Silent;
         }
         if let Some(why) = why {
             self.absences.push(Absence {

@@ -7,21 +7,21 @@ mod story;
 
 use super::*;
 use crate::lab::command::Allowed;
-use host::{EPOCH, Host};
+use host::{Host, START_UNIX_MICROS};
 use raft_sim::{Settings, raft};
 use raft_tape::LiveAction;
 use raft_tape::{Contact, Incident, Missing, WatchedNode};
 use std::collections::BTreeMap;
 
 /// A test host with three nodes, and a lab that watches them.
-struct Watched {
+struct LiveFixture {
     host: Host,
     lab: Lab,
     /// Nodes that do not answer, and the reason.
     contacts: BTreeMap<NodeId, Contact>,
 }
 
-impl Watched {
+impl LiveFixture {
     fn new() -> Self {
         Self::after(1_000)
     }
@@ -75,7 +75,7 @@ impl Watched {
         });
         let feed = Feed {
             nodes: nodes.collect(),
-            now: EPOCH + self.host.now,
+            now: START_UNIX_MICROS + self.host.now,
         };
         Feed::decode(&feed.encode()).unwrap()
     }
@@ -107,11 +107,11 @@ impl Watched {
     }
 }
 
-const FIRST: Action = Action::Stop { node: NodeId(1) };
+const STOP_FIRST_NODE: Action = Action::Stop { node: NodeId(1) };
 
 #[test]
 fn lab_follows_a_running_cluster_in_real_time() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     assert_eq!(watched.lab.moment(), Some(Moment::Present));
     watched.watch_for(3_000);
     assert!(
@@ -130,7 +130,7 @@ fn lab_follows_a_running_cluster_in_real_time() {
 
 #[test]
 fn replay_catches_up_at_once_after_the_page_was_hidden() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     // While the page is hidden, it receives reports but draws no frames.
     for _ in 0..10 {
         watched.host.run_for(5_000);
@@ -144,7 +144,7 @@ fn replay_catches_up_at_once_after_the_page_was_hidden() {
 
 #[test]
 fn replay_stays_in_the_past_until_the_user_returns_to_the_present() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(1_000);
     let leave: [fn(&mut Lab); 5] = [
         |lab| lab.play(false),
@@ -162,7 +162,7 @@ fn replay_stays_in_the_past_until_the_user_returns_to_the_present() {
         let Some(Moment::Past { seconds, at }) = moment else {
             panic!("{number}: {moment:?}")
         };
-        let shown = EPOCH / 1_000 + watched.lab.now().0 / 1_000;
+        let shown = START_UNIX_MICROS / 1_000 + watched.lab.now().0 / 1_000;
         assert!(at <= shown && shown < at + 1_000);
         assert!(
             seconds.abs_diff(watched.behind() / 1_000) <= 1,
@@ -177,7 +177,7 @@ fn replay_stays_in_the_past_until_the_user_returns_to_the_present() {
 
 #[test]
 fn fast_playback_of_the_past_ends_at_the_present() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(3_000);
     watched.lab.seek(Instant(500_000));
     watched.lab.set_speed(Speed::at_stop(Speed::LAST_STOP));
@@ -188,7 +188,7 @@ fn fast_playback_of_the_past_ends_at_the_present() {
 
 #[test]
 fn action_while_watching_starts_a_simulation_and_keeps_the_real_run() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let leader = watched.lab.cluster().leader().unwrap();
     assert!(watched.lab.act(Action::Stop { node: leader }));
@@ -209,9 +209,9 @@ fn action_while_watching_starts_a_simulation_and_keeps_the_real_run() {
 
 #[test]
 fn running_cluster_can_be_shown_again_after_its_branch_was_deleted() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
-    watched.lab.act(FIRST);
+    watched.lab.act(STOP_FIRST_NODE);
     let real = watched.lab.branches().previous().unwrap();
     watched.lab.delete_branch(real);
     watched.lab.go_live();
@@ -226,17 +226,17 @@ fn running_cluster_can_be_shown_again_after_its_branch_was_deleted() {
 
 #[test]
 fn actions_are_sent_to_real_nodes_only_while_the_present_is_shown() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.lab.set_controls_real_cluster(true);
     watched.watch_for(500);
-    assert!(watched.lab.act(FIRST));
+    assert!(watched.lab.act(STOP_FIRST_NODE));
     let (a, b) = (NodeId(1), NodeId(2));
     assert!(watched.lab.act(Action::CutBoth { a, b }));
     let orders: Vec<_> = watched
         .lab
         .take_pending_actions()
         .into_iter()
-        .flat_map(|errand| errand.orders)
+        .flat_map(|real_action| real_action.orders)
         .collect();
     let json = serde_json::to_string(&orders).unwrap();
     assert_eq!(json, r#"[{"stop":1},{"cut":[1,2]},{"cut":[2,1]}]"#);
@@ -251,23 +251,23 @@ fn actions_are_sent_to_real_nodes_only_while_the_present_is_shown() {
     );
     watched.lab.play(false);
     watched.lab.follow();
-    assert!(!watched.lab.act(FIRST));
+    assert!(!watched.lab.act(STOP_FIRST_NODE));
     assert_eq!(watched.lab.notice().unwrap().offers, Some(Command::GoLive));
     assert_eq!(watched.lab.take_pending_actions(), []);
 }
 
 #[test]
 fn partition_of_real_nodes_cuts_each_link_between_the_groups() {
-    let watched = Watched::new();
+    let watched = LiveFixture::new();
     let groups = vec![vec![NodeId(1)], vec![NodeId(2), NodeId(3)]];
-    let errand = RealAction::of(&Action::Partition { groups }, watched.lab.cluster()).unwrap();
+    let real_action = RealAction::of(&Action::Partition { groups }, watched.lab.cluster()).unwrap();
     let cuts = [(1, 2), (1, 3), (2, 1), (3, 1)].map(|(from, to)| LiveAction::Cut(from, to));
-    assert_eq!(errand.orders, cuts);
+    assert_eq!(real_action.orders, cuts);
 }
 
 #[test]
 fn node_is_marked_as_silent_until_it_sends_its_tape() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let silent = NodeId(2);
     let fact = |lab: &Lab| lab.absence(NodeId(2));
@@ -277,17 +277,17 @@ fn node_is_marked_as_silent_until_it_sends_its_tape() {
     assert!(
         matches!(
             fact(&watched.lab),
-            Some((Reason::Silent, Micros(2_000_000..5_000_000)))
+            Some((AbsenceReason::Silent, Micros(2_000_000..5_000_000)))
         ),
         "{:?}",
         fact(&watched.lab)
     );
     watched.contacts.clear();
     watched.watch_for(1_000);
-    assert!(!matches!(fact(&watched.lab), Some((Reason::Silent, _))));
+    assert!(!matches!(fact(&watched.lab), Some((AbsenceReason::Silent, _))));
     watched.lab.seek(during);
     assert!(
-        !matches!(fact(&watched.lab), Some((Reason::Silent, _))),
+        !matches!(fact(&watched.lab), Some((AbsenceReason::Silent, _))),
         "the node has sent its tape of this time"
     );
     assert_eq!(watched.lab.allowed(), Allowed::in_replay());
@@ -295,7 +295,7 @@ fn node_is_marked_as_silent_until_it_sends_its_tape() {
 
 #[test]
 fn node_stays_marked_as_silent_if_its_tape_was_lost_in_a_restart() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let silent = NodeId(2);
     watched.contacts.insert(silent, Contact::Silent);
@@ -308,12 +308,15 @@ fn node_stays_marked_as_silent_if_its_tape_was_lost_in_a_restart() {
     watched.contacts.clear();
     watched.watch_for(2_000);
     watched.lab.seek(during);
-    assert!(matches!(watched.lab.absence(silent), Some((Reason::Silent, _))));
+    assert!(matches!(
+        watched.lab.absence(silent),
+        Some((AbsenceReason::Silent, _))
+    ));
 }
 
 #[test]
 fn node_whose_process_has_ended_is_shown_as_stopped() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     let ended = NodeId(watched.host.leader().unwrap().0 % 3 + 1);
     watched.host.nodes.remove(&ended);
     watched.contacts.insert(ended, Contact::Ended);
@@ -323,7 +326,7 @@ fn node_whose_process_has_ended_is_shown_as_stopped() {
 
 #[test]
 fn leader_that_does_not_answer_is_shown_as_last_known_leader() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let silent = watched.host.leader().unwrap();
     watched.contacts.insert(silent, Contact::Silent);
@@ -354,7 +357,7 @@ fn leader_that_does_not_answer_is_shown_as_last_known_leader() {
 
 #[test]
 fn caption_does_not_count_nodes_without_a_tape_as_stopped() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     let silent = [1, 2].map(NodeId);
     watched
         .contacts
@@ -371,7 +374,7 @@ fn caption_does_not_count_nodes_without_a_tape_as_stopped() {
 
 #[test]
 fn story_shows_replication_if_the_page_opened_after_the_election() {
-    let mut watched = Watched::after(100_000);
+    let mut watched = LiveFixture::after(100_000);
     let leader = watched.host.leader().unwrap();
     watched.watch_for(500);
     watched.host.write_to(leader, 9);
@@ -393,9 +396,9 @@ fn story_shows_replication_if_the_page_opened_after_the_election() {
 
 #[test]
 fn new_run_starts_if_the_replay_has_too_many_events() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
-    watched.lab.act(FIRST);
+    watched.lab.act(STOP_FIRST_NODE);
     watched.lab.go_live();
     watched.watch_for(500);
     let began = watched.host.now;
@@ -422,12 +425,12 @@ fn new_run_starts_if_the_replay_has_too_many_events() {
         .as_ref()
         .unwrap()
         .origin();
-    assert!(origin > EPOCH + began, "the new run begins later");
+    assert!(origin > START_UNIX_MICROS + began, "the new run begins later");
 }
 
 #[test]
 fn report_requested_during_run_preparation_does_not_start_new_run() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     watched.fill_memory();
     watched.feed();
@@ -445,7 +448,7 @@ fn report_requested_during_run_preparation_does_not_start_new_run() {
 
 #[test]
 fn new_run_is_not_shown_while_the_user_is_looking_at_the_past() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let past = Instant(300_000);
     watched.fill_memory();
@@ -475,7 +478,7 @@ fn incident(host: &Host, missing: &[u32]) -> Vec<u8> {
     });
     let incident = Incident {
         core: raft::VERSION,
-        saved: EPOCH + host.now,
+        saved: START_UNIX_MICROS + host.now,
         pieces: host.pieces(0),
         missing: missing.collect(),
     };
@@ -508,7 +511,7 @@ fn opened_incident_starts_at_its_end_and_stops_there() {
     assert_eq!((lab.now(), lab.playing()), (end, false));
     lab.seek(Instant(500_000));
     assert!(lab.now() < end);
-    lab.act(FIRST);
+    lab.act(STOP_FIRST_NODE);
     assert_eq!(lab.moment(), Some(Moment::WhatIf));
     lab.return_to_incident();
     assert!(matches!(lab.moment(), Some(Moment::Incident { .. })));

@@ -34,7 +34,7 @@ impl Caption {
         let mut why = content.why.clone();
         // Mention a leader of an older term that is still running, unless the line already mentions it.
         if let Some((older, term)) = older_leader(cluster)
-            && !content.says.contains(&texts::still(older, term))
+            && !content.says.contains(&texts::still_leader_of_term(older, term))
         {
             why = [why, texts::still_leads(older, term)]
                 .into_iter()

@@ -29,7 +29,7 @@ use std::rc::Rc;
 const LINES_MAX: usize = 300;
 /// The maximum number of lines that may still change. The outcome of a real client's command can remain
 /// unknown, and its line would then never be finished.
-const OPEN_MAX: usize = 200;
+const OPEN_LINES_MAX: usize = 200;
 /// The number of events between two saved states. Going back in time starts from a saved state.
 const EVENTS_PER_CHECKPOINT: u64 = 2_000;
 /// The maximum number of saved states. If the user goes back to a time before the oldest one, the journal is
@@ -275,7 +275,7 @@ impl Story {
             }
         }
         self.close();
-        if !taken && let Some(topic) = self.from_record(record, is_by_user) {
+        if !taken && let Some(topic) = self.topic_of(record, is_by_user) {
             self.open_line(record, topic);
         }
         for line in self.retries.take(record, &self.network, deduplicates) {
@@ -295,7 +295,7 @@ impl Story {
         {
             self.has_explained_timers = action.explain_timers();
         }
-        if self.open.len() >= OPEN_MAX {
+        if self.open.len() >= OPEN_LINES_MAX {
             self.open.remove(0);
         }
         let mut open_line = OpenLine {
@@ -313,7 +313,7 @@ impl Story {
 
     /// If a record begins a new line, returns what that line is about. The record must not belong to an open
     /// line.
-    fn from_record(&self, record: &Record, is_by_user: bool) -> Option<Topic> {
+    fn topic_of(&self, record: &Record, is_by_user: bool) -> Option<Topic> {
         if self.retries.is_retry(record) {
             return None;
         }
@@ -323,9 +323,9 @@ impl Story {
                 None => Topic::Action(UserAction::of(record.at, action, is_by_user, &self.network)?),
             });
         }
-        None.or_else(|| Command::from_record(record).map(Topic::Command))
-            .or_else(|| Election::from_record(record).map(Topic::Election))
-            .or_else(|| ClusterEvent::from_record(record, &self.network).map(Topic::ClusterEvent))
+        None.or_else(|| Command::topic_of(record).map(Topic::Command))
+            .or_else(|| Election::topic_of(record).map(Topic::Election))
+            .or_else(|| ClusterEvent::topic_of(record, &self.network).map(Topic::ClusterEvent))
     }
 
     /// Moves finished lines from `open` to `finished`.

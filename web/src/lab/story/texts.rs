@@ -54,10 +54,10 @@ pub(super) fn gets_no_answer(node: NodeId, from: &[NodeId]) -> String {
 pub fn leads(term: Term, beside: Option<(NodeId, Term)>) -> String {
     match beside {
         Some((other, older)) => {
-            let still = still(other, older);
+            let still_leader_of_term = still_leader_of_term(other, older);
             say!(
-                "is leader of term {term}, and {still}",
-                "ist Leader in Term {term}, und {still}"
+                "is leader of term {term}, and {still_leader_of_term}",
+                "ist Leader in Term {term}, und {still_leader_of_term}"
             )
         }
         None => say!("is leader of term {term}", "ist Leader in Term {term}"),
@@ -93,7 +93,7 @@ pub fn citation(section: &str) -> String {
     }
     say!("Raft paper, {reference}", "Raft-Paper, {reference}")
 }
-pub fn still(node: NodeId, term: Term) -> String {
+pub fn still_leader_of_term(node: NodeId, term: Term) -> String {
     let node = node_name(node);
     say!(
         "{node} is still leader of term {term}",
@@ -101,9 +101,9 @@ pub fn still(node: NodeId, term: Term) -> String {
     )
 }
 pub fn still_leads(node: NodeId, term: Term) -> String {
-    let still = still(node, term);
+    let still_leader_of_term = still_leader_of_term(node, term);
     say!(
-        "{still}: it has not heard of a newer term",
-        "{still}: Er hat von keinem neueren Term gehört"
+        "{still_leader_of_term}: it has not heard of a newer term",
+        "{still_leader_of_term}: Er hat von keinem neueren Term gehört"
     )
 }

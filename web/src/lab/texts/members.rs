@@ -1,12 +1,12 @@
 //! Texts about members, snapshots and disabled commands.
 
 use crate::i18n::Text;
-use crate::lab::command::Followed;
+use crate::lab::command::StaleLeader;
 use crate::say;
 use raft_sim::{Running, node_name};
 
-pub fn nobody_leads(followed: Option<Followed>) -> String {
-    let Some(Followed {
+pub fn nobody_leads(followed: Option<StaleLeader>) -> String {
+    let Some(StaleLeader {
         node,
         running,
         followers,
@@ -33,7 +33,7 @@ pub fn nobody_leads(followed: Option<Followed>) -> String {
 }
 
 /// `times_out` is false if the current challenge does not allow the user to trigger an election timeout.
-pub fn no_leader_to_ask(followed: Option<Followed>, times_out: bool) -> String {
+pub fn no_leader_to_ask(followed: Option<StaleLeader>, times_out: bool) -> String {
     let nobody = nobody_leads(followed);
     if times_out {
         say!(
@@ -48,7 +48,7 @@ pub fn no_leader_to_ask(followed: Option<Followed>, times_out: bool) -> String {
     }
 }
 
-pub const HANDS_OVER_NOW: Text = Text::new(
+pub const TRANSFER_IN_PROGRESS: Text = Text::new(
     "Leadership is being transferred. Wait until that is done.",
     "Die Führung wird gerade übergeben. Warte, bis das fertig ist.",
 );
@@ -56,7 +56,7 @@ pub const CHANGE_PENDING: Text = Text::new(
     "The last membership change is not committed yet.",
     "Die letzte Änderung der Mitglieder ist noch nicht committet.",
 );
-pub const JOINT_NOW: Text = Text::new(
+pub const JOINT_IN_PROGRESS: Text = Text::new(
     "Old and new voters decide together. End the joint configuration first.",
     "Alte und neue Stimmberechtigte entscheiden gemeinsam. Beende zuerst die gemeinsame Konfiguration.",
 );
@@ -78,7 +78,7 @@ pub const LEADS_ALREADY: Text = Text::new(
     "This node is already the leader.",
     "Dieser Knoten ist schon Leader.",
 );
-pub const MUST_VOTE: Text = Text::new(
+pub const LEADER_MUST_BE_VOTER: Text = Text::new(
     "Only a voter can become leader.",
     "Nur ein Stimmberechtigter kann Leader werden.",
 );

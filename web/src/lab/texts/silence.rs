@@ -1,22 +1,22 @@
 //! Texts about why the client gets no answer.
 
 use crate::i18n;
-use crate::lab::silence::{Lag, Silence};
+use crate::lab::silence::{Lag, NoAnswerReason};
 use crate::say;
 use raft_sim::Letter;
 
-pub fn silent(node: Letter, silence: Silence, again: Option<&str>) -> String {
+pub fn silent(node: Letter, silence: NoAnswerReason, again: Option<&str>) -> String {
     let why = match silence {
-        Silence::Stopped => say!("{node} is stopped", "{node} ist gestoppt"),
-        Silence::Paused => say!("{node} is paused", "{node} ist angehalten"),
-        Silence::RequestLost(why) => {
+        NoAnswerReason::Stopped => say!("{node} is stopped", "{node} ist gestoppt"),
+        NoAnswerReason::Paused => say!("{node} is paused", "{node} ist angehalten"),
+        NoAnswerReason::RequestLost(why) => {
             let why = i18n::loss(why);
             say!(
                 "the request to {node} was lost: {why}",
                 "die Anfrage an {node} ging verloren: {why}"
             )
         }
-        Silence::AnswerLost(why) => {
+        NoAnswerReason::AnswerLost(why) => {
             let why = i18n::loss(why);
             say!(
                 "the answer from {node} was lost: {why}",

@@ -11,11 +11,11 @@ pub const MUST_NOT_HAPPEN: Text = Text::new(
     "That must not happen in this challenge. Try again.",
     "Das darf in dieser Aufgabe nicht geschehen. Versuche es noch einmal.",
 );
-pub const ONLY_WATCH: Text = Text::new(
+pub const STEP_IS_WATCH_ONLY: Text = Text::new(
     "This step is for watching. To change the cluster, open it in the lab.",
     "Dieser Schritt ist zum Zuschauen. Um den Cluster zu ändern, öffne ihn im Labor.",
 );
-pub const NOT_YET: Text = Text::new(
+pub const CHALLENGE_NOT_STARTED: Text = Text::new(
     "The challenge starts later. Go forward to its start first.",
     "Die Aufgabe beginnt später. Geh erst bis zu ihrem Anfang vor.",
 );

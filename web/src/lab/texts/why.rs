@@ -1,7 +1,7 @@
 //! Texts about why something happened.
 
 use crate::i18n::Text;
-use crate::lab::command::Followed;
+use crate::lab::command::StaleLeader;
 use crate::lab::texts::nobody_leads;
 use crate::lab::why::Question;
 use crate::say;
@@ -25,7 +25,7 @@ pub const COMMIT_INDEX_IS_VOLATILE: Text = Text::new(
     "Ein Knoten speichert seinen Commit-Index nicht auf der Platte. Nach einem Neustart beginnt er bei seinem Snapshot oder bei 0 und erfährt vom Leader, was committet ist.",
 );
 
-pub fn no_leader_commits(followed: Option<Followed>) -> String {
+pub fn no_leader_commits(followed: Option<StaleLeader>) -> String {
     let nobody = nobody_leads(followed);
     say!(
         "{nobody} Only a leader can commit it.",
@@ -88,14 +88,14 @@ pub fn asked(question: Question) -> String {
         Question::Term(_) => say!("The term of {node}", "Der Term von {node}"),
         Question::Vote(_) => say!("The vote of {node}", "Die Stimme von {node}"),
         Question::Leader(_) => say!("The leader that {node} knows", "Der Leader, den {node} kennt"),
-        Question::Last(_) => say!("The last entry of {node}", "Der letzte Eintrag von {node}"),
+        Question::LastEntry(_) => say!("The last entry of {node}", "Der letzte Eintrag von {node}"),
         Question::Commit(_) => say!("The commit index of {node}", "Der Commit-Index von {node}"),
         Question::Applied(_) => say!("What {node} has applied", "Was {node} angewendet hat"),
         Question::Timer(_) => say!("The election timer of {node}", "Der Wahl-Timer von {node}"),
         Question::Heartbeat(_) => say!("The heartbeat timer of {node}", "Der Heartbeat-Timer von {node}"),
         Question::Disk(_) => say!("The disk of {node}", "Die Platte von {node}"),
         Question::Snapshot(_) => say!("The snapshot of {node}", "Der Snapshot von {node}"),
-        Question::Base(_) => say!("The start of the log of {node}", "Der Anfang des Logs von {node}"),
+        Question::LogStart(_) => say!("The start of the log of {node}", "Der Anfang des Logs von {node}"),
         Question::Members(_) => say!(
             "The members, as {node} knows them",
             "Die Mitglieder, wie {node} sie kennt"

@@ -205,7 +205,7 @@ fn log_entry_lost_in_a_crash_is_explained_by_the_restart() {
     cluster.act(Action::Stop { node }).unwrap();
     cluster.act(Action::Restart { node }).unwrap();
     assert_eq!(last(&cluster), Index(1));
-    let title = Why::of(&cluster, Question::Last(node)).title;
+    let title = Why::of(&cluster, Question::LastEntry(node)).title;
     assert_eq!(title, "B restarts");
 }
 

@@ -32,7 +32,7 @@ impl Column {
 
 /// How much room an index gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Room {
+pub(crate) enum ColumnWidth {
     Wide,
     Narrow,
     /// It shares the narrow column of the next index.
@@ -44,7 +44,7 @@ pub(crate) struct Window<'a> {
     pub(crate) slots: u32,
     /// The last index of the longest log.
     pub(crate) longest: u64,
-    pub(crate) room: &'a dyn Fn(u64) -> Room,
+    pub(crate) room: &'a dyn Fn(u64) -> ColumnWidth,
     /// The width of a column of bookkeeping, in quarters of a slot. A folded column is twice as wide.
     pub(crate) narrow: u32,
 }
@@ -52,10 +52,10 @@ pub(crate) struct Window<'a> {
 impl Window<'_> {
     fn width(&self, index: u64) -> u32 {
         match (self.room)(index) {
-            Room::Wide => WIDE,
-            Room::Hidden => 0,
-            Room::WithNext if index < self.longest => 0,
-            Room::Narrow | Room::WithNext => self.narrow,
+            ColumnWidth::Wide => WIDE,
+            ColumnWidth::Hidden => 0,
+            ColumnWidth::WithNext if index < self.longest => 0,
+            ColumnWidth::Narrow | ColumnWidth::WithNext => self.narrow,
         }
     }
 
@@ -116,7 +116,7 @@ impl Window<'_> {
                 };
                 columns.push(column(index..=last, kind, offset, width));
                 (offset, index) = (offset + width, last + 1);
-            } else if (self.room)(last) == Room::Hidden {
+            } else if (self.room)(last) == ColumnWidth::Hidden {
                 index = last + 1;
             }
         }
@@ -134,7 +134,7 @@ impl Window<'_> {
 mod tests {
     use super::*;
 
-    fn shown(slots: u32, longest: u64, interest: Option<u64>, room: fn(u64) -> Room) -> Vec<Column> {
+    fn shown(slots: u32, longest: u64, interest: Option<u64>, room: fn(u64) -> ColumnWidth) -> Vec<Column> {
         let window = Window {
             slots,
             longest,
@@ -146,10 +146,17 @@ mod tests {
 
     #[test]
     fn columns_cover_the_log_without_gaps_and_show_the_entry_of_interest() {
-        let kinds: [fn(u64) -> Room; 3] = [
-            |_| Room::Wide,
-            |index| [Room::Wide, Room::Narrow, Room::Narrow][(index % 3) as usize],
-            |index| [Room::Wide, Room::WithNext, Room::WithNext, Room::Narrow][(index % 4) as usize],
+        let kinds: [fn(u64) -> ColumnWidth; 3] = [
+            |_| ColumnWidth::Wide,
+            |index| [ColumnWidth::Wide, ColumnWidth::Narrow, ColumnWidth::Narrow][(index % 3) as usize],
+            |index| {
+                [
+                    ColumnWidth::Wide,
+                    ColumnWidth::WithNext,
+                    ColumnWidth::WithNext,
+                    ColumnWidth::Narrow,
+                ][(index % 4) as usize]
+            },
         ];
         for (slots, room) in (3..=12).flat_map(|slots| kinds.map(|kind| (slots, kind))) {
             for longest in (1..40).chain([100_000]) {
@@ -174,10 +181,10 @@ mod tests {
     #[test]
     fn log_that_fits_is_not_folded() {
         assert!(
-            shown(7, 7, None, |_| Room::Wide)
+            shown(7, 7, None, |_| ColumnWidth::Wide)
                 .iter()
                 .all(|column| !column.is_folded())
         );
-        assert_eq!(shown(7, 8, None, |_| Room::Wide)[0].indices, 1..=3);
+        assert_eq!(shown(7, 8, None, |_| ColumnWidth::Wide)[0].indices, 1..=3);
     }
 }

@@ -2,7 +2,7 @@
 //! and the entries that were just overwritten.
 
 use crate::lab::entry;
-use crate::stage::scene::{Counted, asked_for, recent_records};
+use crate::stage::scene::{ReplicaCount, recent_records, request_text};
 use crate::stage::texts;
 use raft_sim::raft::{AppendSource, CommitReason, Event, Message, VoteRefusal};
 use raft_sim::{
@@ -13,7 +13,7 @@ use std::cmp::Ordering;
 use std::ops::RangeInclusive;
 
 /// The number of entries that a count looks through, which limits the work of a frame.
-const SEARCHED_MAX: usize = 64;
+const SEARCHED_ENTRIES_MAX: usize = 64;
 
 /// Two entries that a node compares, with the result in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,8 +26,8 @@ pub(crate) struct Comparison {
 
 /// The copies of an entry that a leader knows of.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Count {
-    pub(crate) counted: Counted,
+pub(crate) struct KnownCopies {
+    pub(crate) counted: ReplicaCount,
     pub(crate) term: u64,
     pub(crate) text: String,
 }
@@ -174,9 +174,13 @@ fn of_vote(candidate: (NodeId, LogId), voter: (NodeId, LogId), granted: bool) ->
 
 /// The count that has just committed an entry, or else that of the latest leader with an entry to commit. A
 /// no-op alone is not counted: next to an election, its dots would read as votes.
-pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &Event)]) -> Option<Count> {
+pub(crate) fn count(
+    cluster: &Cluster,
+    nodes: &[NodeView],
+    recent: &[(NodeId, &Event)],
+) -> Option<KnownCopies> {
     let entries = |node, first: u64, last: u64| {
-        let indices = (first..=last).take(SEARCHED_MAX);
+        let indices = (first..=last).take(SEARCHED_ENTRIES_MAX);
         indices.filter_map(move |index| cluster.entry(node, Index(index)))
     };
     let is_user_entry = |entry: &EntryView| !entry::is_bookkeeping(entry);
@@ -191,8 +195,8 @@ pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &E
                     entry,
                     ..
                 },
-        } if entries(*node, from.0 + 1, upto.0).any(|entry| is_user_entry(&entry)) => Some(Count {
-            counted: Counted {
+        } if entries(*node, from.0 + 1, upto.0).any(|entry| is_user_entry(&entry)) => Some(KnownCopies {
+            counted: ReplicaCount {
                 entry: upto.0,
                 stored: holders as usize,
                 needed: voters as usize / 2 + 1,
@@ -211,9 +215,9 @@ pub(crate) fn count(cluster: &Cluster, nodes: &[NodeView], recent: &[(NodeId, &E
         // Only the copies of an entry of its own term count for a leader (§5.4.2).
         let mut own = entries(leader.id, waiting.id.index.0, last.index.0).map(|entry| entry.id);
         let own = own.find(|id| id.term == term).unwrap_or(last);
-        let counted = Counted::by(leader, own.index).filter(|_| own.term == term)?;
+        let counted = ReplicaCount::by(leader, own.index).filter(|_| own.term == term)?;
         let text = texts::copies(node_name(leader.id), counted.stored, counted.needed);
-        Some(Count {
+        Some(KnownCopies {
             counted,
             term: term.0,
             text,
@@ -269,7 +273,7 @@ pub(crate) fn lost_entry(cluster: &Cluster, lost: &RangeInclusive<LogId>, index:
         .find_map(|record| match record.what {
             EventKind::Accepted { submission, entry } if is_match(entry) => {
                 let asked = cluster.submissions().find(|asked| asked.id == submission)?;
-                Some((entry.term.0, asked_for(asked.command)))
+                Some((entry.term.0, request_text(asked.command)))
             }
             EventKind::Node(Event::Appended {
                 first,

@@ -5,9 +5,9 @@ use crate::stage::layout::count_as_f64;
 use crate::ui::geometry::Rect;
 
 /// The height of a row, with the gap to the next one, if there is enough room.
-const PITCH_MAX: f64 = 54.0;
+const ROW_PITCH_MAX: f64 = 54.0;
 /// A narrower board uses smaller margins and a smaller font.
-const NARROW_BELOW: f64 = 420.0;
+const NARROW_BELOW_WIDTH: f64 = 420.0;
 /// The room between the rows of two islands.
 const ISLAND_GAP: f64 = 9.0;
 
@@ -32,7 +32,7 @@ pub(crate) struct Grid {
 
 impl Grid {
     pub(crate) fn new(area: Rect, rows: usize) -> Self {
-        let narrow = area.width() < NARROW_BELOW;
+        let narrow = area.width() < NARROW_BELOW_WIDTH;
         // As beside the large sentence of a presentation.
         let is_roomy = area.width() >= 560.0 && area.height() >= Self::height_max(rows) + 30.0;
         let font = match (narrow, is_roomy) {
@@ -42,7 +42,7 @@ impl Grid {
         };
         let (header, footer) = (font * 1.6, font * 2.9);
         let free = (area.height() - header - footer).max(0.0);
-        let rows_height = free.min(PITCH_MAX * count_as_f64(rows));
+        let rows_height = free.min(ROW_PITCH_MAX * count_as_f64(rows));
         let left = area.left + if narrow { 30.0 } else { 42.0 };
         let state = (area.right - if narrow { 46.0 } else { 66.0 }).max(left);
         let min_slot_width = if narrow { 56.0 } else { 66.0 };
@@ -81,7 +81,7 @@ impl Grid {
             state: area.right,
             slots,
             slot: (area.right - grid.left) / f64::from(slots),
-            rows_height: (area.bottom - top).min(PITCH_MAX * count_as_f64(rows)),
+            rows_height: (area.bottom - top).min(ROW_PITCH_MAX * count_as_f64(rows)),
             ..grid
         }
     }
@@ -94,7 +94,7 @@ impl Grid {
 
     /// The height from which the rows do not grow.
     pub(crate) fn height_max(rows: usize) -> f64 {
-        60.0 + PITCH_MAX * count_as_f64(rows)
+        60.0 + ROW_PITCH_MAX * count_as_f64(rows)
     }
 
     /// The upper and lower edge of the cells in a row. `island` of `islands` is the row's group, from 0.

@@ -4,10 +4,10 @@
 use crate::lab::focus::Note;
 use crate::stage::board::Geometry;
 use crate::stage::board::columns::{Column, Kind};
-use crate::stage::board::events::Count;
+use crate::stage::board::events::KnownCopies;
 use crate::stage::board::loss;
-use crate::stage::board::signs::{self, DOT_STEP};
-use crate::stage::board::table::Head;
+use crate::stage::board::signs::{self, DOT_SPACING};
+use crate::stage::board::table::RowHeader;
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
 use crate::stage::svg::{add, add_text, push_number, set, set_flag, set_line};
@@ -51,7 +51,7 @@ pub(super) fn headings(layer: &Element, geometry: &Geometry) {
             Kind::Later => format!("\u{2265}{from}"),
         };
         if has_indexes {
-            signs::fitted(
+            signs::add_fitted_text(
                 layer,
                 "index",
                 Point::new(x, y - size * 0.36),
@@ -125,18 +125,18 @@ pub(super) fn remarks(layer: &Element, geometry: &Geometry, notes: &[Note]) {
     let counts = count.is_some_and(|count| draw_count(layer, geometry, count));
     let mut line = u8::from(counts);
     for (text, x) in below.iter().take(2) {
-        centred(layer, geometry, "verdict", (*x, line), text);
+        add_centred_text(layer, geometry, "verdict", (*x, line), text);
         line += 1;
     }
     if line < 2
         && let Some(text) = key(geometry)
     {
-        centred(layer, geometry, "remark", (0.0, 1), &text);
+        add_centred_text(layer, geometry, "remark", (0.0, 1), &text);
     }
 }
 
 /// Frames the entry of a row that violates an invariant, or the place where it is missing.
-pub(super) fn frame_broken(layer: &Element, geometry: &Geometry, head: &Head) {
+pub(super) fn frame_broken(layer: &Element, geometry: &Geometry, head: &RowHeader) {
     if let Some(cell) = head.broken.and_then(|index| geometry.cell(head.node, index)) {
         set_flag(&signs::frame(layer, cell), "data-broken", true);
     }
@@ -212,7 +212,7 @@ fn draw_note(
 /// Draws the dots under the counted entry, with their text on the side that has more room. Returns false if
 /// the entry has no column.
 #[inline(never)]
-fn draw_count(layer: &Element, geometry: &Geometry, count: &Count) -> bool {
+fn draw_count(layer: &Element, geometry: &Geometry, count: &KnownCopies) -> bool {
     let Some(column) = geometry.column(count.counted.entry) else {
         return false;
     };
@@ -221,7 +221,7 @@ fn draw_count(layer: &Element, geometry: &Geometry, count: &Count) -> bool {
     let group = add(layer, "g", "count");
     set(&group, "data-hue", &hue(count.term).to_string());
     let (stored, needed) = (count.counted.stored, count.counted.needed);
-    let step = DOT_STEP * grid.font / 13.0;
+    let step = DOT_SPACING * grid.font / 13.0;
     signs::dots(
         &group,
         Point::new(x, y - grid.font * 0.36),
@@ -244,7 +244,7 @@ fn draw_count(layer: &Element, geometry: &Geometry, count: &Count) -> bool {
 }
 
 /// Writes a line below the rows, as near to `x` as it fits.
-fn centred(layer: &Element, geometry: &Geometry, class: &str, (x, line): (f64, u8), text: &str) {
+fn add_centred_text(layer: &Element, geometry: &Geometry, class: &str, (x, line): (f64, u8), text: &str) {
     let grid = &geometry.grid;
     let size = grid.font * (grid.area.width() / width(text, grid.font)).min(1.0);
     let half = width(text, size) / 2.0;

@@ -4,10 +4,10 @@ use crate::stage::board::Geometry;
 use crate::stage::board::columns::Kind;
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::{self, CellSvg};
-use crate::stage::board::table::{Cell, Head, Row, Status};
+use crate::stage::board::table::{Cell, Row, RowHeader, Status};
 use crate::stage::layout::count_as_f64;
 use crate::stage::scene::hue;
-use crate::stage::svg::{Drawn, add, add_rect, add_text, clear, set, set_flag, set_line, set_number};
+use crate::stage::svg::{LastDrawn, add, add_rect, add_text, clear, set, set_flag, set_line, set_number};
 use crate::stage::texts;
 use crate::ui::geometry::{Point, Rect, decimal};
 use raft_sim::{NodeId, letter};
@@ -17,7 +17,7 @@ use web_sys::Element;
 pub(super) struct RowSvg {
     pub(super) group: Element,
     backdrop: Element,
-    head: Drawn<(Head, bool)>,
+    head: LastDrawn<(RowHeader, bool)>,
     /// The cells by index. A folded column has the key 0 or `u64::MAX`.
     cells: BTreeMap<u64, (CellSvg, Cell)>,
 }
@@ -30,7 +30,7 @@ impl RowSvg {
         Self {
             backdrop: add(&group, "g", ""),
             group,
-            head: Drawn::nothing(),
+            head: LastDrawn::nothing(),
             cells: BTreeMap::new(),
         }
     }
@@ -90,7 +90,7 @@ impl RowSvg {
 }
 
 /// Draws everything but the cells into `backdrop`, which is the first child of the row's `group`.
-pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, geometry: &Geometry) {
+pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &RowHeader, geometry: &Geometry) {
     let (grid, band) = (&geometry.grid, geometry.row(head.node));
     let middle = band.centre().y;
     set(backdrop, "data-hue", &hue(head.term).to_string());
@@ -133,7 +133,7 @@ pub(super) fn draw_head(group: &Element, backdrop: &Element, head: &Head, geomet
 }
 
 /// Draws the keys that fit, and after the last one the number of the others.
-fn draw_state(backdrop: &Element, head: &Head, grid: &Grid, band: Rect) {
+fn draw_state(backdrop: &Element, head: &RowHeader, grid: &Grid, band: Rect) {
     let shown = head
         .state
         .len()
@@ -153,7 +153,7 @@ fn draw_state(backdrop: &Element, head: &Head, grid: &Grid, band: Rect) {
             add_text(backdrop, "row-more", end, size, &more);
             right = end.x - count_as_f64(more.len()) * size * 0.6 - 3.0;
         }
-        signs::fitted(
+        signs::add_fitted_text(
             backdrop,
             "row-state",
             Point::new(left, y),
@@ -164,7 +164,7 @@ fn draw_state(backdrop: &Element, head: &Head, grid: &Grid, band: Rect) {
 }
 
 /// Draws the snapshot and the disk.
-fn draw_storage(backdrop: &Element, head: &Head, geometry: &Geometry, band: Rect) {
+fn draw_storage(backdrop: &Element, head: &RowHeader, geometry: &Geometry, band: Rect) {
     let (snapshot, compacted) = head.snapshot;
     let upto = |index| Rect {
         right: geometry.right_edge(index),

@@ -15,18 +15,24 @@ use web_sys::Element;
 
 /// The width of a character of the monospaced font, relative to the font size.
 const CHAR_WIDTH: f64 = 0.6;
-const FONT_MIN: f64 = 8.0;
+const FONT_SIZE_MIN: f64 = 8.0;
 /// A command that does not fit at this font size loses the end of its key.
-const FONT_READABLE: f64 = 10.0;
+const READABLE_FONT_SIZE: f64 = 10.0;
 /// From this height, a cell has one line for the command and one for the term.
 pub(crate) const TWO_LINES_MIN_HEIGHT: f64 = 31.0;
 /// A narrower cell with one line has no room for its term.
 const TERM_MIN_WIDTH: f64 = 42.0;
 /// The distance between the centres of two dots.
-pub(crate) const DOT_STEP: f64 = 14.0;
+pub(crate) const DOT_SPACING: f64 = 14.0;
 
 /// Adds a line of monospaced text that is at most `room` wide.
-pub(crate) fn fitted(parent: &Element, class: &str, at: Point, (font, room): (f64, f64), text: &str) {
+pub(crate) fn add_fitted_text(
+    parent: &Element,
+    class: &str,
+    at: Point,
+    (font, room): (f64, f64),
+    text: &str,
+) {
     let (size, text) = fit(text, font, room);
     add_text(parent, class, Point::new(at.x, at.y + size * 0.36), size, &text);
 }
@@ -35,11 +41,11 @@ pub(crate) fn fitted(parent: &Element, class: &str, at: Point, (font, room): (f6
 fn fit(text: &str, font: f64, room: f64) -> (f64, String) {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
     let max_chars = |size: f64| (room / size / CHAR_WIDTH + 0.01) as usize;
-    let is_cut = text.chars().nth(max_chars(FONT_MIN.min(font))).is_some();
+    let is_cut = text.chars().nth(max_chars(FONT_SIZE_MIN.min(font))).is_some();
     let text = if is_cut { short_configuration(text) } else { text };
-    let text = with_short_key(text, max_chars(FONT_READABLE.min(font)));
+    let text = with_short_key(text, max_chars(READABLE_FONT_SIZE.min(font)));
     let chars = count_as_f64(text.chars().take(64).count().max(1));
-    let size = (room / chars / CHAR_WIDTH).clamp(FONT_MIN.min(font), font);
+    let size = (room / chars / CHAR_WIDTH).clamp(FONT_SIZE_MIN.min(font), font);
     (size, shortened(&text, max_chars(size).max(2)))
 }
 
@@ -112,7 +118,7 @@ impl CellSvg {
             .map_or_else(String::new, |serial| format!("#{serial} "));
         let short_term = serial.clone() + &texts::short_term(cell.term);
         let line = |class, y: f64, font, text: &str| {
-            fitted(
+            add_fitted_text(
                 &self.content,
                 class,
                 Point::new(middle.x, middle.y + y),
@@ -143,10 +149,10 @@ impl CellSvg {
             Kind::Entry => {
                 // A long term gets a smaller font, which leaves room for the command.
                 let share = room * 0.62 / (count_as_f64(short_term.len()) * 0.56);
-                let size = share.clamp(FONT_MIN, 10.0).min(font);
+                let size = share.clamp(FONT_SIZE_MIN, 10.0).min(font);
                 let taken = count_as_f64(short_term.len()) * size * 0.56 + 1.0;
                 let at = Point::new(middle.x - taken / 2.0, middle.y);
-                fitted(&self.content, "entry-text", at, (font, room - taken), &cell.text);
+                add_fitted_text(&self.content, "entry-text", at, (font, room - taken), &cell.text);
                 let at = Point::new(rect.right - 2.0 - taken / 2.0, middle.y + size * 0.38);
                 add_text(&self.content, "entry-term", at, size, &short_term);
             }
@@ -174,18 +180,18 @@ pub(crate) fn snapshot(parent: &Element, block: Rect, label: Option<Rect>, upto:
     );
     let range = texts::range(1, upto);
     if label.width() > 110.0 {
-        fitted(&group, "", at, size, &format!("{} {range}", texts::SNAPSHOT));
+        add_fitted_text(&group, "", at, size, &format!("{} {range}", texts::SNAPSHOT));
     } else if label.height() >= 24.0 {
-        fitted(
+        add_fitted_text(
             &group,
             "",
             Point::new(at.x, at.y - size.0 / 2.0),
             size,
             &texts::SNAPSHOT,
         );
-        fitted(&group, "", Point::new(at.x, at.y + size.0 / 2.0), size, &range);
+        add_fitted_text(&group, "", Point::new(at.x, at.y + size.0 / 2.0), size, &range);
     } else {
-        fitted(&group, "", at, size, &range);
+        add_fitted_text(&group, "", at, size, &range);
     }
 }
 
@@ -240,7 +246,7 @@ mod tests {
         ] {
             let (size, text) = fit(text, 14.5, 62.0);
             assert_eq!(text, shown);
-            assert!(size >= FONT_READABLE, "{text}: {size}");
+            assert!(size >= READABLE_FONT_SIZE, "{text}: {size}");
         }
     }
 

@@ -3,8 +3,8 @@
 use crate::i18n;
 use crate::lab::entry;
 use crate::lab::focus::Focus;
-use crate::stage::board::columns::{Column, Kind, Room, Window};
-use crate::stage::board::events::{self, Comparison, Count};
+use crate::stage::board::columns::{Column, ColumnWidth, Kind, Window};
+use crate::stage::board::events::{self, Comparison, KnownCopies};
 use crate::stage::scene::Scene;
 use crate::stage::texts;
 use raft_lessons::Sign;
@@ -17,11 +17,11 @@ use raft_sim::{
 use std::ops::RangeInclusive;
 
 /// A disk that takes this long for a write is drawn.
-const SLOW_DISK: Micros = Micros::from_millis(8);
+const SLOW_DISK_THRESHOLD: Micros = Micros::from_millis(8);
 /// The longest range of indices that fits into the narrowest folded cell.
 const RANGE_CHARS_MAX: usize = 9;
 /// The most entries that share a narrow column, which limits the work of a frame.
-const RUN_MAX: u64 = 64;
+const ENTRIES_PER_COLUMN_MAX: u64 = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Table {
@@ -29,7 +29,7 @@ pub(crate) struct Table {
     /// The rows, grouped by island.
     pub(crate) rows: Vec<Row>,
     pub(crate) comparison: Option<Comparison>,
-    pub(crate) count: Option<Count>,
+    pub(crate) count: Option<KnownCopies>,
     /// True if entries hover until they are on disk.
     pub(crate) disks: bool,
     /// The signs that a lesson has not named yet.
@@ -39,13 +39,13 @@ pub(crate) struct Table {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Row {
-    pub(crate) head: Head,
+    pub(crate) head: RowHeader,
     pub(crate) cells: Vec<Cell>,
 }
 
 /// Everything in a row but its cells.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Head {
+pub(crate) struct RowHeader {
     pub(crate) node: NodeId,
     pub(crate) name: Letter,
     pub(crate) island: usize,
@@ -93,14 +93,14 @@ pub(crate) enum Status {
     /// A leader has committed the entry, but this node has not heard of it.
     Committed,
     /// The node knows that the entry is committed.
-    Known,
+    KnownCommitted,
     Lost,
 }
 
 impl Status {
     const fn of(entry: &EntryView) -> Self {
         match (entry.committed, entry.committed_by_leader) {
-            (true, _) => Self::Known,
+            (true, _) => Self::KnownCommitted,
             (false, true) => Self::Committed,
             (false, false) => Self::Uncommitted,
         }
@@ -111,7 +111,7 @@ impl Status {
         match self {
             Self::Uncommitted => "uncommitted",
             Self::Committed => "committed",
-            Self::Known => "known",
+            Self::KnownCommitted => "known",
             Self::Lost => "lost",
         }
     }
@@ -149,9 +149,9 @@ impl Table {
         let room = |index| {
             let is_struck = lost.iter().any(|lost| covers(lost, index));
             if focus.hides(Sign::NoOps) && has_only_no_ops(cluster, &nodes, index) {
-                Room::Hidden
+                ColumnWidth::Hidden
             } else if focus.names_bookkeeping || is_struck {
-                Room::Wide
+                ColumnWidth::Wide
             } else {
                 room(cluster, &nodes, index)
             }
@@ -170,7 +170,7 @@ impl Table {
         let columns = columns(&window, interest, viewport);
         let matters = |node| has_slow_disk(cluster, node) || durable(cluster, node) < confirmed(node);
         let disks = focus.disks || nodes.iter().any(matters);
-        let source = Source {
+        let source = CellSource {
             cluster,
             recent: &recent,
             disks,
@@ -194,7 +194,7 @@ impl Table {
             let (mut head, mut cells) = (head(cluster, scene, node), Vec::new());
             head.progress = progress(node.id);
             for column in &columns {
-                match (source.cell(node, column), source.struck(node, column)) {
+                match (source.cell(node, column), source.overwritten_cell(node, column)) {
                     (Some(new), Some(old)) => {
                         cells.push(Cell {
                             shares_column: true,
@@ -272,7 +272,7 @@ fn has_only_no_ops(cluster: &Cluster, nodes: &[NodeView], index: u64) -> bool {
 }
 
 /// A column is narrow if it holds only bookkeeping. A real cluster writes so much of it that a run shares one.
-fn room(cluster: &Cluster, nodes: &[NodeView], index: u64) -> Room {
+fn room(cluster: &Cluster, nodes: &[NodeView], index: u64) -> ColumnWidth {
     let at = |index| {
         nodes
             .iter()
@@ -282,14 +282,15 @@ fn room(cluster: &Cluster, nodes: &[NodeView], index: u64) -> Room {
         .next()
         .filter(|_| at(index).all(|entry| entry::is_bookkeeping(&entry)))
     else {
-        return Room::Wide;
+        return ColumnWidth::Wide;
     };
     let is_alike = |entry: EntryView| entry::is_bookkeeping(&entry) && entry.id.term == first.id.term;
-    let may_share = cluster.is_real() && !index.is_multiple_of(RUN_MAX) && at(index + 1).next().is_some();
+    let may_share =
+        cluster.is_real() && !index.is_multiple_of(ENTRIES_PER_COLUMN_MAX) && at(index + 1).next().is_some();
     if may_share && at(index).chain(at(index + 1)).all(is_alike) {
-        Room::WithNext
+        ColumnWidth::WithNext
     } else {
-        Room::Narrow
+        ColumnWidth::Narrow
     }
 }
 
@@ -324,8 +325,8 @@ fn durable(cluster: &Cluster, node: &NodeView) -> Index {
 
 fn has_slow_disk(cluster: &Cluster, node: &NodeView) -> bool {
     let waited = node.status.writes_since.map(|since| cluster.now().since(since));
-    let is_slow =
-        cluster.settings().disk.flush >= SLOW_DISK || waited.is_some_and(|waited| waited >= SLOW_DISK);
+    let is_slow = cluster.settings().disk.flush >= SLOW_DISK_THRESHOLD
+        || waited.is_some_and(|waited| waited >= SLOW_DISK_THRESHOLD);
     node.disk_stalled || is_slow && !cluster.is_real()
 }
 
@@ -358,7 +359,7 @@ fn first_conflict(cluster: &Cluster, nodes: &[NodeView]) -> Option<u64> {
     conflicts.min()
 }
 
-fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> Head {
+fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> RowHeader {
     let status = &node.status;
     let stopped = node.running == Running::Stopped;
     let island = scene
@@ -368,7 +369,7 @@ fn head(cluster: &Cluster, scene: &Scene, node: &NodeView) -> Head {
     let named = |node| scene.nodes.iter().any(|mark| mark.id == node && mark.breaks);
     let has_violation = scene.nodes.iter().any(|mark| mark.breaks);
     let base = status.base.index.0;
-    Head {
+    RowHeader {
         node: node.id,
         name: node_name(node.id),
         island: island.unwrap_or(0),
@@ -417,7 +418,7 @@ fn folded_text(from: u64, upto: u64) -> String {
 }
 
 /// What cells are made from.
-struct Source<'a> {
+struct CellSource<'a> {
     cluster: &'a Cluster,
     recent: &'a [(NodeId, &'a Event)],
     disks: bool,
@@ -426,9 +427,9 @@ struct Source<'a> {
     best: Option<NodeId>,
 }
 
-impl Source<'_> {
+impl CellSource<'_> {
     /// The entry that a node has just overwritten or removed in a column.
-    fn struck(&self, node: &NodeView, column: &Column) -> Option<Cell> {
+    fn overwritten_cell(&self, node: &NodeView, column: &Column) -> Option<Cell> {
         let index = *column.indices.start();
         let lost = events::overwritten(self.recent, node.id);
         let lost = lost.filter(|lost| !column.is_folded() && covers(lost, index))?;

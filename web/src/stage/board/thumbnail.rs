@@ -4,7 +4,7 @@ use crate::lab::focus::Focus;
 use crate::stage::board::columns::{Column, Kind, WIDE};
 use crate::stage::board::grid::Grid;
 use crate::stage::board::signs::CellSvg;
-use crate::stage::board::table::{Cell, Head, Row, Status, Table, Viewport};
+use crate::stage::board::table::{Cell, Row, RowHeader, Status, Table, Viewport};
 use crate::stage::board::{Geometry, remarks, row};
 use crate::stage::scene::{DisplayOptions, Motion, Scene};
 use crate::stage::svg::{add, make, set};
@@ -95,7 +95,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
     let cell = |cell: &trace::Cell| {
         let status = match cell.index {
             _ if cell.is_lost => Status::Lost,
-            index if index <= row.commit => Status::Known,
+            index if index <= row.commit => Status::KnownCommitted,
             _ => Status::Uncommitted,
         };
         let text = if cell.text.is_empty() { "?" } else { &cell.text };
@@ -114,7 +114,7 @@ fn trace_row(node: NodeId, row: &trace::Row) -> Row {
             )
         }
     };
-    let head = Head {
+    let head = RowHeader {
         node,
         name: letter(node),
         island: 0,

@@ -11,25 +11,25 @@ pub struct Island {
     /// The indices of its nodes, from 0.
     pub nodes: Vec<usize>,
     /// The area of the island.
-    pub ground: Rect,
+    pub bounds: Rect,
 }
 
 /// The walls between islands, each with its two ends.
 pub type Walls = Vec<(Point, Point)>;
 
 /// Space for the wall between two islands.
-const WALL: f64 = 22.0;
+const WALL_WIDTH: f64 = 22.0;
 /// Space for the wall on a phone.
-const WALL_COMPACT: f64 = 16.0;
+const WALL_WIDTH_COMPACT: f64 = 16.0;
 /// Height of an island's title on a wide stage.
-const TITLE: f64 = 30.0;
+const TITLE_HEIGHT: f64 = 30.0;
 /// Height of an island's title on a phone.
-const TITLE_COMPACT: f64 = 19.0;
+const TITLE_HEIGHT_COMPACT: f64 = 19.0;
 /// The distance from a wall at which a message to another island stops. The message also keeps half this
 /// distance from the title of its own island.
 const WALL_CLEARANCE: f64 = 12.0;
 /// Free space inside the edge of an island.
-const EDGE: f64 = 4.0;
+const ISLAND_PADDING: f64 = 4.0;
 /// The size of an island is proportional to its number of nodes plus this constant, so that an island with a
 /// single node is large enough.
 const BASE_WEIGHT: f64 = 1.2;
@@ -43,14 +43,18 @@ pub(crate) fn can_draw(groups: &[Vec<usize>]) -> bool {
 
 /// The height of an island's title.
 const fn title(compact: bool) -> f64 {
-    if compact { TITLE_COMPACT } else { TITLE }
+    if compact {
+        TITLE_HEIGHT_COMPACT
+    } else {
+        TITLE_HEIGHT
+    }
 }
 
 impl Plan {
     /// Computes the islands and the positions of their nodes.
     pub(crate) fn islands(&self, groups: &[Vec<usize>], area: Rect) -> (Vec<Position>, Vec<Island>) {
         let compact = self.compact;
-        let wall = if compact { WALL_COMPACT } else { WALL };
+        let wall = if compact { WALL_WIDTH_COMPACT } else { WALL_WIDTH };
         let title = title(compact);
         let stacked = self.stacked;
         let weight = |group: &Vec<usize>| count_as_f64(group.len()) + BASE_WEIGHT;
@@ -61,17 +65,17 @@ impl Plan {
         let mut islands = Vec::new();
         for group in groups {
             let upto = from + room * weight(group) / whole;
-            let ground = if stacked {
+            let bounds = if stacked {
                 Rect::new(area.left, from, area.right, upto)
             } else {
                 Rect::new(from, area.top, upto, area.bottom)
             };
             from = upto + wall;
             let inner = Rect::new(
-                ground.left + EDGE,
-                ground.top + title,
-                ground.right - EDGE,
-                ground.bottom - EDGE,
+                bounds.left + ISLAND_PADDING,
+                bounds.top + title,
+                bounds.right - ISLAND_PADDING,
+                bounds.bottom - ISLAND_PADDING,
             );
             for (node, position) in group.iter().zip(self.ring(group.len(), inner)) {
                 if let Some(slot) = positions.get_mut(*node) {
@@ -80,7 +84,7 @@ impl Plan {
             }
             islands.push(Island {
                 nodes: group.clone(),
-                ground,
+                bounds,
             });
         }
         (positions.into_iter().flatten().collect(), islands)
@@ -91,7 +95,7 @@ impl Layout {
     pub fn walls(&self) -> Walls {
         let next = self.islands.iter().skip(1);
         let between = |(one, other): (&Island, &Island)| {
-            let (a, b) = (one.ground, other.ground);
+            let (a, b) = (one.bounds, other.bounds);
             if a.right <= b.left {
                 let x = f64::midpoint(a.right, b.left);
                 (Point::new(x, a.top), Point::new(x, a.bottom))
@@ -130,8 +134,8 @@ impl Layout {
         let island = self
             .islands
             .iter()
-            .find(|island| island.ground.holds(Rect::around(from, 0.0)));
-        let below_title = island?.ground.top + title(self.compact) + WALL_CLEARANCE / 2.0;
+            .find(|island| island.bounds.holds(Rect::around(from, 0.0)));
+        let below_title = island?.bounds.top + title(self.compact) + WALL_CLEARANCE / 2.0;
         if at.y >= below_title || from.y <= below_title {
             return Some(at);
         }
@@ -162,15 +166,15 @@ mod tests {
         let [upper, lower] = &layout.islands[..] else {
             panic!("{} islands", layout.islands.len());
         };
-        assert!(upper.ground.bottom < lower.ground.top, "the islands are stacked");
+        assert!(upper.bounds.bottom < lower.bounds.top, "the islands are stacked");
         for from in &lower.nodes {
             for to in &upper.nodes {
                 let [from, to] = [from, to].map(|node| layout.nodes[*node].centre);
                 let at = layout.stops_at_wall(from, to).unwrap();
-                assert!(at.y > lower.ground.top + TITLE_COMPACT, "{at:?}");
+                assert!(at.y > lower.bounds.top + TITLE_HEIGHT_COMPACT, "{at:?}");
                 assert!(at.y <= from.y, "{at:?}");
                 let back = layout.stops_at_wall(to, from).unwrap();
-                assert!(upper.ground.bottom - back.y < 2.0 * WALL_CLEARANCE, "{back:?}");
+                assert!(upper.bounds.bottom - back.y < 2.0 * WALL_CLEARANCE, "{back:?}");
             }
         }
     }

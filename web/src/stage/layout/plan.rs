@@ -1,16 +1,16 @@
 //! A single attempt at a layout, for a given node radius and style of the labels.
 
 use crate::stage::layout::ring::Ring;
-use crate::stage::layout::{CROWN, GAP, LabelDetail, MARGIN, Position, RIM, Side, count_as_f64};
+use crate::stage::layout::{CROWN_HEIGHT, GAP, LabelDetail, MARGIN, Position, RIM_WIDTH, Side, count_as_f64};
 use crate::ui::geometry::{Point, Rect, sin_cos};
 use std::f64::consts::{FRAC_PI_2, TAU};
 
 /// With this many nodes or more, they have equal distances instead of equal angles, and their labels point
 /// outwards.
-pub(crate) const MANY: usize = 7;
+pub(crate) const MANY_NODES_MIN: usize = 7;
 
 /// In a narrower area, a label at the left or right of the ring is below its disc, and points outwards.
-const TUCKED_BELOW: f64 = 560.0;
+const TUCK_LABELS_BELOW_WIDTH: f64 = 560.0;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Plan {
@@ -24,7 +24,12 @@ pub(crate) struct Plan {
 
 impl Plan {
     pub(crate) const fn rim(&self) -> f64 {
-        self.radius + if self.radius < 15.0 { RIM - 2.0 } else { RIM }
+        self.radius
+            + if self.radius < 15.0 {
+                RIM_WIDTH - 2.0
+            } else {
+                RIM_WIDTH
+            }
     }
 
     pub(crate) const fn font(&self) -> f64 {
@@ -37,7 +42,7 @@ impl Plan {
         let is_even = count.is_multiple_of(2) && !(count == 2 && upright);
         let half = if is_even { 0.5 } else { 0.0 };
         let turn = |at: usize| (count_as_f64(at) - half) / count_as_f64(count);
-        let ring = (count >= MANY).then(|| Ring::new(rx, ry));
+        let ring = (count >= MANY_NODES_MIN).then(|| Ring::new(rx, ry));
         let angle = |turn: f64| ring.as_ref().map_or(turn * TAU, |ring| ring.angle_after(turn));
         (0..count).map(|at| angle(turn(at)) - FRAC_PI_2).collect()
     }
@@ -49,7 +54,8 @@ impl Plan {
         let (mut rx, mut ry) = (area.width(), area.height());
         let mut positions = Vec::new();
         // In a narrow area, a label beside the ring moves down, where it needs less width.
-        let is_tucked = |cos: f64| count < MANY && cos.abs() > 0.01 && area.width() < TUCKED_BELOW;
+        let is_tucked =
+            |cos: f64| count < MANY_NODES_MIN && cos.abs() > 0.01 && area.width() < TUCK_LABELS_BELOW_WIDTH;
         // The size of the ring depends on the angles of its nodes, and the angles on the shape of the ring.
         for _ in 0..2 {
             let angles = Self::angles(count, rx, ry, upright);
@@ -70,7 +76,7 @@ impl Plan {
             };
             let wide = fit(area.width(), |(at, _, extent)| [at.x, extent.left, extent.right]);
             let high = fit(area.height(), |(at, _, extent)| [at.y, extent.top, extent.bottom]);
-            let max_aspect_ratio = match (self.label_detail, count >= MANY || self.compact) {
+            let max_aspect_ratio = match (self.label_detail, count >= MANY_NODES_MIN || self.compact) {
                 (LabelDetail::All, false) => 1.35,
                 (LabelDetail::All, true) => 1.9,
                 // In a low area, a flat ring is better than one without labels.
@@ -100,7 +106,7 @@ impl Plan {
 
     /// The side of a node that no link crosses, for its label. `labels` is the width of the area, in labels.
     fn side(count: usize, sin: f64, cos: f64, labels: f64) -> Side {
-        match (count >= MANY, sin < 0.0) {
+        match (count >= MANY_NODES_MIN, sin < 0.0) {
             (false, true) if count > 1 && cos.abs() < 0.01 && labels > 3.0 => Side::Right,
             (false, true) if count > 1 && cos.abs() < 0.01 => Side::Above,
             (false, _) if count <= 2 || sin > 0.3 => Side::Below,
@@ -123,7 +129,7 @@ impl Plan {
     /// The area of a node at the origin, with its crown and its label.
     fn extent(&self, side: Side, tucked: bool) -> Rect {
         let (rim, label) = (self.rim(), self.position(Point::default(), side, tucked).label);
-        Rect::new(-rim, -rim - CROWN * crown_scale(self.radius), rim, rim).and(label)
+        Rect::new(-rim, -rim - CROWN_HEIGHT * crown_scale(self.radius), rim, rim).and(label)
     }
 
     fn position(&self, centre: Point, side: Side, tucked: bool) -> Position {
@@ -141,7 +147,7 @@ impl Plan {
             Side::Left => (x - rim - GAP - width, y - height / 2.0),
             Side::Above => (
                 x - width / 2.0,
-                y - rim - CROWN * crown_scale(self.radius) - height - 0.5,
+                y - rim - CROWN_HEIGHT * crown_scale(self.radius) - height - 0.5,
             ),
             Side::Below => (x - width / 2.0, y + rim + 1.0),
         };

@@ -7,46 +7,46 @@ use std::f64::consts::TAU;
 
 pub(crate) struct Ring {
     /// Distances along the circumference from 12 o'clock: first 0, then the distance to the end of each of
-    /// the `PARTS` parts.
-    way: Vec<f64>,
+    /// the `SEGMENT_COUNT` parts.
+    arc_lengths: Vec<f64>,
 }
 
 impl Ring {
-    const PARTS: usize = 360;
+    const SEGMENT_COUNT: usize = 360;
     /// The cosine and the sine of the angle of one part. They are constants for speed: a layout tries many
     /// rings, and each sine would be a call from WebAssembly to JavaScript.
-    const STEP: (f64, f64) = (0.999_847_695_156_391_2, 0.017_452_406_437_283_51);
+    const STEP_COS_SIN: (f64, f64) = (0.999_847_695_156_391_2, 0.017_452_406_437_283_51);
 
     pub(crate) fn new(rx: f64, ry: f64) -> Self {
-        let (cos, sin) = Self::STEP;
+        let (cos, sin) = Self::STEP_COS_SIN;
         // A point on the unit circle, which `rx` and `ry` stretch to the ellipse.
         let mut at = Point::new(0.0, -1.0);
-        let (mut way, mut whole) = (vec![0.0], 0.0);
-        for _ in 0..Self::PARTS {
+        let (mut arc_lengths, mut whole) = (vec![0.0], 0.0);
+        for _ in 0..Self::SEGMENT_COUNT {
             let next = Point::new(at.x * cos - at.y * sin, at.x * sin + at.y * cos);
             whole += f64::hypot(rx * (next.x - at.x), ry * (next.y - at.y));
-            way.push(whole);
+            arc_lengths.push(whole);
             at = next;
         }
-        Self { way }
+        Self { arc_lengths }
     }
 
     /// The angle between 12 o'clock and the point that is reached after the fraction `turn` of the
     /// circumference. A negative fraction goes anticlockwise.
     pub(crate) fn angle_after(&self, turn: f64) -> f64 {
-        let length = self.way[Self::PARTS];
+        let length = self.arc_lengths[Self::SEGMENT_COUNT];
         let target = turn.abs() * length;
         let next = self
-            .way
-            .partition_point(|way| *way < target)
-            .clamp(1, Self::PARTS);
-        let (before, after) = (self.way[next - 1], self.way[next]);
+            .arc_lengths
+            .partition_point(|arc_lengths| *arc_lengths < target)
+            .clamp(1, Self::SEGMENT_COUNT);
+        let (before, after) = (self.arc_lengths[next - 1], self.arc_lengths[next]);
         let within = if after > before {
             (target - before) / (after - before)
         } else {
             0.0
         };
-        let angle = (count_as_f64(next - 1) + within) / count_as_f64(Self::PARTS) * TAU;
+        let angle = (count_as_f64(next - 1) + within) / count_as_f64(Self::SEGMENT_COUNT) * TAU;
         angle.copysign(turn)
     }
 }

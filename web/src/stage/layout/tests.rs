@@ -41,7 +41,7 @@ fn nothing_overlaps_on_any_common_screen_size() {
     for window in [LAB, TOUR, TABLET, PHONE, SMALL_PHONE, EMBED] {
         for count in 1..=11 {
             let layout = layout(count, window, &[]);
-            assert_eq!(layout.fault(), None, "{count} nodes on {window:?}");
+            assert_eq!(layout.first_problem(), None, "{count} nodes on {window:?}");
             assert!(!layout.areas.network.overlaps(layout.areas.board));
             assert_eq!(layout.nodes.len(), count);
         }
@@ -86,7 +86,11 @@ fn split_network_has_islands_and_the_client_does_not_move() {
     for window in [LAB, TOUR, PHONE] {
         for groups in [[vec![0, 1], vec![2, 3, 4]], [vec![0], vec![1, 2, 3, 4]]] {
             let split = layout(5, window, &groups);
-            assert_eq!((split.islands.len(), split.fault()), (2, None), "{window:?}");
+            assert_eq!(
+                (split.islands.len(), split.first_problem()),
+                (2, None),
+                "{window:?}"
+            );
             assert_eq!(split.client.centre, layout(5, window, &[]).client.centre);
         }
     }

@@ -12,7 +12,7 @@ const CHAR_WIDTH: f64 = 8.5;
 /// Half the height of the text.
 const HALF_HEIGHT: f64 = 9.0;
 /// Distance between the positions along the wall that are tried for the text.
-const STEP: f64 = 14.0;
+const CANDIDATE_SPACING: f64 = 14.0;
 
 impl Layout {
     /// A straight wall with `group` on one side and all other nodes on the other, or `None` if no straight
@@ -57,16 +57,16 @@ impl Layout {
             Point::new(at.x.clamp(left, max_x), at.y)
         };
         let length = upper.distance(lower);
-        let mut way = STEP;
+        let mut way = CANDIDATE_SPACING;
         while way < length {
             let at = within(upper.step_towards(lower, way));
             let words = Rect::new(at.x - left, at.y - HALF_HEIGHT, at.x + right, at.y + HALF_HEIGHT);
             if self.is_free(words) {
                 return at;
             }
-            way += STEP;
+            way += CANDIDATE_SPACING;
         }
-        within(upper.step_towards(lower, STEP))
+        within(upper.step_towards(lower, CANDIDATE_SPACING))
     }
 
     /// Returns true if an area is free of nodes, labels and the client.

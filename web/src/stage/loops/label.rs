@@ -8,12 +8,12 @@ use crate::stage::outline::holds;
 use crate::ui::geometry::{Point, Rect};
 
 /// Horizontal and vertical distance between candidate positions.
-const STEP: (f64, f64) = (12.0, 8.0);
+const CANDIDATE_SPACING: (f64, f64) = (12.0, 8.0);
 /// Distance by which the nodes' labels move outwards to make room for outlines. Must equal the value in
 /// islands.css.
 const NODE_LABEL_SHIFT: f64 = 10.0;
 /// Free space around a label.
-const ROOM: f64 = 4.0;
+const PADDING: f64 = 4.0;
 /// The labels of loops may extend this far below the lowest node or node label.
 const BOTTOM_OVERHANG: f64 = 24.0;
 /// The largest distance between neighbouring points of an outline. Distances to the outline are measured to
@@ -60,7 +60,7 @@ pub(super) fn taken(layout: &Layout) -> Vec<Rect> {
 /// The position of each label, as the middle of its baseline.
 pub(super) fn positions(layout: &Layout, outlines: &[Vec<Point>], texts: &[&str]) -> Vec<Point> {
     let (high, wide) = char_size(layout);
-    let outlines: Vec<Vec<Point>> = outlines.iter().map(|outline| even(outline)).collect();
+    let outlines: Vec<Vec<Point>> = outlines.iter().map(|outline| subdivide(outline)).collect();
     let mut taken = taken(layout);
     taken.extend(layout.nodes.iter().map(|position| {
         let top = position.centre.y - layout.rim;
@@ -76,7 +76,7 @@ pub(super) fn positions(layout: &Layout, outlines: &[Vec<Point>], texts: &[&str]
         let count = u16::try_from(text.chars().count()).unwrap_or(u16::MAX);
         let half = (f64::from(count) * wide / 2.0, high * 0.65);
         let rect = best(layout, &taken, &outlines, own, half);
-        taken.push(rect.grown(2.0 * ROOM));
+        taken.push(rect.grown(2.0 * PADDING));
         positions.push(Point::new(
             f64::midpoint(rect.left, rect.right),
             rect.bottom - high * 0.32,
@@ -86,7 +86,7 @@ pub(super) fn positions(layout: &Layout, outlines: &[Vec<Point>], texts: &[&str]
 }
 
 /// Adds points to the straight parts of an outline, so that neighbouring points are close together.
-fn even(outline: &[Point]) -> Vec<Point> {
+fn subdivide(outline: &[Point]) -> Vec<Point> {
     // Every third corner of an arc is precise enough, and makes the search three times as fast.
     let corners: Vec<Point> = outline.iter().step_by(3).copied().collect();
     let next = corners.iter().cycle().skip(1);
@@ -120,9 +120,9 @@ fn best(layout: &Layout, taken: &[Rect], outlines: &[Vec<Point>], own: usize, ha
                     best = (cost, rect);
                 }
             }
-            at.x += STEP.0;
+            at.x += CANDIDATE_SPACING.0;
         }
-        at = Point::new(area.left + half.0, at.y + STEP.1);
+        at = Point::new(area.left + half.0, at.y + CANDIDATE_SPACING.1);
     }
     best.1
 }
@@ -136,15 +136,15 @@ fn area(layout: &Layout, outline: &[Point], max_distance: f64) -> Rect {
     let highest = positions().map(|position| position.label.top.min(position.centre.y - layout.rim - 16.0));
     let lowest = positions().map(|position| position.label.bottom.max(position.centre.y + layout.rim));
     Rect::new(
-        ROOM.max(left - max_distance),
+        PADDING.max(left - max_distance),
         highest.fold(f64::MAX, f64::min),
-        (layout.areas.network.right - ROOM).min(right + max_distance),
+        (layout.areas.network.right - PADDING).min(right + max_distance),
         (lowest.fold(0.0, f64::max) + BOTTOM_OVERHANG).min(layout.areas.network.bottom),
     )
 }
 
 fn is_free(layout: &Layout, taken: &[Rect], rect: Rect) -> bool {
-    let clear = |position: &Position| rect.distance(position.centre) >= layout.rim + ROOM;
+    let clear = |position: &Position| rect.distance(position.centre) >= layout.rim + PADDING;
     layout.nodes.iter().all(clear) && !taken.iter().any(|other| other.overlaps(rect))
 }
 

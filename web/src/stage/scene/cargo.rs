@@ -60,7 +60,7 @@ impl Payload {
             let asked = cluster.submissions().find(|submission| submission.id == id);
             return request(asked.map_or_else(
                 || entry::short(&EntryText::Register),
-                |asked| asked_for(asked.command),
+                |asked| request_text(asked.command),
             ));
         }
         match cluster.carried(message.name)?.says {
@@ -107,7 +107,7 @@ impl Payload {
 }
 
 /// A client's request in short notation.
-pub(crate) fn asked_for(request: &ClientRequest) -> String {
+pub(crate) fn request_text(request: &ClientRequest) -> String {
     let text = match request {
         ClientRequest::Command(command) => entry::command_text(command),
         other => other.to_string(),

@@ -31,7 +31,7 @@ impl IslandMark {
     }
 
     /// Returns true if the island can elect a leader and commit entries.
-    pub const fn decides(&self) -> bool {
+    pub const fn has_majority(&self) -> bool {
         self.voters * 2 > self.of
     }
 }

@@ -38,7 +38,7 @@ pub(crate) fn stores(leader: &NodeView, voter: NodeId, entry: Index) -> bool {
 
 /// The number of disks that store the next entry that a leader will commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Counted {
+pub struct ReplicaCount {
     /// The index of that entry.
     pub entry: u64,
     /// The number of disks that store the entry, according to the leader.
@@ -47,7 +47,7 @@ pub struct Counted {
     pub needed: usize,
 }
 
-impl Counted {
+impl ReplicaCount {
     /// Counts the disks that store an entry. Returns `None` if the node is not leader or has no such entry.
     pub(crate) fn by(node: &NodeView, entry: Index) -> Option<Self> {
         let status = &node.status;

@@ -2,7 +2,7 @@
 
 use crate::lab::clock::Speed;
 use crate::lab::islands::islands;
-use crate::lab::live::Reason;
+use crate::lab::live::AbsenceReason;
 use crate::lab::{Lab, last_broken};
 use crate::stage::scene::{DisplayOptions, Fact, MessageMark, Motion, Payload, Scene, fraction};
 use raft_sim::{Cluster, EventKind, MessageView, Micros, Observed, Record, Run, Violation};
@@ -15,7 +15,7 @@ const REPLAY_MICROS: u64 = 250_000;
 const RECORDS_MAX: usize = 400;
 /// At this speed or above, messages are too fast to click: they take at most a tenth of a second between two
 /// nodes.
-const FAST: Speed = Speed::new(1, 5);
+const UNCLICKABLE_SPEED_MIN: Speed = Speed::new(1, 5);
 /// Below this speed, the user has time to read what the messages contain.
 const READABLE_SPEED: Speed = Speed::new(1, 14);
 
@@ -24,7 +24,7 @@ const READABLE_SPEED: Speed = Speed::new(1, 14);
 pub enum Pace {
     /// Time is paused: every message can be clicked.
     #[default]
-    Held,
+    Paused,
     /// Slow enough to click a message in flight.
     Slow,
     /// Too fast to click a message.
@@ -38,8 +38,8 @@ impl Scene {
         for mark in &mut scene.nodes {
             if let Some((why, since)) = lab.absence(mark.id) {
                 mark.fact = match why {
-                    Reason::Silent => Fact::Silent(since.0 / 1_000_000),
-                    Reason::NoTape => Fact::NoTape,
+                    AbsenceReason::Silent => Fact::Silent(since.0 / 1_000_000),
+                    AbsenceReason::NoTape => Fact::NoTape,
                 };
                 mark.timer = None;
             }
@@ -53,8 +53,8 @@ impl Scene {
         let fade = Micros(lab.span_of(FADE_MICROS).0.max(10_000));
         let mut scene = Self::with_islands(cluster, DisplayOptions { motion, fade }, &islands(run));
         scene.pace = match lab.playing() {
-            false => Pace::Held,
-            true if speed.slower_than(FAST) => Pace::Slow,
+            false => Pace::Paused,
+            true if speed.slower_than(UNCLICKABLE_SPEED_MIN) => Pace::Slow,
             true => Pace::Fast,
         };
         if cluster.is_real() && scene.pace == Pace::Fast && motion == Motion::Smooth {

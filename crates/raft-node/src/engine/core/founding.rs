@@ -9,7 +9,7 @@ use raft::{Index, Payload, Role, Term};
 #[derive(Default)]
 pub(crate) struct Founding {
     /// The last term in which this node, as the leader, has checked whether the cluster is new.
-    checked: Term,
+    checked_term: Term,
     /// While this node leads a cluster without an identity: its term, and the entry that it must apply before it
     /// proposes one.
     identity: Option<(Term, Index)>,
@@ -20,7 +20,9 @@ impl Core {
     /// before a new leader takes any command.
     pub(super) fn propose_first_version(&mut self) {
         let term = self.node.term();
-        if self.node.role() != Role::Leader || std::mem::replace(&mut self.founding.checked, term) == term {
+        if self.node.role() != Role::Leader
+            || std::mem::replace(&mut self.founding.checked_term, term) == term
+        {
             return;
         }
         let members = self.node.configuration().members();

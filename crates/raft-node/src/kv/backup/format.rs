@@ -11,8 +11,8 @@ use crate::kv::{KeyValue, count_keys};
 use std::io::{self, Write};
 
 const MAGIC: &[u8] = b"raftbak";
-const WITHOUT_CHECKSUM: u8 = 1;
-const WITHOUT_STAMP: u8 = 2;
+const FORMAT_WITHOUT_CHECKSUM: u8 = 1;
+const FORMAT_WITHOUT_STAMP: u8 = 2;
 const FORMAT: u8 = 3;
 /// The first bytes of a backup, up to this many, include its [`Summary`].
 pub const HEADER_BYTES: usize = 128;
@@ -22,11 +22,11 @@ pub(super) enum FormatError {
     #[error("it is not a backup")]
     BadMagic,
     #[error("it has format {0}: it is damaged, or a newer version of raftarium wrote it")]
-    Format(u8),
+    UnsupportedFormat(u8),
     #[error("it is cut off")]
     Truncated,
     #[error("it is damaged: its checksum does not match. Use another copy or an earlier backup")]
-    Checksum,
+    BadChecksum,
 }
 
 /// A backup whose length and checksum are right.
@@ -45,7 +45,7 @@ impl Backup {
         Ok(Self {
             snapshot: file,
             stamp,
-            has_checksum: format != WITHOUT_CHECKSUM,
+            has_checksum: format != FORMAT_WITHOUT_CHECKSUM,
         })
     }
 
@@ -60,14 +60,16 @@ impl Backup {
 fn split_header(file: &[u8]) -> Result<(u8, Stamp, &[u8]), FormatError> {
     let rest = file.strip_prefix(MAGIC).ok_or(FormatError::BadMagic)?;
     match rest.split_first().ok_or(FormatError::Truncated)? {
-        (&format @ (WITHOUT_CHECKSUM | WITHOUT_STAMP), rest) => Ok((format, Stamp::default(), rest)),
+        (&format @ (FORMAT_WITHOUT_CHECKSUM | FORMAT_WITHOUT_STAMP), rest) => {
+            Ok((format, Stamp::default(), rest))
+        }
         (&FORMAT, rest) => {
             let (term, rest) = rest.split_first_chunk().ok_or(FormatError::Truncated)?;
             let (cluster, rest) = rest.split_first_chunk().ok_or(FormatError::Truncated)?;
             let (term, cluster) = (u64::from_le_bytes(*term), u64::from_le_bytes(*cluster));
             Ok((FORMAT, Stamp { term, cluster }, rest))
         }
-        (&format, _) => Err(FormatError::Format(format)),
+        (&format, _) => Err(FormatError::UnsupportedFormat(format)),
     }
 }
 
@@ -75,7 +77,7 @@ fn split_header(file: &[u8]) -> Result<(u8, Stamp, &[u8]), FormatError> {
 fn check(file: &[u8]) -> Result<(u8, Stamp, usize, usize), FormatError> {
     let (format, stamp, rest) = split_header(file)?;
     let start = file.len() - rest.len();
-    let (rest, checksum) = if format == WITHOUT_CHECKSUM {
+    let (rest, checksum) = if format == FORMAT_WITHOUT_CHECKSUM {
         (rest, None)
     } else {
         let (rest, checksum) = rest.split_last_chunk().ok_or(FormatError::Truncated)?;
@@ -86,7 +88,7 @@ fn check(file: &[u8]) -> Result<(u8, Stamp, usize, usize), FormatError> {
         return Err(FormatError::Truncated);
     }
     if checksum.is_some_and(|checksum| checksum != crc32c::crc32c(&file[..start + rest.len()])) {
-        return Err(FormatError::Checksum);
+        return Err(FormatError::BadChecksum);
     }
     Ok((format, stamp, start, snapshot.len()))
 }

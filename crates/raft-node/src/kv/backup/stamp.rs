@@ -15,7 +15,7 @@ pub struct Stamp {
 }
 
 impl Stamp {
-    const TERM: &str = "raft-term";
+    const TERM_HEADER: &str = "raft-term";
     const CLUSTER: &str = "raft-cluster";
 
     #[must_use]
@@ -51,7 +51,7 @@ impl Stamp {
     #[cfg(feature = "server")]
     pub(crate) fn headers(self) -> [(&'static str, String); 2] {
         [
-            (Self::TERM, self.term.to_string()),
+            (Self::TERM_HEADER, self.term.to_string()),
             (Self::CLUSTER, format!("{:016x}", self.cluster)),
         ]
     }
@@ -59,7 +59,7 @@ impl Stamp {
     pub fn from_headers<'a>(header: impl Fn(&str) -> Option<&'a str>) -> Self {
         let number = |name, radix| header(name).and_then(|text| u64::from_str_radix(text, radix).ok());
         Self {
-            term: number(Self::TERM, 10).unwrap_or(0),
+            term: number(Self::TERM_HEADER, 10).unwrap_or(0),
             cluster: number(Self::CLUSTER, 16).unwrap_or(0),
         }
     }

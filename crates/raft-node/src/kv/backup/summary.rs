@@ -3,7 +3,7 @@
 use crate::kv::KeyValue;
 use crate::kv::backup::Stamp;
 use crate::kv::backup::format::{self, FormatError};
-use crate::kv::restore::INDEX_STEP;
+use crate::kv::restore::RESTORE_INDEX_STEP;
 
 /// What is known about a backup or a salvaged disk without its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,14 +30,15 @@ impl Summary {
     /// Returns whether its cluster began with a backup.
     #[must_use]
     pub const fn is_restored(&self) -> bool {
-        self.index >= INDEX_STEP
+        self.index >= RESTORE_INDEX_STEP
     }
 
     /// Returns whether the two are known to come from different clusters, whose terms and entries are unrelated.
     #[must_use]
     pub const fn is_of_other_cluster(&self, other: &Self) -> bool {
         let (ours, theirs) = (self.stamp.cluster, other.stamp.cluster);
-        (ours != theirs && ours != 0 && theirs != 0) || self.index / INDEX_STEP != other.index / INDEX_STEP
+        (ours != theirs && ours != 0 && theirs != 0)
+            || self.index / RESTORE_INDEX_STEP != other.index / RESTORE_INDEX_STEP
     }
 
     /// Returns whether the terms of the two can be compared.
@@ -107,7 +108,7 @@ pub fn check_replacement(header: &[u8], new: &Summary) -> Result<(), Refusal> {
 
 #[test]
 fn sources_are_ordered_only_as_far_as_their_stamps_allow() {
-    const RESTORED: u64 = INDEX_STEP + 5;
+    const RESTORED_INDEX: u64 = RESTORE_INDEX_STEP + 5;
     let source = |[cluster, term, index, time_ms]: [u64; 4]| Summary {
         stamp: Stamp { term, cluster },
         index,
@@ -125,7 +126,12 @@ fn sources_are_ordered_only_as_far_as_their_stamps_allow() {
         ("earlier version, earlier entry", [0, 0, 20, 900], true, false),
         ("earlier version, later entry", [0, 0, 40, 2_000], false, true),
         ("earlier version, deposed leader", [0, 0, 212, 900], true, true),
-        ("earlier version, restored", [0, 0, RESTORED, 2_000], true, true),
+        (
+            "earlier version, restored",
+            [0, 0, RESTORED_INDEX, 2_000],
+            true,
+            true,
+        ),
     ] {
         let (forward, backward) = (choose(&[good, source(other)]), choose(&[source(other), good]));
         let expected = [is_good_needed, is_other_needed];

@@ -26,7 +26,7 @@ pub(super) fn get_range(store: &KeyValue, args: &[&[u8]], _: u64) -> CommandResu
 }
 
 pub(super) fn set_range(store: &mut KeyValue, args: &[&[u8]], now: Now) -> CommandResult {
-    let offset = usize::try_from(integer(args[1])?).map_err(|_| CommandError::Offset)?;
+    let offset = usize::try_from(integer(args[1])?).map_err(|_| CommandError::InvalidOffset)?;
     let (known, end) = (store.get(args[0]), offset.saturating_add(args[2].len()));
     if args[2].is_empty() {
         return Ok(count(known.map_or(0, |value| value.bytes().len())));
@@ -73,5 +73,5 @@ fn float(bytes: &[u8]) -> Result<f64, CommandError> {
     let number = text.flatten().and_then(|text| text.parse::<f64>().ok());
     number
         .filter(|number| !number.is_nan())
-        .ok_or(CommandError::Float)
+        .ok_or(CommandError::InvalidFloat)
 }

@@ -9,7 +9,7 @@ use triomphe::ThinArc;
 const INLINE_BYTES_MAX: u8 = 14;
 
 /// The bytes of a key, followed by zeros.
-type Padded = [u8; INLINE_BYTES_MAX as usize];
+type PaddedBytes = [u8; INLINE_BYTES_MAX as usize];
 
 /// Keys are ordered like their bytes.
 #[derive(Clone, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub(crate) struct Key(Repr);
 #[derive(Clone, PartialEq, Eq)]
 enum Repr {
     /// The length and the bytes.
-    Inline(u8, Padded),
+    Inline(u8, PaddedBytes),
     Shared(ThinArc<(), u8>),
 }
 
@@ -61,7 +61,7 @@ impl Ord for Key {
 
 /// Returns a number that is ordered like the bytes. Comparing it is faster than `memcmp`.
 #[inline]
-fn number(padded: &Padded) -> u128 {
+fn number(padded: &PaddedBytes) -> u128 {
     let word = |bytes: Option<&[u8; 8]>| u128::from(bytes.copied().map_or(0, u64::from_be_bytes));
     // The two words overlap, which does not change the order.
     word(padded.first_chunk()) << 64 | word(padded.last_chunk())

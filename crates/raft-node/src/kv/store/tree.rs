@@ -10,13 +10,13 @@ use std::{fmt, mem, slice};
 use triomphe::Arc;
 
 /// A node with more items or children is split.
-const WIDTH_MAX: usize = 64;
+const NODE_WIDTH_MAX: usize = 64;
 /// A node with fewer is merged with a neighbour.
-const WIDTH_MIN: usize = WIDTH_MAX / 4;
+const NODE_WIDTH_MIN: usize = NODE_WIDTH_MAX / 4;
 /// A node with more unused slots gives them back.
-const SPARE_MAX: usize = 8;
+const SPARE_SLOTS_MAX: usize = 8;
 /// A search skips this number of slots at a time.
-const STRIDE: usize = 8;
+const SEARCH_STRIDE: usize = 8;
 
 #[derive(Clone)]
 pub(super) struct Tree<K, V> {
@@ -47,9 +47,9 @@ impl<K, V> Default for Tree<K, V> {
 fn into_nodes<T, N>(items: impl Iterator<Item = T>, node: impl Fn(Vec<T>) -> N) -> Vec<N> {
     let (mut nodes, mut rest) = (Vec::new(), Vec::new());
     for item in items {
-        if rest.len() == WIDTH_MAX {
+        if rest.len() == NODE_WIDTH_MAX {
             // Enough remain for the last node.
-            nodes.push(node(rest.drain(..WIDTH_MAX - WIDTH_MIN).collect()));
+            nodes.push(node(rest.drain(..NODE_WIDTH_MAX - NODE_WIDTH_MIN).collect()));
         }
         rest.push(item);
     }
@@ -181,7 +181,7 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
                 let position = child_for(children, key);
                 let child = Arc::make_mut(&mut children[position].1);
                 let removed = child.remove(key)?;
-                if child.width() < WIDTH_MIN {
+                if child.width() < NODE_WIDTH_MIN {
                     let left = position.saturating_sub(1);
                     let (_, right) = remove_at(children, left + 1);
                     let merged = Arc::make_mut(&mut children[left].1);
@@ -205,7 +205,7 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
 
     /// Returns the upper half.
     fn split_if_too_wide(&mut self) -> Option<Child<K, V>> {
-        (self.width() > WIDTH_MAX).then(|| match self {
+        (self.width() > NODE_WIDTH_MAX).then(|| match self {
             Self::Leaf(items) => Self::Leaf(split(items)).into_child(),
             Self::Branch(children) => Self::Branch(split(children)).into_child(),
         })
@@ -223,8 +223,8 @@ fn child_for<K, V>(children: &[Child<K, V>], key: &impl Comparable<K>) -> usize 
 fn search<K, V>(items: &[(K, V)], key: &impl Comparable<K>) -> Result<usize, usize> {
     let is_before = |(other, _): &(K, V)| key.compare(other).is_gt();
     let mut position = 0;
-    while items.get(position + STRIDE - 1).is_some_and(is_before) {
-        position += STRIDE;
+    while items.get(position + SEARCH_STRIDE - 1).is_some_and(is_before) {
+        position += SEARCH_STRIDE;
     }
     for (other, _) in &items[position..] {
         match key.compare(other) {
@@ -244,7 +244,7 @@ fn insert_at<T>(items: &mut Vec<T>, position: usize, item: T) {
 
 fn remove_at<T>(items: &mut Vec<T>, position: usize) -> T {
     let item = items.remove(position);
-    if items.capacity() - items.len() > SPARE_MAX {
+    if items.capacity() - items.len() > SPARE_SLOTS_MAX {
         shrink(items);
     }
     item
@@ -325,19 +325,19 @@ mod tests {
 
     /// Checks the widths and spare slots of all nodes, and returns the depth.
     fn depth(node: &Node<u64, u64>, width_min: usize) -> usize {
-        assert!((width_min..=WIDTH_MAX).contains(&node.width()));
+        assert!((width_min..=NODE_WIDTH_MAX).contains(&node.width()));
         let (capacity, below) = match node {
             Node::Leaf(items) => (items.capacity(), 0),
             Node::Branch(children) => {
                 let depths: Vec<_> = children
                     .iter()
-                    .map(|(_, child)| depth(child, WIDTH_MIN))
+                    .map(|(_, child)| depth(child, NODE_WIDTH_MIN))
                     .collect();
                 assert!(depths.len() > 1 && depths.iter().all(|depth| *depth == depths[0]));
                 (children.capacity(), depths[0])
             }
         };
-        assert!(capacity - node.width() <= SPARE_MAX);
+        assert!(capacity - node.width() <= SPARE_SLOTS_MAX);
         below + 1
     }
 
@@ -350,14 +350,14 @@ mod tests {
 
     #[test]
     fn tree_and_its_clones_match_a_model_while_it_grows_and_empties() {
-        const KEYS: u64 = 20_000;
+        const KEY_COUNT: u64 = 20_000;
         // Random keys, then ascending ones, then descending ones.
         let orders: [fn(u64) -> u64; 3] = [|step| mix(1, step), |step| step, |step| u64::MAX - step];
         for (seed, order) in (0..).zip(orders) {
             let (mut tree, mut model, mut clones) = (Tree::default(), Model::new(), Vec::new());
-            for step in 0..4 * KEYS {
-                let (key, other) = (order(step) % KEYS, mix(seed + 10, step) % KEYS);
-                let insert_percent = [90, 50, 10, 0][usize::try_from(step / KEYS).unwrap()];
+            for step in 0..4 * KEY_COUNT {
+                let (key, other) = (order(step) % KEY_COUNT, mix(seed + 10, step) % KEY_COUNT);
+                let insert_percent = [90, 50, 10, 0][usize::try_from(step / KEY_COUNT).unwrap()];
                 if mix(seed + 20, step) % 100 < insert_percent {
                     assert_eq!(tree.insert(key, step), model.insert(key, step));
                 } else {

@@ -4,9 +4,9 @@ use crate::server::feed::Entry;
 use std::sync::{Arc, Weak};
 
 /// A chunk ends once it has this size.
-const CHUNK: usize = 8 << 10;
+const CHUNK_BYTES: usize = 8 << 10;
 /// Keys and values are escaped in parts of this size.
-const PART: usize = 2 << 10;
+const ESCAPE_PART_BYTES: usize = 2 << 10;
 
 /// The chunks of one event. There are none if no key has the prefix.
 ///
@@ -88,7 +88,7 @@ impl Iterator for ChangeEvent<'_> {
         if !std::mem::replace(&mut self.has_begun, true) {
             out = format!("event: change\nid: {}\ndata: [", entry.index);
         }
-        while let Some(position) = self.change.filter(|_| out.len() < CHUNK) {
+        while let Some(position) = self.change.filter(|_| out.len() < CHUNK_BYTES) {
             self.advance(&entry, position, &mut out);
         }
         Some(Ok(out))
@@ -101,7 +101,7 @@ fn next_match(entry: &Entry, from: usize, prefix: &str) -> Option<usize> {
 
 /// Appends the start of `bytes` as the inside of a JSON string. Returns the number of bytes that it took.
 fn escape_part(bytes: &[u8], out: &mut String) -> usize {
-    let end = bytes.len().min(PART);
+    let end = bytes.len().min(ESCAPE_PART_BYTES);
     // Do not split a character. It has up to three continuation bytes.
     let is_boundary = |at: &usize| bytes.get(*at).is_none_or(|byte| byte & 0xc0 != 0x80);
     let end = (end.saturating_sub(3)..=end)
@@ -143,7 +143,11 @@ mod tests {
             (b"ac", Some(b"")),
         ]);
         let chunks: Vec<_> = ChangeEvent::new(entry.clone(), "a").map(Result::unwrap).collect();
-        assert!(chunks.iter().all(|chunk| chunk.len() < CHUNK + 7 * PART));
+        assert!(
+            chunks
+                .iter()
+                .all(|chunk| chunk.len() < CHUNK_BYTES + 7 * ESCAPE_PART_BYTES)
+        );
         let data = json!([
             { "key": "a", "value": String::from_utf8_lossy(&large) },
             { "key": "ab", "value": null },

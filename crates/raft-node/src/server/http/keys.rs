@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 /// The header with the log index of the last command that was applied when the data was read.
-const INDEX: HeaderName = HeaderName::from_static("raft-index");
+const INDEX_HEADER: HeaderName = HeaderName::from_static("raft-index");
 const ONCE: HeaderName = HeaderName::from_static("idempotency-key");
 /// Maximum number of keys in one page of a list.
 const PAGE_KEYS: usize = 1_000;
@@ -158,7 +158,7 @@ fn has_changed(key: &str) -> Failure {
 }
 
 #[derive(Deserialize)]
-pub(super) struct Lifetime {
+pub(super) struct TtlParams {
     /// Seconds until the key expires. If missing, the key never expires.
     ttl: Option<u64>,
 }
@@ -166,7 +166,7 @@ pub(super) struct Lifetime {
 pub(super) async fn set_key(
     State(api): State<ApiState>,
     Path(key): Path<String>,
-    Query(Lifetime { ttl }): Query<Lifetime>,
+    Query(TtlParams { ttl }): Query<TtlParams>,
     headers: HeaderMap,
     Upload(value): Upload,
 ) -> Result<Response, Failure> {
@@ -205,7 +205,7 @@ pub(super) async fn delete_key(
 }
 
 #[derive(Deserialize)]
-pub(super) struct Page {
+pub(super) struct PageParams {
     #[serde(default)]
     prefix: String,
     #[serde(default)]
@@ -214,7 +214,7 @@ pub(super) struct Page {
 
 pub(super) async fn list(
     State(api): State<ApiState>,
-    Query(Page { prefix, after }): Query<Page>,
+    Query(PageParams { prefix, after }): Query<PageParams>,
 ) -> Result<Response, Failure> {
     let read = move |store: &KeyValue| {
         let (mut keys, mut bytes) = (Vec::new(), 0);
@@ -237,7 +237,7 @@ pub(super) async fn list(
     let page = json!({ "keys": keys, "after": after, "index": index }).to_string();
     let kind = HeaderValue::from_static("application/json");
     Ok((
-        [(INDEX, index.into()), (CONTENT_TYPE, kind)],
+        [(INDEX_HEADER, index.into()), (CONTENT_TYPE, kind)],
         reservation.attach(page),
     )
         .into_response())

@@ -1,6 +1,6 @@
 //! The connections of HTTP clients, with their timeouts.
 
-use crate::server::clients::{Activity, Busy, Clients};
+use crate::server::clients::{Activity, BusyGuard, Clients};
 use crate::server::http::write_timeout::WriteTimeout;
 use crate::server::http::{Failure, too_many_clients};
 use crate::server::{Settings, close, tls};
@@ -21,18 +21,18 @@ use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 /// Size of a connection's buffers, and so the maximum size of a request's line and headers.
-const BUFFER: usize = 32 << 10;
+const BUFFER_BYTES: usize = 32 << 10;
 /// The largest part of a response that is queued at once.
 const CHUNK: usize = 256 << 10;
 
-const TOO_MANY: &[u8] =
+const TOO_MANY_CLIENTS_REPLY: &[u8] =
     b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Type: application/json\r\n\r\n\
     {\"error\":\"too many clients are connected to this node: use another node, or try again later\"}";
-const NEEDS_TLS: &[u8] =
+const NEEDS_TLS_REPLY: &[u8] =
     b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: application/json\r\n\r\n\
     {\"error\":\"this port needs TLS: use https://\"}";
-const NOT_REDIS: &[u8] = b"-ERR this port speaks HTTP: Redis clients have another port\r\n";
-const NOT_TLS: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
+const NOT_REDIS_REPLY: &[u8] = b"-ERR this port speaks HTTP: Redis clients have another port\r\n";
+const NOT_TLS_REPLY: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
 
 pub(super) async fn serve(
     mut listener: TcpListener,
@@ -42,7 +42,7 @@ pub(super) async fn serve(
 ) {
     loop {
         let (stream, from) = axum::serve::Listener::accept(&mut listener).await;
-        let Some((stream, slot)) = clients.admit(stream, 0, TOO_MANY).await else {
+        let Some((stream, slot)) = clients.admit(stream, 0, TOO_MANY_CLIENTS_REPLY).await else {
             continue;
         };
         // Send each event of a watch immediately, without waiting until the client has acknowledged the
@@ -76,14 +76,14 @@ impl Connection {
     async fn start(&self, mut stream: TcpStream) -> io::Result<()> {
         let timeout = self.settings.http_timeout;
         if let Some(certificate) = &self.settings.tls {
-            let stream = certificate.accept(stream, timeout, NEEDS_TLS).await?;
+            let stream = certificate.accept(stream, timeout, NEEDS_TLS_REPLY).await?;
             return self.run(stream).await;
         }
         let mut first = [0];
         tokio::time::timeout(timeout, stream.peek(&mut first)).await??;
         let refusal = match first {
-            [b'*'] => NOT_REDIS,
-            [tls::TLS_HANDSHAKE] => NOT_TLS,
+            [b'*'] => NOT_REDIS_REPLY,
+            [tls::TLS_HANDSHAKE] => NOT_TLS_REPLY,
             _ => return self.run(stream).await,
         };
         stream.write_all(refusal).await?;
@@ -112,7 +112,7 @@ impl Connection {
             .timer(TokioTimer::new())
             // This timer also runs while a connection is idle.
             .header_read_timeout(timeout)
-            .max_buf_size(BUFFER)
+            .max_buf_size(BUFFER_BYTES)
             .serve_connection(TokioIo::new(&mut stream), service)
             .await;
         match result {
@@ -128,7 +128,7 @@ impl Connection {
 struct Sending {
     body: Body,
     rest: Bytes,
-    _busy: Option<Busy>,
+    _busy: Option<BusyGuard>,
 }
 
 impl HttpBody for Sending {

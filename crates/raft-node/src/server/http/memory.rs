@@ -17,15 +17,15 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout};
 
 /// Maximum size of a value.
-const VALUE_MAX: usize = 16 << 20;
+const VALUE_BYTES_MAX: usize = 16 << 20;
 /// Bodies up to this size need no reservation, so that large ones cannot delay them.
 pub(super) const SMALL_BYTES: usize = 16 << 10;
 /// Bodies up to this size have a pool of their own, which a few large ones cannot exhaust.
 const MEDIUM_BYTES: usize = 1 << 20;
-const MEDIUM_POOL: u32 = 16 << 20;
-const LARGE_POOL: u32 = 64 << 20;
+const MEDIUM_POOL_BYTES: u32 = 16 << 20;
+const LARGE_POOL_BYTES: u32 = 64 << 20;
 /// A client that sends a body has the HTTP timeout, and one more second for each time it sends this much.
-const BYTES_PER_SECOND: usize = 64 << 10;
+const UPLOAD_BYTES_PER_SECOND_MIN: usize = 64 << 10;
 
 /// Memory for the bodies of requests, or for those of responses.
 #[derive(Clone)]
@@ -43,8 +43,8 @@ pub(super) struct Reservation {
 impl Budget {
     pub(super) fn new(timeout: Duration) -> Self {
         Self {
-            medium: Arc::new(Semaphore::new(MEDIUM_POOL as usize)),
-            large: Arc::new(Semaphore::new(LARGE_POOL as usize)),
+            medium: Arc::new(Semaphore::new(MEDIUM_POOL_BYTES as usize)),
+            large: Arc::new(Semaphore::new(LARGE_POOL_BYTES as usize)),
             timeout,
         }
     }
@@ -59,7 +59,9 @@ impl Budget {
         } else {
             &self.large
         };
-        let bytes = u32::try_from(bytes).unwrap_or(LARGE_POOL).min(LARGE_POOL);
+        let bytes = u32::try_from(bytes)
+            .unwrap_or(LARGE_POOL_BYTES)
+            .min(LARGE_POOL_BYTES);
         let acquired = timeout(self.timeout, pool.clone().acquire_many_owned(bytes)).await;
         let Ok(Ok(permit)) = acquired else {
             let text =
@@ -75,16 +77,16 @@ impl Budget {
 impl Reservation {
     /// Keeps the reservation until `data` is sent or dropped.
     pub(super) fn attach(self, data: impl AsRef<[u8]> + Send + 'static) -> Bytes {
-        struct Reserved<T> {
+        struct WithReservation<T> {
             data: T,
             _reservation: Reservation,
         }
-        impl<T: AsRef<[u8]>> AsRef<[u8]> for Reserved<T> {
+        impl<T: AsRef<[u8]>> AsRef<[u8]> for WithReservation<T> {
             fn as_ref(&self) -> &[u8] {
                 self.data.as_ref()
             }
         }
-        Bytes::from_owner(Reserved {
+        Bytes::from_owner(WithReservation {
             data,
             _reservation: self,
         })
@@ -103,7 +105,7 @@ impl FromRequest<ApiState> for Upload {
         let read = reader.read_all(&api.uploads).await;
         // Most clients read the response only after they have sent the whole request.
         if read.is_err() && !expects_continue {
-            while reader.received <= VALUE_MAX && matches!(reader.next().await, Ok(Some(_))) {}
+            while reader.received <= VALUE_BYTES_MAX && matches!(reader.next().await, Ok(Some(_))) {}
         }
         read.map(Self)
     }
@@ -157,7 +159,7 @@ impl Reader {
                 room = if self.received <= MEDIUM_BYTES {
                     MEDIUM_BYTES
                 } else {
-                    VALUE_MAX
+                    VALUE_BYTES_MAX
                 };
                 reservation = budget.reserve(room).await?;
             }
@@ -167,7 +169,7 @@ impl Reader {
     }
 
     async fn next(&mut self) -> Result<Option<Bytes>, Failure> {
-        let time_credit = Duration::from_secs((self.received / BYTES_PER_SECOND) as u64);
+        let time_credit = Duration::from_secs((self.received / UPLOAD_BYTES_PER_SECOND_MIN) as u64);
         let late = self.started.elapsed().saturating_sub(time_credit);
         let frame = poll_fn(|context| Pin::new(&mut self.body).poll_frame(context));
         if !self.has_timed_out
@@ -186,8 +188,8 @@ impl Reader {
 }
 
 fn check_length(bytes: usize) -> Result<(), Failure> {
-    if bytes > VALUE_MAX {
-        let text = format!("a value can have up to {} MiB", VALUE_MAX >> 20);
+    if bytes > VALUE_BYTES_MAX {
+        let text = format!("a value can have up to {} MiB", VALUE_BYTES_MAX >> 20);
         return Err(Failure(StatusCode::PAYLOAD_TOO_LARGE, text));
     }
     Ok(())

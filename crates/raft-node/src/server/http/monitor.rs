@@ -41,7 +41,7 @@ impl<M: StateMachine> MonitorState<M> {
             downloads: Budget::new(settings.limit),
             settings,
             clients,
-            tape_reads: Semaphore::new(tape::READS_MAX),
+            tape_reads: Semaphore::new(tape::TAPE_READS_MAX),
         })
     }
 

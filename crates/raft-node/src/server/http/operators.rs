@@ -15,7 +15,7 @@ use std::io;
 
 /// The number of backups that a node sends at the same time. Each keeps a thread and an old state of the store.
 pub(super) const BACKUPS_MAX: usize = 4;
-const BACKUP_CHUNK: usize = 256 << 10;
+const BACKUP_CHUNK_BYTES: usize = 256 << 10;
 
 /// A membership change as JSON. Browsers send a preflight request before a request with JSON, so a website
 /// cannot change the members.
@@ -164,7 +164,7 @@ pub(super) async fn backup(State(api): State<ApiState>) -> Result<Response, Fail
     let (sender, mut parts) = tokio::sync::mpsc::channel::<io::Result<Bytes>>(8);
     tokio::task::spawn_blocking(move || {
         let _permit = permit;
-        let mut parts = io::BufWriter::with_capacity(BACKUP_CHUNK, ChunkWriter(sender.clone()));
+        let mut parts = io::BufWriter::with_capacity(BACKUP_CHUNK_BYTES, ChunkWriter(sender.clone()));
         if let Err(error) = frozen(&mut parts).and_then(|()| io::Write::flush(&mut parts)) {
             let _ = sender.blocking_send(Err(error));
         }
@@ -182,7 +182,7 @@ struct ChunkWriter(tokio::sync::mpsc::Sender<io::Result<Bytes>>);
 
 impl io::Write for ChunkWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let bytes = &bytes[..bytes.len().min(BACKUP_CHUNK)];
+        let bytes = &bytes[..bytes.len().min(BACKUP_CHUNK_BYTES)];
         let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
         sent.map(|()| bytes.len())
             .map_err(|_| io::ErrorKind::BrokenPipe.into())

@@ -16,7 +16,7 @@ use std::sync::Arc;
 /// The maximum size of a response in bytes, unless a single state of the node is larger.
 const BYTES_MAX: usize = 16 << 20;
 /// The number of responses that are encoded at the same time.
-pub(super) const READS_MAX: usize = 2;
+pub(super) const TAPE_READS_MAX: usize = 2;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]

@@ -105,21 +105,21 @@ fn events(
             let confirmed = api.monitor.confirmed.load(Ordering::Acquire);
             let wake = tokio::select! {
                 biased;
-                _ = failure.changed() => Wake::Failure,
-                update = api.feed.after(index) => Wake::Update(update),
-                () = &mut keep_alive => Wake::KeepAlive,
+                _ = failure.changed() => WakeReason::Failure,
+                update = api.feed.after(index) => WakeReason::Update(update),
+                () = &mut keep_alive => WakeReason::KeepAlive,
             };
             match wake {
-                Wake::Failure => {
+                WakeReason::Failure => {
                     let reason = failure.borrow().replace('\n', " ");
                     yield Ok(format!(": this node cannot follow the cluster: {reason}\n\n"));
                     return;
                 }
-                Wake::Update(Update::Missed(next)) => {
+                WakeReason::Update(Update::Missed(next)) => {
                     index = next;
                     yield Ok(missed(index));
                 }
-                Wake::Update(Update::Entry(entry)) => {
+                WakeReason::Update(Update::Entry(entry)) => {
                     index = entry.index;
                     for (number, chunk) in ChangeEvent::new(entry, &prefix).enumerate() {
                         // Encoding a large value for many watches must not delay other clients.
@@ -129,7 +129,7 @@ fn events(
                         yield chunk;
                     }
                 }
-                Wake::KeepAlive => index = index.max(confirmed),
+                WakeReason::KeepAlive => index = index.max(confirmed),
             }
             if keep_alive.is_elapsed() {
                 keep_alive.set(sleep(quiet));
@@ -141,7 +141,7 @@ fn events(
     }
 }
 
-enum Wake {
+enum WakeReason {
     Failure,
     Update(Update),
     KeepAlive,

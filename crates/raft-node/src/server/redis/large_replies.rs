@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 /// A reply up to this size needs no turn.
 pub(super) const SMALL_REPLY_BYTES: usize = 256 << 10;
-const TURNS: usize = 2;
+const CONCURRENT_LARGE_REPLIES_MAX: usize = 2;
 
 pub(super) struct LargeReplies {
     turns: Semaphore,
@@ -23,7 +23,7 @@ pub(super) struct LargeReplies {
 impl LargeReplies {
     pub(super) fn new(limit: Duration) -> Self {
         Self {
-            turns: Semaphore::new(TURNS),
+            turns: Semaphore::new(CONCURRENT_LARGE_REPLIES_MAX),
             limit,
             gauges: OnceLock::new(),
         }
@@ -32,7 +32,9 @@ impl LargeReplies {
     pub(super) async fn turn(&self) -> Result<SemaphorePermit<'_>, RequestError> {
         let turn = timeout(self.limit, self.turns.acquire()).await;
         let turn = turn.ok().and_then(Result::ok);
-        turn.ok_or(RequestError::Busy { waiting: TURNS })
+        turn.ok_or(RequestError::Busy {
+            waiting: CONCURRENT_LARGE_REPLIES_MAX,
+        })
     }
 
     /// Returns an upper bound for a reply, if it is known to be small without a read.

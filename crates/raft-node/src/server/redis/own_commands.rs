@@ -3,7 +3,7 @@
 use crate::RequestError;
 use crate::kv::{Reply, Request, find};
 use crate::server::redis::command_table::{command_table, is_connection_command, unknown};
-use crate::server::redis::scripts::Done;
+use crate::server::redis::scripts::JobResult;
 use crate::server::redis::sentinel::{self, Subscriptions};
 use crate::server::redis::transaction::Transaction;
 use crate::server::redis::{
@@ -229,11 +229,11 @@ impl Connection {
                 let job = transaction.into_job(&self.shared.scripts, self.version);
                 let count = job.steps.len().to_string();
                 match self.run_jobs(&[Arc::new(job)]).await.remove(0) {
-                    Done::Ran(replies) => {
+                    JobResult::Ran(replies) => {
                         write_line(b'*', &count, out);
                         return out.append(replies);
                     }
-                    Done::Refused(reply) => reply,
+                    JobResult::Refused(reply) => reply,
                 }
             }
             Ok(request) => {

@@ -8,7 +8,7 @@ use crate::server::resp::{Command, write_reply};
 use std::sync::Arc;
 
 /// Between two writes, this many reads go through the log with them. Otherwise each write would wait for the disk alone.
-const LOGGED_MAX: usize = 8;
+const LOGGED_READS_MAX: usize = 8;
 
 /// Returns the encoded replies of the first commands, and their number. It is 0 if the first reply is large.
 fn read_small(store: &KeyValue, commands: &[Command], time_ms: u64, protocol: u8) -> (Buffer, usize) {
@@ -80,7 +80,9 @@ impl Connection {
 
     /// Adds a few waiting `GET`s to the waiting writes, if their replies are certainly small.
     pub(super) fn log_reads(&mut self) {
-        if self.writes.is_empty() || self.reads.len() > LOGGED_MAX || self.requests.check_writable().is_err()
+        if self.writes.is_empty()
+            || self.reads.len() > LOGGED_READS_MAX
+            || self.requests.check_writable().is_err()
         {
             return;
         }

@@ -13,9 +13,9 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 /// The name of the master, which clients ask for.
-const NAME: &str = "raftarium";
+const MASTER_NAME: &str = "raftarium";
 /// How long an election may take. After that, the client should ask another node.
-const ELECTION_TIME: Duration = Duration::from_secs(1);
+const ELECTION_WAIT_MAX: Duration = Duration::from_secs(1);
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const SUBSCRIPTIONS_MAX: usize = 32;
 const CHANNEL_BYTES_MAX: usize = 64;
@@ -73,7 +73,7 @@ pub(super) async fn answer(
     let is = |names: &[&str]| is_one_of(arguments, names);
     let error = match arguments {
         [_] if is(&["MASTERS"]) => None,
-        [_, name] if is(&["GET-MASTER-ADDR-BY-NAME"]) && *name != NAME.as_bytes() => {
+        [_, name] if is(&["GET-MASTER-ADDR-BY-NAME"]) && *name != MASTER_NAME.as_bytes() => {
             return write_address(None, protocol, out);
         }
         [_, name]
@@ -85,8 +85,8 @@ pub(super) async fn answer(
                 "SLAVES",
             ]) =>
         {
-            (*name != NAME.as_bytes())
-                .then(|| format!("ERR No such master with that name: its name is {NAME}"))
+            (*name != MASTER_NAME.as_bytes())
+                .then(|| format!("ERR No such master with that name: its name is {MASTER_NAME}"))
         }
         _ => Some(
             "ERR SENTINEL knows MASTERS, MASTER, GET-MASTER-ADDR-BY-NAME, SENTINELS and REPLICAS".to_owned(),
@@ -103,7 +103,7 @@ pub(super) async fn answer(
     let limit = if is(&["MASTER", "SENTINELS"]) {
         Duration::ZERO
     } else {
-        ELECTION_TIME
+        ELECTION_WAIT_MAX
     };
     let (own, status) = (requests.node().id(), status_with_leader(requests, limit).await);
     let members = status.iter().flat_map(|status| status.configuration.members());
@@ -137,7 +137,7 @@ pub(super) async fn answer(
     }
     let (host, port) = master.or_else(|| address(settings, own)).unwrap_or(("", "0"));
     let fields = [
-        ("name", NAME),
+        ("name", MASTER_NAME),
         ("ip", host),
         ("port", port),
         (
@@ -260,22 +260,23 @@ impl Subscriptions {
         let Some((host, port)) = new else {
             // This node may be cut off and never learn of the next leader, so the client should ask another.
             let since = self.leaderless_since.get_or_insert_with(Instant::now);
-            if since.elapsed() >= ELECTION_TIME && !replace(&mut self.is_down, true) {
-                publish("+sdown", &format!("master {NAME} {old_host} {old_port}"));
+            if since.elapsed() >= ELECTION_WAIT_MAX && !replace(&mut self.is_down, true) {
+                publish("+sdown", &format!("master {MASTER_NAME} {old_host} {old_port}"));
             }
             return;
         };
         if take(&mut self.is_down) {
-            publish("-sdown", &format!("master {NAME} {old_host} {old_port}"));
+            publish("-sdown", &format!("master {MASTER_NAME} {old_host} {old_port}"));
         }
         let was_leaderless = self.leaderless_since.take().is_some();
         if known.map_or(was_leaderless, |known| known != (host, port)) {
             publish(
                 "+switch-master",
-                &format!("{NAME} {old_host} {old_port} {host} {port}"),
+                &format!("{MASTER_NAME} {old_host} {old_port} {host} {port}"),
             );
             // node-redis does not listen for `+switch-master`.
-            let replica = format!("slave {old_host}:{old_port} {old_host} {old_port} @ {NAME} {host} {port}");
+            let replica =
+                format!("slave {old_host}:{old_port} {old_host} {old_port} @ {MASTER_NAME} {host} {port}");
             publish("+slave", &replica);
         }
     }

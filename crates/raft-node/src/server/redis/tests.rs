@@ -2,7 +2,7 @@
 
 use crate::kv::KeyValue;
 use crate::server::Settings;
-use crate::server::in_memory::InMemory;
+use crate::server::in_memory::InMemoryServer;
 use crate::server::redis::{Connection, Shared, Socket};
 use crate::server::requests::Requests;
 use crate::storage::Memory;
@@ -14,10 +14,10 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 use tokio::task::JoinHandle;
 
 /// Virtual time is safe only in tests that use no command that waits for the node's threads.
-fn start(change: fn(&mut Settings)) -> InMemory {
+fn start(change: fn(&mut Settings)) -> InMemoryServer {
     let mut settings = Settings::default();
     change(&mut settings);
-    InMemory::start(node(), settings)
+    InMemoryServer::start(node(), settings)
 }
 
 fn node() -> Node<KeyValue> {
@@ -208,7 +208,7 @@ async fn idle_leader_deletes_expired_request_ids() {
     let options = Options::new(id, [id]);
     crate::begin_after(Index(1_500), &options, &disk, store).unwrap();
     let node = Node::start(&options, disk, Local::new().join(id), KeyValue::default()).unwrap();
-    let _server = InMemory::start(node.clone(), Settings::default());
+    let _server = InMemoryServer::start(node.clone(), Settings::default());
     let is_empty = async {
         while node.read(KeyValue::bytes).await != Ok(0) {
             tokio::time::sleep(Duration::from_millis(20)).await;

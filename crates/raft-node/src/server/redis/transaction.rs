@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The limit for the commands, and that for the watched keys. Other clients wait while a transaction runs.
-const COUNT_MAX: usize = 100_000;
+const COMMANDS_OR_KEYS_MAX: usize = 100_000;
 /// A transaction is one log entry, which cannot be larger.
 const BYTES_MAX: usize = 16 << 20;
 /// About the memory of a watched key, without its bytes.
@@ -18,7 +18,7 @@ const KEY_OVERHEAD_BYTES: usize = 96;
 #[derive(Default)]
 pub(super) struct Transaction {
     /// The commands since `MULTI`.
-    queue: Option<Vec<Queued>>,
+    queue: Option<Vec<QueuedCommand>>,
     /// The version of each watched key. `None` if its `WATCH` failed, and was not repeated with success.
     watched: BTreeMap<Vec<u8>, Option<u64>>,
     /// A command was rejected, so `EXEC` will fail.
@@ -28,7 +28,7 @@ pub(super) struct Transaction {
     memory_bytes: usize,
 }
 
-enum Queued {
+enum QueuedCommand {
     Run(Command),
     Script(Command),
     /// The command does not concern the store, and this is its reply.
@@ -65,7 +65,7 @@ impl Transaction {
         let queue = self.queue.get_or_insert_default();
         match check(name, command, time) {
             Ok(_) if self.has_failed => (self.bytes, self.memory_bytes) = (0, 0),
-            Ok(queued) if queue.len() < COUNT_MAX && self.bytes <= BYTES_MAX => queue.push(queued),
+            Ok(queued) if queue.len() < COMMANDS_OR_KEYS_MAX && self.bytes <= BYTES_MAX => queue.push(queued),
             rejected => {
                 self.fail();
                 return rejected.err().unwrap_or_else(too_large);
@@ -83,7 +83,7 @@ impl Transaction {
             self.watched.insert(key.to_vec(), None);
             self.bytes += key.len();
             self.memory_bytes += key.len() + KEY_OVERHEAD_BYTES;
-            if self.watched.len() > COUNT_MAX || self.bytes > BYTES_MAX {
+            if self.watched.len() > COMMANDS_OR_KEYS_MAX || self.bytes > BYTES_MAX {
                 self.fail();
                 return Err(too_large());
             }
@@ -109,8 +109,8 @@ impl Transaction {
             .iter()
             .map(|(key, version)| version.map(|version| Watched { key, version }));
         let commands = self.queue.iter().flatten().filter_map(|queued| match queued {
-            Queued::Run(command) => Some(command.words()),
-            Queued::Script(_) | Queued::Answered(_) => None,
+            QueuedCommand::Run(command) => Some(command.words()),
+            QueuedCommand::Script(_) | QueuedCommand::Answered(_) => None,
         });
         Ok(Request::Transaction {
             watched: watched
@@ -124,15 +124,15 @@ impl Transaction {
         self.queue
             .iter()
             .flatten()
-            .any(|queued| matches!(queued, Queued::Script(_)))
+            .any(|queued| matches!(queued, QueuedCommand::Script(_)))
     }
 
     /// A transaction with a script runs as a whole in the way of a script.
     pub(super) fn into_job(self, scripts: &Scripts, protocol: u8) -> Job {
         let steps = self.queue.into_iter().flatten().map(|queued| match queued {
-            Queued::Run(command) => Step::Run(command),
-            Queued::Script(command) => scripts.step(command),
-            Queued::Answered(reply) => Step::Answered(reply),
+            QueuedCommand::Run(command) => Step::Run(command),
+            QueuedCommand::Script(command) => scripts.step(command),
+            QueuedCommand::Answered(reply) => Step::Answered(reply),
         });
         let watched = self.watched.into_iter();
         Job {
@@ -149,25 +149,27 @@ impl Transaction {
         let Reply::List(replies) = reply else { return reply };
         let mut replies = replies.into_iter();
         let all = self.queue.into_iter().flatten().map(|queued| match queued {
-            Queued::Run(_) | Queued::Script(_) => replies.next().unwrap_or(Reply::Nothing),
-            Queued::Answered(reply) => reply,
+            QueuedCommand::Run(_) | QueuedCommand::Script(_) => replies.next().unwrap_or(Reply::Nothing),
+            QueuedCommand::Answered(reply) => reply,
         });
         Reply::List(all.collect())
     }
 }
 
-fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Result<Queued, Reply> {
+fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Result<QueuedCommand, Reply> {
     let words = command.words();
     if let Some(spec) = find(words[0]) {
         spec.check(words.len() - 1)?;
-        return Ok(Queued::Run(command));
+        return Ok(QueuedCommand::Run(command));
     }
     if let Some(reply) = reply_without_store(&words, time) {
-        return Ok(Queued::Answered(reply));
+        return Ok(QueuedCommand::Answered(reply));
     }
     match (name, words.len()) {
-        ("EVAL" | "EVALSHA", 3..) | ("SCRIPT", 2..) => check_built_in().map(|()| Queued::Script(command)),
-        ("UNWATCH", 1) => Ok(Queued::Answered(Reply::OK)),
+        ("EVAL" | "EVALSHA", 3..) | ("SCRIPT", 2..) => {
+            check_built_in().map(|()| QueuedCommand::Script(command))
+        }
+        ("UNWATCH", 1) => Ok(QueuedCommand::Answered(Reply::OK)),
         _ if is_connection_command(name) => Err(Reply::Error(format!(
             "ERR {name} cannot be part of a transaction"
         ))),
@@ -177,7 +179,7 @@ fn check(name: &str, command: Command, time: impl FnOnce() -> Duration) -> Resul
 
 fn too_large() -> Reply {
     Reply::Error(format!(
-        "ERR a transaction can have {COUNT_MAX} commands, {COUNT_MAX} watched keys and {} MiB: split it",
+        "ERR a transaction can have {COMMANDS_OR_KEYS_MAX} commands, {COMMANDS_OR_KEYS_MAX} watched keys and {} MiB: split it",
         BYTES_MAX >> 20
     ))
 }

@@ -14,7 +14,7 @@ use tokio::time::{sleep, timeout};
 
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 /// The clients slow down after this many commands, because each check reads all rows.
-const BUSY_COMMANDS: u64 = 400;
+const SLOW_DOWN_AFTER_COMMANDS: u64 = 400;
 
 pub(super) async fn run(cluster: Rc<Cluster>, random: Random) {
     let mut session = None;
@@ -26,7 +26,7 @@ pub(super) async fn run(cluster: Rc<Cluster>, random: Random) {
                 _ => _ = submit(&cluster, &node).await,
             }
         }
-        let is_busy = cluster.workload.sent.get() < BUSY_COMMANDS;
+        let is_busy = cluster.workload.sent.get() < SLOW_DOWN_AFTER_COMMANDS;
         sleep(random.millis(1..=if is_busy { 4 << random.below(9) } else { 2_000 })).await;
     }
 }

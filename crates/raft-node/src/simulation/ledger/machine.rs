@@ -8,15 +8,15 @@ use std::cell::Cell;
 use std::io::{self, ErrorKind, Read};
 use std::sync::{Arc, Mutex};
 
-/// The index of an entry, and the number of its command or [`MEMBERS`].
+/// The index of an entry, and the number of its command or [`MEMBERSHIP_MARKER`].
 pub(super) type Row = (u64, u64);
-pub(super) const MEMBERS: u64 = 0;
+pub(super) const MEMBERSHIP_MARKER: u64 = 0;
 
 /// The rows of the cluster, each from the first node that has applied it.
 #[derive(Clone, Default)]
-pub(super) struct Committed(pub(super) Arc<Mutex<Vec<Row>>>);
+pub(super) struct CommittedRows(pub(super) Arc<Mutex<Vec<Row>>>);
 
-impl Committed {
+impl CommittedRows {
     /// Checks the rows of a node, and adds its last one if that is new.
     pub(super) fn check(&self, node: NodeId, rows: &[Row]) {
         let mut committed = self.0.lock().unwrap();
@@ -26,7 +26,7 @@ impl Committed {
             return;
         };
         let is_repeated =
-            |(known, command): &Row| *known >= index || (number != MEMBERS && *command == number);
+            |(known, command): &Row| *known >= index || (number != MEMBERSHIP_MARKER && *command == number);
         let kind = if rows[..same].iter().any(is_repeated) {
             "command applied twice"
         } else if same == committed.len() && same + 1 == rows.len() {
@@ -47,7 +47,7 @@ pub(super) struct Ledger {
     pub(super) rows: Vec<Row>,
     pub(super) node: NodeId,
     /// `None` outside a running node, where uncommitted commands are expected.
-    pub(super) committed: Option<Committed>,
+    pub(super) committed: Option<CommittedRows>,
     /// `None` if the state is only in memory.
     pub(super) database: Option<Database>,
     /// The chance that a transaction reaches the disk without a sync.
@@ -115,7 +115,7 @@ impl StateMachine for Ledger {
     }
 
     fn members_changed(&mut self, index: Index, _: &Configuration) -> io::Result<()> {
-        self.add(index, MEMBERS);
+        self.add(index, MEMBERSHIP_MARKER);
         self.commit();
         Ok(())
     }

@@ -12,16 +12,16 @@ use crate::simulation::report::count;
 use crate::simulation::workload::Workload;
 use crate::simulation::{far_behind, operator, run};
 use crate::{Index, Node, NodeId};
-use machine::{Committed, Ledger};
+use machine::{CommittedRows, Ledger};
 use std::cell::Cell;
 use std::rc::Rc;
 use tokio::task::spawn_local;
 use tokio::time::sleep;
 
-type Cluster = crate::simulation::Cluster<Ledgers>;
+type Cluster = crate::simulation::Cluster<LedgerWorkload>;
 
-struct Ledgers {
-    committed: Committed,
+struct LedgerWorkload {
+    committed: CommittedRows,
     /// The number of commands that the clients have made.
     sent: Cell<u64>,
     /// The number of rows up to the last one that a client knows of.
@@ -32,13 +32,13 @@ struct Ledgers {
     random: Random,
 }
 
-impl Ledgers {
+impl LedgerWorkload {
     fn new(seed: u64) -> Self {
         let random = Random::new(!seed);
         let in_memory_percent = random.pick(&[0, 40]);
         let nodes = (1..).take(operator::NODES_MAX).map(NodeId);
         Self {
-            committed: Committed::default(),
+            committed: CommittedRows::default(),
             sent: Cell::new(0),
             answered: Cell::new(0),
             in_memory: nodes.filter(|_| random.percent(in_memory_percent)).collect(),
@@ -53,7 +53,7 @@ impl Ledgers {
     }
 }
 
-impl Workload for Ledgers {
+impl Workload for LedgerWorkload {
     type Machine = Ledger;
     type Server = ();
 
@@ -138,7 +138,7 @@ fn simulated_clusters_have_no_findings() {
     let batch = Batch {
         name: "durable ledger",
         plan,
-        workload: Ledgers::new,
+        workload: LedgerWorkload::new,
     };
     batch.check(0..60);
 }
@@ -146,8 +146,8 @@ fn simulated_clusters_have_no_findings() {
 #[test]
 fn same_seed_gives_the_same_run() {
     for seed in 0..4 {
-        let report = run(&plan(seed), Ledgers::new(seed), false);
+        let report = run(&plan(seed), LedgerWorkload::new(seed), false);
         assert!(report.answers > 0);
-        assert_eq!(report, run(&plan(seed), Ledgers::new(seed), false));
+        assert_eq!(report, run(&plan(seed), LedgerWorkload::new(seed), false));
     }
 }

@@ -10,7 +10,7 @@ mod redis;
 
 use crate::kv::{self, Heard, KeyValue, Reply};
 use crate::server::Settings;
-use crate::server::in_memory::InMemory;
+use crate::server::in_memory::InMemoryServer;
 use crate::simulation::cluster::Disk;
 use crate::simulation::plan::Fault;
 use crate::simulation::workload::Workload;
@@ -47,7 +47,7 @@ impl Store {
 
 impl Workload for Store {
     type Machine = KeyValue;
-    type Server = InMemory;
+    type Server = InMemoryServer;
 
     fn version(&self) -> u32 {
         kv::VERSION
@@ -75,8 +75,8 @@ impl Workload for Store {
         store
     }
 
-    fn serve(node: &Node<KeyValue>) -> InMemory {
-        InMemory::start(node.clone(), Settings::default())
+    fn serve(node: &Node<KeyValue>) -> InMemoryServer {
+        InMemoryServer::start(node.clone(), Settings::default())
     }
 
     fn start_clients(cluster: &Rc<Cluster>) {

@@ -3,7 +3,7 @@
 use crate::simulation::cluster::{Cluster, Disk};
 use crate::simulation::random::Random;
 use crate::simulation::user::failure::with_description;
-use crate::simulation::user::observed::{Checks, Observed, Records};
+use crate::simulation::user::observed::{Checks, ObservedMachine, Records};
 use crate::simulation::user::{Reopen, Setup};
 use crate::simulation::workload::Workload;
 use crate::simulation::{far_behind, finding, operator};
@@ -58,15 +58,15 @@ impl<M> Script<M> {
 }
 
 impl<M: StateMachine> Workload for Script<M> {
-    type Machine = Observed<M>;
+    type Machine = ObservedMachine<M>;
     type Server = ();
 
     fn version(&self) -> u32 {
         self.version
     }
 
-    fn machine(&self, node: NodeId, disk: &Disk) -> Observed<M> {
-        let observed = Observed {
+    fn machine(&self, node: NodeId, disk: &Disk) -> ObservedMachine<M> {
+        let observed = ObservedMachine {
             machine: (self.new)(),
             node,
             checks: self.checks.clone(),
@@ -78,7 +78,7 @@ impl<M: StateMachine> Workload for Script<M> {
         observed.open(self.reopen.as_deref())
     }
 
-    fn serve(_: &Node<Observed<M>>) {}
+    fn serve(_: &Node<ObservedMachine<M>>) {}
 
     fn start_clients(cluster: &Rc<Cluster<Self>>) {
         for _ in 0..CLIENTS {
@@ -199,7 +199,7 @@ impl<M: StateMachine> Client<'_, M> {
     async fn with_retries(
         &self,
         is_idempotent: bool,
-        send: impl Fn(&Node<Observed<M>>) -> Answer<Vec<u8>>,
+        send: impl Fn(&Node<ObservedMachine<M>>) -> Answer<Vec<u8>>,
     ) -> Option<Vec<u8>> {
         loop {
             let mut ids = self.cluster.ids();

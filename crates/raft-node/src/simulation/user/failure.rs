@@ -7,7 +7,7 @@ use std::fmt::{self, Write};
 use std::path::PathBuf;
 
 /// The number of log entries that a report lists.
-const LISTED_MAX: usize = 20;
+const LISTED_ENTRIES_MAX: usize = 20;
 
 /// What a [`Simulation`](super::Simulation) has found. `Debug` and `Display` both print the whole report.
 #[non_exhaustive]
@@ -42,7 +42,7 @@ impl Failure {
         let log: Vec<_> = log
             .map(|(index, command)| (index, words::<M>(&command.bytes)))
             .collect();
-        let hidden = log.len().saturating_sub(LISTED_MAX);
+        let hidden = log.len().saturating_sub(LISTED_ENTRIES_MAX);
         if hidden > 0 {
             let _ = writeln!(text, "  {hidden} earlier commands");
         }

@@ -21,9 +21,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// The number of commands in a run.
-const COMMANDS: usize = 300;
+const COMMANDS_PER_RUN: usize = 300;
 /// Shrinking ends when its runs have taken this much virtual time.
-const SHRINKING_MAX: Duration = Duration::from_secs(400);
+const SHRINK_TIME_MAX: Duration = Duration::from_secs(400);
 
 type Generator = Box<dyn FnMut(&Random) -> Vec<u8>>;
 type Reopen<M> = Option<Rc<dyn Fn(M) -> M>>;
@@ -168,7 +168,7 @@ impl<M: StateMachine> Simulation<M> {
         };
         for seed in self.seeds {
             let random = Random::new(!seed);
-            let commands: Vec<_> = (0..COMMANDS).map(|_| generator(&random)).collect();
+            let commands: Vec<_> = (0..COMMANDS_PER_RUN).map(|_| generator(&random)).collect();
             let outcome = setup.run(Plan::without_disasters(seed), &commands);
             if outcome.report.finding.is_some() {
                 return Err(Failure::new::<M>(&setup.shrink(outcome, commands)));
@@ -214,7 +214,7 @@ impl<M: StateMachine> Setup<M> {
                 steps: steps.to_vec(),
                 ..plan
             };
-            let outcome = (spent < SHRINKING_MAX).then(|| self.run(plan, commands));
+            let outcome = (spent < SHRINK_TIME_MAX).then(|| self.run(plan, commands));
             let outcome = outcome.inspect(|outcome| spent += outcome.report.duration);
             let outcome = outcome.filter(|outcome| outcome.report.kind() == kind);
             outcome.map(|outcome| best = outcome).is_some()

@@ -13,21 +13,21 @@ use std::io::{self, Read};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The chance that a transaction of a durable state machine reaches its disk without a sync.
-const STORED_PERCENT: u64 = 20;
+const UNSYNCED_STORE_PERCENT: u64 = 20;
 
-type Function<M, T> = Box<dyn Fn(&M) -> T + Send + Sync>;
+type MachineFn<M, T> = Box<dyn Fn(&M) -> T + Send + Sync>;
 
 pub(super) struct Checks<M> {
-    pub(super) state: Function<M, Box<dyn State>>,
-    pub(super) invariants: Vec<(String, Function<M, bool>)>,
+    pub(super) state: MachineFn<M, Box<dyn State>>,
+    pub(super) invariants: Vec<(String, MachineFn<M, bool>)>,
 }
 
 /// What happened at each log index, on the first node that got there.
 #[derive(Clone, Default)]
-pub(super) struct Records(Arc<Mutex<Recorded>>);
+pub(super) struct Records(Arc<Mutex<RecordsState>>);
 
 #[derive(Default)]
-pub(super) struct Recorded {
+pub(super) struct RecordsState {
     pub(super) commands: BTreeMap<Index, Applied>,
     pub(super) members: BTreeMap<Index, Configuration>,
     states: BTreeMap<Index, (NodeId, Box<dyn State>)>,
@@ -44,12 +44,12 @@ pub(super) struct Applied {
 }
 
 impl Records {
-    pub(super) fn lock(&self) -> MutexGuard<'_, Recorded> {
+    pub(super) fn lock(&self) -> MutexGuard<'_, RecordsState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-pub(super) struct Observed<M> {
+pub(super) struct ObservedMachine<M> {
     pub(super) machine: M,
     pub(super) node: NodeId,
     pub(super) checks: Arc<Checks<M>>,
@@ -60,7 +60,7 @@ pub(super) struct Observed<M> {
     pub(super) last: Index,
 }
 
-impl<M: StateMachine> Observed<M> {
+impl<M: StateMachine> ObservedMachine<M> {
     /// Loads what a durable state machine had stored before a crash.
     pub(super) fn open(mut self, reopen: Option<&dyn Fn(M) -> M>) -> Self {
         let Some(stored) = self.database.lock().unwrap().clone() else {
@@ -125,10 +125,13 @@ impl<M: StateMachine> Observed<M> {
         }
         if let Some(lines) = self.difference(|first| [first, self.node].map(|node| format!("on node {node}")))
         {
-            let text = format!("entry {index} ({}) led to two states:{lines}\n{CAUSES}", change());
+            let text = format!(
+                "entry {index} ({}) led to two states:{lines}\n{NONDETERMINISM_HINT}",
+                change()
+            );
             finding(NOT_DETERMINISTIC, text);
         }
-        if self.machine.applied().is_some() && self.random.percent(STORED_PERCENT) {
+        if self.machine.applied().is_some() && self.random.percent(UNSYNCED_STORE_PERCENT) {
             self.store()?;
         }
         Ok(())
@@ -146,17 +149,17 @@ impl<M: StateMachine> Observed<M> {
             let [theirs, ours] = [known, answer].map(|answer| shortened(answer.escape_ascii()));
             let (command, own) = (words::<M>(bytes), self.node);
             let text = format!(
-                "entry {index} ({command}) got two answers:\n  node {node}: {theirs}\n  node {own}: {ours}\n{CAUSES}"
+                "entry {index} ({command}) got two answers:\n  node {node}: {theirs}\n  node {own}: {ours}\n{NONDETERMINISM_HINT}"
             );
             finding(NOT_DETERMINISTIC, text);
         }
     }
 }
 
-const CAUSES: &str = "Look for iteration over a HashMap or a HashSet, a clock, random numbers, or state that is \
+const NONDETERMINISM_HINT: &str = "Look for iteration over a HashMap or a HashSet, a clock, random numbers, or state that is \
                       neither compared nor in the snapshot.";
 
-impl<M: StateMachine> StateMachine for Observed<M> {
+impl<M: StateMachine> StateMachine for ObservedMachine<M> {
     fn apply(&mut self, _: Command<'_>) -> Vec<u8> {
         unreachable!("the node calls `apply_all`")
     }

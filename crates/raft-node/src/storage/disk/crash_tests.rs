@@ -4,7 +4,7 @@
 
 use crate::storage::disk::Segments;
 use crate::storage::disk::log::Sizes;
-use crate::storage::disk::simulated::Simulated;
+use crate::storage::disk::simulated::SimulatedDirectory;
 use crate::storage::{Origin, Storage, StorageError};
 use raft::draw::mix;
 use raft::{
@@ -46,7 +46,7 @@ impl Log {
     }
 
     /// Returns this log without the entries up to `base`, which a snapshot contains.
-    fn behind(&self, base: LogId) -> Self {
+    fn compacted_to(&self, base: LogId) -> Self {
         let mut log = self.clone();
         if base.index > log.base.index {
             log.base = base;
@@ -67,7 +67,7 @@ fn entries_of(first: Index, all: impl IntoIterator<Item = (Term, Vec<u8>)>) -> E
 struct CrashTest {
     seed: u64,
     counter: u64,
-    disk: Simulated,
+    disk: SimulatedDirectory,
     /// The log at the last start, and after each write since then. The writes up to position `acknowledged`
     /// were acknowledged.
     logs: Vec<Log>,
@@ -133,7 +133,7 @@ impl CrashTest {
                     self.snapshot(storage, last, Origin::Taken)?;
                     // From here on, the expected log lacks the entries that the snapshot contains. They are
                     // committed, so no later write truncates them.
-                    self.logs.push(log.behind(last));
+                    self.logs.push(log.compacted_to(last));
                     self.acknowledged = self.logs.len() - 1;
                     storage.compact(last.index)?;
                 }
@@ -239,7 +239,9 @@ impl CrashTest {
             .iter()
             .map(|entry| (entry.id, crc32c::crc32c(entry.payload.bytes())));
         found.entries.extend(rest);
-        let possible = self.logs[self.acknowledged..].iter().map(|log| log.behind(base));
+        let possible = self.logs[self.acknowledged..]
+            .iter()
+            .map(|log| log.compacted_to(base));
         assert!(
             possible.clone().any(|log| log == found),
             "seed {seed}: found {found:?}\nacknowledged {:?}",
@@ -254,7 +256,7 @@ fn play(seed: u64, crashes: u64) {
     let mut test = CrashTest {
         seed,
         counter: 0,
-        disk: Simulated::default(),
+        disk: SimulatedDirectory::default(),
         logs: vec![Log::default()],
         acknowledged: 0,
     };

@@ -3,7 +3,7 @@
 use crate::storage::disk::Segments;
 use crate::storage::disk::files::Directory;
 use crate::storage::disk::record::Record;
-use crate::storage::disk::simulated::Simulated;
+use crate::storage::disk::simulated::SimulatedDirectory;
 use crate::storage::{Origin, SnapshotWriter, Storage, StorageError, Stored};
 use raft::{
     ClusterId, Configuration, EntriesBuilder, Index, LogId, NodeId, Payload, Snapshot, Term, Write, WriteId,
@@ -12,13 +12,13 @@ use std::io::{Read as _, Write as _};
 use std::sync::Arc;
 use std::thread;
 
-const LOG: &str = "log-00000000000000000001";
+const FIRST_SEGMENT_FILE: &str = "log-00000000000000000001";
 
-fn open(disk: &Simulated) -> Segments {
+fn open(disk: &SimulatedDirectory) -> Segments {
     Segments::with(Arc::new(disk.clone()), NodeId(1), ClusterId(7))
 }
 
-fn start(disk: &Simulated) -> Result<Stored, StorageError> {
+fn start(disk: &SimulatedDirectory) -> Result<Stored, StorageError> {
     open(disk).recover()
 }
 
@@ -35,8 +35,8 @@ fn entry(index: u64) -> Write {
 }
 
 /// Returns the disk of a killed node that has written this many entries, one by one.
-fn disk_with(entries: u64) -> Simulated {
-    let disk = Simulated::healthy();
+fn disk_with(entries: u64) -> SimulatedDirectory {
+    let disk = SimulatedDirectory::healthy();
     let storage = open(&disk);
     storage.recover().unwrap();
     for index in 1..=entries {
@@ -49,9 +49,9 @@ fn disk_with(entries: u64) -> Simulated {
 }
 
 /// Returns the positions of all records in a log file, and the end of the last one.
-fn records(disk: &Simulated) -> Vec<usize> {
+fn records(disk: &SimulatedDirectory) -> Vec<usize> {
     let mut offsets = vec![0];
-    disk.damage(LOG, |log| {
+    disk.damage(FIRST_SEGMENT_FILE, |log| {
         while let Some(record) = Record::read(&log[offsets[offsets.len() - 1]..]) {
             offsets.push(offsets[offsets.len() - 1] + record.length());
         }
@@ -67,7 +67,7 @@ fn interrupted_last_write_is_removed_at_startup() {
     };
     for written in last..end {
         let disk = disk_with(3);
-        disk.damage(LOG, |log| log[written..end].fill(0));
+        disk.damage(FIRST_SEGMENT_FILE, |log| log[written..end].fill(0));
         let stored = start(&disk).unwrap();
         assert_eq!(stored.entries.len(), 2, "{} bytes are lost", end - written);
     }
@@ -80,7 +80,7 @@ fn node_refuses_to_start_if_an_acknowledged_write_is_damaged() {
     // damage.
     for position in 0..offsets[offsets.len() - 2] {
         let disk = disk_with(3);
-        disk.damage(LOG, |log| log[position] ^= 1);
+        disk.damage(FIRST_SEGMENT_FILE, |log| log[position] ^= 1);
         let error = start(&disk).unwrap_err();
         assert!(
             matches!(error, StorageError::Damaged { .. }),
@@ -99,7 +99,7 @@ fn snapshot() -> Snapshot {
 }
 
 /// Starts a node, and writes the data of a snapshot without finishing it.
-fn unfinished_snapshot(disk: &Simulated) -> (Segments, Box<dyn SnapshotWriter>) {
+fn unfinished_snapshot(disk: &SimulatedDirectory) -> (Segments, Box<dyn SnapshotWriter>) {
     let storage = open(disk);
     storage.recover().unwrap();
     let mut writer = storage.create_snapshot(&snapshot(), Origin::Taken).unwrap();
@@ -222,8 +222,8 @@ fn latest_snapshot_can_be_opened_while_a_later_one_replaces_it() {
 #[test]
 fn check_names_a_file_that_is_deleted_or_replaced() {
     for (name, is_replaced) in [
-        (LOG, false),
-        (LOG, true),
+        (FIRST_SEGMENT_FILE, false),
+        (FIRST_SEGMENT_FILE, true),
         ("identity", false),
         ("identity", true),
         ("snapshot-00000000000000000002-1", false),
@@ -259,14 +259,14 @@ fn directory_that_has_replaced_the_nodes_own_is_left_alone() {
 #[test]
 fn start_does_not_copy_the_log() {
     let disk = disk_with(3);
-    let before = disk.file_id(LOG).unwrap();
+    let before = disk.file_id(FIRST_SEGMENT_FILE).unwrap();
     assert_eq!(start(&disk).unwrap().entries.len(), 3);
-    assert_eq!(disk.file_id(LOG).unwrap(), before);
+    assert_eq!(disk.file_id(FIRST_SEGMENT_FILE).unwrap(), before);
 }
 
 #[test]
 fn log_shrinks_in_files_of_the_size_between_snapshots() {
-    let disk = Simulated::healthy();
+    let disk = SimulatedDirectory::healthy();
     let storage = open(&disk).for_snapshot_bytes(64 << 10);
     storage.recover().unwrap();
     let writes: Vec<_> = (1..=4_000).map(entry).collect();

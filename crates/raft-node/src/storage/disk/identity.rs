@@ -8,7 +8,7 @@ use raft::{ClusterId, Index, NodeId};
 
 pub(super) const NAME: &str = "identity";
 /// This file holds the reason why the directory must not be used.
-const REJECTED: &str = "rejected";
+const REJECTION_FILE: &str = "rejected";
 /// This file holds the result of [`Storage::highest_restored`](crate::Storage::highest_restored), if it is not zero.
 const RESTORED: &str = "restored";
 const FORMAT: u64 = 1;
@@ -111,22 +111,25 @@ impl Identity {
 }
 
 pub(super) fn reject(directory: &dyn Directory, reason: &str) -> Result<(), StorageError> {
-    replace(directory, REJECTED, reason.as_bytes()).map(drop)
+    replace(directory, REJECTION_FILE, reason.as_bytes()).map(drop)
 }
 
 pub(super) fn withdraw_rejection(directory: &dyn Directory) -> Result<(), StorageError> {
-    let removed = directory.remove(REJECTED).and_then(|()| directory.sync());
-    removed.map_err(StorageError::io(format!("delete {}", directory.path(REJECTED))))
+    let removed = directory.remove(REJECTION_FILE).and_then(|()| directory.sync());
+    removed.map_err(StorageError::io(format!(
+        "delete {}",
+        directory.path(REJECTION_FILE)
+    )))
 }
 
 pub(super) fn check_not_rejected(directory: &dyn Directory) -> Result<(), StorageError> {
-    if directory.open(REJECTED).is_err() {
+    if directory.open(REJECTION_FILE).is_err() {
         return Ok(());
     }
-    let reason = String::from_utf8_lossy(&read_whole(directory, REJECTED)?).into_owned();
+    let reason = String::from_utf8_lossy(&read_whole(directory, REJECTION_FILE)?).into_owned();
     Err(StorageError::Rejected {
         reason,
-        file: directory.path(REJECTED),
+        file: directory.path(REJECTION_FILE),
     })
 }
 

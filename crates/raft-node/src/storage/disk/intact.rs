@@ -43,7 +43,7 @@ impl IntactPart {
     }
 
     #[cfg(test)]
-    pub(crate) fn simulated(disk: super::simulated::Simulated) -> Result<Self, StorageError> {
+    pub(crate) fn simulated(disk: super::simulated::SimulatedDirectory) -> Result<Self, StorageError> {
         Self::of(Arc::new(disk))
     }
 

@@ -1,7 +1,7 @@
 //! Tests what is rebuilt from a damaged data directory: always a prefix of its log, with any loss named.
 
 use crate::storage::disk::record::Record;
-use crate::storage::disk::simulated::Simulated;
+use crate::storage::disk::simulated::SimulatedDirectory;
 use crate::storage::disk::{IntactPart, Segments};
 use crate::storage::{Origin, Storage};
 use raft::draw::mix;
@@ -13,7 +13,7 @@ use std::io::{Read as _, Write as _};
 
 /// A node whose state is the list of its commands. Each command is one byte.
 struct Node {
-    disk: Simulated,
+    disk: SimulatedDirectory,
     storage: Segments,
     log: Vec<(Term, u8)>,
     term: Term,
@@ -25,7 +25,7 @@ struct Node {
 
 impl Node {
     fn new(segment: u64) -> Self {
-        let disk = Simulated::healthy();
+        let disk = SimulatedDirectory::healthy();
         let storage = Segments::simulated(disk.clone(), NodeId(1), ClusterId(7), segment);
         storage.recover().unwrap();
         Self {

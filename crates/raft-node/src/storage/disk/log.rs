@@ -14,9 +14,9 @@ use std::sync::Arc;
 /// File names of segments start with this.
 pub(super) const PREFIX: &str = "log-";
 /// This file holds the name of the last segment, whose loss nothing else would show.
-pub(super) const LATEST: &str = "latest-log";
+pub(super) const LATEST_SEGMENT_FILE: &str = "latest-log";
 /// File names of incomplete files end with this.
-pub(super) const UNFINISHED: &str = ".new";
+pub(super) const UNFINISHED_SUFFIX: &str = ".new";
 
 /// One file of the log.
 #[derive(Debug)]
@@ -80,8 +80,8 @@ impl Log {
             .map_err(StorageError::io("list the files of the data directory"))?;
         let latest = names
             .iter()
-            .any(|name| name == LATEST)
-            .then(|| read_whole(&*directory, LATEST));
+            .any(|name| name == LATEST_SEGMENT_FILE)
+            .then(|| read_whole(&*directory, LATEST_SEGMENT_FILE));
         let latest = latest
             .transpose()?
             .map(|name| String::from_utf8_lossy(&name).into_owned());
@@ -89,7 +89,7 @@ impl Log {
             .into_iter()
             .filter(|name| name.starts_with(PREFIX))
             .collect();
-        let unfinished = names.extract_if(.., |name| name.ends_with(UNFINISHED));
+        let unfinished = names.extract_if(.., |name| name.ends_with(UNFINISHED_SUFFIX));
         for name in unfinished {
             directory
                 .remove(&name)
@@ -134,7 +134,7 @@ impl Log {
             bytes.truncate(usize::try_from(last.length).unwrap_or(usize::MAX));
             let file = resume(&*directory, &last.name, &bytes)?;
             if latest.as_ref() != Some(&last.name) {
-                replace(&*directory, LATEST, last.name.as_bytes())?;
+                replace(&*directory, LATEST_SEGMENT_FILE, last.name.as_bytes())?;
             }
             file
         } else {
@@ -318,7 +318,7 @@ pub(super) fn segment_names(directory: &dyn Directory) -> Result<Vec<String>, St
         .map_err(StorageError::io("list the files of the data directory"))?;
     let mut names: Vec<_> = names
         .into_iter()
-        .filter(|name| name.starts_with(PREFIX) && !name.ends_with(UNFINISHED))
+        .filter(|name| name.starts_with(PREFIX) && !name.ends_with(UNFINISHED_SUFFIX))
         .collect();
     names.sort();
     Ok(names)
@@ -458,7 +458,7 @@ fn begin(
         before.encode(bytes);
     });
     let file = replace(directory, &name, &bytes)?;
-    replace(directory, LATEST, name.as_bytes())?;
+    replace(directory, LATEST_SEGMENT_FILE, name.as_bytes())?;
     let segment = Segment {
         name,
         length: bytes.len() as u64,
@@ -495,7 +495,7 @@ pub(super) fn replace(
     name: &str,
     bytes: &[u8],
 ) -> Result<Box<dyn Append>, StorageError> {
-    let unfinished = format!("{name}{UNFINISHED}");
+    let unfinished = format!("{name}{UNFINISHED_SUFFIX}");
     let write = || -> io::Result<_> {
         let mut file = directory.create(&unfinished)?;
         file.write_all(bytes)?;

@@ -115,7 +115,7 @@ impl Segments {
     /// Opens a simulated disk, with segments so small that a short log has several.
     #[cfg(feature = "testing")]
     pub(crate) fn simulated(
-        disk: simulated::Simulated,
+        disk: simulated::SimulatedDirectory,
         node: NodeId,
         cluster: ClusterId,
         segment: u64,

@@ -5,7 +5,7 @@
 use crate::storage::StorageError;
 use crate::storage::disk::content::SegmentStart;
 use crate::storage::disk::files::Directory;
-use crate::storage::disk::log::{LATEST, PREFIX, newer_format, read_whole, segment_names};
+use crate::storage::disk::log::{LATEST_SEGMENT_FILE, PREFIX, newer_format, read_whole, segment_names};
 use crate::storage::disk::record::{HEADER_BYTES, Kind, Record, length_of};
 use raft::{Entries, HardState, Index, LogId, Write};
 
@@ -58,7 +58,7 @@ impl Scan {
                 ));
             }
         }
-        let latest = read_whole(directory, LATEST).ok();
+        let latest = read_whole(directory, LATEST_SEGMENT_FILE).ok();
         let latest = latest.map(|name| String::from_utf8_lossy(&name).into_owned());
         if names.is_empty() || latest.as_ref() > names.last() {
             let path = directory.path(latest.as_deref().unwrap_or("log-*"));

@@ -6,7 +6,7 @@ use std::io::{self, Cursor};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 /// The size of a sector in bytes. A crash can lose some sectors of a write and keep others.
-const SECTOR: usize = 64;
+const SECTOR_BYTES: usize = 64;
 
 /// A file: `cached` is the content that programs read, and `stored` is the content on the disk.
 #[derive(Clone, Default)]
@@ -24,7 +24,8 @@ impl Content {
         let end = position + bytes.len();
         self.cached.resize(self.cached.len().max(end), 0);
         self.cached[position..end].copy_from_slice(bytes);
-        self.dirty.extend(position / SECTOR..end.div_ceil(SECTOR));
+        self.dirty
+            .extend(position / SECTOR_BYTES..end.div_ceil(SECTOR_BYTES));
     }
 
     /// Extends the stored file to at least `length` bytes, and then stores each dirty sector for which
@@ -32,9 +33,10 @@ impl Content {
     fn store(&mut self, length: usize, mut picks: impl FnMut() -> bool) {
         self.stored.resize(self.stored.len().max(length), 0);
         for sector in std::mem::take(&mut self.dirty) {
-            let end = ((sector + 1) * SECTOR).min(self.stored.len());
-            if picks() && sector * SECTOR < end {
-                self.stored[sector * SECTOR..end].copy_from_slice(&self.cached[sector * SECTOR..end]);
+            let end = ((sector + 1) * SECTOR_BYTES).min(self.stored.len());
+            if picks() && sector * SECTOR_BYTES < end {
+                self.stored[sector * SECTOR_BYTES..end]
+                    .copy_from_slice(&self.cached[sector * SECTOR_BYTES..end]);
             }
         }
     }
@@ -149,9 +151,9 @@ impl Disk {
 }
 
 #[derive(Clone, Default)]
-pub(crate) struct Simulated(Arc<Mutex<Disk>>);
+pub(crate) struct SimulatedDirectory(Arc<Mutex<Disk>>);
 
-impl Simulated {
+impl SimulatedDirectory {
     /// Creates an empty disk without faults.
     pub(crate) fn healthy() -> Self {
         let disk = Self::default();
@@ -188,7 +190,7 @@ impl Simulated {
     }
 }
 
-impl Directory for Simulated {
+impl Directory for SimulatedDirectory {
     fn names(&self) -> io::Result<Vec<String>> {
         Ok(self.disk().names.keys().cloned().collect())
     }
@@ -214,7 +216,7 @@ impl Directory for Simulated {
         let file = *disk.names.get(name).ok_or(io::ErrorKind::NotFound)?;
         let content = &mut disk.contents[file];
         content.cached.truncate(length);
-        content.dirty.retain(|sector| sector * SECTOR < length);
+        content.dirty.retain(|sector| sector * SECTOR_BYTES < length);
         content.cut = Some(content.cut.map_or(length, |cut| cut.min(length)));
         Ok(Box::new(OpenFile(self.clone(), file, position)))
     }
@@ -255,7 +257,7 @@ impl ReadAt for Cursor<Vec<u8>> {
 }
 
 /// An open file: its disk, its index in `contents`, and the current position.
-struct OpenFile(Simulated, usize, usize);
+struct OpenFile(SimulatedDirectory, usize, usize);
 
 impl io::Write for OpenFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {

@@ -1,7 +1,7 @@
 //! Snapshots: one file each, with a checksum at its end.
 
 use crate::storage::disk::files::{Append, Directory, ReadAt};
-use crate::storage::disk::log::{UNFINISHED, newer_format};
+use crate::storage::disk::log::{UNFINISHED_SUFFIX, newer_format};
 use crate::storage::{Origin, SnapshotReader, SnapshotWriter, StorageError};
 use raft::{Index, LogId, Snapshot, Term};
 use std::io::{self, Read, Write};
@@ -14,7 +14,7 @@ const MAGIC: [u8; 8] = *b"raftsnp\x01";
 const CHECKSUM_BYTES: u64 = 4;
 const BUFFER: usize = 1 << 20;
 /// The number of snapshots that this process has started to write.
-static STARTED: AtomicU64 = AtomicU64::new(0);
+static STARTED_SNAPSHOTS: AtomicU64 = AtomicU64::new(0);
 
 #[derive(Clone)]
 pub(super) struct Snapshots {
@@ -34,8 +34,8 @@ fn name(origin: Origin, last: LogId) -> String {
 /// Returns a unique name for a file until its snapshot is complete. The leader may send a snapshot again while
 /// another thread is still saving the first copy.
 fn unfinished(name: &str) -> String {
-    let number = STARTED.fetch_add(1, Ordering::Relaxed);
-    format!("{name}.{number}{UNFINISHED}")
+    let number = STARTED_SNAPSHOTS.fetch_add(1, Ordering::Relaxed);
+    format!("{name}.{number}{UNFINISHED_SUFFIX}")
 }
 
 /// Parses a file name into the snapshot's origin and its last entry.
@@ -62,7 +62,7 @@ pub(super) fn is_snapshot(name: &str) -> bool {
 pub(super) fn delete_unfinished(directory: &dyn Directory) {
     for name in directory.names().unwrap_or_default() {
         let finished = name
-            .strip_suffix(UNFINISHED)
+            .strip_suffix(UNFINISHED_SUFFIX)
             .and_then(|name| name.split('.').next());
         if finished.and_then(parse).is_some() {
             let _ = directory.remove(&name);

@@ -1,7 +1,7 @@
 //! A gRPC connection to another node.
 
 use crate::transport::Tls;
-use crate::transport::grpc::codec::Encoded;
+use crate::transport::grpc::codec::RawBytesCodec;
 use crate::transport::grpc::{IDENTIFY, SEND, SEND_SNAPSHOT};
 use crate::transport::rpc::{ANSWER_TIMEOUT, Chunks, Client, Identity, PING_EVERY, Queue, invalid};
 use crate::transport::tcp::{explain, server_name};
@@ -56,7 +56,11 @@ impl Connection {
     ) -> io::Result<Bytes> {
         let service = tower::service_fn(|request| self.sender.send_request(request));
         let mut client = tonic::client::Grpc::with_origin(service, self.origin.clone());
-        let reply = client.client_streaming(Request::new(messages), PathAndQuery::from_static(path), Encoded);
+        let reply = client.client_streaming(
+            Request::new(messages),
+            PathAndQuery::from_static(path),
+            RawBytesCodec,
+        );
         reply.await.map(tonic::Response::into_inner).map_err(|status| {
             let kind = match status.code() {
                 Code::PermissionDenied => ErrorKind::PermissionDenied,

@@ -4,9 +4,9 @@ use bytes::{Buf, BufMut, Bytes};
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 
-pub(super) struct Encoded;
+pub(super) struct RawBytesCodec;
 
-impl Codec for Encoded {
+impl Codec for RawBytesCodec {
     type Encode = Vec<u8>;
     type Decode = Bytes;
     type Encoder = Self;
@@ -21,7 +21,7 @@ impl Codec for Encoded {
     }
 }
 
-impl Encoder for Encoded {
+impl Encoder for RawBytesCodec {
     type Item = Vec<u8>;
     type Error = Status;
 
@@ -31,7 +31,7 @@ impl Encoder for Encoded {
     }
 }
 
-impl Decoder for Encoded {
+impl Decoder for RawBytesCodec {
     type Item = Bytes;
     type Error = Status;
 

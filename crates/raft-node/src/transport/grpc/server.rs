@@ -1,6 +1,6 @@
 //! Answers the gRPC calls of other nodes.
 
-use crate::transport::grpc::codec::Encoded;
+use crate::transport::grpc::codec::RawBytesCodec;
 use crate::transport::grpc::{IDENTIFY, SEND, SEND_SNAPSHOT};
 use crate::transport::rpc::{
     ANSWER_TIMEOUT, CHUNK_TIMEOUT, Chunk, Download, Identity, PING_EVERY, deliver, invalid,
@@ -144,7 +144,7 @@ impl Caller {
                 })
             }
         });
-        let mut server = tonic::server::Grpc::new(Encoded).max_decoding_message_size(MESSAGE_BYTES_MAX);
+        let mut server = tonic::server::Grpc::new(RawBytesCodec).max_decoding_message_size(MESSAGE_BYTES_MAX);
         Ok(server.client_streaming(service, request).await)
     }
 

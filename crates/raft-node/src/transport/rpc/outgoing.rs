@@ -19,7 +19,7 @@ const REFUSAL_RETRY_DELAY: Duration = Duration::from_secs(1);
 const UNREACHED_WARNING_DELAY: Duration = Duration::from_secs(5);
 /// A connection ends if sent data is not acknowledged for this long. TCP waits longer and longer before it sends lost
 /// data again, so after a long interruption a new connection is faster.
-const UNACKNOWLEDGED_MIN: Duration = Duration::from_secs(2);
+const UNACKNOWLEDGED_TIMEOUT_MIN: Duration = Duration::from_secs(2);
 
 /// A connection to another node.
 pub(in crate::transport) trait Client: Send + Sized + 'static {
@@ -99,7 +99,7 @@ impl<C: Client> Outgoing<C> {
 
 async fn send_loop<C: Client>(settings: C::Settings, to: NodeId, inbox: Inbox, queue: Arc<Queue>) {
     let unacknowledged_max = inbox.election_timeout().saturating_mul(2);
-    let unacknowledged_max = unacknowledged_max.clamp(UNACKNOWLEDGED_MIN, Duration::from_secs(3_600));
+    let unacknowledged_max = unacknowledged_max.clamp(UNACKNOWLEDGED_TIMEOUT_MIN, Duration::from_secs(3_600));
     let (mut never_connected_since, mut reported) = (Some(Instant::now()), String::new());
     let mut timeouts = 0;
     loop {

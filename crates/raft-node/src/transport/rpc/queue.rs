@@ -8,18 +8,18 @@ use tokio::sync::Notify;
 
 #[derive(Default)]
 pub(in crate::transport) struct Queue {
-    waiting: Mutex<Waiting>,
+    waiting: Mutex<WaitingMessages>,
     pushed: Notify,
 }
 
 #[derive(Default)]
-struct Waiting {
+struct WaitingMessages {
     messages: VecDeque<Envelope>,
     bytes: u64,
 }
 
 impl Queue {
-    fn waiting(&self) -> MutexGuard<'_, Waiting> {
+    fn waiting(&self) -> MutexGuard<'_, WaitingMessages> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -37,7 +37,7 @@ impl Queue {
     }
 
     pub(super) fn clear(&self) {
-        *self.waiting() = Waiting::default();
+        *self.waiting() = WaitingMessages::default();
     }
 
     pub(super) async fn wait_for_message(&self) {

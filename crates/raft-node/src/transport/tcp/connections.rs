@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex};
 
 #[derive(Default)]
 pub(super) struct Connections {
-    open: Mutex<Open>,
+    open: Mutex<OpenConnections>,
     pub(super) stopped: AtomicBool,
     /// The nodes that have connected to this one. The flag is set if the node has sent a message since the
     /// last call of `has_called`.
@@ -20,22 +20,22 @@ pub(super) struct Connections {
 }
 
 #[derive(Default)]
-struct Open {
+struct OpenConnections {
     last: u64,
     streams: HashMap<u64, TcpStream>,
 }
 
 /// A connection that [`Connections::stop`] closes. Dropping this value removes the connection from the list.
-pub(super) struct Registered(Arc<Connections>, u64);
+pub(super) struct ConnectionGuard(Arc<Connections>, u64);
 
-impl Drop for Registered {
+impl Drop for ConnectionGuard {
     fn drop(&mut self) {
         lock(&self.0.open).streams.remove(&self.1);
     }
 }
 
 impl Connections {
-    pub(super) fn register(self: &Arc<Self>, stream: &TcpStream) -> io::Result<Registered> {
+    pub(super) fn register(self: &Arc<Self>, stream: &TcpStream) -> io::Result<ConnectionGuard> {
         let copy = stream.try_clone()?;
         let mut open = lock(&self.open);
         if self.stopped.load(Ordering::SeqCst) {
@@ -52,7 +52,7 @@ impl Connections {
         open.last += 1;
         let number = open.last;
         open.streams.insert(number, copy);
-        Ok(Registered(Arc::clone(self), number))
+        Ok(ConnectionGuard(Arc::clone(self), number))
     }
 
     /// Closes all connections. Returns false if this function was called before.

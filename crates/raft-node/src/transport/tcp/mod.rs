@@ -16,7 +16,7 @@ pub use tls::{Tls, certificate_end, certificate_name};
 pub(super) use handshake::{Purpose, check_member};
 #[cfg(all(test, target_os = "linux"))]
 pub(super) use stream::STALL_TIMEOUT;
-pub(super) use stream::{Connect, Plain, Stream, call};
+pub(super) use stream::{Connect, PlainConnector, Stream, call};
 #[cfg(feature = "grpc")]
 pub(super) use tls::{check_certificate, explain, server_name};
 
@@ -40,7 +40,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// The reply of a node that has saved a snapshot.
-const SAVED: u8 = 1;
+const SNAPSHOT_SAVED_REPLY: u8 = 1;
 /// Interval between two checks whether the node at the other end of a connection is still a member.
 const MEMBER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Time limit for closing the port when the transport stops.
@@ -96,7 +96,7 @@ impl Tcp {
     /// # Errors
     /// The address cannot be used, for example because another program has the port.
     pub fn listen(address: &str) -> Result<Self, TransportError> {
-        Self::listen_with(address, Arc::new(Plain))
+        Self::listen_with(address, Arc::new(PlainConnector))
     }
 
     fn listen_with(address: &str, connect: Arc<dyn Connect>) -> Result<Self, TransportError> {
@@ -194,7 +194,7 @@ impl Transport for Tcp {
         stream.socket().set_read_timeout(None)?;
         let mut answer = [0];
         stream.read_exact(&mut answer)?;
-        if sent == length && answer == [SAVED] {
+        if sent == length && answer == [SNAPSHOT_SAVED_REPLY] {
             return Ok(());
         }
         Err(io::Error::other("the receiver did not save the snapshot"))
@@ -318,6 +318,6 @@ fn receive_snapshot(mut stream: &mut dyn Stream, from: NodeId, inbox: &Inbox) ->
     let mut incoming = inbox.snapshot_of_length(&envelope, length)?;
     io::copy(&mut (&mut stream).take(length), &mut incoming)?;
     incoming.finish(envelope)?;
-    stream.write_all(&[SAVED])?;
+    stream.write_all(&[SNAPSHOT_SAVED_REPLY])?;
     stream.flush()
 }

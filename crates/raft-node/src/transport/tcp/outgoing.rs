@@ -61,24 +61,24 @@ impl Queue {
     }
 
     /// Sends a message without waiting, if that is possible.
-    fn send_now(&mut self, envelope: &Envelope, memory_bytes: u64) -> Sent {
+    fn send_now(&mut self, envelope: &Envelope, memory_bytes: u64) -> SendOutcome {
         if !self.messages.is_empty() || self.rest.is_some() || memory_bytes > SEND_NOW_BYTES_MAX {
-            return Sent::Nothing;
+            return SendOutcome::Nothing;
         }
         let Some(mut stream) = self.idle.take() else {
-            return Sent::Nothing;
+            return SendOutcome::Nothing;
         };
         encode(envelope, &mut self.buffer);
         let sent = match stream.send_now(&mut self.buffer) {
-            Ok(true) => Sent::Whole,
+            Ok(true) => SendOutcome::Whole,
             Ok(false) => {
                 self.rest = Some(std::mem::take(&mut self.buffer));
-                Sent::Partly
+                SendOutcome::Partly
             }
             Err(error) => {
                 log::debug!("the connection to node {} is lost: {error}", envelope.to);
                 self.buffer.clear();
-                return Sent::Lost;
+                return SendOutcome::Lost;
             }
         };
         self.idle = Some(stream);
@@ -86,7 +86,7 @@ impl Queue {
     }
 }
 
-enum Sent {
+enum SendOutcome {
     Whole,
     /// The connection's thread must send the rest.
     Partly,
@@ -150,10 +150,10 @@ impl Sending {
         let memory_bytes = memory_bytes(&envelope);
         let sent = queue.send_now(&envelope, memory_bytes);
         match sent {
-            Sent::Whole => return true,
-            Sent::Partly => {}
-            Sent::Nothing | Sent::Lost => {
-                is_lost |= matches!(sent, Sent::Lost);
+            SendOutcome::Whole => return true,
+            SendOutcome::Partly => {}
+            SendOutcome::Nothing | SendOutcome::Lost => {
+                is_lost |= matches!(sent, SendOutcome::Lost);
                 queue.bytes += memory_bytes;
                 queue.messages.push_back(envelope);
             }

@@ -78,12 +78,12 @@ impl Write for NonBlocking<'_> {
 #[cfg(unix)]
 pub(super) fn is_closed(stream: &TcpStream) -> bool {
     #[cfg(target_os = "linux")]
-    const ENDED: PollFlags = PollFlags::RDHUP;
+    const HANGUP_FLAG: PollFlags = PollFlags::RDHUP;
     // Other systems report the end of the data as `HUP`, if the caller asks for data.
     #[cfg(not(target_os = "linux"))]
-    const ENDED: PollFlags = PollFlags::HUP;
-    let mut polled = [PollFd::new(stream, PollFlags::IN.union(ENDED))];
-    let ended = ENDED | PollFlags::HUP | PollFlags::ERR;
+    const HANGUP_FLAG: PollFlags = PollFlags::HUP;
+    let mut polled = [PollFd::new(stream, PollFlags::IN.union(HANGUP_FLAG))];
+    let ended = HANGUP_FLAG | PollFlags::HUP | PollFlags::ERR;
     poll(&mut polled, Some(&Timespec::default())).is_ok() && polled[0].revents().intersects(ended)
 }
 
@@ -179,9 +179,9 @@ fn connect_limit(usual: Duration, connect_stats: ConnectStats) -> Duration {
 }
 
 /// Connections without encryption.
-pub(in crate::transport) struct Plain;
+pub(in crate::transport) struct PlainConnector;
 
-impl Connect for Plain {
+impl Connect for PlainConnector {
     fn connect(&self, _to: NodeId, stream: TcpStream) -> io::Result<Box<dyn Stream>> {
         Ok(Box::new(stream))
     }

@@ -8,10 +8,10 @@ use std::io;
 
 /// The maximum length of a datagram in bytes. Every network can carry a datagram of this length without
 /// splitting it (RFC 9000 §14).
-const LENGTH_MAX: usize = 1_200;
+const DATAGRAM_BYTES_MAX: usize = 1_200;
 const HEADER_BYTES: usize = 16;
 /// The maximum length of the content in bytes, without the header and the authentication code.
-pub(super) const CONTENT_MAX: usize = LENGTH_MAX - HEADER_BYTES - 16;
+pub(super) const CONTENT_BYTES_MAX: usize = DATAGRAM_BYTES_MAX - HEADER_BYTES - 16;
 
 pub(super) type SessionId = [u8; 8];
 
@@ -73,7 +73,7 @@ impl Sealer {
     }
 
     pub(super) fn seal(&mut self, content: &[u8]) -> Vec<u8> {
-        let mut datagram = Vec::with_capacity(LENGTH_MAX);
+        let mut datagram = Vec::with_capacity(DATAGRAM_BYTES_MAX);
         datagram.extend(self.session);
         datagram.extend(self.next.to_le_bytes());
         datagram.extend(content);

@@ -8,7 +8,7 @@ mod socket;
 
 pub(super) use receive::Sessions;
 
-use crate::transport::udp::datagram::CONTENT_MAX;
+use crate::transport::udp::datagram::CONTENT_BYTES_MAX;
 use crate::transport::udp::route::Route;
 use crate::transport::udp::socket::Socket;
 use crate::transport::{Inbox, Tcp, Transport, TransportError};
@@ -116,7 +116,7 @@ impl Transport for Udp {
             envelope.message,
             Message::Propose { .. } | Message::ProposeReply { .. }
         );
-        let fits = may_be_lost && envelope.encoded_len() <= CONTENT_MAX;
+        let fits = may_be_lost && envelope.encoded_len() <= CONTENT_BYTES_MAX;
         let sent = fits
             && self
                 .route(envelope.to)

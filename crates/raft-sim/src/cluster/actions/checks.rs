@@ -160,7 +160,7 @@ impl Cluster {
                 .node
                 .as_ref()
                 .map_or(Index::ZERO, raft::Node::applied_index);
-            server.snapshot_write.is_none() && applied > server.disk.saved_upto()
+            server.snapshot_write.is_none() && applied > server.disk.snapshot_index()
         });
         let lacks = Lacking::Applied;
         if new {
@@ -177,7 +177,7 @@ impl Cluster {
                 .node
                 .as_ref()
                 .map_or(Index::ZERO, |core| core.log().base().index);
-            server.disk.saved_upto() > base
+            server.disk.snapshot_index() > base
         });
         let lacks = Lacking::Entries;
         if new {

@@ -295,8 +295,8 @@ impl Cluster {
             return;
         };
         tracked.timer = None;
-        let (why, next) = (tracked.next, NodeId(tracked.tried.0 % nodes + 1));
-        tracked.tried = next;
+        let (why, next) = (tracked.next, NodeId(tracked.round_robin_node.0 % nodes + 1));
+        tracked.round_robin_node = next;
         let causes = std::mem::take(&mut tracked.retry_causes);
         self.ask(submission, next, why, causes);
     }

@@ -5,7 +5,7 @@ use crate::cluster::Cluster;
 use raft::{Configuration, NodeId};
 
 /// Maximum loss rate at which a link counts as connected, in messages per million.
-const LOSS_MAX: u32 = 500_000;
+const CONNECTED_LOSS_PER_MILLION_MAX: u32 = 500_000;
 
 impl Cluster {
     /// Returns `true` if a majority of the committed configuration is running and connected. These nodes must
@@ -59,6 +59,7 @@ impl Cluster {
     }
 
     fn is_open(&self, from: NodeId, to: NodeId) -> bool {
-        !self.network.is_cut(from, to) && self.network.link_settings(from, to).loss_per_million <= LOSS_MAX
+        !self.network.is_cut(from, to)
+            && self.network.link_settings(from, to).loss_per_million <= CONNECTED_LOSS_PER_MILLION_MAX
     }
 }

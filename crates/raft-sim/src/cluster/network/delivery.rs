@@ -9,7 +9,7 @@ use crate::id::{Endpoint, EventId, MessageId};
 use raft::{Envelope, Input, Instant, Micros};
 
 /// Maximum number of events that can wait for a paused node. Messages that arrive after that are lost.
-const WAITING_MAX: usize = 1_024;
+const PAUSED_NODE_BACKLOG_MAX: usize = 1_024;
 
 impl Cluster {
     /// Sends a message, and decides at random whether and when it will arrive.
@@ -120,7 +120,7 @@ impl Cluster {
                 let Some(server) = self.server_mut(node) else {
                     return;
                 };
-                if server.waiting.len() >= WAITING_MAX {
+                if server.waiting.len() >= PAUSED_NODE_BACKLOG_MAX {
                     self.lose(&flight, LossReason::Overflow, by);
                     return;
                 }

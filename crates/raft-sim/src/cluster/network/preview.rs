@@ -12,7 +12,7 @@ use crate::sorted::SortedSet;
 use raft::{Entries, LogId, Micros};
 
 /// A preview ends after this many events, even if more would follow.
-const EVENTS_MAX: u32 = 300;
+const PREVIEW_EVENTS_MAX: u32 = 300;
 
 impl Cluster {
     /// Content of a message, or `None` if the message is not in flight.
@@ -45,18 +45,18 @@ impl Cluster {
         })
     }
 
-    /// Decodes the first `most` entries of an `AppendEntries` message for display.
+    /// Decodes the first `entries_max` entries of an `AppendEntries` message for display.
     #[must_use]
-    pub fn texts(&self, entries: &Entries, most: usize) -> Vec<(LogId, EntryText)> {
-        let views = self.views(entries, most).into_iter();
+    pub fn texts(&self, entries: &Entries, entries_max: usize) -> Vec<(LogId, EntryText)> {
+        let views = self.views(entries, entries_max).into_iter();
         views.map(|view| (view.id, view.text)).collect()
     }
 
     /// Like [`Cluster::texts`], but also returns content that only real nodes write: see
     /// [`EntryView::store`]. The fields about the state of a node, such as `committed`, are always `false`.
     #[must_use]
-    pub fn views(&self, entries: &Entries, most: usize) -> Vec<EntryView> {
-        let entries = entries.iter().take(most);
+    pub fn views(&self, entries: &Entries, entries_max: usize) -> Vec<EntryView> {
+        let entries = entries.iter().take(entries_max);
         entries
             .map(|entry| self.view(entry, (false, false), false, false))
             .collect()
@@ -74,7 +74,7 @@ impl Cluster {
         let until = self.now.plus(within);
         let (mut due, mut follows) = (SortedSet::from_iter([delivered]), Vec::new());
         let mut next = EventId(delivered.0 + 1);
-        for _ in 0..EVENTS_MAX {
+        for _ in 0..PREVIEW_EVENTS_MAX {
             for record in copy.journal.since(next) {
                 let caused = record.causes.as_slice().iter().any(|cause| due.contains(cause));
                 if caused && record.what != EventKind::TimerFired {

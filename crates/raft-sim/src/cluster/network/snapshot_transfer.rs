@@ -1,7 +1,7 @@
 //! Snapshot transfer between nodes (§7), in chunks.
 //!
 //! The next chunk is sent when the previous one is confirmed, and a lost chunk is sent again. After
-//! `TRIES_MAX` failed attempts, the sender aborts the transfer and reports the failure to its Raft core.
+//! `CHUNK_ATTEMPTS_MAX` failed attempts, the sender aborts the transfer and reports the failure to its Raft core.
 
 use super::Content;
 use crate::action::Running;
@@ -14,7 +14,7 @@ use raft::{Envelope, Input, LogId, Micros, NodeId, Role};
 use std::sync::Arc;
 
 /// Maximum number of times that a chunk is sent before the transfer is aborted.
-const TRIES_MAX: u32 = 3;
+const CHUNK_ATTEMPTS_MAX: u32 = 3;
 /// Time to wait for a confirmation, in addition to two round trips.
 const CONFIRMATION_TIMEOUT: Micros = Micros::from_millis(20);
 
@@ -28,7 +28,7 @@ pub(crate) struct OutgoingSnapshot {
     /// Number of confirmed bytes.
     confirmed: u64,
     /// Number of times that the current chunk was sent.
-    tries: u32,
+    attempts: u32,
     /// Key of the retry timer in the event queue. Invalid while the expired timer waits for a paused node.
     pub(crate) key: crate::cluster::QueueKey,
     causes: Causes,
@@ -100,7 +100,7 @@ impl Cluster {
             envelope,
             saved,
             confirmed: 0,
-            tries: 0,
+            attempts: 0,
             key,
             causes,
         };
@@ -122,7 +122,7 @@ impl Cluster {
         else {
             return;
         };
-        sending.tries += 1;
+        sending.attempts += 1;
         let data = &sending.saved.data;
         let from = sending.confirmed.min(data.len() as u64);
         let upto = (from + size).min(data.len() as u64);
@@ -215,7 +215,7 @@ impl Cluster {
             return;
         }
         sending.confirmed = received;
-        sending.tries = 0;
+        sending.attempts = 0;
         sending.causes = Causes::one(event);
         if received >= sending.saved.data.len() as u64 {
             self.end_sending(node, to, true, event);
@@ -239,7 +239,7 @@ impl Cluster {
             return;
         };
         let causes = sending.causes.clone();
-        if leads == Some(sending.envelope.term) && sending.tries < TRIES_MAX {
+        if leads == Some(sending.envelope.term) && sending.attempts < CHUNK_ATTEMPTS_MAX {
             self.send_chunk(node, to);
         } else {
             let event = self.record(Some(node), EventKind::SnapshotGivenUp { to }, causes);

@@ -6,26 +6,26 @@ use raft::sessions::Request;
 
 /// The first byte of a log entry that contains a client's request. Also the first byte of a request that is a
 /// single command.
-const RUN: u8 = 1;
+const COMMAND_TAG: u8 = 1;
 /// The first byte of a request that consists of several commands.
-const TRANSACTION: u8 = 2;
+const TRANSACTION_TAG: u8 = 2;
 /// The first byte of a request that runs at most once. After this byte come an id and the actual request.
-const ONCE: u8 = 3;
+const AT_MOST_ONCE_TAG: u8 = 3;
 /// The first byte of a request that only adds the current time to the log.
-const TICK: u8 = 4;
+const TICK_TAG: u8 = 4;
 /// The first byte of a request that makes the nodes compare their data.
-const COMPARE: u8 = 5;
+const COMPARE_TAG: u8 = 5;
 /// The first bytes of log entries that contain a request of a session, announce a member, or allow commands
 /// of a later version.
-const SESSION: u8 = 2;
-const ANNOUNCE_MEMBER: u8 = 3;
-const RAISE_VERSION: u8 = 4;
+const SESSION_TAG: u8 = 2;
+const ANNOUNCE_MEMBER_TAG: u8 = 3;
+const RAISE_VERSION_TAG: u8 = 4;
 /// The first bytes of all kinds of log entries.
-const KINDS: std::ops::RangeInclusive<u8> = RUN..=RAISE_VERSION;
+const ENTRY_TAGS: std::ops::RangeInclusive<u8> = COMMAND_TAG..=RAISE_VERSION_TAG;
 /// September 2001, in milliseconds since 1970. Every log entry of a real node contains a later time.
-const TIMESTAMP_MIN: u64 = 1_000_000_000_000;
+const UNIX_MILLIS_MIN: u64 = 1_000_000_000_000;
 /// Maximum length of a command's text, in characters. The rest is cut off.
-const SHOWN_MAX: usize = 60;
+const COMMAND_CHARS_MAX: usize = 60;
 
 /// The command in a log entry, converted to a command of the simulated store. `None` if that store has no
 /// such command.
@@ -60,8 +60,8 @@ pub(in crate::cluster) fn command(entry: &[u8]) -> Option<Command> {
 
 /// Returns `true` if a real node has written this log entry, not a simulated one.
 pub(in crate::cluster) fn is_real(mut entry: &[u8]) -> bool {
-    let is_known = byte(&mut entry).is_some_and(|kind| KINDS.contains(&kind));
-    is_known && number(&mut entry).is_some_and(|time| time > TIMESTAMP_MIN)
+    let is_known = byte(&mut entry).is_some_and(|kind| ENTRY_TAGS.contains(&kind));
+    is_known && number(&mut entry).is_some_and(|time| time > UNIX_MILLIS_MIN)
 }
 
 /// The command in a log entry as text. `None` if the entry is not a single command.
@@ -76,7 +76,7 @@ pub(super) fn text(entry: &[u8]) -> Option<String> {
         }
         None => plain_text(entry)?.replace(char::is_whitespace, " "),
     };
-    Some(match text.char_indices().nth(SHOWN_MAX) {
+    Some(match text.char_indices().nth(COMMAND_CHARS_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text,
     })
@@ -85,8 +85,8 @@ pub(super) fn text(entry: &[u8]) -> Option<String> {
 /// The command of another state machine than the store, if it is text up to its end or its first zero byte.
 fn plain_text(entry: &[u8]) -> Option<&str> {
     let command = match body(entry)? {
-        (RUN, command) => command,
-        (SESSION, request) => match Request::decode(request).ok()? {
+        (COMMAND_TAG, command) => command,
+        (SESSION_TAG, request) => match Request::decode(request).ok()? {
             Request::Command { command, .. } => command,
             _ => return None,
         },
@@ -105,19 +105,19 @@ pub(in crate::cluster) fn store_entry(entry: &[u8]) -> Option<StoreEntry> {
         0 if entry.iter().all(|byte| *byte == 0) => StoreEntry::Hidden,
         _ if !is_real(entry) => return None,
         _ if plain_text(entry).is_some() => StoreEntry::Command(text(entry)?),
-        RUN => {
+        COMMAND_TAG => {
             let mut request = request(entry)?;
             match skip_id(&mut request)? {
-                RUN => StoreEntry::Command(text(entry)?),
-                TRANSACTION => StoreEntry::Transaction,
-                TICK => StoreEntry::Time,
-                COMPARE => StoreEntry::Comparison,
+                COMMAND_TAG => StoreEntry::Command(text(entry)?),
+                TRANSACTION_TAG => StoreEntry::Transaction,
+                TICK_TAG => StoreEntry::Time,
+                COMPARE_TAG => StoreEntry::Comparison,
                 _ => return None,
             }
         }
-        SESSION => StoreEntry::Session,
-        ANNOUNCE_MEMBER => StoreEntry::Member,
-        RAISE_VERSION => StoreEntry::CommandVersion,
+        SESSION_TAG => StoreEntry::Session,
+        ANNOUNCE_MEMBER_TAG => StoreEntry::Member,
+        RAISE_VERSION_TAG => StoreEntry::CommandVersion,
         _ => return None,
     })
 }
@@ -125,7 +125,7 @@ pub(in crate::cluster) fn store_entry(entry: &[u8]) -> Option<StoreEntry> {
 /// Returns the request in a log entry, without the header that the node writes before it. If the same request
 /// is submitted again, only the header changes. `None` if the entry contains no request.
 pub(super) fn request(entry: &[u8]) -> Option<&[u8]> {
-    body(entry).and_then(|(kind, body)| (kind == RUN).then_some(body))
+    body(entry).and_then(|(kind, body)| (kind == COMMAND_TAG).then_some(body))
 }
 
 /// Returns the kind of a log entry, and what follows its header.
@@ -141,7 +141,7 @@ fn body(mut rest: &[u8]) -> Option<(u8, &[u8])> {
 /// Removes the id and the first byte of a request. Returns that byte.
 fn skip_id(rest: &mut &[u8]) -> Option<u8> {
     let kind = byte(rest)?;
-    if kind != ONCE {
+    if kind != AT_MOST_ONCE_TAG {
         return Some(kind);
     }
     let id = usize::try_from(number(rest)?).ok()?;
@@ -152,7 +152,7 @@ fn skip_id(rest: &mut &[u8]) -> Option<u8> {
 /// The name and the arguments of the command in a log entry. `None` if the entry is not a single command.
 fn words(entry: &[u8]) -> Option<Vec<&[u8]>> {
     let mut rest = request(entry)?;
-    if skip_id(&mut rest)? != RUN {
+    if skip_id(&mut rest)? != COMMAND_TAG {
         return None;
     }
     let count = number(&mut rest)?;

@@ -1,7 +1,7 @@
 //! Replays the recorded steps of a real node one by one, and adds each to the journal with its causes.
 
 use super::requests::Request;
-use super::{LATE_MAX, PendingApply, tapes};
+use super::{LATE_MESSAGES_MAX, PendingApply, tapes};
 use crate::action::Action;
 use crate::cluster::Cluster;
 use crate::cluster::disk::PendingWrite;
@@ -189,7 +189,7 @@ impl Cluster {
         }
         let is_recorded = real.observed.contains(&envelope.to) && cursor.covers(envelope.to);
         real.late.push_back((envelope.clone(), packet, event));
-        if real.late.len() > LATE_MAX {
+        if real.late.len() > LATE_MESSAGES_MAX {
             real.late.pop_front();
         }
         let to = envelope.to;

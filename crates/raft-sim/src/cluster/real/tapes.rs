@@ -29,7 +29,7 @@ pub(super) struct MergedTapes {
     dropped: usize,
     /// Positions of arrived messages, by sender and receiver.
     arrivals: BTreeMap<(NodeId, NodeId), VecDeque<usize>>,
-    sources: BTreeMap<NodeId, Source>,
+    node_tapes: BTreeMap<NodeId, NodeTape>,
     /// Events of nodes that have no tape: a process ended, or a node does not answer. They are not in the
     /// merged list yet.
     events_without_tape: VecDeque<RealEvent>,
@@ -38,12 +38,12 @@ pub(super) struct MergedTapes {
     /// `true` if no more events will be added.
     is_closed: bool,
     /// `true` if events were added so late that the replay shows them noticeably after they happened.
-    has_late: bool,
+    has_late_events: bool,
 }
 
 /// The tape of a node, with the events that were read but not merged yet.
 #[derive(Clone, Debug)]
-struct Source {
+struct NodeTape {
     life: Life,
     /// Events at or after `complete`. They are not in the merged list yet.
     waiting: VecDeque<RealEvent>,
@@ -171,12 +171,12 @@ impl Tapes {
     #[must_use]
     pub fn in_order(&self) -> Option<Self> {
         let merged = self.merged();
-        if !merged.has_late || merged.dropped > 0 {
+        if !merged.has_late_events || merged.dropped > 0 {
             return None;
         }
         let mut ordered = MergedTapes {
             origin: merged.origin,
-            sources: merged.sources.clone(),
+            node_tapes: merged.node_tapes.clone(),
             events_without_tape: merged.events_without_tape.clone(),
             complete: merged.complete,
             is_closed: merged.is_closed,
@@ -184,7 +184,7 @@ impl Tapes {
         };
         let mut events: Vec<_> = merged.events.iter().cloned().collect();
         drop(merged);
-        for source in ordered.sources.values_mut() {
+        for source in ordered.node_tapes.values_mut() {
             while let Some(event) = source
                 .waiting
                 .pop_front_if(|event| event.happened < ordered.complete)
@@ -260,7 +260,7 @@ impl MergedTapes {
 
     /// Adds an event directly after the last known step of a node.
     fn add_end(&mut self, node: NodeId, what: RealEventKind) {
-        let waiting = match self.sources.get_mut(&node) {
+        let waiting = match self.node_tapes.get_mut(&node) {
             Some(source) => &mut source.waiting,
             None => &mut self.events_without_tape,
         };
@@ -284,13 +284,13 @@ impl MergedTapes {
         // The epoch of a run changes if the clocks were compared again, for example after the machine has
         // slept.
         if self
-            .sources
+            .node_tapes
             .get(&node)
             .is_some_and(|source| source.life.run != life.run)
         {
             self.add_end(node, RealEventKind::Ended);
         }
-        let source = self.sources.entry(node).or_insert_with(|| Source {
+        let source = self.node_tapes.entry(node).or_insert_with(|| NodeTape {
             life,
             waiting: VecDeque::new(),
         });
@@ -325,7 +325,7 @@ impl MergedTapes {
             });
         }
         let first = steps.peek().map(|(local, _)| time(*local));
-        self.has_late |= first.is_some_and(|first| first.plus(LATE_THRESHOLD) < complete);
+        self.has_late_events |= first.is_some_and(|first| first.plus(LATE_THRESHOLD) < complete);
         source.waiting.extend(steps.map(|(local, step)| {
             let happened = time(local);
             RealEvent {
@@ -341,17 +341,17 @@ impl MergedTapes {
     /// Moves the end of a process to a time after the arrival of its last message at another node. The last
     /// steps before a crash are not on the tape, so the process ended later than its last known step.
     fn adjust_end_times(&mut self) {
-        let arrivals = self.sources.values().flat_map(|source| &source.waiting);
+        let arrivals = self.node_tapes.values().flat_map(|source| &source.waiting);
         let arrivals = arrivals.filter_map(|event| match &event.what {
             RealEventKind::Step(Step::Message(envelope)) => Some((envelope.from, event.at)),
             _ => None,
         });
-        let ended = |source: &Source| {
+        let ended = |source: &NodeTape| {
             let is_end = |event: &RealEvent| matches!(event.what, RealEventKind::Ended);
             source.waiting.iter().position(is_end)
         };
         let mut ends: BTreeMap<_, _> = self
-            .sources
+            .node_tapes
             .iter()
             .filter_map(|(node, source)| {
                 let end = ended(source)?;
@@ -374,7 +374,7 @@ impl MergedTapes {
             }
         }
         for (node, (slot, at, _)) in ends {
-            if let Some(source) = self.sources.get_mut(&node) {
+            if let Some(source) = self.node_tapes.get_mut(&node) {
                 let end = &mut source.waiting[slot];
                 (end.at, end.happened) = (at, at);
             }
@@ -385,7 +385,7 @@ impl MergedTapes {
     fn release(&mut self, until: Instant) {
         self.adjust_end_times();
         let mut ready = Vec::new();
-        let waiting = self.sources.values_mut().map(|source| &mut source.waiting);
+        let waiting = self.node_tapes.values_mut().map(|source| &mut source.waiting);
         for waiting in waiting.chain([&mut self.events_without_tape]) {
             while let Some(event) = waiting.pop_front_if(|event| event.at < until) {
                 ready.push(event);

@@ -28,7 +28,7 @@ impl NodeClock {
     };
 
     /// Clock that shows `local` at the simulated time `now`, and runs at the accurate rate from then on.
-    pub(crate) const fn showing(local: Instant, now: Instant) -> Self {
+    pub(crate) const fn starting_at(local: Instant, now: Instant) -> Self {
         Self {
             since: now.0,
             local_at_change: local.0,

@@ -19,7 +19,7 @@ impl Cluster {
         };
         let Some(core) = &server.node else { return };
         let upto = core.applied_index();
-        if server.snapshot_write.is_some() || upto <= server.disk.saved_upto() {
+        if server.snapshot_write.is_some() || upto <= server.disk.snapshot_index() {
             return;
         }
         let (data, hash) = (server.machine.to_bytes().into(), server.applied_hash);
@@ -51,7 +51,8 @@ impl Cluster {
                 .node
                 .as_ref()
                 .map_or(Index::ZERO, raft::Node::applied_index);
-            server.snapshot_write.is_none() && applied.0 >= server.disk.saved_upto().0.saturating_add(every)
+            server.snapshot_write.is_none()
+                && applied.0 >= server.disk.snapshot_index().0.saturating_add(every)
         });
         if due {
             self.take_snapshot(node, Causes::one(event));

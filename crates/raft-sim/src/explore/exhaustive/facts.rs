@@ -49,7 +49,7 @@ pub(super) struct Facts {
     log_hashes: LogHashes,
     leader_commits: leader_completeness::Committed,
     committed: committed_is_durable::Committed,
-    holders: committed_stays::Holders,
+    holders: committed_stays::LastCommit,
     applied: state_machine_safety::Applied,
 }
 

@@ -17,7 +17,7 @@ use raft::{Envelope, Micros, Node, NodeId, Rules};
 
 /// Time between moves, short enough that a trace ends long before the first heartbeat is due.
 const MOVE_INTERVAL: Micros = Micros(100);
-const HEARTBEAT: Micros = Micros::from_millis(500);
+const HEARTBEAT_INTERVAL: Micros = Micros::from_millis(500);
 
 impl Trace {
     /// Plays the trace in the simulator. Returns the recording, or `None` if the simulator finds no
@@ -55,7 +55,7 @@ fn settings(scope: &Scope, rules: Rules) -> Settings {
         nodes: scope.nodes,
         election_timeout_min: Micros(Settings::ELECTION_MAX.0 - 1),
         election_timeout_max: Settings::ELECTION_MAX,
-        heartbeat_interval: HEARTBEAT,
+        heartbeat_interval: HEARTBEAT_INTERVAL,
         pre_vote: config.pre_vote,
         check_quorum: config.check_quorum,
         link: LinkSettings {

@@ -5,7 +5,7 @@ use crate::invariants::Invariant;
 use raft::RuleSet;
 
 /// Scope that a test can explore completely: three nodes, two terms.
-const SMALL: Scope = Scope {
+const SMALL_SCOPE: Scope = Scope {
     terms: 2,
     commands: 1,
     crashes: 0,
@@ -27,7 +27,7 @@ fn correct_raft_violates_no_invariant_with_two_terms_and_a_crash() {
     let report = explore_fully(&Scope {
         crashes: 1,
         commands: 0,
-        ..SMALL
+        ..SMALL_SCOPE
     });
     assert!(report.states > 1_000, "{report:?}");
 }
@@ -39,7 +39,7 @@ fn correct_raft_violates_no_invariant_when_a_crash_loses_writes() {
         terms: 1,
         crashes: 1,
         writes_wait: true,
-        ..SMALL
+        ..SMALL_SCOPE
     };
     let report = explore_fully(&scope);
     assert!(report.states > 1_000, "{report:?}");
@@ -52,7 +52,7 @@ fn correct_raft_violates_no_invariant_with_pre_vote_and_reads() {
         reads: 1,
         commands: 0,
         terms: 1,
-        ..SMALL
+        ..SMALL_SCOPE
     };
     let report = explore_fully(&scope);
     assert!(report.states > 100, "{report:?}");
@@ -60,20 +60,20 @@ fn correct_raft_violates_no_invariant_with_pre_vote_and_reads() {
 
 #[test]
 fn search_order_does_not_change_the_number_of_states() {
-    let first = explore_fully(&SMALL);
+    let first = explore_fully(&SMALL_SCOPE);
     let shortest_first = explore_fully(&Scope {
         shortest_first: true,
-        ..SMALL
+        ..SMALL_SCOPE
     });
     assert_eq!(first.states, shortest_first.states);
 }
 
 #[test]
 fn search_that_drops_useless_messages_still_explores_every_state() {
-    let mut unpruned = Explorer::new(SMALL, Rules::ALL);
+    let mut unpruned = Explorer::new(SMALL_SCOPE, Rules::ALL);
     unpruned.prunes_ignored = false;
     while !unpruned.advance(10_000) {}
-    let (unpruned, pruned) = (unpruned.report(), explore_fully(&SMALL));
+    let (unpruned, pruned) = (unpruned.report(), explore_fully(&SMALL_SCOPE));
     assert!(unpruned.complete);
     assert_eq!(unpruned.states, pruned.states);
     assert!(unpruned.looked_at > pruned.looked_at);
@@ -85,7 +85,7 @@ fn interrupted_search_is_not_reported_as_complete() {
     assert!(!report.complete && report.frontier > 0 && report.violation.is_none());
     let shallow = Scope {
         depth: Some(3),
-        ..SMALL
+        ..SMALL_SCOPE
     };
     let report = explore(&shallow, Rules::ALL, 1_000_000, |_| {});
     assert!(
@@ -113,7 +113,7 @@ fn find_violation(rule: &str, scope: Scope) -> Trace {
 /// tries short traces first, so the trace must be short.
 #[test]
 fn vote_without_log_check_violates_leader_completeness() {
-    let trace = find_violation("vote_checks_log", SMALL);
+    let trace = find_violation("vote_checks_log", SMALL_SCOPE);
     assert_eq!(
         trace.broken.invariant(),
         Some(Invariant::LeaderCompleteness),
@@ -144,7 +144,7 @@ fn entry_commits_without_majority_if_stale_append_reply_is_accepted() {
         crashes: 1,
         commands: 0,
         writes_wait: true,
-        ..SMALL
+        ..SMALL_SCOPE
     };
     assert_reproduces_in_simulator(
         "stale_append_replies_ignored",
@@ -161,7 +161,7 @@ fn late_write_of_old_entry_wrongly_commits_new_entry() {
         crashes: 1,
         commands: 0,
         writes_wait: true,
-        ..SMALL
+        ..SMALL_SCOPE
     };
     assert_reproduces_in_simulator(
         "late_write_vouches_for_its_own",
@@ -176,7 +176,7 @@ fn leader_that_contacts_no_majority_returns_stale_read() {
     let scope = Scope {
         reads: 1,
         commands: 0,
-        ..SMALL
+        ..SMALL_SCOPE
     };
     assert_reproduces_in_simulator("reads_ask_a_majority", scope, Invariant::ReadIsCurrent);
 }

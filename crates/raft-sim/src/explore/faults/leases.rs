@@ -12,7 +12,7 @@ use raft::{Micros, NodeId, Role};
 /// Number of reads that are sent to a deposed leader. The intervals between them grow: most reads are sent
 /// early, and the last one after about 0.7 s.
 const DEPOSED_READ_COUNT: u64 = 12;
-const READ_EVERY: u64 = 6_000;
+const READ_INTERVAL_MICROS: u64 = 6_000;
 
 impl FaultRun {
     /// Delays the request to take over leadership by up to twice the time after which the leader gives up the
@@ -60,7 +60,7 @@ impl FaultRun {
         let deposed: Vec<_> = self.cluster.ids().filter(leads).collect();
         for node in deposed {
             for read in 0..DEPOSED_READ_COUNT {
-                let by = Micros(read * read * READ_EVERY + self.rng.up_to(READ_EVERY));
+                let by = Micros(read * read * READ_INTERVAL_MICROS + self.rng.up_to(READ_INTERVAL_MICROS));
                 let command = self.read();
                 self.after(by, Action::Submit { node, command });
             }

@@ -162,13 +162,13 @@ impl FaultRun {
     /// Draws a setting and a new value for it. The switches that decide who may vote for whom are drawn as
     /// often as all settings together.
     fn random_setting(&mut self, node: NodeId) -> (NodeSetting, u64) {
-        const VOTING: &[NodeSetting] = &[
+        const ELECTION_SETTINGS: &[NodeSetting] = &[
             NodeSetting::PreVote,
             NodeSetting::CheckQuorum,
             NodeSetting::LeaseReads,
         ];
         let settings = if self.rng.one_in(2) {
-            VOTING
+            ELECTION_SETTINGS
         } else {
             NodeSetting::ALL
         };

@@ -60,7 +60,7 @@ fault_profile! {
     stall_disk = 42,
     /// All links become rough: they lose, duplicate, reorder or delay messages. The next four parameters
     /// control how strong these faults are.
-    rough_links = 42,
+    degrade_all_links = 42,
     /// Maximum loss on rough links, in messages per thousand.
     loss = 300,
     /// Maximum duplication on rough links, in messages per thousand.
@@ -275,13 +275,13 @@ impl FaultProfile {
 impl Serialize for FaultProfile {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let usual = Self::default().all();
-        let turned = || {
+        let non_default = || {
             self.iter()
                 .zip(usual)
                 .filter(|((_, value), usual)| value != usual)
         };
-        let mut map = serializer.serialize_map(Some(turned().count()))?;
-        for ((name, value), _) in turned() {
+        let mut map = serializer.serialize_map(Some(non_default().count()))?;
+        for ((name, value), _) in non_default() {
             map.serialize_entry(name, &value)?;
         }
         map.end()

@@ -229,16 +229,16 @@ impl FaultRun {
     /// delays the message. If the current step is an `Await` for this event, ends that step.
     pub(super) fn continue_scenario(&mut self, trigger: Trigger) {
         let (name, kind) = match trigger {
-            Trigger::Accepted(name) => (name, HeldMessages::Replies),
-            Trigger::Granted(name) => (name, HeldMessages::Votes),
-            Trigger::Appended(name) => (name, HeldMessages::Appends),
+            Trigger::AcceptReplySent(name) => (name, HeldMessages::Replies),
+            Trigger::VoteReplySent(name) => (name, HeldMessages::Votes),
+            Trigger::AppendSent(name) => (name, HeldMessages::Appends),
             Trigger::Elected(_)
             | Trigger::OldTermEntry(_)
             | Trigger::Voted { .. }
             | Trigger::Truncated(_)
             | Trigger::MembershipChanged(_)
             | Trigger::SnapshotSent { .. }
-            | Trigger::GrantedBy(_)
+            | Trigger::VoteSentBy(_)
             | Trigger::Committed(_)
             | Trigger::TransferBegun(_)
             | Trigger::TimeoutNowSent(_)

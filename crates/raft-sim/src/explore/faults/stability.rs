@@ -11,8 +11,8 @@ use crate::cluster::view::Observed;
 use raft::{Instant, MessageKind, Micros};
 
 /// Number of checks, and the time between them.
-const CHECK_COUNT: u64 = 6;
-const CHECK_INTERVAL: Micros = Micros::from_millis(110);
+const STABILITY_CHECK_COUNT: u64 = 6;
+const STABILITY_CHECK_INTERVAL: Micros = Micros::from_millis(110);
 
 impl FaultRun {
     /// Starts to wait for a stable leader and for answers to all requests, after the last recovery.
@@ -33,11 +33,14 @@ impl FaultRun {
         if self.cluster.now() >= until {
             self.finish();
         } else if self.is_leader_stable() && self.cluster.submissions().all(|view| view.state.is_settled()) {
-            for time in 1..=CHECK_COUNT {
-                let within = Micros(CHECK_INTERVAL.0 * time);
+            for time in 1..=STABILITY_CHECK_COUNT {
+                let within = Micros(STABILITY_CHECK_INTERVAL.0 * time);
                 self.act(Action::AwaitLife { within });
             }
-            let end = self.cluster.now().plus(Micros(CHECK_INTERVAL.0 * CHECK_COUNT));
+            let end = self
+                .cluster
+                .now()
+                .plus(Micros(STABILITY_CHECK_INTERVAL.0 * STABILITY_CHECK_COUNT));
             self.phase = Phase::Steady;
             self.next = (end, u64::MAX);
         } else {

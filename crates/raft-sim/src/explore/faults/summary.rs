@@ -97,7 +97,7 @@ impl FaultRunSummary {
 mod tests {
     use super::*;
 
-    fn reaching(mark: CoverageMark, runs_with: u64) -> FaultRunSummary {
+    fn summary_with_mark(mark: CoverageMark, runs_with: u64) -> FaultRunSummary {
         let mut tally = FaultRunSummary {
             storms: 100,
             ..FaultRunSummary::default()
@@ -113,10 +113,10 @@ mod tests {
     #[test]
     fn fault_run_summary_is_void_if_too_few_runs_reach_a_coverage_mark() {
         assert_eq!(
-            reaching(CoverageMark::WriteTorn, 5).outcome(),
+            summary_with_mark(CoverageMark::WriteTorn, 5).outcome(),
             FaultRunOutcome::Held
         );
-        let missing = reaching(CoverageMark::WriteTorn, 4);
+        let missing = summary_with_mark(CoverageMark::WriteTorn, 4);
         assert_eq!(missing.outcome(), FaultRunOutcome::Void);
         assert!(missing.missed().eq([CoverageMark::WriteTorn]));
         assert_eq!(FaultRunSummary::default().outcome(), FaultRunOutcome::Void);
@@ -126,7 +126,7 @@ mod tests {
 
     #[test]
     fn marks_of_extreme_profiles_are_required_only_if_such_profiles_ran() {
-        let mut tally = reaching(CoverageMark::OrderLate, 0);
+        let mut tally = summary_with_mark(CoverageMark::OrderLate, 0);
         assert_eq!(tally.outcome(), FaultRunOutcome::Held);
         tally.storms_with.mark(CoverageMark::OrderLate);
         assert!(tally.missed().eq([CoverageMark::OrderLate]));
@@ -150,8 +150,8 @@ mod tests {
     #[test]
     fn summaries_are_saved_read_back_and_added_up() {
         let (mut sum, part) = (
-            reaching(CoverageMark::Crash, 7),
-            reaching(CoverageMark::Bridge, 8),
+            summary_with_mark(CoverageMark::Crash, 7),
+            summary_with_mark(CoverageMark::Bridge, 8),
         );
         let text = serde_json::to_string(&part).unwrap();
         sum.add(&serde_json::from_str(&text).unwrap());

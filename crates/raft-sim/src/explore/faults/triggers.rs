@@ -25,14 +25,14 @@ pub(super) enum Trigger {
     /// A leader started to send a snapshot.
     SnapshotSent { from: NodeId, to: NodeId },
     /// The reply to an accepted append is in flight.
-    Accepted(MessageId),
+    AcceptReplySent(MessageId),
     /// The reply that grants a vote is in flight.
-    Granted(MessageId),
+    VoteReplySent(MessageId),
     /// An append with entries is in flight.
-    Appended(MessageId),
-    /// A vote from this node is in flight. Scenarios wait for this event instead of `Granted`, because they
+    AppendSent(MessageId),
+    /// A vote from this node is in flight. Scenarios wait for this event instead of `VoteReplySent`, because they
     /// cannot know the name of the message in advance.
-    GrantedBy(NodeId),
+    VoteSentBy(NodeId),
     /// A node learned that an entry is committed.
     Committed(NodeId),
     /// A leader started to transfer leadership to this node.
@@ -54,9 +54,9 @@ pub(super) fn trigger(record: &Record) -> Option<Trigger> {
             entries,
             ..
         }) => match kind {
-            MessageKind::AppendEntries if *entries > 0 => Some(Trigger::Appended(*name)),
-            MessageKind::AppendEntriesReply => Some(Trigger::Accepted(*name)),
-            MessageKind::RequestVoteReply => Some(Trigger::Granted(*name)),
+            MessageKind::AppendEntries if *entries > 0 => Some(Trigger::AppendSent(*name)),
+            MessageKind::AppendEntriesReply => Some(Trigger::AcceptReplySent(*name)),
+            MessageKind::RequestVoteReply => Some(Trigger::VoteReplySent(*name)),
             MessageKind::TimeoutNow => Some(Trigger::TimeoutNowSent(*name)),
             MessageKind::RequestVote => Some(Trigger::VoteRequested(*name)),
             _ => None,
@@ -98,10 +98,10 @@ impl FaultRun {
             return self.inject_triggered_fault(trigger);
         }
         self.continue_scenario(trigger);
-        if let Trigger::Granted(name) = trigger
+        if let Trigger::VoteReplySent(name) = trigger
             && let Some(voter) = name.from.node()
         {
-            self.continue_scenario(Trigger::GrantedBy(voter));
+            self.continue_scenario(Trigger::VoteSentBy(voter));
         }
     }
 
@@ -139,8 +139,8 @@ impl FaultRun {
                     self.cut_a_snapshot(from, to);
                 }
             }
-            Trigger::Accepted(name) if self.chance(self.profile.reply_delay) => self.hold(name),
-            Trigger::Granted(name) if self.chance(self.profile.vote_delay) => self.hold(name),
+            Trigger::AcceptReplySent(name) if self.chance(self.profile.reply_delay) => self.hold(name),
+            Trigger::VoteReplySent(name) if self.chance(self.profile.vote_delay) => self.hold(name),
             Trigger::Committed(node) if self.leads(node) && self.chance(self.profile.restart_all) => {
                 self.restart_all();
             }
@@ -148,16 +148,16 @@ impl FaultRun {
                 self.slow_transfer_target(node);
             }
             Trigger::TimeoutNowSent(name) if self.chance(self.profile.late_order) => {
-                self.delay_timeout_now(name)
+                self.delay_timeout_now(name);
             }
             Trigger::VoteRequested(name) => self.cut_off_from_successor(name),
             Trigger::OldTermEntry(_)
             | Trigger::Truncated(_)
             | Trigger::MembershipChanged(_)
-            | Trigger::Accepted(_)
-            | Trigger::Granted(_)
-            | Trigger::Appended(_)
-            | Trigger::GrantedBy(_)
+            | Trigger::AcceptReplySent(_)
+            | Trigger::VoteReplySent(_)
+            | Trigger::AppendSent(_)
+            | Trigger::VoteSentBy(_)
             | Trigger::Committed(_)
             | Trigger::TransferBegun(_)
             | Trigger::TimeoutNowSent(_) => {}

@@ -20,9 +20,9 @@ pub(super) struct Workload {
 }
 
 /// Maximum number of unanswered requests.
-const OPEN_MAX: usize = 24;
+const OPEN_REQUESTS_MAX: usize = 24;
 /// Keys that all clients share.
-const KEYS: [&str; 3] = ["x", "y", "z"];
+const SHARED_KEYS: [&str; 3] = ["x", "y", "z"];
 
 impl FaultRun {
     /// Sends no request, one, or several at once, with the probabilities from the profile.
@@ -47,7 +47,7 @@ impl FaultRun {
     /// Sends a request to this node, unless too many requests are unanswered already.
     pub(super) fn send_request_to(&mut self, node: NodeId) {
         let open = self.cluster.submissions().filter(|view| !view.state.is_settled());
-        if open.count() >= OPEN_MAX {
+        if open.count() >= OPEN_REQUESTS_MAX {
             return;
         }
         let command = if self.workload.idle {
@@ -100,7 +100,7 @@ impl FaultRun {
     }
 
     fn key(&mut self) -> &'static str {
-        KEYS[usize::try_from(self.rng.up_to(KEYS.len() as u64 - 1)).unwrap_or(0)]
+        SHARED_KEYS[usize::try_from(self.rng.up_to(SHARED_KEYS.len() as u64 - 1)).unwrap_or(0)]
     }
 }
 

@@ -17,7 +17,7 @@ const VARIED_SALT: u64 = 0x7661_7269_6564;
 
 /// Rules that a run may switch off. They are listed by name, so that a new rule does not change existing
 /// runs.
-const RULES: [&str; 16] = [
+const OPTIONAL_RULES: [&str; 16] = [
     "commit_only_own_term",
     "vote_is_persisted",
     "vote_checks_log",
@@ -85,7 +85,8 @@ impl Rng {
         settings.client.retry_after = (!self.one_in(4)).then(|| self.span(80_000, 300_000));
         if self.one_in(3) {
             for _ in 0..=self.up_to(1) {
-                let name = RULES[usize::try_from(self.up_to(RULES.len() as u64 - 1)).unwrap_or(0)];
+                let name =
+                    OPTIONAL_RULES[usize::try_from(self.up_to(OPTIONAL_RULES.len() as u64 - 1)).unwrap_or(0)];
                 // If the core has no rule with this name, nothing changes.
                 let _ = settings.rules.set(name, false);
             }

@@ -6,7 +6,7 @@ use super::{Row, RuleOwner};
 use crate::Invariant;
 
 #[rustfmt::skip]
-pub(super) const ROWS: [Row; super::COUNT] = [
+pub(super) const ROWS: [Row; super::MUTANT_COUNT] = [
     ("campaign_begins_a_term", RuleOwner::Core, "jede Wahl beginnt einen neuen Term",
         &[Invariant::NothingGoesBack, Invariant::ElectionSafety, Invariant::Liveness], None),
     ("candidate_counts_itself", RuleOwner::Core, "ein Kandidat stimmt für sich selbst",

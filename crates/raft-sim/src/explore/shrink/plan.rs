@@ -34,29 +34,29 @@ pub(super) struct Plan {
 #[derive(Clone, Debug)]
 enum Pass {
     /// Removes `size` actions in a row. After the last position, `size` is halved, down to `min_size`.
-    Chunks { size: usize, min_size: usize, at: usize },
+    RemoveChunks { size: usize, min_size: usize, at: usize },
     /// Removes two actions together, for example a fault and its repair.
-    Pairs { first: usize, second: usize },
+    RemovePairs { first: usize, second: usize },
     /// Moves an action and all later ones to an earlier time.
-    Gaps { at: usize, part: u64 },
+    ShortenGaps { at: usize, part: u64 },
     /// Simplifies the settings.
     Settings { number: usize },
     /// Simplifies an action.
-    Actions { at: usize, number: usize },
+    SimplifyActions { at: usize, number: usize },
     /// Rounds the times of all actions, or of one.
-    Rounding { granularity: u64, one: Option<usize> },
+    RoundTimes { granularity: u64, one: Option<usize> },
     /// Tries smaller seeds.
-    Seeds { seed: u64 },
+    TrySeeds { seed: u64 },
 }
 
 /// Pairs of actions are removed only from runs with at most this many actions.
 const PAIR_PASS_ACTIONS_MAX: usize = 20;
 /// Maximum number of seeds to try.
-const SEEDS: u64 = 16;
+const SEED_ATTEMPTS_MAX: u64 = 16;
 /// Number of attempts to shorten a gap: by all of it, by three quarters, by half, and by one quarter.
-const PARTS: u64 = 4;
+const GAP_ATTEMPT_COUNT: u64 = 4;
 /// Minimum time by which a gap is shortened, in microseconds. A shorter gap can only be removed completely.
-const GAP_REDUCTION_MIN: u64 = 1_000;
+const GAP_REDUCTION_MICROS_MIN: u64 = 1_000;
 /// Maximum number of rounds. Each round repeats the passes.
 const ROUNDS_MAX: u32 = 12;
 
@@ -88,20 +88,20 @@ impl Plan {
     fn begin_round(&mut self, actions: usize) {
         self.improved = false;
         self.round += 1;
-        let gaps = Pass::Gaps { at: 0, part: 0 };
+        let gaps = Pass::ShortenGaps { at: 0, part: 0 };
         let settings = Pass::Settings { number: 0 };
         if self.round == 1 {
             // Start with coarse changes, because a shorter run makes all later passes faster.
             let size = actions.div_ceil(2).max(1);
             let min_size = 8.min(size);
             self.passes.extend([
-                Pass::Chunks {
+                Pass::RemoveChunks {
                     size,
                     min_size,
                     at: 0,
                 },
                 gaps.clone(),
-                Pass::Chunks {
+                Pass::RemoveChunks {
                     size: min_size,
                     min_size: 1,
                     at: 0,
@@ -109,26 +109,26 @@ impl Plan {
             ]);
         } else {
             self.passes.extend([
-                Pass::Chunks {
+                Pass::RemoveChunks {
                     size: 3,
                     min_size: 1,
                     at: 0,
                 },
-                Pass::Pairs { first: 0, second: 1 },
+                Pass::RemovePairs { first: 0, second: 1 },
             ]);
         }
-        let rounding = |granularity| Pass::Rounding {
+        let rounding = |granularity| Pass::RoundTimes {
             granularity,
             one: None,
         };
         self.passes.extend([
             settings,
             gaps,
-            Pass::Actions { at: 0, number: 0 },
+            Pass::SimplifyActions { at: 0, number: 0 },
             rounding(100_000),
             rounding(10_000),
             rounding(1_000),
-            Pass::Seeds { seed: 0 },
+            Pass::TrySeeds { seed: 0 },
         ]);
     }
 
@@ -137,8 +137,8 @@ impl Plan {
         let fewer = new.actions.len() < best.actions.len();
         let no_more = new.actions.len() <= best.actions.len();
         match self.passes.front() {
-            Some(Pass::Chunks { .. } | Pass::Pairs { .. }) => fewer,
-            Some(Pass::Gaps { .. }) => no_more && new.recording.end.at < best.recording.end.at,
+            Some(Pass::RemoveChunks { .. } | Pass::RemovePairs { .. }) => fewer,
+            Some(Pass::ShortenGaps { .. }) => no_more && new.recording.end.at < best.recording.end.at,
             Some(_) => no_more,
             None => false,
         }
@@ -182,7 +182,7 @@ impl Pass {
     fn propose(&mut self, best: &BestRun) -> Option<Candidate> {
         let length = best.actions.len();
         match self {
-            Self::Chunks { size, min_size, at } => {
+            Self::RemoveChunks { size, min_size, at } => {
                 while *at >= length {
                     if *size <= *min_size || length == 0 {
                         return None;
@@ -193,7 +193,7 @@ impl Pass {
                 let remaining = without(&best.actions, |number| (*at..end).contains(&number));
                 Some(Candidate::of(best, remaining, *at))
             }
-            Self::Pairs { first, second } => {
+            Self::RemovePairs { first, second } => {
                 if length > PAIR_PASS_ACTIONS_MAX {
                     return None;
                 }
@@ -207,7 +207,7 @@ impl Pass {
                 let remaining = without(&best.actions, |number| number == *first || number == *second);
                 Some(Candidate::of(best, remaining, *first))
             }
-            Self::Gaps { at, part } => {
+            Self::ShortenGaps { at, part } => {
                 while *at < length {
                     if let Some(earlier) = shorten_gap(&best.actions, *at, *part) {
                         let candidate = Candidate::of(best, earlier, *at);
@@ -234,7 +234,7 @@ impl Pass {
                 }
                 *number += 1;
             },
-            Self::Actions { at, number } => {
+            Self::SimplifyActions { at, number } => {
                 while let Some(stamped) = best.actions.get(*at) {
                     if let Some(action) = simplifications::action(&stamped.action, *number, &best.settings) {
                         let mut actions = best.actions.clone();
@@ -247,7 +247,7 @@ impl Pass {
                 }
                 None
             }
-            Self::Rounding { granularity, one } => {
+            Self::RoundTimes { granularity, one } => {
                 while one.unwrap_or(0) < length {
                     if let Some(rounded) = round(&best.actions, *granularity, *one) {
                         return Some(Candidate::of(best, rounded, one.unwrap_or(0)));
@@ -256,7 +256,7 @@ impl Pass {
                 }
                 None
             }
-            Self::Seeds { seed } => (*seed < SEEDS.min(best.seed)).then(|| {
+            Self::TrySeeds { seed } => (*seed < SEED_ATTEMPTS_MAX.min(best.seed)).then(|| {
                 let actions = best.actions.clone();
                 Candidate::with(best, best.settings.clone(), *seed, actions)
             }),
@@ -265,26 +265,26 @@ impl Pass {
 
     fn next_gap_attempt(at: &mut usize, part: &mut u64) {
         *part += 1;
-        if *part >= PARTS {
+        if *part >= GAP_ATTEMPT_COUNT {
             (*at, *part) = (*at + 1, 0);
         }
     }
 
     fn record_result(&mut self, accepted: bool, best: &BestRun) {
         match self {
-            Self::Chunks { size, at, .. } => {
+            Self::RemoveChunks { size, at, .. } => {
                 if !accepted {
                     *at += *size;
                 }
             }
-            Self::Pairs { first, second } => {
+            Self::RemovePairs { first, second } => {
                 if accepted {
                     (*first, *second) = (0, 1);
                 } else {
                     *second += 1;
                 }
             }
-            Self::Gaps { at, part } => {
+            Self::ShortenGaps { at, part } => {
                 if accepted {
                     *part = 0;
                 } else {
@@ -296,13 +296,13 @@ impl Pass {
                     *number += 1;
                 }
             }
-            Self::Actions { number, .. } => {
+            Self::SimplifyActions { number, .. } => {
                 *number = if accepted { 0 } else { *number + 1 };
             }
-            Self::Rounding { one, .. } => {
+            Self::RoundTimes { one, .. } => {
                 *one = Some(one.map_or(0, |at| at + 1));
             }
-            Self::Seeds { seed } => {
+            Self::TrySeeds { seed } => {
                 *seed = if accepted { best.seed } else { seed.wrapping_add(1) };
             }
         }
@@ -323,13 +323,13 @@ fn shorten_gap(actions: &[Stamped], from: usize, part: u64) -> Option<Vec<Stampe
     let gap = at
         .since(previous.map_or(Instant::ZERO, |previous| previous.stamp.at))
         .0;
-    let reduction = gap - gap.saturating_mul(part) / PARTS;
+    let reduction = gap - gap.saturating_mul(part) / GAP_ATTEMPT_COUNT;
     // Shorten by a multiple of 100, 10 or 1 ms if possible, so that times that are round numbers stay round.
     let granularity = [100_000, 10_000, 1_000]
         .into_iter()
         .find(|granularity| reduction >= granularity * 4);
     let reduction = granularity.map_or(reduction, |granularity| reduction / granularity * granularity);
-    if reduction < GAP_REDUCTION_MIN && (part > 0 || reduction == 0) {
+    if reduction < GAP_REDUCTION_MICROS_MIN && (part > 0 || reduction == 0) {
         return None;
     }
     let mut shifted = actions.to_vec();

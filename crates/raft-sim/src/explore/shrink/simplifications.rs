@@ -24,7 +24,7 @@ fn plain(settings: &mut Settings) {
 }
 
 /// All simplifications of the settings, the largest first.
-const STEPS: [Simplification; 31] = [
+const SIMPLIFICATIONS: [Simplification; 31] = [
     plain,
     |settings| settings.nodes = 1,
     |settings| settings.nodes = settings.nodes.min(2),
@@ -65,7 +65,7 @@ const STEPS: [Simplification; 31] = [
 
 /// Applies the simplification at index `number` to the settings. Returns `None` after the last one.
 pub(super) fn settings(settings: &Settings, number: usize) -> Option<Settings> {
-    let step = STEPS.get(number)?;
+    let step = SIMPLIFICATIONS.get(number)?;
     let mut simpler = settings.clone();
     step(&mut simpler);
     // A simplification must not switch on a feature that is off, or add nodes. Leave the settings unchanged

@@ -30,7 +30,7 @@ pub(super) enum Fault {
 }
 
 /// Messages and writes that take longer than this count as slow.
-const SLOW: Micros = Micros::from_millis(30);
+const SLOW_THRESHOLD: Micros = Micros::from_millis(30);
 
 pub(super) fn faults(cluster: &Cluster) -> SortedSet<Fault> {
     let mut faults = SortedSet::new();
@@ -41,7 +41,7 @@ pub(super) fn faults(cluster: &Cluster) -> SortedSet<Fault> {
         if link.cut {
             faults.insert(Fault::Cut(link.from, link.to));
         }
-        if link.dials.loss_per_million > 0 || link.dials.latency > SLOW {
+        if link.dials.loss_per_million > 0 || link.dials.latency > SLOW_THRESHOLD {
             faults.insert(Fault::Degraded(link.from, link.to));
         }
     }
@@ -50,7 +50,7 @@ pub(super) fn faults(cluster: &Cluster) -> SortedSet<Fault> {
         if view.running != Running::Running || view.status.paused || view.status.halted.is_some() {
             faults.insert(Fault::Unavailable(node));
         }
-        if view.disk_stalled || cluster.flush_time(node) > SLOW {
+        if view.disk_stalled || cluster.flush_time(node) > SLOW_THRESHOLD {
             faults.insert(Fault::Disk(node));
         }
         if view.clock != ClockSettings::TRUE {

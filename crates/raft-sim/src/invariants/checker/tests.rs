@@ -40,7 +40,7 @@ fn violations(nodes: &[Node], holders: u32) -> Vec<Invariant> {
     for node in nodes {
         checker.observe(
             node,
-            OnDisk::default(),
+            DiskState::default(),
             |voter, _, _| voter.0 <= holders,
             &mut violations,
         );
@@ -87,7 +87,7 @@ fn common_part_of_two_logs_ends_before_first_different_entry() {
         let (mut checker, mut violations) = (InvariantChecker::new(3, false), Vec::new());
         checker.observe(
             &node(1, &[b"a", b"b"], false),
-            OnDisk::default(),
+            DiskState::default(),
             |_, _, _| true,
             &mut violations,
         );
@@ -109,7 +109,7 @@ fn committed_entry_on_too_few_disks_is_reported() {
 }
 
 fn shown(checker: &mut InvariantChecker, node: &Node, snapshot: u64) -> Vec<Violation> {
-    let disk = OnDisk {
+    let disk = DiskState {
         snapshot: Index(snapshot),
     };
     let mut violations = Vec::new();

@@ -56,7 +56,7 @@ struct EventList {
 
 impl EventList {
     /// Sentinel before the first moment and after the last one.
-    const START: usize = 0;
+    const SENTINEL: usize = 0;
 
     fn of(requests: &[TimedOp]) -> Self {
         let calls = requests
@@ -135,7 +135,7 @@ pub(super) fn search(requests: &[TimedOp], budget: &mut u64) -> SearchResult {
     let mut tried = BTreeSet::new();
     let mut taken: Vec<(usize, Option<i64>)> = Vec::new();
     let mut furthest = None;
-    let mut position = events.next[EventList::START];
+    let mut position = events.next[EventList::SENTINEL];
     // Unanswered requests need not take effect, so the search ends when every answered one is placed.
     while missing > 0 {
         let (request, is_return) = events.events[position];
@@ -167,7 +167,7 @@ pub(super) fn search(requests: &[TimedOp], budget: &mut u64) -> SearchResult {
                 (value, set) = (after, with);
                 events.remove_request(request);
                 missing -= usize::from(requests[request].returned.is_some());
-                position = events.next[EventList::START];
+                position = events.next[EventList::SENTINEL];
             }
             _ => position = events.next[position],
         }

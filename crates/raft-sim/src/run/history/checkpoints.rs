@@ -1,7 +1,7 @@
 //! Saving a run as a recording, truncating it, and copying it with fewer checkpoints. The functions that move
 //! through a run are in `history.rs`.
 
-use super::{CHECKPOINT_RECORDS, Run};
+use super::{RECORDS_PER_CHECKPOINT, Run};
 use crate::cluster::Cluster;
 use crate::id::EventId;
 use crate::run::recording::{Recording, Stamp, Stamped};
@@ -66,9 +66,9 @@ impl Run {
         let checkpoints: Vec<_> = self.checkpoints.iter().step_by(every).cloned().collect();
         let weights = checkpoints.iter().skip(1);
         Self {
-            present: self.present.checkpoint(CHECKPOINT_RECORDS),
+            present: self.present.checkpoint(RECORDS_PER_CHECKPOINT),
             checkpoint_bytes: weights
-                .map(|checkpoint| checkpoint.checkpoint_bytes(CHECKPOINT_RECORDS))
+                .map(|checkpoint| checkpoint.checkpoint_bytes(RECORDS_PER_CHECKPOINT))
                 .sum(),
             checkpoints,
             events_before_action: self.events_before_action.clone(),

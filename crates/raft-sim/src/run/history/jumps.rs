@@ -3,7 +3,7 @@
 //! The timeline lists the places of some kinds of events. Other places are found by a replay from nearby
 //! checkpoints.
 
-use super::{CHECKPOINT_SPACING, Run};
+use super::{EVENTS_PER_CHECKPOINT_MIN, Run};
 use crate::id::EventId;
 use crate::run::timeline::{Direction, JumpTo, Place};
 use raft::Instant;
@@ -56,10 +56,9 @@ impl Run {
     pub fn go_to(&mut self, place: Place) -> bool {
         let here = self.place();
         let best = self.latest(|checkpoint| self.place_of(checkpoint) <= place);
-        let ahead = self
-            .checkpoints
-            .get(best)
-            .is_some_and(|checkpoint| checkpoint.events() > here.events.saturating_add(CHECKPOINT_SPACING));
+        let ahead = self.checkpoints.get(best).is_some_and(|checkpoint| {
+            checkpoint.events() > here.events.saturating_add(EVENTS_PER_CHECKPOINT_MIN)
+        });
         if here > place || ahead {
             self.load_checkpoint_at(best);
         }

@@ -212,7 +212,7 @@ fn old_checkpoints_are_dropped_before_recent_ones() {
         .collect();
     assert_eq!(events[0], 0);
     assert!(
-        run.present.events() - events[9] <= CHECKPOINT_SPACING + 1,
+        run.present.events() - events[9] <= EVENTS_PER_CHECKPOINT_MIN + 1,
         "{events:?}"
     );
 }

@@ -39,7 +39,7 @@ impl From<FileError> for ReplayError {
 }
 
 /// Maximum number of characters that an error quotes from the first line of a file.
-const SHOWN_MAX: usize = 40;
+const QUOTED_CHARS_MAX: usize = 40;
 
 impl Saved {
     /// Reads a recording from a file: packed bytes, or UTF-8 or UTF-16 text with JSON or a link.
@@ -89,7 +89,7 @@ impl Saved {
             Some(Ok(Link { recording, event })) => Ok(Self { recording, event }),
             Some(Err(error)) => Err(FileError::Link(error)),
             None => Err(FileError::Other {
-                begins: first.trim().chars().take(SHOWN_MAX).collect(),
+                begins: first.trim().chars().take(QUOTED_CHARS_MAX).collect(),
             }),
         }
     }

@@ -22,7 +22,7 @@ use std::path::Path;
 
 /// State that was collected from the run so far.
 #[derive(Default)]
-struct Past {
+struct RunHistory {
     /// Messages that nodes sent.
     messages: BTreeMap<MessageId, Message>,
     /// Nodes that became leader, each with the term.
@@ -38,15 +38,15 @@ struct Past {
 }
 
 /// An event, with the state of the cluster before and after it.
-struct Scene<'a> {
+struct EventContext<'a> {
     record: &'a Record,
     cluster: &'a Cluster,
-    past: &'a Past,
+    past: &'a RunHistory,
     /// Message that the node received just before the event.
     received: Option<(Packet, Option<&'a Message>)>,
 }
 
-impl Scene<'_> {
+impl EventContext<'_> {
     fn who(&self) -> NodeId {
         self.record.node.unwrap_or_default()
     }
@@ -94,7 +94,7 @@ struct Report {
 
 impl Report {
     /// Checks all events since the previous call.
-    fn check_new_events(&mut self, run: &str, cluster: &Cluster, past: &mut Past) {
+    fn check_new_events(&mut self, run: &str, cluster: &Cluster, past: &mut RunHistory) {
         let records: Vec<_> = cluster.journal().since(past.next).cloned().collect();
         past.next = cluster.journal().end();
         past.remember(cluster, &records);
@@ -108,34 +108,34 @@ impl Report {
             });
             let received = packet.map(|packet| (packet, past.messages.get(&packet.name)));
             for record in &records {
-                let scene = Scene {
+                let context = EventContext {
                     record,
                     cluster,
                     past,
                     received,
                 };
-                self.judge(run, &scene);
+                self.judge(run, &context);
             }
         }
         past.forget(cluster, &records);
     }
 
-    fn judge(&mut self, run: &str, scene: &Scene<'_>) {
+    fn judge(&mut self, run: &str, context: &EventContext<'_>) {
         // The reasons of violations and failed starts have their own tests.
         if matches!(
-            scene.record.what,
+            context.record.what,
             EventKind::Broken(_) | EventKind::CannotStart { .. }
         ) {
             return;
         }
-        let description = describe(scene.record);
+        let description = describe(context.record);
         let Some(why) = &description.why else { return };
         let claim = claims::all().find_map(|(words, holds)| Some((*words, holds, Args::read(words, why)?)));
         let fault = match claim {
             None => format!("no claim has the words of {why:?}"),
             Some((words, holds, args)) => {
                 self.checked.insert(words);
-                if holds(scene, &args) == Some(true) {
+                if holds(context, &args) == Some(true) {
                     return;
                 }
                 words.to_owned()
@@ -143,8 +143,8 @@ impl Report {
         };
         let example = format!(
             "{run}, event {}, {}: {}: {why}",
-            scene.record.id.0,
-            scene.record.at,
+            context.record.id.0,
+            context.record.at,
             description.title()
         );
         let known = self.faults.entry(fault).or_insert((0, example));
@@ -175,7 +175,7 @@ const fn is_input(what: &EventKind) -> bool {
     )
 }
 
-impl Past {
+impl RunHistory {
     /// Stores new messages and leaders.
     fn remember(&mut self, cluster: &Cluster, records: &[Record]) {
         for record in records {
@@ -264,7 +264,7 @@ fn saved_recordings(directory: &str) -> Vec<(String, Recording)> {
 
 fn play(report: &mut Report, name: &str, recording: &Recording) {
     let mut player = Player::new(recording).unwrap();
-    let mut past = Past::default();
+    let mut past = RunHistory::default();
     report.check_new_events(name, player.cluster(), &mut past);
     while player.step().unwrap() {
         report.check_new_events(name, player.cluster(), &mut past);

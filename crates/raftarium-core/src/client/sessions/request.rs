@@ -7,9 +7,9 @@ use core::error::Error;
 use core::fmt;
 
 const VERSION: u8 = 1;
-const REGISTER: u8 = 1;
-const CLOSE: u8 = 2;
-const COMMAND: u8 = 3;
+const KIND_REGISTER: u8 = 1;
+const KIND_CLOSE: u8 = 2;
+const KIND_COMMAND: u8 = 3;
 
 /// A request that opens, uses or closes a client's session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,9 +45,9 @@ impl<'a> Request<'a> {
         let mut bytes = Vec::with_capacity(self.encoded_len());
         bytes.push(VERSION);
         match self {
-            Self::Register => bytes.push(REGISTER),
+            Self::Register => bytes.push(KIND_REGISTER),
             Self::Close { client } => {
-                bytes.push(CLOSE);
+                bytes.push(KIND_CLOSE);
                 bytes.extend(client.0.to_le_bytes());
             }
             Self::Command {
@@ -56,7 +56,7 @@ impl<'a> Request<'a> {
                 acknowledged,
                 command,
             } => {
-                bytes.push(COMMAND);
+                bytes.push(KIND_COMMAND);
                 for number in [client.0, serial.0, acknowledged.0] {
                     bytes.extend(number.to_le_bytes());
                 }
@@ -88,11 +88,11 @@ impl<'a> Request<'a> {
         let kind = reader.byte().ok_or_else(cut_off)?;
         let mut number = || reader.u64().ok_or_else(cut_off);
         let request = match kind {
-            REGISTER => Self::Register,
-            CLOSE => Self::Close {
+            KIND_REGISTER => Self::Register,
+            KIND_CLOSE => Self::Close {
                 client: ClientId(number()?),
             },
-            COMMAND => {
+            KIND_COMMAND => {
                 let (client, serial, acknowledged) =
                     (ClientId(number()?), Serial(number()?), Serial(number()?));
                 if acknowledged > serial {
@@ -157,7 +157,7 @@ impl fmt::Display for RequestError {
             ),
             Self::Kind { kind } => write!(
                 f,
-                "a request of kind {kind} is not understood here: {REGISTER} registers, {CLOSE} closes, {COMMAND} is a command"
+                "a request of kind {kind} is not understood here: {KIND_REGISTER} registers, {KIND_CLOSE} closes, {KIND_COMMAND} is a command"
             ),
             Self::TooLong { bytes } => write!(f, "{bytes} bytes follow a request: nothing may"),
             Self::Acknowledged { serial, acknowledged } => write!(

@@ -65,7 +65,7 @@ pub trait RuleSet: Sized {
     /// A name is unknown, or the deserializer fails.
     #[cfg(feature = "serde")]
     fn read<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(written::Map(core::marker::PhantomData))
+        deserializer.deserialize_map(written::RulesVisitor(core::marker::PhantomData))
     }
 }
 
@@ -81,11 +81,11 @@ mod written {
     use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, Visitor};
 
     /// The maximum length of an unknown name in an error, in characters. Longer names are cut off.
-    const NAME_CHARS: usize = 40;
+    const NAME_CHARS_MAX: usize = 40;
 
-    pub(super) struct Map<T>(pub(super) PhantomData<T>);
+    pub(super) struct RulesVisitor<T>(pub(super) PhantomData<T>);
 
-    impl<'de, T: RuleSet> Visitor<'de> for Map<T> {
+    impl<'de, T: RuleSet> Visitor<'de> for RulesVisitor<T> {
         type Value = T;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -94,7 +94,7 @@ mod written {
 
         fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<T, A::Error> {
             let mut rules = T::KEPT;
-            while let Some(position) = map.next_key_seed(Name(T::RULES))? {
+            while let Some(position) = map.next_key_seed(RuleNameSeed(T::RULES))? {
                 rules.switch(position, map.next_value()?);
             }
             Ok(rules)
@@ -102,9 +102,9 @@ mod written {
     }
 
     /// Reads the name of a rule, and returns the rule's position in the list.
-    struct Name(&'static [Rule]);
+    struct RuleNameSeed(&'static [Rule]);
 
-    impl<'de> DeserializeSeed<'de> for Name {
+    impl<'de> DeserializeSeed<'de> for RuleNameSeed {
         type Value = usize;
 
         fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<usize, D::Error> {
@@ -112,7 +112,7 @@ mod written {
         }
     }
 
-    impl Visitor<'_> for Name {
+    impl Visitor<'_> for RuleNameSeed {
         type Value = usize;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -122,7 +122,7 @@ mod written {
         fn visit_str<E: Error>(self, name: &str) -> Result<usize, E> {
             position_of(self.0, name).ok_or_else(|| {
                 E::custom(format_args!(
-                    "no rule that can be switched off is called {name:.NAME_CHARS$}"
+                    "no rule that can be switched off is called {name:.NAME_CHARS_MAX$}"
                 ))
             })
         }

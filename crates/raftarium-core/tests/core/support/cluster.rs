@@ -18,7 +18,7 @@ use std::fmt::Debug;
 
 /// An output, the node that produced it, and the inputs that caused it.
 #[derive(Clone, Debug)]
-pub struct Emitted {
+pub struct EmittedOutput {
     pub node: NodeId,
     pub output: Output,
     pub causes: Causes,
@@ -31,7 +31,7 @@ pub struct Cluster {
     /// Messages in flight, oldest first.
     pub messages: VecDeque<Envelope>,
     /// All outputs of all nodes, in order.
-    pub outputs: Vec<Emitted>,
+    pub outputs: Vec<EmittedOutput>,
     /// The entries that each node's state machine has applied since the node last started.
     pub applied: BTreeMap<NodeId, Vec<(LogId, Command)>>,
     /// The answers to clients, oldest first.
@@ -178,7 +178,7 @@ impl Cluster {
             twin.compare_outputs(&outputs);
         }
         for (output, causes) in outputs {
-            self.outputs.push(Emitted {
+            self.outputs.push(EmittedOutput {
                 node,
                 output: output.clone(),
                 causes,

@@ -17,7 +17,7 @@ pub struct Invariants {
     links: BTreeMap<LogId, Link>,
     /// Committed entries, each with the current term of the node that was first to commit it.
     committed: Vec<(LogId, Term)>,
-    seen: BTreeMap<NodeId, Seen>,
+    seen: BTreeMap<NodeId, NodeObservation>,
     /// Number of entries that each node has applied.
     applied: BTreeMap<NodeId, usize>,
     answered: BTreeMap<Ticket, Outcome>,
@@ -27,7 +27,7 @@ pub struct Invariants {
 
 /// A node's state at the previous check.
 #[derive(Default)]
-struct Seen {
+struct NodeObservation {
     revision: u64,
     term: Term,
     commit: Index,
@@ -45,9 +45,9 @@ fn entry_at(cluster: &Cluster, node: NodeId, index: Index) -> Option<(Term, Comm
     cluster.disks[&node].entries.get(position).cloned()
 }
 
-type Checked = Result<(), String>;
+type CheckResult = Result<(), String>;
 
-fn require(holds: bool, broken: impl FnOnce() -> String) -> Checked {
+fn require(holds: bool, broken: impl FnOnce() -> String) -> CheckResult {
     if holds { Ok(()) } else { Err(broken()) }
 }
 
@@ -59,7 +59,7 @@ impl Invariants {
         self.applied.remove(&node);
     }
 
-    pub fn check(&mut self, cluster: &Cluster) -> Checked {
+    pub fn check(&mut self, cluster: &Cluster) -> CheckResult {
         for node in cluster.nodes.keys() {
             self.check_log(cluster, *node)?;
             self.check_commit(cluster, *node)?;
@@ -72,7 +72,7 @@ impl Invariants {
 
     fn remember(&mut self, cluster: &Cluster, id: NodeId) {
         let node = &cluster.nodes[&id];
-        let seen = Seen {
+        let seen = NodeObservation {
             revision: node.log().revision(),
             term: node.term(),
             commit: node.commit_index(),
@@ -84,7 +84,7 @@ impl Invariants {
 
     /// Log Matching: "if two logs contain an entry with the same index and term, then the logs are identical
     /// in all entries up through the given index."
-    fn check_log(&mut self, cluster: &Cluster, id: NodeId) -> Checked {
+    fn check_log(&mut self, cluster: &Cluster, id: NodeId) -> CheckResult {
         let log = cluster.nodes[&id].log();
         if self
             .seen
@@ -110,7 +110,7 @@ impl Invariants {
         Ok(())
     }
 
-    fn check_commit(&mut self, cluster: &Cluster, id: NodeId) -> Checked {
+    fn check_commit(&mut self, cluster: &Cluster, id: NodeId) -> CheckResult {
         let node = &cluster.nodes[&id];
         let (term, commit, log) = (node.term(), node.commit_index(), node.log());
         if let Some(seen) = self.seen.get(&id) {
@@ -138,7 +138,7 @@ impl Invariants {
 
     /// Durability: an entry is on the disks of a majority when it is committed.
     #[allow(clippy::unused_self, reason = "called like the other checks")]
-    fn check_durability(&self, cluster: &Cluster, entry: LogId) -> Checked {
+    fn check_durability(&self, cluster: &Cluster, entry: LogId) -> CheckResult {
         let position = usize::try_from(entry.index.0).unwrap() - 1;
         let disks = cluster.disks.values();
         let holders = disks
@@ -153,7 +153,7 @@ impl Invariants {
         })
     }
 
-    fn check_leader(&mut self, cluster: &Cluster, id: NodeId) -> Checked {
+    fn check_leader(&mut self, cluster: &Cluster, id: NodeId) -> CheckResult {
         let node = &cluster.nodes[&id];
         if node.role() != Role::Leader {
             return Ok(());
@@ -186,7 +186,7 @@ impl Invariants {
     /// State Machine Safety: "if a server has applied a log entry at a given index to its state machine, no
     /// other server will ever apply a different log entry for the same index." Also, a node applies the
     /// entries in order, and each only once.
-    fn check_applied(&mut self, cluster: &Cluster, id: NodeId) -> Checked {
+    fn check_applied(&mut self, cluster: &Cluster, id: NodeId) -> CheckResult {
         let applied = &cluster.applied[&id];
         let from = self.applied.insert(id, applied.len()).unwrap_or(0);
         for (position, (entry, command)) in applied.iter().enumerate().skip(from) {
@@ -203,7 +203,7 @@ impl Invariants {
     }
 
     /// No request is answered twice, and each answer agrees with the committed log.
-    fn check_replies(&mut self, cluster: &Cluster) -> Checked {
+    fn check_replies(&mut self, cluster: &Cluster) -> CheckResult {
         let new = &cluster.replies[self.replies..];
         self.replies = cluster.replies.len();
         for (ticket, outcome) in new {

@@ -4,7 +4,7 @@ use raft_check::{Finding, Topic};
 use std::io::Read;
 use std::path::Path;
 
-const FILES_MAX: usize = 100;
+const TEST_FILES_MAX: usize = 100;
 const FILE_BYTES_MAX: u64 = 1 << 20;
 /// The width of the sender and the receiver in a line of [`Finding::messages`].
 const ROUTE_WIDTH: usize = 13;
@@ -27,7 +27,7 @@ impl Course {
         let entries = package.and_then(|package| package.read_dir().ok());
         let paths = entries.into_iter().flatten().flatten().map(|entry| entry.path());
         let tests = paths.filter(|path| path.to_string_lossy().ends_with("_test.go") && path.is_file());
-        let is_older = tests.take(FILES_MAX).any(|path| {
+        let is_older = tests.take(TEST_FILES_MAX).any(|path| {
             let mut bytes = Vec::new();
             _ = std::fs::File::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes));
             let text = String::from_utf8_lossy(&bytes);

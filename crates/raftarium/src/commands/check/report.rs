@@ -6,7 +6,7 @@ use raft_check::{Finding, Report, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One bug often fails several exams, so only the first ones are shown in full.
-const DETAILED_MAX: usize = 3;
+const DETAILED_FAILURES_MAX: usize = 3;
 /// A reason ends with these words and with indented lines, if the program has written to standard error.
 const STDERR_HEADING: &str = " Its last lines on standard error:";
 
@@ -42,14 +42,14 @@ pub(super) fn print(report: &Report, subject: &str, traces: &Traces, course: Opt
             "{DIM}In an exam, you are server 0. Traces have letters for servers: A is 0, B is 1, C is 2, and so on.{DIM:#}"
         );
     }
-    let mut stderr = Stderr::default();
+    let mut stderr = ShownStderrLines::default();
     for (number, exam) in with(Verdict::Broken).enumerate() {
-        if number < DETAILED_MAX {
+        if number < DETAILED_FAILURES_MAX {
             let part = course.and_then(|course| course.part(exam.rule.topic));
             print_broken(exam, part, &mut stderr);
             print_commands(exam, subject, traces);
         } else {
-            let gap = if number == DETAILED_MAX { "\n" } else { "" };
+            let gap = if number == DETAILED_FAILURES_MAX { "\n" } else { "" };
             say!(
                 "{gap}{BAD}BROKEN{BAD:#}  {} {DIM}(--only {}){DIM:#}",
                 exam.rule.title,
@@ -105,7 +105,7 @@ fn print_summary(report: &Report, course: Option<Course>) {
     say!("{}", counts.collect::<Vec<_>>().join("   "));
 }
 
-fn print_broken(exam: &Finding, part: Option<String>, stderr: &mut Stderr) {
+fn print_broken(exam: &Finding, part: Option<String>, stderr: &mut ShownStderrLines) {
     let part = part.map(|part| part + ", ").unwrap_or_default();
     say!(
         "\n{BAD}BROKEN{BAD:#}  {BOLD}{}{BOLD:#} ({part}{})",
@@ -139,7 +139,7 @@ fn print_messages(exam: &Finding) {
 }
 
 /// Prints each reason once, with the names of its exams. The first ones come with messages and standard error.
-fn print_groups<'a>(label: &str, exams: impl Iterator<Item = &'a Finding>, stderr: &mut Stderr) {
+fn print_groups<'a>(label: &str, exams: impl Iterator<Item = &'a Finding>, stderr: &mut ShownStderrLines) {
     let mut groups: Vec<(String, Vec<&Finding>)> = Vec::new();
     for exam in exams {
         let reason = without_stderr(&exam.reason);
@@ -158,7 +158,7 @@ fn print_groups<'a>(label: &str, exams: impl Iterator<Item = &'a Finding>, stder
         };
         say!("\n{WARN}{label}{WARN:#}  {names}");
         let example = group.iter().find(|exam| !exam.messages.is_empty());
-        if let Some(exam) = example.filter(|_| with_messages < DETAILED_MAX) {
+        if let Some(exam) = example.filter(|_| with_messages < DETAILED_FAILURES_MAX) {
             with_messages += 1;
             if group.len() > 1 {
                 say!("  For example, in {}:", exam.rule.name);
@@ -166,7 +166,7 @@ fn print_groups<'a>(label: &str, exams: impl Iterator<Item = &'a Finding>, stder
             print_messages(exam);
         }
         let example = group.iter().find(|exam| exam.reason != reason);
-        if let Some(exam) = example.filter(|_| with_stderr < DETAILED_MAX) {
+        if let Some(exam) = example.filter(|_| with_stderr < DETAILED_FAILURES_MAX) {
             with_stderr += 1;
             say!("  {}", stderr.without_repetition(&exam.reason));
         } else {
@@ -186,9 +186,9 @@ fn without_stderr(reason: &str) -> String {
 
 /// The lines of the program's standard error that the report has shown.
 #[derive(Default)]
-struct Stderr(BTreeSet<String>);
+struct ShownStderrLines(BTreeSet<String>);
 
-impl Stderr {
+impl ShownStderrLines {
     /// Returns a reason without the lines that an earlier one had.
     fn without_repetition(&mut self, reason: &str) -> String {
         const REPEAT_MARKER: &str = "    (as above)";
@@ -209,12 +209,12 @@ impl Stderr {
 
 #[cfg(test)]
 mod tests {
-    use super::{STDERR_HEADING, Stderr, without_stderr};
+    use super::{STDERR_HEADING, ShownStderrLines, without_stderr};
 
     #[test]
     fn lines_of_standard_error_are_shown_once() {
         let reason = |lines: &str| format!("No answer.{STDERR_HEADING}{}", lines.replace(' ', "\n    "));
-        let mut stderr = Stderr::default();
+        let mut stderr = ShownStderrLines::default();
         assert_eq!(stderr.without_repetition(&reason(" a a b")), reason(" a a b"));
         assert_eq!(
             stderr.without_repetition(&reason(" a b c")),

@@ -6,7 +6,7 @@ use crate::error::Error;
 use crate::interrupt::Stop;
 use crate::live::Server;
 use crate::output::terminal::{self, BOLD, DIM, note, say};
-use crate::{Common, Outcome, page};
+use crate::{CommonOptions, Outcome, page};
 use raft_tape::Incident;
 use std::path::PathBuf;
 
@@ -17,7 +17,7 @@ pub(super) struct Args {
     file: PathBuf,
 }
 
-pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(super) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     // Read the file here first: if it is damaged, the error message of this command explains more than the
     // page's error message.
     Replay::read(&args.file, Incident::BYTES_MAX)?;

@@ -8,7 +8,7 @@ use crate::live::tapes::{Start, TapeReader, now};
 use crate::nodes::config::Config;
 use crate::output::file::Destination;
 use crate::output::terminal::{self, note, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_node::{NodeId, raft};
 use raft_tape::{Chunk, Incident, Missing};
 use std::path::PathBuf;
@@ -29,7 +29,7 @@ pub(super) struct Args {
     file: PathBuf,
 }
 
-pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(super) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     let config = args.cluster.read()?;
     let destination = Destination::of(Some(&args.file), common)?.unwrap_or(Destination::Stdout);
     let incident = stop.wait_for(move || read(config)).ok_or(Error::Interrupted)?;
@@ -68,12 +68,16 @@ pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, 
 
 /// Reads the tapes of all nodes at the same time.
 fn read(config: Config) -> Incident {
-    let numbers: Vec<_> = config.numbered().into_iter().map(|(node, _)| node).collect();
+    let numbers: Vec<_> = config
+        .nodes_by_number()
+        .into_iter()
+        .map(|(node, _)| node)
+        .collect();
     let reader = TapeReader::new(config);
     let tapes: Vec<_> = thread::scope(|scope| {
         let read = |node: u32| {
             let reader = &reader;
-            (node, scope.spawn(move || read_one(reader, node)))
+            (node, scope.spawn(move || read_tape(reader, node)))
         };
         let reading: Vec<_> = numbers.into_iter().map(read).collect();
         let read = reading.into_iter();
@@ -105,7 +109,7 @@ fn read(config: Config) -> Incident {
     incident
 }
 
-fn read_one(reader: &TapeReader, node: u32) -> Result<Vec<Chunk>, String> {
+fn read_tape(reader: &TapeReader, node: u32) -> Result<Vec<Chunk>, String> {
     let update = reader
         .check(node, ANSWER_TIMEOUT)
         .and_then(|()| reader.read(node, Start::Beginning, TAPE_TIMEOUT))

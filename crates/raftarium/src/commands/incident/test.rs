@@ -6,7 +6,7 @@ use crate::interrupt::Stop;
 use crate::output::file::{Destination, check_directory};
 use crate::output::format::seconds;
 use crate::output::terminal::{self, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use raft_sim::Record;
 use raft_sim::story::describe;
 use std::fs;
@@ -26,7 +26,7 @@ pub(super) struct Args {
     out: PathBuf,
 }
 
-pub(super) fn run(args: &Args, common: &Common, stop: &Stop) -> Result<Outcome, Error> {
+pub(super) fn run(args: &Args, common: &CommonOptions, stop: &Stop) -> Result<Outcome, Error> {
     check_directory(&args.out)?;
     let replay = Replay::read(&args.file, usize::MAX)?;
     let mut lines = Vec::new();

@@ -1,6 +1,6 @@
 //! Draws cumulative distributions as an SVG file with a light and a dark theme.
 
-use super::SCALE;
+use super::THOUSANDTHS_PER_UNIT;
 use raft_sim::metrics::Distribution;
 use std::fmt::Write;
 
@@ -47,7 +47,7 @@ pub(crate) fn svg(title: &str, curves: &[Curve<'_>]) -> String {
 }
 
 fn panel(svg: &mut String, curve: &Curve<'_>) {
-    let at = |part| curve.values.per_thousand(part).unwrap_or_default() as f64 / SCALE;
+    let at = |part| curve.values.per_thousand(part).unwrap_or_default() as f64 / THOUSANDTHS_PER_UNIT;
     // The axis ends near the 99.9th percentile. After that, the curve is almost flat, but would take most of
     // the width.
     let (step, axis_max) = ticks(at(999).max(at(990) * 1.05));
@@ -111,7 +111,7 @@ fn path(curve: &Curve<'_>, axis_max: f64, x: impl Fn(f64) -> f64, y: impl Fn(f64
     let (mut cumulative, mut last_x) = (0, MARGIN_LEFT);
     for (value, count) in curve.values.iter() {
         cumulative += count;
-        let value = value as f64 / SCALE;
+        let value = value as f64 / THOUSANDTHS_PER_UNIT;
         let current_x = x(value);
         if value > axis_max {
             break;

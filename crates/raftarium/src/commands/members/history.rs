@@ -1,6 +1,6 @@
 //! `raftarium members history`: prints the latest changes of leaders and members.
 
-use crate::Common;
+use crate::CommonOptions;
 use crate::error::Error;
 use crate::nodes::client::{Client, json};
 use crate::output::date::Date;
@@ -8,7 +8,7 @@ use crate::output::terminal::{self, DIM, say};
 use std::time::Duration;
 
 /// Prints the latest changes of leaders and members that the nodes remember, oldest first.
-pub(super) fn print(client: &Client<'_>, common: &Common) -> Result<(), Error> {
+pub(super) fn print(client: &Client<'_>, common: &CommonOptions) -> Result<(), Error> {
     let mut changes = Vec::new();
     for (node, address) in client.members()? {
         // Skip nodes that do not answer.

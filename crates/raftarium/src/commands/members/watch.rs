@@ -7,7 +7,7 @@ use crate::interrupt::Stop;
 use crate::nodes::client::Client;
 use crate::nodes::config::Config;
 use crate::output::terminal::{self, note, say};
-use crate::{Common, Outcome};
+use crate::{CommonOptions, Outcome};
 use serde_json::{Value, json as object};
 use std::ffi::OsString;
 use std::io::Write;
@@ -15,13 +15,13 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 /// Interval at which `raftarium members watch` reads the state of the cluster.
-const CHECK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Prints the leader and the members whenever they change, and runs `program` each time. Ends at Ctrl-C.
 pub(super) fn run(
     config: &Config,
     program: &[OsString],
-    common: &Common,
+    common: &CommonOptions,
     stop: &Stop,
 ) -> Result<Outcome, Error> {
     let mut known = Value::Null;
@@ -51,7 +51,7 @@ pub(super) fn run(
                 run_program(program, &cluster, &leader, &members.join(" "))?;
             }
         }
-        std::thread::sleep(CHECK_EVERY);
+        std::thread::sleep(POLL_INTERVAL);
     }
     Ok(Outcome::Success)
 }

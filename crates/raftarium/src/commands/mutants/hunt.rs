@@ -2,7 +2,7 @@
 
 use super::report::part_name;
 use super::{Args, Row};
-use crate::Common;
+use crate::CommonOptions;
 use crate::error::Error;
 use crate::fault_runs::batch::{Batch, jobs};
 use crate::fault_runs::finding::Finding;
@@ -23,13 +23,13 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 /// Maximum number of events to simulate while shrinking one run.
-const SHRINK_EVENTS: u64 = 5_000_000;
+const SHRINK_EVENTS_MAX: u64 = 5_000_000;
 
 /// The effort of finding one violation: the runs, events and time since the previous violation.
 struct Detection {
     runs: u64,
     events: u64,
-    took: Duration,
+    elapsed: Duration,
 }
 
 pub(super) struct MutantSearch<'a> {
@@ -38,7 +38,7 @@ pub(super) struct MutantSearch<'a> {
     /// Directory for the saved runs. For each rule, it gets the smallest run that violates an invariant while
     /// this rule is off. `None` if no runs are saved.
     directory: Option<&'a RunDirectory>,
-    common: &'a Common,
+    common: &'a CommonOptions,
     stop: &'a Stop,
     /// Number of events simulated so far, for all rules together.
     events: AtomicU64,
@@ -49,7 +49,7 @@ impl<'a> MutantSearch<'a> {
         args: &'a Args,
         plan: &'a Plan,
         directory: Option<&'a RunDirectory>,
-        common: &'a Common,
+        common: &'a CommonOptions,
         stop: &'a Stop,
     ) -> Self {
         Self {
@@ -80,7 +80,7 @@ impl<'a> MutantSearch<'a> {
             while workers.iter().any(|worker| !worker.is_finished()) {
                 std::thread::sleep(Duration::from_millis(50));
                 let done = rows.lock().map(|rows| rows.len()).unwrap_or_default();
-                // This is only half of the work: `run_correct` simulates as many events again.
+                // This is only half of the work: `run_unmutated` simulates as many events again.
                 let share = done as f64 / rules.len().max(1) as f64 / 2.0;
                 progress.update_share(done as u64, Some(share), |progress| {
                     progress.speed(self.events.load(Ordering::Relaxed), "events")
@@ -111,7 +111,7 @@ impl<'a> MutantSearch<'a> {
             catches.push(Detection {
                 runs: runs - runs_before,
                 events: events - events_before,
-                took: started.elapsed(),
+                elapsed: started.elapsed(),
             });
             (runs_before, events_before, started) = (runs, events, Instant::now());
             *invariants.entry(finding.invariant.clone()).or_default() += 1;
@@ -136,8 +136,8 @@ impl<'a> MutantSearch<'a> {
             events,
             median_runs: median(catches.iter().map(|caught| caught.runs)),
             median_events: median(catches.iter().map(|caught| caught.events)),
-            median_millis: median(catches.iter().map(|caught| caught.took))
-                .map(|took| took.as_secs_f64() * 1e3),
+            median_millis: median(catches.iter().map(|caught| caught.elapsed))
+                .map(|elapsed| elapsed.as_secs_f64() * 1e3),
             invariants,
             first,
             saved,
@@ -146,7 +146,7 @@ impl<'a> MutantSearch<'a> {
 
     /// Runs clusters with all rules on, for `budget` events. With the default profile, a third of the events
     /// are in corner cases: runs with extreme fault settings.
-    pub(super) fn run_correct(
+    pub(super) fn run_unmutated(
         &self,
         budget: u64,
         rules: u64,
@@ -195,7 +195,7 @@ impl<'a> MutantSearch<'a> {
             .filter(|_| event.is_some())
             .and_then(|invariant| Shrink::new(recording.clone(), Goal::Law(invariant)).ok());
         if let Some(shrink) = shrink {
-            let mut shrink = shrink.within(SHRINK_EVENTS);
+            let mut shrink = shrink.within(SHRINK_EVENTS_MAX);
             while shrink.step(EVENTS_PER_SLICE) == ShrinkProgress::Shrinking && !self.stop.is_set() {}
             if shrink.event().is_some() {
                 let small = (shrink.recording(), shrink.event());

@@ -2,7 +2,7 @@
 //! without each of them.
 
 use super::{Document, Row};
-use crate::Common;
+use crate::CommonOptions;
 use crate::output::format::{group_digits, invariant_title, pluralize};
 use crate::output::terminal::{self, BAD, BOLD, DIM, GOOD, WARN, say};
 use raft_sim::mutants::{Mutant, RuleOwner};
@@ -30,7 +30,7 @@ struct ListedRule {
     equivalent: Option<&'static str>,
 }
 
-pub(super) fn list(rules: &[&'static Mutant], common: &Common) {
+pub(super) fn list(rules: &[&'static Mutant], common: &CommonOptions) {
     if common.json {
         let listed = |rule: &&'static Mutant| ListedRule {
             rule: rule.name,

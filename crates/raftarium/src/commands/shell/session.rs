@@ -26,7 +26,7 @@ pub(super) struct Session {
 
 impl Session {
     pub(super) fn new(config: &Config, first: Option<u32>) -> Result<Self, Error> {
-        let nodes = config.numbered().into_iter();
+        let nodes = config.nodes_by_number().into_iter();
         let nodes: Vec<_> = nodes
             .filter_map(|(node, node_config)| Some((node, node_config.redis.clone()?)))
             .collect();

@@ -12,9 +12,9 @@ use raft_sim::{Invariant, Micros};
 use std::collections::BTreeSet;
 
 /// With fewer runs than this, some situations usually do not occur, so the report advises more runs.
-const RUNS_MIN: u64 = 200;
+const RECOMMENDED_RUNS_MIN: u64 = 200;
 /// Maximum number of missing ranges to list.
-const MISSING_MAX: usize = 20;
+const LISTED_MISSING_RANGES_MAX: usize = 20;
 
 pub(crate) fn print(results: &Results, reproductions: &[Reproduction], missing: &[MissingRuns]) {
     print_situations(results);
@@ -32,10 +32,10 @@ pub(crate) fn print(results: &Results, reproductions: &[Reproduction], missing: 
     }
     say!("");
     print_summary(results);
-    for missing in missing.iter().take(MISSING_MAX) {
+    for missing in missing.iter().take(LISTED_MISSING_RANGES_MAX) {
         say!("{WARN}missing{WARN:#}: {missing}");
     }
-    let more = missing.len().saturating_sub(MISSING_MAX);
+    let more = missing.len().saturating_sub(LISTED_MISSING_RANGES_MAX);
     if more > 0 {
         say!("{WARN}missing{WARN:#}: {}", pluralize(more as u64, "more range"));
     }
@@ -128,8 +128,8 @@ fn print_verdict(results: &Results, incomplete: bool) {
                 );
                 return;
             }
-            let advice = if runs.storms < RUNS_MIN && !incomplete {
-                format!(". Run at least {RUNS_MIN} clusters")
+            let advice = if runs.storms < RECOMMENDED_RUNS_MIN && !incomplete {
+                format!(". Run at least {RECOMMENDED_RUNS_MIN} clusters")
             } else {
                 String::new()
             };

@@ -1,7 +1,7 @@
 //! Reads a config file as people and their editors write it.
 
 use crate::error::Error;
-use crate::nodes::config::legacy::{self, Reading};
+use crate::nodes::config::legacy::{self, ParseMode};
 use crate::nodes::config::{Config, Protocol, node_directory, number};
 use crate::nodes::data_directory::is_used;
 use std::path::{Path, PathBuf};
@@ -79,10 +79,10 @@ fn check_encoding(config: &Config) -> Result<(), String> {
 
 /// Returns the config, and the data directory that earlier versions read from the same text.
 fn parse_ini(text: &str, config_directory: &Path) -> Result<(Config, Option<PathBuf>), String> {
-    let read = legacy::read(text, Reading::Current);
-    let former = legacy::read(text, Reading::Former).ok().filter(|former| {
+    let read = legacy::read(text, ParseMode::Current);
+    let former = legacy::read(text, ParseMode::Former).ok().filter(|former| {
         let data = join(config_directory, &former.data);
-        let mut nodes = former.numbered().into_iter();
+        let mut nodes = former.nodes_by_number().into_iter();
         nodes.any(|(node, _)| is_used(&node_directory(&data, node)))
     });
     let Some(mut former) = former else {
@@ -121,7 +121,11 @@ fn check_numbers(config: &Config) -> Result<(), String> {
             "a node has a number from 1 on, such as [nodes.1]; got {name:?}"
         ));
     }
-    match config.numbered().windows(2).find(|pair| pair[0].0 == pair[1].0) {
+    match config
+        .nodes_by_number()
+        .windows(2)
+        .find(|pair| pair[0].0 == pair[1].0)
+    {
         Some(pair) => Err(format!("two nodes have the number {}", pair[0].0)),
         None => Ok(()),
     }
@@ -191,7 +195,7 @@ fn resolve_directories(config: &mut Config, config_directory: &Path, home: Optio
 
 /// Lets each node that has data in `former`, where an earlier version put it, continue with that data.
 fn keep_former_data(config: &mut Config, former: &Path) {
-    let nodes: Vec<_> = config.numbered().iter().map(|(node, _)| *node).collect();
+    let nodes: Vec<_> = config.nodes_by_number().iter().map(|(node, _)| *node).collect();
     for node in nodes {
         let (old, new) = (node_directory(former, node), config.data_directory_of(node));
         if old != new && is_used(&old) {

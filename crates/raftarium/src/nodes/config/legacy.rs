@@ -18,7 +18,7 @@ const CLUSTER_KEYS: [&str; 7] = [
 const NODE_KEYS: [&str; 4] = ["Id", "Host", "Port", "Label"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reading {
+pub(super) enum ParseMode {
     /// Ignores case and comments after values, and applies `[DEFAULT]`.
     Current,
     /// As earlier versions read the file, to find the data that they saved.
@@ -27,14 +27,14 @@ pub(super) enum Reading {
 
 /// Converts the text of the file. It contains one port for each node, which the other nodes use. The node's
 /// port for Redis is this number plus 1000, and its port for HTTP is this number plus 2000.
-pub(super) fn read(text: &str, reading: Reading) -> Result<Config, String> {
-    let text = match reading {
-        Reading::Current => without_comments(text)?,
-        Reading::Former => text.to_owned(),
+pub(super) fn read(text: &str, mode: ParseMode) -> Result<Config, String> {
+    let text = match mode {
+        ParseMode::Current => without_comments(text)?,
+        ParseMode::Former => text.to_owned(),
     };
     // Do not treat backslashes as escapes, because they are part of Windows paths.
     let ini = Ini::load_from_str_noescape(&text).map_err(|error| error.to_string())?;
-    let file = File { ini, reading };
+    let file = File { ini, mode };
     let nodes = file.nodes()?;
     let count = file.number("Cluster", "NodeCount")?;
     if let Some(count) = count.filter(|count| *count != nodes.len() as u64) {
@@ -84,12 +84,12 @@ fn before_comment(value: &str) -> &str {
 
 struct File {
     ini: Ini,
-    reading: Reading,
+    mode: ParseMode,
 }
 
 impl File {
     fn is_same(&self, one: &str, other: &str) -> bool {
-        one == other || self.reading == Reading::Current && one.eq_ignore_ascii_case(other)
+        one == other || self.mode == ParseMode::Current && one.eq_ignore_ascii_case(other)
     }
 
     /// Returns the keys and values of a section.
@@ -101,7 +101,7 @@ impl File {
         if parts.is_empty() {
             return Err(format!("the section [{name}] is missing"));
         }
-        if self.reading == Reading::Former {
+        if self.mode == ParseMode::Former {
             parts.truncate(1);
         }
         Ok(parts.into_iter().flat_map(|(_, part)| part.iter()).collect())
@@ -112,7 +112,7 @@ impl File {
         let own = self.section(section)?.into_iter().filter(has_key);
         let mut values = own.map(|(_, value)| value);
         let first = values.next();
-        if self.reading == Reading::Former {
+        if self.mode == ParseMode::Former {
             return Ok(first);
         }
         if values.any(|other| Some(other) != first) {
@@ -143,16 +143,17 @@ impl File {
                 .number(&name, "Port")?
                 .and_then(|port| u16::try_from(port).ok());
             let port = port.ok_or_else(|| format!("[{name}] needs a Port"))?;
-            let above = |offset: u16| port.checked_add(offset).map(|port| format!("{host}:{port}"));
+            let address_at_offset =
+                |offset: u16| port.checked_add(offset).map(|port| format!("{host}:{port}"));
             let node = NodeConfig {
                 raft: format!("{host}:{port}"),
-                redis: above(1_000),
-                http: above(2_000),
+                redis: address_at_offset(1_000),
+                http: address_at_offset(2_000),
                 fan_out: None,
                 listen: None,
                 joins: false,
             };
-            if nodes.insert(id.to_string(), node).is_some() && self.reading == Reading::Current {
+            if nodes.insert(id.to_string(), node).is_some() && self.mode == ParseMode::Current {
                 return Err(format!("[{name}] has the Id {id}, and so does another node"));
             }
         }
@@ -202,27 +203,27 @@ impl File {
 mod tests {
     use super::*;
 
-    const FILE: &str = "[Cluster]\nElectionTimeout = 500\nHeartbeatInterval = 100\nNodeCount = 2\nStorageClass = FileStorage\n\
+    const SAMPLE_INI: &str = "[Cluster]\nElectionTimeout = 500\nHeartbeatInterval = 100\nNodeCount = 2\nStorageClass = FileStorage\n\
                         DataDirectory = data\nDebug = True\n[Nodes]\nNode1 = A\nNode2 = B\n[Node.A]\nLabel = first\nId = 1\nHost = \
                         127.0.0.1\nPort = 5001\n[Node.B]\nId = 2\nHost = 127.0.0.1\nPort = 5002\n";
 
     fn read(text: &str) -> Result<Config, String> {
-        super::read(text, Reading::Current)
+        super::read(text, ParseMode::Current)
     }
 
     #[test]
     fn case_comments_and_line_ends_change_nothing() {
-        let plain = read(FILE).unwrap();
+        let plain = read(SAMPLE_INI).unwrap();
         assert!(plain.warnings.is_empty(), "{:?}", plain.warnings);
-        let without_ids = FILE.replace("Id = 1\n", "").replace("Id = 2\n", "");
+        let without_ids = SAMPLE_INI.replace("Id = 1\n", "").replace("Id = 2\n", "");
         for text in [
-            FILE.to_lowercase(),
+            SAMPLE_INI.to_lowercase(),
             without_ids.to_lowercase(),
-            FILE.replace('\n', " ; why\n"),
-            FILE.replace('\n', "\t# why\r\n  ; more\r\n  "),
-            FILE.replace('\n', "\r"),
-            FILE.replace("= data", ": \"data\" ; why"),
-            FILE.replace("DataDirectory = data\n", "") + "[DEFAULT]\nDataDirectory = data\n",
+            SAMPLE_INI.replace('\n', " ; why\n"),
+            SAMPLE_INI.replace('\n', "\t# why\r\n  ; more\r\n  "),
+            SAMPLE_INI.replace('\n', "\r"),
+            SAMPLE_INI.replace("= data", ": \"data\" ; why"),
+            SAMPLE_INI.replace("DataDirectory = data\n", "") + "[DEFAULT]\nDataDirectory = data\n",
         ] {
             assert_eq!(read(&text).unwrap(), plain, "{text}");
         }
@@ -235,10 +236,10 @@ mod tests {
             ("a#1", "a#1"),
             ("C:\\data\\", "C:\\data\\"),
         ] {
-            let config = read(&FILE.replace("= data", &format!("= {value}"))).unwrap();
+            let config = read(&SAMPLE_INI.replace("= data", &format!("= {value}"))).unwrap();
             assert_eq!(config.data.to_str(), Some(data));
         }
-        let config = read(&FILE.replace("Debug = True", "password = a #b")).unwrap();
+        let config = read(&SAMPLE_INI.replace("Debug = True", "password = a #b")).unwrap();
         assert_eq!(config.password.as_deref(), Some("a #b"));
         assert!(config.warnings[0].contains("part of the password"));
     }
@@ -246,11 +247,17 @@ mod tests {
     #[test]
     fn ignored_keys_and_sections_get_a_warning() {
         for (text, warning) in [
-            (FILE.replace("Debug", "Secret"), "Secret in [Cluster] is ignored"),
-            (format!("{FILE}Password = x\n"), "Password in [Node.B] is ignored"),
-            (format!("{FILE}[Node.C]\nPort = 1\n"), "[Node.C] is ignored"),
             (
-                format!("Password = x\n{FILE}"),
+                SAMPLE_INI.replace("Debug", "Secret"),
+                "Secret in [Cluster] is ignored",
+            ),
+            (
+                format!("{SAMPLE_INI}Password = x\n"),
+                "Password in [Node.B] is ignored",
+            ),
+            (format!("{SAMPLE_INI}[Node.C]\nPort = 1\n"), "[Node.C] is ignored"),
+            (
+                format!("Password = x\n{SAMPLE_INI}"),
                 "the keys above the first section",
             ),
         ] {
@@ -264,7 +271,7 @@ mod tests {
 
     #[test]
     fn old_ini_file_is_converted_to_config() {
-        let read = read(FILE).unwrap();
+        let read = read(SAMPLE_INI).unwrap();
         assert_eq!(read.nodes.keys().collect::<Vec<_>>(), ["1", "2"]);
         assert_eq!(read.nodes["2"].raft, "127.0.0.1:5002");
         assert_eq!(
@@ -275,8 +282,8 @@ mod tests {
 
     #[test]
     fn old_ini_file_can_have_a_password() {
-        assert_eq!(read(FILE).unwrap().password, None);
-        let with_password = FILE.replace("[Cluster]\n", "[Cluster]\nPassword = x\n");
+        assert_eq!(read(SAMPLE_INI).unwrap().password, None);
+        let with_password = SAMPLE_INI.replace("[Cluster]\n", "[Cluster]\nPassword = x\n");
         assert_eq!(read(&with_password).unwrap().password.as_deref(), Some("x"));
     }
 
@@ -307,7 +314,7 @@ mod tests {
                 "ElectionTimeout needs a number; got \"soon\"",
             ),
         ] {
-            assert_eq!(read(&FILE.replace(from, to)).unwrap_err(), error);
+            assert_eq!(read(&SAMPLE_INI.replace(from, to)).unwrap_err(), error);
         }
     }
 }

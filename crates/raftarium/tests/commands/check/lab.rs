@@ -6,16 +6,16 @@ use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-pub(super) const ELECTIONS: &str = include_str!("elections.go");
-const NETWORK: &str = "package labrpc
+pub(super) const ELECTIONS_SOURCE: &str = include_str!("elections.go");
+const LABRPC_SOURCE: &str = "package labrpc
 type ClientEnd struct{ endname interface{} }
 func (e *ClientEnd) Call(string, interface{}, interface{}) bool { return false }
 ";
-const ENCODING: &str = "package labgob
+const LABGOB_SOURCE: &str = "package labgob
 import \"encoding/gob\"
 var NewEncoder, NewDecoder = gob.NewEncoder, gob.NewDecoder
 ";
-const PERSISTER: &str = "type Persister struct{}
+const PERSISTER_SOURCE: &str = "type Persister struct{}
 func (*Persister) ReadRaftState() []byte { return nil }
 func (*Persister) ReadSnapshot() []byte { return nil }
 func (*Persister) Save(_, snapshot []byte) {
@@ -27,14 +27,17 @@ pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
     let file = |path: &'static str, text: &str| (path, text.to_owned());
     let mut files = vec![
         file("go.mod", "module 6.5840\n\ngo 1.18\n"),
-        file("labrpc/labrpc.go", NETWORK),
-        file("labgob/labgob.go", ENCODING),
+        file("labrpc/labrpc.go", LABRPC_SOURCE),
+        file("labgob/labgob.go", LABGOB_SOURCE),
     ];
     if is_since_2025 {
         let raft = raft.replace("// more imports", "tester \"6.5840/tester1\"");
         files.extend([
             file("raft1/raft.go", &raft.replace("*Persister", "*tester.Persister")),
-            file("tester1/persister.go", &format!("package tester\n{PERSISTER}")),
+            file(
+                "tester1/persister.go",
+                &format!("package tester\n{PERSISTER_SOURCE}"),
+            ),
             // The tester's own files in the package. 2026 has added the second.
             file(
                 "raft1/server.go",
@@ -53,7 +56,7 @@ pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
     } else {
         files.extend([
             file("raft/raft.go", raft),
-            file("raft/persister.go", &format!("package raft\n{PERSISTER}")),
+            file("raft/persister.go", &format!("package raft\n{PERSISTER_SOURCE}")),
         ]);
     }
     let directory = new_directory(name);
@@ -68,7 +71,7 @@ pub(super) fn lab(name: &str, is_since_2025: bool, raft: &str) -> PathBuf {
 #[test]
 #[ignore = "needs Go"]
 fn lab_with_elections_passes_those_and_stays_unchanged() {
-    let directory = lab("lab-2024", false, ELECTIONS);
+    let directory = lab("lab-2024", false, ELECTIONS_SOURCE);
     let before = files(&directory);
     // It has no `GetState`, so that exam is left out.
     let only = "--only one-vote --only majority-wins --only candidate-yields --only get-state --only append";
@@ -86,7 +89,7 @@ fn lab_with_elections_passes_those_and_stays_unchanged() {
 #[test]
 #[ignore = "needs Go"]
 fn bugs_are_named_in_the_layout_of_2025() {
-    let votes_twice = ELECTIONS.replace("r.vote == -1", "true");
+    let votes_twice = ELECTIONS_SOURCE.replace("r.vote == -1", "true");
     let stays_leader = votes_twice.replace(
         "r.see(ballot.Term)",
         "if ballot.Term > r.term { r.term = ballot.Term }",
@@ -103,14 +106,17 @@ fn bugs_are_named_in_the_layout_of_2025() {
 /// A lab that persists counts as finished.
 fn persisting_lab(name: &str, raft: &str) -> PathBuf {
     let directory = lab(name, false, raft);
-    let persister = format!("package raft\n{}", PERSISTER.replace("nil }", "[]byte{1} }"));
+    let persister = format!(
+        "package raft\n{}",
+        PERSISTER_SOURCE.replace("nil }", "[]byte{1} }")
+    );
     std::fs::write(directory.join("src/raft/persister.go"), persister).unwrap();
     directory
 }
 
 /// Returns a Raft whose voters name their choice in the first of these fields. They leave the others empty.
 fn raft_with_voted_for(field: &str, others: &str) -> String {
-    ELECTIONS
+    ELECTIONS_SOURCE
         .replace("VoteGranted bool", &format!("{field} int\n{others}"))
         .replace("*vote = Vote{r.term, isFree", "isGranted := bool(isFree")
         .replace("ballot.Term == r.term}", "ballot.Term == r.term)")
@@ -162,7 +168,7 @@ fn vote_that_names_the_candidate_is_understood() {
 #[test]
 #[ignore = "needs Go"]
 fn lab_that_persists_but_elects_nobody_is_broken() {
-    let directory = persisting_lab("lab-no-leader", &ELECTIONS.replace("r.votes++", ""));
+    let directory = persisting_lab("lab-no-leader", &ELECTIONS_SOURCE.replace("r.votes++", ""));
     let ran = check_in(
         &directory,
         "--json --only majority-wins --only second-win --lab src",
@@ -174,7 +180,11 @@ fn lab_that_persists_but_elects_nobody_is_broken() {
 #[test]
 #[ignore = "needs Go"]
 fn lab_that_cannot_be_built_gets_the_reason() {
-    let directory = lab("lab-typo", false, &ELECTIONS.replace("r.votes++", "r.vots++"));
+    let directory = lab(
+        "lab-typo",
+        false,
+        &ELECTIONS_SOURCE.replace("r.votes++", "r.vots++"),
+    );
     let mut without_go = command("check --lab src");
     without_go.current_dir(&directory).env("PATH", "");
     for (ran, reason) in [
@@ -194,7 +204,7 @@ fn lab_that_cannot_be_built_gets_the_reason() {
 #[ignore = "needs Go"]
 fn lab_of_2020_builds_without_a_module() {
     for prefix in ["../", ""] {
-        let directory = lab("lab-2020", false, &ELECTIONS.replace("6.5840/", prefix));
+        let directory = lab("lab-2020", false, &ELECTIONS_SOURCE.replace("6.5840/", prefix));
         std::fs::remove_file(directory.join("src/go.mod")).unwrap();
         let lab = build(&directory);
         let mut nodes = lab.nodes();
@@ -211,7 +221,7 @@ fn lab_for_a_newer_go_is_told_so() {
     let directory = lab(
         "lab-newer",
         false,
-        &ELECTIONS.replace("// more imports", "_ \"future\""),
+        &ELECTIONS_SOURCE.replace("// more imports", "_ \"future\""),
     );
     std::fs::write(directory.join("src/go.mod"), "module 6.5840\n\ngo 1.999\n").unwrap();
     let mut check = command("check --lab src");
@@ -223,8 +233,8 @@ fn lab_for_a_newer_go_is_told_so() {
 #[test]
 #[ignore = "needs Go"]
 fn lower_case_field_is_named_unless_it_is_harmless() {
-    let lower = ELECTIONS.replace("VoteGranted", "voteGranted");
-    let all_lower = ELECTIONS.replace(
+    let lower = ELECTIONS_SOURCE.replace("VoteGranted", "voteGranted");
+    let all_lower = ELECTIONS_SOURCE.replace(
         "Heartbeat struct{ Term, Leader int }",
         "Heartbeat struct{ term, leader int }",
     );
@@ -239,7 +249,7 @@ fn lower_case_field_is_named_unless_it_is_harmless() {
         assert_eq!((ran.status, ran.err.lines().count()), (Some(2), 1), "{}", ran.err);
         assert!(ran.err.contains(field), "{}", ran.err);
     }
-    let harmless = ELECTIONS
+    let harmless = ELECTIONS_SOURCE
         .replace("Term, Leader int", "Term, Leader, note int")
         .replace("{term, r.me}", "{term, r.me, 1}");
     let ran = check_in(
@@ -262,7 +272,7 @@ fn check_with_extra_field(name: &str, raft: &str, kind: &str, value: &str) -> Co
 #[test]
 #[ignore = "needs Go"]
 fn whatever_gob_carries_arrives_unchanged() {
-    let raft = ELECTIONS
+    let raft = ELECTIONS_SOURCE
         .replace("r.see(ballot.Term)", "r.see(ballot.Term); ballot.Cargo.verify()")
         .replace("var vote Vote", "vote := &Vote{}");
     let ran = check_with_extra_field("lab-cargo", &raft, "Cargo", "pack()");
@@ -272,7 +282,7 @@ fn whatever_gob_carries_arrives_unchanged() {
 #[test]
 #[ignore = "needs Go"]
 fn value_that_the_adapter_would_change_is_blamed_on_the_checker() {
-    let ran = check_with_extra_field("lab-limit", ELECTIONS, "Listed", "7");
+    let ran = check_with_extra_field("lab-limit", ELECTIONS_SOURCE, "Listed", "7");
     assert_eq!((ran.status, ran.err.lines().count()), (Some(2), 1), "{}", ran.err);
     assert!(ran.err.contains("a limit of the checker"), "{}", ran.err);
 }

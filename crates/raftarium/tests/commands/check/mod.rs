@@ -126,7 +126,7 @@ fn report_on_a_lab_has_its_parts_and_its_numbers_of_servers() {
     let directory = lab::lab(
         "lab-parts",
         false,
-        &lab::ELECTIONS.replace("r.vote == -1", "true"),
+        &lab::ELECTIONS_SOURCE.replace("r.vote == -1", "true"),
     );
     let test = "package raft\nfunc TestInitialElection2A(t *testing.T) {}\n";
     std::fs::write(directory.join("src/raft/test_test.go"), test).unwrap();

@@ -12,11 +12,11 @@ fn text(text: &str) -> Value {
 const OTHER: Value = Value::Other(IgnoredAny);
 
 /// Parses a message from JSON.
-fn posted(json: &str) -> Result<HostRequest, Option<&'static str>> {
-    asked(serde_json::from_str(json).unwrap())
+fn parse_json(json: &str) -> Result<HostRequest, Option<&'static str>> {
+    parse_message(serde_json::from_str(json).unwrap())
 }
 
-fn asked(message: Message) -> Result<HostRequest, Option<&'static str>> {
+fn parse_message(message: Message) -> Result<HostRequest, Option<&'static str>> {
     HostRequest::read(message).map_err(|error| error.map(|error| error.code()))
 }
 
@@ -29,7 +29,7 @@ fn seek_to(millis: Value, event: Value) -> Message {
     }
 }
 
-fn serialized(outgoing: &Outgoing) -> serde_json::Map<String, serde_json::Value> {
+fn serialized(outgoing: &OutgoingMessage) -> serde_json::Map<String, serde_json::Value> {
     let json = serde_json::to_value(outgoing).unwrap();
     json.as_object().unwrap().clone()
 }
@@ -47,7 +47,7 @@ fn valid_messages_to_an_embedded_page_are_parsed() {
         ("pause", HostRequest::Pause),
         ("state", HostRequest::State),
     ] {
-        assert_eq!(posted(&format!(r#"{{"raftarium":"{kind}"}}"#)), Ok(request));
+        assert_eq!(parse_json(&format!(r#"{{"raftarium":"{kind}"}}"#)), Ok(request));
     }
     let (fiftieth, twice) = (Speed::parse("1/50").unwrap(), Speed::parse("2").unwrap());
     for (json, request) in [
@@ -73,7 +73,7 @@ fn valid_messages_to_an_embedded_page_are_parsed() {
             HostRequest::Speed(fiftieth),
         ),
     ] {
-        assert_eq!(posted(json), Ok(request), "{json}");
+        assert_eq!(parse_json(json), Ok(request), "{json}");
     }
 }
 
@@ -88,15 +88,15 @@ fn message_to_an_embedded_page_may_contain_a_decimal_speed() {
         ("\"0.5\"", "1/2"),
         ("\" 2.0 \"", "2\u{d7}"),
     ] {
-        let asked = posted(&format!(r#"{{"raftarium":"speed","speed":{json}}}"#));
-        let Ok(HostRequest::Speed(read)) = asked else {
-            panic!("{json}: {asked:?}");
+        let parsed = parse_json(&format!(r#"{{"raftarium":"speed","speed":{json}}}"#));
+        let Ok(HostRequest::Speed(read)) = parsed else {
+            panic!("{json}: {parsed:?}");
         };
         assert_eq!(read.to_string(), speed, "{json}");
     }
     for json in ["0", "0.0005", "10.5", "-0.5", "\"inf\"", "\"NaN\"", "\"1e400\""] {
-        let asked = posted(&format!(r#"{{"raftarium":"speed","speed":{json}}}"#));
-        assert_eq!(asked, Err(Some("bad-speed")), "{json}");
+        let parsed = parse_json(&format!(r#"{{"raftarium":"speed","speed":{json}}}"#));
+        assert_eq!(parsed, Err(Some("bad-speed")), "{json}");
     }
 }
 
@@ -108,11 +108,11 @@ fn invalid_messages_to_an_embedded_page_return_an_error_code() {
         r#"{"raftarium":true}"#,
         r#"{"raftarium":["play"]}"#,
     ] {
-        assert_eq!(posted(json), Err(Some("no-message")), "{json}");
+        assert_eq!(parse_json(json), Err(Some("no-message")), "{json}");
     }
     for kind in ["", "PLAY", "ready", "crash"] {
         assert_eq!(
-            posted(&format!(r#"{{"raftarium":"{kind}"}}"#)),
+            parse_json(&format!(r#"{{"raftarium":"{kind}"}}"#)),
             Err(Some("unknown-message")),
             "{kind}"
         );
@@ -120,12 +120,12 @@ fn invalid_messages_to_an_embedded_page_return_an_error_code() {
     let number = Value::Number;
     for bad in [-1.0, f64::NAN, f64::INFINITY, f64::MAX, 1e300].map(number) {
         assert_eq!(
-            asked(seek_to(bad.clone(), Value::Nothing)),
+            parse_message(seek_to(bad.clone(), Value::Nothing)),
             Err(Some("bad-place")),
             "{bad:?}"
         );
         assert_eq!(
-            asked(seek_to(Value::Nothing, bad.clone())),
+            parse_message(seek_to(Value::Nothing, bad.clone())),
             Err(Some("bad-place")),
             "{bad:?}"
         );
@@ -138,7 +138,11 @@ fn invalid_messages_to_an_embedded_page_return_an_error_code() {
         (OTHER, number(1.0)),
     ] {
         let message = seek_to(millis, event);
-        assert_eq!(asked(message.clone()), Err(Some("bad-place")), "{message:?}");
+        assert_eq!(
+            parse_message(message.clone()),
+            Err(Some("bad-place")),
+            "{message:?}"
+        );
     }
     for speed in [
         Value::Nothing,
@@ -155,18 +159,18 @@ fn invalid_messages_to_an_embedded_page_return_an_error_code() {
             speed: speed.clone(),
             ..Message::default()
         };
-        assert_eq!(asked(message), Err(Some("bad-speed")), "{speed:?}");
+        assert_eq!(parse_message(message), Err(Some("bad-speed")), "{speed:?}");
     }
 }
 
 #[test]
 fn embedded_page_does_not_reply_to_error_messages() {
-    assert_eq!(posted(r#"{"raftarium":"error"}"#), Err(None));
+    assert_eq!(parse_json(r#"{"raftarium":"error"}"#), Err(None));
 }
 
 #[test]
 fn state_message_of_an_embedded_page_contains_time_and_leader() {
-    let fields = serialized(&Outgoing::State(state()));
+    let fields = serialized(&OutgoingMessage::State(state()));
     assert_eq!(fields["raftarium"], "state");
     assert_eq!(fields["playing"], true);
     assert_eq!(fields["millis"], 2_000.0);
@@ -193,9 +197,9 @@ fn embedding_guide_documents_every_message_field_and_error() {
         assert!(error.says().ends_with('.'), "{}", error.says());
     }
     for outgoing in [
-        Outgoing::Ready,
-        Outgoing::State(state()),
-        Outgoing::Error(HostRequestError::NotReady),
+        OutgoingMessage::Ready,
+        OutgoingMessage::State(state()),
+        OutgoingMessage::Error(HostRequestError::NotReady),
     ] {
         for (name, value) in serialized(&outgoing) {
             match value.as_str() {

@@ -27,7 +27,7 @@ pub struct EntryCard {
 pub struct Copy {
     pub name: String,
     /// Text that says whether the node's log contains this entry, another entry or none at that index.
-    pub holds: String,
+    pub presence_text: String,
     /// True if the node stores this entry.
     pub same: bool,
     pub state: String,
@@ -65,7 +65,7 @@ fn copy(cluster: &Cluster, node: NodeId, index: Index, id: Option<LogId>) -> Cop
     let stored = cluster.entry(node, index);
     let same = stored.as_ref().is_some_and(|stored| Some(stored.id) == id);
     let is_compacted = || Observed::node(cluster, node).is_some_and(|node| index <= node.status.base.index);
-    let holds = match &stored {
+    let presence_text = match &stored {
         Some(stored) if same && stored.durable => texts::HOLDS_ON_DISK.into(),
         Some(_) if same => texts::HOLDS_IN_MEMORY.into(),
         Some(stored) => texts::holds_another(stored.id.term.0),
@@ -80,7 +80,7 @@ fn copy(cluster: &Cluster, node: NodeId, index: Index, id: Option<LogId>) -> Cop
     };
     Copy {
         name: node_name(node).to_string(),
-        holds,
+        presence_text,
         same,
         state,
     }
@@ -187,7 +187,7 @@ mod tests {
             .copies
             .iter()
             .find(|copy| copy.name == node_name(away).to_string());
-        assert_eq!(away.map(|copy| copy.holds.as_str()), Some("missing"));
+        assert_eq!(away.map(|copy| copy.presence_text.as_str()), Some("missing"));
         let row = |name: &str| {
             card.rows
                 .iter()

@@ -7,7 +7,7 @@ use raft_sim::{Cluster, LinkSettings, NodeId, Observed};
 pub struct LinkCard {
     pub link: LinkMark,
     /// Settings for messages from `a` to `b`.
-    pub forth: LinkSettings,
+    pub forward: LinkSettings,
     /// Settings for messages from `b` to `a`.
     pub back: LinkSettings,
 }
@@ -15,11 +15,11 @@ pub struct LinkCard {
 /// Returns `None` if one of the nodes is unknown.
 pub(crate) fn link_card(cluster: &Cluster, a: NodeId, b: NodeId) -> Option<LinkCard> {
     let directed_link = |from, to| cluster.links().find(|link| (link.from, link.to) == (from, to));
-    let (forth, back) = (directed_link(a, b)?, directed_link(b, a)?);
-    let link = links([forth, back].into_iter()).pop();
+    let (forward, back) = (directed_link(a, b)?, directed_link(b, a)?);
+    let link = links([forward, back].into_iter()).pop();
     Some(LinkCard {
         link: link.unwrap_or(LinkMark { a, b, cut: Cut::None }),
-        forth: forth.dials,
+        forward: forward.dials,
         back: back.dials,
     })
 }

@@ -19,7 +19,7 @@ const EFFECTS_SHOWN: usize = 6;
 /// Simulated time of the preview: enough for a round trip and the disk writes in between.
 const PREVIEW_DURATION: Micros = Micros::from_millis(120);
 /// Maximum number of journal records to search for the arrival of a message.
-const LOOK_BACK_MAX: usize = 2_000;
+const SEARCHED_RECORDS_MAX: usize = 2_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessageCard {
@@ -90,9 +90,9 @@ pub(crate) fn message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
 }
 
 /// Describes a message that has already arrived. Contains its type and arrival time only if the arrival is
-/// among the latest [`LOOK_BACK_MAX`] journal records.
+/// among the latest [`SEARCHED_RECORDS_MAX`] journal records.
 fn arrived_message_card(cluster: &Cluster, name: MessageId) -> MessageCard {
-    let mut recent = cluster.journal().iter().rev().take(LOOK_BACK_MAX);
+    let mut recent = cluster.journal().iter().rev().take(SEARCHED_RECORDS_MAX);
     let arrival = recent.find_map(|record| match &record.what {
         EventKind::Delivered(packet) | EventKind::Waits(packet) if packet.name == name => {
             Some((record.at, *packet))

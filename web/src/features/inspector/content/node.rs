@@ -19,7 +19,7 @@ pub struct NodeCard {
     pub id: NodeId,
     pub name: String,
     /// Text with the node's role and term. If the node is stopped or paused, the text says so.
-    pub standing: String,
+    pub status_text: String,
     pub running: Running,
     pub settings: NodeSettings,
     pub groups: Vec<Group>,
@@ -71,10 +71,10 @@ pub(crate) fn node_card(cluster: &Cluster, node: &NodeView) -> NodeCard {
     NodeCard {
         id: node.id,
         name: node_name(node.id).to_string(),
-        standing: if is_known {
-            standing(node)
+        status_text: if is_known {
+            status_text(node)
         } else {
-            texts::last_known(&standing(node))
+            texts::last_known(&status_text(node))
         },
         running: node.running,
         settings: NodeSettings::of(cluster, node),
@@ -162,7 +162,7 @@ fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     let (status, at) = (&node.status, node.id);
     let entry_name = |id: LogId| i18n::entry_of_term(id.index.0, id.term.0);
     let mut rows = vec![
-        Row::new(i18n::LAST_ENTRY, entry_name(status.last)).asked(Question::Last(at)),
+        Row::new(i18n::LAST_ENTRY, entry_name(status.last)).asked(Question::LastEntry(at)),
         Row::new(i18n::ON_DISK, status.durable.to_string()).asked(Question::Disk(at)),
         Row::new(i18n::COMMIT_INDEX, commit_index(cluster, node))
             .in_paper("commitIndex")
@@ -176,7 +176,7 @@ fn log(cluster: &Cluster, node: &NodeView) -> Vec<Row> {
     }
     if status.base.index.0 > 0 {
         let first = (status.base.index.0 + 1).to_string();
-        rows.push(Row::new(texts::LOG_BEGINS, first).asked(Question::Base(at)));
+        rows.push(Row::new(texts::LOG_BEGINS, first).asked(Question::LogStart(at)));
     }
     for snapshot in cluster.snapshots().filter(|snapshot| snapshot.to == node.id) {
         rows.push(Row::new(
@@ -286,7 +286,7 @@ fn state_machine(node: &NodeView) -> Vec<Row> {
     value.into_iter().chain(sessions).collect()
 }
 
-fn standing(node: &NodeView) -> String {
+fn status_text(node: &NodeView) -> String {
     match node.running {
         Running::Stopped => i18n::STOPPED.to_owned(),
         Running::Paused => i18n::paused(role(node.status.role)),

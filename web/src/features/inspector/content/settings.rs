@@ -27,7 +27,7 @@ impl NodeSettings {
 }
 
 /// Sets the shortest election timeout and adjusts the longest timeout and the heartbeat to fit.
-pub fn with_shortest(timing: Timing, shortest: Micros) -> Timing {
+pub fn with_min_election_timeout(timing: Timing, shortest: Micros) -> Timing {
     let width = timing
         .election_timeout_max
         .0
@@ -40,7 +40,7 @@ pub fn with_shortest(timing: Timing, shortest: Micros) -> Timing {
 }
 
 /// Sets the longest election timeout, to at least 1 ms more than the shortest one.
-pub fn with_longest(timing: Timing, longest: Micros) -> Timing {
+pub fn with_max_election_timeout(timing: Timing, longest: Micros) -> Timing {
     Timing {
         election_timeout_max: longest.max(Micros(timing.election_timeout_min.0 + 1_000)),
         ..timing
@@ -54,7 +54,7 @@ pub fn with_heartbeat(timing: Timing, interval: Micros) -> Timing {
         ..timing
     };
     if timing.election_timeout_min.0 < interval.0 * 2 {
-        with_shortest(timing, Micros(interval.0 * 2))
+        with_min_election_timeout(timing, Micros(interval.0 * 2))
     } else {
         timing
     }
@@ -72,10 +72,10 @@ mod tests {
         for millis in [2, 10, 49, 50, 150, 299, 300, 1_000, 4_000] {
             let span = Micros::from_millis(millis);
             for timing in [
-                with_shortest(default_timing, span),
-                with_longest(default_timing, span),
+                with_min_election_timeout(default_timing, span),
+                with_max_election_timeout(default_timing, span),
                 with_heartbeat(default_timing, span),
-                with_longest(with_heartbeat(default_timing, span), Micros::from_millis(20)),
+                with_max_election_timeout(with_heartbeat(default_timing, span), Micros::from_millis(20)),
             ] {
                 let node = NodeId(1);
                 assert_eq!(

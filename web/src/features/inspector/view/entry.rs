@@ -19,7 +19,7 @@ pub(crate) fn entry(card: &EntryCard, props: &InspectorProps) -> Html {
                     { for card.copies.iter().map(|copy| html! {
                         <tr key={copy.name.clone()} data-copy={copy.name.clone()} data-same={copy.same.to_string()}>
                             <th scope="row">{ &copy.name }</th>
-                            <td>{ &copy.holds }</td>
+                            <td>{ &copy.presence_text }</td>
                             <td>{ &copy.state }</td>
                         </tr>
                     }) }

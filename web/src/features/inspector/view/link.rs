@@ -25,7 +25,7 @@ pub struct LinkProps {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Direction {
     Both,
-    Forth,
+    Forward,
     Back,
 }
 
@@ -60,7 +60,7 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
             };
             match way {
                 Direction::Both => vec![set(a, b), set(b, a)],
-                Direction::Forth => vec![set(a, b)],
+                Direction::Forward => vec![set(a, b)],
                 Direction::Back => vec![set(b, a)],
             }
         })
@@ -68,7 +68,7 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
     let [first, second] = [node_name(a).to_string(), node_name(b).to_string()];
     let choices = [
         (Direction::Both, "both", texts::BOTH_DIRECTIONS.to_string()),
-        (Direction::Forth, "forth", format!("{first} \u{2192} {second}")),
+        (Direction::Forward, "forth", format!("{first} \u{2192} {second}")),
         (Direction::Back, "back", format!("{second} \u{2192} {first}")),
     ];
     html! {
@@ -97,10 +97,10 @@ pub fn LinkInspector(props: &LinkProps) -> Html {
                     }
                 }) }
             </fieldset>
-            if *way == Direction::Both && card.forth != card.back {
+            if *way == Direction::Both && card.forward != card.back {
                 <p class="quiet" data-differ="">{ texts::DIRECTIONS_DIFFER }</p>
             }
-            <LinkSettingsForm scope="link" settings={if *way == Direction::Back { card.back } else { card.forth }} onchange={set} />
+            <LinkSettingsForm scope="link" settings={if *way == Direction::Back { card.back } else { card.forward }} onchange={set} />
             }
         </>
     }
@@ -116,7 +116,7 @@ pub struct LinkSettingsProps {
 }
 
 /// The highest latency that can be set, in milliseconds.
-const LATENCY_MAX: u32 = 300;
+const LATENCY_MAX_MILLIS: u32 = 300;
 
 /// Sliders for the latency, jitter, loss and duplication of messages, on one link or on all links.
 #[component]
@@ -135,7 +135,7 @@ pub fn LinkSettingsForm(props: &LinkSettingsProps) -> Html {
     };
     html! {
         <div class="dials">
-            <Slider name={latency} label={texts::LINK_LATENCY} unit="ms" value={millis(settings.latency)} max={LATENCY_MAX}
+            <Slider name={latency} label={texts::LINK_LATENCY} unit="ms" value={millis(settings.latency)} max={LATENCY_MAX_MILLIS}
                   onchange={set(|settings, value| {
                       settings.latency = Micros::from_millis(u64::from(value));
                       settings.jitter = settings.jitter.min(settings.latency);

@@ -93,7 +93,7 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
     let id = card.id;
     html! {
         <>
-            <p class="standing">{ ask(texts::ROLE.now(), card.standing.clone(), Question::Role(card.id), &props.onask) }</p>
+            <p class="standing">{ ask(texts::ROLE.now(), card.status_text.clone(), Question::Role(card.id), &props.onask) }</p>
             <div class="actions">
                 { for node_commands(facts).map(button) }
                 { for member_commands(facts).into_iter().map(button) }
@@ -128,11 +128,11 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
             }) }</div>
             if !card.peers.is_empty() {
                 <table class="peers">
-                    <caption>{ texts::OTHERS }</caption>
+                    <caption>{ texts::PEERS_TITLE }</caption>
                     <thead>
                         <tr>
                             <th scope="col"><span class="unseen">{ texts::COPY_NODE }</span></th>
-                            { for texts::OTHERS_COLUMNS.iter().map(|name| html! { <th scope="col">{ *name }</th> }) }
+                            { for texts::PEERS_COLUMNS.iter().map(|name| html! { <th scope="col">{ *name }</th> }) }
                         </tr>
                     </thead>
                     <tbody>
@@ -148,7 +148,7 @@ pub(crate) fn node(card: &NodeCard, props: &InspectorProps) -> Html {
                         }) }
                     </tbody>
                 </table>
-                <p class="quiet">{ texts::OTHERS_LEGEND }</p>
+                <p class="quiet">{ texts::PEERS_LEGEND }</p>
             }
         </>
     }

@@ -1,7 +1,9 @@
 //! Form fields for disk, clock and timeouts, for one node or for all.
 
 use crate::features::inspector::content::NodeSettings;
-use crate::features::inspector::content::settings::{with_heartbeat, with_longest, with_shortest};
+use crate::features::inspector::content::settings::{
+    with_heartbeat, with_max_election_timeout, with_min_election_timeout,
+};
 use crate::features::inspector::texts;
 use crate::features::inspector::view::{act, millis};
 use crate::ui::format::span;
@@ -10,7 +12,7 @@ use raft_sim::{Action, ClockSettings, DiskSettings, Micros, Running, Timing};
 use yew::prelude::*;
 
 /// Longest disk write that can be set, in milliseconds.
-const FLUSH_MAX: u32 = 200;
+const FLUSH_MAX_MILLIS: u32 = 200;
 /// Longest election timeout that can be set, in milliseconds.
 const TIMEOUT_MAX_MILLIS: u32 = 4_000;
 /// Shortest election timeout and heartbeat interval that can be set, in milliseconds. The heartbeat interval is
@@ -48,7 +50,7 @@ pub fn DiskSettingsForm(props: &DiskSettingsProps) -> Html {
     });
     html! {
         <div class="dials">
-            <Slider name={props.names[0]} label={texts::WRITE_TIME} unit="ms" value={millis(settings.flush)} max={FLUSH_MAX}
+            <Slider name={props.names[0]} label={texts::WRITE_TIME} unit="ms" value={millis(settings.flush)} max={FLUSH_MAX_MILLIS}
                   onchange={onflush} />
             <Slider name={props.names[1]} label={texts::WRITE_JITTER} unit="ms" value={millis(settings.jitter)}
                   max={millis(settings.flush)} onchange={onjitter} />
@@ -77,9 +79,9 @@ pub fn TimingSettingsForm(props: &TimingSettingsProps) -> Html {
     html! {
         <div class="dials">
             <Slider name={shortest} label={texts::TIMEOUT_MIN} unit="ms" value={millis(timing.election_timeout_min)}
-                  min={TIMING_MIN_MILLIS} max={TIMEOUT_MAX_MILLIS} onchange={on_change(with_shortest)} />
+                  min={TIMING_MIN_MILLIS} max={TIMEOUT_MAX_MILLIS} onchange={on_change(with_min_election_timeout)} />
             <Slider name={longest} label={texts::TIMEOUT_MAX} unit="ms" value={millis(timing.election_timeout_max)}
-                  min={TIMING_MIN_MILLIS} max={TIMEOUT_MAX_MILLIS} onchange={on_change(with_longest)} />
+                  min={TIMING_MIN_MILLIS} max={TIMEOUT_MAX_MILLIS} onchange={on_change(with_max_election_timeout)} />
             <Slider name={heartbeat} label={texts::HEARTBEAT_INTERVAL} unit="ms" value={millis(timing.heartbeat_interval)}
                   min={TIMING_MIN_MILLIS} max={500} onchange={on_change(with_heartbeat)} />
         </div>

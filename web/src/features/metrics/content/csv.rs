@@ -11,7 +11,7 @@ const HEADER: &str = "what,at_us,value,unit\n";
 pub fn csv<'a>(samples: impl Iterator<Item = &'a Sample>) -> String {
     let mut text = HEADER.to_owned();
     for sample in samples {
-        let (what, unit) = words(sample.kind);
+        let (what, unit) = name_and_unit(sample.kind);
         let _ = write!(text, "{what},{},", sample.at.0);
         let _ = if is_time(sample.kind) {
             write!(text, "{}", sample.value)
@@ -30,7 +30,7 @@ pub const fn is_time(kind: Kind) -> bool {
 }
 
 /// Name of the metric, as in the output of `raftarium measure`, and its unit.
-const fn words(kind: Kind) -> (&'static str, &'static str) {
+const fn name_and_unit(kind: Kind) -> (&'static str, &'static str) {
     match kind {
         Kind::Election => ("election", "us"),
         Kind::Commit => ("commit", "us"),

@@ -55,7 +55,7 @@ fn percentiles_equal_those_of_the_measure_command() {
 
 #[test]
 fn measured_value_appears_only_in_the_chart_of_its_metric() {
-    for (position, kind) in SHOWN.into_iter().enumerate() {
+    for (position, kind) in SHOWN_KINDS.into_iter().enumerate() {
         let metrics = view(kind, &[5]).metrics;
         for (at, metric) in metrics.iter().enumerate() {
             assert_eq!(metric.is_some(), at == position, "{kind:?} at {at}");

@@ -5,7 +5,7 @@ use crate::ui::geometry::{Point, Size};
 use raft_sim::{Instant, Micros};
 
 /// The width of the area on the left for the time labels, in pixels.
-const GUTTER: f64 = 52.0;
+const GUTTER_WIDTH: f64 = 52.0;
 /// The height of the area at the top for the lane names, in pixels.
 const HEADER_HEIGHT: f64 = 24.0;
 /// The height of the area below the current time, in pixels.
@@ -47,11 +47,11 @@ impl Chart {
 
     /// Returns the horizontal centre of a lane.
     pub fn x(&self, lane: usize) -> f64 {
-        GUTTER + (as_f64(lane as u64) + 0.5) * self.lane_width()
+        GUTTER_WIDTH + (as_f64(lane as u64) + 0.5) * self.lane_width()
     }
 
     pub fn lane_width(&self) -> f64 {
-        (self.size.width - GUTTER - 6.0).max(1.0) / as_f64(self.lanes.max(1) as u64)
+        (self.size.width - GUTTER_WIDTH - 6.0).max(1.0) / as_f64(self.lanes.max(1) as u64)
     }
 
     /// Returns the vertical position of an instant.

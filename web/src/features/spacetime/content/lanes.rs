@@ -9,7 +9,7 @@ use raft_sim::{Cluster, Event, EventId, EventKind, Instant, NodeId, Observed, Re
 
 /// The maximum number of records before the window that are searched for the role and the term of a node. The
 /// search is necessary only if the node stopped or restarted after the start of the window.
-const LOOK_BACK_MAX: usize = 4_000;
+const SEARCHED_RECORDS_MAX: usize = 4_000;
 
 /// The state of a node, which determines the line style of its lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -175,12 +175,14 @@ fn state_before<'a>(
             .iter()
             .rev()
             .skip_while(|record| record.id >= first);
-        before.take(LOOK_BACK_MAX).find_map(|record| match &record.what {
-            EventKind::Node(Event::RoleChanged { to, term, .. }) if record.node == Some(node) => {
-                Some((*to, *term))
-            }
-            _ => None,
-        })
+        before
+            .take(SEARCHED_RECORDS_MAX)
+            .find_map(|record| match &record.what {
+                EventKind::Node(Event::RoleChanged { to, term, .. }) if record.node == Some(node) => {
+                    Some((*to, *term))
+                }
+                _ => None,
+            })
     };
     let found = if ended && (role.is_none() || term.is_none()) {
         Some(earlier().unwrap_or((Role::Follower, Term(0))))

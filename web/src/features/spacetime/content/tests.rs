@@ -337,9 +337,9 @@ fn user_actions_appear_only_in_the_time_window_that_contains_them() {
     let event = run.act(Action::Stop { node: NodeId(2) }).unwrap();
     run.advance_to(Instant(800_000));
     let whole = Spacetime::of(run.cluster(), (Instant::ZERO, run.end()));
-    assert_eq!(whole.acts, [(event, Instant(400_000))]);
+    assert_eq!(whole.user_actions, [(event, Instant(400_000))]);
     let after = Spacetime::of(run.cluster(), (Instant(400_001), run.end()));
-    assert!(after.acts.is_empty());
+    assert!(after.user_actions.is_empty());
 }
 
 // ---- arrow keys -------------------------------------------------------------------------------------------

@@ -9,7 +9,7 @@ fn titles(lab: &Lab) -> Vec<String> {
 
 #[test]
 fn story_contains_the_commits_of_commands_from_real_clients() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     let leader = watched.host.leader().unwrap();
     watched.host.write_to(leader, 7);
     watched.host.write_to(NodeId(leader.0 % 3 + 1), 8);
@@ -24,7 +24,7 @@ fn story_contains_the_commits_of_commands_from_real_clients() {
 
 #[test]
 fn identical_commands_of_two_clients_have_separate_lines_in_the_story() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let leader = watched.host.leader().unwrap();
     // The commands stay in flight, because the leader receives nothing.
@@ -40,7 +40,7 @@ fn identical_commands_of_two_clients_have_separate_lines_in_the_story() {
 
 #[test]
 fn story_contains_commits_that_only_followers_have_recorded() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     watched.feed();
     let leader = watched.host.leader().unwrap();
@@ -58,7 +58,7 @@ fn story_contains_commits_that_only_followers_have_recorded() {
 
 #[test]
 fn late_answers_of_a_leader_are_explained_by_its_slow_disk() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let leader = watched.host.leader().unwrap();
     watched.host.slow = Some(leader);
@@ -79,7 +79,7 @@ fn late_answers_of_a_leader_are_explained_by_its_slow_disk() {
 
 #[test]
 fn story_says_why_real_nodes_without_connections_keep_asking_for_votes() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     watched.host.cut = (1..=3).map(NodeId).collect();
     watched.watch_for(2_000);
@@ -93,7 +93,7 @@ fn story_says_why_real_nodes_without_connections_keep_asking_for_votes() {
 
 #[test]
 fn story_has_one_line_for_a_command_that_a_real_client_retries() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let ended = watched.host.leader().unwrap();
     watched.host.nodes.remove(&ended);
@@ -124,7 +124,7 @@ fn story_has_one_line_for_a_command_that_a_real_client_retries() {
 
 #[test]
 fn story_reports_the_crash_and_the_restart_of_a_real_leader() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let ended = watched.host.leader().unwrap();
     watched.host.nodes.remove(&ended);
@@ -147,7 +147,7 @@ fn story_reports_the_crash_and_the_restart_of_a_real_leader() {
 
 #[test]
 fn steps_reported_late_by_a_leader_appear_at_their_original_time() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let leader = watched.host.leader().unwrap();
     watched.contacts.insert(leader, Contact::Silent);
@@ -167,7 +167,7 @@ fn steps_reported_late_by_a_leader_appear_at_their_original_time() {
 
 #[test]
 fn real_cluster_has_the_node_numbers_and_clock_times_of_its_terminal() {
-    let mut watched = Watched::new();
+    let mut watched = LiveFixture::new();
     watched.watch_for(500);
     let leader = watched.host.leader().unwrap();
     watched.host.nodes.remove(&leader);

@@ -12,7 +12,7 @@ use raft_sim::raft::{Configuration, HaltReason, Outcome, RoleReason};
 use raft_sim::{Event, EventKind, Index, Invariant, Micros, NodeId, Record, Role, Term, Violation};
 
 /// The story reports a late answer if a node answers a command at least this long after the commit.
-const LATE: Micros = Micros::from_millis(100);
+const LATE_ANSWER_THRESHOLD: Micros = Micros::from_millis(100);
 
 /// An event that is neither a command, an election nor a user's action.
 #[derive(Clone, Debug)]
@@ -40,7 +40,7 @@ pub(super) enum ClusterEvent {
         over: bool,
     },
     /// A leader sends its snapshot to a follower.
-    Sends {
+    SendsSnapshot {
         from: NodeId,
         to: NodeId,
         /// `Some(true)` once the follower has installed the snapshot. `Some(false)` if the leader or the
@@ -72,7 +72,7 @@ pub(super) enum ClusterEvent {
 }
 
 impl ClusterEvent {
-    pub(super) fn from_record(record: &Record, network: &Network) -> Option<Self> {
+    pub(super) fn topic_of(record: &Record, network: &Network) -> Option<Self> {
         if let EventKind::Broken(first) = &record.what {
             return Some(Self::Broken {
                 invariant: first.invariant(),
@@ -97,7 +97,7 @@ impl ClusterEvent {
                 outcome: Outcome::Applied(entry),
             } => {
                 let waited = network.since_commit(entry.index, record.at)?;
-                return (waited >= LATE).then_some(Self::AnswersLate {
+                return (waited >= LATE_ANSWER_THRESHOLD).then_some(Self::AnswersLate {
                     node,
                     entry: entry.index,
                     waited,
@@ -137,7 +137,7 @@ impl ClusterEvent {
                 upto: last.index,
                 over: false,
             },
-            Event::SnapshotSent { peer, .. } => Self::Sends {
+            Event::SnapshotSent { peer, .. } => Self::SendsSnapshot {
                 from: node,
                 to: *peer,
                 arrived: None,
@@ -178,7 +178,7 @@ impl ClusterEvent {
     pub(super) const fn is_over(&self) -> bool {
         match self {
             Self::Leads { .. } | Self::StepsDown { .. } | Self::Repair { .. } | Self::Other(_) => true,
-            Self::Sends { arrived, .. } => arrived.is_some(),
+            Self::SendsSnapshot { arrived, .. } => arrived.is_some(),
             Self::Members { decided, .. } => decided.is_some(),
             Self::HandsOver { over, .. } | Self::Snapshot { over, .. } | Self::AnswersLate { over, .. } => {
                 *over
@@ -202,16 +202,18 @@ impl ClusterEvent {
                     *over = true;
                 }
             }
-            (Self::Sends { from, to, .. }, EventKind::Node(Event::SnapshotSent { peer, .. }))
+            (Self::SendsSnapshot { from, to, .. }, EventKind::Node(Event::SnapshotSent { peer, .. }))
                 if Some(*from) == record.node && peer == to =>
             {
                 *taken = true;
             }
-            (Self::Sends { to, arrived, .. }, EventKind::Installed { .. }) if Some(*to) == record.node => {
+            (Self::SendsSnapshot { to, arrived, .. }, EventKind::Installed { .. })
+                if Some(*to) == record.node =>
+            {
                 *arrived = Some(true);
                 return Effect::MovesToTop;
             }
-            (Self::Sends { from, to, arrived }, EventKind::Stopped { .. })
+            (Self::SendsSnapshot { from, to, arrived }, EventKind::Stopped { .. })
                 if Some(*from) == record.node || Some(*to) == record.node =>
             {
                 *arrived = Some(false);
@@ -237,7 +239,7 @@ impl ClusterEvent {
                 },
             ) if record.node == Some(*node) => {
                 let waited = network.since_commit(entry.index, record.at);
-                *taken = waited.is_some_and(|waited| waited >= LATE);
+                *taken = waited.is_some_and(|waited| waited >= LATE_ANSWER_THRESHOLD);
                 *over = !*taken;
             }
             (Self::HandsOver { over, .. }, EventKind::Node(Event::RoleChanged { from, to, .. }))
@@ -288,7 +290,7 @@ impl ClusterEvent {
                 why: texts::snapshot_of(*upto),
                 ..content
             },
-            Self::Sends { from, to, arrived } => LineContent {
+            Self::SendsSnapshot { from, to, arrived } => LineContent {
                 subject: names(&[if *arrived == Some(true) { *to } else { *from }]),
                 says: match arrived {
                     None => texts::sends_snapshot(*to),

@@ -23,7 +23,7 @@ pub(super) struct Command {
     /// The latest event in which the request was sent, forwarded or delivered. `None` once the request is in
     /// a leader's log. Needed if followers forward requests, and in the replay of a real cluster, where
     /// requests have no `SubmissionId`.
-    passed_on: Option<EventId>,
+    last_hop_event: Option<EventId>,
     /// The text of the request, in a standard format if it is valid.
     written: String,
     /// The short form that the stage shows: "x=5", "x+2".
@@ -99,7 +99,7 @@ impl Command {
         match action {
             Action::Submit { node, command } => Some(Self {
                 asked: Some(event),
-                passed_on: Some(event),
+                last_hop_event: Some(event),
                 ..Self::new(command, *node)
             }),
             _ => None,
@@ -107,7 +107,7 @@ impl Command {
     }
 
     /// Returns the request in a record. Used if the journal begins after the user's action.
-    pub(super) fn from_record(record: &Record) -> Option<Self> {
+    pub(super) fn topic_of(record: &Record) -> Option<Self> {
         let EventKind::Asked {
             submission,
             node,
@@ -130,7 +130,7 @@ impl Command {
         Self {
             submission: None,
             asked: None,
-            passed_on: None,
+            last_hop_event: None,
             written: ask
                 .as_ref()
                 .map_or_else(|| written.trim().to_owned(), ToString::to_string),
@@ -165,7 +165,7 @@ impl Command {
         {
             // The command is submitted again, because it is not known to be applied.
             *taken = true;
-            (self.asked, self.passed_on, self.node) = (again.asked, again.passed_on, again.node);
+            (self.asked, self.last_hop_event, self.node) = (again.asked, again.last_hop_event, again.node);
             (self.lost, self.is_outcome_unknown, self.entries) = (None, false, Vec::new());
             return Effect::MovesToTop;
         }
@@ -190,7 +190,7 @@ impl Command {
             };
             if own {
                 *taken = true;
-                self.passed_on = None;
+                self.last_hop_event = None;
                 self.asked_leader.retain(|asked| asked != node);
                 self.submission = Some(*submission);
                 self.node = *node;
@@ -261,7 +261,7 @@ impl Command {
 
     /// Follows a request of a real client from node to node. Returns `true` if it has reached a leader's log.
     fn is_passed_on(&mut self, record: &Record) -> bool {
-        let (Some(event), Some(node)) = (self.passed_on, record.node) else {
+        let (Some(event), Some(node)) = (self.last_hop_event, record.node) else {
             return false;
         };
         if !record.causes.as_slice().contains(&event) {
@@ -273,18 +273,18 @@ impl Command {
                 source: AppendSource::Proposal,
                 ..
             }) => {
-                self.passed_on = None;
+                self.last_hop_event = None;
                 self.entries.push(Entry::of(*first, node));
                 return true;
             }
             EventKind::Sent(packet) if packet.kind == PacketKind::Raft(MessageKind::Propose) => {
-                self.passed_on = Some(record.id);
+                self.last_hop_event = Some(record.id);
             }
             EventKind::Sent(packet) if packet.kind == PacketKind::Raft(MessageKind::ReadIndex) => {
-                self.passed_on = None;
+                self.last_hop_event = None;
                 self.asked_leader.push(node);
             }
-            EventKind::Delivered(_) => (self.passed_on, self.node) = (Some(record.id), node),
+            EventKind::Delivered(_) => (self.last_hop_event, self.node) = (Some(record.id), node),
             _ => {}
         }
         false
@@ -303,11 +303,11 @@ impl Command {
             }
             EventKind::PassedOn { to, .. } => {
                 // The event that caused this record also causes the message that forwards the request.
-                self.passed_on = record.causes.as_slice().first().copied();
+                self.last_hop_event = record.causes.as_slice().first().copied();
                 self.answer = Some(Response::Forwarded { from, to: *to });
             }
             EventKind::ReadBegun { .. } => {
-                self.passed_on = record.causes.as_slice().first().copied();
+                self.last_hop_event = record.causes.as_slice().first().copied();
                 self.asked_leader.retain(|node| *node != from);
             }
             EventKind::Accepted { entry, .. } => {
@@ -439,7 +439,9 @@ impl Command {
             _ if !runs => texts::does_not_run(node),
             _ if self.asked_leader.contains(&node) => texts::asks_leader(node, !network.reads_skip_apply),
             (Some(Response::Forwarded { from, to }), _) => texts::forwards(from, to),
-            (Some(Response::Refused { from, leader }), _) if leader == Some(node) => texts::named(from, node),
+            (Some(Response::Refused { from, leader }), _) if leader == Some(node) => {
+                texts::named_leader(from, node)
+            }
             (Some(Response::Refused { from, leader }), _) => texts::refused(from, leader),
             (None, Some(AskReason::NoAnswer)) => texts::NO_ANSWER.into(),
             _ if self.reads && network.leads(node).is_some() && !network.reaches_majority(node) => {

@@ -79,7 +79,7 @@ fn election_start(what: &EventKind) -> Option<(Term, bool, RoleReason)> {
 }
 
 impl Election {
-    pub(super) fn from_record(record: &Record) -> Option<Self> {
+    pub(super) fn topic_of(record: &Record) -> Option<Self> {
         let (term, asks, why) = election_start(&record.what)?;
         Some(Self {
             term,
@@ -113,15 +113,15 @@ impl Election {
             // Each side of a split network has an election of its own.
             let mut others = self.candidates.iter().filter(|one| one.node != node).peekable();
             if others.peek().is_some() && !others.any(|one| network.are_together(one.node, node)) {
-                return self.leaves(node);
+                return self.withdraw_candidate(node);
             }
-            return self.joins(node, term, asks, why, taken);
+            return self.add_candidate(node, term, asks, why, taken);
         }
         match &record.what {
             EventKind::Stopped { .. }
             | EventKind::Node(Event::RoleChanged {
                 to: Role::Follower, ..
-            }) => self.leaves(node),
+            }) => self.withdraw_candidate(node),
             EventKind::Node(Event::VoteCounted {
                 from,
                 granted: true,
@@ -202,7 +202,14 @@ impl Election {
         }
     }
 
-    fn joins(&mut self, node: NodeId, term: Term, asks: bool, why: RoleReason, taken: &mut bool) -> Effect {
+    fn add_candidate(
+        &mut self,
+        node: NodeId,
+        term: Term,
+        asks: bool,
+        why: RoleReason,
+        taken: &mut bool,
+    ) -> Effect {
         let alone = self.candidates.iter().all(|one| one.node == node || !one.runs);
         let member = self.candidates.iter().any(|one| one.node == node);
         // A candidate in the same term joins this line, unless the line is about another node that keeps
@@ -217,7 +224,7 @@ impl Election {
                 self.end = Some(End::Failed);
                 return Effect::MovesToTop;
             }
-            return self.leaves(node);
+            return self.withdraw_candidate(node);
         }
         *taken = true;
         self.term = term;
@@ -237,7 +244,7 @@ impl Election {
     }
 
     /// Withdraws a candidate. If no other is left, the election has failed.
-    fn leaves(&mut self, node: NodeId) -> Effect {
+    fn withdraw_candidate(&mut self, node: NodeId) -> Effect {
         let Some(candidate) = self.candidate(node).filter(|candidate| candidate.runs) else {
             return Effect::StaysInPlace;
         };
@@ -389,7 +396,7 @@ impl Election {
                 why: format!(
                     "{}. {}",
                     texts::split_votes(&votes, self.needed(network)),
-                    texts::TOO_CLOSE
+                    texts::TIMERS_TOO_CLOSE
                 ),
                 ..content
             };

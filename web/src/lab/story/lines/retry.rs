@@ -4,7 +4,7 @@ mod texts;
 
 use super::command::{Entry, texts::command};
 use super::network::Network;
-use super::{Line, LineContent, OPEN_MAX};
+use super::{Line, LineContent, OPEN_LINES_MAX};
 use raft_sim::kv::ClientRequest;
 use raft_sim::{AskReason, EventId, EventKind, Index, NodeId, PacketKind, Record, SubmissionId};
 use std::collections::BTreeMap;
@@ -79,7 +79,7 @@ impl Retries {
             is_retried: false,
             is_answered: false,
         });
-        if self.0.len() > OPEN_MAX {
+        if self.0.len() > OPEN_LINES_MAX {
             self.0.pop_first();
         }
     }

@@ -63,7 +63,8 @@ fn commit_fills_the_last_dot_and_closes_the_entry_in_every_row_at_once() {
         .collect();
     dots.dedup();
     assert_eq!(dots, [0, 1, 2, 3]);
-    let knows = |table: &&Table| cell(table, leader, 2).is_some_and(|cell| cell.status == Status::Known);
+    let knows =
+        |table: &&Table| cell(table, leader, 2).is_some_and(|cell| cell.status == Status::KnownCommitted);
     let commit = record_tables.iter().find(knows).unwrap();
     assert_eq!(commit.count.as_ref().unwrap().text, "committed");
     let followers = cluster.node_ids().filter(|node| *node != leader);
@@ -206,7 +207,7 @@ fn committed_entry_hovers_if_the_disk_only_claims_to_have_it() {
         let unflushed: Vec<_> = cells.iter().map(|cell| cell.unflushed).collect();
         assert_eq!(unflushed, [false, false, true], "{}", head.name);
     }
-    assert_eq!(cell(&table, NodeId(1), 3).unwrap().status, Status::Known);
+    assert_eq!(cell(&table, NodeId(1), 3).unwrap().status, Status::KnownCommitted);
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Runs the waiting jobs of several clients on one view, so that they share a commit. This part needs no I/O.
 
 use crate::kv::{Bytes, Reply, View};
-use crate::server::redis::scripts::budget::{Budget, Failure, Limits, SHORT_TIME, timeout_message};
-use crate::server::redis::scripts::job::{Context, Done, Job};
+use crate::server::redis::scripts::budget::{Budget, Failure, Limits, SHORT_TIME_MAX, timeout_message};
+use crate::server::redis::scripts::job::{Context, Job, JobResult};
 use crate::server::turns::{Keys, TurnId};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 /// The size of a log entry, less room for its header.
 const TRANSACTION_BYTES_MAX: usize = (16 << 20) - 1_024;
-/// A batch takes no further job once its changes and replies have this size, or after `SHORT_TIME`.
+/// A batch takes no further job once its changes and replies have this size, or after `SHORT_TIME_MAX`.
 const BYTES_MAX: usize = 1 << 20;
 /// Stands for all keys in the turns of scripts that search.
 const SEARCH_KEY: &[u8] = b"*";
@@ -39,7 +39,7 @@ pub(super) struct Batch {
 #[derive(Default)]
 pub(super) struct Outcome {
     /// The results of its first jobs. They count once the transaction has run.
-    pub(super) done: Vec<Done>,
+    pub(super) done: Vec<JobResult>,
     pub(super) has_changes: bool,
     /// Why the next job has not run.
     pub(super) stop_reason: Option<StopReason>,
@@ -86,7 +86,7 @@ impl Batch {
             for job in &**jobs {
                 match self.run_job(job, &view, &mut outcome) {
                     Ok(done) => {
-                        if let Done::Ran(replies) = &done {
+                        if let JobResult::Ran(replies) = &done {
                             reply_bytes += replies.len();
                         }
                         outcome.done.push(done);
@@ -94,7 +94,7 @@ impl Batch {
                     Err(stop_reason) => outcome.stop_reason = Some(stop_reason),
                 }
                 is_full = reply_bytes + view.borrow().written_bytes() >= BYTES_MAX
-                    || started.elapsed() >= SHORT_TIME;
+                    || started.elapsed() >= SHORT_TIME_MAX;
                 if is_full || outcome.stop_reason.is_some() {
                     break;
                 }
@@ -120,7 +120,7 @@ impl Batch {
         job: &Job,
         view: &Rc<RefCell<View>>,
         outcome: &mut Outcome,
-    ) -> Result<Done, StopReason> {
+    ) -> Result<JobResult, StopReason> {
         let budget = Budget::new(self.limits, self.is_late.clone());
         let result = job.run(&Context::new(view, budget, self.ahead));
         let mut view = view.borrow_mut();
@@ -136,7 +136,7 @@ impl Batch {
         };
         let dropped = match result {
             Err(Failure::NeedsLongBudget) => Err(StopReason::NeedsLongBudget),
-            Err(Failure::Exceeded(text) | Failure::Error(text)) => Ok(Done::Refused(Reply::Error(text))),
+            Err(Failure::Exceeded(text) | Failure::Error(text)) => Ok(JobResult::Refused(Reply::Error(text))),
             // Without a transaction there is no conflict.
             Ok(_) if (view.has_changes() || view.job_has_changes()) && is_reserved() => {
                 Err(StopReason::NeedsTurn)

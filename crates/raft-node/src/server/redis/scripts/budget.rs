@@ -10,14 +10,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
-pub(super) const SHORT_TIME: Duration = Duration::from_millis(5);
+pub(super) const SHORT_TIME_MAX: Duration = Duration::from_millis(5);
 /// Each iteration of a loop and each call is a step. The simulation's clock stands still while a script runs.
-const SHORT_STEPS: u32 = 10_000;
-/// If this many steps take longer than `SHORT_TIME`, the likely cause is a busy machine.
+const SHORT_STEPS_MAX: u32 = 10_000;
+/// If this many steps take longer than `SHORT_TIME_MAX`, the likely cause is a busy machine.
 const UNTIMED_STEPS: u32 = 32;
 /// A long script's time is counted in ticks. A frozen process, as in a paused virtual machine, loses only one.
 const TICK: Duration = Duration::from_millis(50);
-const LONG_TICKS: u32 = 10;
+const LONG_TIMEOUT_TICKS: u32 = 10;
 
 #[derive(Clone, Copy)]
 pub(super) struct Limits {
@@ -31,7 +31,7 @@ pub(super) struct Limits {
     pub(super) code_bytes: usize,
 }
 
-pub(super) const SHORT: Limits = Limits {
+pub(super) const SHORT_LIMITS: Limits = Limits {
     is_short: true,
     memory_bytes: 1 << 20,
     reply_bytes: SMALL_REPLY_BYTES,
@@ -39,7 +39,7 @@ pub(super) const SHORT: Limits = Limits {
     code_bytes: 8 << 10,
 };
 
-pub(super) const LONG: Limits = Limits {
+pub(super) const LONG_LIMITS: Limits = Limits {
     is_short: false,
     memory_bytes: 64 << 20,
     reply_bytes: 32 << 20,
@@ -90,7 +90,7 @@ impl Budget {
         let steps = self.steps.get().saturating_add(1);
         self.steps.set(steps);
         let is_late = if self.limits.is_short {
-            steps > SHORT_STEPS || steps > UNTIMED_STEPS && self.started.elapsed() > SHORT_TIME
+            steps > SHORT_STEPS_MAX || steps > UNTIMED_STEPS && self.started.elapsed() > SHORT_TIME_MAX
         } else {
             self.is_late.load(Ordering::Relaxed)
         };
@@ -115,10 +115,13 @@ impl Budget {
                 "ERR the script's pattern has a character class that is too long for a text of this size"
                     .to_owned()
             }
-            Some(Limit::Memory) => format!("ERR the script needs more than {} MiB", LONG.memory_bytes >> 20),
+            Some(Limit::Memory) => format!(
+                "ERR the script needs more than {} MiB",
+                LONG_LIMITS.memory_bytes >> 20
+            ),
             Some(Limit::Reply) => format!(
                 "ERR the script's reply would exceed {} MiB",
-                LONG.reply_bytes >> 20
+                LONG_LIMITS.reply_bytes >> 20
             ),
         };
         Err(Failure::Exceeded(text))
@@ -134,8 +137,8 @@ pub(super) struct Timer {
 impl Timer {
     /// Waits for the script. Returns `None` if it does not end soon after its time, because its client need not wait.
     pub(super) async fn wait<T>(self, mut script: impl Future<Output = T> + Unpin) -> Option<T> {
-        for ticks in 0..LONG_TICKS * 3 / 2 {
-            self.is_late.store(ticks >= LONG_TICKS, Ordering::Relaxed);
+        for ticks in 0..LONG_TIMEOUT_TICKS * 3 / 2 {
+            self.is_late.store(ticks >= LONG_TIMEOUT_TICKS, Ordering::Relaxed);
             if let Ok(outcome) = timeout(TICK, &mut script).await {
                 return Some(outcome);
             }
@@ -153,6 +156,6 @@ impl Drop for Timer {
 pub(super) fn timeout_message() -> String {
     format!(
         "ERR the script ran for more than {} ms",
-        (TICK * LONG_TICKS).as_millis()
+        (TICK * LONG_TIMEOUT_TICKS).as_millis()
     )
 }

@@ -6,7 +6,7 @@ use crate::server::turns::Keys;
 use std::sync::{Arc, Weak};
 use tokio::sync::mpsc::UnboundedSender;
 
-pub(super) const QUEUES: usize = 8;
+pub(super) const CONTENDED_QUEUE_COUNT: usize = 8;
 
 /// The queues, of which the last has been idle most recently. Each has the keys of its clients.
 pub(super) struct Contended(Vec<(UnboundedSender<Client>, Vec<Weak<Keys>>)>);
@@ -32,7 +32,7 @@ impl Contended {
             self.0[idle..].rotate_left(1);
         }
         // If none is idle, the last one is the least likely to be held up.
-        let (queue, clients) = &mut self.0[same.unwrap_or(QUEUES - 1)];
+        let (queue, clients) = &mut self.0[same.unwrap_or(CONTENDED_QUEUE_COUNT - 1)];
         clients.push(Arc::downgrade(&keys));
         let _ = queue.send(client);
     }

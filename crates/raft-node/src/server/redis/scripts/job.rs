@@ -32,7 +32,7 @@ pub(in crate::server::redis) struct Call {
 }
 
 /// The result of a job.
-pub(in crate::server::redis) enum Done {
+pub(in crate::server::redis) enum JobResult {
     /// The replies of its steps.
     Ran(Buffer),
     /// It has had no effect. [`Reply::Nothing`] means that a watched key has changed.
@@ -112,10 +112,10 @@ impl Job {
     }
 
     /// The caller then keeps or drops the job in the view.
-    pub(super) fn run(&self, context: &Rc<Context>) -> Result<Done, Failure> {
+    pub(super) fn run(&self, context: &Rc<Context>) -> Result<JobResult, Failure> {
         let is_unchanged = |(key, version): &(Vec<u8>, u64)| context.view.borrow().watch(key, *version);
         if !self.watched.iter().all(is_unchanged) {
-            return Ok(Done::Refused(Reply::Nothing));
+            return Ok(JobResult::Refused(Reply::Nothing));
         }
         let mut out = Buffer::default();
         for step in &self.steps {
@@ -135,6 +135,6 @@ impl Job {
             let budget = &context.budget;
             budget.check(out.len() <= budget.limits.reply_bytes, Limit::Reply)?;
         }
-        Ok(Done::Ran(out))
+        Ok(JobResult::Ran(out))
     }
 }

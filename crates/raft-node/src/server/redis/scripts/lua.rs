@@ -16,7 +16,7 @@ use std::sync::{Arc, LazyLock};
 /// The error that a script gets when an allocation fails.
 const NO_MEMORY: &str = "not enough memory";
 /// Above this number of loaded scripts, a shared interpreter drops them all.
-const LOADED_MAX: usize = 256;
+const LOADED_SCRIPTS_MAX: usize = 256;
 /// Above this size, a shared interpreter is replaced.
 const SHARED_BYTES_MAX: usize = 16 << 20;
 
@@ -98,7 +98,7 @@ impl Interpreter {
         let (lua, limits) = (&self.lua, context.budget.limits);
         let address = call.code.as_ptr().addr();
         if !self.loaded.contains_key(&address) {
-            if self.loaded.len() >= LOADED_MAX {
+            if self.loaded.len() >= LOADED_SCRIPTS_MAX {
                 self.loaded.clear();
             }
             let script = load(lua, &call.code, "=user_script")?;

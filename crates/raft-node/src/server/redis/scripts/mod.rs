@@ -34,12 +34,12 @@ mod lua {
     }
 }
 
-pub(super) use job::{Done, Job, Step};
+pub(super) use job::{Job, JobResult, Step};
 
 use crate::RequestError;
 use crate::kv::{Reply, is_one_of};
 use crate::server::redis::scripts::cache::Cache;
-use crate::server::redis::scripts::contended::{Contended, QUEUES};
+use crate::server::redis::scripts::contended::{CONTENDED_QUEUE_COUNT, Contended};
 use crate::server::redis::scripts::job::Call;
 use crate::server::redis::scripts::queue::{Answer, Client, Kind, Queue};
 use crate::server::redis::scripts::threads::Threads;
@@ -78,7 +78,7 @@ impl Scripts {
             queues.spawn(Queue::new(kind, requests.clone(), threads.clone()).serve(receiver));
             sender
         };
-        let contended = Contended::new((0..QUEUES).map(|_| start(Kind::Contended)));
+        let contended = Contended::new((0..CONTENDED_QUEUE_COUNT).map(|_| start(Kind::Contended)));
         Self {
             cache: Cache::default(),
             requests: requests.clone(),

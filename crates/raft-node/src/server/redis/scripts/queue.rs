@@ -6,10 +6,10 @@
 use crate::RequestError;
 use crate::kv::{KeyValue, Reply, Request, View};
 use crate::server::redis::scripts::batch::{Attempt, Batch, Changes, Jobs, Outcome, StopReason};
-use crate::server::redis::scripts::budget::{LONG, SHORT, Timer};
+use crate::server::redis::scripts::budget::{LONG_LIMITS, SHORT_LIMITS, Timer};
 use crate::server::redis::scripts::contended::Contended;
-use crate::server::redis::scripts::job::Done;
-use crate::server::redis::scripts::threads::{NO_TURN, Threads};
+use crate::server::redis::scripts::job::JobResult;
+use crate::server::redis::scripts::threads::{TURN_TIMEOUT_ERROR, Threads};
 use crate::server::requests::Requests;
 use crate::server::turns::{Keys, TurnId};
 use std::collections::VecDeque;
@@ -28,7 +28,7 @@ const RETRY_DELAY: Duration = Duration::from_millis(5);
 const KEYS_MAX: usize = 4_096;
 
 /// The results of a client's first jobs. None at all if the first needs the long budget. An error is for all its jobs.
-pub(super) type Answer = Result<Vec<Done>, RequestError>;
+pub(super) type Answer = Result<Vec<JobResult>, RequestError>;
 
 /// A connection that waits for its jobs.
 pub(super) struct Client {
@@ -98,7 +98,7 @@ pub(super) enum Kind {
 
 /// What the next attempt is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Next {
+enum NextAttempt {
     /// Clients that have arrived meanwhile join the attempt.
     FirstAttempt,
     /// The attempt is repeated without them, so that they cannot make it fail again and again.
@@ -113,7 +113,7 @@ pub(super) struct Queue {
     threads: Arc<Threads>,
     arriving: Option<UnboundedReceiver<Client>>,
     clients: VecDeque<Client>,
-    next: Next,
+    next: NextAttempt,
     turn: Option<Turn>,
     committed: Option<Instant>,
     is_costly: bool,
@@ -129,7 +129,7 @@ impl Queue {
             threads,
             arriving: None,
             clients: VecDeque::new(),
-            next: Next::FirstAttempt,
+            next: NextAttempt::FirstAttempt,
             turn: None,
             committed: None,
             is_costly: false,
@@ -157,15 +157,15 @@ impl Queue {
                     Some(Stop::Failed(error)) => client.answer(Err(error.clone())),
                     _ if client.arrived.elapsed() < self.requests.limit() => self.clients.push_back(client),
                     Some(Stop::NoLeader) => client.answer(Err(RequestError::NoLeader)),
-                    None => client.answer(Err(NO_TURN)),
+                    None => client.answer(Err(TURN_TIMEOUT_ERROR)),
                 }
             }
         }
-        (self.next, self.turn) = (Next::FirstAttempt, None);
+        (self.next, self.turn) = (NextAttempt::FirstAttempt, None);
     }
 
     fn admit(&mut self) {
-        if let (Some(arriving), Next::FirstAttempt) = (&mut self.arriving, self.next) {
+        if let (Some(arriving), NextAttempt::FirstAttempt) = (&mut self.arriving, self.next) {
             self.clients
                 .extend(std::iter::from_fn(|| arriving.try_recv().ok()));
         }
@@ -195,13 +195,13 @@ impl Queue {
         }
         let thread = self.threads.reserve(self.is_long(), limit / 2).await?;
         let timer = Timer::default();
-        let is_local =
-            self.next != Next::AfterTick && self.committed.is_some_and(|at| at.elapsed() < RECENT_COMMIT_AGE);
+        let is_local = self.next != NextAttempt::AfterTick
+            && self.committed.is_some_and(|at| at.elapsed() < RECENT_COMMIT_AGE);
         let view = timeout(time_left(), self.view(is_local, &timer)).await;
         let view = view.map_err(|_| Stop::NoLeader)??;
         let batch = Batch {
             clients: self.clients.iter().map(|client| client.jobs.clone()).collect(),
-            limits: if self.is_long() { LONG } else { SHORT },
+            limits: if self.is_long() { LONG_LIMITS } else { SHORT_LIMITS },
             is_late: timer.is_late.clone(),
             ahead: self.requests.node().clock().log_ahead(),
             turn: self.turn.as_ref().map(|turn| turn.id),
@@ -243,7 +243,7 @@ impl Queue {
 
     async fn view(&self, is_local: bool, timer: &Timer) -> Result<View, RequestError> {
         let (clock, is_late) = (self.requests.node().clock().clone(), timer.is_late.clone());
-        let uses_clock = self.next != Next::AfterTick;
+        let uses_clock = self.next != NextAttempt::AfterTick;
         if !uses_clock {
             self.requests.tick(Instant::now()).await?;
         }
@@ -260,15 +260,18 @@ impl Queue {
 
     async fn finish(&mut self, mut attempt: Attempt, is_local: bool) {
         let ran = self.take_clients(take(&mut attempt.outcomes));
-        (self.next, self.committed) = (Next::FirstAttempt, self.committed.filter(|_| ran.is_empty()));
+        (self.next, self.committed) = (
+            NextAttempt::FirstAttempt,
+            self.committed.filter(|_| ran.is_empty()),
+        );
         let reply = match take(&mut attempt.changes) {
             _ if ran.is_empty() => {
                 self.turn = None;
                 return;
             }
-            _ if attempt.is_overdue => return self.retry(ran, Next::AfterTick),
+            _ if attempt.is_overdue => return self.retry(ran, NextAttempt::AfterTick),
             // No transaction checks that the view was current.
-            Changes::None if is_local => return self.retry(ran, Next::Retry),
+            Changes::None if is_local => return self.retry(ran, NextAttempt::Retry),
             Changes::None => Ok(Reply::List(Vec::new())),
             Changes::Refused(reply) => Ok(reply),
             Changes::Transaction {
@@ -285,7 +288,7 @@ impl Queue {
             // The error may be the fault of only one job, so each runs again alone.
             Ok(error) => ran.into_iter().for_each(|(client, _)| {
                 client.answer(Ok(Vec::from_iter(
-                    self.is_long().then(|| Done::Refused(error.clone())),
+                    self.is_long().then(|| JobResult::Refused(error.clone())),
                 )));
             }),
             Err(error) => {
@@ -295,7 +298,7 @@ impl Queue {
                 failed
                     .into_iter()
                     .for_each(|(client, _)| client.answer(Err(error.clone())));
-                self.retry(again, Next::FirstAttempt);
+                self.retry(again, NextAttempt::FirstAttempt);
                 sleep(RETRY_DELAY).await;
             }
         }
@@ -354,7 +357,7 @@ impl Queue {
         // Against expiry, a smaller transaction helps and a turn does not.
         if has_expired && (1..self.keys_max).contains(&(attempt.key_count / 2)) {
             self.keys_max = attempt.key_count / 2;
-            return self.retry(ran, Next::Retry);
+            return self.retry(ran, NextAttempt::Retry);
         }
         ran.iter_mut()
             .for_each(|(client, outcome)| client.add_keys(outcome));
@@ -364,11 +367,11 @@ impl Queue {
             .filter_map(|(client, outcome)| Some((self.queue_for_turn(client)?, outcome)))
             .collect();
         if !staying.is_empty() {
-            self.retry(staying, Next::Retry);
+            self.retry(staying, NextAttempt::Retry);
         }
     }
 
-    fn retry(&mut self, ran: Vec<(Client, Outcome)>, next: Next) {
+    fn retry(&mut self, ran: Vec<(Client, Outcome)>, next: NextAttempt) {
         self.next = next;
         (ran.into_iter().rev()).for_each(|(client, _)| self.clients.push_front(client));
     }

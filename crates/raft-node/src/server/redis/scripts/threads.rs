@@ -4,7 +4,7 @@ use crate::RequestError;
 use crate::kv::{Reply, View};
 use crate::server::redis::scripts::batch::{Attempt, Batch, Outcome};
 use crate::server::redis::scripts::budget::{Timer, timeout_message};
-use crate::server::redis::scripts::job::Done;
+use crate::server::redis::scripts::job::JobResult;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -12,14 +12,14 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 /// The number of long scripts that run at the same time.
-const LONG_MAX: usize = 2;
+const LONG_SCRIPTS_MAX: usize = 2;
 /// The same, with those that are over their time and have not stopped yet.
 const THREADS_MAX: usize = 8;
 /// The number of long scripts that have a turn or have asked for one.
 const LONG_TURNS_MAX: usize = 4;
 
 /// The error of a job that has waited for too long.
-pub(super) const NO_TURN: RequestError = RequestError::Busy { waiting: 1 };
+pub(super) const TURN_TIMEOUT_ERROR: RequestError = RequestError::Busy { waiting: 1 };
 
 pub(super) struct Threads {
     /// The simulation has only one thread.
@@ -41,7 +41,7 @@ impl Threads {
         let semaphore = |permits| Arc::new(Semaphore::new(permits));
         Self {
             is_simulated,
-            long: semaphore(LONG_MAX),
+            long: semaphore(LONG_SCRIPTS_MAX),
             all: semaphore(THREADS_MAX),
             long_turns: semaphore(LONG_TURNS_MAX),
         }
@@ -63,7 +63,11 @@ impl Threads {
             let long = self.long.clone().acquire_owned().await.ok()?;
             Some(Thread::Long(long, self.all.clone().acquire_owned().await.ok()?))
         };
-        timeout(limit, both).await.ok().flatten().ok_or(NO_TURN)
+        timeout(limit, both)
+            .await
+            .ok()
+            .flatten()
+            .ok_or(TURN_TIMEOUT_ERROR)
     }
 }
 
@@ -82,7 +86,7 @@ impl Thread {
         }
         log::warn!("a script is over its time, and keeps a thread busy until its next loop or call");
         let outcome = Outcome {
-            done: vec![Done::Refused(Reply::Error(timeout_message()))],
+            done: vec![JobResult::Refused(Reply::Error(timeout_message()))],
             ..Outcome::default()
         };
         Ok(Attempt {

@@ -71,7 +71,7 @@ pub(super) fn stale_vote(run: &mut FaultRun, participants: &Participants) -> Vec
             by,
         },
         ScenarioStep::Do(Action::TimeOut { node: one }),
-        ScenarioStep::Await(Trigger::GrantedBy(late), Micros::from_millis(120)),
+        ScenarioStep::Await(Trigger::VoteSentBy(late), Micros::from_millis(120)),
     ]);
     // Cut the candidate's links to its voters, and reconnect the previous leader. The previous leader then
     // learns from the voters that its term is over. The delayed vote stays in flight.
@@ -123,7 +123,7 @@ pub(super) fn vote_request_before_flush(
     }
     steps.extend([
         ScenarioStep::Do(Action::TimeOut { node: one }),
-        ScenarioStep::Await(Trigger::GrantedBy(voter), Micros::from_millis(60)),
+        ScenarioStep::Await(Trigger::VoteSentBy(voter), Micros::from_millis(60)),
         ScenarioStep::Do(Action::Stop { node: one }),
         ScenarioStep::Do(Action::UnstallDisk { node: one }),
         ScenarioStep::Do(Action::Restart { node: one }),

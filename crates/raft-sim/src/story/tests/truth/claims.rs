@@ -4,7 +4,7 @@ mod around;
 mod elections;
 mod logs;
 
-use super::Scene;
+use super::EventContext;
 use crate::action::{Action, Running};
 use crate::cluster::journal::{EventKind, LossReason, PacketKind};
 use crate::cluster::view::{EntryText, Observed};
@@ -17,7 +17,7 @@ use raft::{
 
 /// Function that checks whether a claim is true. It returns `None` if something that the claim mentions does
 /// not exist.
-type Check = fn(&Scene<'_>, &Args<'_>) -> Option<bool>;
+type Check = fn(&EventContext<'_>, &Args<'_>) -> Option<bool>;
 
 /// Values of the placeholders in a claim.
 pub(super) struct Args<'a>(Vec<&'a str>);
@@ -76,19 +76,19 @@ impl<'a> Args<'a> {
 
 /// Checks a claim that explains a vote or its refusal by comparing two logs. `names` contains the candidate
 /// and the voter, if the claim names them.
-fn compared(
-    scene: &Scene<'_>,
+fn check_log_comparison(
+    context: &EventContext<'_>,
     names: Option<(NodeId, NodeId)>,
     theirs: LogId,
     ours: LogId,
     verdict: &str,
 ) -> Option<bool> {
-    let (candidate, granted) = match event(scene)? {
+    let (candidate, granted) = match event(context)? {
         Event::VoteGranted { candidate, .. } => (*candidate, true),
         Event::VoteRefused { candidate, .. } => (*candidate, false),
         _ => return None,
     };
-    let (_, message) = scene.message_of(candidate)?;
+    let (_, message) = context.message_of(candidate)?;
     let (Message::PreVote { last } | Message::RequestVote { last, .. }) = message else {
         return Some(false);
     };
@@ -101,69 +101,69 @@ fn compared(
         "agree" => !is_correct && !granted,
         _ => false,
     };
-    let is_named = names.is_none_or(|names| names == (candidate, scene.who()));
-    Some(is_true && is_named && *last == theirs && scene.before()?.log().last() == ours)
+    let is_named = names.is_none_or(|names| names == (candidate, context.who()));
+    Some(is_true && is_named && *last == theirs && context.before()?.log().last() == ours)
 }
 
 /// Returns `true` if the node received a message from this leader.
-fn heard_as_leader(scene: &Scene<'_>, leader: NodeId) -> Option<bool> {
+fn heard_as_leader(context: &EventContext<'_>, leader: NodeId) -> Option<bool> {
     // `None` means that the message is not one of the core's Raft messages. Of these other messages, only a
     // part of a snapshot comes from a leader.
-    if let Some((packet, None)) = scene.received {
+    if let Some((packet, None)) = context.received {
         return Some(packet.kind == PacketKind::Chunk && packet.name.from.node() == Some(leader));
     }
-    let (term, message) = scene.message_of(leader)?;
+    let (term, message) = context.message_of(leader)?;
     let kinds = [
         MessageKind::AppendEntries,
         MessageKind::Heartbeat,
         MessageKind::InstallSnapshot,
     ];
-    Some(kinds.contains(&message.kind()) && scene.past.led.contains(&(leader, term)))
+    Some(kinds.contains(&message.kind()) && context.past.led.contains(&(leader, term)))
 }
 
 /// Returns `true` if an action that `predicate` accepts was performed shortly before the event.
-fn follows_action(scene: &Scene<'_>, predicate: fn(&Action) -> bool) -> bool {
-    let records = scene
+fn follows_action(context: &EventContext<'_>, predicate: fn(&Action) -> bool) -> bool {
+    let records = context
         .cluster
         .journal()
-        .since(crate::EventId(scene.record.id.0.saturating_sub(2_000)));
+        .since(crate::EventId(context.record.id.0.saturating_sub(2_000)));
     records
-        .take_while(|record| record.id <= scene.record.id)
+        .take_while(|record| record.id <= context.record.id)
         .any(|record| matches!(&record.what, EventKind::Acted(action) if predicate(action)))
 }
 
-fn event<'a>(scene: &Scene<'a>) -> Option<&'a Event> {
-    match &scene.record.what {
+fn event<'a>(context: &EventContext<'a>) -> Option<&'a Event> {
+    match &context.record.what {
         EventKind::Node(event) => Some(event),
         _ => None,
     }
 }
 
 /// Returns `true` if a node was leader of a term.
-fn led(scene: &Scene<'_>, node: NodeId, term: Term) -> bool {
-    scene.past.led.contains(&(node, term))
+fn led(context: &EventContext<'_>, node: NodeId, term: Term) -> bool {
+    context.past.led.contains(&(node, term))
 }
 
 /// Checks the number of votes that a node counted, and the size of a majority.
-fn counted(scene: &Scene<'_>, counted: u64, needed: u64, yes: bool) -> Option<bool> {
-    let node = scene.before()?;
+fn counted(context: &EventContext<'_>, counted: u64, needed: u64, yes: bool) -> Option<bool> {
+    let node = context.before()?;
     let from_others = node
         .status()
         .votes
         .iter()
         .filter(|(_, granted)| *granted == yes)
         .count() as u64;
-    let configuration = scene.after()?.configuration();
+    let configuration = context.after()?.configuration();
     Some(counted <= from_others + 1 && needed == configuration.majority() as u64)
 }
 
 /// Checks the number of nodes that a leader counts for an entry.
-fn replicas(scene: &Scene<'_>, entry: LogId, holders: u64, voters: u64) -> Option<bool> {
-    let node = scene.after()?;
-    let (status, earlier) = (node.status(), scene.before()?.status());
-    let configuration = scene.before()?.configuration();
+fn check_replica_count(context: &EventContext<'_>, entry: LogId, holders: u64, voters: u64) -> Option<bool> {
+    let node = context.after()?;
+    let (status, earlier) = (node.status(), context.before()?.status());
+    let configuration = context.before()?.configuration();
     let voting = configuration.voters();
-    let args = |peer: &NodeId| match scene.message_of(*peer) {
+    let args = |peer: &NodeId| match context.message_of(*peer) {
         Some((_, Message::AppendEntriesReply(AppendReply::Accepted { matched }))) => *matched >= entry.index,
         _ => false,
     };
@@ -198,18 +198,18 @@ fn sent(message: &Message, index: Index) -> Option<Term> {
         .map(|entry| entry.id.term)
 }
 
-fn has_halted(scene: &Scene<'_>) -> bool {
-    scene.after().is_none_or(|node| node.halted().is_some())
+fn has_halted(context: &EventContext<'_>) -> bool {
+    context.after().is_none_or(|node| node.halted().is_some())
 }
 
 /// Returns the latest value that `of` finds in the records before this one.
-fn earlier<T>(scene: &Scene<'_>, of: impl Fn(&EventKind) -> Option<T>) -> Option<T> {
-    let records = scene.cluster.journal().iter().rev();
-    let mut earlier = records.skip_while(|record| record.id >= scene.record.id);
+fn earlier<T>(context: &EventContext<'_>, of: impl Fn(&EventKind) -> Option<T>) -> Option<T> {
+    let records = context.cluster.journal().iter().rev();
+    let mut earlier = records.skip_while(|record| record.id >= context.record.id);
     earlier.find_map(|record| of(&record.what))
 }
 
-const fn always_true(_: &Scene<'_>, _: &Args<'_>) -> Option<bool> {
+const fn always_true(_: &EventContext<'_>, _: &Args<'_>) -> Option<bool> {
     Some(true)
 }
 

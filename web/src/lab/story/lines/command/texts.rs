@@ -10,7 +10,7 @@ use raft_sim::story::and;
 use raft_sim::{EntryText, LogId, NodeId, Term, node_name};
 
 /// The maximum length of a command in a sentence, in characters. Longer commands are shortened.
-const NAME_MAX: usize = 24;
+const NAME_CHARS_MAX: usize = 24;
 
 pub(in super::super) fn command(ask: Option<&ClientRequest>, written: &str) -> String {
     let name = match ask {
@@ -18,7 +18,7 @@ pub(in super::super) fn command(ask: Option<&ClientRequest>, written: &str) -> S
         Some(ClientRequest::Get { key }) => key.clone(),
         Some(ClientRequest::Register) | None => written.trim().to_owned(),
     };
-    shortened(&name, NAME_MAX)
+    shortened(&name, NAME_CHARS_MAX)
 }
 
 pub(super) fn sends(command: &str, node: NodeId) -> String {
@@ -64,7 +64,7 @@ pub(super) fn forwards(from: NodeId, leader: NodeId) -> String {
         "{from} leitet es an {leader} weiter"
     )
 }
-pub(super) fn named(by: NodeId, leader: NodeId) -> String {
+pub(super) fn named_leader(by: NodeId, leader: NodeId) -> String {
     let (by, leader) = (node_name(by), node_name(leader));
     say!(
         "{by} named {leader} as the leader",

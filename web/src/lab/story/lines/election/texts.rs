@@ -118,7 +118,7 @@ pub(super) fn voted(votes: &[NodeId], others: &[NodeId]) -> String {
     text
 }
 pub(super) const SPLIT_VOTE: Text = Text::new("Split vote", "Patt");
-pub(super) const TOO_CLOSE: Text = Text::new(
+pub(super) const TIMERS_TOO_CLOSE: Text = Text::new(
     "Their timers ran out too close together",
     "Ihre Timer liefen zu kurz nacheinander ab",
 );
