@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { Cluster, STEADY, STEADY_AT } from "./cluster.ts";
 import { download } from "./download.ts";
-import { loadAfresh, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, test } from "./lab.ts";
+import { loadAfresh, daily, dragSlider, drop, expect, type Lab, pointOfSlider, remember, test, tripleClick } from "./lab.ts";
 import { COMMANDS, defineSettled, KeyboardUser, MouseUser, shortcut, type User } from "./user.ts";
 
 interface Context {
@@ -789,7 +789,7 @@ const AREAS: Record<string, Checks> = {
       const copied = async (name: string) => {
         await user.press(name);
         await shows(page, dialog("link"));
-        await user.operate("field:link", { mouse: (field) => field.click({ clickCount: 3 }), keys: () => page.keyboard.press("ControlOrMeta+a") });
+        await user.operate("field:link", { mouse: tripleClick, keys: () => page.keyboard.press("ControlOrMeta+a") });
         const text = await page.evaluate(() => String(getSelection()));
         await closeDialog(page);
         return text;
@@ -1142,7 +1142,7 @@ test("text fields keep what is being typed when the page is redrawn", async ({ l
   for (const [command, name] of [["share", "note"], ["share", "moment"], ["branches", "branch-name"]] as const) {
     await lab.choose(command);
     const field = page.locator(`[data-field="${name}"]`);
-    await field.click({ clickCount: 3 });
+    await tripleClick(field);
     await page.keyboard.type("half");
     // This changes the layout.
     await page.setViewportSize({ width: (width = 1880 - width), height: 720 });

@@ -271,7 +271,14 @@ for (const device of ["mouse", "keyboard"])
     await open(page, "article.html");
     const press = async (control: Locator) => {
       if (device === "mouse") return control.click();
-      for (let tabs = 0; tabs < 60 && !(await control.evaluate((element) => element.matches(":focus"))); tabs++) await page.keyboard.press("Tab");
+      // After the last control, Firefox moves the focus to its own toolbar instead of the first control.
+      const isBehind = await control.evaluate((element) => {
+        const focused = (element.getRootNode() as ShadowRoot).activeElement;
+        return focused !== null && (focused.compareDocumentPosition(element) & Node.DOCUMENT_POSITION_PRECEDING) !== 0;
+      });
+      for (let tabs = 0; tabs < 60 && !(await control.evaluate((element) => element.matches(":focus"))); tabs++)
+        await page.keyboard.press(isBehind ? "Shift+Tab" : "Tab");
+      await expect(control).toBeFocused();
       await page.keyboard.press("Enter");
     };
     const first = page.locator("raft-cluster").first();

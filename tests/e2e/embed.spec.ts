@@ -26,6 +26,12 @@ test.afterAll(() => void server.close());
 
 const frame = (query: string) => new URL(`./?embed=1&${query}`, process.env.RAFTARIUM_URL).href;
 
+/**
+ * The host page for a test that clicks in the frame. In Firefox, Playwright's clicks do not reach a frame of another site, which has its
+ * own process. So there only the port makes the origins different.
+ */
+const clickableHost = (browserName: string) => (browserName === "firefox" ? around.replace("localhost", "127.0.0.1") : around);
+
 const app = (lab: Lab) => lab.page.locator(".app");
 const clock = (lab: Lab) => lab.page.locator("[data-clock]").textContent();
 
@@ -356,10 +362,10 @@ for (const late of [false, true])
     rest = "";
   });
 
-test("run can be saved in the tab opened from a frame with the guide's sandbox attribute", async ({ page, context }) => {
+test("run can be saved in the tab opened from a frame with the guide's sandbox attribute", async ({ page, context, browserName }) => {
   const sandbox = /sandbox="[^"]*"/.exec(await guide())?.[0] ?? "sandbox";
   served = `<!doctype html><iframe src="${frame("seed=2a")}" ${sandbox} width="640" height="400"></iframe>`;
-  await page.goto(around);
+  await page.goto(clickableHost(browserName));
   const opened = context.waitForEvent("page");
   await page.frameLocator("iframe").locator('[data-command="way-out"]').click();
   const other = new Lab(await opened);
@@ -367,9 +373,9 @@ test("run can be saved in the tab opened from a frame with the guide's sandbox a
   expect((await download(other.page, () => other.share("save"))).name).toContain("2a");
 });
 
-test("lesson in a frame has its sentences, question, exercises and Back, and leaves the host's history alone", async ({ page }) => {
+test("lesson in a frame has its sentences, question, exercises and Back, and leaves the host's history alone", async ({ page, browserName }) => {
   served = `<!doctype html><iframe src="${frame(`#${linkTo(LESSON)}`)}" width="620" height="480"></iframe>`;
-  await page.goto(around);
+  await page.goto(clickableHost(browserName));
   const inner = page.frameLocator("iframe");
   const button = (name: string) => inner.locator(`[data-command="${name}"]`);
   const panel = inner.locator(".course");

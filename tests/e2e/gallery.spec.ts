@@ -1,6 +1,6 @@
 // Break Raft: the list of cards, their narrated steps, runs found by search, and the comparison with correct Raft.
 import { compare, NAMES, written } from "./cards.ts";
-import { expect, findingsInBothThemes, long, longAlone, test, type Lab } from "./lab.ts";
+import { expect, findingsInBothThemes, long, longAlone, test, travel, type Lab } from "./lab.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 /** The longest that a user should wait for a card's run. */
@@ -91,16 +91,16 @@ test("Back goes from a card's run to the gallery, and from there to the unchange
   await lab.submit("set x 5");
   await lab.pause();
   const clockText = await page.locator("[data-clock]").first().textContent();
-  for (const leave of [() => page.goBack(), () => page.keyboard.press("Escape")]) {
+  for (const leave of [() => travel(page, "back"), () => page.keyboard.press("Escape")]) {
     await page.locator('[data-place="gallery"]').click();
     await page.locator('[data-card="double-vote"]').click();
     await expect(panel(lab)).toBeVisible();
-    await page.goBack();
+    await travel(page, "back");
     await expect(list(lab)).toBeVisible();
     await leave();
     await expect(list(lab)).toHaveCount(0);
     await expect(panel(lab)).toHaveCount(0);
-    expect(page.url()).not.toContain("#");
+    expect(await page.evaluate(() => location.href)).not.toContain("#");
     await expect(page.locator("[data-clock]").first()).toHaveText(clockText!);
   }
 });

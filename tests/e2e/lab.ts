@@ -377,6 +377,27 @@ export async function loadAfresh(page: Page, address: string): Promise<void> {
   await page.goto(address);
 }
 
+/**
+ * Goes one step back or forward in the history of the same document. In Firefox, Playwright misses a step to an address without a
+ * hash: `page.goBack` waits forever, and `page.url` keeps the old address.
+ */
+export async function travel(page: Page, way: "back" | "forward"): Promise<void> {
+  await page.evaluate(
+    (way) =>
+      new Promise<void>((arrived) => {
+        addEventListener("popstate", () => arrived(), { once: true });
+        history[way]();
+      }),
+    way,
+  );
+}
+
+/** Selects the text of a field with a triple click. In Firefox, Playwright's clicks count as three single ones, so there it selects directly. */
+export async function tripleClick(field: Locator): Promise<void> {
+  await field.click({ clickCount: 3 });
+  if (isFirefox) await field.selectText();
+}
+
 /** Taps with a finger. Playwright cannot tap in Firefox, so there it clicks with the mouse. */
 export async function tap(page: Page, at: Locator | { x: number; y: number }): Promise<void> {
   const clicks = page.context().browser()?.browserType().name() === "firefox";

@@ -1,5 +1,5 @@
 // The page works in whatever order it is used: changes of place, browser history, keyboard focus, remembered runs.
-import { loadAfresh, daily, expect, long, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, expect, long, test, travel, type Lab } from "./lab.ts";
 
 const app = (lab: Lab) => lab.page.locator(".app");
 const notice = (lab: Lab) => lab.page.locator("[data-notice]");
@@ -101,6 +101,7 @@ test("leaving the page removes the crash mark of a restored run at once", async 
 });
 
 test("Back and Forward move through places, tour stops and gallery cards", async ({ lab, page }) => {
+  const shownHash = () => page.evaluate(() => location.hash);
   await page.goto("about:blank");
   await lab.open();
   await place(lab, "tour").click();
@@ -108,31 +109,31 @@ test("Back and Forward move through places, tour stops and gallery cards", async
   await lab.command("course-continue").click();
   await lab.command("course-continue").click();
   await expect(course(lab)).not.toHaveAttribute("data-stop", "one");
-  const second = hash(lab);
+  const second = await shownHash();
   await place(lab, "gallery").click();
   await page.locator('[data-card="stale-read"]').click();
   await expect(openCard(lab)).toBeVisible();
 
-  await page.goBack();
+  await travel(page, "back");
   await expect(page.locator('[data-dialog="gallery"]')).toBeVisible();
-  await page.goBack();
+  await travel(page, "back");
   await expect(page.locator("dialog[open]")).toHaveCount(0);
-  expect(hash(lab)).toBe(second);
-  await page.goBack();
+  expect(await shownHash()).toBe(second);
+  await travel(page, "back");
   await expect(course(lab)).toHaveAttribute("data-stop", "one");
-  await page.goBack();
+  await travel(page, "back");
   await expect(course(lab)).toHaveCount(0);
   await expect(lab.nodes()).toHaveCount(5);
-  expect(hash(lab)).toBe("");
+  expect(await shownHash()).toBe("");
 
-  await page.goForward();
+  await travel(page, "forward");
   await expect(course(lab)).toHaveAttribute("data-stop", "one");
-  await page.goForward();
-  expect(hash(lab)).toBe(second);
-  await page.goForward();
-  await page.goForward();
+  await travel(page, "forward");
+  expect(await shownHash()).toBe(second);
+  await travel(page, "forward");
+  await travel(page, "forward");
   await expect(openCard(lab)).toBeVisible();
-  for (let steps = 0; steps < 4; steps++) await page.goBack();
+  for (let steps = 0; steps < 4; steps++) await travel(page, "back");
   await expect(lab.nodes()).toHaveCount(5);
   await page.goBack();
   expect(page.url()).toBe("about:blank");

@@ -163,10 +163,16 @@ for (const [width, height] of [
 
 test("held sideways, a phone shows the stage, the sentence and the main button together", async ({ lab, page }) => {
   await page.setViewportSize({ width: 844, height: 390 });
-  for (const [address, button] of [["", "play"], ["#tour/agree/one", "course-continue"], ["#challenge/two-leaders", "play"], ["?seed=2a", "play"]]) {
+  const [withoutLogs, withLogs] = ["#tour/agree/one", "#tour/write/replicate"];
+  for (const [address, button] of [["", "play"], [withoutLogs, "course-continue"], [withLogs, "course-continue"], ["#challenge/two-leaders", "play"], ["?seed=2a", "play"]]) {
     await page.goto(`./${address}`);
-    for (const part of [page.locator("[data-caption]"), lab.command(button!), lab.nodes().last(), page.locator("[data-log]").last()])
+    if (button === "course-continue") await expect(page.locator(".course")).toHaveAttribute("data-stop", address!.split("/").pop()!);
+    for (const part of [page.locator("[data-caption]"), lab.command(button!), lab.nodes().last()])
       await expect(part, address).toBeInViewport({ ratio: 0.99 });
+    // Chromium counts a hidden part of a drawing as in the viewport.
+    const log = page.locator("[data-log]").last();
+    await expect(log, address).toBeVisible({ visible: address !== withoutLogs });
+    if (address !== withoutLogs) await expect(log, address).toBeInViewport({ ratio: 0.99 });
     expect(await overlaps(page, "[data-caption]", "[data-node], [data-log]"), address).toEqual([]);
   }
 });

@@ -4,6 +4,11 @@ import { places } from "./places.ts";
 
 const SIZES = { desk: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } };
 
+// Playwright cannot emulate reduced motion in Firefox, so Firefox starts with that preference.
+test.use({
+  launchOptions: [({ launchOptions }, use) => use({ ...launchOptions, firefoxUserPrefs: { "ui.prefersReducedMotion": 1 } }), { scope: "worker" }],
+});
+
 /** The faults that `look` finds, by place. */
 async function walk(lab: Lab, compact: boolean, look: (name: string) => Promise<string[]>, query = ""): Promise<Record<string, string[]>> {
   const found: Record<string, string[]> = {};
@@ -22,6 +27,7 @@ for (const [size, viewport] of Object.entries({ ...SIZES, large: { width: 1920, 
       test.setTimeout(180_000);
       await page.setViewportSize(viewport);
       await page.emulateMedia({ reducedMotion: "reduce" });
+      expect(await page.evaluate(() => matchMedia("(prefers-reduced-motion: reduce)").matches), "the browser asks for reduced motion").toBe(true);
       const found = await walk(lab, size === "phone", async (name) => {
         const byAxe = await findingsInTheme(lab, theme, `place-${name.replaceAll(/[^a-z]+/g, "-")}-${size}-${theme}`);
         // With reduced motion, nothing may move or fade. To hide something after a while is allowed.

@@ -1,7 +1,7 @@
 // A user who operates the page's controls with only the mouse, or with only the keyboard.
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
-import { arrowToOption, dragSlider, expect, type Lab } from "./lab.ts";
+import { arrowToOption, dragSlider, expect, tripleClick, type Lab } from "./lab.ts";
 
 /** The page's commands by name, from web/src/lab/command/table.rs. */
 export const COMMANDS = new Map(
@@ -186,7 +186,7 @@ export class MouseUser extends User {
   protected move = (slider: Locator, value: number) => dragSlider(slider, value);
 
   protected async replace(field: Locator, text: string): Promise<void> {
-    await field.click({ clickCount: 3 });
+    await tripleClick(field);
     // As if pasted: the page gets no key events.
     await this.page.keyboard.insertText(text);
   }
