@@ -77,7 +77,7 @@ try {
   });
   await test("a paused run goes back to its start", async () => {
     await click('[data-command="play"]');
-    await click('[data-command="start"]');
+    await run("document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'Home', bubbles: true }))");
     await until("the clock shows 0.000", async () => (await run('return document.querySelector("[data-clock]").textContent')).startsWith("0.000"));
   });
   await test("the page has not crashed", async () => {
