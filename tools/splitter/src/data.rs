@@ -252,7 +252,8 @@ fn numbers(program: &Program, functions: &[u32], map: &LinkMap) -> Result<Vec<u3
                 | Operator::I64Load32S { memarg }
                 | Operator::I64Load32U { memarg } => {
                     let mut address = u32::try_from(memarg.offset).unwrap_or(u32::MAX);
-                    // This address is complete, so it refers to one constant, and not to those within [`ADDRESS_OFFSET_MAX`].
+                    // This address is complete, so it refers to one constant, and not to those within
+                    // [`ADDRESS_OFFSET_MAX`].
                     if let Some(base) = numbers.pop_if(|_| follows_constant) {
                         address = address.saturating_add(base);
                         let constant = map.at(address, 0).iter().find(|chunk| !chunk.is_strings);

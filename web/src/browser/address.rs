@@ -18,8 +18,8 @@ pub fn page() -> String {
 }
 
 thread_local! {
-    /// `true` during a call of [`without_history_entry`]. Changes of the address then replace the current entry of the
-    /// browser's history.
+    /// `true` during a call of [`without_history_entry`]. Changes of the address then replace the current entry
+    /// of the browser's history.
     static ARRIVES: Cell<bool> = const { Cell::new(false) };
 }
 

@@ -25,8 +25,8 @@ pub fn authority<'a>(nodes: impl IntoIterator<Item = &'a NodeView>) -> Option<&'
 }
 
 impl Membership {
-    /// The membership of `node` in the configuration that `authority_node` uses. If `authority_node` is `None`, every node
-    /// counts as a voter.
+    /// The membership of `node` in the configuration that `authority_node` uses. If `authority_node` is `None`,
+    /// every node counts as a voter.
     pub fn of(authority_node: Option<&NodeView>, node: NodeId) -> Self {
         authority_node.map_or(Self::Voter, |authority_node| {
             Self::within(&authority_node.status.configuration, node)

@@ -183,7 +183,8 @@ pub(crate) fn catch_storage_panic<T>(
 /// A function that runs on the protocol's thread.
 pub(crate) type NodeCall = Box<dyn FnOnce(&mut RecordedNode, Instant) + Send>;
 
-/// Wraps `callback` in a function for the protocol's thread. The returned [`Answer`] receives the result of `callback`.
+/// Wraps `callback` in a function for the protocol's thread. The returned [`Answer`] receives the result of
+/// `callback`.
 pub(crate) fn node_call<T: Send + 'static>(
     callback: impl FnOnce(&mut RecordedNode, Instant) -> Result<T, RequestError> + Send + 'static,
 ) -> (NodeCall, Answer<T>) {

@@ -43,8 +43,8 @@ impl AnswerChecker {
         self.latest
     }
 
-    /// Checks the answer to a command. `command_hash` and `answer_hash` are the hashes of request and answer; `after` is
-    /// the value of `latest` when the client sent the command.
+    /// Checks the answer to a command. `command_hash` and `answer_hash` are the hashes of request and answer;
+    /// `after` is the value of `latest` when the client sent the command.
     pub(crate) fn answered(
         &mut self,
         submission: SubmissionId,

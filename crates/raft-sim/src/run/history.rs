@@ -26,8 +26,8 @@ const EVENTS_PER_CHECKPOINT_MIN: u64 = 2_000;
 /// Approximate limit for all checkpoints together, in bytes. Above it, the least useful checkpoint is
 /// dropped.
 const CHECKPOINT_BYTES_MAX: u64 = 80 << 20;
-/// Checkpoints within the last `RECENT_EVENTS` events are about evenly spaced. Older checkpoints are further apart. A
-/// busy cluster handles this many events in about ten minutes.
+/// Checkpoints within the last `RECENT_EVENTS` events are about evenly spaced. Older checkpoints are further
+/// apart. A busy cluster handles this many events in about ten minutes.
 const RECENT_EVENTS: u64 = 2_000_000;
 /// Number of recent journal records that a checkpoint stores. When the checkpoint is loaded, older records
 /// are copied from the current journal if it still has them.

@@ -1,5 +1,5 @@
-//! Binary encoding of settings as rows of numbers. Values that equal those in `SLOT_DEFAULTS` are left out. `SLOT_DEFAULTS`
-//! contains the defaults of the first version, and must stay the same if a default changes.
+//! Binary encoding of settings as rows of numbers. Values that equal those in `SLOT_DEFAULTS` are left out.
+//! `SLOT_DEFAULTS` contains the defaults of the first version, and must stay the same if a default changes.
 
 use super::{
     ClientSettings, ClockSettings, DiskSettings, HostRules, Limits, LinkSettings, ReadSettings, Settings,
@@ -303,8 +303,8 @@ mod tests {
         }
     }
 
-    /// If `SLOT_DEFAULTS` changed, existing links would open different runs. If you change a default, leave `SLOT_DEFAULTS`
-    /// as it is, and change the expected settings in this test.
+    /// If `SLOT_DEFAULTS` changed, existing links would open different runs. If you change a default, leave
+    /// `SLOT_DEFAULTS` as it is, and change the expected settings in this test.
     #[test]
     fn settings_that_links_omit_have_their_default_values() {
         let mut settings = Settings::default();

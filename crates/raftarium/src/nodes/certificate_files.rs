@@ -35,7 +35,8 @@ impl Files {
     }
 }
 
-/// Returns true if a certificate has expired or expires within [`RENEWAL_WINDOW`]. Returns false if it cannot be read.
+/// Returns true if a certificate has expired or expires within [`RENEWAL_WINDOW`]. Returns false if it cannot
+/// be read.
 pub(crate) fn expires_soon(certificate: &Path) -> bool {
     certificate_end(certificate).is_ok_and(is_soon)
 }

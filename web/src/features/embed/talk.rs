@@ -1,8 +1,8 @@
 //! Messages between a frame and its host page, as documented in docs/embed.md. `browser::host` sends and
 //! receives them.
 //!
-//! serde only parses a message. `HostRequest::read` validates it, because serde's errors would not help the author of
-//! the host page.
+//! serde only parses a message. `HostRequest::read` validates it, because serde's errors would not help the
+//! author of the host page.
 
 use crate::features::embed::texts;
 use crate::features::runs::start::shown;

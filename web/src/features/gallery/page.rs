@@ -68,7 +68,8 @@ pub fn CardsPage(props: &CardsPageProps) -> Html {
     }
 }
 
-/// Makes everything behind the page inert, except for the elements in `INTERACTIVE_SELECTOR`. Returns the inert elements.
+/// Makes everything behind the page inert, except for the elements in `INTERACTIVE_SELECTOR`. Returns the inert
+/// elements.
 fn cover(dialog: &HtmlDialogElement) -> Vec<Element> {
     let parent = dialog.parent_element();
     let mut next = parent.and_then(|parent| parent.first_element_child());

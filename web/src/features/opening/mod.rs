@@ -30,8 +30,8 @@ pub struct Opening {
 }
 
 impl Opening {
-    /// Returns the state at the start of a visit. `has_address_params` is `true` if the address names a run or a part of
-    /// the page. `is_fresh` is `true` if no earlier run is restored.
+    /// Returns the state at the start of a visit. `has_address_params` is `true` if the address names a run or
+    /// a part of the page. `is_fresh` is `true` if no earlier run is restored.
     pub fn new(has_address_params: bool, is_fresh: bool) -> Self {
         if has_address_params {
             return Self::default();

@@ -18,8 +18,9 @@ const LEADER_OVERLAP_MIN_MICROS: u64 = 10_000;
 /// are not drawn, because their bars would consist only of bends.
 const LEADER_OVERLAP_WIDTH_MIN: f64 = 0.04;
 /// The largest value of [`Bar::elapsed_width`]. That value only decides how much room a label has, and every label
-/// fits into a quarter of the timeline. The limit and the rounding to `ELAPSED_WIDTH_STEPS` keep `elapsed_width` constant
-/// for many frames while the run plays, so that the timeline is not redrawn in every frame.
+/// fits into a quarter of the timeline. The limit and the rounding to `ELAPSED_WIDTH_STEPS` keep
+/// `elapsed_width` constant for many frames while the run plays, so that the timeline is not redrawn in every
+/// frame.
 const ELAPSED_WIDTH_MAX: f64 = 0.25;
 const ELAPSED_WIDTH_STEPS: f64 = 64.0;
 /// The maximum number of items of each kind to draw. More of them would overlap.
@@ -66,8 +67,8 @@ pub struct Bar {
 
 impl Bar {
     /// Returns the position up to which the bar has room for its label: the end of the bar or of the run,
-    /// whichever is earlier. If `elapsed_width` is `ELAPSED_WIDTH_MAX`, every label fits, so the exact end of the run
-    /// does not matter.
+    /// whichever is earlier. If `elapsed_width` is `ELAPSED_WIDTH_MAX`, every label fits, so the exact end of
+    /// the run does not matter.
     pub fn label_limit(&self) -> f64 {
         if self.elapsed_width < ELAPSED_WIDTH_MAX {
             self.from + self.elapsed_width

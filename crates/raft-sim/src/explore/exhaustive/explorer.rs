@@ -133,7 +133,8 @@ impl Explorer {
     /// Lists all moves that are possible in a state.
     fn list_moves(&self, state: &State, steps: &mut Vec<PackedMove>) {
         let (scope, used) = (&self.scope, state.used);
-        // Skip messages that do not change their receiver: `add_implied_messages` has already added the answers to them.
+        // Skip messages that do not change their receiver: `add_implied_messages` has already added the answers
+        // to them.
         let no_ops =
             |index| self.union_of_words(state, |machine| self.table.incoming(machine).no_ops.word(index));
         steps.extend(state.sent.iter_without(no_ops).map(PackedMove::Hear));

@@ -114,8 +114,8 @@ impl MachineSummary {
 pub(super) struct IncomingMessages {
     /// Messages that change neither the machine nor the observed facts. The machine may still answer them.
     pub(super) no_ops: BitSet,
-    /// Messages for which `Explorer::add_implied_messages` has no answers to add: they are not idle, or the machine does not
-    /// answer them.
+    /// Messages for which `Explorer::add_implied_messages` has no answers to add: they are not idle, or the
+    /// machine does not answer them.
     pub(super) unanswered: BitSet,
     /// All answers to idle messages.
     pub(super) answers: BitSet,

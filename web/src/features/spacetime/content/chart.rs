@@ -104,8 +104,8 @@ impl Chart {
             .unwrap_or(1_000_000_000)
     }
 
-    /// Returns the new [`DiagramViewport`] after scrolling by `by` pixels, towards later times if `by` is positive. If
-    /// the user scrolls to the end of the diagram, it follows the current time again.
+    /// Returns the new [`DiagramViewport`] after scrolling by `by` pixels, towards later times if `by` is
+    /// positive. If the user scrolls to the end of the diagram, it follows the current time again.
     pub fn moved(&self, by: f64, now: Instant) -> DiagramViewport {
         let until = self.at(self.size.height - FOOTER_HEIGHT + by);
         DiagramViewport {
@@ -130,7 +130,8 @@ impl Chart {
         }
     }
 
-    /// Returns a [`DiagramViewport`] in which an instant is visible: `viewport` itself, if the instant is already visible.
+    /// Returns a [`DiagramViewport`] in which an instant is visible: `viewport` itself, if the instant is
+    /// already visible.
     pub fn showing(&self, viewport: DiagramViewport, at: Instant, now: Instant) -> DiagramViewport {
         let y = self.y(at);
         let room = HEADER_HEIGHT + 20.0..=self.size.height - FOOTER_HEIGHT;
