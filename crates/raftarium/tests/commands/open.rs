@@ -4,6 +4,7 @@
 #[cfg(target_os = "linux")]
 use super::CommandOutput;
 use super::{broken, command, new_directory, raftarium, write_recording};
+#[cfg(target_os = "linux")]
 use crate::wait::within;
 use raft_lessons::LessonLink;
 use raft_sim::link::Link;
