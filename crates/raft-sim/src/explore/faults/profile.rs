@@ -60,7 +60,7 @@ fault_profile! {
     stall_disk = 42,
     /// All links become rough: they lose, duplicate, reorder or delay messages. The next four parameters
     /// control how strong these faults are.
-    degrade_all_links = 42,
+    rough_links = 42,
     /// Maximum loss on rough links, in messages per thousand.
     loss = 300,
     /// Maximum duplication on rough links, in messages per thousand.

@@ -25,7 +25,7 @@ impl FaultRun {
             (profile.fail_disk, Self::fail_disk),
             (profile.slow_disk, Self::slow_disk),
             (profile.stall_disk, Self::stall_disk),
-            (profile.degrade_all_links, Self::degrade_all_links),
+            (profile.rough_links, Self::rough_links),
             (profile.cut, Self::cut_one_way),
             (profile.part, Self::part),
             (profile.bridge, Self::bridge),

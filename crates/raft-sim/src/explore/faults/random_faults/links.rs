@@ -81,7 +81,7 @@ impl FaultRun {
     }
 
     /// Sets random latency, loss and duplication for all links.
-    pub(in super::super) fn degrade_all_links(&mut self) {
+    pub(in super::super) fn rough_links(&mut self) {
         let share = |most: u16| u32::from(most) * 1_000;
         let latency = self.rng.up_to(u64::from(self.profile.latency) * 100);
         let jitter = if self.chance(self.profile.reorder) {
