@@ -18,7 +18,7 @@
 //!
 //! ```
 //! let report = etcd_conformance::replay("example".into(), "vote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteWon\n");
-//! assert!(report.is_sound());
+//! assert!(report.is_ok());
 //! assert_eq!(report.passed, 1);
 //! ```
 
