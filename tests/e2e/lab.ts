@@ -437,8 +437,10 @@ export const test = base.extend<{ lab: Lab; complaints: Complaints }>({
       });
       page.on("pageerror", (error) => complaints.errors.push(`thrown: ${error.message}`));
       page.on("requestfailed", (request) => {
-        // An urgent request for a part of the program cancels the background one (boot.js). That is not a failure.
-        const stopped = /\/(watch|rest)-[0-9a-f]+\.wasm$/.test(request.url()) && /abort/i.test(request.failure()?.errorText ?? "");
+        // An urgent request for a part of the program cancels the background one (boot.js), and leaving the page cancels the request for a
+        // real cluster's feed. These are not failures.
+        const why = request.failure()?.errorText ?? "";
+        const stopped = /\/((watch|rest)-[0-9a-f]+\.wasm|live\/feed)$/.test(request.url()) && /abort/i.test(why);
         if (!stopped) complaints.errors.push(`not loaded: ${request.url()}`);
       });
       await page.addInitScript(() => {
