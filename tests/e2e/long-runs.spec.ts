@@ -90,13 +90,16 @@ test("seeking in ten busy minutes is about as fast anywhere as at the start @chr
   const whole = await openRun(lab, 10, 16);
   const slider = lab.timeline();
   const box = (await slider.boundingBox())!;
-  const goTo = (part: number) =>
-    threadTime(page, async () => {
+  const goTo = async (part: number) => {
+    const time = await threadTime(page, async () => {
       await page.mouse.click(box.x + box.width * part, box.y + 35);
-      // The slider shows the new time in the next frame.
-      const distance = async () => Math.abs(Number(await slider.getAttribute("aria-valuenow")) - part * 600_000);
-      await expect.poll(distance, { message: "distance from the requested time", intervals: [20] }).toBeLessThan(2_000);
+      // The page shows the new time in the next frame.
+      await page.evaluate(() => new Promise(requestAnimationFrame));
     });
+    const now = Number(await slider.getAttribute("aria-valuenow"));
+    expect(Math.abs(now - part * 600_000), "distance from the requested time").toBeLessThan(2_000);
+    return time;
+  };
   const [near, far]: [number[], number[]] = [[], []];
   for (let turn = 0; turn < 40; turn += 1) {
     far.push(await goTo(((turn * 7_919) % 997) / 997));
