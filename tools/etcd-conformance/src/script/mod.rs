@@ -1,9 +1,9 @@
 //! Replays etcd's interaction scripts.
 //!
-//! `printed` and `scan` parse etcd's output. `verbs`, `nodes` and `cluster` run the commands. `peer` controls
-//! one node, with the help of `ticks`, `requests` and `ready`, and `ours` converts its behaviour to etcd's
-//! format. `compare` finds differences from the state in `known`, and `judge` decides which ones are
-//! intended, with the rules in `meant`.
+//! `etcd_output` and `scan` parse etcd's output. `commands`, `nodes` and `cluster` run the commands. `peer`
+//! controls one node, with the help of `ticks`, `requests` and `ready`, and `ours` converts its behaviour to
+//! etcd's format. `compare` finds differences from the state in `etcd_state`, and `judge` decides which ones
+//! are intended, with the rules in `exception_causes`.
 
 mod cluster;
 mod commands;
