@@ -116,7 +116,7 @@ fn torture(args: &Args, separate_network: bool) -> Result<ExitCode, String> {
         length: Duration::from_secs(args.seconds),
         faults,
         transport: args.transport.clone(),
-        separate_network,
+        separate: separate_network,
     };
     if plan.directory.exists() {
         std::fs::remove_dir_all(&plan.directory)
@@ -152,6 +152,6 @@ fn print(report: &Report) {
     println!("\nRequests: {answered} answered, {refused} refused, {unknown} with an unknown outcome.");
     println!(
         "Histories: {} linearizable, {} not decided.",
-        report.linearizable, report.undecided
+        report.held, report.undecided
     );
 }

@@ -35,7 +35,7 @@ pub struct Plan {
     /// The value of `transport` in the cluster's config. `None` lets the seed choose one of [`TRANSPORTS`].
     pub transport: Option<String>,
     /// True if each node gets its own network. Some faults need this.
-    pub separate_network: bool,
+    pub separate: bool,
 }
 
 /// The results of one kind of fault.
@@ -58,7 +58,7 @@ pub struct Report {
     /// Number of requests with an unknown outcome.
     pub unknown: u64,
     /// Number of checked histories that are linearizable.
-    pub linearizable: usize,
+    pub held: usize,
     /// Number of histories whose check took too long.
     pub undecided: usize,
     /// The first failure, which ended the run.
@@ -90,14 +90,8 @@ pub fn run(plan: &Plan, stop: &AtomicBool, print: &mut dyn FnMut(&str)) -> Resul
     let transport = plan.transport.as_deref().unwrap_or(transport);
     print(&format!("{nodes} nodes, {transport}"));
     let settings = format!("transport = \"{transport}\"\n");
-    let mut cluster = Cluster::with(
-        &plan.program,
-        &plan.directory,
-        nodes,
-        &settings,
-        plan.separate_network,
-    )
-    .map_err(failed)?;
+    let mut cluster =
+        Cluster::with(&plan.program, &plan.directory, nodes, &settings, plan.separate).map_err(failed)?;
     for node in 1..=nodes {
         cluster.start(node).map_err(failed)?;
     }
@@ -199,7 +193,7 @@ impl Harness<'_> {
         self.check_recovery()?;
         self.read_back();
         let verdicts = self.load.shared.histories.judge();
-        report.linearizable += verdicts.linearizable;
+        report.held += verdicts.linearizable;
         report.undecided += verdicts.undecided;
         if verdicts.broken.is_empty() {
             return Ok(happened);

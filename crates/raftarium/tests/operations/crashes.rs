@@ -89,7 +89,7 @@ fn survives_faults(transport: &str) {
             .filter(|fault| ["kill", "kill-all", "pause", "torn-tail"].contains(&fault.name))
             .collect(),
         transport: Some(transport.to_owned()),
-        separate_network: false,
+        separate: false,
     };
     assert!(
         plan.faults
