@@ -55,11 +55,13 @@ struct Up {
 pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
     let Action::Up(up) = &args.command;
     let path = up.data.join("cluster.toml");
-    let is_new = !path.exists();
-    if is_new {
+    let has_config = path.exists();
+    let mut is_new = false;
+    if !has_config {
         let mut config = Config::local(up.nodes, up.port, up.port_step)?;
+        is_new = !(1..=up.nodes).any(|node| is_used(&up.data.join(config.data_directory_of(node))));
         // Data whose config file was deleted cannot belong to a new name.
-        if !(1..=up.nodes).any(|node| is_used(&up.data.join(config.data_directory_of(node)))) {
+        if is_new {
             config.name = Some(random_name()?);
         }
         check_ports(&config, &[])?;
@@ -72,11 +74,18 @@ pub(crate) fn run(args: &Args, stop: &Stop) -> Result<Outcome, Error> {
             config.certificates = Some(certs::DEFAULT_DIRECTORY.into());
         }
         write(&config, &path)?;
+        if !is_new {
+            note(&format!(
+                "{} was missing, but the nodes have data, so a file without a `name` was written. If the nodes \
+                 refuse it, put the old file back, or see \"The config file is lost\" in docs/recovery.md",
+                path.display()
+            ));
+        }
     }
     let config = Config::read(&path)?;
     config.transport.check_built_in()?;
     let removed = removed_nodes(&config);
-    if !is_new {
+    if has_config {
         check_ports(&config, &removed)?;
         if up.nodes != 3 && up.nodes as usize != config.nodes.len() {
             note(&format!(
@@ -139,8 +148,8 @@ fn check_ports(config: &Config, removed: &[u32]) -> Result<(), Error> {
             if let Err(error) = TcpListener::bind(address) {
                 let why = crate::error::reason(&error);
                 return Err(Error::Node(format!(
-                    "node {node} cannot listen on {address}: {why}. Stop the program that uses it, or choose other ports with --port \
-                     and another directory with --data"
+                    "node {node} cannot listen on {address}: {why}. Is the cluster running already? If not, stop the \
+                     program that uses it, or choose other ports with --port and another directory with --data"
                 )));
             }
         }

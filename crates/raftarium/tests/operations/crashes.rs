@@ -192,6 +192,19 @@ fn cluster_up_names_each_new_cluster_and_its_nodes_end_when_it_is_killed() {
             "the node still runs"
         );
         let config = fs::read_to_string(directory.0.join("cluster.toml")).unwrap();
+
+        // Without the name in the file, the node refuses its data, which ends the command.
+        fs::remove_file(directory.0.join("cluster.toml")).unwrap();
+        let without_file = command
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .output()
+            .unwrap();
+        let printed = String::from_utf8([without_file.stdout, without_file.stderr].concat()).unwrap();
+        assert!(
+            printed.contains("was missing, but the nodes have data") && !printed.contains("A new cluster"),
+            "{printed}"
+        );
         config
             .lines()
             .find(|line| line.starts_with("name = "))
