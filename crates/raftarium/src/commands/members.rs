@@ -250,10 +250,12 @@ fn list(cluster: &Value, common: &CommonOptions) {
         return terminal::json(cluster);
     }
     let (leader, committed) = (&cluster["leader"], cluster["committed"].as_u64());
+    // A node that has restarted knows of no commit until it hears from a leader.
+    let committed = committed.filter(|index| *index > 0);
     say!(
-        "{BOLD}Term {}, {} entries committed{}{BOLD:#}",
+        "{BOLD}Term {}{}{}{BOLD:#}",
         cluster["term"],
-        committed.unwrap_or_default(),
+        committed.map_or_else(String::new, |index| format!(", committed up to entry {index}")),
         if leader.is_null() { ", no leader" } else { "" }
     );
     for member in cluster["members"].as_array().into_iter().flatten() {
