@@ -36,6 +36,10 @@ Exit status: 0 all exams were passed, 1 a rule is broken, 2 the program cannot b
 
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
+// The usage that clap derives from the group lacks the `--`.
+#[command(
+    override_usage = "raftarium check [OPTIONS] <-- PROGRAM...|--lab <DIR>|--starter <LANGUAGE>|--list>"
+)]
 #[group(skip)]
 #[command(group = clap::ArgGroup::new("subject").required(true).args(["program", "lab", "starter", "list"]))]
 pub(crate) struct Args {
