@@ -82,8 +82,7 @@ test("a question is asked before the outcome is shown, and the answer is marked 
   await expect(page.locator(".label").filter({ hasText: "votes" })).toHaveCount(0);
   await page.locator('[data-answer="0"]').click();
   await expect(page.locator('[data-answer="0"]')).toHaveAttribute("aria-pressed", "true");
-  await lab.command("course-continue").click();
-  await expect(page.locator('[data-answer="1"]')).toHaveAttribute("data-right", "true");
+  await expect(page.locator('[data-answer="1"]')).toHaveAttribute("data-right", "true", { timeout: 60_000 });
   // The chosen answer was wrong and is struck through; the right one gets a check mark.
   const drawn = (answer: number) => page.locator(`[data-answer="${answer}"]`).evaluate((one) => [getComputedStyle(one).textDecorationLine, getComputedStyle(one, "::before").content]);
   expect(await drawn(0)).toEqual(["line-through", "none"]);
@@ -566,11 +565,12 @@ test.describe("on a phone", () => {
 });
 
 test("the feedback on an answer does not push the caption onto a node", async ({ lab, page }) => {
+  test.setTimeout(180_000);
   for (const [stop, language] of [["leader/candidate", "en"], ["safety/compare", "de"], ["figure-8/overwritten", "de"], ["repair/question", "de"], ["write/commit", "de"]] as const) {
     await loadAfresh(page, `./?lang=${language}#tour/${stop}`);
     await page.locator(".course-ask button").first().click();
-    await lab.command("course-continue").click();
-    await expect(page.locator(".course-judged")).toBeVisible();
+    // The answer starts the stop. A click on "Skip ahead" could come after its end, and would then leave it.
+    await expect(page.locator(".course-judged")).toBeVisible({ timeout: 60_000 });
     const top = await page.locator(".course-caption").evaluate((caption) => caption.getBoundingClientRect().top);
     const low = await lab.nodes().evaluateAll((nodes) => Math.max(...nodes.map((node) => node.querySelector("[data-disc]")?.getBoundingClientRect().bottom ?? 0)));
     expect(low, stop).toBeGreaterThan(0);
