@@ -16,6 +16,14 @@ const WHY_TIMES_MAX = 3;
 /** The questions: about something that changed just now, long ago, and never. */
 const ASKS = ["commit", "role", "members"] as const;
 
+/** Thread time, in milliseconds, of an input and of the next frame, in which the page shows its effect. */
+function responseTime(page: Page, input: () => Promise<void>): Promise<number> {
+  return threadTime(page, async () => {
+    await input();
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+  });
+}
+
 /** The shortest thread time, in milliseconds, that the answer to each question takes. */
 async function whyTimes(lab: Lab): Promise<number[]> {
   // While every node votes, the inspector does not list the members.
@@ -26,7 +34,7 @@ async function whyTimes(lab: Lab): Promise<number[]> {
     const times: number[] = [];
     for (let turn = 0; turn < 8; turn += 1) {
       await lab.page.locator(`[data-inspector] [data-ask="${ask}"]`).first().focus();
-      times.push(await threadTime(lab.page, () => lab.page.keyboard.press("Enter")));
+      times.push(await responseTime(lab.page, () => lab.page.keyboard.press("Enter")));
       await expect(lab.page.locator("[data-why-panel]")).toBeVisible();
       await lab.page.keyboard.press("Escape");
     }
@@ -91,11 +99,7 @@ test("seeking in ten busy minutes is about as fast anywhere as at the start @chr
   const slider = lab.timeline();
   const box = (await slider.boundingBox())!;
   const goTo = async (part: number) => {
-    const time = await threadTime(page, async () => {
-      await page.mouse.click(box.x + box.width * part, box.y + 35);
-      // The page shows the new time in the next frame.
-      await page.evaluate(() => new Promise(requestAnimationFrame));
-    });
+    const time = await responseTime(page, () => page.mouse.click(box.x + box.width * part, box.y + 35));
     const now = Number(await slider.getAttribute("aria-valuenow"));
     expect(Math.abs(now - part * 600_000), "distance from the requested time").toBeLessThan(2_000);
     return time;
