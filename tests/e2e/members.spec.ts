@@ -403,7 +403,7 @@ test("automatic snapshots keep the logs short", long, async ({ lab, page }) => {
 });
 
 test("redrawing a log of 10,000 entries costs little more than redrawing a short one @measure", async ({ lab, page }) => {
-  test.setTimeout(120_000);
+  test.setTimeout(240_000);
   const broken = JSON.parse(await readFile(new URL("broken.json", import.meta.url), "utf8"));
   // A recording of another core version needs no fingerprint. B soon becomes leader in this run and stays leader.
   const recording = (count: number) => {
@@ -430,7 +430,12 @@ test("redrawing a log of 10,000 entries costs little more than redrawing a short
     for (let round = 0; round < 4; round += 1) rounds.push((await threadTime(page, unfold)) / TURNS);
     return Math.min(...rounds);
   };
-  const [short, long] = [await cost(200), await cost(10_000)];
+  // The machine's speed changes for seconds at a time, so the two logs take turns.
+  let [short, long] = [Infinity, Infinity];
+  for (let pass = 0; pass < 4; pass += 1) {
+    short = Math.min(short, await cost(200));
+    long = Math.min(long, await cost(10_000));
+  }
   console.log(`    a move of the board: ${short.toFixed(2)} ms with 200 entries, ${long.toFixed(2)} ms with 10,000`);
   expect(long).toBeLessThan(short * REDRAW_TIMES_MAX);
 });
