@@ -413,7 +413,8 @@ test("redrawing a log of 10,000 entries costs little more than redrawing a short
     return JSON.stringify({ ...broken, core: 0, settings, seed: "000000000000026f", actions, end: { at: 1_600_000 + 511 * count, after: 0 } });
   };
   const cost = async (count: number) => {
-    await lab.open({ speed: "1" });
+    // Without a seed, the page would open the last run again.
+    await lab.open({ seed: count.toString(16), speed: "1" });
     await lab.pause();
     await drop(lab, [{ name: "long.json", content: recording(count) }]);
     await lab.command("live").click();
