@@ -130,10 +130,11 @@ test("a tab keeps its version while another tab switches to the new one", async 
 });
 
 const project = "<!doctype html><title>Another project</title>";
+const anotherProject: Read = async (name) => (name === "index.html" ? project : undefined);
 const served: Read = async (name) =>
   name === "offline.js" ? readFile(new URL("../../tools/page-build/src/online.js", import.meta.url)) : project;
 for (const [what, options, later] of [
-  ["another project", {}, async (name) => (name === "index.html" ? project : undefined)],
+  ["another project", {}, anotherProject],
   ["another project that answers every request with its page", longAlone, async () => project],
   // Chromium sometimes takes minutes to look for the new service worker that only this one needs.
   ["the page that `cargo xtask run` serves", { tag: "@measure" }, served],
@@ -160,3 +161,16 @@ for (const [what, options, later] of [
     }).toPass({ timeout: 10_000 });
     site.close();
   });
+
+test("a request from a tab that is still open does not bring the deleted cache back", async ({ lab, page, context, complaints }) => {
+  complaints.expected = true;
+  const site = await serve(anotherProject);
+  await keep(lab, site.url);
+  site.change();
+  const other = await context.newPage();
+  await other.goto(site.url, { waitUntil: "commit" });
+  await expect(other).toHaveTitle("Another project", { timeout: 30_000 });
+  expect(await page.evaluate(async () => (await fetch("icon.svg")).status)).toBe(404);
+  expect(await page.evaluate(() => caches.keys())).toEqual([]);
+  site.close();
+});

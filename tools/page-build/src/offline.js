@@ -57,6 +57,7 @@ addEventListener("fetch", (event) => {
   let name = `./${url.slice(registration.scope.length).split(/[?#]/)[0]}`;
   if (name === "./index.html") name = "./";
   if (!(name in files) && !isPart(name)) return;
-  const find = async () => (name in files ? (await caches.open(kept)).match(name) : caches.match(name));
-  event.respondWith(find().then((found) => found ?? fetch(event.request)));
+  // `caches.open` would create the cache again if a request arrives after it was deleted.
+  const stored = caches.match(name, name in files ? { cacheName: kept } : {});
+  event.respondWith(stored.then((found) => found ?? fetch(event.request)));
 });
