@@ -144,7 +144,7 @@ pub enum StartError {
     /// The state machine has failed, or its data does not belong to this storage.
     #[error("cannot use the state machine: {0}")]
     StateMachine(String),
-    /// A rule of Raft is switched off.
+    /// A rule of Raft is switched off, and [`Options::allow_broken_rules`](crate::Options::allow_broken_rules) is `false`.
     #[error(
         "a rule of Raft is switched off: use `Rules::ALL`, or set `Options::allow_broken_rules` in a test"
     )]

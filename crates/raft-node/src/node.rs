@@ -20,13 +20,12 @@ use crate::engine::{Event, NodeCall, node_call};
 use crate::entry::{Body, LoggedRequest};
 use crate::host::{Host, System, Worker};
 use crate::metrics::Metrics;
-use crate::node::start::StopOnce;
+use crate::node::start::{StopOnce, check_rules};
 use crate::transport::TransportError;
 use crate::{Answer, Ended, Members, Options, RequestError, StartError, StateMachine, Storage, Transport};
 use raft::sessions::Request as SessionRequest;
 use raft::{
-    Change, Config, Configuration, Input, Instant, NodeId, Role, Rules, Status, Term, Ticket,
-    TransitionRecord,
+    Change, Config, Configuration, Input, Instant, NodeId, Role, Status, Term, Ticket, TransitionRecord,
 };
 use raft_tape::{RecordedNode, Tape};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -286,9 +285,8 @@ impl<M: StateMachine> Node<M> {
             let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
             let mut config = known.clone();
             change(&mut config);
-            if config.rules != Rules::ALL && !allow_broken_rules {
-                return Err(RequestError::Settings(StartError::RuleSwitchedOff.to_string()));
-            }
+            check_rules(&config, allow_broken_rules)
+                .map_err(|error| RequestError::Settings(error.to_string()))?;
             tape::limit_cache(&mut config, tape_bytes);
             let done = node.handle(now, Input::Reconfigure(Box::new(config.clone())));
             done.map_err(|error| RequestError::Settings(error.to_string()))?;

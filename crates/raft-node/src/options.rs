@@ -42,8 +42,9 @@ pub struct Options {
     /// A member that is silent for this long is reported as unreachable: see [`Node::events`](crate::Node::events).
     /// Members call each other once a second, so this is rounded up to whole seconds, and is at least two.
     pub unreachable_after: Duration,
-    /// Lets the node run with a rule of Raft switched off in [`Config::rules`], to show what then breaks. It can
-    /// lose data.
+    /// Whether the node runs with a rule of Raft switched off in [`Config::rules`], to show what then breaks. Such a
+    /// node can lose data, and logs a warning. Default: `true`. Set it to `false` if the `Config` comes from code that
+    /// you do not control.
     pub allow_broken_rules: bool,
 }
 
@@ -76,7 +77,7 @@ impl Options {
             requests_max: 65_536,
             tape_bytes: 0,
             unreachable_after: Duration::from_secs(3),
-            allow_broken_rules: false,
+            allow_broken_rules: true,
         }
     }
 

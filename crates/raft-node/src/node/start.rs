@@ -42,10 +42,7 @@ impl<M: StateMachine> Node<M> {
         transport: Arc<dyn Transport>,
         machine: M,
     ) -> Result<Self, StartError> {
-        // Cargo unifies features, so a simulator among the dependencies makes this possible.
-        if options.config.rules != Rules::ALL && !options.allow_broken_rules {
-            return Err(StartError::RuleSwitchedOff);
-        }
+        check_rules(&options.config, options.allow_broken_rules)?;
         let stored = storage.recover()?;
         if stored.run == 1 {
             log::info!("starts for the first time, with empty storage");
@@ -211,6 +208,18 @@ impl<M: StateMachine> Node<M> {
             .map_err(StartError::Thread)?;
         Ok(node)
     }
+}
+
+/// Warns of a rule of Raft that is switched off, or refuses it. Cargo unifies features, so any program with a simulator
+/// among its dependencies can switch one off.
+pub(super) fn check_rules(config: &Config, allow_broken_rules: bool) -> Result<(), StartError> {
+    if config.rules != Rules::ALL {
+        if !allow_broken_rules {
+            return Err(StartError::RuleSwitchedOff);
+        }
+        log::warn!("runs with a rule of Raft switched off, and can lose data");
+    }
+    Ok(())
 }
 
 fn config(options: &Options, stored: &Stored) -> Config {

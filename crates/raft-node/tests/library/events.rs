@@ -236,8 +236,9 @@ fn missing_addresses_are_named_as_the_reason_for_no_leader() {
 }
 
 #[test]
-fn real_node_refuses_to_switch_a_rule_off() {
+fn node_refuses_to_switch_a_rule_off_if_its_options_forbid_it() {
     let mut options = Options::new(NEW_NODE, [NEW_NODE]);
+    options.allow_broken_rules = false;
     let start = |options: &Options| {
         Node::start(
             options,

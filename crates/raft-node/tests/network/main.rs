@@ -196,3 +196,16 @@ fn connections_from_other_programs_are_refused() {
     assert_eq!(hostile.read(&mut [0]).unwrap(), 0, "the connection is closed");
     submit(&cluster[NodeId(1)], b"still here");
 }
+
+#[test]
+fn node_with_a_rule_switched_off_runs_and_warns() {
+    collect_warnings();
+    let cluster = cluster(1)
+        .with(|options| options.config.rules.vote_checks_log = false)
+        .started();
+    let node = &cluster[cluster.leader()];
+    submit(node, b"one");
+    assert!(is_reported("runs with a rule of Raft switched off"));
+    let changed = node.reconfigure(|config| config.rules.one_vote_per_term = false);
+    assert_eq!(changed.wait(), Ok(()));
+}
