@@ -1,5 +1,5 @@
 // The first minute: what a newcomer sees, the script of the opening, and its invitations.
-import { loadAfresh, daily, expect, findings, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, editStorage, expect, findings, test, type Lab } from "./lab.ts";
 
 /** The most controls that a newcomer may see. */
 const CONTROLS_MAX = 12;
@@ -95,7 +95,7 @@ test("all controls appear on request and stay, but not after the first action", 
   await loadAfresh(page, "./");
   await expect(lab.command("stop-leader")).toBeVisible();
 
-  await page.evaluate(() => localStorage.clear());
+  await editStorage(page, () => localStorage.clear());
   await loadAfresh(page, "./");
   await expect(app(lab)).toHaveAttribute("data-newcomer", "true");
   await page.keyboard.press(" ");
@@ -128,7 +128,7 @@ test("the page writes x=5 whatever a newcomer has done, but not if the address n
 
   await loadAfresh(page, "./#gallery");
   await page.keyboard.press("Escape");
-  await page.evaluate(() => localStorage.clear());
+  await editStorage(page, () => localStorage.clear());
   await loadAfresh(page, "./");
   await expect(lab.nodes().first()).toBeVisible();
   await page.keyboard.press(" ");

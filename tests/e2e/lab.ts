@@ -377,6 +377,13 @@ export async function loadAfresh(page: Page, address: string): Promise<void> {
   await page.goto(address);
 }
 
+/** Leaves the page, and then edits its storage. A page that still runs can overwrite the edit at any moment. */
+export async function editStorage<T>(page: Page, edit: () => T): Promise<T> {
+  await page.route("**/blank.html", (route) => route.fulfill({ contentType: "text/html", body: '<!doctype html><link rel="icon" href="data:,">' }));
+  await page.goto("blank.html");
+  return page.evaluate(edit);
+}
+
 /**
  * Goes one step back or forward in the history of the same document. In Firefox, Playwright misses a step to an address without a
  * hash: `page.goBack` waits forever, and `page.url` keeps the old address.

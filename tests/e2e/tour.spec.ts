@@ -2,7 +2,7 @@
 import { type Locator, type Page } from "@playwright/test";
 import { boxes, collisions } from "./boxes.ts";
 import { CHAPTERS } from "./chapters.ts";
-import { loadAfresh, daily, drop, expect, findings, long, tap, test, type Lab } from "./lab.ts";
+import { loadAfresh, daily, drop, editStorage, expect, findings, long, tap, test, type Lab } from "./lab.ts";
 
 const PHONE = { width: 390, height: 844 };
 const course = (lab: Lab) => lab.page.locator(".course");
@@ -121,7 +121,7 @@ test("the tour begins with one disc, and each sign appears in the step that name
 test("an address and saved progress of an earlier release open the step's successor", async ({ lab, page }) => {
   await at(lab, "tour/safety/own-term");
   await expect.poll(async () => (await where(lab)).slice(0, 2)).toEqual(["figure-8", "own-term"]);
-  const replaced = await page.evaluate(() => {
+  const replaced = await editStorage(page, () => {
     const key = Object.keys(localStorage).find((key) => localStorage.getItem(key) === "tour/figure-8/own-term");
     if (key) localStorage.setItem(key, "tour/leader/again");
     return key;
