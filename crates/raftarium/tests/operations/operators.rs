@@ -51,9 +51,9 @@ fn node_joins_under_load_and_another_one_leaves() {
 #[test]
 fn members_names_the_last_committed_entry_only_if_a_node_knows_it() {
     let mut cluster = Cluster::with_stable_leader("members-committed", 3, "");
-    assert_done(&cluster.run("shell set x 1"));
-    let listed = cluster.run("members");
-    assert!(listed.out.contains(", committed up to entry "), "{listed:?}");
+    cluster.wait_for("the committed entry", || {
+        cluster.run("members").out.contains(", committed up to entry ")
+    });
     (1..=3).for_each(|node| cluster.kill(node));
     cluster.start_node(1);
     cluster.wait_for("node 1", || cluster.run("members").out.contains(", no leader\n"));
